@@ -140,7 +140,8 @@ Status StoreOnDisk::Replay() {
     return Status::Ok();
   };
   Result<std::unique_ptr<Log>> log = Log::Open(
-      {options_.file_system, options_.logger, options_.folder, options_.log_segment_bytes},
+      {options_.file_system, options_.logger, options_.folder, options_.log_segment_bytes,
+       options_.background ? options_.reserved_bytes : 0},
       files_->covered(),
       [&](uint64_t, std::span<const Entry> entries) { return note(replay.Add(entries)); });
   if (!log.ok()) {

@@ -15,12 +15,6 @@ namespace {
 // load, with room to grow.
 constexpr size_t kAppliedKept = 65'536;
 
-Status CheckReserve(const StoreOptions& options) {
-  const Result<uint64_t> free = options.file_system->FreeBytes(options.folder);
-  if (!free.ok() || *free >= options.reserved_bytes) return Status::Ok();  // else a write will tell
-  return {StatusCode::kDiskFull, StrCat(options.folder, ": only ", *free, " bytes are free")};
-}
-
 }  // namespace
 
 WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock, StoreFiles* files,
@@ -43,10 +37,7 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
   if (!options.background) return;
   prepare_ = std::make_unique<BackgroundTask>([this] {
     Status status = log_->PrepareSegment();
-    if (status.ok() && !CheckReserve(options_).ok()) {
-      (void)log_->RemoveSpares();  // what is left is removed at the next start
-      status = CheckReserve(options_);
-    }
+    if (status.ok()) status = log_->CheckReserve();
     const bool full = status.code() == StatusCode::kDiskFull;
     if (full || status.ok()) disk_full_.store(full, std::memory_order_relaxed);
     if (full) checkpointer_->Request();  // gives the room of deletions back, and that of the log

@@ -7,6 +7,7 @@
 
 #include "storage/base/check.h"
 #include "storage/base/file_names.h"
+#include "storage/base/text.h"
 #include "storage/log/log_recovery.h"
 
 namespace trifecta::storage {
@@ -81,7 +82,8 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
     TRIFECTA_RETURN_IF_ERROR(encoded);
     if (!active_ || active_->room() < bytes) {
       lock.Unlock();
-      if (Status status = Roll(bytes); !status.ok()) {
+      const bool deletes = std::ranges::all_of(groups, OnlyDeletions);
+      if (Status status = Roll(bytes, deletes ? 0 : options_.reserved_bytes); !status.ok()) {
         return NothingHappened(status.code()) ? status : Die(status);
       }
       lock.Lock();
@@ -141,7 +143,7 @@ Status Log::Die(const Status& status) {
 }
 
 // Goes on in the prepared segment, or in a new one when there is none or it is too small.
-Status Log::Roll(size_t frame_bytes) {
+Status Log::Roll(size_t frame_bytes, uint64_t reserved) {
   const MutexLock making(&making_mutex_);
   bool fits = false;
   {
@@ -151,7 +153,7 @@ Status Log::Roll(size_t frame_bytes) {
   if (!fits) {
     TRIFECTA_RETURN_IF_ERROR(DropPrepared());
     const uint64_t needed = kSegmentHeaderBytes + uint64_t{frame_bytes};
-    TRIFECTA_RETURN_IF_ERROR(Make(std::max(options_.segment_bytes, needed)));
+    TRIFECTA_RETURN_IF_ERROR(Make(std::max(options_.segment_bytes, needed), reserved));
   }
   const MutexLock lock(&mutex_);
   if (active_) {
@@ -169,7 +171,7 @@ Status Log::PrepareSegment() {
     const MutexLock lock(&mutex_);
     if (!failure_.ok() || prepared_) return failure_;
   }
-  return Make(options_.segment_bytes);
+  return Make(options_.segment_bytes, options_.reserved_bytes);
 }
 
 bool Log::prepared() const {
@@ -177,15 +179,15 @@ bool Log::prepared() const {
   return prepared_.has_value();
 }
 
-Status Log::Make(uint64_t bytes) {
-  auto segment = NewSegment(next_number_++, bytes);
+Status Log::Make(uint64_t bytes, uint64_t reserved) {
+  auto segment = NewSegment(next_number_++, bytes, reserved);
   if (!segment.ok()) return segment.status();
   const MutexLock lock(&mutex_);
   prepared_ = std::move(*segment);
   return Status::Ok();
 }
 
-Result<LogSegment> Log::NewSegment(uint64_t number, uint64_t bytes) {
+Result<LogSegment> Log::NewSegment(uint64_t number, uint64_t bytes, uint64_t reserved) {
   const auto spare = bytes == options_.segment_bytes ? TakeSpare() : std::nullopt;
   if (spare) {
     const uint64_t salt = options_.salt != 0 ? options_.salt + number : RandomSalt();
@@ -198,10 +200,25 @@ Result<LogSegment> Log::NewSegment(uint64_t number, uint64_t bytes) {
     (void)options_.file_system->Remove(*spare);  // else the next start does
     if (!NothingHappened(segment.status().code())) return segment.status();
   }
+  // Before the file is made: a segment is as large as the whole reserve, and would take it.
+  if (reserved > 0) TRIFECTA_RETURN_IF_ERROR(CheckFree(bytes + reserved));
   const uint64_t salt = options_.salt != 0 ? options_.salt : RandomSalt();
   auto segment = CreateLogSegment(options_.file_system, options_.folder, number, salt, bytes);
   if (segment.ok()) written_bytes_.fetch_add(bytes, std::memory_order_relaxed);
   return segment;
+}
+
+Status Log::CheckFree(uint64_t bytes) const {
+  const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
+  if (!free.ok() || *free >= bytes) return Status::Ok();  // else a write will tell
+  return {StatusCode::kDiskFull,
+          StrCat(options_.folder, ": the disk is full; only ", *free, " bytes are free")};
+}
+
+Status Log::CheckReserve() {
+  if (CheckFree(options_.reserved_bytes).ok()) return Status::Ok();
+  (void)RemoveSpares();  // what is left is removed at the next start
+  return CheckFree(options_.reserved_bytes);
 }
 
 std::optional<std::string> Log::TakeSpare() {

@@ -38,6 +38,8 @@ struct LogOptions {
   std::string folder;
   // The size of a segment; one that is made for a larger frame is larger.
   uint64_t segment_bytes = 16u << 20;
+  // A new segment leaves so many bytes of the disk free, unless a frame of deletions needs it.
+  uint64_t reserved_bytes = 0;
   // The salt of new segments; a segment that is used again adds its number. 0: a random salt for
   // each. Only tests that compare bytes set it.
   uint64_t salt = 0;
@@ -84,8 +86,9 @@ class Log {
   // Whether a segment is ready.
   bool prepared() const;
 
-  // Removes the segments that are kept to be used again, as when the disk is nearly full.
-  Status RemoveSpares();
+  // kDiskFull when the disk has less than `reserved_bytes` free, though the segments that were kept
+  // to be used again are removed then. Files of others may take that room at any time.
+  Status CheckReserve();
 
   // Gives preallocated space back: removes what holds nothing above the released sequence, cuts the
   // last segment to its end otherwise. Neither Append nor PrepareSegment may follow.
@@ -104,15 +107,20 @@ class Log {
   Log(LogOptions options, RecoveredLog recovered, uint64_t covered);
 
   Status Die(const Status& status) TRIFECTA_EXCLUDES(mutex_);
-  Status Roll(size_t frame_bytes) TRIFECTA_EXCLUDES(making_mutex_, mutex_);
-  Status Make(uint64_t bytes) TRIFECTA_REQUIRES(making_mutex_) TRIFECTA_EXCLUDES(mutex_);
-  Result<LogSegment> NewSegment(uint64_t number, uint64_t bytes) TRIFECTA_EXCLUDES(mutex_);
+  // `reserved`: the bytes of the disk that a new file must leave free.
+  Status Roll(size_t frame_bytes, uint64_t reserved) TRIFECTA_EXCLUDES(making_mutex_, mutex_);
+  Status Make(uint64_t bytes, uint64_t reserved) TRIFECTA_REQUIRES(making_mutex_)
+      TRIFECTA_EXCLUDES(mutex_);
+  Result<LogSegment> NewSegment(uint64_t number, uint64_t bytes, uint64_t reserved)
+      TRIFECTA_EXCLUDES(mutex_);
+  Status CheckFree(uint64_t bytes) const;
   std::optional<std::string> TakeSpare() TRIFECTA_EXCLUDES(mutex_);
   bool KeepSpare(uint64_t number, uint64_t bytes, const std::string& path)
       TRIFECTA_EXCLUDES(mutex_);
   Status WriteFrame(WritableFile* file, uint64_t offset, std::string_view frame);
   enum class Last { kStays, kGoes };
   Status RemoveReleased(Last last) TRIFECTA_EXCLUDES(removing_mutex_, mutex_);
+  Status RemoveSpares();
   Status DropPrepared() TRIFECTA_REQUIRES(making_mutex_) TRIFECTA_EXCLUDES(mutex_);
   void CheckInvariant() const TRIFECTA_REQUIRES(mutex_);
 

@@ -267,6 +267,28 @@ TEST_CASE("On a full disk an append is refused whole, and goes on when there is 
   }
 }
 
+TEST_CASE("No segment takes the room that is reserved, but one that deletions need") {
+  constexpr uint64_t kSegment = 512, kReserved = 2'000;
+  const size_t word_bytes = GENERATE(5, 200, 700);  // frames of a part of a segment, and of more
+  const TempDir dir;
+  FaultFileSystem files;
+  files.SetFreeBytes(kReserved + 3 * kSegment + kSegment / 2);
+  const auto log = Log::Open({&files, NullLogger(), dir.path(), kSegment, kReserved}, 0, nullptr);
+  REQUIRE(log.ok());
+  const auto append = [&](bool tombstone) {
+    return Append(log->get(), {{std::string(word_bytes, 'w'), {1, 1}, tombstone}});
+  };
+  Status status;
+  while (status.ok()) status = append(false);
+  CHECK(status.code() == StatusCode::kDiskFull);
+  CHECK((*log)->last_sequence() > 0);
+  CHECK((*log)->PrepareSegment().code() == StatusCode::kDiskFull);
+  CHECK(*files.FreeBytes(dir.path()) >= kReserved);
+
+  while (append(true).ok()) continue;
+  CHECK(*files.FreeBytes(dir.path()) < kReserved / 2);
+}
+
 TEST_CASE("A failed call during an append leaves the log whole or dead, at every call",
           "[faults]") {
   for (const auto kind : {FaultFileSystem::kCreate, FaultFileSystem::kWrite, FaultFileSystem::kSync,
