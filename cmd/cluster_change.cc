@@ -16,7 +16,7 @@ struct Change {
   std::string verb;  // "decommission" or "remove"
   std::string id, address;
   uint64_t ring_epoch = 0;
-  JsonValue document;
+  std::string plan;  // see PlanText
 
   const char* noun() const { return verb == "remove" ? "removal" : "decommission"; }
 };
@@ -32,8 +32,7 @@ std::string Partitions(uint64_t count) {
 }
 
 // What moves where, and notes about it, a line each.
-std::string PlanText(const Change& change) {
-  const JsonValue& plan = change.document;
+std::string PlanText(const Change& change, const JsonValue& plan) {
   std::string text = StrCat("node ", change.address, " (", change.id, ") has copies of ",
                             Partitions(plan["partitions"].number()));
   if (plan["moves"].array().empty()) text += "; no copy has to be made elsewhere";
@@ -49,7 +48,7 @@ std::string PlanText(const Change& change) {
 }
 
 Result<Change> ParseChange(std::string verb, std::string_view document) {
-  auto json = net::ParseJson(document);
+  const auto json = net::ParseJson(document);
   if (!json.ok() || (*json)["node"]["id"].string().empty()) {
     return Status(StatusCode::kInternal, "the node's answer is not understood: it names no node");
   }
@@ -58,7 +57,7 @@ Result<Change> ParseChange(std::string verb, std::string_view document) {
                 Escaped((*json)["node"]["address"].string()),
                 (*json)["ring_epoch"].number(),
                 {}};
-  change.document = std::move(*json);
+  change.plan = PlanText(change, *json);
   return change;
 }
 
@@ -128,14 +127,10 @@ int RunChange(Context& context, const std::string& verb, const std::string& node
     return out.Fail({kExitServerError, "not_understood", change.status().message(), ""});
   }
   if (dry_run) {
-    out.Data(out.json() ? *document + "\n" : PlanText(*change));
+    out.Data(out.json() ? *document + "\n" : change->plan);
     return kExitDone;
   }
-  if (!out.json()) {
-    std::string plan = PlanText(*change);
-    plan.pop_back();
-    out.Note(plan);
-  }
+  if (!out.json()) out.Note(change->plan.substr(0, change->plan.size() - 1));
   context.client().LearnNodes();  // the node that answers may be the one that leaves
   return Follow(context, *change);
 }

@@ -29,7 +29,7 @@ std::string Figure(double value, int decimals) {
   std::snprintf(text, sizeof text, "%.*f", decimals, value);
   std::string figure = text;
   const size_t end = std::min(figure.find('.'), figure.size());
-  for (size_t at = end; at > 3; at -= 3) figure.insert(at - 3, ",");
+  for (size_t at = end; at > 3; at -= 3) figure.insert(at - 3, 1, ',');
   return figure;
 }
 
