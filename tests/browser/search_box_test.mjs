@@ -24,6 +24,7 @@ const example = begin => {
 };
 const folder = mkdtempSync(tmpdir() + '/trifecta-browser-');
 const site = http.createServer(serve);
+const wordWithTags = 'zzyzx <b>bold</b> &amp; plain';
 let browser, node, origin;
 
 // The widgets that the manual names: what their pages load, where one types, and where words appear.
@@ -96,6 +97,7 @@ before(async () => {
   const [, address] = await start(bin + '/trifectad', args, /ready on (127\.0\.0\.1:\d+)/);
   node = 'http://' + address;
   execFileSync(bin + '/trifecta', ['--node', address, '-q', 'load', file]);
+  execFileSync(bin + '/trifecta', ['--node', address, '-q', 'add', wordWithTags]);
   browser = await Browser.open();
 });
 
@@ -173,6 +175,12 @@ test('a typing error is corrected', async () => {
   }
 });
 
+test('a blank before the text, or two in a row, change nothing', async () => {
+  await browser.visit(origin + '/search_box.html');
+  await type(' web  ser');
+  await seesBestFor('web ser');
+});
+
 test('what nothing is like has no answers', async () => {
   await browser.visit(origin + '/search_box.html');
   await type('li');
@@ -197,11 +205,19 @@ test('an answer that comes late does not replace a newer one', async () => {
 });
 
 for (const [name, { opener, box, words }] of Object.entries(widgets)) {
+  const open = async () => {
+    await browser.visit(`${origin}/${encodeURIComponent(name)}`);
+    if (opener) await browser.click(opener);
+  };
+
+  test(`${name} shows a word as text, whatever is in it`, async () => {
+    await open();
+    await browser.type(box, 'zzyzx');
+    await until('the word', async () => (await seen(words))[0]?.startsWith('zzyzx'));
+    assert.deepEqual(await seen(words), [wordWithTags]);
+  });
+
   test(`${name} shows the same`, async () => {
-    const open = async () => {
-      await browser.visit(`${origin}/${encodeURIComponent(name)}`);
-      if (opener) await browser.click(opener);
-    };
     await open();
     for (const [typed, best] of [['datab', bestFor('datab')], ['ases', bestFor('databases')]]) {
       await browser.type(box, typed);
