@@ -92,8 +92,8 @@ class Monitoring(World):
     def test_every_query_of_the_dashboard_has_an_answer(self):
         with open(DASHBOARD, encoding="utf-8") as file:
             panels = json.load(file)["panels"]
-        # They have values only where there is TLS, after a checkpoint, or where requests fail.
-        may_be_empty = {"Certificates", "Since the last checkpoint", "Refused and failed"}
+        # They have values only where there is TLS, or where requests fail.
+        may_be_empty = {"Certificates", "Refused and failed"}
         for panel in panels:
             for target in panel.get("targets", []):
                 expression = target["expr"]

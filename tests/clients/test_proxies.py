@@ -1,7 +1,9 @@
 """The proxies of trifecta-clients(7), each with the configuration that stands there."""
 import csv
+import http.client
 import json
 import socket
+import time
 import unittest
 import urllib.parse
 
@@ -117,6 +119,35 @@ class Proxies(World):
         self.write("Caddyfile", example("Caddy"))
         self.start(["caddy", "run", "--config", "Caddyfile"], 80)
         self.check()
+
+
+class LostMachine(World):
+    """HAProxy as trifecta-cluster(7) has it, before three nodes."""
+
+    def test_a_search_on_its_way_to_a_machine_that_falls_silent_is_answered_by_another(self):
+        for name in ("db2", "db3"):
+            self.start(["trifectad", "--config", "/dev/null", "--data-dir", name,
+                        "--listen", name + ":8000", "--seeds", "db1:8000"])
+            self.run_ok(f"trifecta --node {name} health --wait 30s")
+        self.run_ok("trifecta add trial")
+        # Debian's defaults and a frontend, then the backend of the cluster.
+        self.write("haproxy.cfg", example("HAProxy").split("\nbackend ")[0] + "\n" +
+                   literals(section("trifecta-cluster.7", "A load balancer"))[0])
+        self.start(["haproxy", "-db", "-f", "haproxy.cfg"], 80)
+        client = http.client.HTTPConnection("127.0.0.1", timeout=60)
+        self.addCleanup(client.close)
+
+        def search_at_each_node():
+            for _ in range(6):
+                began = time.monotonic()
+                client.request("GET", "/search?q=tri")
+                self.assertEqual(client.getresponse().read(), b'{"results":["trial"]}')
+                self.assertLess(time.monotonic() - began, 10)
+
+        search_at_each_node()  # HAProxy keeps these connections
+        self.addCleanup(self.run_ok, "iptables --flush")
+        self.run_ok("iptables --append INPUT --destination 127.0.0.3 --jump DROP")
+        search_at_each_node()
 
 
 class UnknownName(World):
