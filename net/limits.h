@@ -55,6 +55,8 @@ inline constexpr int64_t kLoopBytesSpare = int64_t{16} * 1024 * 1024;
 // Connections that are not through their TLS handshake yet. Each takes some 50 KB, and 200 KB where
 // a client sends the longest messages that OpenSSL takes.
 inline constexpr size_t kHandshakesMax = 1'000;
+// So many more are for addresses that have hardly any under way: one that floods keeps nobody out.
+inline constexpr size_t kHandshakesSpare = 100;
 
 // After an answer to a request whose body was not read, input is read and dropped for this long and
 // this much before the connection is closed: closing at once would reset it, and the client might

@@ -207,6 +207,7 @@ std::vector<net::Route> ApiRoutes(const ApiContext& context) {
 std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) {
   constexpr size_t kRoom = 128;  // for this line, and for those that the server adds
   std::string lines = context.site.CorsHeaders(head);
+  lines += SiteRules::EmbeddingHeaders(head);
   if (const net::NodeId cluster = ClusterOf(context); !cluster.is_zero()) {
     lines.reserve(lines.size() + kRoom);
     lines.append("\r\nTrifecta-Cluster: ").append(cluster.ToString());

@@ -62,8 +62,9 @@ bool SiteRules::IsForeignPage(const net::HttpHead& head) const {
   if (site == "same-origin") return false;
   const std::string_view origin = head.Header("origin");
   if (AllowsOrigin(origin)) return false;
-  if (!origin.empty()) return !net::SameOrigin(origin, head.host);
-  return site == "same-site" || site == "cross-site";
+  // Also where the origin has this node's name: behind a proxy its scheme may be another one.
+  if (site == "same-site" || site == "cross-site") return true;
+  return !origin.empty() && !net::SameOrigin(origin, head.host);
 }
 
 bool SiteRules::IsReadByForeignPage(const net::HttpHead& head) const {
@@ -75,6 +76,12 @@ bool SiteRules::IsFromBrowser(const net::HttpHead& head) {
     return net::EqualsIgnoringCase(header.first, "origin") ||
            net::EqualsIgnoringCase(header.first.substr(0, 10), "sec-fetch-");
   });
+}
+
+// Programs are spared these bytes. No page can change the User-Agent of what it embeds.
+std::string_view SiteRules::EmbeddingHeaders(const net::HttpHead& head) {
+  if (!head.Header("user-agent").starts_with("Mozilla/")) return {};
+  return "\r\nCross-Origin-Resource-Policy: same-origin\r\nX-Frame-Options: DENY";
 }
 
 std::string SiteRules::CorsHeaders(const net::HttpHead& head) const {

@@ -38,7 +38,12 @@ class SiteRules {
   // Whether a browser sent it, for whichever page.
   static bool IsFromBrowser(const net::HttpHead& head);
 
-  // The header lines, each with CR LF in front of it, that let pages of allowed origins read the
+  // The header lines, each with CR LF in front of it, by which a browser keeps the answer from a
+  // page that embeds it. Over plain HTTP browsers say which page asks only to loopback addresses,
+  // so that IsReadByForeignPage cannot tell.
+  static std::string_view EmbeddingHeaders(const net::HttpHead& head);
+
+  // The header lines of that form that let pages of allowed origins read the
   // answer, and after OPTIONS send the request.
   std::string CorsHeaders(const net::HttpHead& head) const;
 

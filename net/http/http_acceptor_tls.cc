@@ -18,6 +18,8 @@ constexpr milliseconds kRefusalInterval{60'000};
 constexpr milliseconds kRefusalPause{1'000};
 // Between two sweeps: a search through 20,000 connections takes up to 5 ms.
 constexpr size_t kVainSearchesMax = 8;
+// Another node begins so many at once: one for each of its connections.
+constexpr size_t kFewHandshakes = 8;
 
 }  // namespace
 
@@ -54,11 +56,16 @@ bool HttpAcceptor::MayHandshake(const ServerConnection& newcomer) {
     return false;
   const auto now = Clock::now();
   std::vector<WaitingConnection> waiting;
+  size_t own = 0;
   for (const auto& connection : connections_) {
+    if (!connection->handshaking) continue;
+    own += connection->address() == newcomer.address();
     const auto wait =
         WaitOf(connection.get(), now, options_.idle_timeout, options_.handshake_timeout);
     if (wait && connection->handshaking) waiting.push_back(*wait);
   }
+  // Handshakes that wait for a worker cannot make room.
+  if (own < kFewHandshakes && handshakes_ < kHandshakesMax + kHandshakesSpare) return true;
   const auto chosen = ChooseHandshakes(std::move(waiting), client);
   Evict(chosen, "too many TLS handshakes");
   if (chosen.empty()) waiting_clients_.insert(client);
@@ -80,7 +87,7 @@ void HttpAcceptor::Handshake(ServerConnection* connection) {
 }
 
 void HttpAcceptor::EndHandshake(ServerConnection* connection) {
-  if (!std::exchange(connection->handshaking, false)) return;
+  if (!connection->handshaking.exchange(false)) return;
   handshakes_.fetch_sub(1, std::memory_order_relaxed);
 }
 

@@ -256,7 +256,7 @@ void HttpServer::Impl::OnPlainText(ServerConnection* connection) {
 }
 
 void HttpServer::Impl::OnHandshake(ServerConnection* connection) {
-  if (!handshake_->Push(connection)) acceptor_->Close(connection, true);
+  if (!handshake_->PushInTurn(connection)) acceptor_->Close(connection, true);
 }
 
 void HttpServer::Impl::OnInputTimeout(ServerConnection* connection) {
@@ -293,7 +293,8 @@ void HttpServer::Impl::Dispatch(ServerConnection* connection) {
   WorkerLane* const lane = LaneFor(*request.route);
   if (request.route->is_quick && request.route->is_quick(request.body)) {
     if (lane->Enter()) return Respond(lane, connection, false);
-  } else if (lane->Push(connection, request.gives_way)) {
+  } else if (lane == health_.get() ? lane->PushInTurn(connection, request.gives_way)
+                                   : lane->Push(connection, request.gives_way)) {
     return;
   }
   Response refusal =

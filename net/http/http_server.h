@@ -64,8 +64,9 @@ struct HttpServerOptions {
   std::string host = "127.0.0.1";  // an address or a name; "0.0.0.0" and "::" listen everywhere
   uint16_t port = 0;               // 0: the system chooses, see HttpServer::port()
 
-  // Metrics are small, so one thread more than the one that may be busy is enough.
-  LaneOptions health{2, 256};
+  // Metrics are small, so one thread more than the one that may be busy is enough. One address gets
+  // half of the places.
+  LaneOptions health{2, 512};
   // Peers are other machines, or share this one's cores with us: looking would cost a round trip 60
   // us of processor time, and not shorten it (2 cores, loopback).
   LaneOptions peer{16, 1024, std::chrono::microseconds(0)};
@@ -91,8 +92,8 @@ struct HttpServerOptions {
   std::function<TlsContextPtr()> tls = nullptr;
   std::chrono::milliseconds handshake_timeout{10'000};  // from the connection to its first request
   // Handshakes take up to a millisecond of processor time each: a flood of them must delay neither
-  // the event loop nor requests.
-  LaneOptions handshake{2, 1024, std::chrono::microseconds(0)};
+  // the event loop nor requests. Half of the places are enough for kHandshakesMax of one address.
+  LaneOptions handshake{2, 2048, std::chrono::microseconds(0)};
 
   // Asked, as Route::admit is, about requests that no route takes. Empty: whoever asks is told
   // which paths and methods there are.

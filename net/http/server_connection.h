@@ -5,6 +5,7 @@
 // belongs to the owner.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -96,8 +97,9 @@ struct ServerConnection final : ClientLink {
   const StallWatch* stalls = nullptr;  // of the loop
   bool watched = false;                // epoll knows it
   TimePoint input_deadline{};          // for the rest of the handshake or request that has begun
-  bool handshaking = false;            // it is not through the TLS handshake that it has begun
-  bool deferred = false;               // it may not begin one yet: the next sweep looks again
+  // It is not through the TLS handshake that it has begun. The loop may read this at any time.
+  std::atomic<bool> handshaking = false;
+  bool deferred = false;  // it may not begin one yet: the next sweep looks again
   PendingRequest request;
 
   // Where a client has closed its end this long after its request, it does not read any more.

@@ -2,8 +2,11 @@
 
 #include <pthread.h>
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
+
+#include "net/http/server_connection.h"
 
 namespace trifecta::net {
 namespace {
@@ -46,6 +49,15 @@ bool WorkerLane::Push(ServerConnection* connection, bool gives_way) {
   }
   Wake(wanted);
   return true;
+}
+
+bool WorkerLane::PushInTurn(ServerConnection* connection, bool gives_way) {
+  {
+    MutexLock lock(&mutex_);
+    const auto same = std::ranges::count(queue_, connection->address(), &ServerConnection::address);
+    gives_way |= static_cast<size_t>(same) >= kTurnsOfClient;
+  }
+  return Push(connection, gives_way);
 }
 
 bool WorkerLane::Enter() {

@@ -13,7 +13,8 @@
 //
 // Who sends many requests at once on each connection waits behind all others, and leaves them half
 // of the places: 1,500 connections with dozens of costly searches each kept everybody else waiting
-// for 10 s, and their sender need not even stay awake.
+// for 10 s, and their sender need not even stay awake. In lanes that anybody may use, so does an
+// address that has several requests waiting already.
 #pragma once
 
 #include <atomic>
@@ -35,6 +36,9 @@ class WorkerLane {
  public:
   using Work = std::function<void(WorkerLane*, ServerConnection*)>;
 
+  // Another client waits for so many requests of one that floods: 12 ms for the dearest handshakes.
+  static constexpr size_t kTurnsOfClient = 4;
+
   // `name`: of the threads, at most 10 characters; `queue`: how many may wait while all `workers`
   // are busy. `work` is called by many threads at once. `look`: how long the thread that has
   // answered the last request looks for the next before it sleeps; 0: not at all.
@@ -48,6 +52,8 @@ class WorkerLane {
   // False, and nothing done, when the lane is full. `gives_way`: the request had come before the
   // one ahead of it on its connection was answered. Any thread.
   bool Push(ServerConnection* connection, bool gives_way = false);
+  // The same where anybody may ask: it gives way where kTurnsOfClient of its address wait.
+  bool PushInTurn(ServerConnection* connection, bool gives_way = false);
   // Counts a request that the calling thread answers itself, or hands to Queue. False, and nothing
   // done, when the lane is full.
   bool Enter();

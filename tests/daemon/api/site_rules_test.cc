@@ -95,6 +95,7 @@ TEST_CASE("A web page of another origin may neither read nor write, one of this 
                             {{"origin", "null"}},
                             {{"origin", "http://localhost:8080"}},
                             {{"origin", "http://localhost:8080"}, {"sec-fetch-site", "same-site"}},
+                            {{"origin", "http://localhost:8000"}, {"sec-fetch-site", "cross-site"}},
                             {{"sec-fetch-site", "cross-site"}}}) {
     CHECK(ProblemOf(add(foreign)) == "403 foreign_origin");
   }
@@ -126,6 +127,13 @@ TEST_CASE(
   const Headers link = {{"sec-fetch-site", "cross-site"}, {"sec-fetch-dest", "document"}};
   CHECK(get("/api/v1/words/secret", link) == 200);
   CHECK(get("/version", {{"sec-fetch-site", "cross-site"}}) == 200);
+}
+
+TEST_CASE("A browser is told to let no page embed an answer, also where it names no page") {
+  Api api;
+  CHECK(daemon::AnswerHeaders(api.context, HeadWith({{"User-Agent", "Mozilla/5.0 (X11)"}})) ==
+        "\r\nCross-Origin-Resource-Policy: same-origin\r\nX-Frame-Options: DENY");
+  CHECK(daemon::AnswerHeaders(api.context, HeadWith({{"User-Agent", "curl/7.88.1"}})).empty());
 }
 
 TEST_CASE("Pages of an allowed origin may write, and read the answers") {

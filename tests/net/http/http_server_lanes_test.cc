@@ -28,7 +28,7 @@ TEST_CASE("idle and half-sent requests hold nobody up") {
 TEST_CASE("connections wait in the backlog until the server serves") {
   Gate gate;
   HttpServerOptions options = QuietOptions();
-  options.health = {1, 200};
+  options.health = {1, 400};  // half of them are for one address
   auto server = HttpServer::Listen(options, CommonRoutes(&gate));
   REQUIRE(server.ok());
   std::vector<RawClient> clients;

@@ -62,6 +62,24 @@ TEST_CASE("who sends many requests at once leaves others half of the places, and
   CHECK(done == std::vector<ServerConnection*>{&patient, &patient, &eager, &eager, &eager});
 }
 
+TEST_CASE("an address that floods a lane for anybody leaves places to others, who go before it") {
+  ServerConnection flood, probe;
+  flood.remote = "10.0.0.66:40000";
+  probe.remote = "10.0.0.1:40000";
+  std::vector<ServerConnection*> done;  // by the one worker
+  WorkerLane lane("test", 1, 100, std::chrono::microseconds(100),
+                  [&](WorkerLane* self, ServerConnection* connection) {
+                    done.push_back(connection);
+                    self->Done();
+                  });
+  while (lane.PushInTurn(&flood)) continue;
+  CHECK(lane.load().waiting == 51);
+  REQUIRE(lane.PushInTurn(&probe));
+  lane.Start();
+  lane.Stop();
+  CHECK(done.at(WorkerLane::kTurnsOfClient) == &probe);
+}
+
 TEST_CASE("a lane works off its queue before it stops") {
   std::atomic<int> done{0};
   ServerConnection connection;
