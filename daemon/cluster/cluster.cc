@@ -212,6 +212,7 @@ void Cluster::OnOlderCopy(const net::Ring& ring) {
   const Status skipped = parts_.clock->SkipAhead(RandomSeed());
   if (!skipped.ok()) return parts_.on_failure(skipped);
   if (ring.replication_factor == 1) {
+    lacks_words_ = true;
     return parts_.logger->Warning(
         "no other node has copies of the words of this one: what it had stored since is lost");
   }
@@ -256,7 +257,8 @@ void Cluster::OnView(const ViewPtr& view) {
     transport_->SetCluster(view->ring->cluster_id);
   }
   if (member_ == nullptr) {
-    const NodeParts node{transport_.get(), protocol_.get(), &gate_, hints_.get(), runner_.get()};
+    const NodeParts node{transport_.get(), protocol_.get(), &gate_,
+                         hints_.get(),     runner_.get(),   &lacks_words_};
     member_ = std::make_unique<RingMember>(parts_, node, *view);
   }
   // A deletion stamped below the horizon would be forgotten before all owners have had it.

@@ -83,6 +83,7 @@ class Cluster {
   bool giving_ = false;                  // former_ has not ended
   net::Address yields_to_;               // empty: to nobody
   std::atomic<bool> ready_ = false;
+  std::atomic<bool> lacks_words_ = false;  // see NodeParts
   bool stopped_ = false;
 };
 

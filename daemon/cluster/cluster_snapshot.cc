@@ -92,13 +92,14 @@ std::string NodesThat(const ClusterSnapshot& cluster, const Concerns& concerns) 
 
 // Those that are to get copies and take no writes.
 std::string NodesWithoutRoom(const ClusterSnapshot& cluster) {
-  return NodesThat(cluster, [&cluster](const NodeSnapshot& node) {
+  const net::Ring& ring = *cluster.ring;
+  return NodesThat(cluster, [&ring](const NodeSnapshot& node) {
     return node.status && !node.status->writes &&
-           std::any_of(cluster.ring->partitions.begin(), cluster.ring->partitions.end(),
-                       [&node](const Partition& one) {
-                         return IsToMove(one) && net::Contains(one.targets, node.member.number) &&
-                                !net::Contains(one.owners, node.member.number);
-                       });
+           std::ranges::any_of(ring.partitions, [&](const Partition& one) {
+             return IsToMove(one) &&
+                    net::Fetches(one, node.member.number, net::QuorumsOf(ring, one.owners.size()),
+                                 net::QuorumsOf(ring, one.targets.size()));
+           });
   });
 }
 
@@ -305,7 +306,7 @@ std::string OperationNote(const ClusterSnapshot& cluster) {
   const bool recovers = ring.change->kind == net::RingChangeKind::kRecover;
   std::string note =
       StrCat(recovers              ? "copies are made anew after nodes were lost"
-             : net::EvensOut(ring) ? "copies are spread evenly"
+             : net::EvensOut(ring) ? "copies are being spread evenly"
              : member == nullptr   ? "the number of copies changes"
                                  : StrCat("node ", member->address, " ", Doing(ring.change->kind)),
              ": ", PartitionsToMove(ring), " of ", ring.partitions.size(),

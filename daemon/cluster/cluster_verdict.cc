@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "net/ring/preference.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -75,7 +76,9 @@ std::string StepForEmptied(const ClusterSnapshot& cluster, const ClusterHealth& 
   }
   return StrCat("trifectad runs on ", Enumerated(emptied),
                 ", but with an empty data folder: restart it there with the folder that it had",
-                start, "; where such a folder is lost for good, 'trifecta cluster recover'");
+                start,
+                "; where such a folder is lost for good, stop trifectad there and run 'trifecta "
+                "cluster recover'");
 }
 
 // What to do where the nodes at `down`, one or more, do not run.
@@ -83,7 +86,12 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
                         std::vector<std::string> down) {
   const net::Ring& ring = *cluster.ring;
   const size_t left = cluster.nodes.size() - down.size();
-  const bool minority = left <= down.size() || !health.reads;
+  size_t votes = 0, votes_left = 0;  // a node that joins has none
+  for (const NodeSnapshot& node : cluster.nodes) {
+    votes += net::Votes(node.member);
+    votes_left += net::Votes(node.member) && std::ranges::count(down, node.member.address) == 0;
+  }
+  const bool minority = votes_left < net::Majority(votes) || !health.reads;
   const net::Member* replaced = ring.Find(ring.to_replace);
   if (!minority && replaced != nullptr && std::erase(down, replaced->address) > 0) {
     // An operator has given that one up: no advice may undo this.
@@ -91,7 +99,8 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
                   replaced->address, down.empty() ? "" : "; start trifectad on ", Enumerated(down));
   }
   const bool one = down.size() == 1;
-  const std::string node = one ? down[0] : "NODE";
+  // An address that two members have names neither.
+  const std::string node = one && NodesAt(cluster, down[0]).size() == 1 ? down[0] : "NODE";
   const std::string step = StrCat("start trifectad on ", Enumerated(down), "; where ",
                                   one ? "that" : "a", " machine is gone for good, ");
   if (minority) {

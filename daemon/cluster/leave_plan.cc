@@ -125,10 +125,18 @@ Status CheckDecommission(const ClusterSnapshot& cluster, const NodeSnapshot& nod
   }
   TRIFECTA_RETURN_IF_ERROR(CheckOthers(cluster, node));
   const ClusterHealth health = HealthOf(cluster);
-  if (health.reads && health.writes) return Status::Ok();
-  return Refused(
-      "some words cannot be read or written now: 'trifecta cluster-status' says what to mend "
-      "first");
+  if (!health.reads || !health.writes) {
+    return Refused(
+        "some words cannot be read or written now: 'trifecta cluster-status' says what to mend "
+        "first");
+  }
+  // The leave would wait for it, and with fewer nodes so might every write.
+  for (const NodeSnapshot& other : cluster.nodes) {
+    if (other.member.id == node.member.id || !other.status || other.status->writes) continue;
+    return Refused(StrCat("the disk of node ", other.member.address,
+                          " is full, and copies may have to be made there: make room first"));
+  }
+  return Status::Ok();
 }
 
 Status CheckRemove(const ClusterSnapshot& cluster, const NodeSnapshot& node) {

@@ -333,7 +333,7 @@ void Maintenance::FetchLost(const std::vector<WordRange>& lost) {
       parts_.lost->Replace(silent_about, rebuild_.StillLost(*parts_.gate->view(), *silent_about));
     }
     if (!exchange->status().ok()) {
-      TellOnce(StrCat("cannot fetch lost words from node ", exchange->peer(),
+      TellOnce(StrCat("cannot fetch lost words from node ", view->Find(exchange->peer())->address,
                       " yet: ", exchange->status().message()));
     }
   }

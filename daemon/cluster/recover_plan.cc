@@ -1,6 +1,7 @@
 #include "daemon/cluster/recover_plan.h"
 
 #include <algorithm>
+#include <span>
 
 #include "net/ring/preference.h"
 #include "storage/base/text.h"
@@ -14,19 +15,22 @@ Status NoRecovery(std::string text) { return {StatusCode::kAlreadyInUse, std::mo
 
 RecoverPlan PlanRecover(const ClusterSnapshot& cluster) {
   RecoverPlan plan;
+  // A survivor that is still fetching what it has lost may have less than it has acknowledged.
+  std::vector<net::NodeNumber> left, whole;
   for (const NodeSnapshot& node : cluster.nodes) {
     (node.answers() ? plan.survivors : plan.lost).push_back(node.member);
+    if (!node.answers()) continue;
+    left.push_back(node.member.number);
+    if (!node.status || node.status->reads) whole.push_back(node.member.number);
   }
-  const auto count = [&plan](const std::vector<net::NodeNumber>& nodes) {
-    return static_cast<size_t>(
-        std::count_if(plan.survivors.begin(), plan.survivors.end(),
-                      [&](const net::Member& one) { return net::Contains(nodes, one.number); }));
+  const auto count = [](std::span<const net::NodeNumber> nodes, const auto& among) {
+    return static_cast<size_t>(std::ranges::count_if(
+        nodes, [&among](net::NodeNumber node) { return net::Contains(among, node); }));
   };
   for (const net::Partition& partition : cluster.ring->partitions) {
-    const net::OwnerSets owners = net::OwnersFor(partition);
-    const size_t readable = count({owners.read.begin(), owners.read.end()});
-    if (readable >= net::QuorumsOf(*cluster.ring, owners.read.size()).reads) continue;
-    const bool gone = count(partition.owners) + count(partition.targets) == 0;
+    const std::span<const net::NodeNumber> read = net::OwnersFor(partition).read;
+    if (count(read, whole) >= net::QuorumsOf(*cluster.ring, read.size()).reads) continue;
+    const bool gone = count(partition.owners, left) + count(partition.targets, left) == 0;
     ++(gone ? plan.partitions_lost : plan.partitions_incomplete);
   }
   return plan;

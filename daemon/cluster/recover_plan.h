@@ -16,8 +16,8 @@ struct RecoverPlan {
   std::vector<net::Member> lost;       // all others
   // Partitions of which no survivor has a copy: their words are lost.
   size_t partitions_lost = 0;
-  // Partitions of which fewer survivors have a copy than a read asks: of what was written last,
-  // something may be on the lost nodes alone.
+  // Partitions of which fewer survivors have a whole copy than a read asks: of what was written
+  // last, something may be on the lost nodes alone.
   size_t partitions_incomplete = 0;
 };
 

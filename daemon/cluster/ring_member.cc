@@ -151,7 +151,7 @@ replication::StatusReply RingMember::OwnReply() const {
   status.hints = node_.hints->hints();
   status.ring_epoch = node_.gate->view()->ring->epoch;
   status.streams_left = maintenance_.streams_left();
-  if (maintenance_.may_lack_words() && status.reads && status.writes) {
+  if ((maintenance_.may_lack_words() || *node_.lacks_words) && status.reads && status.writes) {
     status.message =
         "words may be gone for good, since all nodes with copies of them had lost some: restore a "
         "backup with 'trifecta restore --merge', or load them again, then restart this node";

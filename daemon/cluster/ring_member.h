@@ -33,6 +33,8 @@ struct NodeParts {
   RingGate* gate = nullptr;
   replication::HintStore* hints = nullptr;
   OperationRunner* runner = nullptr;
+  // The data folder is an older copy, and no other node has copies of its words.
+  const std::atomic<bool>* lacks_words = nullptr;
 };
 
 // Any thread may call any method but the constructor, OnView and Stop.

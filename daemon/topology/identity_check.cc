@@ -48,7 +48,7 @@ void IdentityCheck::OnRefused(const Address& place) {
   const auto found = places_.find(place);
   if (found == places_.end()) return;
   found->second = true;
-  empty_.insert(place);
+  cleared_.insert(place);
 }
 
 void IdentityCheck::OnReply(const NodeId& from, const TopologyMessage& reply, uint64_t incarnation,
@@ -62,15 +62,18 @@ void IdentityCheck::OnReply(const NodeId& from, const TopologyMessage& reply, ui
     }
     return;
   }
-  if (const auto found = places_.find(reply.asked); found != places_.end()) found->second = true;
-  empty_.erase(reply.asked);
+  if (const auto found = places_.find(reply.asked); found != places_.end()) {
+    found->second = true;
+    // A router may lead the question back here, and the members' messages to the other process.
+    if (from != options_.self) cleared_.insert(reply.asked);
+  }
   silent_.erase(from);
   if (reply.incarnation != 0 && reply.cluster == cluster_) silent_.clear();
   if (silent_.empty() && !moved_ && from != options_.self) {
     ends_ = std::min(ends_, began_ + options_.interval);
   }
   if (reply.elsewhere.empty() || reply.elsewhere == options_.address ||
-      empty_.contains(reply.elsewhere)) {
+      cleared_.contains(reply.elsewhere)) {
     return;
   }
   if (places_.emplace(reply.elsewhere, false).second) ask_due_ = now;

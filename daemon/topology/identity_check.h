@@ -8,8 +8,8 @@
 // "I am this node" by another process, told from this one by a random number, or the word of a
 // member that has heard the id from elsewhere since the question was put. Silence does not, since a
 // disk may have been moved to a new machine, and neither does an answer of this process itself,
-// which a router may lead back. Nor does a member's word where nobody listens any more: one that
-// stood still reads only now what a process has sent before it was killed.
+// which a router may lead back. Nor does a member's word about a place where nobody listens any
+// more, or another node: the member may have read late what a process sent before it was killed.
 //
 // A node that starts where it was before is hardly a copy, and is needed: it waits for the answer
 // of one member that takes part in the cluster, and for those of the others only an interval.
@@ -75,7 +75,7 @@ class IdentityCheck {
   Millis ask_due_;
   Millis ticked_ = 0;
   std::map<Address, bool> places_;  // true: it is known who listens there, or that nobody does
-  std::set<Address> empty_;         // of these: nobody did when last asked
+  std::set<Address> cleared_;       // of these: nobody did when last asked, or another node
   const NodeId cluster_;
   std::set<NodeId> silent_;  // members, until one answers that takes part
   Address found_;            // where the other process is

@@ -35,7 +35,7 @@ MemberMoves::MemberMoves(Parts parts)
       driver_(kPatienceIntervals * parts_.options->interval),
       shaper_(parts_.options->shape) {}
 
-bool MemberMoves::OnRing(net::RingPtr ring) {
+void MemberMoves::OnRing(net::RingPtr ring) {
   ring_ = std::move(ring);
   own_ = ring_->Find(parts_.options->self);
   if (own_ != nullptr && own_->state == MemberState::kLeft) own_ = nullptr;
@@ -47,11 +47,10 @@ bool MemberMoves::OnRing(net::RingPtr ring) {
   driver_.OnRing(ring_);
   shaper_.OnRing(ring_);
   const net::Epoch session = ring_->change ? ring_->change->session : 0;
-  if (std::exchange(session_, session) == session) return false;
+  if (std::exchange(session_, session) == session) return;
   streamed_.clear();
   giving_up_ = false;
   unheard_since_.reset();
-  return true;
 }
 
 void MemberMoves::RingInUse(net::Epoch epoch, Millis now) {
@@ -178,7 +177,7 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
   return StrCat(gone.size(), " of ", voters.size(),
                 " members are gone, and a majority has to agree to let this node in. Where their "
                 "data folders are still there, start trifectad with them; where these are lost for "
-                "good, run 'trifecta cluster recover --node ",
+                "good, stop this node and run 'trifecta cluster recover --node ",
                 parts_.options->address, "'. Gone: ", named, gone.size() > kNamed ? ", ..." : "");
 }
 

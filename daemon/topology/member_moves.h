@@ -54,8 +54,8 @@ class MemberMoves {
   };
   explicit MemberMoves(Parts parts);
 
-  // A later ring is in force. True when with it another change began, or one ended.
-  bool OnRing(net::RingPtr ring);
+  // A later ring is in force.
+  void OnRing(net::RingPtr ring);
   // No request that began under an older ring than that of `epoch` runs here any more.
   void RingInUse(net::Epoch epoch, Millis now);
   net::Epoch in_use() const { return in_use_; }

@@ -307,7 +307,8 @@ std::string RingChangeDriver::Describe() const {
       text += "is removed";
       break;
     case net::RingChangeKind::kBalance:
-      text = net::EvensOut(*ring_) ? "copies are spread evenly" : "the number of copies changes";
+      text =
+          net::EvensOut(*ring_) ? "copies are being spread evenly" : "the number of copies changes";
       break;
     case net::RingChangeKind::kRecover:
       text = "copies are made anew after nodes were lost";

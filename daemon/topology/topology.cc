@@ -143,6 +143,7 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
       HearOfCluster(from, *message, now);
       HearOfRing(from, *message, now);
       CompareMark(from, *message);
+      CompareHistory(from, *message);
       if (identity_) identity_->OnReply(from, *message, detector_.self().incarnation, now);
       return;
     case TopologyKind::kJoin:
@@ -204,12 +205,12 @@ void Topology::AnswerHello(const NodeId& from, const TopologyMessage& hello, Mil
   reply.incarnation = detector_.self().incarnation;
   reply.stops = detector_.self().liveness == net::Liveness::kLeft;
   reply.mark = marks_.Of(from);
+  reply.stranger = register_.ring() && register_.ring()->Find(from) == nullptr;
   const net::KnownNode* known = members().Find(from);
   if (known != nullptr && from != options_.self && net::IsLive(known->record.liveness) &&
       known->record.address != hello.address) {
     reply.elsewhere = known->record.address;
-    reply.heard_ago =
-        known->heard_at == 0 ? net::kGoneMax : detector_.CorrectedTime(now) - known->heard_at;
+    reply.heard_ago = detector_.SentAgo(*known, now);
   }
   // A node of another cluster takes only what is for whoever listens there.
   const bool foreign = !hello.cluster.is_zero() && hello.cluster != cluster();
@@ -251,7 +252,7 @@ void Topology::OnPersisted(std::string_view name, uint64_t token, Millis now) {
 // Time --------------------------------------------------------------------------------------------
 
 void Topology::Tick(Millis now) {
-  hopeful_ = now < hopeful_until_;
+  if (now >= hopeful_until_) hoped_for_.clear();
   if (detector_started_) detector_.Tick(now);
   if (ring_ || joining_) {
     register_.Tick(now);
@@ -405,10 +406,10 @@ void Topology::TakeRing(Millis now) {
                                          " of the nodes' protocol from now on, and "
                                          "takes no node that cannot"));
   }
-  ring_ = register_.ring();
+  const net::RingPtr before = std::exchange(ring_, register_.ring());
   ring_awaited_until_ = 0;
   joining_.reset();
-  const bool other_change = moves_.OnRing(ring_);
+  moves_.OnRing(ring_);
   others_.OnRing(*ring_);
   for (const auto& [member, hello] : std::exchange(early_hellos_, {})) {
     others_.OnHello(member, hello);
@@ -434,8 +435,11 @@ void Topology::TakeRing(Millis now) {
   detector_.SetAdmitted(std::move(admitted));
   detector_.SetSeeds(std::move(addresses));
 
-  if (first || other_change) {
-    hopeful_ = true;
+  // Not for all with each change: one that has been silent since this node started would be given
+  // copies, and left out again, without end.
+  for (const Member& member : ring_->members) {
+    if (!first && before->Find(member.number) != nullptr) continue;
+    hoped_for_.insert(member.id);
     hopeful_until_ = now + kHopefulIntervals * options_.interval;
     view_due_ = std::min(view_due_, hopeful_until_);
   }

@@ -22,6 +22,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -153,6 +154,7 @@ class Topology {
   void WarnOfAddress(const NodeId& from, const TopologyMessage& hello);
   void HearOfRing(const NodeId& from, const TopologyMessage& hello, Millis now);
   void HearOfCluster(const NodeId& from, const TopologyMessage& hello, Millis now);
+  void CompareHistory(const NodeId& from, const TopologyMessage& reply);
   void AskAbsent(Millis now);
   void CompareMark(const NodeId& from, const TopologyMessage& reply);
   void WarnOfMark(const net::NodeRecord& node, Millis now);
@@ -197,6 +199,7 @@ class Topology {
   Millis ring_awaited_until_ = 0;  // not 0: somebody has a later one than checked_ring_
   // The last hello of each member before this node took part: it may tell of another cluster.
   std::map<NodeId, TopologyMessage> early_hellos_;
+  std::set<NodeId> estranged_;  // members whose rings, as late as this node's, never had it
   OtherClusters others_;
   MemberMoves moves_;
 
@@ -226,9 +229,9 @@ class Topology {
   bool was_leaving_ = false;  // as one that hands over, by a ring that was in force here
   bool over_ = false;         // fatal, left, or yielding: nothing is done any more
 
-  // Members that nothing is known of yet count as live until then.
+  // Members that are new to this node count as live until then, while nothing is known of them.
+  std::set<NodeId> hoped_for_;
   Millis hopeful_until_ = 0;
-  bool hopeful_ = false;
   Millis beat_due_ = 0;
   Millis view_due_ = 0;
   Millis pull_allowed_at_ = 0;

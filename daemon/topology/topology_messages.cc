@@ -124,6 +124,7 @@ std::string EncodeTopologyMessage(const TopologyMessage& message) {
       PutText(&bytes, message.elsewhere, net::kAddressBytesMax);
       PutVarint(&bytes, message.heard_ago);
       PutVarint(&bytes, message.mark);
+      PutFixed(&bytes, static_cast<uint8_t>(message.stranger));
       break;
     case TopologyKind::kJoin:
       PutText(&bytes, message.cluster_name, net::kClusterNameBytesMax);
@@ -205,6 +206,7 @@ Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
       message.elsewhere = from.Text(net::kAddressBytesMax);
       message.heard_ago = from.Number(net::kGoneMax);
       message.mark = from.Number(PeerMarks::kMarkMax);
+      message.stranger = from.Byte(0, 1) == 1;
       break;
     case TopologyKind::kJoin:
       message.cluster_name = from.Text(net::kClusterNameBytesMax);

@@ -78,6 +78,7 @@ struct TopologyMessage {
   // kHelloReply: how far the asker was on its disk when the sender last heard of it
   // (daemon/topology/peer_marks.h); 0 where it has not.
   uint64_t mark = 0;
+  bool stranger = false;  // kHelloReply: the sender has a ring, and the asker was never in it
 
   net::Zone zone;  // kJoin
 

@@ -1,12 +1,15 @@
 // What a Topology finds out before its node takes part: that no other process has its id, and that
 // its ring is the newest of the cluster. Its folder may be a copy, an old one, or from before the
 // node was away for long.
+#include <algorithm>
 #include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "daemon/topology/topology.h"
+#include "net/ring/preference.h"
+#include "net/ring/ring_proposal.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -92,6 +95,28 @@ void Topology::HearOfRing(const NodeId& from, const TopologyMessage& hello, Mill
     ask_of_ring_at_ = now + options_.interval / kAsksOfRing;
     others_.Ask(hello.address);
   }
+}
+
+// A ring keeps the ids of all that have voted in it. So one that lacks this node, and is no earlier
+// than its own, did not come of that: it is of old copies that have gone on by themselves. Where
+// those are the majority, this node would count their answers to questions about partitions that
+// they have never had. Only as it starts, as in HearOfRing.
+void Topology::CompareHistory(const NodeId& from, const TopologyMessage& reply) {
+  const net::RingPtr& ring = register_.ring();
+  if (ring_ || !ring || !reply.stranger || reply.cluster != ring->cluster_id ||
+      reply.epoch < ring->epoch) {
+    return;
+  }
+  const std::vector<NodeId> voters = net::VotersOf(*ring);
+  const auto votes = [&voters](const NodeId& node) { return std::ranges::count(voters, node) > 0; };
+  if (!votes(from) || !votes(options_.self)) return;
+  estranged_.insert(from);
+  if (estranged_.size() < net::Majority(voters.size())) return;
+  Fail(
+      "most members were put back to copies from before this node joined, and have gone on without "
+      "it. Its data folder may have words that they lack: 'trifecta check --words DIR' prints "
+      "them, "
+      "for 'trifecta load'. Then start this node with an empty folder");
 }
 
 // What a member says as this node starts may be that the cluster goes on without it. That counts

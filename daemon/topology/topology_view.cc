@@ -18,7 +18,7 @@ using net::MemberState;
 bool Topology::IsLive(const NodeId& node) const {
   if (node == options_.self) return true;
   const net::KnownNode* known = members().Find(node);
-  return known == nullptr ? hopeful_ : net::IsLive(known->record.liveness);
+  return known == nullptr ? hoped_for_.contains(node) : net::IsLive(known->record.liveness);
 }
 
 bool Topology::wants_knocks() const {

@@ -90,12 +90,20 @@ Millis FailureDetector::Begin(Millis now) {
   if (due != kNever && now - stalled_ > awaited + options_.stall_min) {
     const Millis late = now - stalled_ - awaited;
     stalled_ += late;
+    last_stall_ = awaited + late - called_at_;
+    last_stall_at_ = awaited;
     prober_.health()->Worsen(1);
     outbox_.Log(LogLevel::kWarning,
                 StrCat("this node did not run for ", late,
                        " ms; it waits for answers that much longer before it suspects others"));
   }
   return called_at_ = now - stalled_;
+}
+
+Millis FailureDetector::SentAgo(const KnownNode& node, Millis now) const {
+  if (node.heard_at == 0) return kGoneMax;
+  const bool waited = node.heard_at <= last_stall_at_ + options_.probe_interval;
+  return std::min(CorrectedTime(now) - node.heard_at + (waited ? last_stall_ : 0), kGoneMax);
 }
 
 void FailureDetector::Receive(const NodeId& from, std::string_view bytes, Millis now) {

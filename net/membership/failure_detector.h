@@ -124,6 +124,9 @@ class FailureDetector {
   const GossipRefusals& refusals() const { return refusals_; }
   // `now` as the times in members() are counted: without the stalls of this process.
   Millis CorrectedTime(Millis now) const { return now - stalled_; }
+  // How long ago `node` sent its last message to this one, at most; kGoneMax: it has sent none.
+  // What is read just after a stall of this process may have waited all through that.
+  Millis SentAgo(const KnownNode& node, Millis now) const;
 
  private:
   enum class Phase : uint8_t { kNew, kStarting, kRunning, kLeaving, kLeft };
@@ -160,7 +163,8 @@ class FailureDetector {
 
   Phase phase_ = Phase::kNew;
   // Times below are corrected for stalls.
-  Millis stalled_ = 0;  // what Begin took off so far
+  Millis stalled_ = 0;                         // what Begin took off so far
+  Millis last_stall_ = 0, last_stall_at_ = 0;  // how long it was, and when
   Millis called_at_ = 0;
   Millis gossip_due_ = kNever;
   Millis gossiped_at_ = 0;

@@ -80,6 +80,8 @@ class PeerHost {
   virtual void Retire(ConnectionPtr connection) = 0;
   virtual std::optional<Result<std::vector<SocketAddress>>> Resolve(const Endpoint& endpoint) = 0;
   virtual void ForgetName(const Endpoint& endpoint) = 0;
+  // Nobody can be reached at the address: what was refused there, under any id, is of the past.
+  virtual void ForgetRefusals(const Address& address) = 0;
 
  protected:
   ~PeerHost() = default;

@@ -100,7 +100,7 @@ void PeerChannel::ConnectFailed(const ConnectionPtr& connection, Status failure,
                                 PeerCallbacks* callbacks) {
   failure = Failure(StatusCode::kUnavailable, failure.message());
   peer_->backoff.Failed(failure, Clock::now());
-  peer_->refusal = 0;
+  if (connection->tls_problem().empty()) host_->ForgetRefusals(peer_->address.address);
   MutexLock lock(&mutex_);
   Remove(connection.get());
   if (connections_.empty()) FinishQueued(failure, callbacks);

@@ -68,6 +68,7 @@ class PeerTransport::Loop final : public PeerHost {
     return resolver_.Find(endpoint);
   }
   void ForgetName(const Endpoint& endpoint) override { resolver_.Forget(endpoint); }
+  void ForgetRefusals(const Address& address) override;
 
  private:
   using PeerPtr = std::shared_ptr<Peer>;
@@ -192,6 +193,16 @@ void PeerTransport::Loop::Submit(ItemClass item_class, const PeerAddress& to, Pe
     (*peer)->channels[static_cast<size_t>(item_class)].Submit(std::move(item), &callbacks);
   } else if (item.done) {
     callbacks.Add(std::move(item.done), peer.status());
+  }
+}
+
+// Nothing more may ever be sent under the id of a node that is gone, whose refusal would stay then.
+void PeerTransport::Loop::ForgetRefusals(const Address& address) {
+  MutexLock lock(&peers_mutex_);
+  for (const auto& [id, peers] : peers_) {
+    for (const PeerPtr& peer : peers) {
+      if (peer->refusal != 0 && peer->address.address == address) peer->refusal = 0;
+    }
   }
 }
 

@@ -236,8 +236,9 @@ std::string FaultCluster::MissingAt(size_t node, size_t members, uint64_t* epoch
     if (one["ring_epoch"].number() != *epoch) return name + "ring epochs differ";
     copies += one["words"].number();
   }
-  const uint64_t expected = status["words"].number() * std::min<uint64_t>(3, members);
-  if (status["copies"].number() != std::min<uint64_t>(3, members)) {
+  const uint64_t of_each = std::min<uint64_t>(status["replication_factor"].number(), members);
+  const uint64_t expected = status["words"].number() * of_each;
+  if (status["copies"].number() != of_each) {
     return StrCat(name, status["copies"].number(), " copies");
   }
   return copies == expected ? "" : StrCat(name, copies, " copies of words, not ", expected);

@@ -36,7 +36,7 @@ struct FaultClusterOptions {
   size_t nodes = 3;
   std::vector<std::string> flags;  // of all nodes
   // HOST:PORT at which the others reach a node, by node; where not given, its own address.
-  std::map<size_t, std::string> advertised;
+  std::map<size_t, std::string> advertised = {};
   std::chrono::milliseconds gossip_interval{100};
   std::chrono::milliseconds request_timeout{3'000};
 };

@@ -1,5 +1,6 @@
 // Which node a process is, and of which cluster: copied data folders, new disks, clusters that were
 // founded side by side.
+#include <algorithm>
 #include <array>
 #include <chrono>
 #include <filesystem>
@@ -7,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include "net/client/client.h"
 #include "net/client/http_client.h"
 #include "tests/faults/fault_cluster.h"
 #include "tests/support/catch.h"
@@ -31,6 +33,14 @@ bool Has(const FaultCluster& cluster, size_t node, const std::string& word) {
   return Await([&] { return Ask(cluster, node, "GET", word) == 200; });
 }
 
+// Starts a node that does not run with the folder beside its own, whose name ends in "-copy".
+void PutCopyBack(FaultCluster* cluster, size_t node) {
+  const std::string folder = cluster->data_folder(node);
+  std::filesystem::remove_all(folder);
+  std::filesystem::rename(folder + "-copy", folder);
+  cluster->Start(node);
+}
+
 TEST_CASE("a copied data folder does not take the place of the node that it is of",
           "[quick][identity]") {
   FaultCluster cluster({});
@@ -46,8 +56,7 @@ TEST_CASE("a data folder put back from an older copy does not count as having wh
           "[quick][identity]") {
   FaultCluster cluster({});
   cluster.StartAll();
-  const std::string folder = cluster.data_folder(2), copy = folder + "-copy";
-  test::CopyRunningFolder(folder, copy);
+  test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(2) + "-copy");
 
   // Node 2 is one of the two that acknowledge the word.
   cluster.Kill(0);
@@ -55,11 +64,9 @@ TEST_CASE("a data folder put back from an older copy does not count as having wh
   std::this_thread::sleep_for(
       std::chrono::seconds(3));  // until the others have heard how far it is
   cluster.Kill(2);
-  std::filesystem::remove_all(folder);
-  std::filesystem::rename(copy, folder);
 
   // By itself it would say that there is no such word.
-  cluster.Start(2);
+  PutCopyBack(&cluster, 2);
   const std::string own_copy_is_enough = "late?consistency=one";
   int status = 0;
   REQUIRE(Await([&] {
@@ -88,13 +95,10 @@ TEST_CASE("a node tells as it stops how far it is, so that an older copy is noti
           "[quick][identity]") {
   FaultCluster cluster({});
   cluster.StartAll();
-  const std::string folder = cluster.data_folder(2), copy = folder + "-copy";
-  test::CopyRunningFolder(folder, copy);
+  test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(2) + "-copy");
   REQUIRE(Ask(cluster, 1, "PUT", "late?consistency=all") == 200);
   CHECK(cluster.Stop(2) == 0);
-  std::filesystem::remove_all(folder);
-  std::filesystem::rename(copy, folder);
-  cluster.Start(2);
+  PutCopyBack(&cluster, 2);
   CHECK(Await([&] {
     return cluster.Log(2).find("the data folder of this node is an older copy") !=
            std::string::npos;
@@ -112,12 +116,7 @@ TEST_CASE("two of three data folders put back at once get from all others what t
   CHECK(Ask(cluster, 1, "PUT", "late") == 200);
   std::this_thread::sleep_for(std::chrono::seconds(3));  // until the third has heard of it
   for (const size_t node : {1, 2}) cluster.Kill(node);
-  for (const size_t node : {1, 2}) {
-    const std::string folder = cluster.data_folder(node);
-    std::filesystem::remove_all(folder);
-    std::filesystem::rename(folder + "-copy", folder);
-    cluster.Start(node);
-  }
+  for (const size_t node : {1, 2}) PutCopyBack(&cluster, node);
   CHECK(cluster.AwaitWhole().empty());
   for (const size_t node : {1, 2}) {
     CHECK(cluster.Log(node).find("is an older copy") != std::string::npos);
@@ -218,12 +217,7 @@ TEST_CASE("two old data folders that are a majority of their ring acknowledge no
   for (int i = 0; i < 50; ++i) add(static_cast<size_t>(i % 2));
   std::this_thread::sleep_for(std::chrono::seconds(2));  // until the others have heard of it
   for (const size_t node : {0, 1}) cluster.Kill(node);
-  for (const size_t node : {0, 1}) {
-    const std::string folder = cluster.data_folder(node);
-    std::filesystem::remove_all(folder);
-    std::filesystem::rename(folder + "-copy", folder);
-    cluster.Start(node);
-  }
+  for (const size_t node : {0, 1}) PutCopyBack(&cluster, node);
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   for (size_t i = 0; std::chrono::steady_clock::now() < end; ++i) {
     add(std::array<size_t, 5>{0, 1, 3, 4, 5}[i % 5]);
@@ -234,6 +228,63 @@ TEST_CASE("two old data folders that are a majority of their ring acknowledge no
   INFO(cluster.Logs());
   CHECK(missing == 0);
   CHECK(words.size() > 50);
+}
+
+TEST_CASE("a node ends whose cluster was put back to before its join, and has gone on without it",
+          "[quick][identity]") {
+  FaultCluster cluster({});
+  cluster.StartAll();
+  const auto join = [&cluster](size_t node) {
+    cluster.Start(node);
+    REQUIRE(cluster.AwaitReady(node));
+  };
+  for (const size_t node : {0, 1, 2}) {
+    test::CopyRunningFolder(cluster.data_folder(node), cluster.data_folder(node) + "-copy");
+  }
+  join(3);
+  cluster.KillAll();
+  for (const size_t node : {0, 1, 2}) PutCopyBack(&cluster, node);
+  join(4);
+  join(5);
+  cluster.Start(3);
+  CHECK(cluster.AwaitEnd(3) == 77);
+  CHECK(cluster.Log(3).find("copies from before this node joined") != std::string::npos);
+}
+
+TEST_CASE("with one copy of each word the status tells that a data folder was put back",
+          "[quick][identity]") {
+  FaultCluster cluster({.flags = {"--replication-factor", "1"}});
+  cluster.StartAll();
+  test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(2) + "-copy");
+  for (char first = 'a'; first <= 'z'; ++first) REQUIRE(Ask(cluster, 0, "PUT", {first}) == 200);
+  REQUIRE(cluster.Stop(2) == 0);
+  PutCopyBack(&cluster, 2);
+  CHECK(Await([&] {
+    const net::JsonValue status = cluster.Status(0);
+    return std::ranges::any_of(status["notes"].array(), [](const net::JsonValue& note) {
+      return note.string().find("words may be gone for good") != std::string_view::npos;
+    });
+  }));
+}
+
+TEST_CASE("a new disk gets its place though copies became fewer since all nodes were restarted",
+          "[quick][identity]") {
+  FaultCluster cluster({.nodes = 5, .flags = {"--replication-factor", "5"}});
+  cluster.StartAll();
+  CHECK(Ask(cluster, 1, "PUT", "old") == 200);
+  cluster.KillAll();
+  std::filesystem::remove_all(cluster.data_folder(4));
+  for (const size_t node : {0, 1, 2, 3}) cluster.Start(node);
+  net::ClientOptions options;
+  options.nodes = {cluster.endpoint(0)};
+  net::Client client(std::move(options));
+  REQUIRE(Await([&] {
+    return client.ChangeCluster("set", R"({"key":"replication_factor","value":3})").ok();
+  }));
+  cluster.Start(4);
+  REQUIRE(cluster.AwaitReady(4));
+  CHECK(cluster.AwaitWhole().empty());
+  CHECK(Has(cluster, 4, "old"));
 }
 
 TEST_CASE("a seed with a new disk that starts first founds nothing beside its cluster",

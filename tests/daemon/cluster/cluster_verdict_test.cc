@@ -56,15 +56,23 @@ TEST_CASE("nobody is told to start a node that runs, but has lost its data folde
         "degraded: 2 of 3 nodes without data; some words can be neither read nor written");
   CHECK(VerdictOn(cluster).next_step ==
         "trifectad runs on 10.0.0.2:8000, 10.0.0.3:8000, but with an empty data folder: restart it "
-        "there with the folder that it had; where such a folder is lost for good, 'trifecta "
-        "cluster recover'");
+        "there with the folder that it had; where such a folder is lost for good, stop "
+        "trifectad there and run 'trifecta cluster recover'");
 
   TakeDown(&cluster, 2);
   cluster.newcomers.pop_back();
   CHECK(VerdictOn(cluster).next_step ==
         "trifectad runs on 10.0.0.2:8000, but with an empty data folder: restart it there with the "
         "folder that it had; start trifectad on 10.0.0.3:8000; where such a folder is lost for "
-        "good, 'trifecta cluster recover'");
+        "good, stop trifectad there and run 'trifecta cluster recover'");
+}
+
+TEST_CASE("a node that was joining has no vote: to lose it costs no majority") {
+  ClusterSnapshot cluster =
+      SnapshotOf(*net::BeginJoin(RingOf(3, 3), {IdOf(3), AddressOf(3), "z3"}));
+  TakeDown(&cluster, 2);
+  TakeDown(&cluster, 3);
+  CHECK(VerdictOn(cluster).next_step.find("recover") == std::string::npos);
 }
 
 TEST_CASE("a node that is gone is to be removed where enough others are left for all copies") {

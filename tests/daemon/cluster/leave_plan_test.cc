@@ -64,6 +64,11 @@ TEST_CASE("a node is decommissioned only while all nodes answer") {
     for (size_t node : {0, 1}) cluster.nodes[node].status->writes = false;
     CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "cannot be read or written now"));
   }
+  SECTION("a single full disk is named, and its own node may go") {
+    cluster.nodes[1].status->writes = false;
+    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "disk of node 10.0.0.2:8000 is full"));
+    CHECK(CheckDecommission(cluster, cluster.nodes[1]).ok());
+  }
 }
 
 TEST_CASE("a node is removed only when it is known to be gone, and the others have everything") {

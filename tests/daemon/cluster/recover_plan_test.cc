@@ -75,6 +75,15 @@ TEST_CASE("the plan names who goes on, and counts what is lost") {
   CHECK(plan.partitions_lost + plan.partitions_incomplete <= kPartitions);
 }
 
+TEST_CASE("a survivor that has lost words, or has an older copy, does not count as having them") {
+  ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
+  TakeDown(&cluster, 2);
+  CHECK(PlanRecover(cluster).partitions_incomplete == 0);
+  cluster.nodes[1].status->reads = false;
+  REQUIRE(CheckRecover(cluster).ok());
+  CHECK(PlanRecover(cluster).partitions_incomplete == kPartitions);
+}
+
 TEST_CASE("the cluster knows how many nodes may fail, and which zones") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   ClusterHealth health = HealthOf(cluster);

@@ -63,6 +63,13 @@ TEST_CASE("what a member has heard from where nobody listens any more keeps nobo
   CHECK(asking.check.Judge(kBegan + 4 * kAskRound) == Finding::kCopy);
 }
 
+TEST_CASE("nor does what it has heard from where another node is now, as after swapped disks") {
+  Asking asking;
+  asking.Answer(6, kOld, 60);
+  asking.Tell(kOld, 0, kBegan + 3 * kAskRound);
+  CHECK(asking.check.Judge(kBegan + 3 * kAskRound) == Finding::kAlone);
+}
+
 TEST_CASE("silence keeps nobody out") {
   Asking asking;
   CHECK(asking.check.Judge(kBegan + 5 * kAskRound - 1) == Finding::kGoOn);

@@ -30,6 +30,7 @@ TopologyMessage Sample(TopologyKind kind) {
       message.elsewhere = "10.0.0.2:8000";
       message.heard_ago = 300;
       message.mark = 70'000;
+      message.stranger = true;
       break;
     case TopologyKind::kJoin:
       message.cluster_name = "sample";

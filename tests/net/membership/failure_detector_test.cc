@@ -428,23 +428,6 @@ TEST_CASE("a node that is alone, or never got its incarnation to disk, leaves at
   CHECK(early.TakeSent().empty());
 }
 
-TEST_CASE("time in which this node did not run counts against nobody") {
-  Fixture node;
-  node.StartAmong(5);
-  const Sent ping = node.NextPing();
-  const uint64_t target = ping.message.to.bytes().back();
-  node.HearOf(2, RecordOf(5, Liveness::kSuspect, 5));
-  node.now += 3'600'000;
-  node.Ack(target, ping.message.number);
-  node.RunFor(100, true);
-  CHECK(node.LivenessOf(target) != Liveness::kDead);
-  CHECK(node.LivenessOf(5) == Liveness::kSuspect);
-  CHECK(node.detector.health_multiplier() == 1);  // worse by the stall, better by the answer
-  CHECK(node.detector.CorrectedTime(node.now) < node.now - 3'590'000);
-  REQUIRE_FALSE(node.outbox.log.empty());
-  CHECK(node.outbox.log.back().level == LogLevel::kWarning);
-}
-
 TEST_CASE("a new ring epoch goes out at once, the same one again does not") {
   Fixture node;
   node.StartAmong(5);

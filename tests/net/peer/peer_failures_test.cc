@@ -295,6 +295,17 @@ TEST_CASE("another cluster, or another node, at the address is told") {
   CHECK(peer.Seen().size() == 1);
 }
 
+TEST_CASE("a refusal is forgotten once nobody listens at its address, whoever was meant there") {
+  auto peer = std::make_unique<FakePeer>();
+  const Address address = peer->address().address;
+  Transport transport;
+  transport.Ask({IdOf(7), address}, "x");
+  REQUIRE(transport->Stats().at(0).refusal == 421);
+  peer.reset();
+  transport.Ask({NodeId(), address}, "whoever");
+  for (const PeerStats& stats : transport->Stats()) CHECK(stats.refusal == 0);
+}
+
 TEST_CASE("the token is sent with each request, as it is then") {
   CannedServer server(EchoOf);
   std::mutex mutex;
