@@ -270,7 +270,7 @@ class SpreadCluster {
 
   // Until nothing has been proposed for a minute.
   void Settle() {
-    constexpr net::Millis kSecond = 1'000, kQuiet = 60 * kSecond;
+    constexpr net::Millis kSecond = 1'000;
     shaper_.OnRing(std::make_shared<const net::Ring>(ring_));
     for (net::Millis quiet_since = now_; now_ < quiet_since + kQuiet; now_ += kSecond) {
       shaper_.Note(Loads(), ring_.epoch);

@@ -67,10 +67,10 @@ void SimRebuild::Fetch() {
                             : nullptr;
   if (exchange == nullptr) return LookLater();
   parts_.runner->Run(exchange, {}, [this, exchange] {
-    const replication::ViewPtr view = parts_.view();
-    rebuild_.OnEnded(*exchange, view->ring->epoch, now());
+    const replication::ViewPtr later = parts_.view();
+    rebuild_.OnEnded(*exchange, later->ring->epoch, now());
     if (const replication::LostRanges lost = parts_.lost->ranges()) {
-      parts_.lost->Set(rebuild_.StillLost(*view, *lost));
+      parts_.lost->Set(rebuild_.StillLost(*later, *lost));
     }
     Fetch();
   });

@@ -401,9 +401,9 @@ TEST_CASE("encodings are told apart by the words of a list") {
        "ci\nz\xb3oty\nda\xb6\n",
        "ISO-8859-2"},
       // The same bytes are letters in ISO-8859-1 or Cyrillic, which no language has together.
-      {"\xf0irdis\nk\xebdainiai\n\xe8ia\n\xfem\xfb\n", "ISO-8859-13"},
+      {"\xf0irdis\nk\353dainiai\n\xe8ia\n\xfem\xfb\n", "ISO-8859-13"},
       {"\xe7i\xe7"
-       "ek\n\xfeark\xfd\nd\xf0\n",
+       "ek\n\376ark\xfd\nd\xf0\n",
        "ISO-8859-9"},
       {"\xf8ojo\n\xbc"
        "afo\nanta\xfd\n",

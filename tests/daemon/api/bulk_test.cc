@@ -302,7 +302,7 @@ TEST_CASE("Increments may be sent again only where no batch was counted") {
     CHECK(ProblemOf(response) == "503 unavailable");
     CHECK(Json(response)["retryable"].boolean() == (n == 1));
     CHECK(Json(response)["outcome"].is_null() == (n == 1));
-    CHECK(Json(response)["durable_through_line"].number() == 10'000 * (n - 1));
+    CHECK(Json(response)["durable_through_line"].number() == 10'000u * (n - 1u));
   }
 }
 

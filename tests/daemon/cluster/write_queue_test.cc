@@ -173,7 +173,7 @@ TEST_CASE(
 }
 
 TEST_CASE("An increment whose client has gone when its turn comes is not counted") {
-  struct Gone : net::ClientLink {
+  struct Gone final : net::ClientLink {
     bool HasGone(std::chrono::steady_clock::time_point) const override { return true; }
   } gone;
   Counter counter;
@@ -238,16 +238,16 @@ TEST_CASE("Writes go together only with those that have about as much time left"
 
 TEST_CASE("All writes of a group have the time of the one that has least") {
   const auto start = std::chrono::steady_clock::now();
-  const auto in = [start](int seconds) {
+  const auto in = [start](int time) {
     CallOptions options;
-    options.deadline = start + std::chrono::seconds(seconds);
+    options.deadline = start + std::chrono::seconds(time);
     return options;
   };
   Counter counter;
   counter.meanwhile = [&] {
     counter.meanwhile = [&] {
-      for (const int seconds : {1'000, 990, 1'005}) {
-        counter.Click(1, Counter::kIncrement, in(seconds));
+      for (const int time : {1'000, 990, 1'005}) {
+        counter.Click(1, Counter::kIncrement, in(time));
       }
     };
     counter.Click(1, Counter::kIncrement, in(1'000));

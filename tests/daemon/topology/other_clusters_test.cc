@@ -26,7 +26,7 @@ struct Member {
     ring.cluster_id = SampleId(cluster);
     ring.epoch = kEpoch;
     for (size_t i = 0; i < members + left; ++i) {
-      ring.members.push_back({.id = SampleId(100 + i)});
+      ring.members.push_back({.id = SampleId(100 + i), .address = "", .zone = ""});
       if (i >= members) ring.members.back().state = net::MemberState::kLeft;
     }
     others.OnRing(ring);

@@ -55,8 +55,10 @@ TEST_CASE("routes and addresses that make no sense are refused") {
   CHECK(HttpServer::Listen(options, {}).status().code() == StatusCode::kInvalidArgument);
   options.host = "192.0.2.1";  // set aside for documentation: nobody has it
   CHECK(HttpServer::Listen(options, {}).status().code() == StatusCode::kInvalidArgument);
-  CHECK(HttpServer::Listen(QuietOptions(), {Route{.pattern = "x"}}).status().code() ==
-        StatusCode::kInvalidArgument);
+  CHECK(
+      HttpServer::Listen(QuietOptions(), {Route{.method = "", .pattern = "x", .handler = nullptr}})
+          .status()
+          .code() == StatusCode::kInvalidArgument);
 }
 
 TEST_CASE("a full lane refuses at once and delays no other") {
