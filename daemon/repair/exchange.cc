@@ -140,6 +140,7 @@ void Exchange::OnReply(uint32_t id, const Result<std::string_view>& reply, Milli
   auto call = calls_.Take(id);
   if (!call || done_) return;
   Job job = std::move(call->task);
+  result_.unanswered = !reply.ok();
   if (!reply.ok()) return TryAgain(std::move(job), reply.status().message(), now, actions);
   switch (job.kind) {
     case JobKind::kDigests:

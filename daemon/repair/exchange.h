@@ -74,6 +74,7 @@ struct ExchangeResult {
   bool whole = false;
   // Besides, no difference is left that has to show once more before it is repaired.
   bool settled = false;
+  bool unanswered = false;  // the last call has not got through, and was not refused either
 };
 
 // The members that own a partition together with this node that does not move, ascending; those

@@ -68,8 +68,15 @@ void PartitionStream::BeginAgain(Millis now, Actions* actions) {
   phase_ = Phase::kWaiting;
   std::vector<NodeNumber> owners = view_->NearestFirst(moving().owners);
   size_t needed = view_->ReadsNeeded(moving().owners.size(), Consistency::kQuorum);
-  // What this node has as an owner is what it need not read.
-  if (std::erase(owners, view_->self) > 0) needed = std::max<size_t>(1, needed - 1);
+  // What this node has as an owner is what it need not read, unless it has lost some of that: it
+  // may be the only owner that stays.
+  if (std::erase(owners, view_->self) > 0) {
+    const WordRange range = view_->ring->RangeOf(partition_);
+    const bool lacks =
+        std::ranges::any_of(parts_.store->Stats().lost_ranges,
+                            [&range](const WordRange& lost) { return Overlap(lost, range); });
+    needed = std::max<size_t>(1, lacks ? std::min(needed, owners.size()) : needed - 1);
+  }
   sources_.Set(owners, needed);
   Pump(now, actions);
 }

@@ -105,7 +105,9 @@ void Rebuild::OnEnded(const Exchange& exchange, net::Epoch epoch, Millis now) {
     (took_lossy ? merged_lossy_ : merged_).insert(exchange.peer());
     return;
   }
-  if (!took_lossy) refused_.insert(exchange.peer());
+  // One that could not be reached, or was overtaken by the ring, need not have lost anything.
+  if (!took_lossy && !exchange.result().unanswered && epoch == epoch_)
+    refused_.insert(exchange.peer());
   not_before_ = now + kRebuildRetry;
 }
 

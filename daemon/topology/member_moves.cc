@@ -186,18 +186,20 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
 // loses no word it waits where too few others have what that one had.
 Result<Ring> MemberMoves::JoinOf(const net::NewMember& member, Millis now) const {
   const std::vector<net::NodeNumber> away = AwayFor(0, now);
-  for (const Member& other : ring_->members) {
-    const bool down = net::Contains(away, other.number);
-    if (other.state == MemberState::kActive && other.address == member.address) {
-      if (down) return net::BeginReplace(*ring_, other.id, member, away);
-      return Status(StatusCode::kAlreadyInUse,
-                    StrCat("node ", other.id.ToString(),
-                           " was at this address, and is not known to be gone yet"));
-    }
+  const auto there = std::ranges::find_if(ring_->members, [&member](const Member& other) {
+    return other.state == MemberState::kActive && other.address == member.address;
+  });
+  const bool was_there = there != ring_->members.end();
+  const Member* former = was_there ? &*there : ring_->Find(ring_->to_replace);
+  if (former != nullptr && net::Contains(away, former->number)) {
+    return net::BeginReplace(*ring_, former->id, member, away);
   }
-  const Member* named = ring_->Find(ring_->to_replace);
-  if (named != nullptr && net::Contains(away, named->number)) {
-    return net::BeginReplace(*ring_, named->id, member, away);
+  // One that was named and is alive has that taken back by itself.
+  if (former != nullptr) {
+    return Status(StatusCode::kAlreadyInUse,
+                  StrCat("node ", former->id.ToString(),
+                         was_there ? " was at this address" : " is to be replaced",
+                         ", and is not known to be gone yet"));
   }
   return net::BeginJoin(*ring_, member, away);
 }
@@ -213,6 +215,15 @@ Status MemberMoves::BeginLeave(const NodeId& node, Millis now) {
 }
 
 Status MemberMoves::Set(const net::SettingChange& change, Millis now) {
+  // Copies must not be left to a member that only counts as live since this node has just started.
+  for (const Member& member : ring_->members) {
+    const bool unheard = parts_.detector->members().Find(member.id) == nullptr;
+    if (&member == own_ || member.state == MemberState::kLeft) continue;
+    if (change.setting == net::RingSetting::kReplicationFactor && unheard &&
+        parts_.is_live(member.id)) {
+      return {StatusCode::kUnavailable, StrCat("nothing is known of ", member.address, " yet")};
+    }
+  }
   return ProposeAsked(net::ChangeSetting(*ring_, change, AwayFor(0, now)), now);
 }
 
@@ -227,9 +238,10 @@ Status MemberMoves::Recover(const NodeId& cluster, std::span<const NodeId> lost,
     if (std::find(lost.begin(), lost.end(), member.id) == lost.end()) {
       survivors.push_back(member.id);
     } else if (parts_.is_live(member.id)) {
-      return {StatusCode::kAlreadyInUse, StrCat("node ", member.address,
-                                                " is not lost: it is alive, "
-                                                "or has not been silent for long enough")};
+      return {StatusCode::kAlreadyInUse,
+              StrCat("node ", member.address,
+                     " is not lost: it is alive, "
+                     "or has not been silent for long enough: try again in some seconds")};
     }
   }
   const Millis deadline = now + kProposalIntervals * parts_.options->interval;

@@ -7,8 +7,7 @@
 // Only what is durable is told: power loss takes no mark back.
 //
 // What has been heard is on disk, too, since all members may start at once. It is written once a
-// minute and as a node stops: a copy that is younger than that is rare, and lacks little. That the
-// cluster goes on without this node is written at once.
+// second and as a node stops. That the cluster goes on without this node is written at once.
 //
 // The file `marks` is described in net/PROTOCOL.md, "Topology". Pure; one caller at a time.
 #pragma once
@@ -26,8 +25,9 @@
 
 namespace trifecta::replication {
 
-// Intervals that news of marks may wait for the disk.
-inline constexpr net::Millis kSaveMarksIntervals = 60;
+// Intervals that news of marks may wait for the disk. What has not reached it is forgotten in a
+// power failure, which is just when folders are put back.
+inline constexpr net::Millis kSaveMarksIntervals = 1;
 
 class PeerMarks {
  public:

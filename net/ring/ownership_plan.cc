@@ -61,10 +61,17 @@ void SpareAway(const Ring& ring, Away away, OwnerLists* claim) {
     const Partition& partition = ring.partitions[i];
     std::vector<NodeNumber>& targets = (*claim)[i];
     if (partition.step != MoveStep::kNone || SameMembers(partition.owners, targets)) continue;
+    // Where copies get fewer, none that can be read goes for the sake of one that cannot.
+    const auto is_dropped = [&](const Claimant& one) {
+      return targets.size() < partition.owners.size() && Contains(partition.owners, one.number) &&
+             !Contains(targets, one.number) && !Contains(away, one.number);
+    };
     const auto waits = [&](NodeNumber target) {
       return Contains(away, target) &&
-             HasToFetch({partition.owners, targets, MoveStep::kStreaming, 0}, target,
-                        QuorumsOf(ring, partition.owners.size()), QuorumsOf(ring, targets.size()));
+             (std::ranges::any_of(claimants, is_dropped) ||
+              HasToFetch({partition.owners, targets, MoveStep::kStreaming, 0}, target,
+                         QuorumsOf(ring, partition.owners.size()),
+                         QuorumsOf(ring, targets.size())));
     };
     // Each turn takes one of `away` out, and puts none in.
     for (auto at = std::find_if(targets.begin(), targets.end(), waits); at != targets.end();

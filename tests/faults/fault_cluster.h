@@ -34,7 +34,7 @@ bool Await(const Done& done, std::chrono::milliseconds patience = kPatience) {
 
 struct FaultClusterOptions {
   size_t nodes = 3;
-  std::vector<std::string> flags;  // of all nodes
+  std::vector<std::string> flags = {};  // of all nodes
   // HOST:PORT at which the others reach a node, by node; where not given, its own address.
   std::map<size_t, std::string> advertised = {};
   std::chrono::milliseconds gossip_interval{100};

@@ -230,6 +230,28 @@ TEST_CASE("two old data folders that are a majority of their ring acknowledge no
   CHECK(words.size() > 50);
 }
 
+TEST_CASE("an older copy is noticed after a power failure of all nodes", "[quick][identity]") {
+  FaultCluster cluster({.gossip_interval = std::chrono::seconds(1)});
+  cluster.StartAll();
+  test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(2) + "-copy");
+  // Writes go on until another node has put what it hears on its disk several times.
+  const std::string marks = cluster.data_folder(0) + "/marks";
+  std::error_code absent;
+  int word = 0;
+  for (int saves = 0; saves < 6; ++saves) {
+    const auto saved = std::filesystem::last_write_time(marks, absent);
+    const auto saved_again = [&] {
+      Ask(cluster, 1, "PUT", "late" + std::to_string(++word) + "?consistency=all");
+      return std::filesystem::last_write_time(marks, absent) != saved;
+    };
+    REQUIRE(Await(saved_again, std::chrono::seconds(30)));
+  }
+  cluster.KillAll();
+  for (const size_t node : {0, 1}) cluster.Start(node);
+  PutCopyBack(&cluster, 2);
+  CHECK(Await([&] { return cluster.Log(2).find("is an older copy") != std::string::npos; }));
+}
+
 TEST_CASE("a node ends whose cluster was put back to before its join, and has gone on without it",
           "[quick][identity]") {
   FaultCluster cluster({});
@@ -285,6 +307,20 @@ TEST_CASE("a new disk gets its place though copies became fewer since all nodes 
   REQUIRE(cluster.AwaitReady(4));
   CHECK(cluster.AwaitWhole().empty());
   CHECK(Has(cluster, 4, "old"));
+}
+
+TEST_CASE("a node that joins takes the place named, though its members have just been restarted",
+          "[quick][identity]") {
+  FaultCluster cluster({});
+  cluster.StartAll();
+  cluster.Kill(2);
+  REQUIRE(cluster.AwaitState(0, 2, "down"));
+  REQUIRE(cluster.AwaitState(1, 2, "down"));
+  cluster.TakeOut(0, "replace", 2);
+  cluster.KillAll();
+  for (const size_t node : {3, 0, 1}) cluster.Start(node);
+  REQUIRE(cluster.AwaitReady(3));
+  CHECK(Await([&] { return cluster.Status(3)["nodes"].array().size() == 3; }));
 }
 
 TEST_CASE("a seed with a new disk that starts first founds nothing beside its cluster",

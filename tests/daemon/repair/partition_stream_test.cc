@@ -142,6 +142,28 @@ TEST_CASE("A stream misses nothing that a write quorum had, whichever owners ans
   CHECK(test::Difference(joining.Fetched(), joining.Expected(kOld, joining.partitions)) == "");
 }
 
+TEST_CASE("An owner that stays does not count its own copy where it has lost words") {
+  MiniCluster cluster({3, 8, 3, nullptr});
+  net::Ring ring =
+      *net::ChangeSetting(net::SampleRing(3), {net::RingSetting::kReplicationFactor, 1});
+  ring = *net::AdvanceMoves(ring, net::MovesAt(ring, net::MoveStep::kPlanned),
+                            net::MoveStep::kWriteBothReadOld);
+  ring = *net::AdvanceMoves(ring, net::MovesAt(ring, net::MoveStep::kWriteBothReadOld),
+                            net::MoveStep::kStreaming);
+  cluster.InstallEverywhere(ring);
+  const uint32_t partition = ring.PartitionOf("trial");
+  const NodeNumber stays = ring.partitions[partition].targets.at(0);
+  // The word was acknowledged by this node and either one of the others.
+  const NodeNumber other = static_cast<NodeNumber>((stays + GENERATE(0, 1)) % 3 + 1);
+  cluster.Put(other, "trial", {5, 1});
+  REQUIRE(cluster.node(stays).store->Lose({}).ok());
+  PartitionStream stream(partition, ring.change->session,
+                         {cluster.node(stays).store.get(), cluster.node(stays).digests.get()});
+  cluster.Run(&stream, stays);
+  CHECK(stream.status().ok());
+  CHECK(cluster.Held(stays, "trial").live());
+}
+
 TEST_CASE("A stream survives owners that fail and lost calls, and ends with everything") {
   const auto seed = GENERATE(range(1, 11));
   INFO("seed " << seed);

@@ -112,6 +112,21 @@ TEST_CASE("A rebuild waits for an owner that is down, or that fails, and then go
   CHECK(damaged.IsEnough());
 }
 
+TEST_CASE("Owners that could not be reached at first are not taken to have lost words, too") {
+  Damaged damaged;
+  const auto fetch = [&damaged](test::Fate fate) {
+    for (const NodeNumber node : {2, 3}) damaged.cluster.node(node).fate = fate;
+    for (int turn = 0; turn < 2 && !damaged.IsEnough(); ++turn) {
+      damaged.Fetch();
+      damaged.cluster.AdvanceTo(damaged.cluster.now() + kRebuildRetry);
+    }
+  };
+  fetch(test::Fate::kFail);
+  fetch(test::Fate::kDeliver);
+  REQUIRE(damaged.IsEnough());
+  CHECK_FALSE(damaged.rebuild.MayLackWords(*damaged.cluster.ViewOf(1)));
+}
+
 TEST_CASE("A node speaks again about each range once enough was merged, before it has all back") {
   Damaged damaged;
   net::Ring ring = *damaged.cluster.node(1).ring;

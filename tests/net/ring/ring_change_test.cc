@@ -386,6 +386,16 @@ TEST_CASE("quorums change between majorities and all, but not to ones that could
             .code() == StatusCode::kAlreadyInUse);
 }
 
+TEST_CASE("where copies get fewer, those on a member that is away go first") {
+  const std::vector<NodeNumber> away = {3};
+  const Ring fewer =
+      RunOperation(*ChangeSetting(SampleRing(4), {RingSetting::kReplicationFactor, 2}, away));
+  for (const Partition& partition : fewer.partitions) {
+    CHECK(partition.owners.size() == 2);
+    CHECK_FALSE(Contains(partition.owners, 3));
+  }
+}
+
 TEST_CASE("the lexicon and the grace of deletions change whatever moves, within their bounds") {
   const Ring ring = *BeginJoin(SampleRing(3), SampleMember(4));
   const Ring next = *ChangeSetting(ring, {RingSetting::kLexicon, 0, "abcé"});
