@@ -120,10 +120,16 @@ void SimCluster::Start(NodeIndex index) {
 }
 
 void SimCluster::TakeOut(NodeIndex index) {
-  // Whoever is still to join knows the only seed alone.
+  // Whoever is still to join knows the seeds alone: one of them has to stay a member.
   const bool all_joined = std::all_of(members_.begin(), members_.end(),
                                       [this](NodeIndex member) { return node(member).ready(); });
-  if (index == 0 && options_.nodes == 1 && !all_joined) return;
+  const size_t seeds = std::min(kSeeds, options_.nodes);
+  bool other_seed_stays = false;
+  for (NodeIndex seed = 0; seed < seeds && ring_ != nullptr; ++seed) {
+    const net::Member* const member = ring_->Find(node(seed).options().id);
+    other_seed_stays |= seed != index && member != nullptr && net::Votes(*member);
+  }
+  if (index < seeds && !other_seed_stays && !all_joined) return;
   for (const NodeIndex asked : members_) {
     if (!node(asked).ready()) continue;
     if (node(asked).member()->BeginLeave(node(index).options().id).ok()) return;

@@ -143,13 +143,14 @@ TEST_CASE("a leave that too many dead owners hold up is given up, and the node s
   CHECK(world.broken().empty());
 }
 
-// A node that is down is replaced by the next one that joins.
+// A node that is down is replaced by the next one that joins. Asks until that is agreed on, as the
+// daemon does: a proposal may lose against another.
 bool BeginReplace(TopologyWorld* world, NodeIndex dead) {
   return world->network().RunUntilHolds(60'000, 100, [world, dead] {
-    const bool begun =
-        world->topology(0).AwaitReplacement(world->id(dead), world->network().now()).ok();
+    if (world->Newest()->to_replace != net::kNoNodeNumber) return true;
+    (void)world->topology(0).AwaitReplacement(world->id(dead), world->network().now());
     world->Pump(0);
-    return begun;
+    return false;
   });
 }
 
@@ -168,6 +169,7 @@ TEST_CASE("a change ends though who took a place is gone for good, and all other
       world.Start(4);
       if (step > 0) {
         REQUIRE(RunUntilStep(&world, static_cast<MoveStep>(step)));
+        REQUIRE(world.Newest()->change->kind == net::RingChangeKind::kReplace);
       } else {  // all that is left is to finish
         REQUIRE(world.network().RunUntilHolds(300'000, 1, [&world] {
           const auto ring = world.Newest();
@@ -195,8 +197,6 @@ TEST_CASE("a node that was to be replaced keeps its place once it is back") {
   world.Crash(3);
   world.network().RunFor(30'000);
   REQUIRE(BeginReplace(&world, 3));
-  REQUIRE(world.network().RunUntilHolds(
-      60'000, 100, [&world] { return world.Newest()->to_replace != net::kNoNodeNumber; }));
   world.Start(3);
   REQUIRE(world.network().RunUntilHolds(
       60'000, 100, [&world] { return world.Newest()->to_replace == net::kNoNodeNumber; }));
