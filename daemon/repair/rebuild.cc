@@ -106,8 +106,9 @@ void Rebuild::OnEnded(const Exchange& exchange, net::Epoch epoch, Millis now) {
     return;
   }
   // One that could not be reached, or was overtaken by the ring, need not have lost anything.
-  if (!took_lossy && !exchange.result().unanswered && epoch == epoch_)
+  if (!took_lossy && !exchange.result().unanswered && epoch == epoch_) {
     refused_.insert(exchange.peer());
+  }
   not_before_ = now + kRebuildRetry;
 }
 

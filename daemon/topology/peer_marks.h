@@ -28,6 +28,9 @@ namespace trifecta::replication {
 // Intervals that news of marks may wait for the disk. What has not reached it is forgotten in a
 // power failure, which is just when folders are put back.
 inline constexpr net::Millis kSaveMarksIntervals = 1;
+// A node answers no probe while it saves them. So where that takes long, as on a busy disk, news
+// wait for so many times as long as the last save took.
+inline constexpr net::Millis kSaveMarksRest = 30;
 
 class PeerMarks {
  public:

@@ -238,11 +238,7 @@ void Topology::OnPersisted(std::string_view name, uint64_t token, Millis now) {
   if (name == net::RingRegister::kFileName) {
     register_.OnPersisted(token, now);
   } else if (name == PeerMarks::kFileName) {
-    if (raised_token_ != 0 && token >= raised_token_) {
-      base_ = marks_.base;
-      known_mark_ = raised_token_ = 0;
-      TellMark(now);
-    }
+    OnMarksSaved(token, now);
   } else {
     detector_.OnPersisted(token, now);
   }
@@ -295,7 +291,10 @@ void Topology::Beat(Millis now) {
   others_.SetMajority(HasMajority());
   moves_.Beat(now);
   RaiseMark();
-  if (marks_changed_ && now >= marks_due_) SaveMarks(now);
+  if (marks_changed_ && now >= marks_due_) {
+    marks_saved_at_ = now;
+    SaveMarks(now);
+  }
 
   const NodeNumber stamper = Stamper();
   if (std::exchange(seen_stamper_, stamper) != stamper || now >= view_due_) {

@@ -165,6 +165,7 @@ class Topology {
   void RaiseMark();
   void KeepSuccessor(Millis now);
   void SaveMarks(Millis now);
+  void OnMarksSaved(uint64_t token, Millis now);
   void YieldIfAlone();
   void Beat(Millis now);
   // Ends every call after which the parts may have found something: acts on that.
@@ -206,6 +207,7 @@ class Topology {
   PeerMarks marks_;
   uint64_t marks_token_ = 0;
   Millis marks_due_ = 0;        // when they are to be saved
+  Millis marks_saved_at_ = 0;   // not 0: a save of news has been under way since
   Millis warn_of_mark_at_ = 0;  // not earlier
   bool told_apart_ = false;     // its log says that it has gone on apart from its cluster
   bool marks_changed_ = false;  // since they were

@@ -115,4 +115,13 @@ void Topology::SaveMarks(Millis now) {
   outbox_->persists.push_back({std::string(PeerMarks::kFileName), marks_.Encode(), ++marks_token_});
 }
 
+void Topology::OnMarksSaved(uint64_t token, Millis now) {
+  const Millis began = std::exchange(marks_saved_at_, 0);
+  if (began != 0) marks_due_ = std::max(marks_due_, now + kSaveMarksRest * (now - began));
+  if (raised_token_ == 0 || token < raised_token_) return;
+  base_ = marks_.base;
+  known_mark_ = raised_token_ = 0;
+  TellMark(now);
+}
+
 }  // namespace trifecta::replication

@@ -115,8 +115,7 @@ void Topology::CompareHistory(const NodeId& from, const TopologyMessage& reply) 
   Fail(
       "most members were put back to copies from before this node joined, and have gone on without "
       "it. Its data folder may have words that they lack: 'trifecta check --words DIR' prints "
-      "them, "
-      "for 'trifecta load'. Then start this node with an empty folder");
+      "them, for 'trifecta load'. Then start this node with an empty folder");
 }
 
 // What a member says as this node starts may be that the cluster goes on without it. That counts
