@@ -141,7 +141,7 @@ Status Cluster::Begin() {
 
 void Cluster::SayGoodbye() {
   // The others have to know all that this node has stored, should its folder be put back from an
-  // older copy; they hear of it once a second only.
+  // older copy; the last round of gossip may not have told them.
   protocol_->Post([this](Topology* topology, Millis now) {
     topology->SetLogFrames(parts_.store->Stats().log_frames, now);
     topology->SayGoodbye(now);

@@ -334,6 +334,16 @@ size_t PartitionsToMove(const net::Ring& ring) {
       std::count_if(ring.partitions.begin(), ring.partitions.end(), IsToMove));
 }
 
+VoteCount CountVotes(const ClusterSnapshot& cluster,
+                     const std::function<bool(const NodeSnapshot&)>& is_present) {
+  VoteCount votes;
+  for (const NodeSnapshot& node : cluster.nodes) {
+    votes.all += net::Votes(node.member);
+    votes.present += net::Votes(node.member) && is_present(node);
+  }
+  return votes;
+}
+
 std::vector<const NodeSnapshot*> NodesAt(const ClusterSnapshot& cluster, std::string_view address) {
   std::vector<const NodeSnapshot*> nodes;
   const std::string with_port = StrCat(address, ":", net::kDefaultPort);

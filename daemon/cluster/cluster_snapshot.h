@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,6 +19,7 @@
 #include "daemon/topology/cluster_view.h"
 #include "net/membership/membership.h"
 #include "net/protocol_version.h"
+#include "net/ring/preference.h"
 
 namespace trifecta::daemon {
 
@@ -83,6 +85,16 @@ struct ClusterHealth {
   bool healthy = true;             // nothing has to be done by anybody
 };
 ClusterHealth HealthOf(const ClusterSnapshot& cluster);
+
+// The members that vote on ring documents, which one that joins does not.
+struct VoteCount {
+  size_t all = 0;
+  size_t present = 0;
+
+  bool is_majority() const { return present >= net::Majority(all); }
+};
+VoteCount CountVotes(const ClusterSnapshot& cluster,
+                     const std::function<bool(const NodeSnapshot&)>& is_present);
 
 // Why copies that are missing cannot be made now: a sentence that names the nodes that do not
 // answer; "" where all do.

@@ -86,12 +86,10 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
                         std::vector<std::string> down) {
   const net::Ring& ring = *cluster.ring;
   const size_t left = cluster.nodes.size() - down.size();
-  size_t votes = 0, votes_left = 0;  // a node that joins has none
-  for (const NodeSnapshot& node : cluster.nodes) {
-    votes += net::Votes(node.member);
-    votes_left += net::Votes(node.member) && std::ranges::count(down, node.member.address) == 0;
-  }
-  const bool minority = votes_left < net::Majority(votes) || !health.reads;
+  const VoteCount votes = CountVotes(cluster, [&down](const NodeSnapshot& node) {
+    return node.answers() || std::ranges::count(down, node.member.address) == 0;
+  });
+  const bool minority = !votes.is_majority() || !health.reads;
   const net::Member* replaced = ring.Find(ring.to_replace);
   if (!minority && replaced != nullptr && std::erase(down, replaced->address) > 0) {
     // An operator has given that one up: no advice may undo this.
@@ -99,10 +97,15 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
                   replaced->address, down.empty() ? "" : "; start trifectad on ", Enumerated(down));
   }
   const bool one = down.size() == 1;
+  std::string node = one ? down[0] : "NODE";
+  std::string start = StrCat("start trifectad on ", Enumerated(down));
   // An address that two members have names neither.
-  const std::string node = one && NodesAt(cluster, down[0]).size() == 1 ? down[0] : "NODE";
-  const std::string step = StrCat("start trifectad on ", Enumerated(down), "; where ",
-                                  one ? "that" : "a", " machine is gone for good, ");
+  if (const auto there = NodesAt(cluster, down[0]); one && there.size() > 1) {
+    node = there[there[0]->answers() ? 1 : 0]->member.id.ToString().substr(0, kShortIdBytes);
+    start = StrCat("start node ", node, " again, at another address than ", down[0]);
+  }
+  const std::string step =
+      StrCat(start, "; where ", one ? "that" : "a", " machine is gone for good, ");
   if (minority) {
     return step +
            "'trifecta cluster recover'; where they run at other addresses by now, name "

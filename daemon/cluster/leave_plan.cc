@@ -155,13 +155,8 @@ Status CheckRemove(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
                           " does not answer, but is not known to be down yet: try again in some "
                           "seconds"));
   }
-  const auto votes = std::count_if(cluster.nodes.begin(), cluster.nodes.end(),
-                                   [](const auto& one) { return net::Votes(one.member); });
-  const auto present =
-      std::count_if(cluster.nodes.begin(), cluster.nodes.end(),
-                    [](const auto& one) { return net::Votes(one.member) && one.answers(); });
-  if (present < static_cast<ptrdiff_t>(net::Majority(static_cast<size_t>(votes)))) {
-    return Refused(StrCat("only ", present, " of ", votes,
+  if (const VoteCount votes = CountVotes(cluster, &NodeSnapshot::answers); !votes.is_majority()) {
+    return Refused(StrCat("only ", votes.present, " of ", votes.all,
                           " nodes answer, and a majority has to agree: ", kStartOrRecover));
   }
   const size_t unreadable = HealthOf(cluster).partitions_without_reads;

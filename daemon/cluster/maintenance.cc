@@ -31,6 +31,10 @@ constexpr Millis kMaintenanceBeat = 1'000;
 constexpr uint64_t kHintBytesPerSecond = 4u << 20;
 // A digest table that could not be filled is tried again after this.
 constexpr std::chrono::seconds kFillRetry{5};
+// Intervals of gossip that an older copy waits before it fetches. Folders are put back together,
+// and the others may hear of theirs a little later. Until then they pass for whole: without this
+// wait words were gone in silence in 4 of 9 runs with three such folders.
+constexpr Millis kOthersNoticeIntervals = 2;
 
 replication::StreamParts StreamPartsOf(const MaintenanceParts& parts) {
   replication::StreamParts streams;
@@ -276,7 +280,7 @@ void Maintenance::RunRebuild() {
     lock.Unlock();
     LookForDamage();
     lock.Lock();
-  } while (Sleep(kNever));
+  } while (Sleep(fetch_at_ > NowMillis() ? fetch_at_ : kNever));
 }
 
 void Maintenance::LookForDamage() {
@@ -287,7 +291,10 @@ void Maintenance::LookForDamage() {
     if (!replication::HasOtherOwners(*view->ring, view->self) || !GiveUpDamage(stats)) return;
   }
   const std::vector<WordRange> lost = parts_.store->Stats().lost_ranges;
-  if (!lost.empty()) FetchLost(lost);
+  if (fetch_at_ == 0 && HoldsAllWords(lost)) {
+    fetch_at_ = NowMillis() + kOthersNoticeIntervals * parts_.interval;
+  }
+  if (!lost.empty() && NowMillis() >= fetch_at_) FetchLost(lost);
 }
 
 // The words are marked as lost before their entries go, so that no reader takes a lost word for one
@@ -385,8 +392,9 @@ void Maintenance::EndRebuild(const std::vector<WordRange>& lost) {
   }
   parts_.lost->Set({});
   told_.clear();
+  fetch_at_ = 0;
   if (rebuild_.MayLackWords(*parts_.gate->view())) {
-    may_lack_words_ = true;
+    *parts_.lacks_words = true;
     return parts_.logger->Warning(StrCat(
         "words may be gone for good: every node that has copies of them had lost some, too. ",
         rebuild_.pulled(), " came from other nodes; restore a backup, or load them again"));

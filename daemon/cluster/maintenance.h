@@ -41,6 +41,9 @@ struct MaintenanceParts {
   ProtocolThread* protocol = nullptr;  // is told which partitions are fetched
   Logger* logger = NullLogger();
   replication::Millis hint_window = 0;  // older hints are not handed on
+  replication::Millis interval = 0;     // of gossip
+  // Is set where all owners of some words had lost some at the same time: what none had is gone.
+  std::atomic<bool>* lacks_words = nullptr;
   uint64_t seed = 0;
   replication::ShapeOptions shape;
 };
@@ -67,9 +70,6 @@ class Maintenance {
 
   size_t streams_left() const;
   replication::AntiEntropyStats anti_entropy() const;
-  // All owners of some words had lost some at the same time, since this process began: what none of
-  // them had is gone.
-  bool may_lack_words() const { return may_lack_words_; }
 
   // Ends what is under way; the runner has been stopped, or is about to be.
   void Stop();
@@ -106,8 +106,8 @@ class Maintenance {
   replication::PartitionLoads loads_;  // of the thread that tells them
   replication::Rebuild rebuild_;       // of the thread for rebuilds
   std::string told_;                   // of the same thread
+  replication::Millis fetch_at_ = 0;   // of the same thread; not 0: all words are lost
   std::atomic<bool> fetch_anew_ = false;
-  std::atomic<bool> may_lack_words_ = false;
 
   mutable Mutex mutex_;  // not held while an operation runs
   Condition changed_;

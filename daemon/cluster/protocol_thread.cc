@@ -21,6 +21,9 @@ using replication::TopologyEvent;
 
 // The longest sleep: the protocols are told the wall clock about once in this time.
 constexpr Millis kBeat = 1'000;
+// From one look at the store to the next while writes come: a quarter of the time between two
+// rounds of gossip.
+constexpr Millis kStoreRest = 50;
 
 // How much larger the next version of a file may be than this one: the ring's has one document or,
 // while the members agree on something, three.
@@ -111,6 +114,13 @@ void ProtocolThread::Stop() {
     changed_.NotifyAll();
   }
   if (thread_.joinable()) thread_.join();
+  writer_.Wait();
+}
+
+void ProtocolThread::OnStored() {
+  if (stored_.load() || stored_.exchange(true)) return;
+  MutexLock lock(&mutex_);
+  changed_.NotifyAll();
 }
 
 void ProtocolThread::Post(Work work) {
@@ -136,7 +146,7 @@ bool ProtocolThread::PostAndWait(const Work& work) {
 }
 
 void ProtocolThread::Loop() {
-  Millis clock_due = 0;
+  Millis clock_due = 0, store_due = 0;
   MutexLock lock(&mutex_);
   while (!stop_) {
     std::vector<Work> work;
@@ -149,12 +159,16 @@ void ProtocolThread::Loop() {
       NoteClockOffsets();
       clock_due = now + kBeat;
     }
+    if (now >= store_due && stored_.exchange(false)) {
+      topology_.SetLogFrames(parts_.log_frames(), now);
+      store_due = now + kStoreRest;
+    }
     for (const Work& one : work) one(&topology_, now);
     work.clear();
     topology_.Tick(now);
     CarryOut(now);
     lock.Lock();
-    const Millis due = std::min(topology_.next_due(), clock_due);
+    const Millis due = std::min({topology_.next_due(), clock_due, stored_ ? store_due : clock_due});
     if (queue_.empty() && !stop_ && due > NowMillis()) {
       changed_.WaitUntil(&mutex_, TimePointOf(due));
     }
@@ -201,9 +215,14 @@ void ProtocolThread::CarryOut(Millis now) {
 // Only the last of several requests for one file is written: it replaces the others. Where the disk
 // is full, the file waits for room; until then this node promises nothing new that is to be in it.
 void ProtocolThread::Persist(Millis now) {
-  const bool news = !outbox_.persists.empty();
+  bool news = false;
   for (net::PersistRequest& request : std::exchange(outbox_.persists, {})) {
-    waiting_.push_back(std::move(request));
+    if (request.in_background) {
+      PersistInBackground(std::move(request));
+    } else {
+      news = true;
+      waiting_.push_back(std::move(request));
+    }
   }
   if (waiting_.empty() || (!news && now < retry_at_) || failed_) return;
   const std::vector<net::PersistRequest> requests = std::exchange(waiting_, {});
@@ -212,6 +231,7 @@ void ProtocolThread::Persist(Millis now) {
   Status full;
   for (const auto& [name, request] : last) {
     const std::string path = StrCat(parts_.folder, "/", name);
+    if (name == replication::PeerMarks::kFileName) writer_.Wait();
     const Status written = WriteSmallFile(path, request->bytes);
     if (!written.ok() && written.code() != StatusCode::kDiskFull) return Fail(written);
     if (!written.ok()) full = written;
@@ -232,6 +252,19 @@ void ProtocolThread::Persist(Millis now) {
   }
   retry_at_ = full.ok() ? 0 : now + kBeat;
   disk_full_.store(!full.ok(), std::memory_order_relaxed);
+}
+
+void ProtocolThread::PersistInBackground(net::PersistRequest request) {
+  if (failed_) return;
+  writer_.Begin([this, request = std::move(request)] {
+    const std::string path = StrCat(parts_.folder, "/", request.name);
+    const bool written = WriteSmallFile(path, request.bytes).ok();
+    if (written) KeepRoomFor(path, std::min(kRoomFactor * request.bytes.size(), kRoomMax));
+    Post([written, name = request.name, token = request.token](replication::Topology* topology,
+                                                               Millis now) {
+      written ? topology->OnPersisted(name, token, now) : topology->OnNotPersisted(now);
+    });
+  });
 }
 
 // Whether the old file or the new one is on the disk is unknown: only a start can tell.

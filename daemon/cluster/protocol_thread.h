@@ -4,7 +4,8 @@
 // on.
 //
 // This thread writes the files itself: some bytes and two syncs, a few times an hour, or once for
-// each step of a move. The failure detector takes the time of a write for a stall of its own.
+// each step of a move. The failure detector takes the time of a write for a stall of its own. Only
+// the marks of other members, which change with each of their writes, go to a BackgroundWriter.
 #pragma once
 
 #include <atomic>
@@ -16,6 +17,7 @@
 #include <thread>
 #include <vector>
 
+#include "daemon/cluster/background_writer.h"
 #include "daemon/cluster/knock.h"
 #include "daemon/topology/topology.h"
 #include "net/peer/peer_transport.h"
@@ -58,6 +60,10 @@ class ProtocolThread {
   // The same, and waits until it is done. False after Stop. Not from the thread itself.
   bool PostAndWait(const Work& work);
 
+  // The store has more on its disk: the other members are to hear of that soon. Costs one load
+  // where writes come often.
+  void OnStored();
+
   // How far the clocks of other nodes are ahead of this one's, in milliseconds, as of a second ago;
   // those that are not measured are left out. Does not wait for the thread.
   std::map<net::NodeId, int64_t> ClockOffsets() const;
@@ -76,6 +82,7 @@ class ProtocolThread {
   void NoteClockOffsets();
   void CarryOut(replication::Millis now);
   void Persist(replication::Millis now);
+  void PersistInBackground(net::PersistRequest request);
   void Send(net::OutgoingMessage message);
   void Fail(const Status& status);
 
@@ -93,12 +100,15 @@ class ProtocolThread {
   Condition changed_;
   std::vector<Work> queue_ TRIFECTA_GUARDED_BY(mutex_);
   bool stop_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  std::atomic<bool> stored_{false};  // since the thread has looked at the store
   std::thread thread_;
 
   mutable Mutex offsets_mutex_;
   std::map<net::NodeId, int64_t> offsets_ TRIFECTA_GUARDED_BY(offsets_mutex_);
 
-  Knocker knocker_;  // ends first: it posts
+  // These end first: they post.
+  Knocker knocker_;
+  BackgroundWriter writer_;
 };
 
 }  // namespace trifecta::daemon

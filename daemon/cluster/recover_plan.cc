@@ -37,10 +37,8 @@ RecoverPlan PlanRecover(const ClusterSnapshot& cluster) {
 }
 
 Status CheckRecover(const ClusterSnapshot& cluster) {
-  size_t votes = 0, present = 0, silent = 0;
+  size_t silent = 0;
   for (const NodeSnapshot& node : cluster.nodes) {
-    votes += net::Votes(node.member);
-    present += net::Votes(node.member) && node.answers();
     silent += !node.answers();
     if (!node.answers() && node.fault != PeerFault::kNone) {
       return NoRecovery(StrCat("node ", node.member.address, " is not known to be lost: it ",
@@ -53,11 +51,12 @@ Status CheckRecover(const ClusterSnapshot& cluster) {
                              "seconds"));
   }
   if (silent == 0) return NoRecovery("every node answers: nothing is lost");
-  if (present < net::Majority(votes) || !cluster.given_up.empty() ||
+  const VoteCount votes = CountVotes(cluster, &NodeSnapshot::answers);
+  if (!votes.is_majority() || !cluster.given_up.empty() ||
       HealthOf(cluster).partitions_without_reads > 0) {
     return Status::Ok();
   }
-  return NoRecovery(StrCat(present, " of ", votes,
+  return NoRecovery(StrCat(votes.present, " of ", votes.all,
                            " nodes answer, which is a majority, and every word can be read: "
                            "'trifecta cluster remove' takes out the others, and nothing is lost"));
 }

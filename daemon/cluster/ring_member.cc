@@ -42,6 +42,12 @@ void CountPartitions(const replication::ClusterView& view, ClusterStats* stats) 
   }
 }
 
+bool MayStore(std::string_view request) {
+  using replication::RequestKind;
+  const Result<RequestKind> kind = replication::KindOf(request);
+  return kind.ok() && (*kind == RequestKind::kWrite || *kind == RequestKind::kIncrement);
+}
+
 // From what a peer answers (net/peer/peer_refusal.h).
 PeerFault FaultBy(int answer) {
   switch (answer) {
@@ -82,6 +88,8 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                     .protocol = node.protocol,
                     .logger = cluster.logger,
                     .hint_window = static_cast<Millis>(cluster.config->hint_window.count()),
+                    .interval = static_cast<Millis>(cluster.config->gossip_interval.count()),
+                    .lacks_words = node.lacks_words,
                     .seed = std::random_device()(),
                     .shape = {.words_max = cluster.config->max_shard_words}}),
       repair_({{cluster.store, &digests_}, node.runner, node.gate, cluster.logger}),
@@ -98,6 +106,15 @@ void RingMember::OnView(const ViewPtr& view) {
     pace_.OnRing(*view->ring, Uptime());
   }
   maintenance_.started() ? maintenance_.OnView(view) : maintenance_.Start();
+}
+
+void RingMember::Answer(const replication::ClusterView& view,
+                        std::span<const std::string_view> requests,
+                        std::vector<std::string>* replies,
+                        const replication::Replica::Admission& admits) {
+  rate_.Count(requests.size(), Uptime());
+  replica_.Answer(view.ring, view.self, requests, replies, admits);
+  if (std::any_of(requests.begin(), requests.end(), MayStore)) node_.protocol->OnStored();
 }
 
 void RingMember::TakeLexicon(const net::Ring& ring) {
@@ -151,7 +168,7 @@ replication::StatusReply RingMember::OwnReply() const {
   status.hints = node_.hints->hints();
   status.ring_epoch = node_.gate->view()->ring->epoch;
   status.streams_left = maintenance_.streams_left();
-  if ((maintenance_.may_lack_words() || *node_.lacks_words) && status.reads && status.writes) {
+  if (*node_.lacks_words && status.reads && status.writes) {
     status.message =
         "words may be gone for good, since all nodes with copies of them had lost some: restore a "
         "backup with 'trifecta restore --merge', or load them again, then restart this node";
@@ -185,7 +202,10 @@ ClusterSnapshot RingMember::LocalSnapshot() {
     for (NodeSnapshot& node : snapshot.nodes) {
       const bool meant = peer.peer.id.is_zero() ? node.member.address == peer.peer.address
                                                 : node.member.id == peer.peer.id;
-      if (meant) node.fault = fault;
+      // Another member that has moved to its address is in the right place.
+      const bool succeeded =
+          fault == PeerFault::kOtherNode && NodesAt(snapshot, node.member.address).size() > 1;
+      if (meant && !succeeded) node.fault = fault;
     }
   }
   if (cluster_.token != nullptr) snapshot.refused_peer = cluster_.token->RefusedPeer();

@@ -33,8 +33,8 @@ struct NodeParts {
   RingGate* gate = nullptr;
   replication::HintStore* hints = nullptr;
   OperationRunner* runner = nullptr;
-  // The data folder is an older copy, and no other node has copies of its words.
-  const std::atomic<bool>* lacks_words = nullptr;
+  // Words were lost here, and no other node had a whole copy of them; since this process began.
+  std::atomic<bool>* lacks_words = nullptr;
 };
 
 // Any thread may call any method but the constructor, OnView and Stop.
@@ -59,10 +59,7 @@ class RingMember : public ClusterSource {
   // Answers what coordinators ask, this node's own included. The caller holds a guard of `view`.
   void Answer(const replication::ClusterView& view, std::span<const std::string_view> requests,
               std::vector<std::string>* replies,
-              const replication::Replica::Admission& admits = {}) {
-    rate_.Count(requests.size(), Uptime());
-    replica_.Answer(view.ring, view.self, requests, replies, admits);
-  }
+              const replication::Replica::Admission& admits = {});
 
   Coordinator* coordinator() { return &coordinator_; }
   Maintenance* maintenance() { return &maintenance_; }

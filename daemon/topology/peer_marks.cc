@@ -14,10 +14,14 @@ constexpr size_t kCrcBytes = 4;
 
 }  // namespace
 
-bool PeerMarks::Note(const net::NodeId& node, uint64_t mark) {
-  if (mark == 0 || mark > kMarkMax) return false;
+PeerMarks::Heard PeerMarks::Note(const net::NodeId& node, const net::Vitals& told) {
+  if (told.mark == 0 || told.mark > kMarkMax || told.life > kLifeMax) return Heard::kNothingNew;
   uint64_t& known = marks_[node];
-  return std::exchange(known, std::max(known, mark)) < mark;
+  const uint64_t life = LifeOf(node);
+  const bool started_since = life != 0 && life != told.life;
+  if (told.mark < known || (started_since && told.first_mark < known)) return Heard::kOlderCopy;
+  if (told.life != 0) lives_[node] = told.life;
+  return std::exchange(known, told.mark) < told.mark ? Heard::kNews : Heard::kNothingNew;
 }
 
 uint64_t PeerMarks::Of(const net::NodeId& node) const {
@@ -25,11 +29,18 @@ uint64_t PeerMarks::Of(const net::NodeId& node) const {
   return found == marks_.end() ? 0 : found->second;
 }
 
-void PeerMarks::Keep(const net::Ring& ring) {
-  std::erase_if(marks_, [&ring](const auto& mark) {
-    const net::Member* member = ring.Find(mark.first);
+uint64_t PeerMarks::LifeOf(const net::NodeId& node) const {
+  const auto found = lives_.find(node);
+  return found == lives_.end() ? 0 : found->second;
+}
+
+bool PeerMarks::Keep(const net::Ring& ring) {
+  const auto is_gone = [&ring](const auto& entry) {
+    const net::Member* member = ring.Find(entry.first);
     return member == nullptr || member->state == net::MemberState::kLeft;
-  });
+  };
+  std::erase_if(lives_, is_gone);
+  return std::erase_if(marks_, is_gone) > 0;
 }
 
 std::string PeerMarks::Encode() const {

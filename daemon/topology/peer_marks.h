@@ -6,8 +6,13 @@
 // has on disk, so a folder with a lower mark than the node has told others is an older copy of it.
 // Only what is durable is told: power loss takes no mark back.
 //
-// What has been heard is on disk, too, since all members may start at once. It is written once a
-// second and as a node stops. That the cluster goes on without this node is written at once.
+// Who cannot tell a node as it starts does so later. By then writes may have lifted its mark above
+// the one that was known, so a node also tells with which mark its life, one run of its process,
+// began.
+//
+// What has been heard is on disk, too, since all members may start at once. It is written at most
+// once a second, and as a node stops. That the cluster goes on without this node is written at
+// once.
 //
 // The file `marks` is described in net/PROTOCOL.md, "Topology". Pure; one caller at a time.
 #pragma once
@@ -19,6 +24,7 @@
 #include <string_view>
 
 #include "daemon/topology/successor.h"
+#include "net/membership/membership.h"
 #include "net/node.h"
 #include "net/ring/ring.h"
 #include "storage/base/status.h"
@@ -28,9 +34,6 @@ namespace trifecta::replication {
 // Intervals that news of marks may wait for the disk. What has not reached it is forgotten in a
 // power failure, which is just when folders are put back.
 inline constexpr net::Millis kSaveMarksIntervals = 1;
-// A node answers no probe while it saves them. So where that takes long, as on a busy disk, news
-// wait for so many times as long as the last save took.
-inline constexpr net::Millis kSaveMarksRest = 30;
 
 class PeerMarks {
  public:
@@ -38,6 +41,8 @@ class PeerMarks {
 
   // Marks stay below this; a higher one is damage, and would leave its node none to go on with.
   static constexpr uint64_t kMarkMax = uint64_t{1} << 62;
+  // Lives are 1 to this: four bytes in each record of the gossip.
+  static constexpr uint64_t kLifeMax = (uint64_t{1} << 28) - 1;
 
   // What this node adds to its own mark. It grows where the folder was an older copy, so that the
   // next one is noticed again.
@@ -48,12 +53,21 @@ class PeerMarks {
   // Nothing: this node was not given up, as far as it knows.
   std::optional<Successor> successor;
 
-  // `node` has told that it is so far. True when that is news.
-  bool Note(const net::NodeId& node, uint64_t mark);
+  enum class Heard {
+    kNothingNew,
+    kNews,       // to be saved
+    kOlderCopy,  // the node had been further; what is known of it stays
+  };
+  // `node` has told this of itself.
+  Heard Note(const net::NodeId& node, const net::Vitals& told);
   // The highest that it has told; 0 where nothing was heard.
   uint64_t Of(const net::NodeId& node) const;
-  // Forgets all that are not members any more.
-  void Keep(const net::Ring& ring);
+  // In which life it told that; 0 where nothing was heard since the marks were decoded.
+  uint64_t LifeOf(const net::NodeId& node) const;
+  // No other member is known.
+  bool empty() const { return marks_.empty(); }
+  // Forgets all that are not members any more. True where there were such.
+  bool Keep(const net::Ring& ring);
 
   std::string Encode() const;
   // Takes the place of what is here. No bytes: there is no file yet. kDataDamaged for bytes that
@@ -64,6 +78,7 @@ class PeerMarks {
 
  private:
   std::map<net::NodeId, uint64_t> marks_;
+  std::map<net::NodeId, uint64_t> lives_;  // not on disk
 };
 
 }  // namespace trifecta::replication

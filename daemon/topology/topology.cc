@@ -46,6 +46,7 @@ Topology::Topology(TopologyOptions options, uint64_t seed, net::Outbox* outbox)
       others_(&options_, outbox_),
       moves_({&options_, &detector_, &register_, outbox_, &events_,
               [this](const NodeId& node) { return IsLive(node); }}),
+      life_(1 + seed % PeerMarks::kLifeMax),
       absent_asked_(random_.Next() % net::kLiveMembersMax) {}
 
 Status Topology::Start(const SavedState& saved, uint64_t unix_milliseconds, Millis now) {
@@ -54,7 +55,7 @@ Status Topology::Start(const SavedState& saved, uint64_t unix_milliseconds, Mill
   const Result<uint64_t> incarnation = net::ParseIncarnation(saved.incarnation);
   if (!incarnation.ok()) return incarnation.status();
   if (!saved.ring.empty()) TRIFECTA_RETURN_IF_ERROR(register_.Restore(saved.ring));
-  TRIFECTA_RETURN_IF_ERROR(RestoreMarks(saved, now));
+  TRIFECTA_RETURN_IF_ERROR(RestoreMarks(saved));
   if (register_.ring()) {
     const Member* own = register_.ring()->Find(options_.self);
     if (own == nullptr) {
@@ -67,6 +68,13 @@ Status Topology::Start(const SavedState& saved, uint64_t unix_milliseconds, Mill
     }
     if (own->state == MemberState::kLeft) return {StatusCode::kExcluded, HasLeft()};
     BeginIdentityCheck(register_.ring(), own->address, now);
+  } else if (!marks_.empty() && options_.OtherSeeds().empty()) {
+    // It would found a cluster of its own, with its part of the words as they were once.
+    return {
+        StatusCode::kInvalidArgument,
+        "the data folder is of a member of a cluster, and its file 'ring' is lost: start this "
+        "node with an empty data folder, and with other members as `seeds`. Where none is left, "
+        "'trifecta check --words DIR' prints the words of this folder, for 'trifecta load'"};
   } else if (saved.has_words && !options_.OtherSeeds().empty()) {
     return {
         StatusCode::kInvalidArgument,
@@ -98,10 +106,7 @@ void Topology::Receive(ItemKind kind, const NodeId& from, std::string_view bytes
       if (ring_ && ring_->Find(from) == nullptr) BoundLog(from, lines, now);
       if (const net::KnownNode* node = members().Find(from)) {
         PullIfLater(from, node->record.vitals.ring_epoch, now);
-        if (ring_ && ring_->Find(from) != nullptr) {
-          marks_changed_ |= marks_.Note(from, node->record.vitals.mark);
-          WarnOfMark(node->record, now);
-        }
+        if (ring_ && ring_->Find(from) != nullptr) HearOfMark(node->record, now);
       }
       break;
     case ItemKind::kRing:
@@ -205,6 +210,7 @@ void Topology::AnswerHello(const NodeId& from, const TopologyMessage& hello, Mil
   reply.incarnation = detector_.self().incarnation;
   reply.stops = detector_.self().liveness == net::Liveness::kLeft;
   reply.mark = marks_.Of(from);
+  reply.life = marks_.LifeOf(from);
   reply.stranger = register_.ring() && register_.ring()->Find(from) == nullptr;
   const net::KnownNode* known = members().Find(from);
   if (known != nullptr && from != options_.self && net::IsLive(known->record.liveness) &&
@@ -259,6 +265,7 @@ void Topology::Tick(Millis now) {
   if (identity_ && !over_) identity_->Tick(now);
   if (ring_ && !over_) others_.Tick(now);
   if (ring_ && now >= beat_due_) Beat(now);
+  if (now >= MarksDue()) SaveMarks(now, true);
   Finish(now);
 }
 
@@ -268,7 +275,7 @@ Millis Topology::next_due() const {
   if (identity_ && !over_) due = std::min(due, identity_->next_due());
   if (ring_) due = std::min(due, beat_due_);
   if (ring_ && !over_) due = std::min(due, others_.next_due());
-  return due;
+  return std::min(due, MarksDue());
 }
 
 void Topology::Beat(Millis now) {
@@ -291,10 +298,7 @@ void Topology::Beat(Millis now) {
   others_.SetMajority(HasMajority());
   moves_.Beat(now);
   RaiseMark();
-  if (marks_changed_ && now >= marks_due_) {
-    marks_saved_at_ = now;
-    SaveMarks(now);
-  }
+  warned_.clear();
 
   const NodeNumber stamper = Stamper();
   if (std::exchange(seen_stamper_, stamper) != stamper || now >= view_due_) {
@@ -414,7 +418,7 @@ void Topology::TakeRing(Millis now) {
     others_.OnHello(member, hello);
   }
   KeepSuccessor(now);
-  marks_.Keep(*ring_);
+  marks_changed_ |= marks_.Keep(*ring_);
   TellMark(now);
 
   // The detector watches the members, and finds them again by their addresses.
@@ -438,6 +442,8 @@ void Topology::TakeRing(Millis now) {
   // copies, and left out again, without end.
   for (const Member& member : ring_->members) {
     if (!first && before->Find(member.number) != nullptr) continue;
+    // This node has missed the join. So may others, and only that member knows how far they were.
+    if (!first && member.state == MemberState::kActive) others_.Ask(member.address);
     hoped_for_.insert(member.id);
     hopeful_until_ = now + kHopefulIntervals * options_.interval;
     view_due_ = std::min(view_due_, hopeful_until_);

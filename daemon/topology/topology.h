@@ -70,7 +70,7 @@ class Topology {
 
   // Tells the wall clock; call about once a second.
   void SetClock(uint64_t unix_milliseconds, Millis now);
-  // The same for what is on the disk: storage::StoreStats::log_frames.
+  // Tells what is on the disk, storage::StoreStats::log_frames: as often, and soon after a write.
   void SetLogFrames(uint64_t frames, Millis now);
   void Receive(net::ItemKind kind, const NodeId& from, std::string_view bytes, Millis now);
   // True while it helps to know whether anybody can be where messages `to` nobody by name go.
@@ -83,6 +83,8 @@ class Topology {
   Millis next_due() const;
   // The request for the file `name` with this token is on disk, or a later one for that file.
   void OnPersisted(std::string_view name, uint64_t token, Millis now);
+  // A request that was `in_background` has failed. Another one follows, which is not.
+  void OnNotPersisted(Millis now);
 
   // No request that began under an older ring than that of `epoch` runs here any more.
   void RingInUse(net::Epoch epoch, Millis now);
@@ -157,14 +159,15 @@ class Topology {
   void CompareHistory(const NodeId& from, const TopologyMessage& reply);
   void AskAbsent(Millis now);
   void CompareMark(const NodeId& from, const TopologyMessage& reply);
-  void WarnOfMark(const net::NodeRecord& node, Millis now);
+  void HearOfMark(const net::NodeRecord& node, Millis now);
   void NoteMissedMark(Millis now);
   void NoteOlderCopy(uint64_t known_mark, const Address& teller);
-  Status RestoreMarks(const SavedState& saved, Millis now);
+  Status RestoreMarks(const SavedState& saved);
   void TellMark(Millis now);
   void RaiseMark();
   void KeepSuccessor(Millis now);
-  void SaveMarks(Millis now);
+  void SaveMarks(Millis now, bool in_background = false);
+  Millis MarksDue() const;
   void OnMarksSaved(uint64_t token, Millis now);
   void YieldIfAlone();
   void Beat(Millis now);
@@ -205,12 +208,14 @@ class Topology {
   MemberMoves moves_;
 
   PeerMarks marks_;
-  uint64_t marks_token_ = 0;
-  Millis marks_due_ = 0;        // when they are to be saved
-  Millis marks_saved_at_ = 0;   // not 0: a save of news has been under way since
-  Millis warn_of_mark_at_ = 0;  // not earlier
+  uint64_t marks_token_ = 0;    // of the last request to save them
+  uint64_t saved_token_ = 0;    // of the last one that is on disk
+  Millis marks_due_ = 0;        // news are not saved earlier
+  bool marks_changed_ = false;  // since the last request
+  std::set<NodeId> warned_;     // of their older copies, in this beat
   bool told_apart_ = false;     // its log says that it has gone on apart from its cluster
-  bool marks_changed_ = false;  // since they were
+  const uint64_t life_;
+  uint64_t first_mark_ = 0;  // with which this life began, or to which it was raised
   uint64_t log_frames_ = 0;
   uint64_t base_ = 0;        // of marks_, on disk
   uint64_t told_mark_ = 0;   // the highest that the others were told of this node in this life

@@ -9,23 +9,24 @@
 
 namespace trifecta::replication {
 
-Status Topology::RestoreMarks(const SavedState& saved, Millis now) {
+Status Topology::RestoreMarks(const SavedState& saved) {
   TRIFECTA_RETURN_IF_ERROR(marks_.Decode(saved.marks));
   others_.Restore(marks_.successor);
   base_ = marks_.base;
   log_frames_ = saved.log_frames;
-  told_mark_ = Mark();
+  first_mark_ = told_mark_ = Mark();
   known_mark_ = marks_.missed;
   if (known_mark_ != 0) register_.OnRolledBack();
-  marks_due_ = now + kSaveMarksIntervals * options_.interval;
   return Status::Ok();
 }
 
-// What the others know is at most what this life has told, unless an earlier one was further.
+// What the others know of this life is at most what it has told, and what they know of an earlier
+// one at most what this life began with, unless the earlier one was further.
 void Topology::CompareMark(const NodeId& from, const TopologyMessage& reply) {
   const net::RingPtr& ring = register_.ring();
   if (over_ || !ring || from == options_.self || reply.cluster != ring->cluster_id) return;
-  if (reply.mark <= told_mark_) return;
+  const bool of_earlier_life = reply.life != 0 && reply.life != life_;
+  if (reply.mark <= (of_earlier_life ? first_mark_ : told_mark_)) return;
   // A later ring is taken first (HearOfRing): only by that one it is known who has copies today.
   if (reply.epoch > register_.epoch()) {
     missed_mark_ = std::max(missed_mark_, reply.mark);
@@ -48,12 +49,11 @@ void Topology::CompareMark(const NodeId& from, const TopologyMessage& reply) {
   NoteOlderCopy(reply.mark, reply.address);
 }
 
-// A member that says less of itself than it did once has an older copy, and was not told as it
-// started: nobody who knew could reach it.
-void Topology::WarnOfMark(const net::NodeRecord& node, Millis now) {
-  const uint64_t mark = node.vitals.mark;
-  if (mark == 0 || mark >= marks_.Of(node.id) || now < warn_of_mark_at_) return;
-  warn_of_mark_at_ = now + options_.interval;
+// A member that has an older copy was not told as it started where nobody who knew could reach it.
+void Topology::HearOfMark(const net::NodeRecord& node, Millis now) {
+  const PeerMarks::Heard heard = marks_.Note(node.id, node.vitals);
+  marks_changed_ |= heard == PeerMarks::Heard::kNews;
+  if (heard != PeerMarks::Heard::kOlderCopy || !warned_.insert(node.id).second) return;
   TopologyMessage hello;
   hello.cluster = cluster();
   hello.address = hello.asked = node.address;
@@ -84,7 +84,7 @@ void Topology::NoteOlderCopy(uint64_t known_mark, const Address& teller) {
 void Topology::TellMark(Millis now) {
   if (!ring_ || identity_) return;
   told_mark_ = std::max(told_mark_, Mark());
-  detector_.SetMark(told_mark_, now);
+  detector_.SetMarks(told_mark_, first_mark_, life_, now);
 }
 
 void Topology::SetLogFrames(uint64_t frames, Millis now) {
@@ -109,18 +109,27 @@ void Topology::KeepSuccessor(Millis now) {
   SaveMarks(now);
 }
 
-void Topology::SaveMarks(Millis now) {
-  marks_due_ = std::max(marks_due_, now + kSaveMarksIntervals * options_.interval);
-  marks_changed_ = false;
-  outbox_->persists.push_back({std::string(PeerMarks::kFileName), marks_.Encode(), ++marks_token_});
+// The first news after a quiet time is saved at once.
+Millis Topology::MarksDue() const {
+  const bool wanted = marks_changed_ && saved_token_ == marks_token_ && !over_;
+  return wanted ? marks_due_ : net::FailureDetector::kNever;
 }
 
+void Topology::SaveMarks(Millis now, bool in_background) {
+  marks_due_ = std::max(marks_due_, now + kSaveMarksIntervals * options_.interval);
+  marks_changed_ = false;
+  outbox_->persists.push_back(
+      {std::string(PeerMarks::kFileName), marks_.Encode(), ++marks_token_, in_background});
+}
+
+void Topology::OnNotPersisted(Millis now) { SaveMarks(now); }
+
 void Topology::OnMarksSaved(uint64_t token, Millis now) {
-  const Millis began = std::exchange(marks_saved_at_, 0);
-  if (began != 0) marks_due_ = std::max(marks_due_, now + kSaveMarksRest * (now - began));
+  saved_token_ = std::max(saved_token_, token);
   if (raised_token_ == 0 || token < raised_token_) return;
   base_ = marks_.base;
   known_mark_ = raised_token_ = 0;
+  first_mark_ = Mark();
   TellMark(now);
 }
 

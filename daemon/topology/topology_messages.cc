@@ -125,6 +125,7 @@ std::string EncodeTopologyMessage(const TopologyMessage& message) {
       PutVarint(&bytes, message.heard_ago);
       PutVarint(&bytes, message.mark);
       PutFixed(&bytes, static_cast<uint8_t>(message.stranger));
+      PutVarint(&bytes, message.life);
       break;
     case TopologyKind::kJoin:
       PutText(&bytes, message.cluster_name, net::kClusterNameBytesMax);
@@ -207,6 +208,7 @@ Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
       message.heard_ago = from.Number(net::kGoneMax);
       message.mark = from.Number(PeerMarks::kMarkMax);
       message.stranger = from.Byte(0, 1) == 1;
+      message.life = from.Number(PeerMarks::kLifeMax);
       break;
     case TopologyKind::kJoin:
       message.cluster_name = from.Text(net::kClusterNameBytesMax);

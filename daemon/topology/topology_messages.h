@@ -76,8 +76,9 @@ struct TopologyMessage {
   net::Address elsewhere;
   net::Millis heard_ago = 0;
   // kHelloReply: how far the asker was on its disk when the sender last heard of it
-  // (daemon/topology/peer_marks.h); 0 where it has not.
+  // (daemon/topology/peer_marks.h), and in which life of the asker that was; 0 where not known.
   uint64_t mark = 0;
+  uint64_t life = 0;
   bool stranger = false;  // kHelloReply: the sender has a ring, and the asker was never in it
 
   net::Zone zone;  // kJoin

@@ -73,10 +73,15 @@ void FailureDetector::SetVitals(const Vitals& vitals, Millis now) {
   Schedule(corrected);
 }
 
-void FailureDetector::SetMark(uint64_t mark, Millis now) {
+void FailureDetector::SetMarks(uint64_t mark, uint64_t first_mark, uint64_t life, Millis now) {
+  const Millis corrected = Begin(now);
   Vitals vitals = self().vitals;
   vitals.mark = mark;
-  view_.SetVitals(vitals, Begin(now));
+  vitals.first_mark = first_mark;
+  vitals.life = life;
+  if (!view_.SetVitals(vitals, corrected)) return;
+  announcements_ = std::max(announcements_, options_.gossip_fanout);
+  Schedule(corrected);
 }
 
 // Every call with a time begins here. A call that comes much later than Tick was due finds a

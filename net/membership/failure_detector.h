@@ -90,8 +90,8 @@ class FailureDetector {
   // What the others are to know of this node's condition; the detector sets vitals.sequence. A new
   // ring epoch is told at once, so that others fetch that ring.
   void SetVitals(const Vitals& vitals, Millis now);
-  // The same for the mark alone, which changes every second and is told with what is sent anyway.
-  void SetMark(uint64_t mark, Millis now);
+  // The same for the marks, which change with every write: one round of gossip tells of them.
+  void SetMarks(uint64_t mark, uint64_t first_mark, uint64_t life, Millis now);
   // Call about once a second, and before Start, so that offsets are right after a clock was set.
   void SetClock(uint64_t unix_milliseconds, Millis now) {
     sender_.SetClock(unix_milliseconds, now);

@@ -41,6 +41,8 @@ std::string EncodeFields(const NodeRecord& record) {
   PutVarint(&fields, record.vitals.sequence);
   PutVarint(&fields, record.vitals.ring_epoch);
   PutVarint(&fields, record.vitals.mark);
+  PutVarint(&fields, record.vitals.first_mark);
+  PutVarint(&fields, record.vitals.life);
   return fields;
 }
 
@@ -78,6 +80,8 @@ bool ReadRecord(std::string_view fields, NodeRecord* record) {
   record->vitals.sequence = from.Varint();
   record->vitals.ring_epoch = from.Varint();
   record->vitals.mark = from.Varint();
+  record->vitals.first_mark = from.Varint();
+  record->vitals.life = from.Varint();
   return from.ok() && IsSound(*record);
 }
 

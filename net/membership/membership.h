@@ -43,7 +43,11 @@ inline bool IsLive(Liveness liveness) { return liveness <= Liveness::kSuspect; }
 struct Vitals {
   uint64_t sequence = 0;  // counts changes within an incarnation; the higher is the newer
   uint64_t ring_epoch = 0;
-  uint64_t mark = 0;  // how far it is on its disk (daemon/topology/peer_marks.h)
+  // How far it is on its disk, how far it was as this process began, and a random number that tells
+  // this process from the one before (daemon/topology/peer_marks.h).
+  uint64_t mark = 0;
+  uint64_t first_mark = 0;
+  uint64_t life = 0;
 
   bool operator==(const Vitals&) const = default;
 };

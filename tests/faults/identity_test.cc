@@ -5,7 +5,6 @@
 #include <chrono>
 #include <filesystem>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "net/client/client.h"
@@ -31,6 +30,23 @@ int Ask(const FaultCluster& cluster, size_t node, const std::string& method,
 
 bool Has(const FaultCluster& cluster, size_t node, const std::string& word) {
   return Await([&] { return Ask(cluster, node, "GET", word) == 200; });
+}
+
+// Has `asked` take writes until `witness` has put on its disk, several times, how far the others
+// are.
+void WriteUntilMarksSaved(const FaultCluster& cluster, size_t asked, size_t witness,
+                          const std::string& consistency) {
+  const std::string marks = cluster.data_folder(witness) + "/marks";
+  std::error_code absent;
+  int word = 0;
+  for (int saves = 0; saves < 6; ++saves) {
+    const auto saved = std::filesystem::last_write_time(marks, absent);
+    const auto saved_again = [&] {
+      Ask(cluster, asked, "PUT", "more" + std::to_string(++word) + "?consistency=" + consistency);
+      return std::filesystem::last_write_time(marks, absent) != saved;
+    };
+    REQUIRE(Await(saved_again, std::chrono::seconds(30)));
+  }
 }
 
 // Starts a node that does not run with the folder beside its own, whose name ends in "-copy".
@@ -61,8 +77,7 @@ TEST_CASE("a data folder put back from an older copy does not count as having wh
   // Node 2 is one of the two that acknowledge the word.
   cluster.Kill(0);
   REQUIRE(Await([&] { return Ask(cluster, 1, "PUT", "late") == 200; }));
-  std::this_thread::sleep_for(
-      std::chrono::seconds(3));  // until the others have heard how far it is
+  WriteUntilMarksSaved(cluster, 1, 1, "quorum");
   cluster.Kill(2);
 
   // By itself it would say that there is no such word.
@@ -114,7 +129,7 @@ TEST_CASE("two of three data folders put back at once get from all others what t
     test::CopyRunningFolder(cluster.data_folder(node), cluster.data_folder(node) + "-copy");
   }
   CHECK(Ask(cluster, 1, "PUT", "late") == 200);
-  std::this_thread::sleep_for(std::chrono::seconds(3));  // until the third has heard of it
+  WriteUntilMarksSaved(cluster, 1, 0, "all");
   for (const size_t node : {1, 2}) cluster.Kill(node);
   for (const size_t node : {1, 2}) PutCopyBack(&cluster, node);
   CHECK(cluster.AwaitWhole().empty());
@@ -215,7 +230,7 @@ TEST_CASE("two old data folders that are a majority of their ring acknowledge no
     if (Ask(cluster, node, "PUT", word) == 200) words.push_back(word);
   };
   for (int i = 0; i < 50; ++i) add(static_cast<size_t>(i % 2));
-  std::this_thread::sleep_for(std::chrono::seconds(2));  // until the others have heard of it
+  WriteUntilMarksSaved(cluster, 0, 3, "all");
   for (const size_t node : {0, 1}) cluster.Kill(node);
   for (const size_t node : {0, 1}) PutCopyBack(&cluster, node);
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
@@ -234,18 +249,7 @@ TEST_CASE("an older copy is noticed after a power failure of all nodes", "[quick
   FaultCluster cluster({.gossip_interval = std::chrono::seconds(1)});
   cluster.StartAll();
   test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(2) + "-copy");
-  // Writes go on until another node has put what it hears on its disk several times.
-  const std::string marks = cluster.data_folder(0) + "/marks";
-  std::error_code absent;
-  int word = 0;
-  for (int saves = 0; saves < 6; ++saves) {
-    const auto saved = std::filesystem::last_write_time(marks, absent);
-    const auto saved_again = [&] {
-      Ask(cluster, 1, "PUT", "late" + std::to_string(++word) + "?consistency=all");
-      return std::filesystem::last_write_time(marks, absent) != saved;
-    };
-    REQUIRE(Await(saved_again, std::chrono::seconds(30)));
-  }
+  WriteUntilMarksSaved(cluster, 1, 0, "all");
   cluster.KillAll();
   for (const size_t node : {0, 1}) cluster.Start(node);
   PutCopyBack(&cluster, 2);
@@ -273,6 +277,48 @@ TEST_CASE("a node ends whose cluster was put back to before its join, and has go
   CHECK(cluster.Log(3).find("copies from before this node joined") != std::string::npos);
 }
 
+bool TellsOfLoss(FaultCluster* cluster) {
+  const net::JsonValue status = cluster->Status(0);
+  return std::ranges::any_of(status["notes"].array(), [](const net::JsonValue& note) {
+    return note.string().find("words may be gone for good") != std::string_view::npos;
+  });
+}
+
+TEST_CASE("the status tells that all members but the newest were put back to before its join",
+          "[quick][identity]") {
+  FaultCluster cluster({.gossip_interval = std::chrono::seconds(1)});
+  cluster.StartAll();
+  for (const size_t node : {0, 1, 2}) {
+    test::CopyRunningFolder(cluster.data_folder(node), cluster.data_folder(node) + "-copy");
+  }
+  cluster.Start(3);
+  REQUIRE(cluster.AwaitReady(3));
+  REQUIRE(cluster.AwaitWhole().empty());
+  for (char first = 'a'; first <= 'z'; ++first) REQUIRE(Ask(cluster, 0, "PUT", {first}) == 200);
+  for (const size_t node : {0, 1, 2}) REQUIRE(cluster.Stop(node) == 0);
+  for (const size_t node : {0, 1, 2}) PutCopyBack(&cluster, node);
+  CHECK(Await([&] { return TellsOfLoss(&cluster); }));
+}
+
+TEST_CASE("a member that has moved to the address of a dead one is not to be stopped",
+          "[quick][identity]") {
+  FaultCluster cluster({.nodes = 4});
+  cluster.StartAll();
+  cluster.KillAll();
+  std::filesystem::rename(cluster.data_folder(2), cluster.data_folder(3) + "-copy");
+  for (const size_t node : {0, 1}) cluster.Start(node);
+  PutCopyBack(&cluster, 3);
+  CHECK(Await([&] {
+    const net::JsonValue status = cluster.Status(0);
+    const auto in_state = [&](std::string_view state) {
+      return std::ranges::count_if(status["nodes"].array(), [&](const net::JsonValue& node) {
+        return node["address"].string() == cluster.address(3) && node["state"].string() == state;
+      });
+    };
+    return in_state("up") == 1 && in_state("down") == 1;
+  }));
+}
+
 TEST_CASE("with one copy of each word the status tells that a data folder was put back",
           "[quick][identity]") {
   FaultCluster cluster({.flags = {"--replication-factor", "1"}});
@@ -281,12 +327,7 @@ TEST_CASE("with one copy of each word the status tells that a data folder was pu
   for (char first = 'a'; first <= 'z'; ++first) REQUIRE(Ask(cluster, 0, "PUT", {first}) == 200);
   REQUIRE(cluster.Stop(2) == 0);
   PutCopyBack(&cluster, 2);
-  CHECK(Await([&] {
-    const net::JsonValue status = cluster.Status(0);
-    return std::ranges::any_of(status["notes"].array(), [](const net::JsonValue& note) {
-      return note.string().find("words may be gone for good") != std::string_view::npos;
-    });
-  }));
+  CHECK(Await([&] { return TellsOfLoss(&cluster); }));
 }
 
 TEST_CASE("a new disk gets its place though copies became fewer since all nodes were restarted",

@@ -143,6 +143,60 @@ TEST_CASE("a node whose folder is put back from an older copy hears of it, and v
   CHECK(world.broken().empty());
 }
 
+TEST_CASE("an older copy is noticed that lacks only the write just before a kill") {
+  TopologyWorld world(GENERATE(1, 2, 3), kSmall);
+  world.AddStarted(3);
+  REQUIRE(world.RunUntilSettled(kThree));
+  world.network().RunFor(5'000);
+  const TopologyWorld::Disk copy = world.disk(2);
+  world.SetLogFrames(2, 1);
+  SECTION("the others run on") { world.network().RunFor(1); }
+  SECTION("the others are killed, too, once they have had the time to write a file") {
+    world.network().RunFor(200);
+    for (const NodeIndex node : {0, 1}) world.Crash(node);
+    for (const NodeIndex node : {0, 1}) world.Start(node);
+  }
+  world.Crash(2);
+  world.network().RunFor(100);
+  world.PutBack(2, copy);
+  world.Start(2);
+  REQUIRE(world.network().RunUntilHolds(20'000, 10, [&] { return world.ready(2); }));
+  CHECK(world.older_copies(2) == 1);
+}
+
+TEST_CASE("an older copy is noticed though it has stored much more before anybody could tell it") {
+  TopologyWorld world(1, kSmall);
+  world.AddStarted(3);
+  REQUIRE(world.RunUntilSettled(kThree));
+  const TopologyWorld::Disk copy = world.disk(2);
+  world.SetLogFrames(2, 5);
+  world.network().RunFor(5'000);
+  world.Crash(2);
+  const bool put_back = GENERATE(true, false);
+  if (put_back) world.PutBack(2, copy);
+  world.network().Partition({{0, 1}, {2}});
+  world.Start(2);
+  REQUIRE(world.network().RunUntilHolds(20'000, 10, [&] { return world.ready(2); }));
+  world.SetLogFrames(2, 1'000);
+  world.network().MendAll();
+  world.network().RunFor(30'000);
+  CHECK(world.older_copies(2) == put_back);
+  // The others take its marks again.
+  CHECK(world.topology(0).MarkOf(world.id(2)) == world.topology(2).Mark());
+}
+
+TEST_CASE("a member without seeds that has lost its ring founds no cluster of its own") {
+  TopologyWorld world(1, kSmall);
+  world.Start(world.Add({}));
+  for (int i = 0; i < 2; ++i) world.Start(world.Add({0}));
+  REQUIRE(world.RunUntilSettled(kThree));
+  world.network().RunFor(5'000);
+  world.Crash(0);
+  world.LoseFile(0, net::RingRegister::kFileName);
+  world.Start(0);
+  CHECK(world.fatal(0).find("its file 'ring' is lost") != std::string::npos);
+}
+
 TEST_CASE("folders put back while nodes join and leave make no second ring of an epoch") {
   unsigned found = 0;
   for (uint64_t seed = 1; seed <= test::Seeds(40); ++seed) {

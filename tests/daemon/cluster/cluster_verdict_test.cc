@@ -90,6 +90,15 @@ TEST_CASE("a node that is gone is to be removed where enough others are left for
         "go on with fewer copies");
 }
 
+TEST_CASE("a node that is down is named by its id where another member has moved to its address") {
+  ClusterSnapshot cluster = SnapshotOf(RingOf(4, 3));
+  TakeDown(&cluster, 3);
+  cluster.nodes[2].member.address = AddressOf(3);
+  CHECK(VerdictOn(cluster).next_step ==
+        "start node a3000000 again, at another address than 10.0.0.4:8000; where that machine is "
+        "gone for good, 'trifecta cluster remove a3000000'");
+}
+
 TEST_CASE("nobody is told to start or remove a node whose place the next one takes") {
   const auto ring = net::AwaitReplacement(RingOf(5, 5), IdOf(1));
   REQUIRE(ring.ok());

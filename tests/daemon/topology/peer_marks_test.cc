@@ -12,20 +12,38 @@ PeerMarks Sample() {
   PeerMarks marks;
   marks.base = 300;
   marks.missed = 9;
-  marks.Note(SampleId(1), 7);
-  marks.Note(SampleId(2), 70'000);
+  marks.Note(SampleId(1), {.mark = 7});
+  marks.Note(SampleId(2), {.mark = 70'000});
   return marks;
 }
 
 TEST_CASE("of what a node tells of itself the highest mark counts") {
   PeerMarks marks = Sample();
-  CHECK(marks.Note(SampleId(1), 9));
-  CHECK_FALSE(marks.Note(SampleId(1), 8));
+  CHECK(marks.Note(SampleId(1), {.mark = 9}) == PeerMarks::Heard::kNews);
+  CHECK(marks.Note(SampleId(1), {.mark = 9}) == PeerMarks::Heard::kNothingNew);
+  CHECK(marks.Note(SampleId(1), {.mark = 8}) == PeerMarks::Heard::kOlderCopy);
   CHECK(marks.Of(SampleId(1)) == 9);
   CHECK(marks.Of(SampleId(3)) == 0);
   // A node that has told none, and one that leaves itself no higher one.
-  CHECK_FALSE(marks.Note(SampleId(3), 0));
-  CHECK_FALSE(marks.Note(SampleId(3), PeerMarks::kMarkMax + 1));
+  for (const uint64_t mark : {uint64_t{0}, PeerMarks::kMarkMax + 1}) {
+    CHECK(marks.Note(SampleId(3), {.mark = mark}) == PeerMarks::Heard::kNothingNew);
+  }
+}
+
+TEST_CASE(
+    "a life that began below the mark of the one before is of an older copy, however far it is") {
+  PeerMarks marks;
+  const net::NodeId node = SampleId(1);
+  marks.Note(node, {.mark = 20, .first_mark = 10, .life = 1});
+  CHECK(marks.Note(node, {.mark = 30, .first_mark = 10, .life = 2}) ==
+        PeerMarks::Heard::kOlderCopy);
+  CHECK(marks.Of(node) == 20);
+  CHECK(marks.LifeOf(node) == 1);
+  // It has heard of that, and raised its mark.
+  CHECK(marks.Note(node, {.mark = 31, .first_mark = 31, .life = 2}) == PeerMarks::Heard::kNews);
+  CHECK(marks.LifeOf(node) == 2);
+  // A plain restart.
+  CHECK(marks.Note(node, {.mark = 40, .first_mark = 31, .life = 3}) == PeerMarks::Heard::kNews);
 }
 
 TEST_CASE("marks of nodes that are not members any more are forgotten") {

@@ -31,6 +31,7 @@ TopologyMessage Sample(TopologyKind kind) {
       message.heard_ago = 300;
       message.mark = 70'000;
       message.stranger = true;
+      message.life = 300;
       break;
     case TopologyKind::kJoin:
       message.cluster_name = "sample";

@@ -17,7 +17,8 @@ GossipMessage MessageOf(GossipKind kind) {
   message.to = IdOf(2);
   message.clock = 1'767'225'600'123;
   message.sender = RecordOf(1, Liveness::kAlive, 5);
-  message.sender.vitals = {.sequence = 3, .ring_epoch = 9, .mark = 70'000};
+  message.sender.vitals = {
+      .sequence = 3, .ring_epoch = 9, .mark = 70'000, .first_mark = 8, .life = 4};
   return message;
 }
 
@@ -64,18 +65,20 @@ TEST_CASE("the bytes are those of the example in net/PROTOCOL.md") {
   message.sender = RecordOf(1, Liveness::kAlive, 1'000);
   message.sender.address = "10.0.0.1:8000";
   message.sender.zone = "b";
-  message.sender.vitals = {.sequence = 2, .ring_epoch = 300, .mark = 1'000};
+  message.sender.vitals = {
+      .sequence = 2, .ring_epoch = 300, .mark = 1'000, .first_mark = 9, .life = 7};
   message.records = {RecordOf(2, Liveness::kSuspect, 7)};
   message.records[0].accuser = IdOf(3);
   message.records[0].address = "10.0.0.2:8000";
   message.records[0].zone = message.records[0].version = "";
 
   const auto id = [](uint64_t number) { return std::string(IdOf(number).bytes()); };
-  const std::string head = id(0xffff) + id(2) + "\xe8\x07\x2f" + id(1) + "\x01\xe8\x07\x0d" +
-                           "10.0.0.1:8000\x01" + "b\x05" + "0.1.0\x01\x02\xac\x02\xe8\x07\xac\x02";
-  const std::string record = "\x36" + id(2) + "\x02\x07" + id(3) + "\x0d" + "10.0.0.2:8000" +
-                             std::string("\0\0\1\0\0\0", 6);
-  CHECK(EncodeGossipMessage(message) == "\x01\x01\x54" + head + record);
+  const std::string head = id(0xffff) + id(2) + "\xe8\x07\x31" + id(1) + "\x01\xe8\x07\x0d" +
+                           "10.0.0.1:8000\x01" + "b\x05" +
+                           "0.1.0\x01\x02\xac\x02\xe8\x07\x09\x07\xac\x02";
+  const std::string record = "\x38" + id(2) + "\x02\x07" + id(3) + "\x0d" + "10.0.0.2:8000" +
+                             std::string("\0\0\1\0\0\0\0\0", 8);
+  CHECK(EncodeGossipMessage(message) == "\x01\x01\x56" + head + record);
 }
 
 TEST_CASE("a ping without news takes about 100 bytes") {
