@@ -250,13 +250,12 @@ const std::vector<bool>& Batch::Fenced(std::span<const PartitionFence> fences) {
 template <typename List, typename WordOf>
 bool Batch::Concern(const List& list, std::span<const PartitionFence> fences, WordOf word_of) {
   if (fences.size() == 1) {
-    return std::all_of(list.begin(), list.end(), [&](const auto& one) {
+    return std::ranges::all_of(list, [&](const auto& one) {
       return PartitionOf(word_of(one)) == fences.front().partition;
     });
   }
   const std::vector<bool>& fenced = Fenced(fences);
-  return std::all_of(list.begin(), list.end(),
-                     [&](const auto& one) { return fenced[PartitionOf(word_of(one))]; });
+  return std::ranges::all_of(list, [&](auto& one) { return fenced[PartitionOf(word_of(one))]; });
 }
 
 // Writes -----------------------------------------------------------------------------------------
@@ -267,8 +266,8 @@ void Batch::Write(size_t index, const WriteRequest& request) {
     return Refuse(index, Refused(Refusal::kClosed, StrCat("the operation of epoch ",
                                                           request.session, " is not under way")));
   }
-  if (!Concern(request.entries, request.fences, [](const Entry& entry) { return entry.word; }))
-    return Refuse(index, NotItsPartition());
+  const auto word_of = [](const Entry& entry) { return entry.word; };
+  if (!Concern(request.entries, request.fences, word_of)) return Refuse(index, NotItsPartition());
   const LostRanges before = lost();
   if (const Status known = CheckKnown(before, request.entries); !known.ok()) {
     return Refuse(index, Refused(known));
@@ -320,8 +319,9 @@ void Batch::Flush() {
   if (pending_.empty()) return;
   outcomes_.assign(entries_.size(), {});
   const Status status = Store(pending_);
-  // One word's damaged place must not refuse the words of others.
-  const bool apart = status.code() == StatusCode::kDataDamaged && pending_.size() > 1;
+  // Damage may concern one word alone, and a full disk still takes deletions.
+  const bool apart = pending_.size() > 1 && (status.code() == StatusCode::kDataDamaged ||
+                                             status.code() == StatusCode::kDiskFull);
   for (const Pending& write : pending_) AnswerWrite(write, apart ? Store({&write, 1}) : status);
   pending_.clear();
   entries_.clear();

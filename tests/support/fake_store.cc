@@ -63,6 +63,9 @@ Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
     hook = before_write_;
   }
   if (hook) hook();
+  if (deletions_only_ && !std::ranges::all_of(entries, &Entry::tombstone)) {
+    return {StatusCode::kDiskFull, "the disk is full; it takes deletions only"};
+  }
   std::lock_guard apply_lock(apply_mutex_);
   std::vector<AppliedEntry> applied;
   {

@@ -21,6 +21,8 @@ class FakeStore : public storage::Store {
 
   // From now on Write answers `status` and stores nothing; ok ends that.
   void FailWrites(Status status);
+  // From now on Write answers kDiskFull, unless all of its entries are deletions.
+  void TakeDeletionsOnly() { deletions_only_ = true; }
   // From now on Get, Search, Count and ShardRoots answer `status`; ok ends that.
   void FailReads(Status status);
   // From now on Checkpoint and Close answer `status`; ok ends that.
@@ -66,7 +68,7 @@ class FakeStore : public storage::Store {
   std::function<void()> before_write_;
   std::function<void(const Status&)> on_failure_;
   uint64_t written_bytes_ = 0;
-  std::atomic<bool> closed_ = false;
+  std::atomic<bool> closed_ = false, deletions_only_ = false;
   std::atomic<int> checkpoints_ = 0;
 };
 

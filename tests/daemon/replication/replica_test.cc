@@ -90,6 +90,16 @@ std::vector<std::string> WordsOf(const storage::Page& page) {
 
 }  // namespace
 
+TEST_CASE("A full disk takes a deletion that has come together with an addition") {
+  Fixture node;
+  node.store_.TakeDeletionsOnly();
+  const std::vector<std::string> replies =
+      node.AnswerAll({node.WriteOf("new", {1, 1}), node.WriteOf("old", {2, 1}, true)});
+  WriteReply reply;
+  CHECK(Fixture::Read(replies[0], &reply).refusal == Refusal::kDiskFull);
+  CHECK(Fixture::Read(replies[1], &reply).refusal == Refusal::kNone);
+}
+
 TEST_CASE("Writes that came together are stored as one, and each gets the outcomes of its own") {
   Fixture node;
   int writes = 0;
