@@ -140,7 +140,6 @@ void Exchange::OnReply(uint32_t id, const Result<std::string_view>& reply, Milli
   auto call = calls_.Take(id);
   if (!call || done_) return;
   Job job = std::move(call->task);
-  result_.unanswered = !reply.ok();
   if (!reply.ok()) return TryAgain(std::move(job), reply.status().message(), now, actions);
   switch (job.kind) {
     case JobKind::kDigests:
@@ -166,7 +165,9 @@ void Exchange::TryAgain(Job job, std::string_view why, Millis now, Actions* acti
 }
 
 void Exchange::OnRefusal(Job job, const ReplyHead& head, Millis now, Actions* actions) {
+  result_.peer_lost |= head.refusal == Refusal::kLost;
   switch (head.refusal) {
+    case Refusal::kLost:
     case Refusal::kBehind:
     case Refusal::kUnavailable:
       return TryAgain(std::move(job), head.text, now, actions);

@@ -74,7 +74,7 @@ struct ExchangeResult {
   bool whole = false;
   // Besides, no difference is left that has to show once more before it is repaired.
   bool settled = false;
-  bool unanswered = false;  // the last call has not got through, and was not refused either
+  bool peer_lost = false;  // the peer has refused a call since it has lost words
 };
 
 // The members that own a partition together with this node that does not move, ascending; those

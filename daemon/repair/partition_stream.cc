@@ -166,7 +166,8 @@ void PartitionStream::OnReply(uint32_t id, const Result<std::string_view>& reply
   Status status = compares ? Decode(*reply, &head, &digests) : Decode(*reply, &head, &page);
   Source& source = from_[call->task];
   // A node that has not made its digests has its entries all the same.
-  const bool without = compares && status.ok() && head.refusal == Refusal::kUnavailable;
+  const bool without = compares && status.ok() &&
+                       (head.refusal == Refusal::kUnavailable || head.refusal == Refusal::kLost);
   if (status.ok() && head.refusal != Refusal::kNone && !without) {
     return Refused(call->task, head, now, actions);
   }

@@ -105,8 +105,9 @@ void Rebuild::OnEnded(const Exchange& exchange, net::Epoch epoch, Millis now) {
     (took_lossy ? merged_lossy_ : merged_).insert(exchange.peer());
     return;
   }
-  // One that could not be reached, or was overtaken by the ring, need not have lost anything.
-  if (!took_lossy && !exchange.result().unanswered && epoch == epoch_) {
+  // One that could not be reached, has just started, or has another ring, need not have lost
+  // anything. One that has left something out, as on a full disk, is asked without being given any.
+  if (!took_lossy && (exchange.result().peer_lost || exchange.status().ok()) && epoch == epoch_) {
     refused_.insert(exchange.peer());
   }
   not_before_ = now + kRebuildRetry;

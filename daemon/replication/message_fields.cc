@@ -13,8 +13,8 @@ constexpr size_t kFenceBytesMin = 2;  // partition, epoch
 
 // A number of a later program is a failure of a kind that this one cannot tell.
 Refusal RefusalOf(uint8_t number) {
-  return number > static_cast<uint8_t>(Refusal::kNotAdding) ? Refusal::kFailed
-                                                            : static_cast<Refusal>(number);
+  return number > static_cast<uint8_t>(Refusal::kLost) ? Refusal::kFailed
+                                                       : static_cast<Refusal>(number);
 }
 
 }  // namespace

@@ -231,10 +231,11 @@ enum class Refusal : uint8_t {
   kNotOwner = 3,  // equal fences, but not an owner: a defect of the coordinator
   kDiskFull = 4,  // nothing was stored
   kDamaged = 5,   // this part of the replica's data cannot be read
-  kUnavailable = 6,  // starting, stopping, rebuilding or too busy
+  kUnavailable = 6,  // starting, stopping or too busy; of a write also: its word is lost here
   kClosed = 7,       // the stream's session is not the one under way
   kFailed = 8,       // anything else
   kNotAdding = 9,    // of an increment: another replica adds, now or in a moment
+  kLost = 10,        // of a read: words are lost here that the answer may lack
 };
 
 // Every reply begins with one of these.

@@ -346,7 +346,7 @@ bool Batch::KnowsAll(size_t index, const LostRanges& before, const WordRange& ra
   if (known.ok() && lost() != before) {
     known = Status(StatusCode::kUnavailable, std::string(kLostMeanwhile));
   }
-  if (!known.ok()) Refuse(index, Refused(known));
+  if (!known.ok()) Refuse(index, Refused(Refusal::kLost, known.message()));
   return known.ok();
 }
 

@@ -68,13 +68,13 @@ Status Topology::Start(const SavedState& saved, uint64_t unix_milliseconds, Mill
     }
     if (own->state == MemberState::kLeft) return {StatusCode::kExcluded, HasLeft()};
     BeginIdentityCheck(register_.ring(), own->address, now);
-  } else if (!marks_.empty() && options_.OtherSeeds().empty()) {
+  } else if (!marks_.empty() && (saved.has_words || options_.OtherSeeds().empty())) {
     // It would found a cluster of its own, with its part of the words as they were once.
     return {
         StatusCode::kInvalidArgument,
-        "the data folder is of a member of a cluster, and its file 'ring' is lost: start this "
-        "node with an empty data folder, and with other members as `seeds`. Where none is left, "
-        "'trifecta check --words DIR' prints the words of this folder, for 'trifecta load'"};
+        "the data folder is of a member of a cluster, and its file 'ring' is lost: set the folder "
+        "aside, and start this node with an empty one and other members as `seeds`. Where none is "
+        "left, 'trifecta check --words DIR' prints the words of the folder, for 'trifecta load'"};
   } else if (saved.has_words && !options_.OtherSeeds().empty()) {
     return {
         StatusCode::kInvalidArgument,

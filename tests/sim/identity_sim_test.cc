@@ -185,7 +185,7 @@ TEST_CASE("an older copy is noticed though it has stored much more before anybod
   CHECK(world.topology(0).MarkOf(world.id(2)) == world.topology(2).Mark());
 }
 
-TEST_CASE("a member without seeds that has lost its ring founds no cluster of its own") {
+TEST_CASE("a member that has lost its ring says so, and founds no cluster of its own") {
   TopologyWorld world(1, kSmall);
   world.Start(world.Add({}));
   for (int i = 0; i < 2; ++i) world.Start(world.Add({0}));
@@ -193,6 +193,11 @@ TEST_CASE("a member without seeds that has lost its ring founds no cluster of it
   world.network().RunFor(5'000);
   world.Crash(0);
   world.LoseFile(0, net::RingRegister::kFileName);
+  SECTION("without seeds") {}
+  SECTION("with seeds and words") {
+    world.SetSeeds(0, {1, 2});
+    world.SetHasWords(0);
+  }
   world.Start(0);
   CHECK(world.fatal(0).find("its file 'ring' is lost") != std::string::npos);
 }

@@ -127,6 +127,27 @@ TEST_CASE("Owners that could not be reached at first are not taken to have lost 
   CHECK_FALSE(damaged.rebuild.MayLackWords(*damaged.cluster.ViewOf(1)));
 }
 
+TEST_CASE("Owners that had a later ring at first are not taken to have lost words, too") {
+  Damaged damaged;
+  MiniCluster& cluster = damaged.cluster;
+  const net::RingPtr own = cluster.node(1).ring;
+  net::Ring later = *own;
+  later.partitions[0].changed = ++later.epoch;
+  for (const NodeNumber node : {2, 3}) cluster.node(node).ring = std::make_shared<net::Ring>(later);
+  for (int turn = 0; turn < 2; ++turn) {
+    const auto exchange = damaged.rebuild.Next(*cluster.ViewOf(1), {}, cluster.now());
+    REQUIRE(exchange != nullptr);
+    cluster.Run(exchange.get());
+    cluster.node(1).ring = own;  // the later one is still on its way
+    damaged.rebuild.OnEnded(*exchange, own->epoch, cluster.now());
+    cluster.AdvanceTo(cluster.now() + kRebuildRetry);
+  }
+  cluster.InstallEverywhere(later);
+  damaged.Fetch();
+  REQUIRE(damaged.IsEnough());
+  CHECK_FALSE(damaged.rebuild.MayLackWords(*cluster.ViewOf(1)));
+}
+
 TEST_CASE("A node speaks again about each range once enough was merged, before it has all back") {
   Damaged damaged;
   net::Ring ring = *damaged.cluster.node(1).ring;
@@ -221,7 +242,7 @@ TEST_CASE("A replica says nothing of words that it has lost, and serves the othe
   const auto look_up = [&](std::string_view word) {
     return Ask(&cluster, lost, LookupRequest{FenceOf(ring, word), word}, &found);
   };
-  CHECK(look_up("even2") == Refusal::kUnavailable);
+  CHECK(look_up("even2") == Refusal::kLost);
   CHECK(look_up("even3") == Refusal::kNone);
   CHECK(look_up("odd1") == Refusal::kNone);
   CHECK(found.live());
@@ -231,12 +252,12 @@ TEST_CASE("A replica says nothing of words that it has lost, and serves the othe
                         storage::Order order = storage::Order::kAscending) {
     return Ask(&cluster, lost, ScanRequest{AllFences(ring), prefix, after, limit, order}, &page);
   };
-  CHECK(scan("", "", 10) == Refusal::kUnavailable);
-  CHECK(scan("even", "", 10) == Refusal::kUnavailable);
+  CHECK(scan("", "", 10) == Refusal::kLost);
+  CHECK(scan("even", "", 10) == Refusal::kLost);
   CHECK(scan("odd", "", 1'000) == Refusal::kNone);
   CHECK(scan("", "even3", 1'000) == Refusal::kNone);
   CHECK(scan("", "", 3, storage::Order::kDescending) == Refusal::kNone);
-  CHECK(scan("", "", 1'000, storage::Order::kDescending) == Refusal::kUnavailable);
+  CHECK(scan("", "", 1'000, storage::Order::kDescending) == Refusal::kLost);
   CHECK(scan("", "even1", 10, storage::Order::kDescending) == Refusal::kNone);
 
   // All of a partition beside the lost words.
@@ -244,8 +265,7 @@ TEST_CASE("A replica says nothing of words that it has lost, and serves the othe
   CHECK(Ask(&cluster, lost, ScanRequest{{FenceOf(ring, "odd")}, "", "", 1'000}, &page) ==
         Refusal::kNone);
   DigestReply digests;
-  CHECK(Ask(&cluster, lost, DigestRequest{AllFences(ring), "odd"}, &digests) ==
-        Refusal::kUnavailable);
+  CHECK(Ask(&cluster, lost, DigestRequest{AllFences(ring), "odd"}, &digests) == Refusal::kLost);
   WriteReply written;
   // To acknowledge a write would say that nothing newer is here.
   const auto write = [&](std::string_view word) {
