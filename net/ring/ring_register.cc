@@ -241,6 +241,9 @@ void RingRegister::OnAnswer(const NodeId& from, const RingMessage& message, Mill
   // This node's promise to another one who recovers the cluster may be what that one needed last.
   if (proposal_->recovers() && state_.promised != proposal_->ballot()) return BackOff(now);
   SpreadChosen();
+  // A node that has left ends. The last but one would take with it what was chosen, and the vote
+  // that the last one needs to find that out. So it asks again, until the others tell it.
+  if (!IsLive(proposal_->value()->Find(self_))) return BackOff(now);
   Learn(proposal_->value());
 }
 

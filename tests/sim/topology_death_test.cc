@@ -124,6 +124,21 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("the last node but one ends only when the last one knows that it has left") {
+  TopologyWorld world(GENERATE(range(1, 21)), kQuick);
+  // The founder drives, and so is the first to know what is agreed on.
+  const NodeIndex leaver = world.Add({}), last = world.Add({leaver});
+  for (const NodeIndex node : {leaver, last}) world.Start(node);
+  REQUIRE(world.RunUntilSettled({leaver, last}));
+  REQUIRE(world.topology(leaver).BeginLeave(world.id(leaver), world.network().now()).ok());
+  world.Pump(leaver);
+  REQUIRE(RunUntilStep(&world, net::MoveStep::kWriteBothReadNew));
+  world.network().SetFaults({.loss_per_million = 200'000});
+  REQUIRE(world.network().RunUntilHolds(120'000, 1, [&] { return world.left(leaver); }));
+  world.Crash(leaver);
+  CHECK(world.RunUntilSettled({last}));
+}
+
 TEST_CASE("a leave that too many dead owners hold up is given up, and the node stays") {
   TopologyWorld world(1, kQuick);
   world.AddStarted(6);
