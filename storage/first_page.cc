@@ -50,9 +50,9 @@ bool FirstPage::Fill(const View& view, std::string_view typed, size_t limit, Pag
     if (!AddNewer(active, limit)) return false;
   }
   if (newer_.empty() && all_newer_ && !knows_typed_) {
-    if (!best_.Find(limit)) return false;
-    page->AddWeighed(best_.words().data(), best_.words().size());
-    return true;
+    if (best_.Find(limit, 0, page)) return true;
+    page->Clear();
+    return false;
   }
 
   if (!all_newer_ && !knows_typed_ && !typed.empty()) {
@@ -69,10 +69,10 @@ bool FirstPage::Fill(const View& view, std::string_view typed, size_t limit, Pag
   // needed. Where too many of a list were made lighter, all others are looked for that weigh as
   // much as the last one so far.
   constexpr size_t kSpare = 2;
-  if (!best_.Find(limit, kSpare)) return false;
+  if (!best_.Find(limit, kSpare, &known_)) return false;
   if (Merge(limit, page)) return true;
   const bool is_full = merged_.size() + (has_typed_ ? 1 : 0) == limit;
-  return best_.FindFrom(is_full ? merged_.back().weight : 0) && Merge(limit, page);
+  return best_.FindFrom(is_full ? merged_.back().weight : 0, &known_) && Merge(limit, page);
 }
 
 // Takes the heaviest entries of the memtable in which heavy_ has begun, but for those of words that
@@ -124,12 +124,12 @@ bool FirstPage::IsInNewer(std::string_view word) const {
 // Fills the page from the newer entries and what the file has beside them.
 bool FirstPage::Merge(size_t limit, Page* page) {
   // 1. What was typed comes first, if it is a word.
-  const std::span<const BestWords::Word> known = best_.words();
+  const auto known = [this](size_t i) { return BestWords::WordOf(known_, i); };
   size_t old = 0, newer = 0;
-  if (!known.empty() && known.front().text.size() == typed_.size()) {
+  if (!known_.empty() && known(0).text.size() == typed_.size()) {
     ++old;
     if (!knows_typed_) {
-      typed_word_ = {known.front().weight, typed_};
+      typed_word_ = {known(0).weight, typed_};
       has_typed_ = true;
     }
   }
@@ -141,9 +141,9 @@ bool FirstPage::Merge(size_t limit, Page* page) {
   while (merged_.size() < others) {
     if (newer < newer_.size() && newer_[newer].deleted) {
       ++newer;
-    } else if (old < known.size() &&
-               (newer == newer_.size() || BestWords::ComesBefore(known[old], newer_[newer].word))) {
-      const BestWords::Word& word = known[old++];
+    } else if (old < known_.size() &&
+               (newer == newer_.size() || BestWords::ComesBefore(known(old), newer_[newer].word))) {
+      const BestWords::Word word = known(old++);
       if (IsInNewer(word.text)) continue;
       const MemtableRecord* const record =
           all_newer_ ? nullptr : view_->FindRecord(word.text, HashBytes(word.text));

@@ -20,9 +20,9 @@ namespace trifecta::storage {
 // One thread. What one search has allocated serves the next.
 class FirstPage {
  public:
-  // Adds to the page the first `limit` live words that begin with `typed`: that word itself, then
-  // the heaviest. Their states have weights alone. False: it is not simple here, and the page is as
-  // it was. Inside a guard of the epoch.
+  // Fills the empty page with the first `limit` live words that begin with `typed`: that word
+  // itself, then the heaviest. Their states have weights alone. False: it is not simple here, and
+  // the page is empty. Inside a guard of the epoch.
   bool Fill(const View& view, std::string_view typed, size_t limit, Page* page);
   // Whether the last page was filled beside more than ten newer entries, which takes longer.
   bool took_long() const { return took_long_; }
@@ -55,6 +55,7 @@ class FirstPage {
   bool all_newer_ = true;     // there are no more
   uint64_t others_max_ = 0;   // else none of those weighs more
   BestWords best_;
+  Page known_;  // what best_ has found, where it is merged with those
   std::vector<BestWords::Word> merged_;
 };
 

@@ -19,7 +19,6 @@
 #pragma once
 
 #include <cstdint>
-#include <cstring>
 #include <functional>
 #include <memory>
 #include <span>
@@ -30,6 +29,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/file_system.h"
 #include "storage/base/logger.h"
+#include "storage/base/page.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
 
@@ -89,64 +89,6 @@ struct WriteOutcome {
   bool applied = false;  // the entry took effect, or one of its two parts; false: it added nothing
   WordState newest;      // what the store holds of the word now
   Lookup before;         // what it held before this entry, if anything
-};
-
-// Entries in order, in one buffer that is reused from call to call (no allocation once warm).
-class Page {
- public:
-  size_t size() const { return ends_.size(); }
-  bool empty() const { return ends_.empty(); }
-  std::string_view word(size_t i) const {
-    const size_t begin = i == 0 ? 0 : ends_[i - 1].bytes;
-    return std::string_view(bytes_).substr(begin, ends_[i].bytes - begin);
-  }
-  const WordState& state(size_t i) const { return ends_[i].state; }
-  Entry entry(size_t i) const { return {word(i), state(i)}; }
-
-  void Clear() {
-    bytes_.clear();
-    ends_.clear();
-  }
-  // Makes room for so many words, of so many bytes together.
-  void Reserve(size_t words, size_t bytes) {
-    ends_.reserve(words);
-    bytes_.reserve(bytes);
-  }
-  void Add(const Entry& entry) {
-    bytes_.append(entry.word);
-    ends_.push_back({entry, bytes_.size()});
-  }
-  // Adds words whose states are weights alone: `count` of them, each of which has a `text` behind
-  // which kReadAhead bytes can be read, and a `weight`. As many bytes of each are copied at once:
-  // most words have fewer.
-  static constexpr size_t kReadAhead = 32;
-  template <typename Word>
-  void AddWeighed(const Word* words, size_t count) {
-    size_t end = bytes_.size(), total = end;
-    for (size_t i = 0; i < count; ++i) total += words[i].text.size();
-    bytes_.resize(total + kReadAhead);
-    size_t at = ends_.size();
-    ends_.resize(at + count);
-    for (size_t i = 0; i < count; ++i) {
-      const std::string_view text = words[i].text;
-      std::memcpy(bytes_.data() + end, text.data(), kReadAhead);
-      if (text.size() > kReadAhead) [[unlikely]]
-        std::memcpy(bytes_.data() + end, text.data(), text.size());
-      end += text.size();
-      ends_[at].state.weight = words[i].weight;
-      ends_[at++].bytes = end;
-    }
-    bytes_.resize(total);
-  }
-
- private:
-  // What belongs to a word, and where it ends in `bytes_`.
-  struct End {
-    WordState state;
-    size_t bytes = 0;
-  };
-  std::string bytes_;
-  std::vector<End> ends_;
 };
 
 enum class Order {

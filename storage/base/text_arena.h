@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstddef>
-#include <cstring>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -25,17 +24,6 @@ class TextArena {
   std::string_view Copy(std::string_view text) {
     char* const to = Room(text.size());
     text.copy(to, text.size());
-    return Keep(to + text.size());
-  }
-
-  // The same of a text behind which kCopyAhead bytes can be read. Most are short: to copy as many
-  // of each takes less time than to foretell how many they have.
-  static constexpr size_t kCopyAhead = 32;
-  std::string_view CopyShort(std::string_view text) {
-    char* const to = Room(text.size() + kCopyAhead);
-    std::memcpy(to, text.data(), kCopyAhead);
-    if (text.size() > kCopyAhead) [[unlikely]]
-      std::memcpy(to + kCopyAhead, text.data() + kCopyAhead, text.size() - kCopyAhead);
     return Keep(to + text.size());
   }
 

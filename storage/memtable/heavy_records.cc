@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "storage/base/prefetch.h"
 #include "storage/base/weight_class.h"
 #include "storage/memtable/memtable_permutation.h"
 
@@ -84,7 +85,7 @@ bool HeavyRecords::FindFrom(uint8_t least, size_t wanted) {
     for (size_t i = 0; i < found; ++i) {
       parts_[i] = next_[i];
       Memtable::Fetch(parts_[i].node);
-      __builtin_prefetch(static_cast<const Memtable::Inner*>(parts_[i].node)->tops);
+      Prefetch(static_cast<const Memtable::Inner*>(parts_[i].node)->tops);
     }
   }
 
@@ -100,8 +101,8 @@ bool HeavyRecords::FindFrom(uint8_t least, size_t wanted) {
   for (size_t i = 0; i < count_; ++i) {
     // Its weight lies in front of it, its word behind.
     const char* const at = reinterpret_cast<const char*>(records_[i]);
-    __builtin_prefetch(at - sizeof(uint64_t));
-    __builtin_prefetch(at + Memtable::kCacheLine / 2);
+    Prefetch(at - sizeof(uint64_t));
+    Prefetch(at + Memtable::kCacheLine / 2);
   }
   others_max_ = all_ ? 0 : WeightClassMax(static_cast<uint8_t>(least - 1));
   return true;

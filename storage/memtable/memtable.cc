@@ -8,6 +8,7 @@
 #include <iterator>
 #include <new>
 
+#include "storage/base/prefetch.h"
 #include "storage/base/uint128.h"
 #include "storage/base/weight_class.h"
 #include "storage/base/word_head.h"
@@ -92,7 +93,7 @@ uint16_t Memtable::SkipFor(uint16_t skipped, const MemtableRecord* low,
 void Memtable::Fetch(const Node* node) {
   static_assert(sizeof(Leaf) >= 4 * kCacheLine && sizeof(Inner) >= 4 * kCacheLine);
   const char* const at = reinterpret_cast<const char*>(node);
-  for (size_t line = 0; line < 5; ++line) __builtin_prefetch(at + line * kCacheLine);
+  for (size_t line = 0; line < 5; ++line) Prefetch(at + line * kCacheLine);
 }
 
 // The child whose words may include `word`: as many keys are not above it.
@@ -213,7 +214,7 @@ void Memtable::Warm(std::span<const Entry> entries, const Memtable* const* memta
   const size_t count = entries.size();
   for (size_t i = 0; i < count; ++i) {
     nodes[i] = memtables[i]->root_.load(std::memory_order_relaxed);
-    __builtin_prefetch(&memtables[i]->FilterWord(HashBytes(entries[i].word)), 1);
+    Prefetch(&memtables[i]->FilterWord(HashBytes(entries[i].word)));
   }
   for (bool descending = true; descending;) {
     descending = false;

@@ -31,6 +31,7 @@
 
 #include "storage/base/entry.h"
 #include "storage/base/hash.h"
+#include "storage/base/prefetch.h"
 #include "storage/memtable/arena.h"
 #include "storage/memtable/epoch.h"
 
@@ -100,7 +101,7 @@ class Memtable {
   const MemtableRecord* Find(std::string_view word) const { return Find(word, HashBytes(word)); }
   // The same where HashBytes of the word is known, after what it looks at first was asked for.
   const MemtableRecord* Find(std::string_view word, uint64_t hash) const;
-  void FetchFilter(uint64_t hash) const { __builtin_prefetch(&FilterWord(hash)); }
+  void FetchFilter(uint64_t hash) const { Prefetch(&FilterWord(hash)); }
   bool empty() const { return empty_.load(std::memory_order_acquire); }
   uint64_t entries() const { return entries_.load(std::memory_order_relaxed); }
   uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }

@@ -1,4 +1,5 @@
 // Walks a memtable in order (storage/memtable/memtable.h).
+#include "storage/base/prefetch.h"
 #include "storage/memtable/memtable.h"
 #include "storage/memtable/memtable_permutation.h"
 
@@ -49,9 +50,9 @@ void MemtableCursor::Load(int position) {
                          std::memory_order_acquire)
                    : nullptr;
   // The record is looked at when other layers have found theirs, and the next one mostly after it.
-  __builtin_prefetch(record_);
+  Prefetch(record_);
   if (position + 1 < static_cast<int>(order.count())) {
-    __builtin_prefetch(leaf_->records[order.slot(static_cast<unsigned>(position + 1))].load(
+    Prefetch(leaf_->records[order.slot(static_cast<unsigned>(position + 1))].load(
         std::memory_order_relaxed));
   }
 }

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <string_view>
 
+#include "storage/base/prefetch.h"
 #include "storage/tablet/base_file.h"
 #include "storage/tablet/double_array.h"
 
@@ -79,14 +80,14 @@ inline void BaseProbe::Arrive() {
   if (value_.is_leaf()) {
     state_ = State::kAtBucket;
     const uint8_t* const bucket = file_->Section(kEntries) + value_.payload();
-    __builtin_prefetch(bucket);
-    __builtin_prefetch(bucket + kCacheLine);
+    Prefetch(bucket);
+    Prefetch(bucket + kCacheLine);
   } else if (value_.is_chain()) {
-    __builtin_prefetch(file_->Section(kChains) + value_.payload());
+    Prefetch(file_->Section(kChains) + value_.payload());
   } else {
     const uint32_t unit = value_.payload() ^ Label();
-    __builtin_prefetch(file_->Section(kLabels) + unit);
-    __builtin_prefetch(file_->Section(kValues) + uint64_t{unit} * sizeof(uint32_t));
+    Prefetch(file_->Section(kLabels) + unit);
+    Prefetch(file_->Section(kValues) + uint64_t{unit} * sizeof(uint32_t));
   }
 }
 

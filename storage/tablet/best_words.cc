@@ -9,11 +9,34 @@
 #include "storage/tablet/bucket_entry.h"
 
 namespace trifecta::storage {
-bool BestWords::Find(size_t limit, size_t spare) {
+namespace {
+
+// For any word, and for what decoding writes behind it.
+constexpr size_t kWordRoom = kWordBytesMax + 16;
+
+WordState Weighing(uint64_t weight) {
+  WordState state;
+  state.weight = weight;
+  return state;
+}
+
+// Copies a text behind which 32 bytes can be read and written. Most are short: to copy as many of
+// each takes less time than to foretell how many they have.
+void CopyShort(const char* from, size_t bytes, char* to) {
+  constexpr size_t kAtOnce = 32;
+  std::memcpy(to, from, kAtOnce);
+  if (bytes > kAtOnce) [[unlikely]]
+    std::memcpy(to + kAtOnce, from + kAtOnce, bytes - kAtOnce);
+}
+
+}  // namespace
+
+bool BestWords::Find(size_t limit, size_t spare, Page* page) {
   const size_t from_list = limit <= kBestWords ? std::min(limit + spare, kBestWords) : 0;
   limit += spare;
   least_ = 0;
-  found_ = 0;
+  page_ = page;
+  page->Clear();
   all_ = false;
   const BaseRanking ranking(file_);
   const BaseRanking::Locus locus = locus_;
@@ -22,7 +45,6 @@ bool BestWords::Find(size_t limit, size_t spare) {
   cursor_.at_ = cursor_.checked_ = nullptr;
   count_ = 0;
   heaviest_.Clear();
-  text_.Clear();
   switch (locus.kind) {
     case BaseRanking::Locus::Kind::kNowhere:
       all_ = true;
@@ -50,17 +72,19 @@ bool BestWords::Find(size_t limit, size_t spare) {
   return ReadAll(locus.value, locus.depth, typed) && Choose(typed, limit);
 }
 
-bool BestWords::FindFrom(uint64_t least) {
-  found_ = 0;
+bool BestWords::FindFrom(uint64_t least, Page* page) {
+  page_ = page;
+  page->Clear();
   all_ = least == 0;
   least_ = least;
-  text_.Clear();
   using enum BaseRanking::Locus::Kind;
   if (locus_.kind == kNowhere) return true;
   if (locus_.kind == kDamaged) return false;
   if (!typed_.empty()) std::memcpy(cursor_.word_, typed_.data(), locus_.depth);
   if (!Collect(locus_.value, locus_.depth)) return false;
-  std::sort(words_.begin(), words_.begin() + static_cast<ptrdiff_t>(found_), ComesBefore);
+  page->Sort([](const Entry& a, const Entry& b) {
+    return ComesBefore({a.weight, a.word}, {b.weight, b.word});
+  });
   return true;
 }
 
@@ -78,10 +102,10 @@ bool BestWords::Collect(TrieValue value, uint32_t depth) {
     size_t heavy = 0;
     for (BestList words = list; words.Next() && words.weight() >= least_;) ++heavy;
     for (size_t i = 0; heavy < kBestWords && i < heavy && list.Next(); ++i) {
-      char* const to = text_.Room(kWordBytesMax + 16);
+      char* const to = page_->Room(kWordRoom);
       std::memcpy(to, cursor_.word_, depth);
       const char* const end = ranking.Decode(list.codes(), to + depth, to + kWordBytesMax);
-      if (end == nullptr || !Add(list.weight(), text_.Keep(end))) return false;
+      if (!Collected(list.weight(), to, end)) return false;
     }
     // Where all of the list are that heavy, others may be.
     if (heavy < kBestWords) return list.ok();
@@ -101,25 +125,27 @@ bool BestWords::CollectFromBucket(uint32_t bucket, uint32_t depth) {
   for (uint32_t rest = bucket_.left(); rest != 0; rest &= rest - 1) {
     const auto i = static_cast<unsigned>(std::countr_zero(rest));
     if (bucket_.weight(i) < least_) continue;
-    const char* const end = bucket_.Write(i, text_.Room(kWordBytesMax + 16));
-    if (end == nullptr || !Add(bucket_.weight(i), text_.Keep(end))) return false;
+    char* const to = page_->Room(kWordRoom);
+    if (!Collected(bucket_.weight(i), to, bucket_.Write(i, to))) return false;
   }
   return true;
 }
 
-bool BestWords::Add(uint64_t weight, std::string_view text) {
+// Keeps the word that was decoded into the page's room; `end` is null where that has failed.
+bool BestWords::Collected(uint64_t weight, const char* word, const char* end) {
   constexpr size_t kMost = 128;
-  if (text.size() == typed_.size()) return true;
-  if (found_ == kMost) return false;
-  if (found_ == words_.size()) words_.emplace_back();
-  words_[found_++] = {weight, text};
+  if (end == nullptr) return false;
+  const auto bytes = static_cast<size_t>(end - word);
+  if (bytes == typed_.size()) return true;
+  if (page_->size() == kMost) return false;
+  page_->Keep(bytes, Weighing(weight));
   return true;
 }
 
 // Gives the words of the node's list, and before them what was typed, if that is a word.
 bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t base,
                          std::string_view path, std::string_view typed, size_t limit) {
-  words_.resize(std::max(words_.size(), limit + 1));
+  Page& page = *page_;
   if (path.size() == typed.size() && ranking.HasOwn(base)) {
     // What was typed may itself be in the list, which is at hand.
     Lookup own;
@@ -129,18 +155,16 @@ bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t bas
       own.weight = words.weight();
     }
     if (!own.known && !ranking.FindOwn(base, typed, &own).ok()) return false;
-    if (own.live()) {
-      char* const to = text_.Room(kWordBytesMax + 16);
-      words_[found_++] = {own.weight, text_.Keep(to + typed.copy(to, typed.size()))};
-    }
+    if (own.live()) page.Add({typed, Weighing(own.weight)});
   }
-  const bool has_typed = found_ > 0;
-  while (found_ < limit && list.Next()) {
+  const bool has_typed = !page.empty();
+  while (page.size() < limit && list.Next()) {
     if (has_typed && list.codes().empty()) continue;
-    char* const word = cursor_.word_;  // which begins with the path
+    char* const word = page.Room(kWordRoom);
+    CopyShort(path.data(), path.size(), word);
     const char* const end = ranking.Decode(list.codes(), word + path.size(), word + kWordBytesMax);
     if (end == nullptr) return false;
-    words_[found_++] = {list.weight(), text_.CopyShort({word, end})};
+    page.Keep(static_cast<size_t>(end - word), Weighing(list.weight()));
   }
   return list.ok();
 }
@@ -264,13 +288,11 @@ bool BestWords::Choose(std::string_view typed, size_t limit) {
   constexpr size_t kBits = 64;
   uint64_t chosen[kItemsMax / kBits] = {};
   size_t end = 0;
-  words_.resize(std::max(words_.size(), best.size() + 1));
   for (size_t i = 0; i < best.size(); ++i) {
     const size_t item = best[i].item();
     chosen[item / kBits] |= uint64_t{1} << (item % kBits);
     place_of_[item] = static_cast<uint16_t>(i);
     end = std::max(end, item + 1);
-    words_[i].weight = best[i].weight();
   }
   uint64_t needed[kItemsMax / kBits] = {};
   if (best.size() == count_ && count_ < kBits) {
@@ -286,6 +308,8 @@ bool BestWords::Choose(std::string_view typed, size_t limit) {
   }
 
   // 3. Decodes them in order, each over the one before. What is no answer goes behind the last one.
+  Page& page = *page_;
+  page.Resize(best.size());
   for (size_t group = 0; group * kBits < end; ++group) {
     for (uint64_t rest = needed[group]; rest != 0; rest &= rest - 1) {
       const size_t i = group * kBits + static_cast<size_t>(std::countr_zero(rest));
@@ -293,10 +317,12 @@ bool BestWords::Choose(std::string_view typed, size_t limit) {
       last_end = decode(items_[i]);
       if (last_end == nullptr) return false;
       const size_t places[] = {best.size(), place_of_[i]};
-      words_[places[chosen[group] >> (i % kBits) & 1]].text = text_.CopyShort({word, last_end});
+      const size_t place = places[chosen[group] >> (i % kBits) & 1];
+      const auto bytes = static_cast<size_t>(last_end - word);
+      CopyShort(word, bytes, page.Room(kWordRoom));
+      page.KeepAt(place, bytes, Weighing(best.data()[place].weight()));
     }
   }
-  found_ = best.size();
   return true;
 }
 

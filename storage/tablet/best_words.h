@@ -9,11 +9,9 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <string_view>
-#include <vector>
 
-#include "storage/base/text_arena.h"
+#include "storage/base/page.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
 #include "storage/tablet/base_ranking.h"
@@ -27,8 +25,9 @@ class BestWords {
  public:
   struct Word {
     uint64_t weight;
-    std::string_view text;  // until the next call; Page::kReadAhead bytes can be read
+    std::string_view text;
   };
+  static Word WordOf(const Page& page, size_t i) { return {page.state(i).weight, page.word(i)}; }
 
   // Goes to where the words of the file are that begin with `typed`. Both must outlive what is
   // asked of them. Calls step() as BaseRanking::Locate does. False: the file's index is damaged.
@@ -43,23 +42,23 @@ class BestWords {
     return true;
   }
 
-  // Looks for the first `limit` live words there: what was typed itself, then the heaviest, equal
-  // ones in the order of bytes; and for up to `spare` more, if they cost little. False: this is not
-  // the quick way here, or a part of the file is damaged, which another search will find and
-  // report.
-  bool Find(size_t limit, size_t spare = 0);
+  // Fills the page with the first `limit` live words there: what was typed itself, then the
+  // heaviest, equal ones in the order of bytes; and with up to `spare` more, if they cost little.
+  // Their states have weights alone. False: this is not the quick way here, or a part of the file
+  // is damaged, which another search will find and report; the page is of no use then.
+  bool Find(size_t limit, size_t spare, Page* page);
 
-  // Looks again, for all live words there that weigh `least` or more, but what was typed. False:
-  // they are too many, or a part of the file is damaged.
-  bool FindFrom(uint64_t least);
+  // The same with all live words there that weigh `least` or more, but what was typed. False: they
+  // are too many, or a part of the file is damaged.
+  bool FindFrom(uint64_t least, Page* page);
 
-  std::span<const Word> words() const { return {words_.data(), found_}; }
-  // Whether the file has no others.
+  // Whether the file has no others than those of the last page.
   bool all() const { return all_; }
-  // Whether all words there that come before this one, but for what was typed, are among those.
+  // Whether all words there that come before this one, but for what was typed, are on that page,
+  // which is still there.
   bool Knows(const Word& word) const {
     if (all_ || least_ > 0) return all_ || word.weight >= least_;
-    return found_ > 0 && !ComesBefore(words_[found_ - 1], word);
+    return !page_->empty() && !ComesBefore(WordOf(*page_, page_->size() - 1), word);
   }
   static bool ComesBefore(const Word& a, const Word& b) {
     return a.weight != b.weight ? a.weight > b.weight : a.text < b.text;
@@ -76,7 +75,7 @@ class BestWords {
   // Four times as many as lie below a node without a list (kBestListWords).
   static constexpr size_t kItemsMax = HeaviestItems::kMax;
 
-  bool Add(uint64_t weight, std::string_view text);
+  bool Collected(uint64_t weight, const char* word, const char* end);
   bool Collect(TrieValue value, uint32_t depth);
   bool CollectFromBucket(uint32_t bucket, uint32_t depth);
   bool ReadList(const BaseRanking& ranking, BestList list, uint32_t base, std::string_view path,
@@ -96,14 +95,12 @@ class BestWords {
   size_t count_ = 0;  // of items
   Item items_[kItemsMax];
   HeaviestItems heaviest_;  // of them
-  // In words_, of the chosen ones; others keep what they had before.
+  // On the page, of the chosen ones; others keep what they had before.
   uint16_t place_of_[kItemsMax] = {};
-  std::vector<Word> words_;  // at least found_ and one more
-  size_t found_ = 0;
+  Page* page_ = nullptr;
   bool all_ = false;    // the file has no others
   uint64_t least_ = 0;  // else, unless it is 0: none of the others is as heavy
   RankedBucket bucket_;
-  TextArena text_;
 };
 
 }  // namespace trifecta::storage

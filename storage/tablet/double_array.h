@@ -13,6 +13,8 @@
 
 #include <cstdint>
 
+#include "storage/base/prefetch.h"
+
 #if defined(__SSE2__)
 #include <emmintrin.h>
 #endif
@@ -47,6 +49,7 @@ class TrieValue {
 class DoubleArray {
  public:
   static constexpr int kNone = -1;
+  static constexpr uint32_t kBlockUnits = 256;
 
   DoubleArray() = default;
   // `units` is a multiple of 256; the arrays outlive the view.
@@ -56,6 +59,23 @@ class DoubleArray {
   uint32_t units() const { return units_; }
   bool HasChild(uint32_t base, uint8_t label) const { return labels_[base ^ label] == label; }
   TrieValue Child(uint32_t base, uint8_t label) const { return TrieValue(values_[base ^ label]); }
+
+  // Has the memory of the whole block of `base` fetched, 20 lines of the processor's caches, and
+  // first that of the child on `label`.
+  void FetchBlock(uint32_t base, uint8_t label) const {
+    constexpr uint32_t kLineBytes = 64;
+    Prefetch(values_ + (base ^ label));
+    Prefetch(labels_ + (base ^ label));
+    const uint32_t first = base / kBlockUnits * kBlockUnits;
+#pragma GCC unroll 16
+    for (uint32_t unit = 0; unit < kBlockUnits; unit += kLineBytes / sizeof *values_) {
+      Prefetch(values_ + first + unit);
+    }
+#pragma GCC unroll 4
+    for (uint32_t unit = 0; unit < kBlockUnits; unit += kLineBytes) {
+      Prefetch(labels_ + first + unit);
+    }
+  }
 
   // The greatest label up to `label`, below it, the least, the greatest of a node's children; kNone
   // when there is none. Labels below `least` are not looked for, but one may be given.

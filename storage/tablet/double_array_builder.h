@@ -28,7 +28,7 @@ class DoubleArrayBuilder {
   const std::vector<uint32_t>& values() const { return values_; }
 
  private:
-  static constexpr size_t kBlockUnits = 256;
+  static constexpr size_t kBlockUnits = DoubleArray::kBlockUnits;
   static constexpr size_t kOpenBlocks = 16;
   using Mask = std::array<uint64_t, 4>;  // a bit a unit or base of a block
   struct Block {

@@ -50,7 +50,7 @@ class HeaviestItems {
   void Add(const WeightBlock* weights, unsigned first, unsigned end, uint32_t deleted);
 
   // The live items that come first, `limit` at most, and in front of them the first item, whatever
-  // it weighs, if `first_leads` and it is live. Once, then Clear.
+  // it weighs, if `first_leads` and it is live. One more behind them can be read. Once, then Clear.
   std::span<const Rank> Find(size_t limit, bool first_leads);
 
  private:
@@ -61,7 +61,7 @@ class HeaviestItems {
   size_t count_ = 0, live_ = 0, heavy_ = 0;
   std::array<uint8_t, kMax + 64> levels_;  // up to 64 behind the last item are looked at
   std::array<Rank, kMax + 1> heavies_;     // the items of level kHeavy, in order
-  std::array<Rank, kMax> taken_, found_;
+  std::array<Rank, kMax + 1> taken_, found_{};
 };
 
 }  // namespace trifecta::storage

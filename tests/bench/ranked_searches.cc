@@ -47,6 +47,15 @@ double MeanMicroseconds(const Searcher& searcher, const PackedWords& queries) {
   return timer.Seconds() * 1e6 / static_cast<double>(done);
 }
 
+// Round by round, since the machine may be half as quick again in the next one.
+double RatioOf(const Searcher& a, const Searcher& b, size_t length) {
+  std::vector<double> ratios;
+  for (size_t i = 0; i < a.rounds.at(length).size(); ++i) {
+    ratios.push_back(a.rounds.at(length)[i] / b.rounds.at(length)[i]);
+  }
+  return Median(ratios);
+}
+
 }  // namespace
 
 double Searcher::us(size_t length) const { return Median(rounds.at(length)); }
@@ -123,14 +132,8 @@ void PrintSearches(const TypedByLength& typed, const std::vector<Searcher>& sear
   };
   const auto ratio = [&](const std::string& name, RankedSearch a, RankedSearch b, double wanted) {
     const std::string most = wanted == kAny ? "" : " (wanted <= " + Figure(wanted, 1) + ")";
-    // Round by round, since the machine may be half as quick again in the next one.
-    row("  " + name + most, [&](size_t length) {
-      std::vector<double> ratios;
-      for (size_t i = 0; i < searchers[a].rounds.at(length).size(); ++i) {
-        ratios.push_back(searchers[a].rounds.at(length)[i] / searchers[b].rounds.at(length)[i]);
-      }
-      return AtMost(Median(ratios), wanted);
-    });
+    row("  " + name + most,
+        [&](size_t length) { return AtMost(RatioOf(searchers[a], searchers[b], length), wanted); });
   };
   row("best first",
       [&](size_t length) { return AtMost(searchers[kBest].us(length), WantedOfBest(length)); });
@@ -150,18 +153,13 @@ void PrintSearches(const TypedByLength& typed, const std::vector<Searcher>& sear
   times(kHundred, kWantedHundred);
   times(kThousand, kWantedThousand);
   if (searchers.size() > kPeers) {
-    std::map<size_t, double> quickest;
     for (size_t i = kPeers; i < searchers.size(); ++i) {
-      row(searchers[i].name, [&](size_t length) {
-        const double us = searchers[i].us(length);
-        const auto found = quickest.emplace(length, us).first;
-        found->second = std::min(found->second, us);
-        return Figure(us, 2);
+      const Searcher& peer = searchers[i];
+      row(peer.name, [&](size_t length) { return Figure(peer.us(length), 2); });
+      row("  / best first", [&](size_t length) {
+        return AtLeast(RatioOf(peer, searchers[kBest], length), WantedToPeers(length), 1);
       });
     }
-    row("  quickest of these / best first", [&](size_t length) {
-      return AtLeast(quickest[length] / searchers[kBest].us(length), WantedToPeers(length), 1);
-    });
     row("  wanted at least", [&](size_t length) { return Figure(WantedToPeers(length)); });
   }
   table.Print();

@@ -1,0 +1,97 @@
+// Entries in order, in one buffer that is used again from call to call: no allocation once warm.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstring>
+#include <memory>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "storage/base/entry.h"
+
+namespace trifecta::storage {
+
+// Words are valid until the page is changed. A page that was moved from is empty. Less than 4 GiB.
+class Page {
+ public:
+  Page() = default;
+  Page(const Page& other) { *this = other; }
+  Page(Page&& other) noexcept { *this = std::move(other); }
+  Page& operator=(const Page& other);
+  Page& operator=(Page&& other) noexcept;
+
+  size_t size() const { return size_; }
+  bool empty() const { return size_ == 0; }
+  std::string_view word(size_t i) const {
+    return {bytes_.get() + items_[i].begin, items_[i].bytes};
+  }
+  const WordState& state(size_t i) const { return items_[i].state; }
+  Entry entry(size_t i) const { return {word(i), state(i)}; }
+
+  void Clear() { size_ = used_ = 0; }
+  // Makes room for so many words, of so many bytes together.
+  void Reserve(size_t words, size_t bytes) {
+    if (words > items_.size()) items_.resize(words);
+    if (bytes > room_) Grow(bytes);
+  }
+  // The entry is none of this page.
+  void Add(const Entry& entry) {
+    entry.word.copy(Room(entry.word.size()), entry.word.size());
+    Keep(entry.word.size(), entry);
+  }
+
+  // For who decodes words right into the page. Room for `bytes` bytes, and the same again until
+  // some of them are kept.
+  char* Room(size_t bytes) {
+    if (used_ + bytes > room_) [[unlikely]]
+      Grow(std::max(used_ + bytes, 2 * room_));
+    return bytes_.get() + used_;
+  }
+  // Adds the entry whose word is the first `bytes` bytes of the room.
+  void Keep(size_t bytes, const WordState& state) {
+    if (size_ == items_.size()) [[unlikely]]
+      items_.resize(std::max(kFirstItems, 2 * size_));
+    KeepAt(size_++, bytes, state);
+  }
+  // For words that come in another order than their entries. Resize gives the page so many entries,
+  // and KeepAt has to fill each that is new. What KeepAt puts at place size() is no entry.
+  void Resize(size_t entries) {
+    if (entries >= items_.size()) items_.resize(entries + 1);
+    size_ = entries;
+  }
+  void KeepAt(size_t place, size_t bytes, const WordState& state) {
+    items_[place] = {state, static_cast<uint32_t>(used_), static_cast<uint32_t>(bytes)};
+    used_ += bytes;
+  }
+
+  // Puts the entries in the order of `less`, which takes two of them.
+  template <typename Less>
+  void Sort(const Less& less) {
+    const auto entry_of = [this](const Item& item) {
+      return Entry({bytes_.get() + item.begin, item.bytes}, item.state);
+    };
+    std::sort(items_.begin(), items_.begin() + static_cast<ptrdiff_t>(size_),
+              [&](const Item& a, const Item& b) { return less(entry_of(a), entry_of(b)); });
+  }
+
+ private:
+  static constexpr size_t kFirstItems = 12;  // most pages have ten, and one more
+
+  struct Item {
+    WordState state;
+    uint32_t begin = 0, bytes = 0;  // of its word, in bytes_
+  };
+
+  void Grow(size_t room);
+
+  // Neither is emptied: to fill them with zeros again took a twentieth of a search.
+  std::unique_ptr<char[]> bytes_;
+  std::vector<Item> items_;
+  size_t room_ = 0, used_ = 0;  // of bytes_
+  size_t size_ = 0;             // of items_
+};
+
+}  // namespace trifecta::storage
