@@ -110,6 +110,7 @@ void SimCluster::StartAll() {
 
 void SimCluster::StartFirst(NodeIndex index) {
   members_.insert(index);
+  ++started_;
   Start(index);
 }
 
@@ -121,8 +122,9 @@ void SimCluster::Start(NodeIndex index) {
 
 void SimCluster::TakeOut(NodeIndex index) {
   // Whoever is still to join knows the seeds alone: one of them has to stay a member.
-  const bool all_joined = std::all_of(members_.begin(), members_.end(),
-                                      [this](NodeIndex member) { return node(member).ready(); });
+  const bool all_joined =
+      started_ >= size() && std::all_of(members_.begin(), members_.end(),
+                                        [this](NodeIndex member) { return node(member).ready(); });
   const size_t seeds = std::min(kSeeds, options_.nodes);
   bool other_seed_stays = false;
   for (NodeIndex seed = 0; seed < seeds && ring_ != nullptr; ++seed) {

@@ -111,6 +111,7 @@ class SimCluster {
   SimCalls calls_;
   std::vector<std::unique_ptr<SimNode>> nodes_;
   std::set<NodeIndex> members_;  // started, and not left
+  size_t started_ = 0;           // nodes that have been started at some time
   struct DiskCopy {
     SimDisk::Copy files;
     uint64_t mark = 0;  // of the node
