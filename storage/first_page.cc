@@ -50,6 +50,11 @@ bool FirstPage::Fill(const View& view, std::string_view typed, size_t limit, Pag
     if (!AddNewer(active, limit)) return false;
   }
   if (newer_.empty() && all_newer_ && !knows_typed_) {
+    if (!page->empty()) {
+      if (!best_.Find(limit, 0, &known_)) return false;
+      for (size_t i = 0; i < known_.size(); ++i) page->Add(known_.entry(i));
+      return true;
+    }
     if (best_.Find(limit, 0, page)) return true;
     page->Clear();
     return false;
