@@ -6,9 +6,9 @@
 // has on disk, so a folder with a lower mark than the node has told others is an older copy of it.
 // Only what is durable is told: power loss takes no mark back.
 //
-// Who cannot tell a node as it starts does so later. By then writes may have lifted its mark above
-// the one that was known, so a node also tells with which mark its life, one run of its process,
-// began.
+// A member that cannot tell a node as it starts does so later. By then writes may have lifted its
+// mark above the one that was known, so a node also tells with which mark its life, one run of its
+// process, began.
 //
 // What has been heard is on disk, too, since all members may start at once. It is written at most
 // once a second, and as a node stops. That the cluster goes on without this node is written at

@@ -37,14 +37,14 @@ class Page {
     if (words > items_.size()) items_.resize(words);
     if (bytes > room_) Grow(bytes);
   }
-  // The entry is none of this page.
+  // The entry must not point into this page.
   void Add(const Entry& entry) {
     entry.word.copy(Room(entry.word.size()), entry.word.size());
     Keep(entry.word.size(), entry);
   }
 
-  // For who decodes words right into the page. Room for `bytes` bytes, and the same again until
-  // some of them are kept.
+  // Gives room for `bytes` bytes, into which the caller decodes a word. It gives the same room
+  // again until Keep or KeepAt is called.
   char* Room(size_t bytes) {
     if (used_ + bytes > room_) [[unlikely]]
       Grow(std::max(used_ + bytes, 2 * room_));
@@ -87,7 +87,7 @@ class Page {
 
   void Grow(size_t room);
 
-  // Neither is emptied: to fill them with zeros again took a twentieth of a search.
+  // Clear keeps both, so that the next search need not fill them with zeros again.
   std::unique_ptr<char[]> bytes_;
   std::vector<Item> items_;
   size_t room_ = 0, used_ = 0;  // of bytes_

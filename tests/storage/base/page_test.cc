@@ -42,8 +42,8 @@ TEST_CASE("a copy of a page has words of its own, and a page that was moved from
   moved.Clear();
   moved.Add({"heap", Weighing(2)});
   CHECK(WordsOf(copy) == Words{"trie"});
-  page.Add(
-      {"again", Weighing(3)});  // NOLINT(bugprone-use-after-move,clang-analyzer-cplusplus.Move)
+  // NOLINTNEXTLINE(bugprone-use-after-move,clang-analyzer-cplusplus.Move)
+  page.Add({"again", Weighing(3)});
   CHECK(WordsOf(page) == Words{"again"});
 }
 
