@@ -1,5 +1,7 @@
 #include "daemon/cluster/write_pace.h"
 
+#include <algorithm>
+
 namespace trifecta::daemon {
 
 void WritePace::Began(size_t group, Clock::time_point now) {
@@ -14,7 +16,8 @@ void WritePace::Stored(size_t group, size_t waiting) {
 
 void WritePace::Ended(size_t group, Clock::time_point now) {
   under_way_ -= group;
-  gathers_until_ = now + kReturnTime;
+  gathers_until_ =
+      now + std::clamp<Clock::duration>(2 * (now - began_), kReturnTimeMin, kReturnTimeMax);
 }
 
 WritePace::Clock::time_point WritePace::BeginAt(size_t waiting) const {

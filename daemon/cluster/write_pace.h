@@ -23,8 +23,10 @@ class WritePace {
   // A group that takes longer waits for an owner that is away, or for nodes far off: the next one
   // begins beside it.
   static constexpr std::chrono::milliseconds kPatience{20};
-  // So long the clients of a large group have to come back: 64 take about that on two cores.
-  static constexpr std::chrono::milliseconds kReturnTime{1};
+  // The clients of a large group have twice the time that the group took to come back, within these
+  // bounds: a machine that is slow with the group is slow with its clients, too. With 1 ms for all,
+  // groups of 64 clients fell to some 40 on a busy machine.
+  static constexpr std::chrono::milliseconds kReturnTimeMin{1}, kReturnTimeMax{5};
 
   void Began(size_t group, Clock::time_point now);
   // The group is stored, `waiting` others have come meanwhile.

@@ -40,12 +40,21 @@ TEST_CASE("After a large group its clients have a moment to come back") {
   const Time end = kStart + std::chrono::seconds(5);  // it has waited for an owner
   pace.Ended(40, end);
   CHECK(pace.expected() == 64);
-  CHECK(pace.BeginAt(24) == end + WritePace::kReturnTime);
-  CHECK(pace.BeginAt(63) == end + WritePace::kReturnTime);
+  CHECK(pace.BeginAt(24) == end + WritePace::kReturnTimeMax);
+  CHECK(pace.BeginAt(63) == end + WritePace::kReturnTimeMax);
   CHECK(pace.BeginAt(64) <= kStart);
   // Only once: the next group begins when they do.
-  pace.Began(24, end + WritePace::kReturnTime);
+  pace.Began(24, end + WritePace::kReturnTimeMax);
   CHECK(pace.expected() == 0);
+}
+
+TEST_CASE("Clients have twice the time of their group to come back, and a millisecond at least") {
+  const auto [took, given] = GENERATE(table<int, int>({{100, 1'000}, {1'200, 2'400}}));
+  WritePace pace;
+  pace.Began(64, kStart);
+  pace.Stored(64, 0);
+  pace.Ended(64, kStart + microseconds(took));
+  CHECK(pace.BeginAt(2) == kStart + microseconds(took + given));
 }
 
 }  // namespace trifecta::daemon
