@@ -65,6 +65,8 @@ void Prober::AskHelpers() {
   GossipMessage request = GossipOf(GossipKind::kPingRequest, probe_->number);
   request.target = probe_->target;
   request.target_address = target->record.address;
+  // A suspect that this node cannot reach hears of the suspicion from the helpers.
+  if (target->record.liveness == Liveness::kSuspect) request.records.push_back(target->record);
   for (const KnownNode* helper : sender_.PickLive(options_.indirect_probes, probe_->target)) {
     probe_->silent_helpers.insert(helper->record.id);
     sender_.Send(request, *helper);
@@ -124,7 +126,11 @@ void Prober::RelayAck(const GossipMessage& ack) {
   if (at == relays_.end() || at->second.target != ack.sender.id) return;
   const Relay relay = at->second;
   relays_.erase(at);
-  SendNumbered(GossipKind::kAck, relay.origin_number, relay.origin, relay.origin_address);
+  // The asker may have missed the target's refutation: gossip spends news on cut links, too.
+  GossipMessage passed = GossipOf(GossipKind::kAck, relay.origin_number);
+  if (const KnownNode* target = view_.members().Find(relay.target))
+    passed.records.push_back(target->record);
+  sender_.Send(std::move(passed), relay.origin, relay.origin_address);
 }
 
 // The other clock was read some time between ping and ack: in the middle, give or take half of it.

@@ -238,6 +238,27 @@ TEST_CASE("a link that is down, one way or both, kills nobody: others can be ask
   CHECK(WaitForAgreement(world, kMeetLimit));
 }
 
+TEST_CASE("a suspect that is reached through one slow node alone is seldom taken for dead") {
+  int false_deaths = 0;
+  for (uint64_t seed = 1; seed <= 20; ++seed) {
+    MembershipWorld world(seed, kLanOptions);
+    world.AddStarted(5);
+    REQUIRE(WaitForAgreement(world, kMeetLimit));
+    for (const NodeIndex left : {0, 1}) {
+      for (const NodeIndex right : {3, 4}) {
+        world.network().Cut(left, right);
+        world.network().Cut(right, left);
+      }
+    }
+    // As on a busy machine: some probes through the node in the middle end too late.
+    world.network().SetFaults({.slow_per_million = 50'000, .slow_max = 1'000});
+    world.network().RunFor(600'000);
+    false_deaths += world.false_deaths();
+  }
+  // In these 200 minutes it was 158 while gossip alone carried suspicion and refutation, and is 4.
+  CHECK(false_deaths < 15);
+}
+
 TEST_CASE("a node that hears nobody accuses them late, and is believed by none") {
   MembershipWorld world(1, kLanOptions);
   world.AddStarted(8);
