@@ -50,10 +50,8 @@ bool AnswerCache::Find(std::string_view prefix, size_t limit, uint64_t freezes, 
     return false;
   }
   page->Reserve(count, bytes);
-  WordState state;
   for (size_t i = 0, begin = 0; i < count; begin = answer.ends[i++]) {
-    state.weight = answer.weights[i];
-    page->Add({{text + begin, text + answer.ends[i]}, state});
+    page->Add({{text + begin, text + answer.ends[i]}, WordState::Weighing(answer.weights[i])});
   }
   return true;
 }

@@ -9,9 +9,7 @@ namespace trifecta::storage {
 namespace {
 
 void AddTo(Page* page, const BestWords::Word& word) {
-  WordState state;
-  state.weight = word.weight;
-  page->Add({word.text, state});
+  page->Add({word.text, WordState::Weighing(word.weight)});
 }
 
 // Whether words that begin with `typed` may lie at `end` or behind it, where a range ends.

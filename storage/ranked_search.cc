@@ -252,10 +252,8 @@ bool RankedSearch::FillSimply(std::span<const std::string_view> beginnings, size
   std::sort(words.begin(), words.end(), [](const RankedWalk::Place& a, const RankedWalk::Place& b) {
     return a.weight != b.weight ? a.weight > b.weight : a.word < b.word;
   });
-  WordState state;
   for (size_t i = 0; i < words.size() && page->size() < limit; ++i) {
-    state.weight = words[i].weight;
-    page->Add({words[i].word, state});
+    page->Add({words[i].word, WordState::Weighing(words[i].weight)});
   }
   return true;
 }
@@ -356,9 +354,7 @@ Status RankedSearch::Find(std::string_view word, Lookup* found) const {
 // Adds the walk's word.
 Status RankedSearch::Add(Page* page) const {
   if (options_.weights_alone) {
-    WordState state;
-    state.weight = walk_.weight();
-    page->Add({walk_.word(), state});
+    page->Add({walk_.word(), WordState::Weighing(walk_.weight())});
     return Status::Ok();
   }
   Result<WordState> state = walk_.State();

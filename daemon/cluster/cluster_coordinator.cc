@@ -179,7 +179,8 @@ bool ClusterCoordinator::SearchHere(const storage::SearchOptions& search, bool p
                                     const CallOptions& options, const OnFound& found) {
   constexpr size_t kUsualWordBytes = 16;
   const auto searched = std::make_shared<Searched>();
-  searched->page.Reserve(search.limit, search.limit * kUsualWordBytes);
+  // The store decodes each word where the longest one would fit.
+  searched->page.Reserve(search.limit + 1, (search.limit + 1) * kUsualWordBytes + kWordBytesMax);
   std::optional<replication::Agreement> agreement;
   {
     const RingGate::Guard guard = parts_.gate->Enter();

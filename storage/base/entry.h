@@ -84,6 +84,9 @@ struct WordState {
                                : WordState(written, false, weight, written);
   }
 
+  // What a search gives that is asked for weights alone.
+  static WordState Weighing(uint64_t weight) { return {Version(), false, weight, Version()}; }
+
   bool operator==(const WordState&) const = default;
 };
 

@@ -14,12 +14,6 @@ namespace {
 // For any word, and for what decoding writes behind it.
 constexpr size_t kWordRoom = kWordBytesMax + 16;
 
-WordState Weighing(uint64_t weight) {
-  WordState state;
-  state.weight = weight;
-  return state;
-}
-
 // Copies a text behind which 32 bytes can be read and written. Most are short: to copy as many of
 // each takes less time than to foretell how many they have.
 void CopyShort(const char* from, size_t bytes, char* to) {
@@ -138,7 +132,7 @@ bool BestWords::Collected(uint64_t weight, const char* word, const char* end) {
   const auto bytes = static_cast<size_t>(end - word);
   if (bytes == typed_.size()) return true;
   if (page_->size() == kMost) return false;
-  page_->Keep(bytes, Weighing(weight));
+  page_->Keep(bytes, WordState::Weighing(weight));
   return true;
 }
 
@@ -155,7 +149,7 @@ bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t bas
       own.weight = words.weight();
     }
     if (!own.known && !ranking.FindOwn(base, typed, &own).ok()) return false;
-    if (own.live()) page.Add({typed, Weighing(own.weight)});
+    if (own.live()) page.Add({typed, WordState::Weighing(own.weight)});
   }
   const bool has_typed = !page.empty();
   while (page.size() < limit && list.Next()) {
@@ -164,7 +158,7 @@ bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t bas
     CopyShort(path.data(), path.size(), word);
     const char* const end = ranking.Decode(list.codes(), word + path.size(), word + kWordBytesMax);
     if (end == nullptr) return false;
-    page.Keep(static_cast<size_t>(end - word), Weighing(list.weight()));
+    page.Keep(static_cast<size_t>(end - word), WordState::Weighing(list.weight()));
   }
   return list.ok();
 }
@@ -320,7 +314,7 @@ bool BestWords::Choose(std::string_view typed, size_t limit) {
       const size_t place = places[chosen[group] >> (i % kBits) & 1];
       const auto bytes = static_cast<size_t>(last_end - word);
       CopyShort(word, bytes, page.Room(kWordRoom));
-      page.KeepAt(place, bytes, Weighing(best.data()[place].weight()));
+      page.KeepAt(place, bytes, WordState::Weighing(best.data()[place].weight()));
     }
   }
   return true;
