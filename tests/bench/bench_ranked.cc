@@ -46,6 +46,8 @@ constexpr size_t kTop = 10;
 constexpr size_t kChangedPhrases = 100'000;
 // So many prefixes of a length are checked with many answers, too.
 constexpr size_t kLongChecks = 200, kManyAnswers = 1'000;
+// So many of a length are checked with fold, and with typos: each reads some 200,000 phrases.
+constexpr size_t kReadingChecks = 40;
 constexpr double kWantedMoreBytes = 1.25, kWantedLoadShare = 0.8;
 
 double PerPhrase(double bytes, const PhraseList& list) {
@@ -122,12 +124,18 @@ void CheckSearches(const storage::Store& store, const PhraseList& list,
       some.Add(group.prefixes[i]);
     }
     CheckTops(store, list, some, kManyAnswers);
-    storage::SearchOptions folded;
-    folded.prefix = group.capitalised[0];
-    folded.order = storage::Order::kRanked;
-    folded.fold = true;
-    CheckByReading(store, list, folded);
   }
+  PackedWords capitalised;
+  for (const auto& [length, group] : typed) {
+    for (size_t i = 0; i < std::min(kReadingChecks, group.prefixes.size()); ++i) {
+      // As it is stored, a prefix has words of both kinds: those that begin so, and folded ones.
+      capitalised.Add(i % 2 == 0 ? group.capitalised[i] : group.prefixes[i]);
+    }
+  }
+  storage::SearchOptions folded;
+  folded.order = storage::Order::kRanked;
+  folded.fold = true;
+  CheckByReading(store, list, capitalised, capitalised.size(), folded);
   std::printf("the answers to %s prefixes are right\n",
               Figure(static_cast<double>(checked)).c_str());
 }
@@ -136,10 +144,9 @@ void CheckMistyped(const storage::Store& store, const PhraseList& list,
                    const std::map<std::string, LuceneQueries>& mistyped) {
   for (const auto& [name, group] : mistyped) {
     storage::SearchOptions search;
-    search.prefix = group.typed[0];
     search.order = storage::Order::kRanked;
     search.typos = group.errors;
-    CheckByReading(store, list, search);
+    CheckByReading(store, list, group.typed, kReadingChecks, search);
   }
 }
 

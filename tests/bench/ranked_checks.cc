@@ -1,6 +1,8 @@
 #include "tests/bench/ranked_checks.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <string>
 #include <unordered_set>
 
@@ -31,6 +33,27 @@ void Compare(const storage::Store& store, const PhraseList& list,
   }
 }
 
+// Where the best of these phrases stand in the list.
+std::vector<size_t> BestOf(const PhraseList& list, const std::vector<size_t>& candidates,
+                           const storage::SearchOptions& search) {
+  const storage::Query query(search.prefix, search.fold, search.typos);
+  std::vector<storage::RankedWord> best;
+  for (const size_t i : candidates) {
+    const storage::RankedWord word{query.ClosenessOf(list.phrases()[i]), list.weight(i),
+                                   list.phrases()[i]};
+    if (word.closeness == storage::Closeness::kNone) continue;
+    if (best.size() == search.limit && !storage::ComesFirst(word, best.back())) continue;
+    best.insert(std::upper_bound(best.begin(), best.end(), word, storage::ComesFirst), word);
+    if (best.size() > search.limit) best.pop_back();
+  }
+  std::vector<size_t> places;
+  for (const storage::RankedWord& word : best) {
+    const auto found = std::lower_bound(list.phrases().begin(), list.phrases().end(), word.word);
+    places.push_back(static_cast<size_t>(found - list.phrases().begin()));
+  }
+  return places;
+}
+
 }  // namespace
 
 size_t CheckTops(const storage::Store& store, const PhraseList& list, const PackedWords& prefixes,
@@ -48,23 +71,26 @@ size_t CheckTops(const storage::Store& store, const PhraseList& list, const Pack
 }
 
 void CheckByReading(const storage::Store& store, const PhraseList& list,
-                    const storage::SearchOptions& search) {
-  const storage::Query query(search.prefix, search.fold, search.typos);
-  std::vector<storage::RankedWord> best;
-  for (size_t i = 0; i < list.size(); ++i) {
-    const storage::RankedWord word{query.ClosenessOf(list.phrases()[i]), list.weight(i),
-                                   list.phrases()[i]};
-    if (word.closeness == storage::Closeness::kNone) continue;
-    if (best.size() == search.limit && !storage::ComesFirst(word, best.back())) continue;
-    best.insert(std::upper_bound(best.begin(), best.end(), word, storage::ComesFirst), word);
-    if (best.size() > search.limit) best.pop_back();
+                    const PackedWords& prefixes, size_t count, storage::SearchOptions search) {
+  // The first character must match, with typos too: so the list is read once for each.
+  std::map<std::string_view, std::vector<std::string_view>> by_first;
+  for (size_t i = 0; i < std::min(count, prefixes.size()); ++i) {
+    const std::string_view prefix = prefixes[i];
+    const bool is_ascii = !prefix.empty() && static_cast<unsigned char>(prefix[0]) < 0x80;
+    by_first[prefix.substr(0, is_ascii ? 1 : 0)].push_back(prefix);
   }
-  std::vector<size_t> places;
-  for (const storage::RankedWord& word : best) {
-    const auto found = std::lower_bound(list.phrases().begin(), list.phrases().end(), word.word);
-    places.push_back(static_cast<size_t>(found - list.phrases().begin()));
+  for (const auto& [first, same] : by_first) {
+    const storage::Query begins(first, search.fold, 0);
+    std::vector<size_t> candidates;
+    for (size_t i = 0; i < list.size(); ++i) {
+      if (begins.ClosenessOf(list.phrases()[i]) != storage::Closeness::kNone)
+        candidates.push_back(i);
+    }
+    for (const std::string_view prefix : std::set(same.begin(), same.end())) {
+      search.prefix = prefix;
+      Compare(store, list, search, BestOf(list, candidates, search));
+    }
   }
-  Compare(store, list, search, places);
 }
 
 }  // namespace trifecta::bench

@@ -14,9 +14,9 @@ namespace trifecta::bench {
 size_t CheckTops(const storage::Store& store, const PhraseList& list, const PackedWords& prefixes,
                  size_t limit);
 
-// The same with `fold` and `typos` of `search`, for its prefix. This reads the whole list: about a
-// second for three million phrases.
+// The same with `fold` and `typos` of `search`, for the first `count` prefixes. This reads all
+// phrases that begin with the same character.
 void CheckByReading(const storage::Store& store, const PhraseList& list,
-                    const storage::SearchOptions& search);
+                    const PackedWords& prefixes, size_t count, storage::SearchOptions search);
 
 }  // namespace trifecta::bench

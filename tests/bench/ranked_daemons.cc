@@ -18,6 +18,7 @@ namespace {
 
 constexpr size_t kClients = 64;
 constexpr double kSeconds = 1;
+constexpr int kTurns = 5;        // of searches, within these
 constexpr size_t kChecks = 100;  // of each length
 // Best first as quick as alphabetically, and increments a second on three nodes.
 constexpr double kWantedShare = 0.95, kWantedIncrements = 50'000;
@@ -67,17 +68,19 @@ class Nodes {
   }
 
   // Requests a second from all clients.
-  double Rate(const std::function<void(std::string*)>& request) {
-    const LoadResult result = GenerateLoad({nodes_[0]->port(), kClients, kSeconds, {}, request});
+  double Rate(const std::function<void(std::string*)>& request, double seconds = kSeconds) {
+    const LoadResult result = GenerateLoad({nodes_[0]->port(), kClients, seconds, {}, request});
     if (result.failures > 0) Die("an answer was not 2xx: " + result.first_failure);
     answers_ += result.answers;
     return result.rate();
   }
 
   double Searches(const std::vector<std::string>& targets, const std::string& parameters) {
-    return Rate([&, next = size_t{0}](std::string* text) mutable {
-      AppendGet(targets[next++ % targets.size()] + parameters, text);
-    });
+    return Rate(
+        [&, next = size_t{0}](std::string* text) mutable {
+          AppendGet(targets[next++ % targets.size()] + parameters, text);
+        },
+        kSeconds / kTurns);
   }
 
   // New words, one a request: what a durable write costs at all.
@@ -124,16 +127,24 @@ void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const 
   for (const size_t count : {1, 3}) {
     Nodes nodes(folder, phrases, count);
     nodes.Check(list, typed);
-    std::vector<double> best, alphabetical, adds, increments;
+    std::vector<double> best, alphabetical, shares, adds, increments;
     for (size_t round = 0; round < rounds; ++round) {
-      best.push_back(nodes.Searches(targets, ""));
-      alphabetical.push_back(nodes.Searches(targets, "&order=asc"));
+      // The machine changes its speed by more than 5% from round to round, and within one: the two
+      // take turns, and are compared round by round.
+      double ranked = 0, ascending = 0;
+      for (int turn = 0; turn < kTurns; ++turn) {
+        ranked += nodes.Searches(targets, "") / kTurns;
+        ascending += nodes.Searches(targets, "&order=asc") / kTurns;
+      }
+      best.push_back(ranked);
+      alphabetical.push_back(ascending);
+      shares.push_back(ranked / ascending);
       adds.push_back(nodes.Adds());
       increments.push_back(nodes.Increments());
     }
     table.Add({count == 1 ? "one node" : "three nodes", Figure(Median(best)),
-               Figure(Median(alphabetical)),
-               AtLeast(Median(best) / Median(alphabetical), kWantedShare), Figure(Median(adds)),
+               Figure(Median(alphabetical)), AtLeast(Median(shares), kWantedShare),
+               Figure(Median(adds)),
                count == 1 ? Figure(Median(increments))
                           : AtLeast(Median(increments), kWantedIncrements, 0)});
   }
