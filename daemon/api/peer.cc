@@ -60,10 +60,15 @@ std::string ClientRequests(const net::PeerRequest& message) {
 void Serve(const ApiContext& context, PeerHandler* handler, const Request& request,
            const net::PeerRequest& message, std::vector<net::PeerAnswer>* answers) {
   const Clock::time_point now = Clock::now();
+  const bool fenced = !handler->fence().Admits(message.mark);
   LiveCalls live;
   for (const net::PeerItem& item : message.items) {
     if (!net::IsAnswered(item.kind)) {
       handler->Deliver(item.kind, message.from, item.bytes);
+      continue;
+    }
+    if (fenced) {
+      answers->push_back({true, std::string(net::MarkFence::kRefusal)});
       continue;
     }
     const Clock::time_point deadline = request.arrived + item.patience;
@@ -116,7 +121,8 @@ void Messages(const ApiContext& context, const Request& request, Response& respo
   std::vector<net::PeerAnswer> answers;
   Serve(context, handler, request, *message, &answers);
   response.content_type = "application/octet-stream";
-  net::EncodePeerAnswers(handler->self(), answers, &response.body);
+  net::EncodePeerAnswers(handler->self(), handler->fence().Of(message->from), answers,
+                         &response.body);
 }
 
 }  // namespace

@@ -83,6 +83,7 @@ Status Cluster::Begin() {
   transport.self = parts_.self;
   transport.token = [token = parts_.token] { return token->ForPeers(); };
   if (parts_.tls != nullptr) transport.tls = [tls = parts_.tls] { return tls->Get(); };
+  transport.fence = &fence_;
   transport.logger = parts_.logger;
   transport.connections_max = parts_.peer_connections_max;
   Result<std::unique_ptr<net::PeerTransport>> started =
@@ -106,6 +107,7 @@ Status Cluster::Begin() {
   protocol.log_frames = [store = parts_.store] { return store->Stats().log_frames; };
   protocol.seed = RandomSeed();
   protocol.transport = transport_.get();
+  protocol.fence = &fence_;
   protocol.logger = parts_.logger;
   protocol.on_event = [this](const TopologyEvent& event, Topology* topology) {
     OnEvent(event, topology);
@@ -130,7 +132,7 @@ Status Cluster::Begin() {
   runner_ = std::make_unique<OperationRunner>(std::move(runner));
 
   peers_ = std::make_unique<PeerService>(
-      parts_.self, &gate_, protocol_.get(),
+      parts_.self, &fence_, &gate_, protocol_.get(),
       [this](const replication::ClusterView& view, std::span<const std::string_view> requests,
              std::vector<std::string>* replies, const replication::Replica::Admission& admits) {
         member_->Answer(view, requests, replies, admits);
@@ -213,6 +215,7 @@ void Cluster::OnOlderCopy(const net::Ring& ring) {
   if (!skipped.ok()) return parts_.on_failure(skipped);
   if (ring.replication_factor == 1) {
     lacks_words_ = true;
+    fence_.Lift();
     return parts_.logger->Warning(
         "no other node has copies of the words of this one: what it had stored since is lost");
   }
@@ -227,6 +230,7 @@ void Cluster::OnOlderCopy(const net::Ring& ring) {
   const Status noted = parts_.store->Lose({});
   if (!noted.ok()) return parts_.on_failure(noted);
   if (member_ != nullptr) member_->OnWordsLost();
+  fence_.Lift();
 }
 
 void Cluster::OnMember() {

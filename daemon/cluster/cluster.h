@@ -72,6 +72,7 @@ class Cluster {
   void Pull(net::NodeNumber node, net::Epoch epoch);
 
   const ClusterParts parts_;
+  net::MarkFence fence_;
   std::unique_ptr<net::PeerTransport> transport_;
   std::unique_ptr<replication::HintStore> hints_;
   std::unique_ptr<ProtocolThread> protocol_;

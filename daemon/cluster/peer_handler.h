@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "net/node.h"
+#include "net/peer/mark_fence.h"
 #include "net/peer/peer_envelope.h"
 
 namespace trifecta::daemon {
@@ -27,6 +28,7 @@ class PeerHandler {
 
   virtual net::NodeId self() const = 0;
   virtual net::NodeId cluster() const = 0;  // zero: of none yet
+  virtual const net::MarkFence& fence() const = 0;
 
   // A one-way item, of a kind that may be unknown: queued for the protocol thread.
   virtual void Deliver(net::ItemKind kind, const net::NodeId& from, std::string_view bytes) = 0;

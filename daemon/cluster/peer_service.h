@@ -24,13 +24,18 @@ class PeerService : public PeerHandler {
       const replication::ClusterView& view, std::span<const std::string_view> requests,
       std::vector<std::string>*, const replication::Replica::Admission& admits)>;
 
-  // Gate and thread outlive the service.
-  PeerService(const net::NodeId& self, RingGate* gate, ProtocolThread* protocol,
-              AnswerByReplica replica)
-      : self_(self), gate_(gate), protocol_(protocol), replica_(std::move(replica)) {}
+  // Fence, gate and thread outlive the service.
+  PeerService(const net::NodeId& self, const net::MarkFence* fence, RingGate* gate,
+              ProtocolThread* protocol, AnswerByReplica replica)
+      : self_(self),
+        fence_(fence),
+        gate_(gate),
+        protocol_(protocol),
+        replica_(std::move(replica)) {}
 
   net::NodeId self() const override { return self_; }
   net::NodeId cluster() const override;
+  const net::MarkFence& fence() const override { return *fence_; }
   void Deliver(net::ItemKind kind, const net::NodeId& from, std::string_view bytes) override;
   void Answer(const net::NodeId& from, std::span<const PeerCall> calls,
               std::vector<net::PeerAnswer>* answers) override;
@@ -40,6 +45,7 @@ class PeerService : public PeerHandler {
   bool CatchUp(const net::NodeId& from, net::Epoch epoch);
 
   const net::NodeId self_;
+  const net::MarkFence* const fence_;
   RingGate* const gate_;
   ProtocolThread* const protocol_;
   const AnswerByReplica replica_;

@@ -56,6 +56,15 @@ Result<std::string> ReadChecked(const std::string& folder, std::string_view name
   return Status(checked.code(), StrCat(path, ": offset 0: ", checked.message(), "; ", advice));
 }
 
+// Without the next ring document this node could take no more writes of what that changes, nor hand
+// over what it has, by which a full disk gets room. So room is kept for the next version of a file.
+Status WriteAndKeepRoom(const std::string& folder, const net::PersistRequest& request) {
+  const std::string path = StrCat(folder, "/", request.name);
+  TRIFECTA_RETURN_IF_ERROR(WriteSmallFile(path, request.bytes));
+  KeepRoomFor(path, std::min(kRoomFactor * request.bytes.size(), kRoomMax));
+  return Status::Ok();
+}
+
 Result<replication::SavedState> ReadSaved(const ProtocolParts& parts) {
   replication::SavedState saved;
   saved.has_words = parts.has_words;
@@ -90,6 +99,10 @@ Result<std::unique_ptr<ProtocolThread>> ProtocolThread::Make(ProtocolParts parts
   std::unique_ptr<ProtocolThread> made(new ProtocolThread(std::move(parts)));
   TRIFECTA_RETURN_IF_ERROR(
       made->topology_.Start(*saved, SystemClock()->WallMilliseconds(), NowMillis()));
+  if (net::MarkFence* const fence = made->parts_.fence) {
+    fence->SetOwn(made->topology_.Mark());
+    fence->SetOthers(made->topology_.marks());
+  }
   return made;
 }
 
@@ -203,6 +216,7 @@ void ProtocolThread::CarryOut(Millis now) {
     for (net::LogLine& line : std::exchange(outbox_.log, {})) {
       parts_.logger->Log(line.level, line.text);
     }
+    TellFence();
     for (net::OutgoingMessage& message : std::exchange(outbox_.messages, {})) {
       Send(std::move(message));
     }
@@ -210,6 +224,16 @@ void ProtocolThread::CarryOut(Millis now) {
     now = NowMillis();  // a disk may take seconds
     topology_.Tick(now);
   }
+}
+
+// The marks of the others go to the fence as often as to the disk: a thousand are copied each time.
+void ProtocolThread::TellFence() {
+  if (parts_.fence == nullptr) return;
+  parts_.fence->SetOwn(topology_.Mark());
+  const auto has_marks = [](const net::PersistRequest& request) {
+    return request.name == replication::PeerMarks::kFileName;
+  };
+  if (std::ranges::any_of(outbox_.persists, has_marks)) parts_.fence->SetOthers(topology_.marks());
 }
 
 // Only the last of several requests for one file is written: it replaces the others. Where the disk
@@ -230,9 +254,8 @@ void ProtocolThread::Persist(Millis now) {
   for (const net::PersistRequest& request : requests) last[request.name] = &request;
   Status full;
   for (const auto& [name, request] : last) {
-    const std::string path = StrCat(parts_.folder, "/", name);
     if (name == replication::PeerMarks::kFileName) writer_.Wait();
-    const Status written = WriteSmallFile(path, request->bytes);
+    const Status written = WriteAndKeepRoom(parts_.folder, *request);
     if (!written.ok() && written.code() != StatusCode::kDiskFull) return Fail(written);
     if (!written.ok()) full = written;
     for (const net::PersistRequest& one : requests) {
@@ -243,9 +266,6 @@ void ProtocolThread::Persist(Millis now) {
         waiting_.push_back(one);
       }
     }
-    // Without the next ring document this node could take no more writes of what that changes, nor
-    // hand over what it has, by which a full disk gets room.
-    if (written.ok()) KeepRoomFor(path, std::min(kRoomFactor * request->bytes.size(), kRoomMax));
   }
   if (!full.ok() && retry_at_ == 0) {
     parts_.logger->Warning(StrCat(full.message(), "; the write is repeated until there is room"));
@@ -257,9 +277,7 @@ void ProtocolThread::Persist(Millis now) {
 void ProtocolThread::PersistInBackground(net::PersistRequest request) {
   if (failed_) return;
   writer_.Begin([this, request = std::move(request)] {
-    const std::string path = StrCat(parts_.folder, "/", request.name);
-    const bool written = WriteSmallFile(path, request.bytes).ok();
-    if (written) KeepRoomFor(path, std::min(kRoomFactor * request.bytes.size(), kRoomMax));
+    const bool written = WriteAndKeepRoom(parts_.folder, request).ok();
     Post([written, name = request.name, token = request.token](replication::Topology* topology,
                                                                Millis now) {
       written ? topology->OnPersisted(name, token, now) : topology->OnNotPersisted(now);

@@ -35,6 +35,7 @@ struct ProtocolParts {
   std::function<uint64_t()> log_frames = [] { return uint64_t{0}; };
   uint64_t seed = 0;  // of random choices
   net::PeerTransport* transport = nullptr;
+  net::MarkFence* fence = nullptr;  // is told the marks; may be null
   Logger* logger = NullLogger();
   // Told each event, by the protocol thread, on which it may use `topology`.
   std::function<void(const replication::TopologyEvent& event, replication::Topology* topology)>
@@ -81,6 +82,7 @@ class ProtocolThread {
   void Loop();
   void NoteClockOffsets();
   void CarryOut(replication::Millis now);
+  void TellFence();
   void Persist(replication::Millis now);
   void PersistInBackground(net::PersistRequest request);
   void Send(net::OutgoingMessage message);

@@ -57,9 +57,11 @@ Status CheckNotLost(const LostRanges& lost, const WordRange& range) {
   if (lost == nullptr || IsEmpty(range)) return Status::Ok();
   for (const WordRange& one : *lost) {
     if (!Overlap(one, range)) continue;
-    const std::string why = HoldsAllWords(*lost) ? "this node has an older copy of its data folder"
-                                                 : StrCat("this node has lost words from '",
-                                                          one.low, "' on with a damaged file");
+    const std::string why =
+        HoldsAllWords(*lost)
+            ? "this node has an older copy of its data folder"
+            : StrCat("this node has lost words from '", one.low,
+                     "' on, by a damaged file or an older copy of its data folder");
     return {StatusCode::kUnavailable,
             why + ", and is fetching what it lacks from the other owners"};
   }

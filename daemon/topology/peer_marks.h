@@ -64,6 +64,7 @@ class PeerMarks {
   uint64_t Of(const net::NodeId& node) const;
   // In which life it told that; 0 where nothing was heard since the marks were decoded.
   uint64_t LifeOf(const net::NodeId& node) const;
+  const std::map<net::NodeId, uint64_t>& all() const { return marks_; }
   // No other member is known.
   bool empty() const { return marks_.empty(); }
   // Forgets all that are not members any more. True where there were such.

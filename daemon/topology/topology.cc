@@ -297,6 +297,7 @@ void Topology::Beat(Millis now) {
   if (now >= ask_absent_at_) AskAbsent(now);
   others_.SetMajority(HasMajority());
   moves_.Beat(now);
+  HearOfAllMarks();
   RaiseMark();
   warned_.clear();
 

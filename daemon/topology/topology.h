@@ -136,6 +136,7 @@ class Topology {
   const net::Membership& members() const { return detector_.members(); }
   // How far the member was on its disk, as far as this node knows.
   uint64_t MarkOf(const NodeId& node) const { return marks_.Of(node); }
+  const std::map<NodeId, uint64_t>& marks() const { return marks_.all(); }
   // How far this node is.
   uint64_t Mark() const { return base_ + log_frames_ + register_.epoch(); }
   // False while it may have forgotten votes on ring documents.
@@ -160,6 +161,7 @@ class Topology {
   void AskAbsent(Millis now);
   void CompareMark(const NodeId& from, const TopologyMessage& reply);
   void HearOfMark(const net::NodeRecord& node, Millis now);
+  void HearOfAllMarks();
   void NoteMissedMark(Millis now);
   void NoteOlderCopy(uint64_t known_mark, const Address& teller);
   Status RestoreMarks(const SavedState& saved);

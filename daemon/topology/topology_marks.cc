@@ -60,6 +60,18 @@ void Topology::HearOfMark(const net::NodeRecord& node, Millis now) {
   AnswerHello(node.id, hello, now);
 }
 
+// What a member has told of itself counts also where others have passed it on: the node that was
+// away while the member stored it is the one that makes a quorum with an older copy of the member.
+void Topology::HearOfAllMarks() {
+  for (const net::KnownNode& node : members().nodes()) {
+    const net::Member* member = ring_->Find(node.record.id);
+    if (member == nullptr || member->state == net::MemberState::kLeft ||
+        member->id == options_.self)
+      continue;
+    marks_changed_ |= marks_.Note(member->id, node.record.vitals) == PeerMarks::Heard::kNews;
+  }
+}
+
 // The ring of the teller is there, though not in force yet, or has not come in time.
 void Topology::NoteMissedMark(Millis now) {
   if (missed_mark_ == 0 || register_.ring()->Find(missed_by_) == nullptr) return;

@@ -170,6 +170,7 @@ void PeerChannel::Transmit(const ConnectionPtr& connection) {
   // Whoever listens at an address may be of another cluster, and is to answer all the same.
   const NodeId cluster = peer_->address.id.is_zero() ? NodeId() : host_->cluster();
   PeerRequest request{cluster, host_->options().self, peer_->address.id, {}};
+  if (const MarkFence* const fence = host_->options().fence) request.mark = fence->Of(request.to);
   request.items.reserve(connection->batch.size());
   for (const PendingItem& item : connection->batch) {
     request.items.push_back(
@@ -395,6 +396,11 @@ void PeerChannel::Deliver(std::vector<PendingItem> batch, const Result<PeerAnswe
       NoteOtherProgram(text);
     }
     return FinishAll(std::move(batch), Failure(StatusCode::kUnavailable, text), callbacks);
+  }
+  const MarkFence* const fence = host_->options().fence;
+  if (answered > 0 && fence != nullptr && !fence->Admits(answers->mark)) {
+    return FinishAll(std::move(batch), Failure(StatusCode::kUnavailable, MarkFence::kRefusal),
+                     callbacks);
   }
   callbacks->Reserve(batch.size());
   auto answer = answers->answers.begin();

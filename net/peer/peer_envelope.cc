@@ -86,6 +86,7 @@ Result<PeerRequest> DecodePeerRequest(std::string_view bytes) {
   request.cluster = TakeId(&decoder);
   request.from = TakeId(&decoder);
   request.to = TakeId(&decoder);
+  request.mark = decoder.Varint();
   const Result<size_t> count = TakeCount(&decoder);
   if (!count.ok()) return count.status();
   if (request.from.is_zero()) return Malformed("it has no sender");
@@ -105,6 +106,7 @@ void EncodePeerRequest(const PeerRequest& request, std::string* to) {
   to->reserve(to->size() + size);
   to->push_back(static_cast<char>(kVersion));
   to->append(request.cluster.bytes()).append(request.from.bytes()).append(request.to.bytes());
+  PutVarint(to, request.mark);
   PutVarint(to, request.items.size());
   for (const PeerItem& item : request.items) {
     to->push_back(static_cast<char>(item.kind));
@@ -114,9 +116,11 @@ void EncodePeerRequest(const PeerRequest& request, std::string* to) {
   }
 }
 
-void EncodePeerAnswers(const NodeId& self, std::span<const PeerAnswer> answers, std::string* to) {
+void EncodePeerAnswers(const NodeId& self, uint64_t mark, std::span<const PeerAnswer> answers,
+                       std::string* to) {
   to->push_back(static_cast<char>(kVersion));
   to->append(self.bytes());
+  PutVarint(to, mark);
   PutVarint(to, answers.size());
   for (const PeerAnswer& answer : answers) {
     const size_t framed = PeerItemFramedBytes(answer.bytes.size(), 0);
@@ -136,6 +140,7 @@ Result<PeerAnswers> DecodePeerAnswers(std::string_view bytes) {
   if (decoder.ok() && version != kVersion) return UnknownVersion(version);
   PeerAnswers answers;
   answers.from = TakeId(&decoder);
+  answers.mark = decoder.Varint();
   const Result<size_t> count = TakeCount(&decoder);
   if (!count.ok()) return count.status();
   answers.answers.reserve(*count);

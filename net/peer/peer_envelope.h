@@ -37,6 +37,7 @@ struct PeerRequest {
   NodeId from;
   NodeId to;  // zero: whoever listens there
   std::vector<PeerItem> items;
+  uint64_t mark = 0;  // how far the sender knows that `to` was (net/peer/mark_fence.h)
 };
 
 // The answer to one answered item.
@@ -56,8 +57,10 @@ constexpr size_t PeerItemFramedBytes(size_t bytes, size_t request_id_bytes) {
 }
 
 // One answer for each answered item of the request, in their order; one-way items have none.
-// Answers that are too large, alone or together, become refusals.
-void EncodePeerAnswers(const NodeId& self, std::span<const PeerAnswer> answers, std::string* to);
+// Answers that are too large, alone or together, become refusals. `mark`: how far this node knows
+// that the asker was.
+void EncodePeerAnswers(const NodeId& self, uint64_t mark, std::span<const PeerAnswer> answers,
+                       std::string* to);
 
 struct PeerAnswerView {
   bool refused = false;
@@ -65,6 +68,7 @@ struct PeerAnswerView {
 };
 struct PeerAnswers {
   NodeId from;
+  uint64_t mark = 0;
   std::vector<PeerAnswerView> answers;  // views of what was decoded
 };
 // kInvalidArgument with a sentence.

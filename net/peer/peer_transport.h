@@ -26,6 +26,7 @@
 #include "net/item.h"
 #include "net/node.h"
 #include "net/peer/duration_counts.h"
+#include "net/peer/mark_fence.h"
 #include "net/peer/peer_envelope.h"
 #include "net/tls/tls_context.h"
 #include "storage/base/logger.h"
@@ -65,6 +66,9 @@ struct PeerTransportOptions {
   NodeId self;
   // The bearer token to send, "" for none; asked for each request, by any thread. May be empty.
   std::function<std::string()> token;
+
+  // Outlives the transport. Null: requests tell no marks, and all answers are used.
+  const MarkFence* fence = nullptr;
 
   // What connections that begin now use for TLS, never null; asked by the transport's thread.
   // Empty: plain HTTP. There is no way back from one to the other.
@@ -112,8 +116,8 @@ class PeerTransport {
   // Sends an answered item. `done` gets the answer's bytes, or:
   // - kUnreachable: no connection to the peer, or it refuses whatever we send, and the item was not
   //   carried out. The text begins with the peer's address, as the next one does.
-  // - kUnavailable: connection lost, too much waits already. Whether the item was carried out is
-  //   unknown.
+  // - kUnavailable: connection lost, too much waits already, stopped by either node's MarkFence.
+  //   Whether the item was carried out is unknown.
   // - kTimeout at `deadline`; the item may be carried out still. At once, and it is not sent, when
   //   the deadline has passed.
   // - kTooLarge above kPeerItemBytesMax; kInvalidArgument for an address that is none.

@@ -41,7 +41,7 @@ void Echo(const net::Request& request, net::Response& response) {
   std::vector<net::PeerAnswer> answers;
   for (const net::PeerItem& item : message.items)
     answers.push_back({false, std::string(item.bytes)});
-  net::EncodePeerAnswers(kServer, answers, &response.body);
+  net::EncodePeerAnswers(kServer, 0, answers, &response.body);
 }
 
 std::unique_ptr<net::HttpServer> StartServer() {

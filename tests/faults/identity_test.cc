@@ -106,6 +106,33 @@ TEST_CASE("a data folder put back from an older copy does not count as having wh
   CHECK(Has(cluster, 2, "late"));
 }
 
+TEST_CASE("a machine that is resumed after its copy has run is in no quorum with its old words",
+          "[quick][identity]") {
+  FaultCluster cluster({.gossip_interval = std::chrono::seconds(1)});
+  cluster.StartAll();
+  cluster.Pause(2);
+  test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(3));
+  cluster.Start(3);
+  REQUIRE(cluster.AwaitReady(3));
+
+  // The copy and node 1 acknowledge the word. Node 0 hears only from node 1 how far the copy was.
+  cluster.Kill(0);
+  REQUIRE(Await([&] { return Ask(cluster, 1, "PUT", "late") == 200; }));
+  WriteUntilMarksSaved(cluster, 1, 1, "quorum");
+  cluster.Kill(3);
+  cluster.Start(0);
+  REQUIRE(cluster.AwaitReady(0));
+  WriteUntilMarksSaved(cluster, 1, 0, "quorum");
+  cluster.Kill(1);
+
+  // Node 0 may have got the word by now, but the old copy of node 2 must not make a quorum with it.
+  cluster.Resume(2);
+  CHECK(Ask(cluster, 2, "GET", "late") == 503);
+  cluster.Start(1);
+  CHECK(Has(cluster, 2, "late"));
+  CHECK(Await([&] { return cluster.Log(2).find("is an older copy") != std::string::npos; }));
+}
+
 TEST_CASE("a node tells as it stops how far it is, so that an older copy is noticed at once",
           "[quick][identity]") {
   FaultCluster cluster({});

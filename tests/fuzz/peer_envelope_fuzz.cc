@@ -13,7 +13,7 @@ using namespace trifecta::net;  // NOLINT: the target is about nothing else
 namespace {
 
 bool Equal(const PeerRequest& a, const PeerRequest& b) {
-  if (a.cluster != b.cluster || a.from != b.from || a.to != b.to) return false;
+  if (a.cluster != b.cluster || a.from != b.from || a.to != b.to || a.mark != b.mark) return false;
   if (a.items.size() != b.items.size()) return false;
   for (size_t i = 0; i < a.items.size(); ++i) {
     if (a.items[i].kind != b.items[i].kind || a.items[i].patience != b.items[i].patience ||
@@ -41,7 +41,7 @@ void ReadAnswers(std::string_view bytes) {
     copies.push_back({answer.refused, std::string(answer.bytes)});
   }
   std::string again;
-  EncodePeerAnswers(answers->from, copies, &again);
+  EncodePeerAnswers(answers->from, answers->mark, copies, &again);
   const auto read = DecodePeerAnswers(again);
   if (!read.ok() || read->answers.size() != copies.size()) std::abort();
   for (size_t i = 0; i < copies.size(); ++i) {

@@ -20,6 +20,7 @@ class FakeHandler : public daemon::PeerHandler {
  public:
   net::NodeId self() const override { return kNode; }
   net::NodeId cluster() const override { return net::kCluster; }
+  const net::MarkFence& fence() const override { return marks; }
 
   void Deliver(net::ItemKind kind, const net::NodeId& from, std::string_view bytes) override {
     CHECK(kind == net::ItemKind::kRing);
@@ -47,6 +48,8 @@ class FakeHandler : public daemon::PeerHandler {
     MutexLock lock(&mutex_);
     return answered_;
   }
+
+  net::MarkFence marks;
 
  private:
   Mutex mutex_;
@@ -145,6 +148,34 @@ TEST_CASE("A node answers its peers before it is ready") {
     CHECK(transport.Ask(server.address(), "hello", item_class) == "re:hello");
   }
   CHECK(ProblemOf(node.Post("")) == "400 bad_request");
+}
+
+TEST_CASE("A node that a peer knows to have been further is asked nothing, and uses no answer") {
+  Joining node;
+  JoiningServer server(&node);
+  net::MarkFence asker;
+  net::PeerTransportOptions options = net::PatientOptions();
+  options.fence = &asker;
+  net::Transport transport(options);
+  const auto ask = [&] { return transport.Ask(server.address(), "word", net::ItemClass::kRead); };
+  const auto is_fenced = [&] { return ask().find(net::MarkFence::kRefusal) != std::string::npos; };
+  for (net::MarkFence* fence : {&asker, &node.handler.marks}) {
+    fence->SetOwn(7);
+    fence->SetOthers({{net::kSelf, 7}, {kNode, 7}});
+  }
+  CHECK(ask() == "re:word");
+
+  asker.SetOthers({{kNode, 8}});
+  CHECK(is_fenced());
+  CHECK(node.handler.answered() == "[word]");
+  node.handler.marks.Lift();
+  node.handler.marks.SetOwn(7);
+  CHECK(ask() == "re:word");
+
+  node.handler.marks.SetOthers({{net::kSelf, 8}});
+  CHECK(is_fenced());
+  asker.SetOwn(8);
+  CHECK(ask() == "re:word");
 }
 
 TEST_CASE("Peers' bodies of megabytes are taken") {

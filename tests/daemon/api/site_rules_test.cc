@@ -13,12 +13,14 @@ class MemberOf : public daemon::PeerHandler {
   explicit MemberOf(const net::NodeId& cluster) : cluster_(cluster) {}
   net::NodeId self() const override { return cluster_; }
   net::NodeId cluster() const override { return cluster_; }
+  const net::MarkFence& fence() const override { return fence_; }
   void Deliver(net::ItemKind, const net::NodeId&, std::string_view) override {}
   void Answer(const net::NodeId&, std::span<const daemon::PeerCall>,
               std::vector<net::PeerAnswer>*) override {}
 
  private:
   const net::NodeId cluster_;
+  net::MarkFence fence_;
 };
 
 constexpr std::string_view kOwnCluster = "6f1c2a7e-0000-4000-8000-0000000000aa";

@@ -17,7 +17,7 @@ const auto kNoHurry = steady_clock::now() + std::chrono::hours(1);
 class ServiceWithReplica {
  public:
   explicit ServiceWithReplica(size_t reply_bytes)
-      : service_({}, &gate_, nullptr,
+      : service_({}, nullptr, &gate_, nullptr,
                  [this, reply_bytes](const replication::ClusterView&,
                                      std::span<const std::string_view> requests,
                                      std::vector<std::string>* replies,

@@ -33,7 +33,7 @@ std::string Encoded(const PeerRequest& request) {
 
 std::string EncodedAnswers(const std::vector<PeerAnswer>& answers) {
   std::string bytes;
-  EncodePeerAnswers(Id(2), answers, &bytes);
+  EncodePeerAnswers(Id(2), 0, answers, &bytes);
   return bytes;
 }
 
@@ -56,10 +56,16 @@ TEST_CASE("a request comes back as it was, kinds of later versions included") {
 
 TEST_CASE("a request's bytes are those of the protocol's document") {
   const PeerRequest request{
-      NodeId(), Id(1), Id(2), {{ItemKind::kReplica, milliseconds(300), "ab", "7f3a"}}};
+      NodeId(), Id(1), Id(2), {{ItemKind::kReplica, milliseconds(300), "ab", "7f3a"}}, 9};
   const std::string zeros(15, '\0');
-  CHECK(Encoded(request) == "\x01" + zeros + '\0' + zeros + "\x01" + zeros + "\x02" + "\x01" +
+  CHECK(Encoded(request) == "\x01" + zeros + '\0' + zeros + "\x01" + zeros + "\x02" + "\x09\x01" +
                                 "\x10\xac\x02\x04" + "7f3a" + "\x02" + "ab");
+}
+
+TEST_CASE("an answer's bytes are those of the protocol's document") {
+  std::string bytes;
+  EncodePeerAnswers(Id(2), 7, std::vector<PeerAnswer>{{false, "yes"}}, &bytes);
+  CHECK(bytes == "\x01" + std::string(15, '\0') + "\x02\x07\x01" + '\0' + "\x03" + "yes");
 }
 
 TEST_CASE("a request that is cut anywhere, or goes on, is refused") {

@@ -27,7 +27,7 @@ CannedAnswer EchoOf(const CannedRequest& request) {
   std::vector<PeerAnswer> answers;
   for (const PeerItem& item : message->items) answers.push_back({false, std::string(item.bytes)});
   std::string body;
-  EncodePeerAnswers(kPeer, answers, &body);
+  EncodePeerAnswers(kPeer, 0, answers, &body);
   return test::Answer(200, body);
 }
 
@@ -244,7 +244,7 @@ TEST_CASE("what answers otherwise than a node fails the items") {
   }
   SECTION("an answer too few") {
     std::string body;
-    EncodePeerAnswers(kPeer, {}, &body);
+    EncodePeerAnswers(kPeer, 0, {}, &body);
     bytes = test::Answer(200, body).bytes;
     reason = "it did not answer each item";
   }

@@ -122,7 +122,7 @@ class FakePeer {
       answers.push_back(answer_ ? answer_(item, &gate)
                                 : PeerAnswer{false, std::string(item.bytes)});
     }
-    EncodePeerAnswers(kPeer, answers, &out->body);
+    EncodePeerAnswers(kPeer, 0, answers, &out->body);
   }
 
   void Note(const PeerRequest& request, const std::string& path) {
