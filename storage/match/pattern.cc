@@ -172,11 +172,18 @@ ByteSet Pattern::NextBytes(const State& state) const {
   return bytes;
 }
 
+// Step, but true as well where the query's last letter was read: "þ" ends the whole word "t" in the
+// middle of a character, and is one of its beginnings all the same.
+bool Pattern::Leads(uint8_t byte, State* state) const {
+  const bool had_begun = HasBegun(*state);
+  return Step(byte, state) || (!had_begun && HasBegun(*state));
+}
+
 int Pattern::NextByte(const State& state, int from, int end) const {
   const ByteSet bytes = NextBytes(state);
   for (int byte = bytes.Next(from); byte < end; byte = bytes.Next(byte + 1)) {
     State after = state;
-    if (Step(static_cast<uint8_t>(byte), &after)) return byte;
+    if (Leads(static_cast<uint8_t>(byte), &after)) return byte;
   }
   return end;
 }
@@ -186,24 +193,24 @@ bool Pattern::MayMatchBetween(std::string_view low, std::string_view end) const 
   State state = Start();
   size_t at = 0;
   for (; at < low.size() && at < end.size() && low[at] == end[at]; ++at) {
-    if (state.matches) return true;
-    if (!Step(static_cast<uint8_t>(low[at]), &state)) return false;
+    if (HasBegun(state)) return true;
+    if (!Leads(static_cast<uint8_t>(low[at]), &state)) return false;
   }
   // Words that go on with a byte between the two.
   const auto byte = [](std::string_view word, size_t i) { return static_cast<uint8_t>(word[i]); };
   const int from = at < low.size() ? byte(low, at) + 1 : 0;
   const int to = end.empty() ? ByteSet::kEnd : byte(end, at);
-  if (state.matches || NextByte(state, from, to) < to) return true;
+  if (HasBegun(state) || NextByte(state, from, to) < to) return true;
   // Those that begin like `low`, and then go on with a greater byte.
   State along = state;
-  for (size_t i = at; at < low.size() && Step(byte(low, i), &along);) {
-    if (along.matches || ++i == low.size()) return true;
+  for (size_t i = at; at < low.size() && Leads(byte(low, i), &along);) {
+    if (HasBegun(along) || ++i == low.size()) return true;
     if (NextByte(along, byte(low, i) + 1, ByteSet::kEnd) < ByteSet::kEnd) return true;
   }
   // Those that begin like `end`, and then go on with a lesser one.
-  for (size_t i = at; !end.empty() && Step(byte(end, i), &state);) {
+  for (size_t i = at; !end.empty() && Leads(byte(end, i), &state);) {
     if (++i == end.size()) return false;
-    if (state.matches || NextByte(state, 0, byte(end, i)) < byte(end, i)) return true;
+    if (HasBegun(state) || NextByte(state, 0, byte(end, i)) < byte(end, i)) return true;
   }
   return false;
 }

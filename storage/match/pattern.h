@@ -99,12 +99,13 @@ class Pattern {
   }
   // The bytes with which a word may go on that still can match; perhaps some more.
   ByteSet NextBytes(const State& state) const;
-  // The least byte from `from` on and below `end` with which a word may go on, or `end`. Exact, but
-  // takes a step for each byte that it tries.
+  // The least byte from `from` on and below `end` with which a word may go on, or with which it has
+  // begun (HasBegun); else `end`. Exact, but takes a step for each byte that it tries.
   int NextByte(const State& state, int from, int end) const;
 
-  // Whether a word from `low` on and below `end` (empty: no bound) may match. Takes a few steps;
-  // where it says so of a range without such a word, one lies just beside it, or is no valid UTF-8.
+  // Whether a word from `low` on and below `end` (empty: no bound) may match, or begin as one that
+  // does (PatternMatches::beginnings). Takes a few steps; where it says so of a range without such
+  // a word, one lies just beside it, or is no valid UTF-8.
   bool MayMatchBetween(std::string_view low, std::string_view end) const;
 
   // Whether the word matches.
@@ -129,6 +130,7 @@ class Pattern {
   };
 
   char32_t Letter(size_t index) const { return letters_[index + kMargin]; }
+  bool Leads(uint8_t byte, State* state) const;
   bool TakeCharacter(char32_t character, State* state) const;
   bool TakeLetter(char32_t letter, State* state) const;
   bool HasMatched(size_t letters, const State& state) const;

@@ -84,7 +84,10 @@ TEST_CASE("a ranked search finds what a sort of all words gives, page by page") 
 TEST_CASE("a folded search finds each way to write a word, where a sort of all words has it") {
   const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(10)));
   Twister random(seed);
-  constexpr const char* kParts[] = {"s", "S", "ß", "e", "E", "é", "\u0301", "か", "カ", "m", "한"};
+  // Among few words no other one leads a search to the place of a word that it overlooks.
+  const size_t words = GENERATE(8, 60, 1'500);
+  constexpr const char* kParts[] = {"s",      "S",  "ß",  "e", "E",  "é",
+                                    "\u0301", "か", "カ", "m", "한", "Ñ"};
   const auto make = [&](size_t parts_max) {
     std::string text;
     for (size_t parts = 1 + Below(&random, parts_max); parts > 0; --parts) {
@@ -98,7 +101,7 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
   for (uint64_t part = 0; part < 2; ++part) {
     if (part > 0) REQUIRE(store->Checkpoint().ok());
     EntryMap entries;
-    for (size_t i = 0; i < 1'500; ++i) {
+    for (size_t i = 0; i < words; ++i) {
       const Version version = {1 + part, 1};
       entries[make(5)] = Below(&random, 8) == 0
                              ? WordState(version, true)
@@ -119,6 +122,26 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
     INFO(typed << ", " << search.typos << " errors, " << search.limit << " words");
     CHECK(Difference(Answers(*store, search), Answers(sorted, search)) == "");
   }
+}
+
+TEST_CASE("a folded search that ends inside a letter finds it, whatever word lies before it") {
+  const auto [word, neighbour, typed] =
+      GENERATE(table<std::string, std::string, std::string>({{"alþingi", "alúð", "alt"},
+                                                             {"Þingvellir", "Ísland", "t"},
+                                                             {"MAßE", "MAÑANA", "mas"},
+                                                             {"ﬂow", "ﬁsh", "f"}}));
+  test::TempDir dir;
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
+  const WordState added({1, 1}, false);
+  REQUIRE(test::WriteAll(store.get(), {{word, added}, {neighbour, added}}).ok());
+  SearchOptions search;
+  search.order = Order::kRanked;
+  search.prefix = typed;
+  search.fold = true;
+  INFO(word);
+  CHECK(std::ranges::count(Answers(*store, search), word) == 1);
+  REQUIRE(store->Checkpoint().ok());
+  CHECK(std::ranges::count(Answers(*store, search), word) == 1);
 }
 
 // Few beginnings and many words behind each, so that base files have lists of best words; most

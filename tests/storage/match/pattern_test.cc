@@ -135,6 +135,14 @@ TEST_CASE("a range of words may match where one of its words does, and hardly an
   CHECK_FALSE(iph.MayMatchBetween("J", "hz"));
 }
 
+TEST_CASE("a pattern for whole words leads to ranges whose words only begin with the query") {
+  const Pattern alt("alt", &FoldTable::Full(), Pattern::Extent::kWhole, 0);
+  CHECK(alt.MayMatchBetween("altx", "alty"));
+  CHECK(alt.MayMatchBetween("alú", "alÿ"));  // "alþingi"
+  CHECK(alt.MayMatchBetween("alþa", "alþz"));
+  CHECK_FALSE(alt.MayMatchBetween("alu", "alz"));
+}
+
 TEST_CASE("a query of 1,024 bytes may have errors anywhere") {
   const std::string query(1024, 'x');
   std::string word = query;
