@@ -96,12 +96,10 @@ bool HasAnyCountBehind(std::string_view line) {
   return blank != std::string_view::npos && blank > 0 && IsCount(line.substr(blank + 1));
 }
 
-// With a count before each word, or behind each; a count alone stands for an empty line.
-bool HasCounts(const std::vector<std::string_view>& lines, bool behind) {
-  return std::all_of(lines.begin(), lines.end(), [&](auto line) {
-    return IsEmptyWithCount(line, behind) ||
-           (behind ? HasAnyCountBehind(line) : HasCountBefore(line));
-  });
+// With a count before its word, or behind it; a count alone stands for an empty line.
+bool HasCount(std::string_view line, bool behind) {
+  return IsEmptyWithCount(line, behind) ||
+         (behind ? HasAnyCountBehind(line) : HasCountBefore(line));
 }
 
 // "- trial", "* trial" or "1. trial", or the line above such a list of YAML.
@@ -122,8 +120,9 @@ struct Lines {
   uint64_t tabs = 0;                     // that have some
   uint64_t odd_tabs = 0;                 // that have a tab without a weight behind it
   uint64_t blank_before = 0, blank_behind = 0;
-  uint64_t decomposed = 0;  // see CountLetterParts
-  uint64_t flagged = 0;     // see HasFlags
+  uint64_t decomposed = 0;                      // see CountLetterParts
+  uint64_t flagged = 0;                         // see HasFlags
+  uint64_t count_before = 0, count_behind = 0;  // see HasCount
 
   template <typename Predicate>
   bool EachOfFirst(Predicate predicate) const {
@@ -149,6 +148,8 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
     lines.tabs += tab;
     lines.odd_tabs += tab && !HasWeight(line);
     lines.flagged += HasFlags(line);
+    lines.count_before += HasCount(line, false);
+    lines.count_behind += HasCount(line, true);
     lines.blank_before += line.front() == ' ';
     lines.blank_behind += line.back() == ' ';
     if (control || std::all_of(line.begin(), line.end(), IsAscii)) continue;
@@ -256,7 +257,7 @@ ListKind JudgeTable(const Lines& lines) {
                     "tail -n +2 %");
   }
   if (lines.tabs * 2 > lines.all && lines.odd_tabs * 2 <= lines.all) return {};
-  if (HasCounts(lines.first, false) &&
+  if (lines.EachOfFirst([](std::string_view line) { return HasCount(line, false); }) &&
       std::any_of(lines.first.begin(), lines.first.end(), HasCountBefore)) {
     return NotAList("a number and a word a line, as uniq -c prints them",
                     R"(sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %)",
@@ -324,6 +325,23 @@ std::string NoteOn(const Lines& lines, bool whole) {
   return "";
 }
 
+// By all lines, since the first ones of a sorted list may all begin with numbers.
+ListKind JudgeCounts(const Lines& lines) {
+  if (std::max(lines.count_before, lines.count_behind) * 2 <= lines.all) {
+    return NotAList("not a number and a word a line, nor a word and a number", "");
+  }
+  ListKind kind;
+  kind.format = LoadFormat::kCounts;
+  const bool is_padded = std::min(lines.count_before, lines.blank_before) * 2 > lines.all;
+  if (is_padded) return kind;  // as uniq -c prints it
+  kind.count_behind = lines.count_behind > lines.count_before;
+  if (lines.count_behind != lines.count_before) return kind;
+  kind.count_behind = lines.tabs * 2 > lines.all;
+  kind.note = StrCat("lines have a number on both sides; the ",
+                     kind.count_behind ? "last" : "first", " one is taken for the count");
+  return kind;
+}
+
 // `counts`: each line must have a number beside its word.
 ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_name,
                     char terminator, bool counts) {
@@ -341,11 +359,8 @@ ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_n
   }
   ListKind kind;
   if (counts) {
-    kind.format = LoadFormat::kCounts;
-    kind.count_behind = !HasCounts(lines.first, false);
-    if (kind.count_behind && !HasCounts(lines.first, true)) {
-      return NotAList("not a number and a word a line, nor a word and a number", "");
-    }
+    kind = JudgeCounts(lines);
+    if (kind.refused) return kind;
   } else if (terminator == '\n') {
     const auto dictionary = RecogniseDictionary(sample, whole, file_name);
     kind = dictionary ? *dictionary : JudgeTable(lines);

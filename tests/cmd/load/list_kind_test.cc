@@ -298,6 +298,33 @@ TEST_CASE("a count without a word is an empty line, as uniq -c prints it") {
   }
 }
 
+TEST_CASE("the counts are on the side on which most lines have one") {
+  LoadOptions options;
+  options.format = LoadFormat::kCounts;
+  std::string numbered;
+  for (int i = 0; i < 30; ++i) numbered += std::to_string(i) + " up 7\n";
+  CHECK(KindOf(numbered + "trial 2\n", options).count_behind);
+  CHECK_FALSE(KindOf(numbered + "2 trial\n", options).count_behind);
+  // An early bad line costs that line alone, as a late one does.
+  CHECK_FALSE(KindOf("a 5\nb 5\nbad -1\nc 3\n", options).refused);
+  CHECK(KindOf("a 5\nb\nc\n", options).refused);
+}
+
+TEST_CASE(
+    "where both sides are numbers, the counts are where uniq -c or a list of weights has them") {
+  LoadOptions options;
+  options.format = LoadFormat::kCounts;
+  const ListKind printed = KindOf("      7 10115\n      3 80331\n", options);
+  CHECK_FALSE(printed.count_behind);
+  CHECK(printed.note.empty());
+  const ListKind weights = KindOf("10115\t7\n80331\t3\n", options);
+  CHECK(weights.count_behind);
+  CHECK(weights.note.find("the last one is taken for the count") != std::string::npos);
+  const ListKind blanks = KindOf("7 10115\n3 80331\n", options);
+  CHECK_FALSE(blanks.count_behind);
+  CHECK(blanks.note.find("the first one is taken for the count") != std::string::npos);
+}
+
 TEST_CASE("a named format is believed, and a field or JSON needs JSON") {
   LoadOptions options;
   options.format = LoadFormat::kLines;
