@@ -236,18 +236,25 @@ bool RankedSearch::FillSimply(std::span<const std::string_view> beginnings, size
   if (!options_.weights_alone || beginnings.size() > kBeginningsMax || closer > kCloserMax) {
     return false;
   }
+  const auto is_closer = [&](std::string_view word) {
+    bool is_on_page = false;
+    for (size_t i = 0; i < closer; ++i) is_on_page |= page->word(i) == word;
+    return is_on_page;
+  };
   static thread_local Page found;
   found.Clear();
   for (const std::string_view beginning : beginnings) {
+    const size_t first = found.size();
     if (!FirstPageOfThread().Fill(view_, beginning, limit, &found)) return false;
+    // The beginning itself comes first there whatever it weighs. Where it is not closer, as "weiß"
+    // is not for "weis", it may have taken the place of a heavier word.
+    const bool is_full = found.size() == first + limit;
+    if (is_full && found.word(first) == beginning && !is_closer(beginning)) return false;
   }
   std::vector<RankedWalk::Place> words;
   words.reserve(found.size());
   for (size_t i = 0; i < found.size(); ++i) {
-    const std::string_view word = found.word(i);
-    bool is_closer = false;
-    for (size_t k = 0; k < closer; ++k) is_closer |= page->word(k) == word;
-    if (!is_closer) words.push_back({found.state(i).weight, word});
+    if (!is_closer(found.word(i))) words.push_back({found.state(i).weight, found.word(i)});
   }
   std::sort(words.begin(), words.end(), [](const RankedWalk::Place& a, const RankedWalk::Place& b) {
     return a.weight != b.weight ? a.weight > b.weight : a.word < b.word;

@@ -144,6 +144,22 @@ TEST_CASE("a folded search that ends inside a letter finds it, whatever word lie
   CHECK(std::ranges::count(Answers(*store, search), word) == 1);
 }
 
+TEST_CASE("a word that ends with the letter in which a folded search ends ranks by its weight") {
+  test::TempDir dir;
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
+  const auto weighs = [](uint64_t weight) { return WordState::Added({1, 1}, weight); };
+  REQUIRE(
+      test::WriteAll(store.get(), {{"weiß", weighs(1)}, {"weiße", weighs(9)}, {"weißt", weighs(5)}})
+          .ok());
+  REQUIRE(store->Checkpoint().ok());
+  SearchOptions search;
+  search.order = Order::kRanked;
+  search.prefix = "weis";
+  search.fold = search.weights_alone = true;
+  search.limit = GENERATE(1, 2, 3);
+  CHECK(Answers(*store, search) == std::vector<std::string>{"weiße", "weißt", "weiß"});
+}
+
 // Few beginnings and many words behind each, so that base files have lists of best words; most
 // weigh little, as phrases do.
 EntryMap SkewedEntries(Twister* random, size_t count, uint64_t time) {
