@@ -135,6 +135,7 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
   if (knocks && !MayKnock(from, message->address, now)) return;
   switch (message->kind) {
     case TopologyKind::kHello:
+      NoteFormerMember(from, *message);
       WarnOfVersion(*message);
       WarnOfAddress(from, *message);
       BoundLog(from, lines, now);

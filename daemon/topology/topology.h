@@ -153,6 +153,7 @@ class Topology {
   void AnswerHello(const NodeId& from, const TopologyMessage& hello, Millis now);
   void BeginIdentityCheck(const net::RingPtr& ring, const Address& place, Millis now);
   void JudgeIdentity(Millis now);
+  void NoteFormerMember(const NodeId& from, const TopologyMessage& hello);
   void WarnOfVersion(const TopologyMessage& hello);
   void WarnOfAddress(const NodeId& from, const TopologyMessage& hello);
   void HearOfRing(const NodeId& from, const TopologyMessage& hello, Millis now);
@@ -206,6 +207,7 @@ class Topology {
   // The last hello of each member before this node took part: it may tell of another cluster.
   std::map<NodeId, TopologyMessage> early_hellos_;
   std::set<NodeId> estranged_;  // members whose rings, as late as this node's, never had it
+  std::map<NodeId, Address> former_at_;  // members that have left, as they have said hello
   OtherClusters others_;
   MemberMoves moves_;
 

@@ -122,12 +122,33 @@ void Topology::CompareHistory(const NodeId& from, const TopologyMessage& reply) 
 // from the first request on: a majority that was given up and is back would store words that nobody
 // looks for.
 void Topology::HearOfCluster(const NodeId& from, const TopologyMessage& hello, Millis now) {
+  const net::RingPtr& saved = register_.ring();
+  // A node alone would give way, and bring words back that were deleted since, where its folder is
+  // the founder's and the cluster has another id by now. Only a reply says whether that is so.
+  if (saved && saved->members.size() == 1 && from != options_.self &&
+      hello.cluster != saved->cluster_id && hello.epoch > saved->epoch &&
+      others_.standing() != Standing::kAlone) {
+    const bool is_reply = hello.kind == TopologyKind::kHelloReply;
+    if (!is_reply && ring_) return others_.Ask(hello.address);
+    if (is_reply && !hello.stranger) {
+      return Fail(StrCat(
+          "the data folder is an older copy, from before other nodes joined this one; the cluster "
+          "was recovered since, and goes on with a node at ",
+          hello.address, ": start this node with an empty data folder"));
+    }
+  }
   if (ring_) {
     others_.OnHello(from, hello);
     return KeepSuccessor(now);
   }
-  const net::RingPtr& saved = register_.ring();
   if (saved && saved->Find(from) != nullptr) early_hellos_[from] = hello;
+}
+
+// The ring has no address of a member that has left, and neither has a node that has started since.
+// Such a member would ask in vain for the ring that ends it, and serve by its own.
+void Topology::NoteFormerMember(const NodeId& from, const TopologyMessage& hello) {
+  const Member* member = register_.ring() ? register_.ring()->Find(from) : nullptr;
+  if (member != nullptr && member->state == MemberState::kLeft) former_at_[from] = hello.address;
 }
 
 // A node that cannot be in this cluster finds that out by itself, from the answer to its hello.

@@ -81,6 +81,7 @@ ViewPtr Topology::View() const {
 // A node's own word about its address is newer than the ring's.
 Address Topology::AddressOf(const NodeId& node) const {
   if (node == options_.self) return options_.address;
+  if (const auto former = former_at_.find(node); former != former_at_.end()) return former->second;
   if (const net::KnownNode* known = members().Find(node)) return known->record.address;
   const net::RingPtr& ring = ring_ ? ring_ : register_.ring();
   if (const Member* member = ring ? ring->Find(node) : nullptr) return member->address;

@@ -393,6 +393,22 @@ TEST_CASE("an old folder of a node that has been removed since does not serve ag
   CHECK(world.broken().empty());
 }
 
+TEST_CASE("a removed node does not serve again though all members have forgotten where it was") {
+  TopologyWorld world(1, kQuick);
+  world.AddStarted(4);
+  std::set<NodeIndex> members = UpTo(4);
+  REQUIRE(world.RunUntilSettled(members));
+  const TopologyWorld::Disk copy = world.disk(3);
+  Remove(&world, 0, 3, &members);
+  for (const NodeIndex node : UpTo(4)) world.Crash(node);
+  for (const NodeIndex node : members) world.Start(node);
+  REQUIRE(world.RunUntilSettled(members));
+  world.PutBack(3, copy);
+  world.Start(3);
+  CHECK_FALSE(world.network().RunUntilHolds(30'000, 1, [&] { return world.ready(3); }));
+  CHECK((world.left(3) || !world.fatal(3).empty()));
+}
+
 constexpr Millis kPatience = 10'000;
 
 // The answer of `node`, which runs as long as that takes.

@@ -91,6 +91,33 @@ TEST_CASE("a node that an operator had go on alone stays, whatever lost nodes co
   }
 }
 
+TEST_CASE("a founder's folder from when it was alone gives nothing to its recovered cluster") {
+  const bool hears_at_start = GENERATE(true, false);
+  TopologyWorld world(1, kSeveral);
+  world.Add({});
+  world.Start(0);
+  REQUIRE(world.RunUntilSettled({0}));
+  const TopologyWorld::Disk alone = world.disk(0);
+  for (const NodeIndex node : {1, 2}) {
+    world.Add({0, 1, 2});
+    world.Start(node);
+  }
+  REQUIRE(world.RunUntilSettled(UpTo(3)));
+  for (const NodeIndex node : {0, 2}) world.Crash(node);
+  REQUIRE(world.Recover(1, {0, 2}));
+  world.network().RunFor(10'000);
+
+  if (!hears_at_start) world.network().Partition({{0}, {1}});
+  world.PutBack(0, alone);
+  world.SetSeeds(0, {0, 1, 2});
+  world.Start(0);
+  world.network().RunFor(20'000);
+  world.network().MendAll();
+  world.network().RunFor(20'000);
+  CHECK(world.yields(0) == 0);
+  CHECK(world.fatal(0).find("from before other nodes joined") != std::string::npos);
+}
+
 TEST_CASE("two clusters of several nodes go on side by side, and the nodes of both say so") {
   TopologyWorld world(1, kSeveral);
   for (const NodeIndex first : {0, 2}) {
