@@ -67,7 +67,7 @@ replication::TopologyOptions TopologyOf(const ClusterParts& parts) {
 
 Result<std::unique_ptr<Cluster>> Cluster::Start(ClusterParts parts) {
   std::unique_ptr<Cluster> cluster(new Cluster(std::move(parts)));
-  TRIFECTA_RETURN_IF_ERROR(cluster->Begin());
+  TRIFECTA_RETURN_IF_ERROR(WithFormerWords(cluster->parts_.config->data_dir, cluster->Begin()));
   return cluster;
 }
 
@@ -197,9 +197,9 @@ void Cluster::OnEvent(const TopologyEvent& event, Topology* topology) {
       TRIFECTA_CHECK(gate_.oldest() >= event.ring->epoch);
       return member_->maintenance()->Purge(event.ring);
     case TopologyEvent::Kind::kFatal:
-      return parts_.on_failure(event.status);
     case TopologyEvent::Kind::kLeft:
-      return event.status.ok() ? parts_.on_left() : parts_.on_failure(event.status);
+      if (event.status.ok()) return parts_.on_left();
+      return parts_.on_failure(WithFormerWords(parts_.config->data_dir, event.status));
     case TopologyEvent::Kind::kOutcome:
       return member_->change()->OnOutcome(event.status);
     case TopologyEvent::Kind::kDrain:

@@ -126,7 +126,11 @@ std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
   }
   const std::string nodes = Enumerated(refusing);
   if (fault == PeerFault::kOtherNode) {
+    const bool all_others = refusing.size() > 1 && refusing.size() + 1 == cluster.nodes.size();
     return StrCat(
+        all_others ? "if the data folder of the node that answered is from before a recovery, "
+                     "start it with an empty one; else "
+                   : "",
         "another node runs in the place of ", nodes,
         ": start trifectad there with the data folder that it had, and with its own "
         "address as `advertise`; where that folder is lost for good, stop it there first, "

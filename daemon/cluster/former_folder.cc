@@ -87,6 +87,14 @@ net::Address FormerContact(const std::string& data_dir) {
   return lines.substr(0, lines.find('\n'));
 }
 
+Status WithFormerWords(const std::string& data_dir, const Status& why) {
+  if (why.code() != StatusCode::kExcluded || FormerContact(data_dir).empty()) return why;
+  return {why.code(), StrCat("the cluster may lack the words that this node had before it joined: "
+                             "first save them by 'trifecta check --words ",
+                             PathIn(data_dir, kFormerFolderName),
+                             "', for 'trifecta load'. Apart from these, ", why.message())};
+}
+
 uint64_t FormerTime(const std::string& data_dir) {
   const std::string lines = ReadContact(data_dir);
   const size_t end = lines.find('\n');

@@ -35,6 +35,10 @@ net::Address FormerContact(const std::string& data_dir);
 // When that was set aside; 0 where there is nothing, or that cannot be read.
 uint64_t FormerTime(const std::string& data_dir);
 
+// Why a node ends, with where its former words are if it is told to empty its data folder
+// (kExcluded) before the cluster has them.
+Status WithFormerWords(const std::string& data_dir, const Status& why);
+
 // The words in it are elsewhere.
 Status RemoveFormer(const std::string& data_dir);
 

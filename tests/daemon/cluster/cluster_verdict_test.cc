@@ -140,6 +140,11 @@ TEST_CASE("nodes that are drained, or refuse a token, need something else than a
         "another node runs in the place of 10.0.0.3:8000: start trifectad there with the data "
         "folder that it had, and with its own address as `advertise`; where that folder is lost "
         "for good, stop it there first, and see what 'trifecta cluster-status' says then");
+  for (const size_t other : {1, 3}) {
+    TakeDown(&cluster, other, net::Liveness::kAlive);
+    cluster.nodes[other].fault = PeerFault::kOtherNode;
+  }
+  CHECK(VerdictOn(cluster).next_step.starts_with("if the data folder of the node that answered"));
 }
 
 TEST_CASE("before a majority is given up, nodes that were only stopped are to be started") {

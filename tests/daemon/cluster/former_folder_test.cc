@@ -54,6 +54,17 @@ TEST_CASE("what a node keeps is set aside, found again, and removed") {
   CHECK(FormerContact(folder.root).empty());
 }
 
+TEST_CASE("a node that is told to empty its folder is told of the words that it has set aside") {
+  const Folder folder;
+  const Status left(StatusCode::kExcluded, "start it with an empty data folder");
+  CHECK(WithFormerWords(folder.root, left).message() == left.message());
+  REQUIRE(SetAside(folder.root, "10.0.0.1:8000", 1'700).ok());
+  const Status told = WithFormerWords(folder.root, left);
+  CHECK(told.code() == StatusCode::kExcluded);
+  CHECK(told.message().find("check --words " + folder.former.string()) != std::string::npos);
+  CHECK(WithFormerWords(folder.root, Status::Ok()).ok());
+}
+
 TEST_CASE("a start finishes what was cut short") {
   const Folder folder;
   SECTION("in the middle of the moves") {
