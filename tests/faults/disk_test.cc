@@ -107,8 +107,8 @@ class FullDisks {
       question.action = sim::Action::kDelete;
       question.words = {StrCat("full/0/", i, "/", std::string(900, 'x'))};
       const sim::Record answer = client_.Ask(node, question);
-      INFO("node " << node << ": " << answer.reason);
-      CHECK(answer.outcome == sim::Outcome::kOk);
+      if (answer.outcome == sim::Outcome::kOk) continue;
+      FAIL("node " << node << ": " << answer.reason << scene_.cluster().Logs());
     }
   }
 
