@@ -199,6 +199,8 @@ void Weather::Clear() {
     if (network.paused(index)) network.Resume(index);
     network.SetDeaf(index, false);
     node.disk().SetFreeBytes(std::nullopt);
+    // A node that nobody has asked since its disk lost power would end only as it is judged.
+    if (node.running() && node.disk().power_lost()) node.LosePower();
     if (!node.disk().power_lost()) node.disk().KeepPower();
     node.clock().SetRight();
     cluster_->Start(index);
