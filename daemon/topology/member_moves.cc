@@ -238,7 +238,10 @@ Status MemberMoves::Recover(const NodeId& cluster, std::span<const NodeId> lost,
     if (std::find(lost.begin(), lost.end(), member.id) == lost.end()) {
       survivors.push_back(member.id);
     } else if (parts_.is_live(member.id)) {
-      return {StatusCode::kAlreadyInUse,
+      // A member counts as live for some seconds after this node's start: the caller waits for
+      // that.
+      const bool unheard = parts_.detector->members().Find(member.id) == nullptr;
+      return {unheard ? StatusCode::kUnavailable : StatusCode::kAlreadyInUse,
               StrCat("node ", member.address,
                      " is not lost: it is alive, "
                      "or has not been silent for long enough: try again in some seconds")};

@@ -113,7 +113,7 @@ class Topology {
 
   // The members `lost` are gone for good, and all others are to go on without them, as the cluster
   // `cluster` (net::RingRegister::Recover). The answer is as for BeginLeave; kAlreadyInUse also
-  // where one of `lost` is alive.
+  // where one of `lost` is alive, kUnavailable while one has not had the time to be heard.
   Status Recover(const NodeId& cluster, std::span<const NodeId> lost, Millis now);
 
   // Asks another member to take no more requests. Its goodbye tells that it does; ask again until

@@ -91,6 +91,24 @@ TEST_CASE("a node that an operator had go on alone stays, whatever lost nodes co
   }
 }
 
+TEST_CASE("a recovery right after the survivor's start is put off, not refused") {
+  TopologyWorld world(1, kSeveral);
+  world.AddStarted(3);
+  REQUIRE(world.RunUntilSettled(UpTo(3)));
+  const std::vector<net::NodeId> lost = {world.id(1), world.id(2)};
+  const net::NodeId cluster = RandomId(world.network().random());
+  const auto recover = [&] {
+    return world.topology(0).Recover(cluster, lost, world.network().now());
+  };
+  CHECK(recover().code() == StatusCode::kAlreadyInUse);
+  for (const NodeIndex node : UpTo(3)) world.Crash(node);
+  world.Start(0);
+  REQUIRE(world.network().RunUntilHolds(60'000, 10, [&] { return world.ready(0); }));
+  CHECK(recover().code() == StatusCode::kUnavailable);
+  world.network().RunFor(6'000);
+  CHECK(recover().ok());
+}
+
 TEST_CASE("a founder's folder from when it was alone gives nothing to its recovered cluster") {
   const bool hears_at_start = GENERATE(true, false);
   TopologyWorld world(1, kSeveral);
