@@ -63,12 +63,11 @@ void Topology::HearOfMark(const net::NodeRecord& node, Millis now) {
 // What a member has told of itself counts also where others have passed it on: the node that was
 // away while the member stored it is the one that makes a quorum with an older copy of the member.
 void Topology::HearOfAllMarks() {
-  for (const net::KnownNode& node : members().nodes()) {
-    const net::Member* member = ring_->Find(node.record.id);
-    if (member == nullptr || member->state == net::MemberState::kLeft ||
-        member->id == options_.self)
-      continue;
-    marks_changed_ |= marks_.Note(member->id, node.record.vitals) == PeerMarks::Heard::kNews;
+  for (const net::Member& member : ring_->members) {
+    if (member.state == net::MemberState::kLeft || member.id == options_.self) continue;
+    const net::KnownNode* known = members().Find(member.id);
+    if (known == nullptr) continue;
+    marks_changed_ |= marks_.Note(member.id, known->record.vitals) == PeerMarks::Heard::kNews;
   }
 }
 
