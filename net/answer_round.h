@@ -5,12 +5,15 @@
 // is spared: it would be woken, told to watch the connection, and told of the request. Of 64
 // clients that increment one word, three nodes take 1.3 times as many requests that way.
 //
-//   const AnswerRound round;
+// Each step is taken for a batch of clients before the next step is: the kernel's code for sockets
+// and ours for requests push each other out of the processor's caches.
+//
+//   AnswerRound round;
 //   for (...) answer(...);  // net/http/http.h, LateAnswer
 #pragma once
 
+#include <cstddef>
 #include <functional>
-#include <utility>
 #include <vector>
 
 namespace trifecta::net {
@@ -18,25 +21,36 @@ namespace trifecta::net {
 // Lives in a worker of the server that the answers go through, which outlives it then.
 class AnswerRound {
  public:
-  // Looks for the next request of a client that has its answer. With `wait` or where there is none,
-  // the event loop waits for it. False: there was none.
-  using Next = std::function<bool(bool wait)>;
+  enum class Step {
+    kSend,     // the answer. False: it has not gone out whole, and the round is rid of the client
+    kReceive,  // the next request. False: nothing has come; the client is still the round's
+    kServe,    // what was received; the round is rid of the client
+    kLeave,    // the event loop waits for the next request; the round is rid of the client
+  };
+  // Takes a step for a client whose answer is made.
+  using Client = std::function<bool(Step step)>;
+
+  // Of 64 clients that increment one word, three nodes take 6% more in batches of 16 than one by
+  // one.
+  static constexpr size_t kBatch = 16;
+  // Where so many have sent nothing, the clients are far away or have nothing to ask: the others
+  // are not looked at.
+  static constexpr int kMissesMax = 3;
 
   AnswerRound();
-  // Calls what was added. Where the first few clients have sent nothing, they are far away or have
-  // nothing to ask: the others are not looked at.
+  // Sends what is left, and serves what the clients ask next.
   ~AnswerRound();
   AnswerRound(const AnswerRound&) = delete;
   AnswerRound& operator=(const AnswerRound&) = delete;
 
   // The one that this thread is in; null: in none.
   static AnswerRound* Current();
-  void Add(Next next) { all_.push_back(std::move(next)); }
+  void Add(Client client);
+  // Sends the answers that wait for their batch to fill.
+  void Flush();
 
  private:
-  static constexpr int kMissesMax = 3;
-
-  std::vector<Next> all_;
+  std::vector<Client> unsent_, answered_;
 };
 
 }  // namespace trifecta::net

@@ -21,7 +21,7 @@ bool MayStandInId(char c) {
 // "1.302": milliseconds to the microsecond.
 void AppendMilliseconds(RequestTrace::Duration duration, std::string* to) {
   const auto micros = std::chrono::duration_cast<std::chrono::microseconds>(duration).count();
-  AppendText(to, micros / 1'000);
+  StrAppend(to, micros / 1'000);
   const std::string fraction = std::to_string(1'000 + micros % 1'000);
   to->append(1, '.').append(fraction, 1);
 }

@@ -66,16 +66,21 @@ Result<std::unique_ptr<FolderLock>> FolderLock::AcquireShared(const std::string&
   return InUse(folder, fd);
 }
 
+FolderLock::FolderLock(int fd, std::string path) : fd_(fd), path_(std::move(path)) {
+  struct stat ours {};
+  if (::fstat(fd_, &ours) != 0) return;  // no file has the number 0: Check fails
+  device_ = ours.st_dev;
+  inode_ = ours.st_ino;
+}
+
 Status FolderLock::Check() const {
-  struct stat ours {
-  }, there{};
-  if (::fstat(fd_, &ours) == 0 && ::stat(path_.c_str(), &there) == 0 &&
-      ours.st_dev == there.st_dev && ours.st_ino == there.st_ino) {
+  struct stat there {};
+  if (::stat(path_.c_str(), &there) == 0 && there.st_dev == device_ && there.st_ino == inode_) {
     return Status::Ok();
   }
   struct stat folder {};
   if (::stat(path_.substr(0, path_.rfind('/') + 1).c_str(), &folder) == 0 &&
-      folder.st_dev != ours.st_dev) {
+      folder.st_dev != device_) {
     return {StatusCode::kAlreadyInUse,
             StrCat("the disk with ", path_, " was unmounted, or another one is mounted over it; ",
                    "mount it, then start again")};

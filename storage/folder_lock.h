@@ -2,6 +2,8 @@
 // holder's process id for people. The kernel drops it however the process ends; the file stays.
 #pragma once
 
+#include <sys/types.h>
+
 #include <memory>
 #include <string>
 #include <utility>
@@ -32,10 +34,12 @@ class FolderLock {
   FolderLock& operator=(const FolderLock&) = delete;
 
  private:
-  FolderLock(int fd, std::string path) : fd_(fd), path_(std::move(path)) {}
+  FolderLock(int fd, std::string path);
 
   const int fd_;
   const std::string path_;
+  dev_t device_ = 0;  // of the file that is locked
+  ino_t inode_ = 0;
 };
 
 }  // namespace trifecta::storage

@@ -38,10 +38,7 @@ BackupWriter::~BackupWriter() = default;
 Status BackupWriter::Add(std::string_view word, uint64_t weight) {
   if (word <= last_) return {StatusCode::kInternal, "the words do not come in their order"};
   last_ = word;
-  AppendText(&text_, word);
-  AppendText(&text_, '\t');
-  AppendText(&text_, weight);
-  AppendText(&text_, '\n');
+  StrAppend(&text_, word, '\t', weight, '\n');
   ++words_;
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);
 }

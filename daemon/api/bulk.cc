@@ -273,8 +273,7 @@ class Bulk {
 // A client that is about to send gigabytes of another type hears so at once.
 std::optional<Response> TypeProblem(const net::HttpHead& head) {
   Request request;
-  request.headers = {{"content-type", std::string(head.Header("content-type"))},
-                     {"content-encoding", std::string(head.Header("content-encoding"))}};
+  request.headers = head.headers;
   const Result<NamedType> type = TypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);
   if (type.ok() && coding.ok()) return std::nullopt;

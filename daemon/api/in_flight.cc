@@ -36,16 +36,7 @@ std::vector<net::Route> InFlight::Count(std::vector<net::Route> routes) {
                                                                net::Response& response) {
       auto mark = std::make_shared<Mark>(this);
       handler(request, response);
-      if (response.stream) {
-        response.stream = [mark, stream = std::move(response.stream)](net::BodyWriter& writer) {
-          return stream(writer);
-        };
-      } else if (response.later) {
-        response.later = [mark, later = std::move(response.later)](const net::LateAnswer& answer,
-                                                                   bool may_wait) {
-          return later([mark, answer](net::Response late) { answer(std::move(late)); }, may_wait);
-        };
-      }
+      if (response.stream || response.later) response.held = std::move(mark);
     };
   }
   return routes;

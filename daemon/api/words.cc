@@ -1,5 +1,6 @@
 // One word: added, weighed, deleted, asked for. The word stands in a JSON body, in the path, or in
 // the query, which reaches the node as it was sent behind proxies that decode and clean up paths.
+#include <concepts>
 #include <optional>
 #include <utility>
 
@@ -18,19 +19,26 @@ using net::Request;
 using net::Response;
 using net::WordObject;
 
-void AppendMember(std::string* to, std::string_view name, std::string_view value) {
-  to->append(name);
-  net::AppendJsonString(to, value);
+// `members` follow the word, and begin with a comma.
+template <typename... Parts>
+void AnswerWritten(std::string_view verb, std::string_view preposition, std::string_view word,
+                   Response* response, const Parts&... members) {
+  std::string quoted;
+  quoted.reserve(word.size() + 2);
+  net::AppendJsonString(&quoted, word);
+  const std::string_view escaped = std::string_view(quoted).substr(1, quoted.size() - 2);
+  StrAppend(&response->body, R"({"message":")", verb, " '", escaped, "' ", preposition,
+            R"( Trifecta db","word":)", quoted, members..., '}');
 }
 
-// `members` follow the word, and begin with a comma.
-void AnswerWritten(std::string_view verb, std::string_view preposition, std::string_view word,
-                   std::string_view members, Response* response) {
-  response->body.reserve(2 * word.size() + 96);
-  AppendMember(&response->body, R"({"message":)",
-               StrCat(verb, " '", word, "' ", preposition, " Trifecta db"));
-  AppendMember(&response->body, R"(,"word":)", word);
-  response->body.append(members).push_back('}');
+// Answers with the first status that is not ok. False: all are.
+bool Refuses(Response* response, const std::same_as<Status> auto&... statuses) {
+  for (const Status* status : {&statuses...}) {
+    if (status->ok()) continue;
+    *response = net::ResponseFor(*status);
+    return true;
+  }
+  return false;
 }
 
 Response NotFound(std::string_view word) {
@@ -49,13 +57,14 @@ Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view wo
   context.metrics->CountWords(results[done.existed ? 1 : 0], 1);
   if (!done.existed && deletes) return NotFound(word);
   Response response;
+  const std::string_view created = done.existed ? R"(,"created":false)" : R"(,"created":true)";
   if (deletes) {
-    AnswerWritten("Removed", "from", word, R"(,"deleted":true)", &response);
-    return response;
+    AnswerWritten("Removed", "from", word, &response, R"(,"deleted":true)");
+  } else if (adds_up) {
+    AnswerWritten("Added", "to", word, &response, created, R"(,"weight":)", done.weight);
+  } else {
+    AnswerWritten("Added", "to", word, &response, created);
   }
-  std::string members = done.existed ? R"(,"created":false)" : R"(,"created":true)";
-  if (adds_up) members += StrCat(R"(,"weight":)", done.weight);
-  AnswerWritten("Added", "to", word, members, &response);
   return response;
 }
 
@@ -78,10 +87,7 @@ void Add(const ApiContext& context, const Request& request, const WordObject& gi
   const Status allowed = context.members->lexicon()->Check(given.word);
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
-  for (const Status& status :
-       {CheckTakesWords(context), allowed, options.status(), existing.status()}) {
-    if (status.ok()) continue;
-    response = net::ResponseFor(status);
+  if (Refuses(&response, CheckTakesWords(context), allowed, options.status(), existing.status())) {
     return;
   }
   if (given.increment && given.weight) {
@@ -105,11 +111,7 @@ void Add(const ApiContext& context, const Request& request, const WordObject& gi
 void Delete(const ApiContext& context, const Request& request, const WordObject& given,
             Response& response) {
   const Result<CallOptions> options = CallOptionsOf(request);
-  for (const Status& status : {CheckTakesWords(context), options.status()}) {
-    if (status.ok()) continue;
-    response = net::ResponseFor(status);
-    return;
-  }
+  if (Refuses(&response, CheckTakesWords(context), options.status())) return;
   Write(context, WriteKind::kDelete, *options, given.word, kNoWeight, response);
 }
 
@@ -123,8 +125,9 @@ void Get(const ApiContext& context, const Request& request, const WordObject& gi
   } else if (!found->live()) {
     response = NotFound(given.word);
   } else {
-    AppendMember(&response.body, R"({"word":)", given.word);
-    response.body.append(StrCat(R"(,"weight":)", found->weight, "}"));
+    response.body = R"({"word":)";
+    net::AppendJsonString(&response.body, given.word);
+    StrAppend(&response.body, R"(,"weight":)", found->weight, '}');
   }
 }
 
@@ -180,11 +183,7 @@ void Put(const ApiContext& context, const Request& request, const WordObject& na
          Response& response) {
   const auto weight = WeightParameter(request, "weight");
   const auto increment = WeightParameter(request, "increment");
-  for (const Status& status : {weight.status(), increment.status()}) {
-    if (status.ok()) continue;
-    response = net::ResponseFor(status);
-    return;
-  }
+  if (Refuses(&response, weight.status(), increment.status())) return;
   const std::optional<WordObject> given = ReadWordObject(request, named.word, &response);
   if (!given) return;
   if (!*weight && !*increment) return Add(context, request, *given, response);

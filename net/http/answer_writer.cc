@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "net/limits.h"
+#include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
@@ -103,20 +104,16 @@ bool IsPlain(const Response& response) {
 
 // Writes a plain answer as the library would, which takes longer for it than a search.
 void WritePlain(const AnswerWriter::Form& form, const Response& response, std::string* bytes) {
-  constexpr size_t kHeadBytes = 256;  // about
-  bytes->reserve(bytes->size() + kHeadBytes + form.more_headers.size() + response.body.size());
-  bytes->append("HTTP/1.1 200 OK\r\n");
+  std::string_view connection;
   if (response.close) {
-    bytes->append("Connection: close\r\n");
+    connection = "Connection: close\r\n";
   } else if (form.http10) {
-    bytes->append("Connection: keep-alive\r\n");
+    connection = "Connection: keep-alive\r\n";
   }
-  bytes->append("Content-Length: ").append(std::to_string(response.body.size()));
-  bytes->append("\r\nContent-Type: ").append(response.content_type);
-  bytes->append("\r\nDate: ").append(DateNow());
-  bytes->append("\r\nCache-Control: no-cache\r\nX-Content-Type-Options: nosniff");
-  bytes->append(form.more_headers).append("\r\n\r\n");
-  if (!form.head) bytes->append(response.body);
+  StrAppend(bytes, "HTTP/1.1 200 OK\r\n", connection, "Content-Length: ", response.body.size(),
+            "\r\nContent-Type: ", response.content_type, "\r\nDate: ", DateNow(),
+            "\r\nCache-Control: no-cache\r\nX-Content-Type-Options: nosniff", form.more_headers,
+            "\r\n\r\n", form.head ? std::string_view() : std::string_view(response.body));
 }
 
 // Called by the library for its answer to the empty request, in place of its routes.
@@ -124,9 +121,10 @@ httplib::Server::HandlerResponse FillAnswer(const httplib::Request&, httplib::Re
   Response& response = *writing->response;
   answer.status = response.status;
   for (const auto& [name, value] : response.headers) answer.set_header(name, value);
+  const std::string type(response.content_type);
   if (!response.stream) {
     answer.body = std::move(response.body);
-    if (!answer.body.empty()) answer.set_header("Content-Type", response.content_type);
+    if (!answer.body.empty()) answer.set_header("Content-Type", type);
     return httplib::Server::HandlerResponse::Handled;
   }
 
@@ -146,9 +144,9 @@ httplib::Server::HandlerResponse FillAnswer(const httplib::Request&, httplib::Re
     return whole;
   };
   if (writing->form.http10) {  // knows no chunks: the end of the connection is the body's
-    answer.set_content_provider(response.content_type, provide);
+    answer.set_content_provider(type, provide);
   } else {
-    answer.set_chunked_content_provider(response.content_type, provide);
+    answer.set_chunked_content_provider(type, provide);
   }
   return httplib::Server::HandlerResponse::Handled;
 }
@@ -191,7 +189,7 @@ class AnswerWriter::Library : public httplib::Server {
 AnswerWriter::AnswerWriter() : library_(std::make_unique<Library>()) {}
 AnswerWriter::~AnswerWriter() = default;
 
-bool AnswerWriter::Write(const Form& form, Response response, BodyWriter* sink,
+bool AnswerWriter::Write(const Form& form, Response&& response, BodyWriter* sink,
                          std::string* bytes) {
   AnswerStream stream(form.head ? "HEAD / HTTP/1.1\r\n\r\n" : "GET / HTTP/1.1\r\n\r\n", sink,
                       bytes);

@@ -38,7 +38,7 @@ class AnswerWriter {
   // is left in `*bytes`. Every answer gets a Date, and "Cache-Control: no-cache" and
   // "X-Content-Type-Options: nosniff" unless it has others. False when a stream did not come to its
   // end: the connection must then be closed, whatever the answer says. Any thread; never throws.
-  bool Write(const Form& form, Response response, BodyWriter* sink, std::string* bytes);
+  bool Write(const Form& form, Response&& response, BodyWriter* sink, std::string* bytes);
 
  private:
   class Library;

@@ -1,5 +1,6 @@
 #include "net/http/http.h"
 
+#include "net/http_text.h"
 #include "net/json.h"
 
 namespace trifecta::net {
@@ -50,7 +51,7 @@ bool Retryable(int status) {
 
 std::string_view Request::Header(std::string_view name) const {
   for (const auto& [key, value] : headers) {
-    if (key == name) return value;
+    if (EqualsIgnoringCase(key, name)) return value;
   }
   return {};
 }

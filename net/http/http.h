@@ -35,18 +35,19 @@ struct Request {
   std::string method;                 // "GET", ...
   std::string path;                   // as sent, still percent-encoded, without the query
   std::vector<std::string> segments;  // what `*` of the route matched, decoded
-  std::vector<std::pair<std::string, std::string>> query;    // decoded, in order; "+" is a space
-  std::vector<std::pair<std::string, std::string>> headers;  // names in lower case
-  std::string remote;                                        // the peer's address and port
-  std::chrono::steady_clock::time_point arrived;             // its last byte, or its buffered ones
-  std::chrono::steady_clock::time_point deadline;            // the answer is worthless after it
-  BodyReader* body = nullptr;                                // never null in a handler
+  std::vector<std::pair<std::string, std::string>> query;  // decoded, in order; "+" is a space
+  // As sent; they live as long as the handler runs.
+  std::span<const std::pair<std::string_view, std::string_view>> headers;
+  std::string remote;                              // the peer's address and port
+  std::chrono::steady_clock::time_point arrived;   // its last byte, or its buffered ones
+  std::chrono::steady_clock::time_point deadline;  // the answer is worthless after it
+  BodyReader* body = nullptr;                      // never null in a handler
   const ClientLink* client = nullptr;  // of the request, as long as `trace` lives; null in tests
   // What handlers tell of the time that they take; null where nobody wants to know. It lives until
   // the answer is given.
   RequestTrace* trace = nullptr;
 
-  // The value of a header (name in lower case), "" when absent.
+  // The value of a header, whatever the case of its name; "" when absent.
   std::string_view Header(std::string_view name) const;
   // The value of a query parameter, nothing when absent. One given twice is refused before the
   // handler runs.
@@ -64,11 +65,11 @@ class BodyWriter {
 struct Response;
 
 // Takes an answer that comes later, once, from any thread.
-using LateAnswer = std::function<void(Response)>;
+using LateAnswer = std::function<void(Response&&)>;
 
 struct Response {
   int status = 200;
-  std::string content_type = "application/json; charset=utf-8";
+  std::string_view content_type = "application/json; charset=utf-8";  // a constant
   std::string body;
   std::vector<std::pair<std::string, std::string>> headers;  // extra ones
   // Instead of `body`: called after the handler with a writer; sends chunks. Returning false ends
@@ -81,6 +82,8 @@ struct Response {
   // `may_wait` is false in the event loop (Route::is_quick). There it may give false instead of
   // taking `answer`: it is called again by a worker.
   std::function<bool(const LateAnswer& answer, bool may_wait)> later;
+  // What a handler puts here lives until the answer is made, be that streamed or late.
+  std::shared_ptr<const void> held;
   bool close = false;  // close the connection after this answer
 };
 

@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <utility>
 
-#include "net/answer_round.h"
 #include "net/http/eviction.h"
 #include "net/limits.h"
 #include "storage/base/text.h"
@@ -312,47 +311,6 @@ void HttpAcceptor::Complain(std::string_view text) {
 }
 
 // --- handing over
-
-void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After after) {
-  connection->after = after;
-  std::string_view rest = bytes;
-  while (!rest.empty()) {
-    const Socket::Transfer transfer = connection->socket.Send(rest);
-    if (transfer.outcome == Socket::Outcome::kEnd) return Close(connection);
-    if (transfer.outcome == Socket::Outcome::kWouldBlock) break;
-    rest.remove_prefix(transfer.count);
-  }
-  if (rest.empty()) return FinishAnswer(connection);
-  // A slow reader: the loop waits for it, not a worker.
-  const auto needed = milliseconds(rest.size() * 1'000 / std::max<size_t>(options_.least_rate, 1));
-  const auto give_up = Clock::now() + options_.rate_window + needed;
-  connection->sent = bytes.size() - rest.size();
-  if (connection->idle()) connection->ReleaseBuffers();
-  connection->output = std::move(bytes);
-  if (!Account(connection, connection->held())) return Close(connection, true);
-  Park(connection, State::kWriting, give_up);
-}
-
-void HttpAcceptor::FinishAnswer(ServerConnection* connection) {
-  switch (connection->after) {
-    case After::kClose:
-      return Close(connection);
-    case After::kLinger:
-      return Linger(connection);
-    case After::kKeep:
-      connection->input_pending = !connection->input.empty();
-      connection->request.gives_way = connection->input_pending;
-      // The next request finds the buffers of this one, unless memory is short.
-      if (!Account(connection, connection->held()) && connection->idle()) {
-        connection->ReleaseBuffers();
-        Account(connection, connection->held());
-      }
-      if (AnswerRound* const round = AnswerRound::Current(); round && !connection->input_pending) {
-        return round->Add([this, connection](bool wait) { return ReadNext(connection, wait); });
-      }
-      return ParkForInput(connection);
-  }
-}
 
 void HttpAcceptor::Linger(ServerConnection* connection) {
   connection->socket.ShutdownOutput();

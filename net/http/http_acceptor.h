@@ -20,6 +20,7 @@
 #include <unordered_set>
 #include <vector>
 
+#include "net/answer_round.h"
 #include "net/http/eviction.h"
 #include "net/http/server_connection.h"
 #include "net/http/stall_watch.h"
@@ -123,8 +124,10 @@ class HttpAcceptor {
   void Evict(const std::vector<WaitingConnection>& chosen, std::string_view why);
   void WatchListener(bool on);
 
+  bool Send(ServerConnection* connection, std::string bytes);
   void FinishAnswer(ServerConnection* connection);
-  bool ReadNext(ServerConnection* connection, bool wait);
+  void PrepareForRequest(ServerConnection* connection);
+  bool TakeStep(ServerConnection* connection, AnswerRound::Step step);
   void Linger(ServerConnection* connection);
   void ParkForInput(ServerConnection* connection);
   void Park(ServerConnection* connection, State state, Clock::time_point wake_at);

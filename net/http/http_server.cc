@@ -14,7 +14,6 @@
 #include "net/http/router.h"
 #include "net/http/served_body.h"
 #include "net/http/worker_lane.h"
-#include "net/http_text.h"
 #include "net/socket.h"
 #include "net/url.h"
 #include "storage/base/mutex.h"
@@ -43,16 +42,16 @@ Status FillRequest(const ServerConnection& connection, BodyReader* body, Request
   const HttpHead& head = pending.head;
   request->method = head.method;
   request->path = head.path;
-  request->headers.reserve(head.headers.size());
-  for (const auto& [name, value] : head.headers)
-    request->headers.emplace_back(LowerCase(name), value);
+  request->headers = head.headers;
   request->remote = connection.remote;
   request->arrived = pending.arrived;
   request->deadline = pending.deadline;
   request->body = body;
-  Result<QueryParameters> query = ParseQuery(head.query);
-  if (!query.ok()) return query.status();
-  request->query = std::move(*query);
+  if (!head.query.empty()) {
+    Result<QueryParameters> query = ParseQuery(head.query);
+    if (!query.ok()) return query.status();
+    request->query = std::move(*query);
+  }
   return DecodeSegments(*pending.route, head.path, request);
 }
 
@@ -101,8 +100,8 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
                      const std::function<bool(const LateAnswer&, bool)>& later, bool may_wait);
   void EndLateAnswer();
   // `unread`: the handler has left a part of the body.
-  void Finish(ServerConnection* connection, bool unread, Response response);
-  Response CallHandler(ServerConnection* connection, BodyReader* body);
+  void Finish(ServerConnection* connection, bool unread, Response&& response);
+  void CallHandler(ServerConnection* connection, BodyReader* body, Response* response);
   Response Threw(const Route& route, std::string_view what) const;
   AnswerWriter::Form FormOf(const PendingRequest& request) const;
   RateGuard UploadGuard() const { return {options_.least_rate, options_.rate_window}; }
@@ -308,7 +307,7 @@ AnswerWriter::Form HttpServer::Impl::FormOf(const PendingRequest& request) const
   AnswerWriter::Form form{head.method == "HEAD", head.http10, {}};
   if (options_.more_headers) form.more_headers = options_.more_headers(head);
   const RequestTrace& trace = request.trace;
-  if (!trace.id.empty()) form.more_headers.append("\r\nX-Request-Id: ").append(trace.id);
+  if (!trace.id.empty()) StrAppend(&form.more_headers, "\r\nX-Request-Id: ", trace.id);
   if (trace.wanted) {
     form.more_headers +=
         StrCat("\r\nServer-Timing: ", ServerTiming(trace, Clock::now() - request.arrived));
@@ -343,7 +342,9 @@ void HttpServer::Impl::Work(WorkerLane* lane, ServerConnection* connection) {
 
 void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection, bool may_wait) {
   ServedBody body(connection, UploadGuard(), lane);
-  Response response = CallHandler(connection, &body);
+  Response response;
+  CallHandler(connection, &body, &response);
+  connection->request.held = std::move(response.held);
   if (!response.later) return Finish(connection, !body.complete(), std::move(response));
   if (WaitForAnswer(connection, response.later, may_wait)) return;
   connection->request.later = std::move(response.later);
@@ -358,7 +359,7 @@ bool HttpServer::Impl::WaitForAnswer(ServerConnection* connection,
     ++late_;
   }
   const Route& route = *connection->request.route;
-  const LateAnswer answer = [this, connection](Response response) {
+  const LateAnswer answer = [this, connection](Response&& response) {
     Finish(connection, false, std::move(response));
     EndLateAnswer();
   };
@@ -382,7 +383,7 @@ void HttpServer::Impl::EndLateAnswer() {
   if (--late_ == 0) none_late_.NotifyAll();
 }
 
-void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response response) {
+void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response) {
   WorkerLane* const lane = LaneFor(*connection->request.route);
   SocketWriter writer(&connection->socket, ReaderGuard(), lane);
   const AnswerWriter::Form form = FormOf(connection->request);
@@ -405,33 +406,33 @@ void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Respons
   acceptor_->Answer(connection, std::move(bytes), after);
 }
 
-Response HttpServer::Impl::CallHandler(ServerConnection* connection, BodyReader* body) {
+void HttpServer::Impl::CallHandler(ServerConnection* connection, BodyReader* body,
+                                   Response* response) {
   PendingRequest& pending = connection->request;
-  if (acceptor_->cut()) return ProblemResponse(503, "unavailable", "the server stops");
   const Clock::time_point now = Clock::now();
   pending.trace.queue = now - pending.arrived;
-  if (now > pending.deadline) {
-    return ProblemResponse(503, "unavailable",
-                           "the request waited too long for its turn; try again");
+  if (acceptor_->cut() || now > pending.deadline) {
+    *response =
+        ProblemResponse(503, "unavailable",
+                        acceptor_->cut() ? "the server stops"
+                                         : "the request waited too long for its turn; try again");
+    return;
   }
   const Route& route = *pending.route;
-  std::string thrown;
   try {
     Request request;
-    if (Status status = FillRequest(*connection, body, &request); !status.ok()) {
-      return ProblemResponse(400, "bad_request", status.message());
+    if (const Status status = FillRequest(*connection, body, &request); !status.ok()) {
+      *response = ProblemResponse(400, "bad_request", status.message());
+      return;
     }
     request.client = connection;
     request.trace = &pending.trace;
-    Response response;
-    route.handler(request, response);
-    return response;
+    route.handler(request, *response);
   } catch (const std::exception& error) {
-    thrown = error.what();
+    *response = Threw(route, error.what());
   } catch (...) {
-    thrown = "an unknown exception";
+    *response = Threw(route, "an unknown exception");
   }
-  return Threw(route, thrown);
 }
 
 Response HttpServer::Impl::Threw(const Route& route, std::string_view what) const {

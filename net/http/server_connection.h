@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -40,6 +41,7 @@ struct PendingRequest {
   RequestTrace trace;  // without an id: a request of another node, or none that could be read
   // Response::later, where the event loop has called the handler and a worker has to go on.
   std::function<bool(const LateAnswer&, bool)> later;
+  std::shared_ptr<const void> held;  // Response::held
 
   bool head_complete() const { return !head_bytes.empty(); }
 
@@ -54,6 +56,7 @@ struct PendingRequest {
     body.clear();
     trace.Clear();
     later = nullptr;
+    held = nullptr;
   }
 };
 

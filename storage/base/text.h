@@ -4,25 +4,44 @@
 #include <charconv>
 #include <concepts>
 #include <cstdint>
+#include <initializer_list>
 #include <string>
 #include <string_view>
 
 namespace trifecta {
 
-inline void AppendText(std::string* to, std::string_view part) { to->append(part); }
-inline void AppendText(std::string* to, char part) { to->push_back(part); }
-template <std::integral T>
-requires(!std::same_as<T, char> && !std::same_as<T, bool>) void AppendText(std::string* to,
-                                                                           T number) {
-  char digits[24];
-  to->append(digits, std::to_chars(digits, digits + sizeof digits, number).ptr);
+// A part of a text, as StrCat takes it: a text, a character or a whole number.
+class TextPart {
+ public:
+  explicit TextPart(std::string_view text) : text_(text) {}
+  explicit TextPart(char character) : digits_{character}, text_(digits_, 1) {}
+  template <std::integral T>
+  requires(!std::same_as<T, char> && !std::same_as<T, bool>) explicit TextPart(T number)
+      : text_(digits_, std::to_chars(digits_, digits_ + sizeof digits_, number).ptr) {}
+  TextPart(const TextPart&) = delete;
+  TextPart& operator=(const TextPart&) = delete;
+
+  std::string_view text() const { return text_; }
+
+ private:
+  char digits_[24];
+  std::string_view text_;
+};
+
+// Appends the parts, none of which lies in `to`, which grows once.
+void AppendParts(std::string* to, std::initializer_list<std::string_view> parts);
+
+// StrAppend(&text, "line ", 7, ": empty").
+template <typename... Parts>
+void StrAppend(std::string* to, const Parts&... parts) {
+  AppendParts(to, {TextPart(parts).text()...});
 }
 
 // StrCat("line ", 7, ": empty").
 template <typename... Parts>
 std::string StrCat(const Parts&... parts) {
   std::string text;
-  (AppendText(&text, parts), ...);
+  StrAppend(&text, parts...);
   return text;
 }
 

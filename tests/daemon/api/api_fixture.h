@@ -167,7 +167,9 @@ class Api {
     net::Request request;
     request.method = method;
     request.path = target.substr(0, mark);
-    request.headers = std::move(headers);
+    const std::vector<std::pair<std::string_view, std::string_view>> sent(headers.begin(),
+                                                                          headers.end());
+    request.headers = sent;
     request.arrived = std::chrono::steady_clock::now();
     request.deadline = deadline;
     request.body = body;

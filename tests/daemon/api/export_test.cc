@@ -14,7 +14,7 @@ std::string Exported(Api& api, const std::string& target, Headers headers = {}) 
 }
 
 std::string TypeFor(Api& api, const std::string& accept) {
-  return api.Call("GET", "/api/v1/export", "", {{"accept", accept}}).content_type;
+  return std::string(api.Call("GET", "/api/v1/export", "", {{"accept", accept}}).content_type);
 }
 
 }  // namespace

@@ -46,28 +46,20 @@ TEST_CASE("a streamed answer counts until it is gone") {
   CHECK(all.WaitForNone(milliseconds(0)));
 }
 
-TEST_CASE("a late answer counts until it is given") {
+TEST_CASE("a late answer counts as long as the server keeps what the response holds") {
   InFlight all;
-  net::LateAnswer answer;
   const auto routes =
-      all.Count({Answering(net::Lane::kClient, [&](const net::Request&, net::Response& response) {
-        response.later = [&](const net::LateAnswer& given, bool) {
-          answer = given;
-          return true;
-        };
+      all.Count({Answering(net::Lane::kClient, [](const net::Request&, net::Response& response) {
+        response.later = [](const net::LateAnswer&, bool) { return true; };
       })});
-  std::string body;
+  std::shared_ptr<const void> held;
   {
     net::Response response;
     routes[0].handler({}, response);
-    response.later([&](const net::Response& late) { body = late.body; }, true);
+    held = std::move(response.held);
   }
   CHECK_FALSE(all.WaitForNone(milliseconds(0)));
-  net::Response late;
-  late.body = "late";
-  answer(late);
-  CHECK(body == "late");
-  answer = nullptr;
+  held = nullptr;
   CHECK(all.WaitForNone(milliseconds(0)));
 }
 

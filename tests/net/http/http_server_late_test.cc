@@ -1,5 +1,6 @@
 // Answers that come after their handlers have returned.
 #include <algorithm>
+#include <atomic>
 #include <future>
 #include <mutex>
 #include <stdexcept>
@@ -33,7 +34,7 @@ class Late {
     std::unique_lock lock(mutex_);
     return changed_.wait_for(lock, kPatience, [&] { return waiting_.size() >= count; });
   }
-  void Answer() {
+  void Answer(const std::string& body = "late") {
     std::vector<LateAnswer> waiting;
     {
       std::lock_guard lock(mutex_);
@@ -41,7 +42,7 @@ class Late {
     }
     for (size_t i = 0; i < waiting.size(); ++i) {
       Response response;
-      response.body = "late";
+      response.body = body;
       waiting[i](std::move(response));
     }
   }
@@ -219,8 +220,9 @@ TEST_CASE("who answers many clients in a round reads what they ask next, whateve
       "POST /words HTTP/1.1\r\nHost: a\r\nContent-Length: " + std::to_string(rest.size()) +
       "\r\n\r\n" + rest;
   {
-    const AnswerRound round;
+    AnswerRound round;
     late.Answer();
+    round.Flush();
     for (RawClient& client : clients) CHECK(client.Read().body == "late");
     clients[0].Send(kQuick);
     clients[1].Send("GET /search?q=worker HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -245,6 +247,47 @@ TEST_CASE("who answers many clients in a round reads what they ask next, whateve
   std::lock_guard lock(mutex);
   CHECK(std::count(threads.begin(), threads.end(), std::this_thread::get_id()) == 1);
   CHECK(threads.size() == 3);
+}
+
+TEST_CASE("an answer of a round that the socket does not take at once is sent by the event loop") {
+  Late late;
+  RunningServer server(QuietOptions(), late.Routes());
+  RawClient client = server.Connect();
+  client.Send(kAsk);
+  REQUIRE(late.Arrived(1));
+  const std::string body(16 << 20, 'b');  // more than the buffers of both ends hold
+  {
+    AnswerRound round;
+    late.Answer(body);
+  }
+  CHECK((client.Read().body == body));
+  CHECK(client.Get("/search?q=later").body == "later");
+}
+
+TEST_CASE(
+    "what a handler has put in its response lives until the late or streamed answer is made") {
+  const bool streams = GENERATE(false, true);
+  std::weak_ptr<const void> held;
+  std::atomic<bool> lived = false;
+  std::vector<Route> routes = {
+      NewRoute("GET", "/held", Lane::kClient, [&](const Request&, Response& response) {
+        held = response.held = std::make_shared<int>();
+        if (streams) {
+          response.stream = [&](BodyWriter&) { return lived = !held.expired(); };
+          return;
+        }
+        response.later = [&](const LateAnswer& answer, bool) {
+          lived = !held.expired();
+          answer({});
+          return true;
+        };
+      })};
+  RunningServer server(QuietOptions(), std::move(routes));
+  RawClient client = server.Connect();
+  CHECK(client.Get("/held").status == 200);
+  CHECK(lived);
+  CHECK(client.Get("/search?q=next").body == "next");
+  CHECK(held.expired());
 }
 
 }  // namespace

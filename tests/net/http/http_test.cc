@@ -72,7 +72,8 @@ TEST_CASE("every status of the library has its problem") {
 
 TEST_CASE("a request finds its headers and parameters by name") {
   Request request;
-  request.headers = {{"host", "a"}, {"accept", "b"}};
+  const std::pair<std::string_view, std::string_view> headers[] = {{"host", "a"}, {"Accept", "b"}};
+  request.headers = headers;
   request.query = {{"q", ""}, {"limit", "5"}};
   CHECK(request.Header("accept") == "b");
   CHECK(request.Header("range").empty());

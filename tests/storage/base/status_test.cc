@@ -83,5 +83,11 @@ TEST_CASE("StrCat joins texts, characters and numbers") {
   CHECK(StrCat().empty());
 }
 
+TEST_CASE("StrAppend puts its parts behind what a text has") {
+  std::string text = "line ";
+  StrAppend(&text, INT64_MIN, std::string_view(), ": ", std::string(100, 'x'));
+  CHECK(text == "line -9223372036854775808: " + std::string(100, 'x'));
+}
+
 }  // namespace
 }  // namespace trifecta
