@@ -59,10 +59,8 @@ Result<std::string> ReadChecked(const std::string& folder, std::string_view name
 // Without the next ring document this node could take no more writes of what that changes, nor hand
 // over what it has, by which a full disk gets room. So room is kept for the next version of a file.
 Status WriteAndKeepRoom(const std::string& folder, const net::PersistRequest& request) {
-  const std::string path = StrCat(folder, "/", request.name);
-  TRIFECTA_RETURN_IF_ERROR(WriteSmallFile(path, request.bytes));
-  KeepRoomFor(path, std::min(kRoomFactor * request.bytes.size(), kRoomMax));
-  return Status::Ok();
+  return WriteSmallFileAndKeepRoom(StrCat(folder, "/", request.name), request.bytes,
+                                   std::min(kRoomFactor * request.bytes.size(), kRoomMax));
 }
 
 Result<replication::SavedState> ReadSaved(const ProtocolParts& parts) {

@@ -16,9 +16,11 @@ Result<std::string> ReadSmallFile(const std::string& path, size_t bytes_max);
 // after a crash there is the old file or the new one, whole. Mode 0640.
 Status WriteSmallFile(const std::string& path, const std::string& bytes);
 
-// Keeps room for the next WriteSmallFile to `path`, of up to `bytes` bytes, which then works on a
-// full disk, too: `path`.new holds the room, as zeros, and that write gives it back at its
-// beginning. Where there is less room, what there is is kept.
-void KeepRoomFor(const std::string& path, size_t bytes);
+// The same for a file that has to be written on a full disk, too: `path`.new then holds `room`
+// bytes for the next version, as zeros, or as many as there are. That version is written into them,
+// and the two files change places, so that no other writer can take the blocks in between. Only
+// what a version does not need is free for some microseconds; all of it is for a moment where the
+// file system cannot overwrite (copy on write) or exchange files. `bytes` do not begin with a zero.
+Status WriteSmallFileAndKeepRoom(const std::string& path, const std::string& bytes, size_t room);
 
 }  // namespace trifecta

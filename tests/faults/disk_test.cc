@@ -1,4 +1,5 @@
 // Disks are full: of one node, and of all.
+#include <fcntl.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -6,12 +7,16 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <thread>
 #include <vector>
 
 #include "net/client/http_client.h"
+#include "storage/base/descriptor.h"
+#include "storage/base/small_file.h"
 #include "storage/base/text.h"
 #include "tests/faults/scene.h"
 #include "tests/support/catch.h"
+#include "tests/support/temp_dir.h"
 
 namespace trifecta::faults {
 namespace {
@@ -176,6 +181,28 @@ TEST_CASE("all disks are full: all is read, nobody is taken for dead, and writes
   CHECK_FALSE(disks.scene().cluster().AnyTakenForDead());
   disks.MakeRoom();
   disks.scene().EndAnswered();
+}
+
+TEST_CASE("the room for a node's ring is not lost to a program that writes on to a full disk",
+          "[quick][disk]") {
+  if (!CanCut()) return;
+  const test::TempDir dir;
+  SmallDisk disk(dir.File("node"));
+  REQUIRE(disk.mounted());
+  const std::string path = dir.File("node/ring");
+  REQUIRE(WriteSmallFileAndKeepRoom(path, "first", 4'000).ok());
+  disk.Fill();
+  const Descriptor log(open(dir.File("node/log").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0640));
+  const std::jthread other([&log](const std::stop_token& stop) {
+    const std::vector<char> block(4096);
+    while (!stop.stop_requested()) (void)!write(log.get(), block.data(), block.size());
+  });
+  int written = 0;
+  while (written < 5'000 &&
+         WriteSmallFileAndKeepRoom(path, std::string(1'000 * (1 + written % 3), 'r'), 4'000).ok()) {
+    ++written;
+  }
+  CHECK(written == 5'000);
 }
 
 // Why the node is not ready, as it says itself.
