@@ -31,6 +31,7 @@ constexpr char kUsage[] = R"(usage: bench_ranked [FLAGS]
   --peers NAMES   sqlite, lucene or none (sqlite,lucene)
   --dir DIR       a folder on the disk to measure (the cache folder of the data sets)
   --daemons       only what real daemons do: searches, adds and increments over HTTP
+  --beside FILE   only increments on three nodes, in turns with those of this other trifectad
   --quick         one round, 20,000 phrases: shows that it works, not how fast
 
 What is typed are the first bytes of phrases that are drawn by their counts. Answers are held against
@@ -218,6 +219,9 @@ void Run(const Flags& flags) {
               std::thread::hardware_concurrency());
   const TypedByLength typed = DrawTyped(list, queries);
   const WorkFolder folder(flags.Text("dir", ""), "ranked");
+  if (flags.Has("beside")) {
+    return CompareIncrements(folder, WritePhrases(folder, list), flags.Text("beside", ""), rounds);
+  }
   if (flags.Has("daemons")) {
     return MeasureDaemons(folder, WritePhrases(folder, list), list, typed, rounds);
   }

@@ -1,6 +1,7 @@
 #include "tests/bench/ranked_daemons.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 #include <memory>
 
@@ -37,10 +38,13 @@ std::string Answer(const PhraseList& list, std::string_view prefix) {
 
 class Nodes {
  public:
-  Nodes(const WorkFolder& folder, const std::string& phrases, size_t count) {
+  Nodes(const WorkFolder& folder, const std::string& phrases, size_t count,
+        const std::string& program = "trifectad") {
     for (size_t i = 0; i < count; ++i) {
       test::DaemonProcessOptions options;
-      options.data_dir = folder.Fresh("node" + std::to_string(i));
+      options.program = program;
+      options.data_dir =
+          folder.Fresh((program.starts_with('/') ? "other" : "node") + std::to_string(i));
       options.flags = {"--zone", "z" + std::to_string(i)};
       if (i > 0) options.flags.insert(options.flags.end(), {"--seeds", nodes_[0]->address()});
       nodes_.push_back(std::make_unique<test::DaemonProcess>(options));
@@ -92,11 +96,13 @@ class Nodes {
   }
 
   // All clients choose the same phrase, and no click that was acknowledged may be lost.
-  double Increments() {
+  double Increments(double seconds = kSeconds) {
     answers_ = 0;
-    const double rate = Rate([](std::string* text) {
-      AppendPost("/api/v1/words", R"({"word":"chosen again and again","increment":1})", text);
-    });
+    const double rate = Rate(
+        [](std::string* text) {
+          AppendPost("/api/v1/words", R"({"word":"chosen again and again","increment":1})", text);
+        },
+        seconds);
     const std::string target = "/api/v1/words/chosen%20again%20and%20again";
     const std::string body = test::RawClient(nodes_.back()->port()).Get(target).body;
     const size_t at = body.find("\"weight\":");
@@ -150,6 +156,23 @@ void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const 
   }
   table.Add({"  wanted", "", "", ">= " + Figure(kWantedShare, 2), "",
              ">= " + Figure(kWantedIncrements) + " on three"});
+  table.Print();
+}
+
+void CompareIncrements(const WorkFolder& folder, const std::string& phrases,
+                       const std::string& other, size_t rounds) {
+  constexpr size_t kTurnsOfRound = 20;
+  constexpr double kTurnSeconds = 0.1;
+  Nodes ours(folder, phrases, 3), theirs(folder, phrases, 3, std::filesystem::absolute(other));
+  std::vector<double> our_rates, their_rates, ratios;
+  for (size_t turn = 0; turn < rounds * kTurnsOfRound; ++turn) {
+    our_rates.push_back(ours.Increments(kTurnSeconds));
+    their_rates.push_back(theirs.Increments(kTurnSeconds));
+    ratios.push_back(our_rates.back() / their_rates.back());
+  }
+  Table table({"increments/s, 64 clients", "this build", "the other", "ratio"});
+  table.Add({"three nodes", Figure(Median(our_rates)), Figure(Median(their_rates)),
+             Figure(Median(ratios), 2)});
   table.Print();
 }
 

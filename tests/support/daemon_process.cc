@@ -3,7 +3,7 @@
 namespace trifecta::test {
 
 std::string DaemonProgram(const std::string& name) {
-  return std::string(TRIFECTA_BIN) + "/" + name;
+  return name.starts_with('/') ? name : std::string(TRIFECTA_BIN) + "/" + name;
 }
 
 DaemonProcess::DaemonProcess(DaemonProcessOptions options) : options_(std::move(options)) {

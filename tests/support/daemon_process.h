@@ -18,7 +18,7 @@ struct DaemonProcessOptions {
   std::string data_dir;            // empty: a new temporary folder, removed at the end
   std::vector<std::string> flags;  // more of them; "--listen" overrides 127.0.0.1:0
   std::map<std::string, std::string> environment = {};
-  std::string program = "trifectad";  // one of those that the build makes
+  std::string program = "trifectad";  // one of those that the build makes, or an absolute path
 };
 
 class DaemonProcess {
