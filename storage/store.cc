@@ -63,6 +63,7 @@ class StoreOnDisk : public Store {
   Status Refilled(const WordRange& range) override;
   Status Close() override;
   StoreStats Stats() const override;
+  bool IsDiskFull() const override { return writes_->disk_full() || checkpointer_->disk_full(); }
   void OnFailure(std::function<void(const Status&)> callback) override {
     health_.OnFailure(std::move(callback));
   }
@@ -219,7 +220,7 @@ StoreStats StoreOnDisk::Stats() const {
   stats.syncs = log_->syncs();
   stats.sync_seconds_e6 = log_->sync_microseconds();
   stats.written_bytes = log_->written_bytes() + files_->written_bytes();
-  stats.disk_full = writes_->disk_full() || checkpointer_->disk_full();
+  stats.disk_full = IsDiskFull();
   health_.Describe(&stats);
   return stats;
 }

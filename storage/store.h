@@ -219,6 +219,8 @@ class Store {
   virtual Status Close() = 0;
 
   virtual StoreStats Stats() const = 0;
+  // StoreStats::disk_full alone, in a few instructions.
+  virtual bool IsDiskFull() const = 0;
 
   // Called once, from any thread, when the log has failed and the store takes no more writes: the
   // daemon then ends itself, since only a replay can tell what is on the disk.

@@ -77,7 +77,8 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .status = [this] { return OwnReply(); },
                 .lost = &lost_,
                 .is_busy = WaitsForProcessors,
-                .adds = [this](uint32_t partition) { return Adds(partition); }}),
+                .adds = std::bind_front(&RingMember::Adds, this),
+                .now = [this] { return Uptime(); }}),
       coordinator_({&sole_, node.gate, node.runner, &stamper_, cluster.store, &lost_, &digests_}),
       maintenance_({.store = cluster.store,
                     .digests = &digests_,
@@ -133,12 +134,12 @@ std::shared_ptr<const Lexicon> RingMember::lexicon() const {
 // to one weight would lose increments of one of them, so each looks whether it is its turn, and one
 // that has just started waits until the one that did its work has heard of that, and has ended what
 // was under way.
-bool RingMember::Adds(uint32_t partition) const {
+bool RingMember::Adds(uint32_t partition, std::span<const net::NodeNumber> passed_by) const {
   constexpr net::Millis kNewsTime = 200;
   if (Uptime() < began_ + kNewsTime || sole_.incrementer()->ended()) return false;
   const ViewPtr view = node_.gate->view();
   return partition < view->ring->partitions.size() &&
-         replication::AdderOf(*view, view->partition(partition)) == view->self;
+         replication::AdderOf(*view, view->partition(partition), passed_by) == view->self;
 }
 
 void RingMember::OnWordsLost() {

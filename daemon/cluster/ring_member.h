@@ -76,7 +76,7 @@ class RingMember : public ClusterSource {
  private:
   net::Millis Uptime() const;
   // Whether this node adds what increments bring to the words of a partition.
-  bool Adds(uint32_t partition) const;
+  bool Adds(uint32_t partition, std::span<const net::NodeNumber> passed_by) const;
   replication::StatusReply OwnReply() const;
   void TakeLexicon(const net::Ring& ring);
 

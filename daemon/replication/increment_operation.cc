@@ -20,18 +20,21 @@ constexpr Millis kTurnPause = 50;
 
 }  // namespace
 
-NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition) {
+NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition,
+                   std::span<const NodeNumber> passed_by) {
   const std::span<const NodeNumber> owners = net::OwnersFor(partition).read;
-  const auto first = std::find_if(owners.begin(), owners.end(),
-                                  [&view](NodeNumber owner) { return view.IsLive(owner); });
+  const auto first = std::find_if(owners.begin(), owners.end(), [&](NodeNumber owner) {
+    return view.IsLive(owner) && !net::Contains(passed_by, owner);
+  });
   return first == owners.end() ? net::kNoNodeNumber : *first;
 }
 
 IncrementOperation::IncrementOperation(std::span<const WordIncrement> words, bool existing,
-                                       Millis deadline, ViewPtr under)
+                                       Millis deadline, ViewPtr under, Millis read_at)
     : existing_(existing),
       deadline_(deadline),
       under_(std::move(under)),
+      read_at_(read_at),
       before_(words.size()),
       after_(words.size()) {
   size_t bytes = 0;
@@ -48,10 +51,12 @@ void IncrementOperation::Start(ViewPtr view, Millis now, Actions* actions) {
   view_ = std::move(view);
   std::vector<uint32_t> all(words_.size());
   std::iota(all.begin(), all.end(), 0);
-  Send(all, now, actions);
+  Send(all, {}, now, actions);
 }
 
-void IncrementOperation::Send(std::span<const uint32_t> words, Millis now, Actions* actions) {
+void IncrementOperation::Send(std::span<const uint32_t> words,
+                              const std::vector<NodeNumber>& passed_by, Millis now,
+                              Actions* actions) {
   if (under_ != nullptr && view_ != under_) {
     undone_.insert(undone_.end(), words.begin(), words.end());
     return AnswerIfDone(now);
@@ -64,9 +69,10 @@ void IncrementOperation::Send(std::span<const uint32_t> words, Millis now, Actio
   for (const uint32_t word : words) {
     const std::string_view text = words_[word].word;
     const auto partition = view_->PartitionOfWord(text);
-    const NodeNumber adder = AdderOf(*view_, view_->partition(partition));
+    const NodeNumber adder = AdderOf(*view_, view_->partition(partition), passed_by);
     if (adder == net::kNoNodeNumber) {
-      return Fail("no replica of a word is up");
+      return Fail(passed_by.empty() ? "no replica of a word is up"
+                                    : "no replica of a word that has room is up");
     }
     std::vector<Request>& requests = by_node[adder];
     if (requests.empty() || requests.back().bytes >= kWriteCallBytes) requests.emplace_back();
@@ -79,6 +85,7 @@ void IncrementOperation::Send(std::span<const uint32_t> words, Millis now, Actio
     for (Request& request : requests) {
       IncrementRequest message;
       message.existing = existing_;
+      message.passed_by = passed_by;
       for (const uint32_t word : request.words) {
         message.words.push_back(words_[word]);
       }
@@ -89,7 +96,7 @@ void IncrementOperation::Send(std::span<const uint32_t> words, Millis now, Actio
         message.fences.push_back({partition, view_->partition(partition).changed});
       }
       const auto id = static_cast<uint32_t>(calls_.size());
-      calls_.push_back({node, std::move(request.words)});
+      calls_.push_back({node, std::move(request.words), passed_by, now});
       ++under_way_;
       actions->calls.push_back({id, node, ItemClass::kWrite, Encode(message), deadline_, true});
     }
@@ -121,6 +128,15 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
   }
   switch (head.refusal) {
     case Refusal::kNone:
+      if (states.passes) {
+        PassOn(call, states.before, now, actions);
+        break;
+      }
+      if (states.passed_ago != 0 && now - read_at_ > states.passed_ago) {
+        return Answer(
+            {StatusCode::kUnavailable, StrCat("some words may have been counted: node ", call.to,
+                                              " has room again, and was told an old weight")});
+      }
       for (size_t i = 0; i < call.words.size(); ++i) {
         const uint32_t word = call.words[i];
         before_[word] = states.before[i];
@@ -150,6 +166,23 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
                                                                  : StatusCode::kUnavailable);
   }
   AnswerIfDone(now);
+}
+
+void IncrementOperation::PassOn(Call call, std::span<const Lookup> held, Millis now,
+                                Actions* actions) {
+  met_full_ = true;
+  // Only the owner that was asked is known to have what the others hold, and the lease may be over.
+  if (under_ != nullptr || now >= call.sent + kPassTime) {
+    undone_.insert(undone_.end(), call.words.begin(), call.words.end());
+    return;
+  }
+  deadline_ = std::min(deadline_, call.sent + kPassTime);
+  for (size_t i = 0; i < call.words.size(); ++i) {
+    Lookup& known = words_[call.words[i]].known;
+    if (held[i].known) known = known.known ? Lookup(Merged(known, held[i])) : held[i];
+  }
+  call.passed_by.push_back(call.to);
+  Send(call.words, call.passed_by, now, actions);
 }
 
 // The owner is away, or says that another one adds: soon all will agree on that.
@@ -189,7 +222,7 @@ void IncrementOperation::OnTick(Millis now, Actions* actions) {
   }
   if (now >= again_at_) {
     again_at_ = kNever;
-    Send(std::exchange(again_, {}), now, actions);
+    Send(std::exchange(again_, {}), {}, now, actions);
   }
   AnswerIfDone(now);
 }

@@ -7,6 +7,9 @@
 //      its memory: the caller has all store them next (WriteOperation, with holders()), before the
 //      client has its answer.
 //
+// An owner whose disk is full passes the words on: the next one is asked, and told what the full
+// one holds. All of that, and the caller's write, has to be over by deadline().
+//
 // An owner that is behind with the ring, or knows a later one, has added nothing: it is asked
 // again. An owner that cannot be reached has added nothing either. But no other may add in its
 // place until all nodes take it for dead, so the operation leaves its words undone after a moment,
@@ -28,16 +31,18 @@
 
 namespace trifecta::replication {
 
-// The owner that adds to the words of a partition; kNoNodeNumber: none is up.
-NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition);
+// The owner that adds to the words of a partition, where some have passed them on; kNoNodeNumber:
+// none is up.
+NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition,
+                   std::span<const NodeNumber> passed_by = {});
 
 class IncrementOperation : public Operation {
  public:
   // The words are valid, distinct and copied, at most kWriteEntriesMax. `deadline` is absolute.
   // `under`: nothing is sent but under this view, since the owner that it names knows already what
-  // the others hold; null: under any.
+  // the others hold; null: under any. What is known of the words was read at `read_at` or later.
   IncrementOperation(std::span<const WordIncrement> words, bool existing, Millis deadline,
-                     ViewPtr under = nullptr);
+                     ViewPtr under = nullptr, Millis read_at = 0);
 
   // Once answered. kDiskFull, and what has nothing_done(): nothing was counted. Other errors: some
   // words may have been.
@@ -50,6 +55,10 @@ class IncrementOperation : public Operation {
   const std::vector<uint32_t>& undone() const { return undone_; }
   // An owner could not be reached.
   bool met_unreachable() const { return pause_end_ != kNever; }
+  // An owner has passed words on.
+  bool met_full() const { return met_full_; }
+  // The one given, or the end of that owner's lease.
+  Millis deadline() const { return deadline_; }
   // Which owner has the state after; by partition.
   const std::vector<GroupHolder>& holders() const { return holders_; }
 
@@ -66,11 +75,15 @@ class IncrementOperation : public Operation {
   struct Call {
     NodeNumber to = net::kNoNodeNumber;
     std::vector<uint32_t> words;
+    std::vector<NodeNumber> passed_by;
+    Millis sent = 0;
     bool under_way = true;
   };
 
   // Sends these words, by the view in force.
-  void Send(std::span<const uint32_t> words, Millis now, Actions* actions);
+  void Send(std::span<const uint32_t> words, const std::vector<NodeNumber>& passed_by, Millis now,
+            Actions* actions);
+  void PassOn(Call call, std::span<const Lookup> held, Millis now, Actions* actions);
   void LeaveUndone(const Call& call, Millis until);
   // Answers where nothing is to be waited for any more.
   void AnswerIfDone(Millis now);
@@ -79,8 +92,9 @@ class IncrementOperation : public Operation {
   void Fail(std::string why, StatusCode code = StatusCode::kUnavailable);
 
   const bool existing_;
-  const Millis deadline_;
+  Millis deadline_;
   const ViewPtr under_;
+  const Millis read_at_;
   std::string bytes_;  // of the words
   std::vector<WordIncrement> words_;
   std::vector<Lookup> before_, after_;
@@ -96,7 +110,7 @@ class IncrementOperation : public Operation {
   unsigned tries_ = 0;
   Millis pause_end_ = kNever;  // an owner was away: nothing is answered before
   Status status_;
-  bool answered_ = false;
+  bool met_full_ = false, answered_ = false;
 };
 
 }  // namespace trifecta::replication

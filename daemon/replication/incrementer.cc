@@ -6,6 +6,7 @@
 #include <unordered_map>
 #include <utility>
 
+#include "net/ring/preference.h"
 #include "storage/base/hash.h"
 #include "storage/base/limits.h"
 
@@ -79,6 +80,66 @@ Status Incrementer::Apply(std::span<const WordIncrement> words, bool existing,
   return call.status;
 }
 
+Result<bool> Incrementer::Answer(const IncrementRequest& request, const net::Ring& ring,
+                                 net::Millis now, IncrementReply* reply) {
+  bool has_others = false;  // a lone owner is asked once, and stores the sums at once
+  bool may_pass = true;     // the owners that are left make a quorum
+  for (const PartitionFence& fence : request.fences) {
+    const net::Partition& partition = ring.partitions[fence.partition];
+    const size_t copies = net::OwnersFor(partition).read.size();
+    has_others |= net::PreferenceList(partition).size() > 1;
+    may_pass &= copies > request.passed_by.size() + net::QuorumsOf(ring, copies).writes;
+  }
+  const bool full = store_->IsDiskFull();
+  {
+    MutexLock lock(&mutex_);
+    passed_ = passed_ && now < *passed_at_ + kPassedTime;
+    if (passed_ && !full) return false;
+    if (!passed_ && passed_at_)
+      reply->passed_ago = std::max(now, *passed_at_ + kPassedTime) - (*passed_at_ + kPassTime);
+  }
+  if (has_others && !full) {
+    const Result<uint64_t> lifetime =
+        AddAhead(request.words, ring.horizon, &reply->before, &reply->after);
+    if (!lifetime.ok()) return lifetime.status();
+    reply->lifetime = *lifetime;
+    if (reply->lifetime != 0) return true;
+  }
+  if (!full || !may_pass) {
+    const Status applied = Apply(request.words, request.existing, &reply->before, &reply->after);
+    if (applied.ok()) return true;
+    if (!may_pass || applied.code() != StatusCode::kDiskFull) return applied;
+  }
+  TRIFECTA_RETURN_IF_ERROR(Pass(request.words, now, reply));
+  return true;
+}
+
+Status Incrementer::Pass(std::span<const WordIncrement> words, net::Millis now,
+                         IncrementReply* reply) {
+  std::vector<std::string_view> names;
+  for (const WordIncrement& one : words) names.push_back(one.word);
+  const StripeLocks locks(stripes_, names);
+  {
+    MutexLock lock(&mutex_);
+    passed_at_ = std::max(now, passed_at_.value_or(now));
+    passed_ = true;
+  }
+  reply->before.clear();
+  for (const std::string_view word : names) {
+    const Result<Lookup> state = StateOf(word);
+    if (!state.ok()) return state.status().WithNothingDone();
+    reply->before.push_back(*state);
+  }
+  reply->after = reply->before;
+  reply->passes = true;
+  return Status::Ok();
+}
+
+bool Incrementer::HasPassed() const {
+  MutexLock lock(&mutex_);
+  return passed_;
+}
+
 Result<Lookup> Incrementer::StateOf(std::string_view word) const {
   // Looked up first: a sum that has gone meanwhile is in the store.
   std::optional<WordState> sum;
@@ -107,6 +168,7 @@ Result<uint64_t> Incrementer::AddAhead(std::span<const WordIncrement> words, uin
   std::vector<std::string_view> names;
   for (const WordIncrement& one : words) names.push_back(one.word);
   const StripeLocks locks(stripes_, names);
+  if (HasPassed()) return 0;
   before->clear();
   after->clear();
   for (const WordIncrement& one : words) {
@@ -208,6 +270,7 @@ Status Incrementer::Store(Calls calls) {
     for (const WordIncrement& one : call->words) distinct.Add(one.word, calls.size() == 1);
   }
   const StripeLocks locks(stripes_, distinct.words);
+  if (HasPassed()) return {StatusCode::kDiskFull, "the disk is full"};
 
   // 1. What is known of the words, here and by the callers.
   std::vector<Lookup> states;

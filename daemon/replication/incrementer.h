@@ -17,6 +17,10 @@
 // increments find it, and is stored when the coordinator writes it to all owners at once. Sums in
 // memory end with the process, but others may have stored them: a write that comes after that must
 // not count (lifetime).
+//
+// An owner whose disk is full would fail every increment, though the others make a quorum. So it
+// passes them on to the next owner, and adds nothing itself until what it has passed on is over: a
+// lease (Gray and Cheriton, 1989), which each of these replies renews.
 #pragma once
 
 #include <array>
@@ -26,6 +30,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -33,12 +38,20 @@
 
 #include "daemon/replication/messages.h"
 #include "daemon/replication/stamper.h"
+#include "net/ring/ring.h"
 #include "storage/base/entry.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
+
+// From asking an owner that passes words on, the coordinator has this long to have them added and
+// stored: two round trips and a sync, also for a batch of a load on a busy machine.
+inline constexpr net::Millis kPassTime = 2'000;
+// That owner adds again this long after its last such reply. The second more is for messages that
+// are late; all of it is less than the 5 s that the tool waits for an answer.
+inline constexpr net::Millis kPassedTime = kPassTime + 1'000;
 
 class Incrementer {
  public:
@@ -52,7 +65,13 @@ class Incrementer {
   Status Apply(std::span<const WordIncrement> words, bool existing, std::vector<Lookup>* before,
                std::vector<Lookup>* after);
 
-  // The same without a write to the store, for words that are live there. Gives the lifetime of the
+  // Answers a coordinator, whose fences are those of `ring`: passes the words on, or does AddAhead
+  // or else Apply, and has their errors. `now` is of a steady clock. False: nothing was done, since
+  // the next owner may still be adding.
+  Result<bool> Answer(const IncrementRequest& request, const net::Ring& ring, net::Millis now,
+                      IncrementReply* reply);
+
+  // As Apply without a write to the store, for words that are live there. Gives the lifetime of the
   // sums, which the write must name that stores them here; 0: nothing was done, and Apply has to do
   // it. `horizon`: the ring document's. Errors: nothing was done.
   Result<uint64_t> AddAhead(std::span<const WordIncrement> words, uint64_t horizon,
@@ -100,6 +119,9 @@ class Incrementer {
   // What this node holds of a word, with what was added ahead.
   Result<Lookup> StateOf(std::string_view word) const;
   Status Store(Calls calls);
+  Status Pass(std::span<const WordIncrement> words, net::Millis now, IncrementReply* reply);
+  // Asked under the stripes of a call's words, so that Pass tells all that was added to these.
+  bool HasPassed() const;
 
   // Sums that wait for their write: 100 bytes each. They are mostly gone within a millisecond, but
   // stay where the coordinator has died. If there are more, all are forgotten, and a new lifetime
@@ -126,6 +148,8 @@ class Incrementer {
   uint64_t lifetime_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // of those; 0: there were none
   uint64_t horizon_ TRIFECTA_GUARDED_BY(mutex_) = 0;   // all of them came after it
   bool refused_ TRIFECTA_GUARDED_BY(mutex_) = false;   // by the store, the last ones
+  std::optional<net::Millis> passed_at_ TRIFECTA_GUARDED_BY(mutex_);  // the last time
+  bool passed_ TRIFECTA_GUARDED_BY(mutex_) = false;                   // within kPassedTime
   bool ended_ TRIFECTA_GUARDED_BY(mutex_) = false;
 };
 

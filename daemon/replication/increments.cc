@@ -48,17 +48,19 @@ Status Increments::Apply(std::span<const WordIncrement> words, bool existing, Mi
       unread.push_back(static_cast<uint32_t>(adds.size() - 1));
       names.push_back(words[word].word);
     }
+    const bool all_read = unread.size() == adds.size();
+    Millis read_at = now - std::min(now, kToldTime);
     if (!names.empty()) {
       const auto reading = std::make_shared<StatesOperation>(names, deadline);
       if (const Status read = RunWith(run, reading, counted); !read.ok()) {
         return counted ? read : read.WithNothingDone();
       }
       for (size_t i = 0; i < unread.size(); ++i) adds[unread[i]].known = reading->states()[i];
+      if (all_read) read_at = reading->began();
     }
 
-    const bool all_read = unread.size() == adds.size();
-    const auto adding =
-        std::make_shared<IncrementOperation>(adds, existing, deadline, all_read ? nullptr : view);
+    const auto adding = std::make_shared<IncrementOperation>(adds, existing, deadline,
+                                                             all_read ? nullptr : view, read_at);
     TRIFECTA_RETURN_IF_ERROR(RunWith(run, adding, counted));
     counted |= !adding->holders().empty();
     // An owner that is away is waited for until the deadline, or until the others have its place
@@ -76,12 +78,12 @@ Status Increments::Apply(std::span<const WordIncrement> words, bool existing, Mi
     }
 
     if (!entries.empty()) {
-      const auto write = std::make_shared<WriteOperation>(entries, adding->holders(),
-                                                          Consistency::kQuorum, deadline, stamper_);
+      const auto write = std::make_shared<WriteOperation>(
+          entries, adding->holders(), Consistency::kQuorum, adding->deadline(), stamper_);
       TRIFECTA_RETURN_IF_ERROR(RunWith(run, write, counted));
       for (const uint32_t entry : write->outweighed()) again.push_back(stored[entry]);
     }
-    if (again.empty()) NoteTold(view, names, now);
+    if (again.empty() && !adding->met_full()) NoteTold(view, names, now);
     left = std::move(again);
   }
   return Status::Ok();

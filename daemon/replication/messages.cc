@@ -128,6 +128,8 @@ std::string Encode(const IncrementRequest& request) {
     PutVarint(&bytes, one.by);
     PutLookup(&bytes, one.known);
   }
+  PutVarint(&bytes, request.passed_by.size());
+  for (const net::NodeNumber node : request.passed_by) PutVarint(&bytes, node);
   return bytes;
 }
 
@@ -195,6 +197,10 @@ Status Decode(std::string_view bytes, IncrementRequest* request) {
     one.word = from.Word();
     one.by = from.Number(kWeightMax, "an increment is too high");
     one.known = from.ReadLookup();
+  }
+  request->passed_by.resize(from.Count(net::kCopiesMax, 1, "too many owners"));
+  for (net::NodeNumber& node : request->passed_by) {
+    node = static_cast<net::NodeNumber>(from.Number(UINT16_MAX, "no node has this number"));
   }
   return from.End();
 }

@@ -105,6 +105,8 @@ struct IncrementRequest {
   std::vector<PartitionFence> fences;  // of all partitions that the words are in
   bool existing = false;               // leaves out words that are absent, instead of adding them
   std::vector<WordIncrement> words;
+  // Owners that come first, and have passed these words on (IncrementReply); at most kCopiesMax.
+  std::vector<net::NodeNumber> passed_by = {};
 };
 // The states before and after, one for each word; the same state twice: the word was left out.
 struct IncrementReply {
@@ -112,6 +114,12 @@ struct IncrementReply {
   // Not zero: the replica has the sums in its memory alone, and stores them when a write names
   // this.
   uint64_t lifetime = 0;
+  // The replica's disk is full: it has added nothing, tells what it holds, and lets the next owner
+  // add for kPassTime.
+  bool passes = false;
+  // Not zero: the last such time ended so many ms ago. The replica has missed what was added until
+  // then, unless the coordinator has read it since.
+  uint64_t passed_ago = 0;
 };
 
 // The entries that begin with `prefix`, from the first to the last of the partitions that are

@@ -389,25 +389,14 @@ void Batch::Increment(size_t index, const IncrementRequest& request) {
   const LostRanges before = lost();
   const Status known = CheckKnown(before, request.words);
   if (!known.ok()) return Refuse(index, Refused(known));
-  bool has_others = false;  // a lone owner is asked once, and stores the sums at once
-  for (const PartitionFence& fence : request.fences) {
-    has_others |= net::PreferenceList(ring_->partitions[fence.partition]).size() > 1;
-    if (parts_.adds && !parts_.adds(fence.partition)) {
-      return Refuse(index, Refused(Refusal::kNotAdding, "another replica adds"));
-    }
-  }
+  const auto is_own = [&](const PartitionFence& fence) {
+    return !parts_.adds || parts_.adds(fence.partition, request.passed_by);
+  };
   IncrementReply reply;
-  if (has_others) {
-    const auto lifetime =
-        parts_.incrementer->AddAhead(request.words, ring_->horizon, &reply.before, &reply.after);
-    if (!lifetime.ok()) return Refuse(index, Refused(lifetime.status()));
-    reply.lifetime = *lifetime;
-  }
-  if (reply.lifetime == 0) {
-    const Status status =
-        parts_.incrementer->Apply(request.words, request.existing, &reply.before, &reply.after);
-    if (!status.ok()) return Refuse(index, Refused(status));
-  }
+  Result<bool> answered = std::ranges::all_of(request.fences, is_own);
+  if (*answered) answered = parts_.incrementer->Answer(request, *ring_, parts_.now(), &reply);
+  if (!answered.ok()) return Refuse(index, Refused(answered.status()));
+  if (!*answered) return Refuse(index, Refused(Refusal::kNotAdding, "another replica adds"));
   if (lost() != before) {
     return Refuse(index, Refused(Refusal::kFailed, std::string(kLostMeanwhile)));
   }

@@ -35,8 +35,11 @@ class Replica {
     // Whether requests wait for processors here (ScanReply::busy); null: never. Asked at each scan,
     // in the thread that answers it.
     std::function<bool()> is_busy = {};
-    // Whether this node is the one that adds to the words of a partition; null: always.
-    std::function<bool(uint32_t partition)> adds = {};
+    // Whether this node is the one that adds to the words of a partition, where these owners have
+    // passed them on; null: always.
+    std::function<bool(uint32_t partition, std::span<const net::NodeNumber> passed_by)> adds = {};
+    // A steady clock; only increments ask it.
+    std::function<net::Millis()> now = [] { return net::Millis{0}; };
   };
   explicit Replica(Parts parts) : parts_(std::move(parts)) {}
 

@@ -139,6 +139,8 @@ std::string Encode(const ReplyHead& head, const StatesReply& reply) {
 std::string Encode(const ReplyHead& head, const IncrementReply& reply) {
   std::string bytes = BeginReply(head);
   PutVarint(&bytes, reply.lifetime);
+  PutFixed(&bytes, static_cast<uint8_t>(reply.passes));
+  PutVarint(&bytes, reply.passed_ago);
   PutVarint(&bytes, reply.after.size());
   for (size_t i = 0; i < reply.after.size(); ++i) {
     PutLookup(&bytes, reply.before[i]);
@@ -215,6 +217,8 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply) {
 Status Decode(std::string_view bytes, ReplyHead* head, IncrementReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
     reply->lifetime = from->Varint();
+    reply->passes = from->Bool();
+    reply->passed_ago = from->Varint();
     const uint64_t count = from->Count(kWriteEntriesMax, 2, "too many states");
     reply->before.resize(count);
     reply->after.resize(count);

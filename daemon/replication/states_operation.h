@@ -20,6 +20,9 @@ class StatesOperation : public ReadOperation {
   // Once answered with an ok status: one for each word, in order.
   const std::vector<Lookup>& states() const { return states_; }
 
+  // When it was first started.
+  Millis began() const { return began_; }
+
  private:
   void Begin(Millis now, Actions* actions) override;
   void TakeReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
@@ -36,6 +39,7 @@ class StatesOperation : public ReadOperation {
   std::vector<std::vector<uint32_t>> words_of_;  // by source: those that it is asked for
   std::vector<StatesReply> replies_;             // by source
   std::vector<Lookup> states_;
+  Millis began_ = kNever;
 };
 
 }  // namespace trifecta::replication

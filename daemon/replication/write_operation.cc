@@ -362,6 +362,11 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
     return Judge(now, actions);
   }
   if (FindInRound(lacks) != nullptr) return;
+  // The lease of a full owner may be over, which then adds to the weight before these sums.
+  if (!holders_.empty() && now > deadline_) {
+    Answer({StatusCode::kUnavailable, "not in time: the write may still take effect"}, now);
+    return Judge(now, actions);
+  }
 
   // Each group has its quorum. Where a group was sent twice, the replies to the first sending tell
   // what was there before, and where an owner cannot tell that, the others do: they get a moment.
@@ -435,7 +440,7 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
             StrCat("only ", tally.waiting, " of ", tally.copies, " replicas of ", partition,
                    " are up, ", tally.needed, " are required; this attempt stored nothing")};
   }
-  if (in_time && tally.stored >= tally.needed && group.quorum.LacksRequired()) {
+  if (in_time && tally.stored + tally.waiting >= tally.needed && group.quorum.LacksRequired()) {
     return {StatusCode::kUnavailable,
             StrCat("the replica of ", partition, " that has counted cannot confirm it",
                    last_failure_.empty() ? "" : StrCat(" (", last_failure_, ")"))};

@@ -183,6 +183,32 @@ TEST_CASE("all disks are full: all is read, nobody is taken for dead, and writes
   disks.scene().EndAnswered();
 }
 
+TEST_CASE("a node's disk is full: increments go on through every node, and exactly", "[disk]") {
+  if (!CanCut()) return;
+  FullDisks disks({1});
+  CHECK(disks.WriteUntilFull(1));
+  // Each node is the one that adds to some of these words. The record of the scene knows no
+  // increments, so it is not judged.
+  const auto count_at = [&](size_t node, int weight) {
+    net::HttpClient client(disks.scene().cluster().endpoint(node), {});
+    for (char letter = 'a'; letter <= 'z'; ++letter) {
+      net::HttpCall call;
+      call.method = "PUT";
+      call.target = StrCat("/api/v1/words/", letter, "-counted?increment=1");
+      call.timeout = 10s;
+      const auto reply = client.Send(call);
+      REQUIRE(reply.ok());
+      INFO(reply->body);
+      CHECK(reply->body.ends_with(StrCat(R"("weight":)", weight, "}")));
+    }
+  };
+  count_at(0, 1);
+  count_at(1, 2);
+  disks.MakeRoom();
+  disks.scene().ServesAt(disks.scene().AllNodes());
+  count_at(2, 3);
+}
+
 TEST_CASE("the room for a node's ring is not lost to a program that writes on to a full disk",
           "[quick][disk]") {
   if (!CanCut()) return;

@@ -51,6 +51,7 @@ class FakeStore : public storage::Store {
   Status Refilled(const WordRange&) override { return Status::Ok(); }
   Status Close() override;
   storage::StoreStats Stats() const override;
+  bool IsDiskFull() const override { return Stats().disk_full; }
   void OnFailure(std::function<void(const Status&)> callback) override;
 
  private:

@@ -57,8 +57,10 @@ class Counters {
                const Increments::Run& run, std::vector<Lookup>* before,
                std::vector<Lookup>* after) {
     return nodes_.at(coordinator - 1)
-        ->Apply(words, false, cluster_.now(), cluster_.now() + 1'000, run, before, after);
+        ->Apply(words, false, cluster_.now(), cluster_.now() + patience, run, before, after);
   }
+
+  Millis patience = 1'000;  // of a client
 
  private:
   MiniCluster& cluster_;

@@ -246,23 +246,28 @@ TEST_CASE("Full disks are named as the reason only where no owner has counted") 
   SECTION("one word, that an owner with room has counted") {
     words.resize(1);
     for (NodeNumber node = 1; node <= 5; ++node) {
-      if (node != adder) StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "no space"});
+      if (node != adder)
+        StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "the disk is full"});
     }
   }
   SECTION("several, of which owners with room have counted some") {
-    StoreOf(&cluster, adder)->FailWrites({StatusCode::kDiskFull, "no space"});
+    const auto owners =
+        cluster.ViewOf(1)->partition(cluster.ViewOf(1)->PartitionOfWord("a")).owners;
+    for (const NodeNumber owner : {owners[0], owners[1]}) {
+      StoreOf(&cluster, owner)->FailWrites({StatusCode::kDiskFull, "the disk is full"});
+    }
   }
   SECTION("one, and nobody has room") {
     words.resize(1);
     for (NodeNumber node = 1; node <= 5; ++node) {
-      StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "no space"});
+      StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "the disk is full"});
     }
     expected = StatusCode::kDiskFull;
   }
   std::vector<Lookup> after;
   const Status status = counters.Try(words, &after);
   CHECK(status.code() == expected);
-  CHECK(status.message().find("no space") != std::string::npos);
+  CHECK(status.message().find("the disk is full") != std::string::npos);
 }
 
 TEST_CASE(

@@ -21,6 +21,12 @@ class Crowd {
   explicit Crowd(uint64_t seed, bool restarts = false)
       : restarts_(restarts), random_(seed), counters_(&cluster_) {}
 
+  // From now on the disk of the owner that adds fills up and is emptied, again and again.
+  void FillDiskAtTimes() {
+    fills_ = true;
+    counters_.patience = 1'000'000;
+  }
+
   // One increment, and those that begin before it is answered: at most `more` in each other.
   void Increment(size_t more) {
     const WordIncrement one{"trial", 1 + random_.Below(9), {}};
@@ -32,13 +38,22 @@ class Crowd {
       while (!operation->answered()) {
         if (more > 0 && random_.Below(4) == 0) Increment(more - 1);
         if (restarts_ && random_.Below(20) == 0) cluster_.Restart(Owners().front());
-        if (!cluster_.flights().empty()) cluster_.Deliver(random_.Below(cluster_.flights().size()));
+        if (fills_ && random_.Below(30) == 0) {
+          StoreOf(&cluster_, Owners().front())
+              ->FailWrites(random_.Below(2) == 0 ? Status(StatusCode::kDiskFull, "no space")
+                                                 : Status::Ok());
+        }
+        if (!cluster_.flights().empty()) {
+          cluster_.Deliver(random_.Below(cluster_.flights().size()));
+        } else if (fills_ && !operation->answered()) {
+          cluster_.AdvanceTo(cluster_.now() + 50);
+        }
       }
       return Status::Ok();
     };
     const Status status = counters_.Apply({&one, 1}, coordinator, run, &before, &after);
     INFO(status.ToString());
-    REQUIRE((status.ok() || restarts_));
+    REQUIRE((status.ok() || restarts_ || fills_));
     if (!status.ok()) {
       unsure_ += one.by;
       return;
@@ -74,6 +89,7 @@ class Crowd {
   }
 
   const bool restarts_;
+  bool fills_ = false;
   Random random_;
   MiniCluster cluster_{{5, 8, 3, {}}};
   Counters counters_;
@@ -171,6 +187,38 @@ TEST_CASE("An increment waits while the owner says that it is not its turn to ad
   CHECK(counters.Increment("trial", 1) == 6);
   CHECK(cluster.now() >= until);
   CHECK(Read(&cluster, "trial").weight == 6);
+}
+
+TEST_CASE("Increments go on, and exactly, while the disk of the owner that adds is full") {
+  MiniCluster cluster;
+  Counters counters(&cluster);
+  counters.patience = 5'000;
+  const ViewPtr view = cluster.ViewOf(1);
+  const NodeNumber first = view->partition(view->PartitionOfWord("trial")).owners.front();
+  const uint64_t before = GENERATE(0, 5);
+  if (before > 0) counters.Increment("trial", before);
+  StoreOf(&cluster, first)->FailWrites({StatusCode::kDiskFull, "no space"});
+  const Millis filled = cluster.now();
+  for (NodeNumber node = 1; node <= cluster.size(); ++node) {
+    CHECK(counters.Increment("trial", 1, node) == before + node);
+  }
+  CHECK(cluster.now() == filled);
+
+  // It adds again only when what it has passed on is over, and then to the others' sum.
+  StoreOf(&cluster, first)->FailWrites(Status::Ok());
+  CHECK(counters.Increment("trial", 1) == before + cluster.size() + 1);
+  CHECK(cluster.now() >= filled + kPassedTime);
+  CHECK(cluster.Held(first, "trial").weight == before + cluster.size() + 1);
+}
+
+TEST_CASE("No increment that was answered is lost while a disk fills up and is emptied") {
+  for (uint64_t seed = 1; seed <= 100; ++seed) {
+    INFO("seed " << seed);
+    Crowd crowd(seed);
+    crowd.FillDiskAtTimes();
+    for (int i = 0; i < 8; ++i) crowd.Increment(2);
+    crowd.CheckAnswered();
+  }
 }
 
 TEST_CASE("Where a word has one copy, an increment takes one message") {

@@ -31,7 +31,7 @@ inline std::vector<std::string> SampleRequests() {
           EncodeStatusRequest(),
           Encode(ranked),
           Encode(StatesRequest{{fence}, {"trial", "tribe"}}),
-          Encode(IncrementRequest{{fence}, true, {{"trial", 7, {}}, {"tribe", 1, held}}}),
+          Encode(IncrementRequest{{fence}, true, {{"trial", 7, {}}, {"tribe", 1, held}}, {3, 300}}),
           Encode(AgreeRequest{ranked, 0x0123456789abcdef})};
 }
 
@@ -59,7 +59,7 @@ inline std::vector<std::string> SampleReplies() {
           Encode(head, ShardsReply{{"", "tr"}}),
           Encode(head, status),
           Encode(head, StatesReply{{held, {}}}),
-          Encode(head, IncrementReply{{{}, held}, {held, held}, 1'000}),
+          Encode(head, IncrementReply{{{}, held}, {held, held}, 1'000, true, 2'000}),
           Encode(head, AgreeReply{true})};
 }
 

@@ -52,7 +52,8 @@ void MiniCluster::StartReplica(MiniNode* node) {
   parts.store = node->store.get();
   parts.digests = node->digests.get();
   parts.is_busy = [this] { return busy; };
-  parts.adds = [this, number = node->number](uint32_t) { return !adds || adds(number); };
+  parts.adds = [this, number = node->number](uint32_t, auto) { return !adds || adds(number); };
+  parts.now = [this] { return now(); };
   parts.stamper = node->stamper.get();
   node->incrementer =
       std::make_unique<replication::Incrementer>(node->store.get(), node->stamper.get());
