@@ -30,6 +30,8 @@ constexpr Millis kStoreRest = 50;
 constexpr size_t kRoomFactor = 4;
 // Bytes kept for it at most, since they are written each time: enough for 10,000 partitions.
 constexpr size_t kRoomMax = size_t{1} << 20;
+// The ring has so many more: one change may bring a whole lexicon.
+constexpr size_t kRoomForLexicon = kRoomFactor * net::kLexiconBytesMax;
 
 // What to do where it is damaged; nothing else can mend it.
 constexpr std::string_view kIncarnationAdvice =
@@ -59,8 +61,9 @@ Result<std::string> ReadChecked(const std::string& folder, std::string_view name
 // Without the next ring document this node could take no more writes of what that changes, nor hand
 // over what it has, by which a full disk gets room. So room is kept for the next version of a file.
 Status WriteAndKeepRoom(const std::string& folder, const net::PersistRequest& request) {
-  return WriteSmallFileAndKeepRoom(StrCat(folder, "/", request.name), request.bytes,
-                                   std::min(kRoomFactor * request.bytes.size(), kRoomMax));
+  const size_t room = std::min(kRoomFactor * request.bytes.size(), kRoomMax) +
+                      (request.name == net::RingRegister::kFileName ? kRoomForLexicon : 0);
+  return WriteSmallFileAndKeepRoom(StrCat(folder, "/", request.name), request.bytes, room);
 }
 
 Result<replication::SavedState> ReadSaved(const ProtocolParts& parts) {
