@@ -322,6 +322,14 @@ void Daemon::BeginStop(std::string_view why) {
   parts_.notifier->Stopping("stopping");
 }
 
+// A load that is cut off is told how far it has come, while the cluster still takes its last batch.
+void Daemon::AwaitRequests() {
+  if (in_flight_.WaitForNone(parts_.times.drain)) return;
+  log_->Warning("requests are still under way: they are cut off");
+  server_->EndUploads();
+  in_flight_.WaitForNone(parts_.times.hang_up / 2);
+}
+
 ExitStatus Daemon::Stop() {
   if (failed()) {
     parts_.notifier->Stopping("stopping after a failure");
@@ -329,9 +337,7 @@ ExitStatus Daemon::Stop() {
     return FailureExit();
   }
   const auto deadline = steady_clock::now() + parts_.times.drain + parts_.times.hang_up;
-  if (!in_flight_.WaitForNone(parts_.times.drain)) {
-    log_->Warning("requests are still under way: they are cut off");
-  }
+  AwaitRequests();
   if (cluster_ != nullptr) cluster_->Leave();
   // A request that was not at its handler yet has what is left of the time.
   server_->Stop(std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now()));
@@ -358,7 +364,7 @@ ExitStatus Daemon::Close() {
 ExitStatus Daemon::GiveWay() {
   readiness_.Set(Phase::kDraining, "joining an older cluster: this node was alone in its own");
   parts_.notifier->ShowStatus("joining an older cluster");
-  in_flight_.WaitForNone(parts_.times.drain);
+  AwaitRequests();
   server_->Stop(parts_.times.hang_up);
   cluster_->Stop();
   drain_->Finish();

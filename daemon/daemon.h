@@ -104,6 +104,7 @@ class Daemon {
   // The node turns to draining; Stop then does the work. `why` is a sentence for /ready.
   void BeginStop(std::string_view why);
   void BeginStopAsLeft();
+  void AwaitRequests();
   ExitStatus Stop();
   ExitStatus Close();
   ExitStatus GiveWay();

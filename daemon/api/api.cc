@@ -247,14 +247,14 @@ net::Response WriteProblem(const Status& status, bool adds_up, std::string_view 
   }
 }
 
-net::Response BodyProblem(const Status& status, std::string_view extra) {
+net::Response BodyProblem(const Status& status, std::string_view extra, net::Retry retry) {
   switch (status.code()) {
     case StatusCode::kTimeout:
-      return net::ProblemResponse(408, "request_timeout", status.message(), extra);
+      return net::ProblemResponse(408, "request_timeout", status.message(), extra, retry);
     case StatusCode::kTooLarge:
       return net::ProblemResponse(413, "too_large", status.message(), extra);
     case StatusCode::kUnavailable:
-      return net::ProblemResponse(503, "unavailable", status.message(), extra);
+      return net::ProblemResponse(503, "unavailable", status.message(), extra, retry);
     default:
       return net::ProblemResponse(400, "bad_request", status.message(), extra);
   }

@@ -150,9 +150,12 @@ class Bulk {
     if (more.ok() && failure_.ok()) failure_ = Finish();
     writer_.Stop();
     CountWords();
-    if (!more.ok()) return BodyProblem(more.status(), Counters(true));
+    const bool adds_up = IsIncrement(call_.operation);
+    if (!more.ok()) {
+      const net::Retry retry = adds_up && submitted_ ? net::Retry::kNever : net::Retry::kByStatus;
+      return BodyProblem(more.status(), Counters(true), retry);
+    }
     if (!failure_.ok()) {
-      const bool adds_up = IsIncrement(call_.operation);
       // What the batches before have counted, the same request would count again.
       const bool counted = adds_up && writer_.totals().words > 0;
       return WriteProblem(counted ? AfterPartStored(failure_) : failure_, adds_up, Counters(true));
@@ -196,6 +199,7 @@ class Bulk {
     batch_.last_line = line - 1;
     lexicon_ = context_.members->lexicon();  // a body may come for hours
     failure_ = CheckTakesWords(context_);
+    submitted_ = true;
     if (failure_.ok()) failure_ = writer_.Submit(&batch_);
     return failure_;
   }
@@ -264,7 +268,8 @@ class Bulk {
   std::string first_line_;
   BulkWriter writer_;
   BulkBatch batch_;
-  bool stopped_ = false;  // at a bad line, as asked
+  bool stopped_ = false;    // at a bad line, as asked
+  bool submitted_ = false;  // a batch, whose increments the same request would count again
   uint64_t rejected_ = 0;
   std::vector<RejectedLine> errors_;
   Status failure_;  // of storing

@@ -27,7 +27,8 @@ class BodyReader {
  public:
   virtual ~BodyReader() = default;
   // Up to buffer.size() bytes; 0 at the end of the body. kTimeout when the client sends slower than
-  // the least rate, kCancelled when it went away, kTooLarge, kInvalidArgument (bad chunk).
+  // the least rate, kCancelled when it went away, kUnavailable when the server stops, kTooLarge,
+  // kInvalidArgument (bad chunk).
   virtual Result<size_t> Read(std::span<char> buffer) = 0;
 };
 

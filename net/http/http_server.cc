@@ -2,7 +2,7 @@
 
 #include <sys/socket.h>
 
-#include <array>
+#include <atomic>
 #include <cerrno>
 #include <exception>
 #include <thread>
@@ -76,6 +76,7 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   Status Listen();
   void Serve();
   void Stop(std::chrono::milliseconds grace);
+  void EndUploads() { uploads_ended_.store(true); }
   uint16_t port() const { return port_; }
   Result<Socket> Connect();
   std::vector<LaneStats> Lanes() const;
@@ -119,6 +120,7 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   const RequestIntake intake_;
   AnswerWriter answers_;
   uint16_t port_ = 0;
+  std::atomic<bool> uploads_ended_ = false;
   std::unique_ptr<HttpAcceptor> acceptor_;
   // Uploads and downloads have slots of their own: stalled exports must not keep words out.
   std::unique_ptr<WorkerLane> health_, peer_, protocol_, client_, upload_, download_;
@@ -341,7 +343,7 @@ void HttpServer::Impl::Work(WorkerLane* lane, ServerConnection* connection) {
 }
 
 void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection, bool may_wait) {
-  ServedBody body(connection, UploadGuard(), lane);
+  ServedBody body(connection, UploadGuard(), lane, &uploads_ended_);
   Response response;
   CallHandler(connection, &body, &response);
   connection->request.held = std::move(response.held);
@@ -483,6 +485,8 @@ uint16_t HttpServer::port() const { return impl_->port(); }
 Result<Socket> HttpServer::Connect() { return impl_->Connect(); }
 
 std::vector<LaneStats> HttpServer::Lanes() const { return impl_->Lanes(); }
+
+void HttpServer::EndUploads() { impl_->EndUploads(); }
 
 void HttpServer::Stop(std::chrono::milliseconds grace) { impl_->Stop(grace); }
 

@@ -136,6 +136,10 @@ class HttpServer {
   // One for each lane, in an order that stays. Any thread.
   std::vector<LaneStats> Lanes() const;
 
+  // From now on a streamed body ends with kUnavailable for its handler, within 100 ms: so that this
+  // can still answer how far it has come, which it cannot once Stop has cut it. Any thread.
+  void EndUploads();
+
   // Stops accepting and closes idle connections at once, lets requests under way finish with
   // "Connection: close" for `grace`, then cuts what is left; returns when no thread of the server
   // is left. A streamed answer that is cut ends without its closing chunk. A handler that never

@@ -12,7 +12,8 @@ using Clock = std::chrono::steady_clock;
 // Waits for the client for some time; false when it is too slow, or does nothing while others find
 // no place in the lane.
 bool WaitFor(Socket* socket, Socket::Direction direction, RateGuard* guard, WorkerLane* lane) {
-  constexpr RateGuard::Duration kLook = std::chrono::milliseconds(500);  // for the others
+  constexpr RateGuard::Duration kLook =
+      std::chrono::milliseconds(100);  // for the others, and a stop
   const auto begin = Clock::now();
   const bool moves = socket->Wait(direction, std::min(guard->Patience(), kLook));
   if (guard->Waited(Clock::now() - begin)) return false;
@@ -74,6 +75,9 @@ size_t ServedBody::Decode(std::span<char> buffer) {
 
 Result<size_t> ServedBody::Receive(std::span<char> buffer) {
   while (true) {
+    if (ended_->load()) {
+      return Status(StatusCode::kUnavailable, "this node stops: send the rest to another one");
+    }
     const Socket::Transfer transfer = connection_->socket.Receive(buffer);
     if (transfer.outcome == Socket::Outcome::kMoved) {
       guard_.Moved(transfer.count);

@@ -4,6 +4,7 @@
 // given up, too.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <span>
@@ -18,11 +19,12 @@
 namespace trifecta::net {
 
 // Gives out what the event loop has buffered, then reads on from the connection. The connection
-// must be owned by the calling thread.
+// must be owned by the calling thread. Once `ended` is set, it receives nothing more.
 class ServedBody : public BodyReader {
  public:
-  ServedBody(ServerConnection* connection, RateGuard guard, WorkerLane* lane)
-      : connection_(connection), guard_(guard), lane_(lane) {}
+  ServedBody(ServerConnection* connection, RateGuard guard, WorkerLane* lane,
+             const std::atomic<bool>* ended)
+      : connection_(connection), guard_(guard), lane_(lane), ended_(ended) {}
 
   Result<size_t> Read(std::span<char> buffer) override;
 
@@ -37,6 +39,7 @@ class ServedBody : public BodyReader {
   ServerConnection* const connection_;
   RateGuard guard_;
   WorkerLane* const lane_;
+  const std::atomic<bool>* const ended_;
   size_t given_ = 0;  // of the buffered body
   Status failure_;    // what every further Read answers
   std::vector<char> raw_;

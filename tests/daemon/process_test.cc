@@ -290,12 +290,15 @@ TEST_CASE("SIGTERM ends it cleanly with idle connections and an upload under way
   CHECK(Search(daemon, "w29999") == R"({"results":["w29999"]})");
 }
 
-TEST_CASE("an upload that never ends does not hold up SIGTERM") {
+TEST_CASE("an upload that never ends does not hold up SIGTERM, and is told how far it came") {
   DaemonProcess daemon;
   REQUIRE(daemon.running());
   RawClient upload = BeginUpload(daemon);
   daemon.process().Signal(SIGTERM);
   REQUIRE_FALSE(daemon.process().WaitForError("stopping").empty());
+  const auto answer = upload.Read();
+  CHECK(answer.status == 503);
+  CHECK(Has(answer.body, R"("durable_through_line":)"));
   const ProcessResult ended = daemon.Wait();
   CHECK(ended.status == 0);
   CHECK(Has(ended.error, "cut off"));

@@ -368,6 +368,20 @@ TEST_CASE("A client that goes away leaves what was stored, and half a line is ne
   CHECK_FALSE(half->known);
 }
 
+TEST_CASE("Increments that break off after a part was counted are not retryable") {
+  const StatusCode code = GENERATE(StatusCode::kTimeout, StatusCode::kUnavailable);
+  const auto is_retryable = [code](std::string_view op, int lines) {
+    Api api;
+    const std::string text = Numbered(1, lines);
+    PiecewiseBody body(text, 1000, {code, "why"});
+    const auto response = api.CallWith("POST", StrCat("/api/v1/bulk?op=", op), &body, kText);
+    return Json(response)["retryable"].boolean();
+  };
+  CHECK_FALSE(is_retryable("increment", 30'000));
+  CHECK(is_retryable("increment", 2));
+  CHECK(is_retryable("add", 30'000));
+}
+
 TEST_CASE("A body that breaks off is told by its reason, with what was stored until then") {
   for (const auto& [code, problem] : {std::pair{StatusCode::kTimeout, "408 request_timeout"},
                                       std::pair{StatusCode::kTooLarge, "413 too_large"},
