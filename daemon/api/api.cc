@@ -247,7 +247,9 @@ net::Response WriteProblem(const Status& status, bool adds_up, std::string_view 
   }
 }
 
-net::Response BodyProblem(const Status& status, std::string_view extra, net::Retry retry) {
+net::Response BodyProblem(const Status& status, std::string_view members, bool counted) {
+  const std::string extra = counted ? WithOutcomeUnknown(members) : std::string(members);
+  const net::Retry retry = counted ? net::Retry::kNever : net::Retry::kByStatus;
   switch (status.code()) {
     case StatusCode::kTimeout:
       return net::ProblemResponse(408, "request_timeout", status.message(), extra, retry);

@@ -151,10 +151,7 @@ class Bulk {
     writer_.Stop();
     CountWords();
     const bool adds_up = IsIncrement(call_.operation);
-    if (!more.ok()) {
-      const net::Retry retry = adds_up && submitted_ ? net::Retry::kNever : net::Retry::kByStatus;
-      return BodyProblem(more.status(), Counters(true), retry);
-    }
+    if (!more.ok()) return BodyProblem(more.status(), Counters(true), adds_up && submitted_);
     if (!failure_.ok()) {
       // What the batches before have counted, the same request would count again.
       const bool counted = adds_up && writer_.totals().words > 0;

@@ -70,8 +70,9 @@ Status CheckTakesWords(const ApiContext& context);
 net::Response WriteProblem(const Status& status, bool adds_up, std::string_view extra = {});
 
 // The problem for a body that could not be read: 408 for a client too slow, else by its status.
-net::Response BodyProblem(const Status& status, std::string_view extra = {},
-                          net::Retry retry = net::Retry::kByStatus);
+// `counted`: increments of its first part may be, so that the request must not be repeated.
+net::Response BodyProblem(const Status& status, std::string_view members = {},
+                          bool counted = false);
 
 // The cluster as the nodes tell it that answer within a second, and within the request's time.
 ClusterSnapshot SnapshotOf(const ApiContext& context, const net::Request& request);

@@ -375,7 +375,9 @@ TEST_CASE("Increments that break off after a part was counted are not retryable"
     const std::string text = Numbered(1, lines);
     PiecewiseBody body(text, 1000, {code, "why"});
     const auto response = api.CallWith("POST", StrCat("/api/v1/bulk?op=", op), &body, kText);
-    return Json(response)["retryable"].boolean();
+    const bool retryable = Json(response)["retryable"].boolean();
+    CHECK(Json(response)["outcome"].is_null() == retryable);
+    return retryable;
   };
   CHECK_FALSE(is_retryable("increment", 30'000));
   CHECK(is_retryable("increment", 2));
