@@ -126,9 +126,10 @@ class Coordinator {
   virtual bool WriteOne(WriteKind kind, std::string_view word, uint64_t weight,
                         const CallOptions& options, bool may_wait, OnWritten done) {
     if (!may_wait) return false;
+    const OnWritten kept = std::move(done);
     std::vector<Written> all;
     const Status status = Write(kind, {{&word, 1}, {&weight, 1}}, options, &all);
-    std::move(done)(status, status.ok() ? all.front() : Written());
+    kept(status, status.ok() ? all.front() : Written());
     return true;
   }
 
