@@ -243,31 +243,32 @@ TEST_CASE("Full disks are named as the reason only where no owner has counted") 
   const NodeNumber adder =
       cluster.ViewOf(1)->partition(cluster.ViewOf(1)->PartitionOfWord("a")).owners.front();
   StatusCode expected = StatusCode::kUnavailable;
+  std::string reason = "no space";
   SECTION("one word, that an owner with room has counted") {
     words.resize(1);
     for (NodeNumber node = 1; node <= 5; ++node) {
-      if (node != adder)
-        StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "the disk is full"});
+      if (node != adder) StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "no space"});
     }
   }
   SECTION("several, of which owners with room have counted some") {
     const auto owners =
         cluster.ViewOf(1)->partition(cluster.ViewOf(1)->PartitionOfWord("a")).owners;
     for (const NodeNumber owner : {owners[0], owners[1]}) {
-      StoreOf(&cluster, owner)->FailWrites({StatusCode::kDiskFull, "the disk is full"});
+      StoreOf(&cluster, owner)->FailWrites({StatusCode::kDiskFull, "no space"});
     }
+    reason = "the disk is full";  // an owner that has passed other words on does not ask its store
   }
   SECTION("one, and nobody has room") {
     words.resize(1);
     for (NodeNumber node = 1; node <= 5; ++node) {
-      StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "the disk is full"});
+      StoreOf(&cluster, node)->FailWrites({StatusCode::kDiskFull, "no space"});
     }
     expected = StatusCode::kDiskFull;
   }
   std::vector<Lookup> after;
   const Status status = counters.Try(words, &after);
   CHECK(status.code() == expected);
-  CHECK(status.message().find("the disk is full") != std::string::npos);
+  CHECK(status.message().find(reason) != std::string::npos);
 }
 
 TEST_CASE(
