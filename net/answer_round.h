@@ -30,8 +30,7 @@ class AnswerRound {
   // Takes a step for a client whose answer is made.
   using Client = std::function<bool(Step step)>;
 
-  // Of 64 clients that increment one word, three nodes take 6% more in batches of 16 than one by
-  // one.
+  // Batches of 16 let three nodes take 6% more increments from 64 clients than single steps do.
   static constexpr size_t kBatch = 16;
   // Where so many have sent nothing, the clients are far away or have nothing to ask: the others
   // are not looked at.

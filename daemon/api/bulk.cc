@@ -284,11 +284,7 @@ std::optional<Response> TypeProblem(const net::HttpHead& head) {
 
 void RunBulk(const ApiContext& context, const Request& request, Response& response) {
   const Result<BulkCall> call = ParseCall(request);
-  for (const Status& status : {CheckTakesWords(context), call.status()}) {
-    if (status.ok()) continue;
-    response = net::ResponseFor(status);
-    return;
-  }
+  if (Refuses(&response, CheckTakesWords(context), call.status())) return;
   const Result<NamedType> type = TypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);  // both are good: TypeProblem
   if (*coding == BodyCoding::kNone) {

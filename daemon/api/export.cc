@@ -126,10 +126,7 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<std::string_view> after = PrefixParameter(request, "after");
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
-  for (const Status& status :
-       {prefix.status(), after.status(), weights.status(), options.status()}) {
-    if (status.ok()) continue;
-    response = net::ResponseFor(status);
+  if (Refuses(&response, prefix.status(), after.status(), weights.status(), options.status())) {
     return;
   }
   const std::optional<ExportFormat> format = Negotiate(request.Header("accept"));

@@ -2,6 +2,7 @@
 // in front of them.
 #pragma once
 
+#include <concepts>
 #include <functional>
 #include <optional>
 #include <string>
@@ -68,6 +69,16 @@ Status CheckTakesWords(const ApiContext& context);
 // which nothing was done (Status::nothing_done) the problem says so: the outcome is not unknown,
 // and it may be repeated. `extra` as for net::ProblemResponse.
 net::Response WriteProblem(const Status& status, bool adds_up, std::string_view extra = {});
+
+// Answers with the first status that is not ok. False: all are.
+bool Refuses(net::Response* response, const std::same_as<Status> auto&... statuses) {
+  for (const Status* status : {&statuses...}) {
+    if (status->ok()) continue;
+    *response = net::ResponseFor(*status);
+    return true;
+  }
+  return false;
+}
 
 // The problem for a body that could not be read: 408 for a client too slow, else by its status.
 // `counted`: increments of its first part may be, so that the request must not be repeated.

@@ -1,6 +1,5 @@
 // One word: added, weighed, deleted, asked for. The word stands in a JSON body, in the path, or in
 // the query, which reaches the node as it was sent behind proxies that decode and clean up paths.
-#include <concepts>
 #include <optional>
 #include <utility>
 
@@ -29,16 +28,6 @@ void AnswerWritten(std::string_view verb, std::string_view preposition, std::str
   const std::string_view escaped = std::string_view(quoted).substr(1, quoted.size() - 2);
   StrAppend(&response->body, R"({"message":")", verb, " '", escaped, "' ", preposition,
             R"( Trifecta db","word":)", quoted, members..., '}');
-}
-
-// Answers with the first status that is not ok. False: all are.
-bool Refuses(Response* response, const std::same_as<Status> auto&... statuses) {
-  for (const Status* status : {&statuses...}) {
-    if (status->ok()) continue;
-    *response = net::ResponseFor(*status);
-    return true;
-  }
-  return false;
 }
 
 Response NotFound(std::string_view word) {

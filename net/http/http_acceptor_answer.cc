@@ -6,6 +6,12 @@
 #include "net/http/http_acceptor.h"
 
 namespace trifecta::net {
+namespace {
+
+// Most requests that have late answers come in one piece of this size; the loop reads the rest.
+constexpr size_t kPieceBytes = 2048;
+
+}  // namespace
 
 void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After after) {
   connection->after = after;
@@ -76,9 +82,7 @@ bool HttpAcceptor::TakeStep(ServerConnection* connection, AnswerRound::Step step
       PrepareForRequest(connection);
       return true;
     case AnswerRound::Step::kReceive: {
-      // Most requests that have late answers come in one piece of this size; the loop reads the
-      // rest.
-      char bytes[2048];
+      char bytes[kPieceBytes];
       const Socket::Transfer transfer = connection->socket.Receive(bytes);
       connection->input.append(bytes, transfer.count);
       return transfer.outcome != Socket::Outcome::kWouldBlock;
@@ -89,8 +93,8 @@ bool HttpAcceptor::TakeStep(ServerConnection* connection, AnswerRound::Step step
         return true;
       }
       if (delegate_->OnInput(connection) == Delegate::Next::kTaken) return true;
-      connection->input_pending =
-          true;  // the loop bounds what requests hold that are not all there
+      // The loop bounds what requests hold that are not all there.
+      connection->input_pending = true;
       break;
     case AnswerRound::Step::kLeave:
       break;
