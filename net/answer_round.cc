@@ -14,6 +14,7 @@ AnswerRound::AnswerRound() {
   assert(current == nullptr);
   current = this;
   unsent_.reserve(kBatch);
+  answered_.reserve(4 * kBatch);
 }
 
 AnswerRound::~AnswerRound() {

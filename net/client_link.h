@@ -12,7 +12,8 @@ class ClientLink {
   // stood still. One that closes its end just behind its request may still read. Ask before a write
   // gets its version: what a client has given up, and perhaps done again at another node, must not
   // undo what was written since. Any thread, until the answer is given.
-  virtual bool HasGone(std::chrono::steady_clock::time_point since) const = 0;
+  virtual bool HasGone(std::chrono::steady_clock::time_point since,
+                       std::chrono::steady_clock::time_point now) const = 0;
 
  protected:
   ~ClientLink() = default;

@@ -27,7 +27,7 @@ inline std::string LowerCase(std::string_view text) {
 
 inline bool EqualsIgnoringCase(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return LowerCase(x) == LowerCase(y); });
+                    [](char x, char y) { return x == y || LowerCase(x) == LowerCase(y); });
 }
 
 // Without the spaces and tabs around it.

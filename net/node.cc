@@ -44,15 +44,20 @@ NodeId NodeId::FromBytes(std::string_view bytes) {
 }
 
 std::string NodeId::ToString() const {
-  // Every answer of the HTTP API has one: written in place, that takes a third of the time.
-  char text[kTextBytes];
-  size_t size = 0;
-  for (const uint8_t byte : bytes_) {
-    if (DashAt(size)) text[size++] = '-';
-    text[size++] = kDigits[byte >> 4];
-    text[size++] = kDigits[byte & 0x0f];
+  std::string text;
+  AppendTo(&text);
+  return text;
+}
+
+void NodeId::AppendTo(std::string* text) const {
+  constexpr uint8_t kPlaces[kBytes] = {0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34};
+  char digits[] = "00000000-0000-0000-0000-000000000000";
+#pragma GCC unroll 16
+  for (size_t i = 0; i < kBytes; ++i) {
+    digits[kPlaces[i]] = kDigits[bytes_[i] >> 4];
+    digits[kPlaces[i] + 1] = kDigits[bytes_[i] & 0x0f];
   }
-  return {text, size};
+  text->append(digits, kTextBytes);
 }
 
 }  // namespace trifecta::net

@@ -48,6 +48,8 @@ class NodeId {
   static NodeId FromBytes(std::string_view bytes);
 
   std::string ToString() const;
+  // The same without a string of its own: every answer of the HTTP API has one.
+  void AppendTo(std::string* text) const;
   // The 16 bytes, as they stand in messages; valid as long as this id.
   std::string_view bytes() const {
     return {reinterpret_cast<const char*>(bytes_.data()), bytes_.size()};

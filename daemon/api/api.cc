@@ -210,7 +210,8 @@ std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) 
   lines += SiteRules::EmbeddingHeaders(head);
   if (const net::NodeId cluster = ClusterOf(context); !cluster.is_zero()) {
     lines.reserve(lines.size() + kRoom);
-    lines.append("\r\nTrifecta-Cluster: ").append(cluster.ToString());
+    lines.append("\r\nTrifecta-Cluster: ");
+    cluster.AppendTo(&lines);
   }
   return lines;
 }

@@ -76,12 +76,13 @@ std::optional<std::string> ReadChangeBody(const Request& request, Response* resp
     *response = net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
     return std::nullopt;
   }
-  Result<std::string> body = ReadSmallBody(request, *coding);
+  std::string room;
+  const Result<std::string_view> body = ReadSmallBody(request, *coding, &room);
   if (!body.ok()) {
     *response = BodyProblem(body.status());
     return std::nullopt;
   }
-  return std::move(*body);
+  return std::string(*body);
 }
 
 std::optional<ChangeRequest> ReadChange(const Request& request, std::string_view named,

@@ -6,10 +6,7 @@ namespace trifecta::daemon {
 
 class InFlight::Mark {
  public:
-  explicit Mark(InFlight* all) : all_(all) {
-    MutexLock lock(&all_->mutex_);
-    ++all_->count_;
-  }
+  explicit Mark(InFlight* all) : all_(all) {}
   ~Mark() {
     MutexLock lock(&all_->mutex_);
     if (--all_->count_ == 0) all_->none_.NotifyAll();
@@ -34,12 +31,21 @@ std::vector<net::Route> InFlight::Count(std::vector<net::Route> routes) {
     if (!IsWaitedFor(route.lane)) continue;
     route.handler = [this, handler = std::move(route.handler)](const net::Request& request,
                                                                net::Response& response) {
-      auto mark = std::make_shared<Mark>(this);
+      std::shared_ptr<Mark> mark = TakeMark();
       handler(request, response);
       if (response.stream || response.later) response.held = std::move(mark);
     };
   }
   return routes;
+}
+
+std::shared_ptr<InFlight::Mark> InFlight::TakeMark() {
+  MutexLock lock(&mutex_);
+  std::shared_ptr<Mark> mark = last_.lock();
+  if (mark != nullptr) return mark;
+  last_ = mark = std::make_shared<Mark>(this);
+  ++count_;
+  return mark;
 }
 
 bool InFlight::WaitForNone(std::chrono::milliseconds most) {

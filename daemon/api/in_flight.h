@@ -23,12 +23,14 @@ class InFlight {
   bool WaitForNone(std::chrono::milliseconds most);
 
  private:
-  // Lives as long as its request.
+  // Lives as long as a request holds it. Requests that overlap share one, and need no memory.
   class Mark;
+  std::shared_ptr<Mark> TakeMark();
 
   Mutex mutex_;
   Condition none_;
-  size_t count_ TRIFECTA_GUARDED_BY(mutex_) = 0;
+  std::weak_ptr<Mark> last_ TRIFECTA_GUARDED_BY(mutex_);
+  size_t count_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // marks
 };
 
 }  // namespace trifecta::daemon

@@ -306,10 +306,10 @@ class Metrics::Impl {
     bool operator==(const SeriesKey&) const = default;
   };
 
+  // Lengths tell most of some 30 routes apart, and clients cannot make up any.
   struct SeriesHash {
     size_t operator()(const SeriesKey& key) const {
-      const std::hash<std::string_view> hash;
-      return hash(key.route) * 31 + hash(key.method) * 17 + static_cast<size_t>(key.code);
+      return (key.route.size() * 8 + key.method.size()) * 601 + static_cast<size_t>(key.code);
     }
   };
 

@@ -72,6 +72,7 @@ Status CheckParameterNames(const net::Request& request, std::span<const std::str
 }
 
 Status CheckGivenOnce(const net::Request& request, std::span<const std::string_view> known) {
+  if (request.query.size() < 2) return Status::Ok();
   for (const std::string_view name : known) {
     if (std::count_if(request.query.begin(), request.query.end(),
                       [name](const auto& one) { return one.first == name; }) > 1) {
@@ -169,7 +170,9 @@ std::string MediaTypeParameter(std::string_view header, std::string_view name) {
 }
 
 Result<BodyCoding> BodyCodingOf(const net::Request& request) {
-  const std::string coding = MediaType(request.Header("content-encoding"));
+  const std::string_view header = request.Header("content-encoding");
+  if (header.empty()) return BodyCoding::kNone;
+  const std::string coding = MediaType(header);
   if (coding.empty() || coding == "identity") return BodyCoding::kNone;
   if (coding == "gzip" || coding == "x-gzip") return BodyCoding::kGzip;
   if (coding == "zstd") return BodyCoding::kZstd;
@@ -177,7 +180,11 @@ Result<BodyCoding> BodyCodingOf(const net::Request& request) {
                                                      ": send the body as it is, gzip or zstd"));
 }
 
-Result<std::string> ReadSmallBody(const net::Request& request, BodyCoding coding) {
+Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding coding,
+                                       std::string* room) {
+  const auto whole = coding == BodyCoding::kNone ? request.body->Whole() : std::nullopt;
+  if (whole && whole->size() <= net::kBufferedBodyBytes) return *whole;
+
   // Not an optional one: GCC 12 would set its 32 KiB to zero for every body, compressed or not.
   std::unique_ptr<DecompressingReader> plain;
   if (coding != BodyCoding::kNone) {
@@ -185,14 +192,14 @@ Result<std::string> ReadSmallBody(const net::Request& request, BodyCoding coding
   }
   net::BodyReader* const body = plain ? plain.get() : request.body;
 
-  std::string text;
+  room->clear();
   char piece[4096];
   while (true) {
     const Result<size_t> read = body->Read(piece);
     if (!read.ok()) return read.status();
-    if (*read == 0) return text;
-    text.append(piece, *read);
-    if (text.size() > net::kBufferedBodyBytes) {
+    if (*read == 0) return std::string_view(*room);
+    room->append(piece, *read);
+    if (room->size() > net::kBufferedBodyBytes) {
       return Status(StatusCode::kTooLarge,
                     StrCat("the body is larger than ", net::kBufferedBodyBytes,
                            " bytes; send many words to /api/v1/bulk"));

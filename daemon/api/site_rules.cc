@@ -24,7 +24,8 @@ std::string HostOfAuthority(std::string_view authority) {
     host.remove_suffix(1);
   }
   if (!port.empty() && port.front() != ':') return {};
-  if (port.find_first_not_of("0123456789", 1) != std::string_view::npos) return {};
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  if (!port.empty() && !std::all_of(port.begin() + 1, port.end(), is_digit)) return {};
   return net::LowerCase(host);
 }
 
@@ -48,9 +49,13 @@ void SiteRules::AllowOrigin(std::string_view origin) {
 }
 
 bool SiteRules::KnowsHost(std::string_view authority) const {
-  if (authority.empty()) return true;
+  // Most requests name the address that the one before did, and every node knows every address.
+  thread_local std::string last_address;
+  if (authority.empty() || authority == last_address) return true;
   const std::string host = HostOfAuthority(authority);
-  return host == "localhost" || IsAddress(host) || Has(hosts_, host);
+  if (host != "localhost" && !IsAddress(host)) return Has(hosts_, host);
+  last_address = authority;
+  return true;
 }
 
 bool SiteRules::AllowsOrigin(std::string_view origin) const {

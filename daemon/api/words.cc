@@ -22,8 +22,8 @@ using net::WordObject;
 template <typename... Parts>
 void AnswerWritten(std::string_view verb, std::string_view preposition, std::string_view word,
                    Response* response, const Parts&... members) {
-  std::string quoted;
-  quoted.reserve(word.size() + 2);
+  thread_local std::string quoted;  // keeps its memory: 6 KiB at most
+  quoted.clear();
   net::AppendJsonString(&quoted, word);
   const std::string_view escaped = std::string_view(quoted).substr(1, quoted.size() - 2);
   StrAppend(&response->body, R"({"message":")", verb, " '", escaped, "' ", preposition,
@@ -60,18 +60,19 @@ Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view wo
 // No worker waits for it: writes that arrive together are carried out as one. So the handler is
 // quick.
 void Write(const ApiContext& context, WriteKind kind, const CallOptions& options,
-           const std::string& word, uint64_t weight, Response& response) {
-  response.later = [&context, kind, options, word, weight](const net::LateAnswer& answer,
-                                                           bool may_wait) {
+           std::string&& word, uint64_t weight, Response& response) {
+  response.later = [&context, kind, options, word = std::move(word), weight](
+                       const net::LateAnswer& answer, bool may_wait) {
     return context.coordinator->WriteOne(
         kind, word, weight, options, may_wait,
-        [&context, kind, word, answer](const Status& status, const Written& done) {
-          answer(AnswerTo(context, kind, word, status, done));
+        [&context, kind, answer](std::string_view written, const Status& status,
+                                 const Written& done) {
+          answer(AnswerTo(context, kind, written, status, done));
         });
   };
 }
 
-void Add(const ApiContext& context, const Request& request, const WordObject& given,
+void Add(const ApiContext& context, const Request& request, WordObject&& given,
          Response& response) {
   const Status allowed = context.members->lexicon()->Check(given.word);
   const Result<CallOptions> options = CallOptionsOf(request);
@@ -93,18 +94,18 @@ void Add(const ApiContext& context, const Request& request, const WordObject& gi
   if (given.increment) {
     kind = *existing == 1 ? WriteKind::kIncrementExisting : WriteKind::kIncrement;
   }
-  Write(context, kind, *options, given.word,
+  Write(context, kind, *options, std::move(given.word),
         given.increment.value_or(given.weight.value_or(kNoWeight)), response);
 }
 
-void Delete(const ApiContext& context, const Request& request, const WordObject& given,
+void Delete(const ApiContext& context, const Request& request, WordObject&& given,
             Response& response) {
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, CheckTakesWords(context), options.status())) return;
-  Write(context, WriteKind::kDelete, *options, given.word, kNoWeight, response);
+  Write(context, WriteKind::kDelete, *options, std::move(given.word), kNoWeight, response);
 }
 
-void Get(const ApiContext& context, const Request& request, const WordObject& given,
+void Get(const ApiContext& context, const Request& request, WordObject&& given,
          Response& response) {
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<Lookup> found = options.ok() ? context.coordinator->Find(given.word, *options)
@@ -120,13 +121,13 @@ void Get(const ApiContext& context, const Request& request, const WordObject& gi
   }
 }
 
-using WordHandler = void (*)(const ApiContext&, const Request&, const WordObject&, Response&);
+using WordHandler = void (*)(const ApiContext&, const Request&, WordObject&&, Response&);
 
 void ForWord(WordHandler handler, const ApiContext& context, const Request& request,
-             const WordObject& given, Response& response) {
+             WordObject&& given, Response& response) {
   const Status valid = ValidateWord(given.word);
   if (valid.ok()) {
-    handler(context, request, given, response);
+    handler(context, request, std::move(given), response);
   } else {
     response = net::ResponseFor(valid.WithContext("word"));
   }
@@ -141,7 +142,8 @@ std::optional<WordObject> ReadWordObject(const Request& request, std::string_vie
     *response = net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
     return std::nullopt;
   }
-  const Result<std::string> body = ReadSmallBody(request, *coding);
+  std::string room;
+  const Result<std::string_view> body = ReadSmallBody(request, *coding, &room);
   if (!body.ok()) {
     *response = BodyProblem(body.status());
     return std::nullopt;
@@ -155,8 +157,8 @@ std::optional<WordObject> ReadWordObject(const Request& request, std::string_vie
 
 template <WordHandler handler>
 void ForBody(const ApiContext& context, const Request& request, Response& response) {
-  if (const auto given = ReadWordObject(request, {}, &response)) {
-    ForWord(handler, context, request, *given, response);
+  if (auto given = ReadWordObject(request, {}, &response)) {
+    ForWord(handler, context, request, std::move(*given), response);
   }
 }
 
@@ -168,20 +170,20 @@ bool IsShort(std::string_view body) {
 }
 
 // Adds the word, with the weight or increment of the query or the body.
-void Put(const ApiContext& context, const Request& request, const WordObject& named,
+void Put(const ApiContext& context, const Request& request, WordObject&& named,
          Response& response) {
   const auto weight = WeightParameter(request, "weight");
   const auto increment = WeightParameter(request, "increment");
   if (Refuses(&response, weight.status(), increment.status())) return;
-  const std::optional<WordObject> given = ReadWordObject(request, named.word, &response);
+  std::optional<WordObject> given = ReadWordObject(request, named.word, &response);
   if (!given) return;
-  if (!*weight && !*increment) return Add(context, request, *given, response);
+  if (!*weight && !*increment) return Add(context, request, std::move(*given), response);
   if (given->weight || given->increment) {
     response = net::ProblemResponse(400, "bad_request",
                                     "a weight or increment is in the query, and one in the body");
     return;
   }
-  Add(context, request, {named.word, *weight, *increment}, response);
+  Add(context, request, {std::move(named.word), *weight, *increment}, response);
 }
 
 // The word of the path.

@@ -56,8 +56,9 @@ struct CallOptions {
   }
 
   // Whether a write may begin, which has no version yet (net/client_link.h).
-  Status CheckClient() const {
-    if (client == nullptr || !client->HasGone(read_at)) return Status::Ok();
+  Status CheckClient(
+      std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const {
+    if (client == nullptr || !client->HasGone(read_at, now)) return Status::Ok();
     return Status(
                StatusCode::kTimeout,
                "the client has closed the connection before the request's turn came; nothing was "
@@ -102,7 +103,8 @@ using OnFound = std::function<void(const Status& status, const storage::Page& pa
                                    const std::vector<std::string>& missing)>;
 
 // Takes what has become of the write of one word. Must not throw.
-using OnWritten = std::function<void(const Status& status, const Written& done)>;
+using OnWritten =
+    std::function<void(std::string_view word, const Status& status, const Written& done)>;
 
 // Any thread may call any method.
 class Coordinator {
@@ -129,7 +131,7 @@ class Coordinator {
     const OnWritten kept = std::move(done);
     std::vector<Written> all;
     const Status status = Write(kind, {{&word, 1}, {&weight, 1}}, options, &all);
-    kept(status, status.ok() ? all.front() : Written());
+    kept(word, status, status.ok() ? all.front() : Written());
     return true;
   }
 

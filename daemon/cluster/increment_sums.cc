@@ -14,6 +14,8 @@ uint64_t Sum(uint64_t weight, uint64_t by) { return weight + std::min(by, kWeigh
 IncrementSums::IncrementSums(const WordList& list) {
   std::unordered_map<std::string_view, uint32_t> known;
   known.reserve(list.words.size());
+  by_.reserve(list.words.size());
+  word_of_.reserve(list.words.size());
   for (size_t i = 0; i < list.words.size(); ++i) {
     const bool given = !list.weights.empty() && list.weights[i] != kNoWeight;
     by_.push_back(given ? list.weights[i] : 1);
@@ -31,6 +33,7 @@ void IncrementSums::Answer(std::span<const Lookup> before, std::span<const Looku
     words.push_back({before[i].live(), before[i].live() ? before[i].weight : 0});
   }
   done->clear();
+  done->reserve(by_.size());
   for (size_t i = 0; i < by_.size(); ++i) {
     Written& word = words[word_of_[i]];
     const bool left_out = !after[word_of_[i]].live();

@@ -76,8 +76,8 @@ void WriteQueue::RefuseLate(std::vector<One>* writes) {
   const Clock::time_point now = Clock::now();
   std::erase_if(*writes, [now](const One& one) {
     Status wanted = one.options.CheckTime(now);
-    if (wanted.ok()) wanted = one.options.CheckClient();
-    if (!wanted.ok()) one.done(wanted, {});
+    if (wanted.ok()) wanted = one.options.CheckClient(now);
+    if (!wanted.ok()) one.done(one.word, wanted, {});
     return !wanted.ok();
   });
 }
@@ -95,6 +95,8 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
   if (options.trace != nullptr) group->trace.id = options.trace->id;
   options.trace = &group->trace;
   options.client = nullptr;  // RefuseLate has asked for each
+  group->words.reserve(group->writes.size());
+  group->weights.reserve(group->writes.size());
   for (const One& one : group->writes) {
     group->words.push_back(one.word);
     group->weights.push_back(one.weight);
@@ -157,7 +159,7 @@ void WriteQueue::Answer(Group* group, const Status& status, const std::vector<Wr
       own->store += group->trace.store;
       own->calls = group->trace.calls;
     }
-    one.done(status, status.ok() ? done[i] : Written());
+    one.done(one.word, status, status.ok() ? done[i] : Written());
   }
 }
 

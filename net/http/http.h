@@ -30,16 +30,19 @@ class BodyReader {
   // the least rate, kCancelled when it went away, kUnavailable when the server stops, kTooLarge,
   // kInvalidArgument (bad chunk).
   virtual Result<size_t> Read(std::span<char> buffer) = 0;
+  // The whole body without a copy, where all of it is there and nothing of it was read; valid as
+  // long as the handler runs. Nothing: Read has to be asked.
+  virtual std::optional<std::string_view> Whole() const { return std::nullopt; }
 };
 
+// Its views live as long as the handler runs.
 struct Request {
-  std::string method;                 // "GET", ...
-  std::string path;                   // as sent, still percent-encoded, without the query
+  std::string_view method;            // "GET", ...
+  std::string_view path;              // as sent, still percent-encoded, without the query
   std::vector<std::string> segments;  // what `*` of the route matched, decoded
   std::vector<std::pair<std::string, std::string>> query;  // decoded, in order; "+" is a space
-  // As sent; they live as long as the handler runs.
-  std::span<const std::pair<std::string_view, std::string_view>> headers;
-  std::string remote;                              // the peer's address and port
+  std::span<const std::pair<std::string_view, std::string_view>> headers;  // as sent
+  std::string_view remote;                         // the peer's address and port
   std::chrono::steady_clock::time_point arrived;   // its last byte, or its buffered ones
   std::chrono::steady_clock::time_point deadline;  // the answer is worthless after it
   BodyReader* body = nullptr;                      // never null in a handler

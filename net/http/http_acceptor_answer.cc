@@ -10,6 +10,8 @@ namespace {
 
 // Most requests that have late answers come in one piece of this size; the loop reads the rest.
 constexpr size_t kPieceBytes = 2048;
+// The next answer finds the buffer of one up to this size: ten words or one write take some 400.
+constexpr size_t kKeptAnswerBytes = 2048;
 
 }  // namespace
 
@@ -24,6 +26,17 @@ void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After
   }
 }
 
+void HttpAcceptor::AnswerAndWait(ServerConnection* connection, std::string bytes,
+                                 Clock::duration patience) {
+  connection->after = After::kKeep;
+  if (!Send(connection, std::move(bytes))) return;
+  PrepareForRequest(connection);
+  const bool received = connection->input.empty() &&
+                        connection->socket.Wait(Socket::Direction::kIn, patience) &&
+                        TakeStep(connection, AnswerRound::Step::kReceive);
+  TakeStep(connection, received ? AnswerRound::Step::kServe : AnswerRound::Step::kLeave);
+}
+
 // False: the connection is closed, or the loop has it and sends the rest.
 bool HttpAcceptor::Send(ServerConnection* connection, std::string bytes) {
   std::string_view rest = bytes;
@@ -36,7 +49,11 @@ bool HttpAcceptor::Send(ServerConnection* connection, std::string bytes) {
     if (transfer.outcome == Socket::Outcome::kWouldBlock) break;
     rest.remove_prefix(transfer.count);
   }
-  if (rest.empty()) return true;
+  if (rest.empty()) {
+    bytes.clear();
+    if (bytes.capacity() <= kKeptAnswerBytes) connection->output = std::move(bytes);
+    return true;
+  }
   // A slow reader: the loop waits for it, not a worker.
   const std::chrono::milliseconds needed(rest.size() * 1'000 /
                                          std::max<size_t>(options_.least_rate, 1));

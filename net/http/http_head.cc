@@ -34,23 +34,38 @@ constexpr HeadRefusal kTargetTooLong{414, "uri_too_long",
 constexpr HeadRefusal kHeadersTooLarge{
     431, "headers_too_large", "the head has more than 100 headers or is longer than 16,384 bytes"};
 
-// RFC 9110, section 5.6.2.
-constexpr std::array<bool, 256> kTokenBytes = [] {
-  std::array<bool, 256> table{};
-  for (int c = '0'; c <= '9'; ++c) table[c] = true;
-  for (int c = 'a'; c <= 'z'; ++c) table[c] = table[c - 'a' + 'A'] = true;
-  for (const char c : std::string_view("!#$%&'*+-.^_`|~")) table[static_cast<uint8_t>(c)] = true;
+// Where a byte may stand.
+enum Place : uint8_t {
+  kInToken = 1,   // RFC 9110, section 5.6.2
+  kInTarget = 2,  // bytes above ASCII, too: a shell sends a word as it was typed
+  kInValue = 4,
+  kInHost = 8,  // of those of a value
+};
+constexpr std::array<uint8_t, 256> kPlaces = [] {
+  std::array<uint8_t, 256> table{};
+  for (int c = 0; c < 256; ++c) {
+    const auto among = [c](std::string_view set) {
+      return set.find(static_cast<char>(c)) != std::string_view::npos;
+    };
+    const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    const bool visible = c > ' ' && c != 0x7f;
+    if (letter || among("0123456789!#$%&'*+-.^_`|~")) table[c] |= kInToken;
+    if (visible && c != '#') table[c] |= kInTarget;
+    if (visible || among(" \t")) table[c] |= kInValue;
+    if (visible && !among("/@?#\\,")) table[c] |= kInHost;
+  }
   return table;
 }();
 
-bool IsToken(std::string_view text) {
-  return !text.empty() && std::all_of(text.begin(), text.end(),
-                                      [](char c) { return kTokenBytes[static_cast<uint8_t>(c)]; });
+// Without a branch for each byte: hardly any text fails.
+bool MayStand(Place place, std::string_view text) {
+  uint8_t all = place;
+#pragma GCC unroll 4
+  for (const char c : text) all &= kPlaces[static_cast<uint8_t>(c)];
+  return all != 0;
 }
 
-// Bytes above ASCII are let through: a shell sends a word as it was typed.
-bool IsTargetByte(char c) { return static_cast<uint8_t>(c) > 0x20 && c != 0x7f && c != '#'; }
-bool IsValueByte(char c) { return (static_cast<uint8_t>(c) >= 0x20 && c != 0x7f) || c == '\t'; }
+bool IsToken(std::string_view text) { return !text.empty() && MayStand(kInToken, text); }
 
 // The next line without its CR LF; nothing when it ends otherwise.
 std::optional<std::string_view> TakeLine(std::string_view* bytes) {
@@ -87,7 +102,7 @@ std::optional<HeadRefusal> ParseRequestLine(std::string_view line, HttpHead* hea
   if (version.size() != 8 || !version.starts_with("HTTP/") || version[6] != '.') return kBadLine;
   if (version != "HTTP/1.1" && version != "HTTP/1.0") return kBadVersion;
   head->http10 = version.back() == '0';
-  if (target.empty() || !std::all_of(target.begin(), target.end(), IsTargetByte)) return kBadLine;
+  if (target.empty() || !MayStand(kInTarget, target)) return kBadLine;
   const bool whole_server = target == "*" && head->method == "OPTIONS";
   if (!whole_server && target.front() != '/' && !SplitAbsoluteForm(&target, &head->host))
     return kBadLine;
@@ -122,10 +137,6 @@ struct Connection {
   int hosts = 0;
 };
 
-bool ValidHost(std::string_view host) {
-  return host.find_first_of(" \t/@?#\\,") == std::string_view::npos;
-}
-
 std::optional<HeadRefusal> ApplyHeader(std::string_view name, std::string_view value,
                                        Connection* connection, HttpHead* head) {
   if (EqualsIgnoringCase(name, "content-length")) return SetContentLength(value, head);
@@ -134,7 +145,7 @@ std::optional<HeadRefusal> ApplyHeader(std::string_view name, std::string_view v
     head->chunked = true;
   } else if (EqualsIgnoringCase(name, "host")) {
     ++connection->hosts;
-    if (!ValidHost(value)) return kBadHost;
+    if (!MayStand(kInHost, value)) return kBadHost;
     if (head->host.empty()) head->host = value;
   } else if (EqualsIgnoringCase(name, "connection")) {
     connection->close |= ListHas(value, "close");
@@ -149,12 +160,13 @@ std::optional<HeadRefusal> ApplyHeader(std::string_view name, std::string_view v
 std::optional<HeadRefusal> ParseHeader(std::string_view line, Connection* connection,
                                        HttpHead* head) {
   const size_t colon = line.find(':');
-  if (colon == std::string_view::npos || !IsToken(line.substr(0, colon))) return kBadHeader;
+  const std::string_view name = line.substr(0, colon);
+  if (colon == std::string_view::npos || !IsToken(name)) return kBadHeader;
   const std::string_view value = Trim(line.substr(colon + 1));
-  if (!std::all_of(value.begin(), value.end(), IsValueByte)) return kBadHeader;
+  if (!MayStand(kInValue, value)) return kBadHeader;
   if (head->headers.size() == kHeadersMax) return kHeadersTooLarge;
-  head->headers.emplace_back(line.substr(0, colon), value);
-  return ApplyHeader(line.substr(0, colon), value, connection, head);
+  head->headers.emplace_back(name, value);
+  return ApplyHeader(name, value, connection, head);
 }
 
 std::optional<HeadRefusal> Settle(const Connection& connection, HttpHead* head) {
@@ -187,7 +199,7 @@ void HttpHead::Clear() {
 }
 
 size_t FindHeadEnd(std::string_view bytes, size_t* scanned) {
-  if (!bytes.empty() && !kTokenBytes[static_cast<uint8_t>(bytes.front())]) return bytes.size();
+  if (!bytes.empty() && !IsToken({bytes.data(), 1})) return bytes.size();
   size_t from = *scanned;
   while (true) {
     const size_t line_end = bytes.find('\n', from);

@@ -15,7 +15,6 @@
 #include "net/http/served_body.h"
 #include "net/http/worker_lane.h"
 #include "net/socket.h"
-#include "net/url.h"
 #include "storage/base/mutex.h"
 #include "storage/base/text.h"
 
@@ -26,34 +25,6 @@ using Clock = std::chrono::steady_clock;
 using After = ServerConnection::After;
 
 constexpr int kStatusClientGone = 499;
-
-Status DecodeSegments(const Route& route, std::string_view path, Request* request) {
-  for (const std::string_view segment : WildcardSegments(route.pattern, path)) {
-    Result<std::string> decoded = PercentDecode(segment);
-    if (!decoded.ok()) return decoded.status().WithContext("path");
-    request->segments.push_back(std::move(*decoded));
-  }
-  return Status::Ok();
-}
-
-// The request as its handler sees it.
-Status FillRequest(const ServerConnection& connection, BodyReader* body, Request* request) {
-  const PendingRequest& pending = connection.request;
-  const HttpHead& head = pending.head;
-  request->method = head.method;
-  request->path = head.path;
-  request->headers = head.headers;
-  request->remote = connection.remote;
-  request->arrived = pending.arrived;
-  request->deadline = pending.deadline;
-  request->body = body;
-  if (!head.query.empty()) {
-    Result<QueryParameters> query = ParseQuery(head.query);
-    if (!query.ok()) return query.status();
-    request->query = std::move(*query);
-  }
-  return DecodeSegments(*pending.route, head.path, request);
-}
 
 // Whether further requests have come behind one that anybody may send.
 bool HasMoreOfStranger(const ServerConnection& connection) {
@@ -101,7 +72,8 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
                      const std::function<bool(const LateAnswer&, bool)>& later, bool may_wait);
   void EndLateAnswer();
   // `unread`: the handler has left a part of the body.
-  void Finish(ServerConnection* connection, bool unread, Response&& response);
+  // `stays`: the calling worker may wait for the connection's next request.
+  void Finish(ServerConnection* connection, bool unread, Response&& response, bool stays = false);
   void CallHandler(ServerConnection* connection, BodyReader* body, Response* response);
   Response Threw(const Route& route, std::string_view what) const;
   AnswerWriter::Form FormOf(const PendingRequest& request) const;
@@ -347,7 +319,12 @@ void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection, b
   Response response;
   CallHandler(connection, &body, &response);
   connection->request.held = std::move(response.held);
-  if (!response.later) return Finish(connection, !body.complete(), std::move(response));
+  if (!response.later) {
+    const Clock::time_point began = connection->request.began;
+    const bool stays = may_wait && lane == peer_.get() &&
+                       began - std::exchange(connection->last_began, began) < options_.peer_stay;
+    return Finish(connection, !body.complete(), std::move(response), stays);
+  }
   if (WaitForAnswer(connection, response.later, may_wait)) return;
   connection->request.later = std::move(response.later);
   lane->Queue(connection);
@@ -385,7 +362,8 @@ void HttpServer::Impl::EndLateAnswer() {
   if (--late_ == 0) none_late_.NotifyAll();
 }
 
-void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response) {
+void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response,
+                              bool stays) {
   WorkerLane* const lane = LaneFor(*connection->request.route);
   SocketWriter writer(&connection->socket, ReaderGuard(), lane);
   const AnswerWriter::Form form = FormOf(connection->request);
@@ -395,7 +373,7 @@ void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Respons
   response.close |= connection->request.head.close || acceptor_->stopping() || unread || to_end;
   const int status = response.status;
   const bool close = response.close;
-  std::string bytes;
+  std::string bytes = std::move(connection->output);  // empty, with the room of the last answer
   const bool whole = answers_.Write(form, std::move(response), &writer, &bytes);
   Record(*connection, whole ? status : kStatusClientGone);
   const After after = AfterAnswer(unread, close);
@@ -405,6 +383,10 @@ void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Respons
     (void)writer.Write(bytes);  // the answer's beginning, where nothing of it has gone out yet
     return acceptor_->Close(connection, form.http10);
   }
+  const auto wait = [&] {
+    acceptor_->AnswerAndWait(connection, std::move(bytes), options_.peer_stay);
+  };
+  if (stays && after == After::kKeep && lane->Stay(wait)) return;
   acceptor_->Answer(connection, std::move(bytes), after);
 }
 
@@ -455,7 +437,8 @@ void HttpServer::Impl::Record(const ServerConnection& connection, int status) co
   record.trace = &request.trace;
   if (request.begun) record.duration = record.ended - request.began;
   // A request that was refused before it was there has no time of arrival.
-  if (request.arrived > request.began) record.served = record.ended - request.arrived;
+  if (request.begun && request.arrived >= request.began)
+    record.served = record.ended - request.arrived;
   if (request.route != nullptr) {
     record.pattern = request.route->pattern;
     record.lane = request.route->lane;

@@ -6,6 +6,7 @@
 
 #include "net/http_text.h"
 #include "net/limits.h"
+#include "net/url.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -39,7 +40,7 @@ std::string Quoted(std::string_view text) {
 // Empty lines before a request are forgiven (RFC 9112, section 2.2).
 void SkipEmptyLines(std::string* input) {
   size_t skipped = 0;
-  while (input->compare(skipped, 2, "\r\n") == 0) skipped += 2;
+  while (std::string_view(*input).substr(skipped).starts_with("\r\n")) skipped += 2;
   if (skipped > 0) input->erase(0, skipped);
 }
 
@@ -62,7 +63,34 @@ Response TooLarge(const Route& route) {
                                 " bytes; many words go to /api/v1/bulk"));
 }
 
+Status DecodeSegments(const Route& route, std::string_view path, Request* request) {
+  for (const std::string_view segment : WildcardSegments(route.pattern, path)) {
+    Result<std::string> decoded = PercentDecode(segment);
+    if (!decoded.ok()) return decoded.status().WithContext("path");
+    request->segments.push_back(std::move(*decoded));
+  }
+  return Status::Ok();
+}
+
 }  // namespace
+
+Status FillRequest(const ServerConnection& connection, BodyReader* body, Request* request) {
+  const PendingRequest& pending = connection.request;
+  const HttpHead& head = pending.head;
+  request->method = head.method;
+  request->path = head.path;
+  request->headers = head.headers;
+  request->remote = connection.remote;
+  request->arrived = pending.arrived;
+  request->deadline = pending.deadline;
+  request->body = body;
+  if (!head.query.empty()) {
+    Result<QueryParameters> query = ParseQuery(head.query);
+    if (!query.ok()) return query.status();
+    request->query = std::move(*query);
+  }
+  return DecodeSegments(*pending.route, head.path, request);
+}
 
 bool RefuseHead(const Router& router, const HttpHead& head, const Route** route,
                 Response* refusal) {
@@ -97,11 +125,13 @@ bool RefuseHead(const Router& router, const HttpHead& head, const Route** route,
 }
 
 Verdict RequestIntake::Take(ServerConnection* connection, Response* refusal) const {
-  if (connection->request.head_complete()) return TakeBody(connection, refusal);
-  return TakeHead(connection, refusal);
+  const Clock::time_point now = Clock::now();
+  if (connection->request.head_complete()) return TakeBody(connection, now, refusal);
+  return TakeHead(connection, now, refusal);
 }
 
-Verdict RequestIntake::TakeHead(ServerConnection* connection, Response* refusal) const {
+Verdict RequestIntake::TakeHead(ServerConnection* connection, Clock::time_point now,
+                                Response* refusal) const {
   PendingRequest& request = connection->request;
   std::string& input = connection->input;
   SkipEmptyLines(&input);
@@ -111,10 +141,11 @@ Verdict RequestIntake::TakeHead(ServerConnection* connection, Response* refusal)
   }
   if (!request.begun) {
     request.begun = true;
-    request.began = Clock::now();
+    request.began = now;
     connection->input_deadline = request.began + options_.head_timeout;
   }
-  if (input == "\r") return Verdict::kMore;  // perhaps the beginning of another empty line
+  if (std::string_view(input) == "\r")
+    return Verdict::kMore;  // perhaps the beginning of another empty line
   const size_t end = FindHeadEnd(input, &request.scanned);
   if (end == 0 && input.size() <= kHeadBytesMax) return Verdict::kMore;
   if (end == 0 || end > kHeadBytesMax) return Refuse(HeadTooLarge(input), refusal);
@@ -126,10 +157,11 @@ Verdict RequestIntake::TakeHead(ServerConnection* connection, Response* refusal)
   const TlsSession* const tls = connection->socket.tls();
   request.head.certified = tls != nullptr && tls->certified();
   request.head.remote = connection->remote;
-  return Admit(connection, refusal);
+  return Admit(connection, now, refusal);
 }
 
-Verdict RequestIntake::Admit(ServerConnection* connection, Response* refusal) const {
+Verdict RequestIntake::Admit(ServerConnection* connection, Clock::time_point now,
+                             Response* refusal) const {
   PendingRequest& request = connection->request;
   const HttpHead& head = request.head;
   const bool refused = RefuseHead(*router_, head, &request.route, refusal);
@@ -158,13 +190,14 @@ Verdict RequestIntake::Admit(ServerConnection* connection, Response* refusal) co
   } else {
     request.decoder.StartLength(head.content_length.value_or(0));
   }
-  connection->input_deadline = Clock::now() + options_.body_timeout;
-  const Verdict verdict = TakeBody(connection, refusal);
+  connection->input_deadline = now + options_.body_timeout;
+  const Verdict verdict = TakeBody(connection, now, refusal);
   const bool waits = verdict == Verdict::kMore && head.expect_continue && request.body.empty();
   return waits ? Verdict::kContinue : verdict;
 }
 
-Verdict RequestIntake::TakeBody(ServerConnection* connection, Response* refusal) const {
+Verdict RequestIntake::TakeBody(ServerConnection* connection, Clock::time_point now,
+                                Response* refusal) const {
   PendingRequest& request = connection->request;
   const bool streams = request.route->streams_body;
   // An ordinary body may show that it is too large by one byte more.
@@ -187,7 +220,7 @@ Verdict RequestIntake::TakeBody(ServerConnection* connection, Response* refusal)
   if (request.decoder.state() == BodyDecoder::State::kMore && !enough) return Verdict::kMore;
   const std::chrono::milliseconds allowed =
       request.route->lane == Lane::kStream ? kStreamDeadline : options_.request_deadline;
-  request.arrived = Clock::now();
+  request.arrived = now;
   request.deadline = request.arrived + allowed;
   return Verdict::kReady;
 }

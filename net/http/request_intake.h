@@ -11,6 +11,10 @@
 
 namespace trifecta::net {
 
+// The request that has arrived on the connection, as its handler sees it. kInvalidArgument: its
+// path or query cannot be decoded.
+Status FillRequest(const ServerConnection& connection, BodyReader* body, Request* request);
+
 class RequestIntake {
  public:
   struct Options {
@@ -33,9 +37,12 @@ class RequestIntake {
   Verdict Take(ServerConnection* connection, Response* refusal) const;
 
  private:
-  Verdict TakeHead(ServerConnection* connection, Response* refusal) const;
-  Verdict Admit(ServerConnection* connection, Response* refusal) const;
-  Verdict TakeBody(ServerConnection* connection, Response* refusal) const;
+  Verdict TakeHead(ServerConnection* connection, ServerConnection::TimePoint now,
+                   Response* refusal) const;
+  Verdict Admit(ServerConnection* connection, ServerConnection::TimePoint now,
+                Response* refusal) const;
+  Verdict TakeBody(ServerConnection* connection, ServerConnection::TimePoint now,
+                   Response* refusal) const;
 
   const Router* const router_;
   const Options options_;

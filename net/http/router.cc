@@ -115,7 +115,7 @@ RouteMatch Router::Find(std::string_view method, std::string_view path) const {
 
 std::vector<std::string_view> WildcardSegments(std::string_view pattern, std::string_view path) {
   std::vector<std::string_view> segments;
-  while (!pattern.empty()) {
+  while (pattern.find('*') != std::string_view::npos) {
     const std::string_view segment = TakeSegment(&path);
     if (TakeSegment(&pattern) == "*") segments.push_back(segment);
   }

@@ -35,6 +35,11 @@ Result<size_t> ServedBody::Read(std::span<char> buffer) {
   return count;
 }
 
+std::optional<std::string_view> ServedBody::Whole() const {
+  if (given_ > 0 || !complete()) return std::nullopt;
+  return connection_->request.body;
+}
+
 bool ServedBody::complete() const {
   return connection_->request.decoder.state() == BodyDecoder::State::kDone;
 }

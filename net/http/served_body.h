@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
@@ -27,6 +28,7 @@ class ServedBody : public BodyReader {
       : connection_(connection), guard_(guard), lane_(lane), ended_(ended) {}
 
   Result<size_t> Read(std::span<char> buffer) override;
+  std::optional<std::string_view> Whole() const override;
 
   // Whether the body was read to its end, so that what follows is the next request.
   bool complete() const;

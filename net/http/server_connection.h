@@ -90,7 +90,7 @@ struct ServerConnection final : ClientLink {
   std::string remote;
   std::string input;  // received and not yet consumed; it begins with what comes after head_bytes
   bool input_pending = false;  // input holds the beginning of another request to look at
-  std::string output;          // an answer that the loop finishes
+  std::string output;          // an answer that is not sent yet; else empty, with room for one
   size_t sent = 0;             // of output
   After after = After::kKeep;
   size_t lingered = 0;                 // bytes dropped
@@ -100,6 +100,7 @@ struct ServerConnection final : ClientLink {
   const StallWatch* stalls = nullptr;  // of the loop
   bool watched = false;                // epoll knows it
   TimePoint input_deadline{};          // for the rest of the handshake or request that has begun
+  TimePoint last_began{};              // the request before, where a worker may stay for the next
   // It is not through the TLS handshake that it has begun. The loop may read this at any time.
   std::atomic<bool> handshaking = false;
   bool deferred = false;  // it may not begin one yet: the next sweep looks again
@@ -107,8 +108,7 @@ struct ServerConnection final : ClientLink {
 
   // Where a client has closed its end this long after its request, it does not read any more.
   static constexpr std::chrono::milliseconds kHalfClosedPatience{500};
-  bool HasGone(TimePoint since) const override {
-    const TimePoint now = std::chrono::steady_clock::now();
+  bool HasGone(TimePoint since, TimePoint now) const override {
     const bool old = now - since > kHalfClosedPatience || stalls->MayPrecede(since, now);
     return old && socket.OtherEndHasClosed();
   }

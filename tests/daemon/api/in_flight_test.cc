@@ -63,6 +63,22 @@ TEST_CASE("a late answer counts as long as the server keeps what the response ho
   CHECK(all.WaitForNone(milliseconds(0)));
 }
 
+TEST_CASE("requests that overlap count until the last of them is answered, whichever that is") {
+  InFlight all;
+  const auto routes =
+      all.Count({Answering(net::Lane::kClient, [](const net::Request&, net::Response& response) {
+        response.later = [](const net::LateAnswer&, bool) { return true; };
+      })});
+  for (const size_t first : {0, 1}) {
+    net::Response responses[2];
+    for (net::Response& response : responses) routes[0].handler({}, response);
+    responses[first] = {};
+    CHECK_FALSE(all.WaitForNone(milliseconds(0)));
+    responses[1 - first] = {};
+    CHECK(all.WaitForNone(milliseconds(0)));
+  }
+}
+
 TEST_CASE("probes and other nodes are not waited for") {
   InFlight all;
   bool idle_inside = false;

@@ -52,7 +52,11 @@ TEST_CASE("A node knows addresses, localhost and the names it was given, with an
         "127.0.0.1:8000:evil.example", "localhost:evil.example"}) {
     INFO(host);
     CHECK_FALSE(site.KnowsHost(host));
+    CHECK_FALSE(site.KnowsHost(host));  // nor is it remembered
   }
+  // A name that one node goes by is none of another one's.
+  CHECK(site.KnowsHost("db1.example"));
+  CHECK_FALSE(daemon::SiteRules().KnowsHost("db1.example"));
 }
 
 TEST_CASE("Without a token a page that points its own name to this machine reaches nothing") {

@@ -30,7 +30,8 @@ class Counter {
     CHECK(queue.Add(key, One(by, options)));
   }
   WriteQueue::One One(uint64_t by = 1, const CallOptions& options = {}) {
-    return {"trial", by, options, [this](const Status& ended, const Written& done) {
+    return {"trial", by, options,
+            [this](std::string_view, const Status& ended, const Written& done) {
               answers.push_back(ended.ok() ? std::to_string(done.weight) : ended.message());
             }};
   }
@@ -108,8 +109,8 @@ TEST_CASE(
         done(Status::Ok(), std::vector<Written>(list.words.size()));
       });
   const WriteQueue::Key key = Counter::kIncrement;
-  const auto ignore = [](const Status&, const Written&) {};
-  CHECK(queue.Add(key, {"trial", 1, {}, [&](const Status&, const Written&) {
+  const auto ignore = [](std::string_view, const Status&, const Written&) {};
+  CHECK(queue.Add(key, {"trial", 1, {}, [&](std::string_view, const Status&, const Written&) {
                           for (int i = 0; i < 3; ++i) {
                             CHECK(queue.Add(key, {"trial", 1, {}, ignore}, false));
                           }
@@ -174,7 +175,10 @@ TEST_CASE(
 
 TEST_CASE("An increment whose client has gone when its turn comes is not counted") {
   struct Gone final : net::ClientLink {
-    bool HasGone(std::chrono::steady_clock::time_point) const override { return true; }
+    bool HasGone(std::chrono::steady_clock::time_point,
+                 std::chrono::steady_clock::time_point) const override {
+      return true;
+    }
   } gone;
   Counter counter;
   CallOptions given_up;
@@ -206,7 +210,10 @@ TEST_CASE("Each of many clients that come again and again has its answer, and is
         // More keys than are kept for those that come again.
         const auto owner = static_cast<net::NodeNumber>(client % 8 == 0 ? client * kClicks + i : 0);
         queue.Add({WriteKind::kIncrement, {}, {owner}},
-                  {"trial", 1, {}, [&answers, answered](const Status& status, const Written&) {
+                  {"trial",
+                   1,
+                   {},
+                   [&answers, answered](std::string_view, const Status& status, const Written&) {
                      answers += status.ok();
                      answered->release();
                    }});
@@ -268,8 +275,12 @@ TEST_CASE("Writes that wait for silent nodes hold up no later ones") {
   std::vector<std::string> answers;
   const auto add = [&](const std::string& word) {
     CHECK(
-        queue.Add({}, {word, kNoWeight, {}, [&answers, word](const Status& status, const Written&) {
-                         answers.push_back(word + (status.ok() ? "" : ": " + status.message()));
+        queue.Add({}, {word,
+                       kNoWeight,
+                       {},
+                       [&answers](std::string_view written, const Status& status, const Written&) {
+                         answers.push_back(std::string(written) +
+                                           (status.ok() ? "" : ": " + status.message()));
                        }}));
   };
   for (const char* word : {"a", "b", "c", "d", "e", "refused"}) add(word);

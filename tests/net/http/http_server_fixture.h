@@ -146,6 +146,12 @@ class RunningServer {
   std::unique_ptr<HttpServer> server_;
 };
 
+// The body of the answer.
+inline std::string PostTo(test::RawClient* client, std::string_view target, std::string_view body) {
+  const std::string length = "Content-Length: " + std::to_string(body.size()) + "\r\n";
+  return client->Ask("POST", target, length, body).body;
+}
+
 // "STATUS code", after checking that it is a whole problem.
 inline std::string ProblemOf(const test::RawAnswer& answer) {
   if (answer.status == 0) return "no answer";

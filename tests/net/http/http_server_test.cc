@@ -5,6 +5,7 @@
 #include <string>
 
 #include "net/limits.h"
+#include "storage/base/text.h"
 #include "tests/net/http/http_server_fixture.h"
 
 namespace trifecta::net {
@@ -60,12 +61,25 @@ TEST_CASE("a query's value keeps its equals signs and question marks") {
   CHECK(client.Get("/words/a%2Fb+c").body == "a/b+c");
 }
 
+TEST_CASE("a handler gets a body that is all there without a copy, until it reads some") {
+  const Handler look = [](const Request& r, Response& out) {
+    const std::string before(r.body->Whole().value_or("not whole"));
+    if (!ReadAll(r.body).ok()) return;
+    out.body = StrCat(before, ", ", r.body->Whole().value_or("read"));
+  };
+  RunningServer server(QuietOptions(), {NewRoute("POST", "/look", Lane::kClient, look),
+                                        NewRoute("POST", "/long", Lane::kStream, look, true)});
+  RawClient client = server.Connect();
+  CHECK(PostTo(&client, "/look", "trial") == "trial, read");
+  CHECK(PostTo(&client, "/long", std::string(2 * kBufferedBodyBytes, 'x')) == "not whole, read");
+}
+
 TEST_CASE("a handler sees the request as it was sent") {
   std::vector<Route> routes;
   routes.push_back(NewRoute("DELETE", "/see/*", Lane::kPeer, [](const Request& r, Response& out) {
-    out.body = r.method + " " + r.path + " " + std::string(r.Header("x-test")) + " " +
-               (r.remote.starts_with("127.0.0.1:") ? "local" : r.remote) +
-               (r.deadline > std::chrono::steady_clock::now() ? "" : " late");
+    out.body = StrCat(r.method, " ", r.path, " ", r.Header("x-test"), " ",
+                      r.remote.starts_with("127.0.0.1:") ? "local" : r.remote,
+                      r.deadline > std::chrono::steady_clock::now() ? "" : " late");
   }));
   RunningServer server(QuietOptions(), std::move(routes));
   RawClient client = server.Connect();

@@ -115,7 +115,7 @@ class FakePeer {
       *out = ProblemResponse(421, "misdirected", *reason);
       return;
     }
-    Note(*request, in.path);
+    Note(*request, std::string(in.path));
     std::vector<PeerAnswer> answers;
     for (const PeerItem& item : request->items) {
       if (!IsAnswered(item.kind)) continue;
