@@ -31,7 +31,7 @@ constexpr char kUsage[] = R"(usage: bench_ranked [FLAGS]
   --peers NAMES   sqlite, lucene or none (sqlite,lucene)
   --dir DIR       a folder on the disk to measure (the cache folder of the data sets)
   --daemons       only what real daemons do: searches, adds and increments over HTTP
-  --beside FILE   only increments on three nodes, in turns with those of this other trifectad
+  --beside FILE   only what three daemons do, in turns with three of this other trifectad
   --quick         one round, 20,000 phrases: shows that it works, not how fast
 
 What is typed are the first bytes of phrases that are drawn by their counts. Answers are held against
@@ -220,7 +220,8 @@ void Run(const Flags& flags) {
   const TypedByLength typed = DrawTyped(list, queries);
   const WorkFolder folder(flags.Text("dir", ""), "ranked");
   if (flags.Has("beside")) {
-    return CompareIncrements(folder, WritePhrases(folder, list), flags.Text("beside", ""), rounds);
+    return CompareDaemons(folder, WritePhrases(folder, list), typed, flags.Text("beside", ""),
+                          rounds);
   }
   if (flags.Has("daemons")) {
     return MeasureDaemons(folder, WritePhrases(folder, list), list, typed, rounds);

@@ -1,6 +1,7 @@
 #include "tests/bench/ranked_daemons.h"
 
 #include <algorithm>
+#include <cstdio>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -79,20 +80,23 @@ class Nodes {
     return result.rate();
   }
 
-  double Searches(const std::vector<std::string>& targets, const std::string& parameters) {
+  double Searches(const std::vector<std::string>& targets, const std::string& parameters,
+                  double seconds = kSeconds / kTurns) {
     return Rate(
         [&, next = size_t{0}](std::string* text) mutable {
           AppendGet(targets[next++ % targets.size()] + parameters, text);
         },
-        kSeconds / kTurns);
+        seconds);
   }
 
   // New words, one a request: what a durable write costs at all.
-  double Adds() {
-    return Rate([this](std::string* text) {
-      const std::string word = "added " + std::to_string(++added_);
-      AppendPost("/api/v1/words", R"({"word":")" + word + R"("})", text);
-    });
+  double Adds(double seconds = kSeconds) {
+    return Rate(
+        [this](std::string* text) {
+          const std::string word = "added " + std::to_string(++added_);
+          AppendPost("/api/v1/words", R"({"word":")" + word + R"("})", text);
+        },
+        seconds);
   }
 
   // All clients choose the same phrase, and no click that was acknowledged may be lost.
@@ -118,16 +122,24 @@ class Nodes {
   uint64_t answers_ = 0, clicks_ = 0, added_ = 0;
 };
 
-}  // namespace
-
-void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const PhraseList& list,
-                    const TypedByLength& typed, size_t rounds) {
+std::vector<std::string> SearchTargets(const TypedByLength& typed) {
   std::vector<std::string> targets;
   for (size_t i = 0; i < typed.begin()->second.prefixes.size(); ++i) {
     for (const auto& [length, group] : typed) {
       targets.push_back("/search?q=" + net::PercentEncode(group.prefixes[i]));
     }
   }
+  return targets;
+}
+
+}  // namespace
+
+void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const PhraseList& list,
+                    const TypedByLength& typed, size_t rounds) {
+  const std::vector<std::string> targets = SearchTargets(typed);
+  // Increments on three nodes wake a sleeping processor several times a millisecond: a host that is
+  // slow to give it back costs them far more than the time that it takes.
+  Table each({"increments/s on three nodes", "taken by the host"});
   Table table(
       {"requests/s, 64 clients", "best first", "alphabetical", "share", "adds", "increments"});
   for (const size_t count : {1, 3}) {
@@ -146,7 +158,10 @@ void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const 
       alphabetical.push_back(ascending);
       shares.push_back(ranked / ascending);
       adds.push_back(nodes.Adds());
+      const double stolen = StolenSeconds();
       increments.push_back(nodes.Increments());
+      const double percent = 100 * (StolenSeconds() - stolen) / kSeconds;
+      if (count > 1) each.Add({Figure(increments.back()), Figure(percent, 1) + "%"});
     }
     table.Add({count == 1 ? "one node" : "three nodes", Figure(Median(best)),
                Figure(Median(alphabetical)), AtLeast(Median(shares), kWantedShare),
@@ -157,22 +172,30 @@ void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const 
   table.Add({"  wanted", "", "", ">= " + Figure(kWantedShare, 2), "",
              ">= " + Figure(kWantedIncrements) + " on three"});
   table.Print();
+  std::puts("");
+  each.Print();
 }
 
-void CompareIncrements(const WorkFolder& folder, const std::string& phrases,
-                       const std::string& other, size_t rounds) {
+void CompareDaemons(const WorkFolder& folder, const std::string& phrases,
+                    const TypedByLength& typed, const std::string& other, size_t rounds) {
   constexpr size_t kTurnsOfRound = 20;
   constexpr double kTurnSeconds = 0.1;
   Nodes ours(folder, phrases, 3), theirs(folder, phrases, 3, std::filesystem::absolute(other));
-  std::vector<double> our_rates, their_rates, ratios;
-  for (size_t turn = 0; turn < rounds * kTurnsOfRound; ++turn) {
-    our_rates.push_back(ours.Increments(kTurnSeconds));
-    their_rates.push_back(theirs.Increments(kTurnSeconds));
-    ratios.push_back(our_rates.back() / their_rates.back());
-  }
-  Table table({"increments/s, 64 clients", "this build", "the other", "ratio"});
-  table.Add({"three nodes", Figure(Median(our_rates)), Figure(Median(their_rates)),
-             Figure(Median(ratios), 2)});
+  Table table({"requests/s, 64 clients, three nodes", "this build", "the other", "ratio"});
+  const auto compare = [&](const std::string& name, const std::function<double(Nodes*)>& rate) {
+    std::vector<double> our_rates, their_rates, ratios;
+    for (size_t turn = 0; turn < rounds * kTurnsOfRound; ++turn) {
+      our_rates.push_back(rate(&ours));
+      their_rates.push_back(rate(&theirs));
+      ratios.push_back(our_rates.back() / their_rates.back());
+    }
+    table.Add(
+        {name, Figure(Median(our_rates)), Figure(Median(their_rates)), Figure(Median(ratios), 2)});
+  };
+  const std::vector<std::string> targets = SearchTargets(typed);
+  compare("searches", [&](Nodes* nodes) { return nodes->Searches(targets, "", kTurnSeconds); });
+  compare("increments", [&](Nodes* nodes) { return nodes->Increments(kTurnSeconds); });
+  compare("adds", [&](Nodes* nodes) { return nodes->Adds(kTurnSeconds); });
   table.Print();
 }
 

@@ -17,9 +17,10 @@ void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const 
                     const TypedByLength& typed, size_t rounds);
 
 // Loads the phrases into three nodes of this build and three of the daemon at `other`; has 64
-// clients choose one phrase at each in short turns, 20 a round; and prints the median of the turns'
-// ratios. That holds to some 3% where the machine's own speed changes by half within a minute.
-void CompareIncrements(const WorkFolder& folder, const std::string& phrases,
-                       const std::string& other, size_t rounds);
+// clients search, choose one phrase, and add words at each in short turns, 20 a round; and prints
+// the medians of the turns' ratios. Those hold to some 3% where the machine's own speed changes by
+// half within a minute.
+void CompareDaemons(const WorkFolder& folder, const std::string& phrases,
+                    const TypedByLength& typed, const std::string& other, size_t rounds);
 
 }  // namespace trifecta::bench

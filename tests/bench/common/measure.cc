@@ -61,6 +61,16 @@ double ProcessorSeconds(pid_t pid) {
   return (user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
 }
 
+double StolenSeconds() {
+  constexpr int kFieldsBefore = 8;  // "cpu" and seven other times
+  std::ifstream fields("/proc/stat");
+  std::string passed;
+  for (int i = 0; i < kFieldsBefore; ++i) fields >> passed;
+  double ticks = 0;
+  fields >> ticks;
+  return ticks / static_cast<double>(sysconf(_SC_CLK_TCK) * sysconf(_SC_NPROCESSORS_ONLN));
+}
+
 size_t MappingCount() {
   std::ifstream maps("/proc/self/maps");
   return static_cast<size_t>(std::count(std::istreambuf_iterator<char>(maps), {}, '\n'));
