@@ -18,6 +18,10 @@ constexpr Millis kAwayPause = 250;
 // The same where an owner says that another one adds: that takes a few messages between nodes.
 constexpr Millis kTurnPause = 50;
 
+Status MayBeCounted(std::string_view why) {
+  return {StatusCode::kUnavailable, StrCat("some words may have been counted: ", why)};
+}
+
 }  // namespace
 
 NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition,
@@ -123,8 +127,7 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
   }
   if (!decoded.ok() || head.refusal == Refusal::kFailed) {
     return Answer(
-        {StatusCode::kUnavailable, StrCat("some words may have been counted: node ", call.to, ": ",
-                                          decoded.ok() ? head.text : decoded.message())});
+        MayBeCounted(StrCat("node ", call.to, ": ", decoded.ok() ? head.text : decoded.message())));
   }
   switch (head.refusal) {
     case Refusal::kNone:
@@ -134,8 +137,7 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
       }
       if (states.passed_ago != 0 && now - read_at_ > states.passed_ago) {
         return Answer(
-            {StatusCode::kUnavailable, StrCat("some words may have been counted: node ", call.to,
-                                              " has room again, and was told an old weight")});
+            MayBeCounted(StrCat("node ", call.to, " has room again, and was told an old weight")));
       }
       for (size_t i = 0; i < call.words.size(); ++i) {
         const uint32_t word = call.words[i];
@@ -202,8 +204,7 @@ void IncrementOperation::OnView(ViewPtr view, Millis now, Actions* actions) {
   };
   if (const auto dead = std::find_if(calls_.begin(), calls_.end(), is_dead); dead != calls_.end()) {
     // It may have counted them. Those that come next are for another owner, and must not wait.
-    return Answer({StatusCode::kUnavailable, StrCat("some words may have been counted: node ",
-                                                    dead->to, " has stopped answering")});
+    return Answer(MayBeCounted(StrCat("node ", dead->to, " has stopped answering")));
   }
   if (answered_ || view->ring->epoch <= view_->ring->epoch) return;
   view_ = std::move(view);
@@ -239,10 +240,7 @@ void IncrementOperation::AnswerIfDone(Millis now) {
 }
 
 void IncrementOperation::Fail(std::string why, StatusCode code) {
-  const bool may_be_counted = !holders_.empty() || under_way_ > 0;
-  if (may_be_counted) {
-    return Answer({StatusCode::kUnavailable, "some words may have been counted: " + why});
-  }
+  if (!holders_.empty() || under_way_ > 0) return Answer(MayBeCounted(why));
   Answer(Status(code, std::move(why)).WithNothingDone());
 }
 

@@ -1,6 +1,5 @@
 #include "net/http/http.h"
 
-#include "net/http_text.h"
 #include "net/json.h"
 
 namespace trifecta::net {
@@ -48,13 +47,6 @@ bool Retryable(int status) {
 }
 
 }  // namespace
-
-std::string_view Request::Header(std::string_view name) const {
-  for (const auto& [key, value] : headers) {
-    if (EqualsIgnoringCase(key, name)) return value;
-  }
-  return {};
-}
 
 std::optional<std::string_view> Request::Query(std::string_view name) const {
   for (const auto& [key, value] : query) {

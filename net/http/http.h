@@ -51,8 +51,7 @@ struct Request {
   // the answer is given.
   RequestTrace* trace = nullptr;
 
-  // The value of a header, whatever the case of its name; "" when absent.
-  std::string_view Header(std::string_view name) const;
+  std::string_view Header(std::string_view name) const { return HeaderValue(headers, name); }
   // The value of a query parameter, nothing when absent. One given twice is refused before the
   // handler runs.
   std::optional<std::string_view> Query(std::string_view name) const;

@@ -184,7 +184,8 @@ std::string_view WithoutDefaultPort(std::string_view authority, std::string_view
 
 }  // namespace
 
-std::string_view HttpHead::Header(std::string_view name) const {
+std::string_view HeaderValue(std::span<const std::pair<std::string_view, std::string_view>> headers,
+                             std::string_view name) {
   for (const auto& [key, value] : headers) {
     if (EqualsIgnoringCase(key, name)) return value;
   }

@@ -5,12 +5,17 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 namespace trifecta::net {
+
+// The value of the header of that name, whatever its case; "" when there is none.
+std::string_view HeaderValue(std::span<const std::pair<std::string_view, std::string_view>> headers,
+                             std::string_view name);
 
 // The views point into the bytes that were parsed.
 struct HttpHead {
@@ -30,8 +35,7 @@ struct HttpHead {
   std::string_view remote;  // the client's address and port; not in the bytes either
 
   bool has_body() const { return chunked || content_length.value_or(0) > 0; }
-  // The value of a header, whatever the case of its name; "" when absent.
-  std::string_view Header(std::string_view name) const;
+  std::string_view Header(std::string_view name) const { return HeaderValue(headers, name); }
   void Clear();
 };
 

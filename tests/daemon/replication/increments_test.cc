@@ -211,6 +211,33 @@ TEST_CASE("Increments go on, and exactly, while the disk of the owner that adds 
   CHECK(cluster.Held(first, "trial").weight == before + cluster.size() + 1);
 }
 
+TEST_CASE("An owner that has room again does not add to a weight that was read before others did") {
+  MiniCluster cluster;
+  Counters slow(&cluster), others(&cluster);
+  slow.patience = 4 * kPassedTime;
+  const ViewPtr view = cluster.ViewOf(1);
+  const NodeNumber first = view->partition(view->PartitionOfWord("trial")).owners.front();
+  others.Increment("trial", 5);
+  // Between the slow coordinator's read and its request, the disk is full for a while.
+  int operations = 0;
+  const auto run = [&](const std::shared_ptr<Operation>& operation) {
+    if (++operations == 2) {
+      StoreOf(&cluster, first)->FailWrites({StatusCode::kDiskFull, "no space"});
+      CHECK(others.Increment("trial", 100) == 105);
+      StoreOf(&cluster, first)->FailWrites(Status::Ok());
+      cluster.AdvanceTo(cluster.now() + kPassedTime);
+    }
+    cluster.Run(operation.get());
+    return Status::Ok();
+  };
+  const WordIncrement one{"trial", 1, {}};
+  std::vector<Lookup> before, after;
+  const Status status = slow.Apply({&one, 1}, 1, run, &before, &after);
+  CHECK(status.message().find("was told an old weight") != std::string::npos);
+  CHECK_FALSE(status.nothing_done());
+  CHECK(others.Increment("trial", 1) == 106);
+}
+
 TEST_CASE("No increment that was answered is lost while a disk fills up and is emptied") {
   for (uint64_t seed = 1; seed <= 100; ++seed) {
     INFO("seed " << seed);
