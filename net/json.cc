@@ -128,23 +128,31 @@ bool FitsInteger(const std::string& number) {
          std::from_chars(number.data(), end, without).ec == std::errc();
 }
 
+// The first of what looks like a number outside of strings; empty at the end of the text. The text
+// does not begin in a string.
+std::string_view FirstNumber(std::string_view text) {
+  constexpr std::string_view kBegin = "-0123456789", kNumber = "+-.0123456789Ee";
+  bool in_string = false;
+  for (size_t i = 0; i < text.size(); ++i) {
+    if (text[i] == '"') in_string = !in_string;
+    if (in_string && text[i] == '\\') ++i;
+    if (in_string || kBegin.find(text[i]) == std::string_view::npos) continue;
+    return text.substr(i, text.find_first_not_of(kNumber, i) - i);
+  }
+  return text.substr(text.size());
+}
+
 // JSON sets numbers no limit, but simdjson refuses a whole document for one beyond 64 bits or the
 // range of a double. Gives the document with such numbers as the nearest double, so that whoever
 // reads the member can say what is wrong with it, and the others are read as ever.
 std::string WithNumbersInRange(std::string_view text) {
-  constexpr std::string_view kBegin = "-0123456789", kNumber = "+-.0123456789Ee";
   std::string result;
-  bool in_string = false;
-  for (size_t i = 0; i < text.size();) {
-    const size_t begin = i++;
-    if (text[begin] == '"') in_string = !in_string;
-    if (in_string && text[begin] == '\\') ++i;
-    if (in_string || kBegin.find(text[begin]) == std::string_view::npos) {
-      result.append(text.substr(begin, i - begin));
-      continue;
-    }
-    i = std::min(text.find_first_not_of(kNumber, begin), text.size());
-    const std::string number(text.substr(begin, i - begin));
+  while (true) {
+    const std::string_view found = FirstNumber(text);
+    result.append(text.data(), found.data());
+    if (found.empty()) return result;
+    text = {found.end(), text.end()};
+    const std::string number(found);
     if (IsBeyondDouble(number)) {
       result.append(number.front() == '-' ? "-" : "").append("1.7976931348623157e308");
     } else {
@@ -153,7 +161,6 @@ std::string WithNumbersInRange(std::string_view text) {
       if (is_whole && !FitsInteger(number)) result.append("e0");
     }
   }
-  return result;
 }
 
 // Parses `text` with the thread's parser and hands the root to `use`; the root is gone afterwards.
@@ -233,7 +240,8 @@ Status CopyValue(dom::element from, JsonValue* to) {
   return Status::Ok();
 }
 
-Result<WordObject> WordOf(dom::element root, std::string_view known) {
+// `root` was parsed from `text`.
+Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_view known) {
   dom::object members;
   if (root.get(members) != simdjson::SUCCESS) {
     return Malformed("not an object: expected {\"word\": \"...\"}");
@@ -265,7 +273,12 @@ Result<WordObject> WordOf(dom::element root, std::string_view known) {
     if (!member.value.is_number() || member.value.get(value) != simdjson::SUCCESS) {
       return Malformed(StrCat("\"", member.key, "\" is not a number"));
     }
-    const Result<uint64_t> weight = WeightOf(value);
+    Result<uint64_t> weight = WeightOf(value);
+    if (weight.ok() && member.value.is_double()) {  // which may be whole only since it is rounded
+      std::string_view digits = FirstNumber(text);
+      if (object.weight || object.increment) digits = FirstNumber({digits.end(), text.end()});
+      weight = ParseWeight(digits);
+    }
     if (!weight.ok()) return weight.status();
     *number = *weight;
   }
@@ -407,7 +420,8 @@ Result<JsonValue> ParseJson(std::string_view text) {
 }
 
 Result<WordObject> ParseWordObject(std::string_view text, std::string_view known) {
-  return WithDocument<WordObject>(text, [known](dom::element root) { return WordOf(root, known); });
+  return WithDocument<WordObject>(text,
+                                  [&](dom::element root) { return WordOf(root, text, known); });
 }
 
 std::optional<uint64_t> ParseExportEnd(std::string_view text) {

@@ -186,11 +186,13 @@ TEST_CASE("A word's object may have a weight, as any number whose value is whole
   CHECK(ParseWordObject(R"({"weight":2.31359e+10,"word":"a"})")->weight == 23'135'900'000);
   CHECK(ParseWordObject(R"({"word":"a","weight":9007199254740991})")->weight == kWeightMax);
   CHECK(ParseWordObject(R"({"word":"a","increment":1.0})")->increment == 1);
+  CHECK(ParseWordObject(R"({"increment":2,"word":"0.5","weight":7.0})")->weight == 7);
   CHECK_FALSE(ParseWordObject(R"({"word":"a"})")->weight.has_value());
   const std::string many_digits(400, '9');
   for (const std::string_view number :
-       {"-1", "0.5", "9007199254740992", "18446744073709551615", "18446744073709551616",
-        "-9223372036854775809", "1e300", "1e309", "-1e400", "1.5E+99999", many_digits.c_str()}) {
+       {"-1", "0.5", "4503599627370496.5", "9007199254740991.4", "0.99999999999999999999", "1e-400",
+        "9007199254740992", "18446744073709551615", "18446744073709551616", "-9223372036854775809",
+        "1e300", "1e309", "-1e400", "1.5E+99999", many_digits.c_str()}) {
     INFO(number);
     for (const std::string_view member : {"weight", "increment"}) {
       const std::string text = StrCat(R"({"word":"\\\"1",")", member, "\":", number, "}");
