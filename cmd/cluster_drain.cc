@@ -72,10 +72,19 @@ int Follow(Context& context, const Drained& node, bool self) {
   Output& out = context.out();
   const std::unique_ptr<net::Client> client = context.MakeClientOf(node.address, self);
   steady_clock::time_point give_up = steady_clock::now() + kDrainPatience;
+  bool has_begun = false;
   while (true) {
     bool ready = false;
     auto answer = client->Ready(&ready);
-    if (answer.ok()) {
+    if (answer.ok() && ready) {
+      if (has_begun || steady_clock::now() > give_up) {
+        return out.Fail({kExitServerError, "not_drained",
+                         StrCat("node ", Escaped(node.address),
+                                " takes requests: it was started again before it was drained"),
+                         "Run the command again if it is still to be drained."});
+      }
+    } else if (answer.ok()) {
+      has_begun = true;
       give_up = steady_clock::now() + kDrainPatience;
       if (const auto said = DrainedBy(*answer)) {
         if (!out.json()) {

@@ -276,6 +276,21 @@ TEST_CASE("a drain is followed until the node says that it is drained") {
                              "\n");
 }
 
+TEST_CASE("a drain is not waited for once the node has been started again") {
+  std::vector<std::string> asked;
+  std::atomic<int> looks = 0;
+  CannedServer server([&, draining = Draining(&asked, "")](const auto& request) {
+    // The drain takes a moment to begin.
+    const bool ready = request.target == "/ready" && looks.fetch_add(1) != 1;
+    return ready ? Answer(200, R"({"status":"ready"})") : draining(request);
+  });
+  drained_address = server.address();
+  const ToolResult result = RunAt(server, {"cluster", "drain"});
+  CHECK(result.status == 5);
+  CHECK(looks == 3);
+  CHECK(result.error.find("was started again before it was drained") != std::string::npos);
+}
+
 TEST_CASE("a drain that takes words away is not begun unless somebody agrees") {
   std::vector<std::string> asked;
   CannedServer server(Draining(&asked, R"("some words cannot be read")"));
