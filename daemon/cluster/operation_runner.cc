@@ -4,6 +4,7 @@
 #include <list>
 #include <utility>
 
+#include "daemon/cluster/vital_calls.h"
 #include "daemon/replication/messages.h"
 #include "storage/base/mutex.h"
 
@@ -106,7 +107,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
         TakeReply(id, reply);
         continue;
       }
-      const Millis due = operation_->next_due();
+      const Millis due = std::min(operation_->next_due(), vital_.next_due());
       if (due == kNever) {
         changed_.Wait(&mutex_);
       } else if (due > NowMillis()) {
@@ -148,6 +149,8 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
 
   void OnView(const ViewPtr& view) {
     MutexLock lock(&mutex_);
+    vital_.OnView(*view, NowMillis());
+    if (vital_.next_due() != kNever) changed_.NotifyAll();
     TakeView(view);
   }
 
@@ -190,9 +193,12 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
     for (Call& call : actions.calls) {
       if (call.to == view_->self) {
         QueueFor(call)->push_back(std::move(call));
-      } else if (trace_ != nullptr) {
-        asked_.push_back({call.id, call.to, now});
+        continue;
       }
+      if (trace_ != nullptr) asked_.push_back({call.id, call.to, now});
+      if (!call.vital) continue;
+      vital_.Add(call.id, call.to);
+      vital_.OnView(*parts_.view(), MillisOf(now));
     }
     if (trace_ != nullptr && operation_->answered()) EndTrace(now);
     if (actions.pull_from != net::kNoNodeNumber) wanted_epoch_ = actions.pull_epoch;
@@ -279,6 +285,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
   }
 
   void TakeReply(uint32_t id, const Result<std::string>& reply) TRIFECTA_REQUIRES(mutex_) {
+    if (!vital_.End(id)) return;
     const Result<std::string_view> view =
         reply.ok() ? Result<std::string_view>(*reply) : Result<std::string_view>(reply.status());
     const auto received = steady_clock::now();
@@ -307,6 +314,9 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
 
   void TickLocked() TRIFECTA_REQUIRES(mutex_) {
     const auto time = steady_clock::now();
+    while (const std::optional<uint32_t> id = vital_.Overdue(MillisOf(time))) {
+      TakeReply(*id, Status(StatusCode::kTimeout, "it has stopped answering"));
+    }
     if (operation_->done() || operation_->next_due() > MillisOf(time)) return;
     StepLocked(time, [](Operation* operation, Millis now, Actions* actions) {
       operation->OnTick(now, actions);
@@ -339,6 +349,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
   // since these and the next one mostly stay empty: an empty deque takes 576 bytes.
   std::list<Call> local_ TRIFECTA_GUARDED_BY(mutex_);
   std::list<Call> background_ TRIFECTA_GUARDED_BY(mutex_);
+  VitalCalls vital_ TRIFECTA_GUARDED_BY(mutex_);
   // Only by_one_thread_.
   std::list<std::pair<uint32_t, Result<std::string>>> replies_ TRIFECTA_GUARDED_BY(mutex_);
   // Not 0: the operation waits for a ring of that epoch or a later one.

@@ -68,7 +68,8 @@ class OperationRunner {
   // read and write the local store as they come in, which must not hold the transport up.
   void RunToEnd(const std::shared_ptr<replication::Operation>& operation);
 
-  // A later view is in force: operations that wait for its ring go on.
+  // A later view is in force: operations that wait for its ring go on, and those that wait for a
+  // node which it takes for dead will not for long (vital_calls.h).
   void OnView(const replication::ViewPtr& view);
 
   // Operations that have not ended.

@@ -12,8 +12,7 @@
 namespace trifecta::replication {
 namespace {
 
-// From one attempt to reach an owner that is away to the next. A later view, by which it may be
-// dead, ends it at once.
+// From one attempt to reach an owner that is away to the next, by when it may be taken for dead.
 constexpr Millis kAwayPause = 250;
 // The same where an owner says that another one adds: that takes a few messages between nodes.
 constexpr Millis kTurnPause = 50;
@@ -102,7 +101,8 @@ void IncrementOperation::Send(std::span<const uint32_t> words,
       const auto id = static_cast<uint32_t>(calls_.size());
       calls_.push_back({node, std::move(request.words), passed_by, now});
       ++under_way_;
-      actions->calls.push_back({id, node, ItemClass::kWrite, Encode(message), deadline_, true});
+      actions->calls.push_back(
+          {id, node, ItemClass::kWrite, Encode(message), deadline_, true, true});
     }
   }
 }
@@ -111,8 +111,7 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
                                  Actions* actions) {
   if (answered_) return;
   --under_way_;
-  Call& call = calls_.at(id);
-  call.under_way = false;
+  const Call& call = calls_.at(id);
   if (reply.status().code() == StatusCode::kUnreachable) {
     return LeaveUndone(call, now + kAwayPause);
   }
@@ -194,18 +193,6 @@ void IncrementOperation::LeaveUndone(const Call& call, Millis until) {
 }
 
 void IncrementOperation::OnView(ViewPtr view, Millis now, Actions* actions) {
-  if (answered_) return;
-  if (pause_end_ != kNever) {
-    pause_end_ = std::min(pause_end_, now);
-    AnswerIfDone(now);
-  }
-  const auto is_dead = [&view](const Call& call) {
-    return call.under_way && !view->IsLive(call.to);
-  };
-  if (const auto dead = std::find_if(calls_.begin(), calls_.end(), is_dead); dead != calls_.end()) {
-    // It may have counted them. Those that come next are for another owner, and must not wait.
-    return Answer(MayBeCounted(StrCat("node ", dead->to, " has stopped answering")));
-  }
   if (answered_ || view->ring->epoch <= view_->ring->epoch) return;
   view_ = std::move(view);
   if (view_->ring->epoch < wanted_epoch_) return;

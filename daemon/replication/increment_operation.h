@@ -77,7 +77,6 @@ class IncrementOperation : public Operation {
     std::vector<uint32_t> words;
     std::vector<NodeNumber> passed_by;
     Millis sent = 0;
-    bool under_way = true;
   };
 
   // Sends these words, by the view in force.

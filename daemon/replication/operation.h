@@ -34,6 +34,8 @@ struct Call {
   std::string request;  // daemon/replication/messages.h
   Millis deadline = 0;  // the reply is worthless after it
   bool once = false;    // it must not be carried out twice
+  // No other node can answer in its place: it fails soon after its node is taken for dead.
+  bool vital = false;
 };
 
 // An entry that `node` should hold and is not known to.
@@ -63,7 +65,7 @@ class Operation {
   // whether the request has taken effect is not known. At most once for each call.
   virtual void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                        Actions* actions) = 0;
-  // A later ring document is in force.
+  // The ring document that was asked for (Actions::pull_epoch) is in force, or a later one.
   virtual void OnView(ViewPtr view, Millis now, Actions* actions) = 0;
   // next_due() has come. Too early a call does nothing.
   virtual void OnTick(Millis now, Actions* actions) = 0;

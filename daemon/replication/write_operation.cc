@@ -153,8 +153,8 @@ void WriteOperation::SendCall(Sent call, std::string request, Actions* actions) 
   const NodeNumber to = call.to;
   calls_.push_back(std::move(call));
   ++under_way_;
-  actions->calls.push_back(
-      {static_cast<uint32_t>(calls_.size()), to, ItemClass::kWrite, std::move(request), deadline_});
+  actions->calls.push_back({static_cast<uint32_t>(calls_.size()), to, ItemClass::kWrite,
+                            std::move(request), deadline_, false, LifetimeAt(to) != 0});
 }
 
 // Replies -----------------------------------------------------------------------------------------
@@ -440,11 +440,6 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
             StrCat("only ", tally.waiting, " of ", tally.copies, " replicas of ", partition,
                    " are up, ", tally.needed, " are required; this attempt stored nothing")};
   }
-  if (in_time && tally.stored + tally.waiting >= tally.needed && group.quorum.LacksRequired()) {
-    return {StatusCode::kUnavailable,
-            StrCat("the replica of ", partition, " that has counted cannot confirm it",
-                   last_failure_.empty() ? "" : StrCat(" (", last_failure_, ")"))};
-  }
   const bool may_be_stored = IsPartStored() || MoreToCome();
   StatusCode code = StatusCode::kUnavailable;
   if (!may_be_stored && damaged_) code = StatusCode::kDataDamaged;
@@ -452,6 +447,11 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
   if (!in_time) {
     const bool too_slow = group.waits_for_ring || group.quorum.LacksOnly(view_->self);
     code = too_slow ? StatusCode::kTimeout : StatusCode::kUnavailable;
+  }
+  if (tally.stored + tally.waiting >= tally.needed && group.quorum.LacksRequired()) {
+    return {code, StrCat(in_time ? "" : "not in time: ", "the replica of ", partition,
+                         " that has counted has not confirmed it; the count may still take effect",
+                         last_failure_.empty() ? "" : StrCat(" (", last_failure_, ")"))};
   }
   // Replicas that have not answered yet may have it as well.
   const size_t may_confirm = in_time ? tally.waiting : 0;

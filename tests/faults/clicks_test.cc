@@ -126,5 +126,32 @@ TEST_CASE("no click that was answered is lost while nodes are killed", "[quick][
   CHECK(weight <= clickers.counted() + clickers.unknown());
 }
 
+TEST_CASE("clicks go on once a node that hangs is taken for dead, not at their timeout",
+          "[quick][pause]") {
+  FaultClusterOptions options;
+  options.request_timeout = 4 * kPatience;
+  FaultCluster cluster(options);
+  cluster.StartAll();
+  Clickers clickers(&cluster);
+  for (size_t node = 0; node < cluster.size(); ++node) {  // one of them is the owner that adds
+    clickers.Avoid(node);
+    cluster.Pause(node);
+    REQUIRE(cluster.AwaitState((node + 1) % cluster.size(), node, "down"));
+    const auto found = std::chrono::steady_clock::now();
+    clickers.AwaitMore(200);
+    CHECK(std::chrono::steady_clock::now() - found < kPatience / 2);
+    cluster.Kill(node);
+    cluster.Start(node);
+    REQUIRE(cluster.AwaitReady(node));
+    for (size_t asked = 0; asked < cluster.size(); ++asked) {
+      REQUIRE(cluster.AwaitState(asked, node, "up"));
+    }
+  }
+  clickers.Stop();
+  const uint64_t weight = Weight(cluster);
+  CHECK(weight >= clickers.counted());
+  CHECK(weight <= clickers.counted() + clickers.unknown());
+}
+
 }  // namespace
 }  // namespace trifecta::faults

@@ -214,22 +214,34 @@ TEST_CASE("An increment that fails tells whether it was counted, where that is k
   CHECK((cluster.Held(owner, "trial").weight == 0) == known);
 }
 
+// The runner gives vital calls up: tests/faults/clicks_test.cc.
 TEST_CASE("An increment does not wait for an owner that is dead by now") {
   MiniCluster cluster;
+  Counters counters(&cluster);
+  counters.Increment("trial", 5);
   const NodeNumber owner =
       cluster.ViewOf(1)->partition(cluster.ViewOf(1)->PartitionOfWord("trial")).owners.front();
-  const NodeNumber coordinator = owner == 1 ? 2 : 1;
-  const WordIncrement increment{"trial", 1, {}};
-  IncrementOperation adding({&increment, 1}, false, cluster.now() + 10'000);
-  cluster.Start(&adding, coordinator);
-  replication::Actions actions;
-  adding.OnView(cluster.ViewOf(coordinator), cluster.now(), &actions);
-  CHECK_FALSE(adding.answered());
-  cluster.node(owner).live = false;
-  adding.OnView(cluster.ViewOf(coordinator), cluster.now(), &actions);
-  CHECK(adding.answered());
-  CHECK(adding.status().code() == StatusCode::kUnavailable);
-  cluster.Forget(&adding);
+  // It hangs when it is to add, or to store the sum.
+  const int hangs_at = GENERATE(1, 2);
+  const Fate fate = GENERATE(Fate::kFail, Fate::kLoseRequest);
+  int vital = 0;
+  cluster.fate_of = [&](const MiniCluster::Flight& flight) {
+    if (!flight.call.vital) return Fate::kDeliver;
+    CHECK(flight.call.to == owner);
+    return ++vital == hangs_at ? fate : Fate::kDeliver;
+  };
+  const Millis began = cluster.now();
+  const WordIncrement one{"trial", 1, {}};
+  std::vector<Lookup> after;
+  const Status status = counters.Try({&one, 1}, &after, owner == 1 ? 2 : 1);
+  CHECK(status.code() == StatusCode::kUnavailable);
+  CHECK_FALSE(status.nothing_done());
+  CHECK((cluster.now() == began) == (fate == Fate::kFail));
+  // Not "only 2 of 3 replicas confirmed it, 2 are required".
+  INFO(status.message());
+  CHECK(status.message().find(hangs_at == 1
+                                  ? "may have been counted"
+                                  : "that has counted has not confirmed it") != std::string::npos);
 }
 
 TEST_CASE("Full disks are named as the reason only where no owner has counted") {
