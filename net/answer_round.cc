@@ -20,7 +20,7 @@ AnswerRound::AnswerRound() {
 AnswerRound::~AnswerRound() {
   current = nullptr;  // requests that are refused at once are of no round
   Flush();
-  int misses = 0;
+  int misses = 0, waits = 0;
   size_t served = 0;  // the clients before this one are no longer the round's
   const auto serve_up_to = [&](size_t end) {
     while (served < end) answered_[served++](Step::kServe);
@@ -33,6 +33,7 @@ AnswerRound::~AnswerRound() {
       serve_up_to(i);  // which gives this client the time to send
       received = client(Step::kReceive);
     }
+    if (!received && misses == 0 && waits++ < kWaitsMax) received = client(Step::kAwait);
     if (received) continue;
     client(Step::kLeave);
     served = i + 1;

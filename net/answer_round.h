@@ -12,6 +12,7 @@
 //   for (...) answer(...);  // net/http/http.h, LateAnswer
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <vector>
@@ -24,6 +25,7 @@ class AnswerRound {
   enum class Step {
     kSend,     // the answer. False: it has not gone out whole, and the round is rid of the client
     kReceive,  // the next request. False: nothing has come; the client is still the round's
+    kAwait,    // as kReceive, but a client that keeps asking has kPatience to send it
     kServe,    // what was received; the round is rid of the client
     kLeave,    // the event loop waits for the next request; the round is rid of the client
   };
@@ -35,6 +37,11 @@ class AnswerRound {
   // Where so many have sent nothing, the clients are far away or have nothing to ask: the others
   // are not looked at.
   static constexpr int kMissesMax = 3;
+  // A round often catches up with clients that are about to send, and the event loop takes three
+  // times as long for a request: waiting gives 5% more increments. The next requests of the other
+  // clients wait as long: 1 ms in all at most, and no more once a client has not come.
+  static constexpr std::chrono::microseconds kPatience{250};
+  static constexpr int kWaitsMax = 4;
 
   AnswerRound();
   // Sends what is left, and serves what the clients ask next.

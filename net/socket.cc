@@ -101,9 +101,11 @@ Socket::Transfer Socket::Send(std::string_view bytes) { return ToTransfer(TrySen
 
 bool Socket::Wait(Direction direction, std::chrono::steady_clock::duration patience) {
   pollfd waited{fd_, static_cast<short>(direction == Direction::kIn ? POLLIN : POLLOUT), 0};
-  const auto milliseconds = std::chrono::ceil<std::chrono::milliseconds>(patience).count();
-  const auto timeout = static_cast<int>(std::clamp<int64_t>(milliseconds, 0, 1'000'000));
-  return Uninterrupted([&] { return poll(&waited, 1, timeout); }) > 0;
+  constexpr int64_t kSecond = 1'000'000'000;
+  const auto nanoseconds =
+      std::clamp<int64_t>(std::chrono::nanoseconds(patience).count(), 0, 1'000 * kSecond);
+  const timespec timeout{nanoseconds / kSecond, nanoseconds % kSecond};
+  return Uninterrupted([&] { return ppoll(&waited, 1, &timeout, nullptr); }) > 0;
 }
 
 bool Socket::OtherEndHasClosed() const {

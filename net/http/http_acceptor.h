@@ -130,6 +130,7 @@ class HttpAcceptor {
   bool Send(ServerConnection* connection, std::string bytes);
   void FinishAnswer(ServerConnection* connection);
   void PrepareForRequest(ServerConnection* connection);
+  bool Await(ServerConnection* connection, Clock::duration patience);
   bool TakeStep(ServerConnection* connection, AnswerRound::Step step);
   void Linger(ServerConnection* connection);
   void ParkForInput(ServerConnection* connection);

@@ -12,6 +12,9 @@ namespace {
 constexpr size_t kPieceBytes = 2048;
 // The next answer finds the buffer of one up to this size: ten words or one write take some 400.
 constexpr size_t kKeptAnswerBytes = 2048;
+// Requests that follow each other within this time are a program's, which will send another: a
+// write takes 1 to 4 ms.
+constexpr std::chrono::milliseconds kKeepsAsking{10};
 
 }  // namespace
 
@@ -31,10 +34,14 @@ void HttpAcceptor::AnswerAndWait(ServerConnection* connection, std::string bytes
   connection->after = After::kKeep;
   if (!Send(connection, std::move(bytes))) return;
   PrepareForRequest(connection);
-  const bool received = connection->input.empty() &&
-                        connection->socket.Wait(Socket::Direction::kIn, patience) &&
-                        TakeStep(connection, AnswerRound::Step::kReceive);
+  const bool received = connection->input.empty() && Await(connection, patience);
   TakeStep(connection, received ? AnswerRound::Step::kServe : AnswerRound::Step::kLeave);
+}
+
+// As AnswerRound::Step::kReceive, once there is something to receive or `patience` has passed.
+bool HttpAcceptor::Await(ServerConnection* connection, Clock::duration patience) {
+  return connection->socket.Wait(Socket::Direction::kIn, patience) &&
+         TakeStep(connection, AnswerRound::Step::kReceive);
 }
 
 // False: the connection is closed, or the loop has it and sends the rest.
@@ -98,6 +105,9 @@ bool HttpAcceptor::TakeStep(ServerConnection* connection, AnswerRound::Step step
       if (!Send(connection, std::exchange(connection->output, {}))) return false;
       PrepareForRequest(connection);
       return true;
+    case AnswerRound::Step::kAwait:
+      return connection->request.since_last < kKeepsAsking &&
+             Await(connection, AnswerRound::kPatience);
     case AnswerRound::Step::kReceive: {
       char bytes[kPieceBytes];
       const Socket::Transfer transfer = connection->socket.Receive(bytes);

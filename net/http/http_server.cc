@@ -320,9 +320,8 @@ void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection, b
   CallHandler(connection, &body, &response);
   connection->request.held = std::move(response.held);
   if (!response.later) {
-    const Clock::time_point began = connection->request.began;
-    const bool stays = may_wait && lane == peer_.get() &&
-                       began - std::exchange(connection->last_began, began) < options_.peer_stay;
+    const bool stays =
+        may_wait && lane == peer_.get() && connection->request.since_last < options_.peer_stay;
     return Finish(connection, !body.complete(), std::move(response), stays);
   }
   if (WaitForAnswer(connection, response.later, may_wait)) return;

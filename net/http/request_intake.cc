@@ -141,7 +141,7 @@ Verdict RequestIntake::TakeHead(ServerConnection* connection, Clock::time_point 
   }
   if (!request.begun) {
     request.begun = true;
-    request.began = now;
+    request.since_last = now - std::exchange(request.began, now);
     connection->input_deadline = request.began + options_.head_timeout;
   }
   if (std::string_view(input) == "\r")

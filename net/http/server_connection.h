@@ -36,6 +36,8 @@ struct PendingRequest {
   BodyDecoder decoder;
   std::string body;  // what was decoded so far
   std::chrono::steady_clock::time_point began;
+  // From the beginning of the connection's request before to that; Clear keeps both.
+  std::chrono::steady_clock::duration since_last{};
   std::chrono::steady_clock::time_point arrived;  // once it is there as far as it is buffered
   std::chrono::steady_clock::time_point deadline;
   RequestTrace trace;  // without an id: a request of another node, or none that could be read
@@ -100,7 +102,6 @@ struct ServerConnection final : ClientLink {
   const StallWatch* stalls = nullptr;  // of the loop
   bool watched = false;                // epoll knows it
   TimePoint input_deadline{};          // for the rest of the handshake or request that has begun
-  TimePoint last_began{};              // the request before, where a worker may stay for the next
   // It is not through the TLS handshake that it has begun. The loop may read this at any time.
   std::atomic<bool> handshaking = false;
   bool deferred = false;  // it may not begin one yet: the next sweep looks again
