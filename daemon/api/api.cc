@@ -248,6 +248,19 @@ net::Response WriteProblem(const Status& status, bool adds_up, std::string_view 
   }
 }
 
+std::optional<std::string_view> SmallBodyOf(const net::Request& request, std::string* room,
+                                            net::Response* response) {
+  const Result<BodyCoding> coding = BodyCodingOf(request);
+  if (!coding.ok()) {
+    *response = net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
+    return std::nullopt;
+  }
+  const Result<std::string_view> body = ReadSmallBody(request, *coding, room);
+  if (body.ok()) return *body;
+  *response = BodyProblem(body.status());
+  return std::nullopt;
+}
+
 net::Response BodyProblem(const Status& status, std::string_view members, bool counted) {
   const std::string extra = counted ? WithOutcomeUnknown(members) : std::string(members);
   const net::Retry retry = counted ? net::Retry::kNever : net::Retry::kByStatus;

@@ -71,18 +71,8 @@ Result<ChangeRequest> ParseChange(std::string_view body, std::string_view named)
 
 // Nothing where `response` says what is wrong.
 std::optional<std::string> ReadChangeBody(const Request& request, Response* response) {
-  const Result<BodyCoding> coding = BodyCodingOf(request);
-  if (!coding.ok()) {
-    *response = net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
-    return std::nullopt;
-  }
   std::string room;
-  const Result<std::string_view> body = ReadSmallBody(request, *coding, &room);
-  if (!body.ok()) {
-    *response = BodyProblem(body.status());
-    return std::nullopt;
-  }
-  return std::string(*body);
+  return std::optional<std::string>(SmallBodyOf(request, &room, response));
 }
 
 std::optional<ChangeRequest> ReadChange(const Request& request, std::string_view named,

@@ -137,17 +137,9 @@ void ForWord(WordHandler handler, const ApiContext& context, const Request& requ
 // elsewhere, the body may leave it out, or be empty. Nothing: `response` says what is wrong.
 std::optional<WordObject> ReadWordObject(const Request& request, std::string_view known,
                                          Response* response) {
-  const Result<BodyCoding> coding = BodyCodingOf(request);
-  if (!coding.ok()) {
-    *response = net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
-    return std::nullopt;
-  }
   std::string room;
-  const Result<std::string_view> body = ReadSmallBody(request, *coding, &room);
-  if (!body.ok()) {
-    *response = BodyProblem(body.status());
-    return std::nullopt;
-  }
+  const std::optional<std::string_view> body = SmallBodyOf(request, &room, response);
+  if (!body) return std::nullopt;
   if (!known.empty() && body->empty()) return WordObject{std::string(known), {}, {}};
   Result<WordObject> given = net::ParseWordObject(*body, known);
   if (given.ok()) return std::move(*given);

@@ -101,8 +101,13 @@ void IncrementOperation::Send(std::span<const uint32_t> words,
       const auto id = static_cast<uint32_t>(calls_.size());
       calls_.push_back({node, std::move(request.words), passed_by, now});
       ++under_way_;
-      actions->calls.push_back(
-          {id, node, ItemClass::kWrite, Encode(message), deadline_, true, true});
+      actions->calls.push_back({.id = id,
+                                .to = node,
+                                .item_class = ItemClass::kWrite,
+                                .request = Encode(message),
+                                .deadline = deadline_,
+                                .once = true,
+                                .vital = true});
     }
   }
 }

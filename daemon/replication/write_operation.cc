@@ -153,8 +153,12 @@ void WriteOperation::SendCall(Sent call, std::string request, Actions* actions) 
   const NodeNumber to = call.to;
   calls_.push_back(std::move(call));
   ++under_way_;
-  actions->calls.push_back({static_cast<uint32_t>(calls_.size()), to, ItemClass::kWrite,
-                            std::move(request), deadline_, false, LifetimeAt(to) != 0});
+  actions->calls.push_back({.id = static_cast<uint32_t>(calls_.size()),
+                            .to = to,
+                            .item_class = ItemClass::kWrite,
+                            .request = std::move(request),
+                            .deadline = deadline_,
+                            .vital = LifetimeAt(to) != 0});
 }
 
 // Replies -----------------------------------------------------------------------------------------

@@ -20,8 +20,7 @@ struct Script {
 };
 
 // The steps of a round, in their order: "s0" sent, "r0" received, "?0" nothing there, "w0" waited
-// for, "!0" served,
-// "-0" left to the event loop.
+// for, "!0" served, "-0" left to the event loop.
 std::string StepsOf(Script script) {
   std::string steps;
   {
