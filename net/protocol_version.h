@@ -1,5 +1,5 @@
 // The version of what nodes say to each other, the ring document included: one number for all of
-// it (net/PROTOCOL.md, "Versions").
+// it (docs/internals/wire-protocol.md, "Versions").
 //
 // A node speaks its own version and the one before. A cluster speaks the version that its ring
 // document names, which goes up once all members can speak a higher one. So nodes are upgraded one

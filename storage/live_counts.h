@@ -2,9 +2,9 @@
 // words.
 //
 // Counting takes a few microseconds, however many words there are: base files have ranks
-// (storage/FORMAT.md, "Ranks"), memtables sums of what they change (storage/memtable/memtable.h).
-// Where the count is 0 a search need not read anything, whether the words are deleted in the files
-// or by memtables full of tombstones over files full of live words.
+// (docs/internals/disk-format.md, "Ranks"), memtables sums of what they change
+// (storage/memtable/memtable.h). Where the count is 0 a search need not read anything, whether the
+// words are deleted in the files or by memtables full of tombstones over files full of live words.
 //
 // While others write, each word counts as it was at some moment of the call. So a word that is live
 // all the time is never passed by.

@@ -9,7 +9,7 @@
 // How: a log for the node (storage/log/log.h), a memtable for what is newer than the base
 // (storage/memtable/memtable.h), and immutable, memory-mapped base files, one a tablet: a range of
 // neighbouring words (storage/tablet/base_file.h). A checkpoint merges the memtable into new base
-// files and publishes them by a new manifest. Bytes on disk: storage/FORMAT.md.
+// files and publishes them by a new manifest. Bytes on disk: docs/internals/disk-format.md.
 //
 // Partitions, the unit of placement, are ranges of neighbouring words and may be many and tiny;
 // tablets, the unit of files, are cut by size alone. A partition needs no file of its own: it is a

@@ -1,5 +1,6 @@
-// The first and the last line of a backup, as storage/FORMAT.md has them: what it is of, and what
-// says that it is whole. Between them stands a word, a tab and its weight on each line.
+// The first and the last line of a backup, as docs/internals/disk-format.md has them: what it is
+// of, and what says that it is whole. Between them stands a word, a tab and its weight on each
+// line.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-// Writes a backup (storage/FORMAT.md): text, compressed by zstd.
+// Writes a backup (docs/internals/disk-format.md): text, compressed by zstd.
 #pragma once
 
 #include <atomic>

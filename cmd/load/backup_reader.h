@@ -1,5 +1,5 @@
-// The words of a backup (storage/FORMAT.md), checked as they are read. Only the end of the backup
-// says that it is whole, so who must know that first reads it twice.
+// The words of a backup (docs/internals/disk-format.md), checked as they are read. Only the end of
+// the backup says that it is whole, so who must know that first reads it twice.
 #pragma once
 
 #include <cstdint>

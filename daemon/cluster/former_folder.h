@@ -6,8 +6,8 @@
 //   FormerWords  gives the cluster the words of `former` (daemon/cluster/former_words.h)
 //   Remove       they are there: `former` goes
 //
-// Each step can be cut short at any point; the next start finishes it. Bytes: storage/FORMAT.md,
-// "A node that gave way".
+// Each step can be cut short at any point; the next start finishes it. Bytes:
+// docs/internals/disk-format.md, "A node that gave way".
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
-// The hints for one node, on disk: segments of the log's format (storage/FORMAT.md, "Hints"), of
-// which the oldest is read and the newest is written.
+// The hints for one node, on disk: segments of the log's format (docs/internals/disk-format.md,
+// "Hints"), of which the oldest is read and the newest is written.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,5 @@
 // The fields that requests and replies of replicas are made of: for the files that encode and
-// decode them alone. Bytes: net/PROTOCOL.md, "Replicas".
+// decode them alone. Bytes: docs/internals/wire-protocol.md, "Replicas".
 #pragma once
 
 #include <cstring>

@@ -1,6 +1,6 @@
 // What coordinators ask of replicas, and what those answer; the bytes are described in
-// net/PROTOCOL.md, "Replicas". One request and one reply is one item of the transport
-// (net/peer/peer_transport.h), kind kReplica.
+// docs/internals/wire-protocol.md, "Replicas". One request and one reply is one item of the
+// transport (net/peer/peer_transport.h), kind kReplica.
 //
 // Every request about words carries a fence for each partition it concerns: the epoch at which the
 // partition last changed, as the coordinator's ring document has it. A replica serves it only if

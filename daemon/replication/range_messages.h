@@ -1,5 +1,5 @@
 // Request kind kRanges: the digests of parts of one partition, by which two replicas find out where
-// in it they differ. Bytes: net/PROTOCOL.md, "Anti-entropy".
+// in it they differ. Bytes: docs/internals/wire-protocol.md, "Anti-entropy".
 #pragma once
 
 #include <cstddef>

@@ -14,7 +14,8 @@
 // once a second, and as a node stops. That the cluster goes on without this node is written at
 // once.
 //
-// The file `marks` is described in net/PROTOCOL.md, "Topology". Pure; one caller at a time.
+// The file `marks` is described in docs/internals/wire-protocol.md, "Topology". Pure; one caller at
+// a time.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // What nodes say to each other about which cluster they belong to and how far a change of members
-// has come; the bytes are described in net/PROTOCOL.md, "Topology". One-way messages
-// (net::ItemKind::kTopology): each may be lost, and is sent again by the node that waits for its
-// effect.
+// has come; the bytes are described in docs/internals/wire-protocol.md, "Topology". One-way
+// messages (net::ItemKind::kTopology): each may be lost, and is sent again by the node that waits
+// for its effect.
 #pragma once
 
 #include <cstddef>

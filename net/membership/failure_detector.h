@@ -9,7 +9,8 @@
 // net/membership/suspicion.h (how long a suspect may refute), net/membership/broadcast_queue.h
 // (news to pass on), net/membership/member_view.h (these three, and this node's own record),
 // net/membership/prober.h (who answers), net/membership/table_sync.h (whole tables), and this
-// class, which hands messages and time to them. What it sends is in net/PROTOCOL.md.
+// class, which hands messages and time to them. What it sends is in
+// docs/internals/wire-protocol.md.
 //
 // Pure: it has no clock, socket, disk or thread. One thread calls it, carries out what is in the
 // outbox after each call, and calls Tick when next_due() comes. Times are of a monotonic clock in

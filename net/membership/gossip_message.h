@@ -1,4 +1,4 @@
-// The messages of membership, and their bytes (net/PROTOCOL.md, "Membership").
+// The messages of membership, and their bytes (docs/internals/wire-protocol.md, "Membership").
 //
 // Each begins with the sender's own record, so every contact tells who is there, and each may carry
 // records about other nodes. Fields and records may be longer than this program knows: later

@@ -1,5 +1,6 @@
 // The envelope of what nodes send each other: several items for one node in one request, and their
-// answers. Byte for byte in net/PROTOCOL.md, "Transport". Pure: bytes in, values out.
+// answers. Byte for byte in docs/internals/wire-protocol.md, "Transport". Pure: bytes in, values
+// out.
 #pragma once
 
 #include <chrono>

@@ -8,7 +8,7 @@
 // of five, and asked all partitions for what one letter begins.
 //
 // A document is a value: it is never changed after it was agreed, only followed by the next one
-// (net/ring/ring_change.h makes those). Its bytes are described in net/PROTOCOL.md.
+// (net/ring/ring_change.h makes those). Its bytes are described in docs/internals/wire-protocol.md.
 #pragma once
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-// The ring document's bytes, as net/PROTOCOL.md has them.
+// The ring document's bytes, as docs/internals/wire-protocol.md has them.
 #include <algorithm>
 #include <limits>
 #include <span>

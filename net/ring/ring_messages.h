@@ -1,5 +1,5 @@
 // The messages by which members agree on the ring document (net/ring/ring_register.h), and what
-// each of them keeps on disk for it. The bytes are described in net/PROTOCOL.md.
+// each of them keeps on disk for it. The bytes are described in docs/internals/wire-protocol.md.
 #pragma once
 
 #include <compare>

@@ -1,5 +1,5 @@
 // The hash by which nodes choose alike without talking: part of the protocol, so it never changes
-// (net/PROTOCOL.md).
+// (docs/internals/wire-protocol.md).
 #pragma once
 
 #include <cstdint>

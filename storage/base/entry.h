@@ -48,7 +48,7 @@ struct Version {
 };
 
 // Bits of an entry's flags byte, in memory, in the log and in base files. DO NOT CHANGE: they are
-// on disk (storage/FORMAT.md). Bits not named are zero; a reader refuses others.
+// on disk (docs/internals/disk-format.md). Bits not named are zero; a reader refuses others.
 enum EntryFlags : uint8_t {
   kTombstone = 1,         // the word was deleted
   kHasValue = 2,          // reserved: never written, and the log's reader refuses it

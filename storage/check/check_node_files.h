@@ -1,6 +1,6 @@
 // The offline check of what a node keeps beside its store: the files `node` and `clock`, and those
-// of its part in a cluster, `incarnation`, `ring` and `marks` (net/PROTOCOL.md). The daemon writes
-// them.
+// of its part in a cluster, `incarnation`, `ring` and `marks` (docs/internals/wire-protocol.md).
+// The daemon writes them.
 #pragma once
 
 #include <string_view>

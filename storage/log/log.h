@@ -3,7 +3,7 @@
 // A node has one log, not one for each tablet, because only writes to one file can share an
 // fdatasync. The log is a sequence of segments (storage/log/log_segment.h), each a header and
 // frames. A frame holds the entries of all writers that shared one sync. Its sequence numbers it:
-// 1, 2, 3 and so on, without gaps. Bytes and recovery: storage/FORMAT.md, "Log".
+// 1, 2, 3 and so on, without gaps. Bytes and recovery: docs/internals/disk-format.md, "Log".
 //
 // The caller decides which writers share a frame (storage/log/commit_queue.h). At most one frame is
 // unsynced at any time: that is how a start tells a torn frame from damage.

@@ -1,5 +1,6 @@
 // The bytes of the log: segment headers, frames and records, encoded and decoded.
-// storage/FORMAT.md, "Log", has the layout; numbers here are on disk: DO NOT CHANGE. No I/O.
+// docs/internals/disk-format.md, "Log", has the layout; numbers here are on disk: DO NOT CHANGE. No
+// I/O.
 //
 // Another layout needs another kLogFormatVersion. log_reader.cc and daemon/repair/hint_queue.cc,
 // whose files are segments too, decide which versions are read. A start goes on writing to the

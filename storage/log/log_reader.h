@@ -1,10 +1,10 @@
 // The one reader of the log, for a start (storage/log/log_recovery.h) and for `trifecta check`.
 //
-// The rule that tells the end of the log from damage (storage/FORMAT.md, "Recovery"): frames are
-// numbered without gaps, and a frame is written only when the one before it is durable. So a place
-// that holds no valid frame is the end of the log if no valid frame comes after it: what stands
-// there was never acknowledged. If one does come after it, an acknowledged frame is damaged or
-// missing.
+// The rule that tells the end of the log from damage (docs/internals/disk-format.md, "Recovery"):
+// frames are numbered without gaps, and a frame is written only when the one before it is durable.
+// So a place that holds no valid frame is the end of the log if no valid frame comes after it: what
+// stands there was never acknowledged. If one does come after it, an acknowledged frame is damaged
+// or missing.
 #pragma once
 
 #include <cstdint>

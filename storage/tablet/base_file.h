@@ -1,5 +1,5 @@
 // An immutable file of entries in order, mapped read-only: what a tablet's words are kept in.
-// storage/FORMAT.md, "Base file"; made by BuildBaseFile.
+// docs/internals/disk-format.md, "Base file"; made by BuildBaseFile.
 //
 // A bucketed double array: the trie (storage/tablet/double_array.h) leads along the word to a
 // bucket of up to 32 front-coded entries, which is walked by comparing shared lengths, mostly

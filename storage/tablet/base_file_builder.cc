@@ -250,7 +250,7 @@ void Builder::PutVersions(size_t begin, size_t end, VersionMode mode) {
   }
 }
 
-// The block of weights of a bucket: storage/FORMAT.md, "Weights".
+// The block of weights of a bucket: docs/internals/disk-format.md, "Weights".
 void Builder::PutWeights(size_t begin, size_t end) {
   // 1. What does not fit its four bits, and whether that is needed at all.
   const std::span<const Entry> entries = entries_.subspan(begin, end - begin);

@@ -1,4 +1,4 @@
-// Makes a base file from entries in order: storage/FORMAT.md, "Base file".
+// Makes a base file from entries in order: docs/internals/disk-format.md, "Base file".
 //
 // The words are cut into buckets along the trie, as a burst trie does (Heinz, Zobel, Williams,
 // 2002; Askitis, Sinha: HAT-trie, 2007): a subtree of at most 24 words is a bucket, and

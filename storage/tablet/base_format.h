@@ -1,5 +1,5 @@
-// Constants of the base file, shared by its writer and its reader: storage/FORMAT.md, "Base file".
-// DO NOT CHANGE: files with them exist.
+// Constants of the base file, shared by its writer and its reader: docs/internals/disk-format.md,
+// "Base file". DO NOT CHANGE: files with them exist.
 #pragma once
 
 #include <cstddef>

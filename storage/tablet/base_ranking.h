@@ -1,5 +1,6 @@
-// What a base file says of its best words: storage/FORMAT.md, "Tops" and "Best words". The order of
-// a search is RankedWalk's (storage/ranked_walk.h); here is only what it reads on the way.
+// What a base file says of its best words: docs/internals/disk-format.md, "Tops" and "Best words".
+// The order of a search is RankedWalk's (storage/ranked_walk.h); here is only what it reads on the
+// way.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,6 @@
-// The weights of a bucket's entries: storage/FORMAT.md, "Weights". Counts are mostly small, so each
-// has four bits and goes on elsewhere where that is not enough: 0.6 bytes a word for how often
-// phrases occur in texts.
+// The weights of a bucket's entries: docs/internals/disk-format.md, "Weights". Counts are mostly
+// small, so each has four bits and goes on elsewhere where that is not enough: 0.6 bytes a word for
+// how often phrases occur in texts.
 #pragma once
 
 #include <bit>

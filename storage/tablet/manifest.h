@@ -4,7 +4,8 @@
 // Each manifest is a new file, manifest-<generation>, written whole, checksummed and synced, and
 // never touched again; the highest valid one counts. So a crash leaves either the old one alone, or
 // the old one beside a torn new one, or both whole: no rename and no append whose order a file
-// system could change. One of 1,000 tablets is some 40 KB. Bytes: storage/FORMAT.md, "Manifest".
+// system could change. One of 1,000 tablets is some 40 KB. Bytes: docs/internals/disk-format.md,
+// "Manifest".
 //
 // The order that keeps every crash recoverable:
 //   base files written and synced, folder synced; WriteManifest; RemoveOldManifests; and only then
@@ -48,8 +49,8 @@ struct Manifest {
 };
 
 // The bytes of a manifest file, and back. DecodeManifest gives kDataDamaged with the offset for
-// bytes that fail their checksum or break a rule of storage/FORMAT.md, or a format version that is
-// not known.
+// bytes that fail their checksum or break a rule of docs/internals/disk-format.md, or a format
+// version that is not known.
 std::string EncodeManifest(const Manifest& manifest);
 Result<Manifest> DecodeManifest(std::string_view bytes);
 

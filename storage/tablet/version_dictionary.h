@@ -1,5 +1,5 @@
 // The versions that occur often in a base file: entries name them by a code of one to three bytes
-// where they would take seven or so themselves. storage/FORMAT.md, "Versions".
+// where they would take seven or so themselves. docs/internals/disk-format.md, "Versions".
 #pragma once
 
 #include <cstddef>

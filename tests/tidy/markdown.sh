@@ -8,8 +8,8 @@ found=0
 quote='`'
 part='[A-Za-z0-9_.-]+'
 ending='(h|cc|md|py|sh|js|mjs|css|html|inc)'
-mapfile -t documents < <(find storage net daemon cmd tests findings ./*.md -name '*.md')
-files=$(find storage net daemon cmd tests man findings -type f; ls)
+mapfile -t documents < <(find storage net daemon cmd tests docs ./*.md -name '*.md')
+files=$(find storage net daemon cmd tests man docs -type f; ls)
 for document in "${documents[@]}"; do
   if ! head -1 "$document" | grep -qE '^# [^ ]'; then
     echo "$document does not begin with '# ' and a name"

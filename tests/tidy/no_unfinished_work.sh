@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 marks='TO''DO|FIX''ME|X''XX|HA''CK'
-lines=$(grep -rnwE --exclude-dir=build --exclude-dir=.git "$marks" storage net daemon cmd tests man \
+lines=$(grep -rnwE --exclude-dir=build --exclude-dir=.git "$marks" storage net daemon cmd tests man docs \
   dev CMakeLists.txt ./*.md || true)
 [[ -z $lines ]] && exit 0
 echo "$lines"

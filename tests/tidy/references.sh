@@ -8,17 +8,17 @@ while IFS=: read -r file name; do
   echo "$file names $name, which is not there"
   found=1
 done < <(grep -roE --include='*.h' --include='*.cc' --include='*.md' --include='*.sh' \
-  '\b((storage|net|daemon|cmd|tests|man)/[A-Za-z0-9_/-]+(\.[a-z0-9]+)+|[A-Za-z]+\.md)\b' \
-  storage net daemon cmd tests man ./*.md | sort -u)
+  '\b((storage|net|daemon|cmd|tests|man|docs)/[A-Za-z0-9_/-]+(\.[a-z0-9]+)+|[A-Z]+\.md)\b' \
+  storage net daemon cmd tests man docs ./*.md | sort -u)
 
 # kName and Class::Member, each part by itself.
 names_in() { grep -howE '(k[A-Z]|[A-Z]\w*::)\w+' | tr -s ':' '\n' | sort -u; }
 mapfile -t sources < <(find storage net daemon cmd tests -name '*.h' -o -name '*.cc')
-mapfile -t documents < <(find storage net daemon cmd tests ./*.md -name '*.md')
+mapfile -t documents < <(find storage net daemon cmd tests docs ./*.md -name '*.md')
 known=$(sed 's|//.*||' "${sources[@]}" | grep -owE '\w+' | sort -u)
 while read -r name; do
   echo "$name is named, but not there:"
-  grep -rnw --include='*.h' --include='*.cc' --include='*.md' "$name" storage net daemon cmd tests ./*.md
+  grep -rnw --include='*.h' --include='*.cc' --include='*.md' "$name" storage net daemon cmd tests docs ./*.md
   found=1
 done < <({ grep -hoE '//.*' "${sources[@]}"; cat "${documents[@]}"; } | names_in |
   comm -13 <(echo "$known") -)

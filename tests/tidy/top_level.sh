@@ -2,7 +2,7 @@
 # The top level holds what a newcomer has to see, and nothing else.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-belongs=' CMakeLists.txt CMakePresets.json CHANGELOG.md DESIGN.md LICENSE README.md dev
+belongs=' CMakeLists.txt CMakePresets.json CHANGELOG.md DESIGN.md LICENSE README.md dev docs
  cmd daemon findings man net storage tests .ci .gitignore .clang-format .clang-tidy '
 found=0
 while read -r entry; do

@@ -138,7 +138,7 @@ TEST_CASE("Outcomes keep what they say of the version before and the newest") {
   CHECK(reply.outcomes[3].newest == kSampleVersion);
 }
 
-TEST_CASE("The bytes are those of the examples in net/PROTOCOL.md") {
+TEST_CASE("The bytes are those of the examples in docs/internals/wire-protocol.md") {
   WriteRequest write{{{253, 300}}, 0, {}};
   write.entries = {{"trial", kSampleVersion, false}, {"tribe", kSampleVersion, true}};
   CHECK(Encode(write) == FromHex("01 01 01 fd01 ac02 00 00 02 2a 00000068e5cf8b01 0100 747269616c"

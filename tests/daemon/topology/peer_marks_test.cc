@@ -72,7 +72,7 @@ TEST_CASE("marks read back as they were written, and anything else is damage") {
   CHECK(read == PeerMarks());
 }
 
-TEST_CASE("the bytes of marks are those that net/PROTOCOL.md shows") {
+TEST_CASE("the bytes of marks are those that docs/internals/wire-protocol.md shows") {
   CHECK(Sample().Encode().substr(0, 40) == "\x01\xac\x02\x09\x02" +
                                                std::string(SampleId(1).bytes()) + "\x07" +
                                                std::string(SampleId(2).bytes()) + "\xf0\xa2");

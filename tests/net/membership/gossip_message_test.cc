@@ -57,7 +57,7 @@ TEST_CASE("every kind of message is read as it was written") {
   }
 }
 
-TEST_CASE("the bytes are those of the example in net/PROTOCOL.md") {
+TEST_CASE("the bytes are those of the example in docs/internals/wire-protocol.md") {
   GossipMessage message = GossipOf(GossipKind::kPing, 300);
   message.cluster = IdOf(0xffff);
   message.to = IdOf(2);

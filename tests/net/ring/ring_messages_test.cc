@@ -84,7 +84,7 @@ TEST_CASE("every kind of message reads back as it was written") {
   }
 }
 
-TEST_CASE("the bytes of a message are those that net/PROTOCOL.md shows") {
+TEST_CASE("the bytes of a message are those that docs/internals/wire-protocol.md shows") {
   RingMessage message = Message(RingMessageKind::kReject);
   message.epoch = 300;
   message.ballot = {3, 1};

@@ -14,7 +14,8 @@ namespace {
 using test::Below;
 using test::Twister;
 
-// A block as storage/FORMAT.md has it, "Weights", and the bytes that may be read behind it.
+// A block as docs/internals/disk-format.md has it, "Weights", and the bytes that may be read behind
+// it.
 std::string BlockOf(const std::vector<uint64_t>& weights, bool all_equal) {
   std::string block;
   if (all_equal) {
