@@ -4,8 +4,8 @@
 namespace trifecta {
 
 // The address need not be mapped. Use this and not __builtin_prefetch: GCC 12 takes a function that
-// does nothing else for one without effect, and drops its calls
-// (findings/gcc-drops-a-function-that-only-prefetches.sh).
+// does nothing else for one without effect, and drops its calls without a warning. The empty asm
+// statement prevents that.
 inline void Prefetch(const void* address) {
   __builtin_prefetch(address);
   asm volatile("");

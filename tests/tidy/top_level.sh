@@ -3,7 +3,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 belongs=' CMakeLists.txt CMakePresets.json CHANGELOG.md DESIGN.md LICENSE README.md dev docs
- cmd daemon findings man net storage tests .ci .gitignore .clang-format .clang-tidy '
+ cmd daemon man net storage tests .ci .gitignore .clang-format .clang-tidy '
 found=0
 while read -r entry; do
   [[ $belongs == *[[:space:]]"$entry"[[:space:]]* ]] && continue
