@@ -88,7 +88,8 @@ TEST_CASE("nodes are upgraded one after the other while words are written and re
     CHECK(nodes[i]->running());
     if (i == 0) {
       CHECK(GetUntil(other, "/api/v1/cluster",
-                     "different versions of Trifecta: 0.1.0 (protocol 1) on 2 nodes, 0.1.0 "
+                     "different versions of Trifecta: " TRIFECTA_VERSION
+                     " (protocol 1) on 2 nodes, " TRIFECTA_VERSION " "
                      "(protocol 2) on 1 node"));
     }
     // On another port: whoever stops next has to know it when it starts again.
@@ -126,8 +127,9 @@ TEST_CASE("a node that is too new or too old for a cluster ends with 77, and bot
   const auto second = StartRelease(node, first->address());
   const ProcessResult refused = second->Wait();
   CHECK(refused.status == 77);
-  CHECK(Has(refused.error, StrCat("this node (Trifecta 0.1.0) is ", what, " for the cluster of ",
-                                  first->address(), " (Trifecta 0.1.0): it speaks version ")));
+  CHECK(Has(refused.error,
+            StrCat("this node (Trifecta " TRIFECTA_VERSION ") is ", what, " for the cluster of ",
+                   first->address(), " (Trifecta " TRIFECTA_VERSION "): it speaks version ")));
   CHECK(Has(first->process().WaitForError(StrCat("is ", what, " for this cluster")),
             "the node at 127.0.0.1:"));
   CHECK(Has(Get(*first, "/ready"), "ready"));
