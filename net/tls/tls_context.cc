@@ -87,7 +87,12 @@ int ChooseProtocol(SSL*, const unsigned char** chosen, unsigned char* chosen_byt
 SSL_CTX* NewContext() {
   SSL_CTX* const context = SSL_CTX_new(TLS_method());
   if (context == nullptr) return nullptr;
-  SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  // The system's OpenSSL configuration may require a later version.
+  if (SSL_CTX_get_min_proto_version(context) < TLS1_2_VERSION) {
+    SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+  }
+  // An intermediate CA is a valid trust anchor: trusting its root would admit much more.
+  X509_STORE_set_flags(SSL_CTX_get_cert_store(context), X509_V_FLAG_PARTIAL_CHAIN);
   SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   SSL_CTX_set_read_ahead(context, 1);  // one system call a record instead of two
@@ -112,6 +117,11 @@ bool IsAddress(const std::string& host) {
          inet_pton(AF_INET6, host.c_str(), &address) == 1;
 }
 
+// Certificates and SNI name a host without the trailing dot of an absolute name (RFC 6066, 3).
+std::string WithoutTrailingDot(const std::string& host) {
+  return host.size() > 1 && host.ends_with('.') ? host.substr(0, host.size() - 1) : host;
+}
+
 }  // namespace
 
 void TlsContext::Free::operator()(ssl_ctx_st* context) const { SSL_CTX_free(context); }
@@ -131,13 +141,15 @@ Result<TlsContextPtr> TlsContext::ForNode(const TlsFiles& files) {
     if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1) {
       return OpenSslFault(files.certificate, "does not hold a certificate in PEM format");
     }
-    if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1) {
-      if (ERR_GET_REASON(ERR_peek_last_error()) == X509_R_KEY_VALUES_MISMATCH) {
-        ERR_clear_error();
-        return InvalidArgument(
-            StrCat(files.key, " is not the key of the certificate in ", files.certificate));
-      }
+    if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1 &&
+        ERR_GET_REASON(ERR_peek_last_error()) != X509_R_KEY_VALUES_MISMATCH) {
       return OpenSslFault(files.key, "does not hold a key in PEM format without a passphrase");
+    }
+    // A context has one slot per key type, so loading compares only keys of the certificate's type.
+    if (SSL_CTX_check_private_key(context) != 1) {
+      ERR_clear_error();
+      return InvalidArgument(
+          StrCat(files.key, " is not the key of the certificate in ", files.certificate));
     }
   }
   TRIFECTA_RETURN_IF_ERROR(made->Trust(files.ca));
@@ -229,9 +241,10 @@ std::unique_ptr<TlsSession> TlsContext::Connect(int fd, const std::string& host,
   if (IsAddress(host)) {
     X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host.c_str());
   } else {
-    SSL_set_tlsext_host_name(ssl, host.c_str());
+    const std::string name = WithoutTrailingDot(host);
+    SSL_set_tlsext_host_name(ssl, name.c_str());
     SSL_set_hostflags(ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    SSL_set1_host(ssl, host.c_str());
+    SSL_set1_host(ssl, name.c_str());
   }
   MutexLock lock(&sessions_mutex_);
   if (const auto last = sessions_.find(server); last != sessions_.end()) {
@@ -297,9 +310,10 @@ std::string TlsContext::Warning(const std::string& host, int64_t now) const {
                   "; put a new one there and reload");
   }
   if (host.empty()) return "";
+  const std::string name = WithoutTrailingDot(host);
   const bool fits = IsAddress(host)
                         ? X509_check_ip_asc(own, host.c_str(), 0) == 1
-                        : X509_check_host(own, host.data(), host.size(), 0, nullptr) == 1;
+                        : X509_check_host(own, name.data(), name.size(), 0, nullptr) == 1;
   if (fits) return "";
   return StrCat(certificate_file_, ": the certificate is for ", MachinesOf(own), ", but not for ",
                 host, ", at which others reach this node: they will refuse it");

@@ -3,6 +3,7 @@
 #include <openssl/evp.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
+#include <openssl/rsa.h>
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
 
@@ -19,8 +20,11 @@ void Require(bool done, const char* what) {
 using Key = std::shared_ptr<EVP_PKEY>;
 using Certificate = std::shared_ptr<X509>;
 
-Key NewKey() {
-  Key key(EVP_EC_gen("P-256"), &EVP_PKEY_free);
+Key NewKey(const std::string& type = "EC") {
+  EVP_PKEY* const made = type == "EC"    ? EVP_EC_gen("P-256")
+                         : type == "RSA" ? EVP_RSA_gen(2048)
+                                         : EVP_PKEY_Q_keygen(nullptr, nullptr, type.c_str());
+  Key key(made, &EVP_PKEY_free);
   Require(key != nullptr, "key");
   return key;
 }
@@ -72,20 +76,22 @@ std::string AlternativeNames(const std::vector<std::string>& machines) {
 
 }  // namespace
 
-CertificateAuthority::CertificateAuthority(const std::string& folder, const std::string& name)
+CertificateAuthority::CertificateAuthority(const std::string& folder, const std::string& name,
+                                           const CertificateAuthority* parent)
     : folder_(folder), name_(name), file_(folder + "/" + name + ".pem"), key_(NewKey()) {
   certificate_ = Draft(name, key_.get(), -1000, 1000);
   X509* const own = certificate_.get();
-  X509_set_issuer_name(own, X509_get_subject_name(own));
+  const CertificateAuthority& issuer = parent == nullptr ? *this : *parent;
+  X509_set_issuer_name(own, X509_get_subject_name(issuer.certificate_.get()));
   Extend(own, own, NID_basic_constraints, "critical,CA:TRUE");
   Extend(own, own, NID_subject_key_identifier, "hash");
-  Require(X509_sign(own, key_.get(), EVP_sha256()) > 0, "signature");
+  Require(X509_sign(own, issuer.key_.get(), EVP_sha256()) > 0, "signature");
   WritePem(file_, [&](std::FILE* file) { return PEM_write_X509(file, own); });
 }
 
 CertificateFiles CertificateAuthority::Issue(const std::string& name,
                                              const CertificateWish& wish) const {
-  const Key key = NewKey();
+  const Key key = NewKey(wish.key_type);
   const Certificate made = Draft(name, key.get(), wish.first_day, wish.last_day);
   X509_set_issuer_name(made.get(), X509_get_subject_name(certificate_.get()));
   if (!wish.machines.empty()) {

@@ -21,12 +21,15 @@ struct CertificateWish {
   int first_day = -1, last_day = 30;                               // from now on
   std::string usage = "serverAuth,clientAuth";
   std::string passphrase = "";  // of the key
+  std::string key_type = "EC";  // or "RSA", "ED25519"
 };
 
 class CertificateAuthority {
  public:
   // Writes its own certificate to FOLDER/NAME.pem.
-  CertificateAuthority(const std::string& folder, const std::string& name);
+  // With a `parent` it is an intermediate CA.
+  CertificateAuthority(const std::string& folder, const std::string& name,
+                       const CertificateAuthority* parent = nullptr);
 
   const std::string& file() const { return file_; }
   // Writes FOLDER/NAME.crt and FOLDER/NAME.key, over what was there.

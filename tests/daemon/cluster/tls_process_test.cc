@@ -1,5 +1,7 @@
 // Real nodes that talk TLS to each other and to clients.
 #include <csignal>
+#include <filesystem>
+#include <fstream>
 
 #include "net/client/http_client.h"
 #include "tests/daemon/cluster/node_process.h"
@@ -186,6 +188,49 @@ TEST_CASE("the tool says what is wrong with a certificate, and never goes on wit
   const ProcessResult no_tls = ask({"--node", "https://" + without.address()});
   CHECK(no_tls.status == 3);
   CHECK(Has(no_tls.error, "no TLS is spoken there"));
+}
+
+TEST_CASE("a key of another type is rejected at start, by --check-config and on reload") {
+  TlsCluster cluster;
+  const CertificateFiles own = cluster.ca.Issue("db1");
+  const auto node = cluster.Start(own);
+  REQUIRE(node->running());
+  std::filesystem::rename(cluster.ca.Issue("rsa", {.key_type = "RSA"}).key, own.key);
+  const std::string mismatch = own.key + " is not the key of the certificate in " + own.certificate;
+
+  node->process().Signal(SIGHUP);
+  CHECK_FALSE(node->process().WaitForError(mismatch).empty());
+  CHECK(cluster.Get(*node, "/live") == "\"OK\"");
+  CHECK(node->Stop().status == 0);
+
+  for (const char* flag : {"--check-config", "--log-level=info"}) {
+    const ProcessResult result =
+        Execute({test::DaemonProgram(), flag, "--config", "/dev/null", "--data-dir",
+                 cluster.folder.File("data"), "--listen", "127.0.0.1:0", "--tls-cert-file",
+                 own.certificate, "--tls-key-file", own.key});
+    CHECK(result.status == 78);
+    CHECK(Has(result.error, mismatch));
+  }
+}
+
+TEST_CASE("the minimum TLS version is 1.2, or higher if OpenSSL's configuration says so") {
+  TlsCluster cluster;
+  const std::string minimum = GENERATE("TLSv1", "TLSv1.3");
+  const std::string policy = cluster.folder.File("openssl.cnf");
+  std::ofstream(policy)
+      << "openssl_conf = init\n[init]\nssl_conf = ssl\n[ssl]\nsystem_default = policy\n[policy]\n"
+      << "CipherString = DEFAULT@SECLEVEL=0\nMinProtocol = " << minimum << "\n";
+  const auto node = cluster.Start(cluster.ca.Issue("db1"), "", {{"OPENSSL_CONF", policy}});
+  REQUIRE(node->running());
+  const auto serves = [&](const std::string& version) {
+    return Execute({"/usr/bin/curl", "-sS", "--cacert", cluster.ca.file(), "--ciphers",
+                    "DEFAULT@SECLEVEL=0", "--tlsv" + version, "--tls-max", version,
+                    "https://" + node->address() + "/live"})
+               .output == "\"OK\"";
+  };
+  CHECK_FALSE(serves("1.1"));
+  CHECK(serves("1.2") == (minimum == "TLSv1"));
+  CHECK(serves("1.3"));
 }
 
 }  // namespace

@@ -72,5 +72,45 @@ TEST_CASE("a warning comes before the certificate expires, or where it has anoth
   CHECK(context->Summary().starts_with("for db1, 10.0.0.1, *.example.org, until 20"));
 }
 
+TEST_CASE("a key of another type than the certificate's is not its key") {
+  const test::TempDir folder;
+  const CertificateAuthority ca(folder.path(), "ca");
+  std::vector<CertificateFiles> pairs;
+  for (const char* type : {"EC", "RSA", "ED25519"})
+    pairs.push_back(ca.Issue(type, {.key_type = type}));
+  for (const CertificateFiles& a : pairs) {
+    for (const CertificateFiles& b : pairs) {
+      CHECK(FaultOf({a.certificate, b.key, ca.file()}) ==
+            (&a == &b ? "" : b.key + " is not the key of the certificate in " + a.certificate));
+    }
+  }
+}
+
+TEST_CASE("an intermediate CA can be trusted without its root or its siblings") {
+  const test::TempDir folder;
+  const CertificateAuthority root(folder.path(), "root");
+  const CertificateAuthority ca(folder.path(), "ca", &root), sibling(folder.path(), "other", &root);
+  const TlsContextPtr node = NodeContext(ca.Issue("db1"), ca.file());
+  CHECK(node->CheckOwnCertificate(std::time(nullptr)).ok());
+  CHECK(TlsPair(node, ClientContext(ca.file())).Shake());
+  TlsPair nodes(node, node);
+  REQUIRE(nodes.Shake());
+  CHECK(nodes.server.tls()->certified());
+  for (const CertificateAuthority* other : {&root, &sibling}) {
+    const TlsContextPtr outsider = NodeContext(other->Issue("db2"), ca.file());
+    CHECK_FALSE(TlsPair(node, outsider).Shake());
+    CHECK_FALSE(TlsPair(outsider, ClientContext(ca.file())).Shake());
+  }
+}
+
+TEST_CASE("a host name with a trailing dot matches the certificate of the name without it") {
+  const test::TempDir folder;
+  const CertificateAuthority ca(folder.path(), "ca");
+  const TlsContextPtr node = NodeContext(ca.Issue("db1", {.machines = {"db1.test"}}));
+  CHECK(TlsPair(node, ClientContext(ca.file()), "db1.test.").Shake());
+  CHECK_FALSE(TlsPair(node, ClientContext(ca.file()), "db2.test.").Shake());
+  CHECK(node->Warning("db1.test.", std::time(nullptr)).empty());
+}
+
 }  // namespace
 }  // namespace trifecta::net
