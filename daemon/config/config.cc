@@ -219,7 +219,7 @@ const Key kKeys[] = {
      [](const Config& c) { return c.peer_token_file; }},
     {"tls_cert_file", kText, "FILE", "this node's certificate; with one it serves https://", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_cert_file); },
-     [](const Config& c) { return c.tls_cert_file; }},
+     [](const Config& c) { return c.tls_cert_file; }, "tls_certificate_file"},
     {"tls_key_file", kText, "FILE", "the certificate's key", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_key_file); },
      [](const Config& c) { return c.tls_key_file; }},
@@ -339,7 +339,7 @@ std::span<const Key> Keys() { return kKeys; }
 
 const Key* FindKey(std::string_view name) {
   for (const Key& key : kKeys) {
-    if (key.name == name) return &key;
+    if (key.name == name || (!name.empty() && key.alias == name)) return &key;
   }
   return nullptr;
 }
@@ -354,14 +354,14 @@ std::span<const std::string_view> KeyNames() {
   return names;
 }
 
-std::string FlagName(const Key& key) {
-  std::string flag = StrCat("--", key.name);
+std::string FlagName(std::string_view key) {
+  std::string flag = StrCat("--", key);
   std::replace(flag.begin(), flag.end(), '_', '-');
   return flag;
 }
 
-std::string EnvironmentName(const Key& key) {
-  std::string name = StrCat("TRIFECTAD_", key.name);
+std::string EnvironmentName(std::string_view key) {
+  std::string name = StrCat("TRIFECTAD_", key);
   std::transform(name.begin(), name.end(), name.begin(), [](char c) {
     return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
   });

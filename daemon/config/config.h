@@ -81,16 +81,17 @@ struct Key {
   bool reloads;                  // a SIGHUP may change it
   Status (*set)(Config* config, std::string_view text);
   std::string (*show)(const Config& config);  // the text that sets the same value
+  std::string_view alias = {};  // an earlier release's name: accepted, but not documented in --help
 };
 
 // All keys, in the order of the documentation.
 std::span<const Key> Keys();
-// Null when there is none.
+// By name or alias. Null when there is none.
 const Key* FindKey(std::string_view name);
 std::span<const std::string_view> KeyNames();
 
-std::string FlagName(const Key& key);         // "--data-dir"
-std::string EnvironmentName(const Key& key);  // "TRIFECTAD_DATA_DIR"
+std::string FlagName(std::string_view key);         // "--data-dir"
+std::string EnvironmentName(std::string_view key);  // "TRIFECTAD_DATA_DIR"
 // KEY = VALUE as a line of the file.
 std::string ShowTomlLine(const Key& key, const Config& config);
 

@@ -15,6 +15,20 @@ namespace {
 // The file holds some thirty keys; this leaves room for as many comments as anybody writes.
 constexpr size_t kFileBytesMax = 1 << 20;
 
+// Each part of a dotted key is a nested table, and toml++ recurses through them without a limit.
+// Nested inline tables spread such keys over many lines, so the bound is on the whole file.
+constexpr size_t kDotsMax = 10'000;
+
+// The line on which the text exceeds kDotsMax; 0 if it does not.
+size_t LineWithTooManyDots(std::string_view text) {
+  size_t line = 1, dots = 0;
+  for (const char c : text) {
+    if (c == '\n') ++line;
+    if (c == '.' && ++dots > kDotsMax) return line;
+  }
+  return 0;
+}
+
 std::string_view KindName(ValueKind kind) {
   switch (kind) {
     case ValueKind::kText:
@@ -59,7 +73,8 @@ struct Line {
   Setting setting;    // with an error, its key alone, null where there is none
 };
 
-Line ReadLine(const toml::key& name, const toml::node& value, std::string_view file) {
+Line ReadLine(const toml::table& table, const toml::key& name, const toml::node& value,
+              std::string_view file) {
   Line line{name.source().begin.line, "", {}};
   const std::string place = StrCat(file, ":", line.number);
   const Key* key = FindKey(name.str());
@@ -68,6 +83,10 @@ Line ReadLine(const toml::key& name, const toml::node& value, std::string_view f
   } else if (key == nullptr) {
     line.error =
         StrCat(place, ": unknown key '", name.str(), "'", DidYouMean(name.str(), KeyNames()));
+  } else if (name.str() == key->alias && table.contains(key->name)) {
+    line.setting.key = key;
+    line.error = StrCat(place, ": ", key->alias, " is another name for ", key->name,
+                        ", which is also set; remove one of them");
   } else if (std::optional<std::string> text = ValueText(value, key->kind)) {
     line.setting = {key, std::move(*text), place};
   } else {
@@ -96,10 +115,15 @@ std::string QuotesHint(std::string_view text, size_t number) {
 
 FileSettings ParseConfigText(std::string_view text, std::string_view name) {
   FileSettings file;
+  if (const size_t line = LineWithTooManyDots(text); line != 0) {
+    file.errors.push_back(StrCat(name, ":", line, ": the file has more than ", kDotsMax,
+                                 " dots; keys are not nested, and lists must be shorter"));
+    return file;
+  }
   std::vector<Line> lines;
   try {  // toml++ as Debian builds it reports by exceptions
     const toml::table table = toml::parse(text);
-    for (const auto& [key, value] : table) lines.push_back(ReadLine(key, value, name));
+    for (const auto& [key, value] : table) lines.push_back(ReadLine(table, key, value, name));
   } catch (const toml::parse_error& error) {
     const size_t line = error.source().begin.line;
     file.errors.push_back(

@@ -41,7 +41,7 @@ Status Unexpected(const std::string& argument) {
   if (!argument.starts_with('-')) return Usage(StrCat("unexpected argument '", argument, "'"));
   std::vector<std::string> flags = {"--config"};
   for (const ModeFlag& flag : kModes) flags.emplace_back(flag.name);
-  for (const Key& key : Keys()) flags.push_back(FlagName(key));
+  for (const Key& key : Keys()) flags.push_back(FlagName(key.name));
   const std::vector<std::string_view> views(flags.begin(), flags.end());
   const std::string name = argument.substr(0, argument.find('='));
   return Usage(StrCat("unknown option '", name, "'", DidYouMean(name, views)));
@@ -64,7 +64,7 @@ Result<CommandLine> Collect(const CLI::App& app, const std::map<std::string, std
   if (app.count("--config") > 0) line.config_file = values.at("--config");
   Effective scratch;
   for (const Key& key : Keys()) {
-    const std::string flag = FlagName(key);
+    const std::string flag = FlagName(key.name);
     if (app.count(flag) > 0) line.settings.push_back({&key, values.at(flag), flag});
   }
   Apply(line.settings, &scratch);
@@ -72,10 +72,15 @@ Result<CommandLine> Collect(const CLI::App& app, const std::map<std::string, std
   return line;
 }
 
-bool TakesValue(std::string_view flag) {
-  if (flag == "--config") return true;
-  return std::any_of(Keys().begin(), Keys().end(),
-                     [&](const Key& key) { return FlagName(key) == flag; });
+// The current spelling of a flag that takes a value; "" for any other argument.
+std::string ValueFlag(const std::string& flag) {
+  if (flag == "--config") return flag;
+  for (const Key& key : Keys()) {
+    if (flag == FlagName(key.name) || (!key.alias.empty() && flag == FlagName(key.alias))) {
+      return FlagName(key.name);
+    }
+  }
+  return "";
 }
 
 // Makes two arguments of "--flag=value", and sees to it that each flag has its value: CLI11 takes
@@ -83,8 +88,8 @@ bool TakesValue(std::string_view flag) {
 Status SplitArguments(std::vector<std::string> given, std::vector<std::string>* split) {
   for (size_t i = 0; i < given.size(); ++i) {
     const size_t equals = given[i].find('=');
-    const std::string flag = given[i].substr(0, equals);
-    if (!TakesValue(flag)) {
+    const std::string flag = ValueFlag(given[i].substr(0, equals));
+    if (flag.empty()) {
       split->push_back(given[i]);
       continue;
     }
@@ -106,7 +111,7 @@ void AddOptions(CLI::App* app, std::map<std::string, std::string>* values) {
   for (const ModeFlag& flag : kModes) app->add_flag(flag.flags);
   app->add_option("--config", (*values)["--config"])->take_last();
   for (const Key& key : Keys()) {
-    const std::string flag = FlagName(key);
+    const std::string flag = FlagName(key.name);
     CLI::Option* option = app->add_option(flag, (*values)[flag]);
     // The last of several counts, as in any script that appends to a command; a list goes on.
     if (key.kind == ValueKind::kList) {
@@ -137,9 +142,12 @@ void AddEnvironment(const Environment& environment, std::vector<Setting>* settin
                     std::vector<std::string>* warnings) {
   std::vector<std::string> known = {std::string(kConfigVariable)};
   for (const Key& key : Keys()) {
-    known.push_back(EnvironmentName(key));
-    const std::string* value = ValueOf(environment, known.back());
-    if (value != nullptr) settings->push_back({&key, *value, known.back()});
+    for (const std::string_view name : {key.alias, key.name}) {  // the later setting wins
+      if (name.empty()) continue;
+      known.push_back(EnvironmentName(name));
+      const std::string* value = ValueOf(environment, known.back());
+      if (value != nullptr) settings->push_back({&key, *value, known.back()});
+    }
   }
   for (const auto& [name, value] : environment) {
     if (!name.starts_with(kEnvironmentPrefix)) continue;
@@ -285,7 +293,7 @@ std::string HelpText() {
   const Config defaults;
   for (const Key& key : Keys()) {
     const std::string value = key.show(defaults);
-    AppendHelpLine(&text, StrCat(FlagName(key), " ", key.placeholder),
+    AppendHelpLine(&text, StrCat(FlagName(key.name), " ", key.placeholder),
                    value.empty() ? std::string(key.help) : StrCat(key.help, " (", value, ")"));
   }
   return text + "\nSee trifectad(8) and trifectad.toml(5).\n";

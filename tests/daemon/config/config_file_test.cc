@@ -116,5 +116,28 @@ TEST_CASE("a file's settings name the file") {
   CHECK(file.settings[0].origin == path + ":2");
 }
 
+TEST_CASE("a deeply dotted key is an error, on one line or spread over many") {
+  std::string key = "a", nested;
+  for (int i = 0; i < 4'000; ++i) key += ".a";
+  std::string long_key = key;
+  for (int i = 0; i < 100; ++i) {
+    long_key += "." + key;
+    nested += key + " = [\n{";
+  }
+  for (int i = 0; i < 100; ++i) nested += "}]";
+  const std::string error =
+      ": the file has more than 10000 dots; keys are not nested, and lists must be shorter";
+  CHECK(Errors("\n" + long_key + " = 1\n") == std::vector{"f.toml:2" + error});
+  CHECK(Errors("[" + long_key + "]\n") == std::vector{"f.toml:1" + error});
+  CHECK(Errors(nested) == std::vector{"f.toml:3" + error});
+  CHECK(Errors(key + " = 1\n").at(0).starts_with("f.toml:1: unknown table 'a'"));
+}
+
+TEST_CASE("a key may not be set under both of its names") {
+  CHECK(Errors("tls_cert_file = 'a'\ntls_certificate_file = ''\n") ==
+        std::vector<std::string>{"f.toml:2: tls_certificate_file is another name for "
+                                 "tls_cert_file, which is also set; remove one of them"});
+}
+
 }  // namespace
 }  // namespace trifecta::daemon

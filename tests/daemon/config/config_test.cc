@@ -58,8 +58,8 @@ TEST_CASE("what a key shows sets the same value again, for every key") {
 
 TEST_CASE("every key has a flag, a variable and a line of the file") {
   const Key& key = *FindKey("data_dir");
-  CHECK(FlagName(key) == "--data-dir");
-  CHECK(EnvironmentName(key) == "TRIFECTAD_DATA_DIR");
+  CHECK(FlagName(key.name) == "--data-dir");
+  CHECK(EnvironmentName(key.name) == "TRIFECTAD_DATA_DIR");
   Config config;
   config.data_dir = "/a\"b\\c";
   CHECK(ShowTomlLine(key, config) == R"(data_dir = "/a\"b\\c")");

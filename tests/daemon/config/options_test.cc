@@ -183,7 +183,7 @@ TEST_CASE("the help names every flag and fits a terminal") {
   const std::string help = HelpText();
   for (const Key& key : Keys()) {
     INFO(key.name);
-    CHECK(help.find("  " + FlagName(key) + " " + std::string(key.placeholder)) !=
+    CHECK(help.find("  " + FlagName(key.name) + " " + std::string(key.placeholder)) !=
           std::string::npos);
   }
   for (size_t at = 0; at < help.size();) {
@@ -192,6 +192,26 @@ TEST_CASE("the help names every flag and fits a terminal") {
     CHECK(end - at <= 110);
     at = end + 1;
   }
+}
+
+TEST_CASE("tls_certificate_file is accepted as a key, a flag and a variable") {
+  const test::TempDir folder;
+  const std::string file = folder.File("saved.toml");
+  std::ofstream(file) << "tls_certificate_file = \"key.crt\"  # default\ntls_key_file = \"k\"\n";
+  const auto certificate = [&](std::vector<const char*> flags, const Environment& environment) {
+    flags.insert(flags.end(), {"--config", file.c_str()});
+    const Effective effective = Load(flags, environment);
+    CHECK(effective.errors.empty());
+    CHECK(effective.warnings.empty());
+    return effective.config.tls_cert_file;
+  };
+  CHECK(certificate({}, {}) == "key.crt");
+  CHECK(certificate({}, {{"TRIFECTAD_TLS_CERTIFICATE_FILE", "old"}}) == "old");
+  CHECK(certificate({}, {{"TRIFECTAD_TLS_CERTIFICATE_FILE", "old"},
+                         {"TRIFECTAD_TLS_CERT_FILE", "new"}}) == "new");
+  CHECK(certificate({"--tls-certificate-file", "flag"}, {}) == "flag");
+  CHECK(certificate({"--tls-certificate-file=flag"}, {{"TRIFECTAD_TLS_CERT_FILE", "new"}}) ==
+        "flag");
 }
 
 }  // namespace
