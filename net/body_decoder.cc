@@ -54,6 +54,7 @@ void BodyDecoder::Received(uint64_t count) {
 void BodyDecoder::TakeFraming(char c) {
   switch (part_) {
     case Part::kSize:
+    case Part::kSpace:
     case Part::kExtension:
       if (!TakeSize(c)) state_ = State::kBad;
       return;
@@ -76,16 +77,18 @@ void BodyDecoder::TakeFraming(char c) {
   }
 }
 
-// SIZE [;EXTENSION] CR, the size in one hexadecimal digit or more. False when it is anything else.
+// SIZE [[SPACES];EXTENSION] CR, the size in one hexadecimal digit or more. False when it is
+// anything else.
 bool BodyDecoder::TakeSize(char c) {
   if (++framing_ > kChunkLineBytesMax) return false;
+  if (part_ == Part::kSpace && c != ' ' && c != '\t' && c != ';') return false;
   if (c == '\r') {
     part_ = Part::kSizeLf;
     return framing_ > 1;
   }
   if (part_ == Part::kExtension) return static_cast<unsigned char>(c) >= 0x20 || c == '\t';
-  if (c == ';') {
-    part_ = Part::kExtension;
+  if (c == ';' || c == ' ' || c == '\t') {
+    part_ = c == ';' ? Part::kExtension : Part::kSpace;
     return framing_ > 1;
   }
   const int digit = HexDigit(c);

@@ -36,7 +36,7 @@ class BodyDecoder {
 
  private:
   // What the next byte belongs to.
-  enum class Part { kSize, kExtension, kSizeLf, kData, kDataCr, kDataLf, kTrailer, kEndLf };
+  enum class Part { kSize, kSpace, kExtension, kSizeLf, kData, kDataCr, kDataLf, kTrailer, kEndLf };
 
   void TakeFraming(char c);
   bool TakeSize(char c);

@@ -167,6 +167,8 @@ std::string WithNumbersInRange(std::string_view text) {
 template <typename T, typename Use>
 Result<T> WithDocument(std::string_view text, Use use) {
   static thread_local ThreadParser thread;
+  // Windows tools write a byte order mark, which a parser may ignore (RFC 8259, section 8.1).
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   try {
     dom::element root;
     const auto parse = [&root](std::string_view json) {

@@ -27,9 +27,6 @@ inline constexpr size_t kTrailerBytesMax = size_t{4} * 1024;
 // socket's buffer.
 inline constexpr size_t kStreamPieceBytes = size_t{64} * 1024;
 
-// Request::deadline of a streaming route: a stream may last, since its rate is bounded.
-inline constexpr std::chrono::hours kStreamDeadline{24};
-
 // Whoever takes nothing of an answer for so long does not read, or so slowly that others go first
 // where there is no room for them. The same of a streamed body of which nothing comes.
 inline constexpr std::chrono::seconds kReaderPatience{2};

@@ -6,6 +6,7 @@
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/cluster/peer_handler.h"
+#include "net/http_text.h"
 #include "net/url.h"
 #include "storage/base/text.h"
 
@@ -38,6 +39,18 @@ bool LacksBody(const ApiRoute& route, const net::HttpHead& head) {
 }
 
 bool ChangesState(std::string_view method) { return method != "GET" && method != "HEAD"; }
+
+// The name of a precondition header (RFC 9110, section 13.1) on a write; "" if it has none. No
+// route evaluates them, and ignoring one would apply a write that the client has ruled out.
+std::string_view PreconditionOf(const net::HttpHead& head) {
+  if (!ChangesState(head.method)) return {};
+  for (const auto& header : head.headers) {
+    for (const std::string_view name : {"If-Match", "If-None-Match"}) {
+      if (net::EqualsIgnoringCase(header.first, name)) return name;
+    }
+  }
+  return {};
+}
 
 Right RightFor(const ApiRoute& route) {
   if (route.lane == net::Lane::kPeer || route.lane == net::Lane::kProtocol) return Right::kPeer;
@@ -88,6 +101,11 @@ bool Admit(const ApiContext& context, const ApiRoute& route, const net::HttpHead
         "tls_cert_file, tls_key_file and tls_ca_file");
   } else if (route.gated && !HasRight(context, RightFor(route), head, refusal)) {
     return false;
+  } else if (const std::string_view name = PreconditionOf(head); !name.empty()) {
+    *refusal = net::ProblemResponse(400, "bad_request",
+                                    StrCat(name,
+                                           ": conditional writes are not supported, so nothing was "
+                                           "changed; remove the header to write unconditionally"));
   } else if (LacksBody(route, head)) {
     *refusal = net::ProblemResponse(
         411, "length_required",
@@ -156,7 +174,9 @@ void Handle(const ApiContext& context, const ApiRoute& route, const net::Request
   if (!*timeout) return route.handler(context, request, *response);
   net::Request bounded = request;
   bounded.deadline = std::min(request.deadline, request.arrived + **timeout);
+  request.body->SetDeadline(bounded.deadline);
   route.handler(context, bounded, *response);
+  if (response->stream) response->stream_deadline = bounded.deadline;
 }
 
 net::Route Gated(const ApiContext& context, ApiRoute route) {

@@ -121,6 +121,30 @@ Response Unsupported(std::string_view detail) {
   return net::ProblemResponse(415, "unsupported_media_type", detail);
 }
 
+Status BulkTimeout() {
+  return {StatusCode::kTimeout,
+          "the bulk request timed out; lines up to durable_through_line are stored"};
+}
+
+// Ends a body at a deadline. Every line passes through here after decompression, so this also
+// bounds the time spent on lines that never reach a batch: empty, rejected or overlong ones.
+class DeadlineReader : public net::BodyReader {
+ public:
+  DeadlineReader(net::BodyReader* body, std::chrono::steady_clock::time_point deadline)
+      : body_(body), deadline_(deadline) {}
+
+  Result<size_t> Read(std::span<char> buffer) override {
+    if (expired()) return BulkTimeout();
+    return body_->Read(buffer);
+  }
+
+  bool expired() const { return std::chrono::steady_clock::now() >= deadline_; }
+
+ private:
+  net::BodyReader* const body_;
+  const std::chrono::steady_clock::time_point deadline_;
+};
+
 // One bulk request from its first line to its answer.
 class Bulk {
  public:
@@ -129,7 +153,8 @@ class Bulk {
         call_(call),
         type_(type),
         lexicon_(context.members->lexicon()),
-        reader_(body, type == NamedType::kNdjson ? BulkFormat::kNdjson : BulkFormat::kLines),
+        body_(body, call.options.deadline),
+        reader_(&body_, type == NamedType::kNdjson ? BulkFormat::kNdjson : BulkFormat::kLines),
         writer_(context.coordinator, call.operation, call.options, context.request_timeout) {}
 
   Response Run() {
@@ -151,7 +176,14 @@ class Bulk {
     writer_.Stop();
     CountWords();
     const bool adds_up = IsIncrement(call_.operation);
+    if (!more.ok() && TimedOut(more.status())) {
+      return WriteProblem(submitted_ ? BulkTimeout() : BulkTimeout().WithNothingDone(), adds_up,
+                          Counters(true));
+    }
     if (!more.ok()) return BodyProblem(more.status(), Counters(true), adds_up && submitted_);
+    if (TimedOut(failure_)) {
+      failure_ = failure_.nothing_done() ? BulkTimeout().WithNothingDone() : BulkTimeout();
+    }
     if (!failure_.ok()) {
       // What the batches before have counted, the same request would count again.
       const bool counted = adds_up && writer_.totals().words > 0;
@@ -161,6 +193,11 @@ class Bulk {
   }
 
  private:
+  // Whether the cause is the request's own timeout, not a slow client or a slow batch.
+  bool TimedOut(const Status& status) const {
+    return status.code() == StatusCode::kTimeout && body_.expired();
+  }
+
   void TakeLine() {
     Status problem = Problem();
     if (problem.ok()) {
@@ -261,6 +298,7 @@ class Bulk {
   const BulkCall call_;
   const NamedType type_;
   std::shared_ptr<const Lexicon> lexicon_;
+  DeadlineReader body_;
   BulkReader reader_;
   std::string first_line_;
   BulkWriter writer_;

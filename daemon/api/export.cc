@@ -1,4 +1,5 @@
 // Every word that begins with a prefix, streamed in order, with its weight if that is asked for.
+#include <algorithm>
 #include <charconv>
 #include <memory>
 #include <utility>
@@ -22,38 +23,38 @@ constexpr std::chrono::seconds kPageTime{10};
 enum class ExportFormat { kLines, kNdjson };
 
 // How much a client wants a media type (RFC 9110, section 12.5.1): the q of the most specific range
-// that covers it, 0 when none does.
-double QualityOf(std::string_view accept, std::string_view type) {
+// that covers it, 0 when none does. An alias is less specific than the type, more than a wildcard.
+double QualityOf(std::string_view accept, std::string_view type,
+                 std::initializer_list<std::string_view> aliases = {}) {
   const std::string family = StrCat(type.substr(0, type.find('/')), "/*");
-  double quality = 0;
-  int specificity = 0;
+  const auto specificity_of = [&](std::string_view name) {
+    if (name == type) return 4;
+    if (std::find(aliases.begin(), aliases.end(), name) != aliases.end()) return 3;
+    return name == family ? 2 : name == "*/*" ? 1 : 0;
+  };
+  std::pair<int, double> best{0, 0};  // specificity and quality
   while (!accept.empty()) {
     const size_t comma = accept.find(',');
     const std::string_view range = accept.substr(0, comma);
     accept.remove_prefix(comma == std::string_view::npos ? accept.size() : comma + 1);
 
-    const std::string name = MediaType(range);
-    const int covers = name == type ? 3 : name == family ? 2 : name == "*/*" ? 1 : 0;
-    if (covers <= specificity) continue;
-    specificity = covers;
-    quality = 1;
+    const int specificity = specificity_of(MediaType(range));
+    if (specificity == 0) continue;
+    double quality = 1;
     if (const std::string q = MediaTypeParameter(range, "q"); !q.empty()) {
       std::from_chars(q.data(), q.data() + q.size(), quality);
     }
+    best = std::max(best, {specificity, quality});
   }
-  return quality;
-}
-
-double NdjsonQuality(std::string_view accept) {
-  return std::max({QualityOf(accept, "application/x-ndjson"),
-                   QualityOf(accept, "application/ndjson"),
-                   QualityOf(accept, "application/jsonl")});
+  return best.second;
 }
 
 // The format the client likes best, lines at a draw; nothing when it takes neither.
 std::optional<ExportFormat> Negotiate(std::string_view accept) {
   if (accept.empty()) return ExportFormat::kLines;
-  const double lines = QualityOf(accept, "text/plain"), ndjson = NdjsonQuality(accept);
+  const double lines = QualityOf(accept, "text/plain");
+  const double ndjson =
+      QualityOf(accept, "application/x-ndjson", {"application/ndjson", "application/jsonl"});
   if (lines <= 0 && ndjson <= 0) return std::nullopt;
   return ndjson > lines ? ExportFormat::kNdjson : ExportFormat::kLines;
 }
@@ -129,11 +130,12 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   if (Refuses(&response, prefix.status(), after.status(), weights.status(), options.status())) {
     return;
   }
-  const std::optional<ExportFormat> format = Negotiate(request.Header("accept"));
+  const std::optional<ExportFormat> format = Negotiate(net::HeaderList(request.headers, "accept"));
   if (!format) {
     response = net::ProblemResponse(406, "not_acceptable",
                                     "Accept: export comes as text/plain, a word a line, or as "
                                     "application/x-ndjson, {\"word\":...} a line");
+    response.headers.emplace_back("Vary", "Accept");
     return;
   }
   auto words = std::make_shared<Export>(context, *prefix, *after, *weights == 1, *options, *format);
@@ -142,6 +144,7 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
     response = net::ResponseFor(read);
     return;
   }
+  response.headers.emplace_back("Vary", "Accept");
   response.content_type =
       *format == ExportFormat::kLines ? "text/plain; charset=utf-8" : "application/x-ndjson";
   response.stream = [words](net::BodyWriter& out) { return words->Stream(out); };

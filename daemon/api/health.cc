@@ -98,8 +98,8 @@ std::vector<ApiRoute> HealthRoutes() {
   for (ApiRoute& route : routes) {
     route.lane = net::Lane::kHealth;
     route.gated = false;
-    // Probes ask by whatever name the balancer has for the node.
-    route.any_host = route.handler == Live || route.handler == Ready;
+    // Probes and scrapers use whatever name the balancer or service discovery has for the node.
+    route.any_host = route.handler != Version;
   }
   return routes;
 }

@@ -14,60 +14,65 @@ namespace {
 
 using net::JsonWriter;
 
-// What a route does. `body` and `answer` name schemas of kSchemas, or media types; "" is none, or
-// any object.
+// What a route does. `body` and `answer` name schemas of Schemas(), or media types; "" is none.
 struct Operation {
   std::string_view method, path;  // {name} stands for a segment of the path
   std::string_view id;
   std::string_view summary;
-  std::string_view body = {}, answer = {};
+  std::string_view body, answer;
+  // The query parameter that the route requires, if any.
+  std::string_view required_parameter = {};
+  bool body_optional = false;
 };
 
 constexpr std::string_view kText = "text/plain", kHtml = "text/html",
                            kList = "text/plain application/x-ndjson";
 
 constexpr Operation kOperations[] = {
-    {"POST", "/api/v1/words", "addWord", "Add a word, or to its weight", "Word", "Added"},
-    {"DELETE", "/api/v1/words", "deleteWord", "Delete a word", "Word", "Deleted"},
-    {"PUT", "/api/v1/words", "putWord", "Add the word of the query", "Weight", "Added"},
-    {"GET", "/api/v1/words", "getWord", "Whether a word is there, and its weight", "", "Found"},
-    {"PUT", "/api/v1/words/{word}", "putWordByPath", "Add the word of the path", "Weight", "Added"},
-    {"GET", "/api/v1/words/{word}", "getWordByPath", "Whether a word is there, and its weight", "",
-     "Found"},
-    {"DELETE", "/api/v1/words/{word}", "deleteWordByPath", "Delete the word of the path", "",
+    {"POST", "/api/v1/words", "addWord", "Add a word, or increment its weight", "Word", "Added"},
+    {"DELETE", "/api/v1/words", "deleteWord", "Delete the word in the query or the body", "Word",
+     "Deleted", "", true},
+    {"PUT", "/api/v1/words", "putWord", "Add the word in the query", "Weight", "Added", "word",
+     true},
+    {"GET", "/api/v1/words", "getWord", "Look up a word and its weight", "", "Found", "word"},
+    {"PUT", "/api/v1/words/{word}", "putWordByPath", "Add the word in the path", "Weight", "Added",
+     "", true},
+    {"GET", "/api/v1/words/{word}", "getWordByPath", "Look up a word and its weight", "", "Found"},
+    {"DELETE", "/api/v1/words/{word}", "deleteWordByPath", "Delete the word in the path", "",
      "Deleted"},
-    {"GET", "/search", "searchForPages",
-     "Words that begin with a prefix; parameters of widgets are passed over", "", "Results"},
-    {"GET", "/api/v1/search", "search", "Words that begin with a prefix, best first", "",
+    {"GET", "/search", "searchForPages", "Search by prefix, ignoring unknown parameters", "",
      "Results"},
-    {"GET", "/api/v1/count", "count", "How many words begin with a prefix", "", "Count"},
-    {"POST", "/api/v1/bulk", "bulk", "Add or delete many words, or add to their weights", kList,
-     "Counters"},
-    {"GET", "/api/v1/export", "export", "Every word that begins with a prefix, in order", "",
-     kList},
-    {"GET", "/api/v1/cluster", "cluster", "The cluster as one document"},
-    {"GET", "/api/v1/ring", "ring", "The owners of each partition"},
-    {"GET", "/nodes", "nodes", "The nodes of the cluster", "", "Nodes"},
-    {"GET", "/nodes/{id}/ranges", "ranges", "Where the shards begin that a node holds"},
-    {"GET", "/search/nodes", "owners", "The nodes that own a word or prefix"},
-    {"POST", "/api/v1/cluster/decommission", "decommission", "Have a node hand over and leave",
-     "Node"},
-    {"POST", "/api/v1/cluster/remove", "remove", "Give up a node that is down for good", "Node"},
-    {"POST", "/api/v1/cluster/replace", "replace", "Have the next node take a dead one's place",
-     "Node"},
-    {"POST", "/api/v1/cluster/recover", "recover", "Go on without a lost majority", "Object"},
-    {"POST", "/api/v1/cluster/set", "set", "Change a setting of the cluster", "Setting"},
-    {"POST", "/api/v1/cluster/repair", "repair", "Compare this node with all other owners",
-     "Object"},
-    {"GET", "/api/v1/cluster/repair", "lastRepair", "How far the repair is, or what it did"},
-    {"POST", "/api/v1/cluster/drain", "drain", "Have a node finish its requests before a stop",
-     "Node"},
-    {"GET", "/live", "live", "Whether the process runs", "", "Live"},
-    {"GET", "/ready", "ready", "Whether the node serves; if not, 503 with the reasons"},
-    {"GET", "/metrics", "metrics", "Metrics for Prometheus", "", kText},
-    {"GET", "/version", "version", "The version of the node"},
-    {"GET", "/openapi.json", "openapi", "This document"},
-    {"GET", "/", "statusPage", "The status page, for browsers", "", kHtml},
+    {"GET", "/api/v1/search", "search", "Search by prefix, ranked by weight", "", "Results"},
+    {"GET", "/api/v1/count", "count", "Count the words with a prefix", "", "Count"},
+    {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words", kList, "Counters"},
+    {"GET", "/api/v1/export", "export", "Stream all words with a prefix, in byte order", "", kList},
+    {"GET", "/api/v1/cluster", "cluster", "Get the status of the cluster", "", "Cluster"},
+    {"GET", "/api/v1/ring", "ring", "List the partitions and their replicas", "", "Ring"},
+    {"GET", "/nodes", "nodes", "List the nodes of the cluster", "", "Nodes"},
+    {"GET", "/nodes/{id}/ranges", "ranges", "List the key prefixes that a node stores", "",
+     "Ranges"},
+    {"GET", "/search/nodes", "owners", "List the replicas of a word or prefix", "", "Owners", "q"},
+    {"POST", "/api/v1/cluster/decommission", "decommission",
+     "Move a live node's data to the others and remove the node", "Node", "LeavePlan"},
+    {"POST", "/api/v1/cluster/remove", "remove", "Remove a node that is permanently down", "Node",
+     "LeavePlan"},
+    {"POST", "/api/v1/cluster/replace", "replace",
+     "Replace a dead node with the next node that joins", "Node", "Replacement"},
+    {"POST", "/api/v1/cluster/recover", "recover", "Recover from the permanent loss of a majority",
+     "RecoverRequest", "RecoverPlan"},
+    {"POST", "/api/v1/cluster/set", "set", "Change a cluster setting", "Setting", "SettingResult"},
+    {"POST", "/api/v1/cluster/repair", "repair", "Synchronize this node with the other replicas",
+     "RepairRequest", "Repair"},
+    {"GET", "/api/v1/cluster/repair", "lastRepair", "Get the state of the current or last repair",
+     "", "Repair"},
+    {"POST", "/api/v1/cluster/drain", "drain", "Drain a node before shutdown", "DrainRequest",
+     "Drain"},
+    {"GET", "/live", "live", "Liveness probe", "", "Live"},
+    {"GET", "/ready", "ready", "Readiness probe; 503 lists the reasons", "", "Ready"},
+    {"GET", "/metrics", "metrics", "Get Prometheus metrics", "", kText},
+    {"GET", "/version", "version", "Get the version of the node", "", "Version"},
+    {"GET", "/openapi.json", "openapi", "Get this document", "", "Object"},
+    {"GET", "/", "statusPage", "Get the status page", "", kHtml},
 };
 
 struct Parameter {
@@ -80,65 +85,187 @@ constexpr std::string_view kWeight =
     R"({"type":"integer","format":"int64","minimum":0,"maximum":9007199254740991})";
 
 constexpr Parameter kParameters[] = {
-    {"word", kString, "the word; DELETE may have it in the body instead"},
-    {"weight", kWeight, "how often the word is searched, sold or linked"},
-    {"increment", kWeight, "what to add to the weight"},
-    {"existing", kFlag, "an increment leaves out words that are not there"},
+    {"word", kString, "The word. DELETE also accepts it in the body."},
+    {"weight", kWeight, "The weight that ranks the word, such as how often it is searched for."},
+    {"increment", kWeight, "Amount to add to the weight. Prefer POST: proxies may repeat a PUT."},
+    {"existing", kFlag, "Increment only words that are already stored."},
     {"consistency", R"({"type":"string","enum":["one","quorum","all"],"default":"quorum"})",
-     "how many replicas have to answer"},
-    {"timeout", R"({"type":"string","example":"200ms"})", "how long the answer may take"},
-    {"timing", kFlag, "the answer's header Server-Timing says where its time went"},
-    {"q", kString, "the prefix; absent or empty: all words"},
+     "How many replicas must respond."},
+    {"timeout", R"({"type":"string","example":"200ms"})", "Time limit for the request."},
+    {"timing", kFlag, "Report where the time was spent in a Server-Timing header."},
+    {"q", kString, "The prefix. An empty prefix matches all words."},
     {"limit", R"({"type":"integer","minimum":1,"maximum":1000,"default":10})",
-     "how many words at most"},
-    {"after", kString, "goes on behind a page, with its \"next\"; in an export, behind a word"},
+     "Maximum number of results."},
+    {"after", kString,
+     "Continue after the previous page's \"next\", or after a word in byte order."},
     {"order", R"({"type":"string","enum":["weight","asc","desc"],"default":"weight"})",
-     "best first, or by bytes"},
-    {"weights", kFlag, "the answer has the weights, too"},
-    {"fold", kFlag, "case and accents do not matter"},
+     "Rank by weight, or sort in ascending or descending byte order."},
+    {"weights", kFlag, "Include the weights in the response."},
+    {"fold", kFlag, "Ignore case and accents."},
     {"typos", R"({"type":"string","enum":["0","1","2","auto"],"default":"0"})",
-     "typing errors that are allowed"},
-    {"partial", kFlag, "leave out what cannot be read, instead of failing"},
+     "Maximum number of typos in the prefix."},
+    {"partial", kFlag, "Skip unavailable partitions instead of failing."},
     {"op", R"({"type":"string","enum":["add","delete","increment"],"default":"add"})",
-     "what to do with the words"},
+     "The operation to apply to each word."},
     {"on_error", R"({"type":"string","enum":["skip","stop"],"default":"skip"})",
-     "what a bad line costs: itself, or all that follows"},
+     "Whether to skip an invalid line or to stop at it."},
 };
 
-constexpr std::string_view kSchemas = R"({
-"Object":{"type":"object"},
-"Word":{"type":"object","required":["word"],"properties":{"word":{"type":"string"},
- "weight":{"type":"integer","format":"int64"},"increment":{"type":"integer","format":"int64"}}},
-"Weight":{"type":"object","properties":{
- "weight":{"type":"integer","format":"int64"},"increment":{"type":"integer","format":"int64"}}},
-"Added":{"type":"object","properties":{"message":{"type":"string"},"word":{"type":"string"},
- "created":{"type":"boolean"},"weight":{"type":"integer","format":"int64"}}},
-"Deleted":{"type":"object","properties":{"message":{"type":"string"},"word":{"type":"string"},
- "deleted":{"type":"boolean"}}},
-"Found":{"type":"object","properties":{"word":{"type":"string"},
- "weight":{"type":"integer","format":"int64"}}},
-"Results":{"type":"object","required":["results"],"properties":{
- "results":{"type":"array","items":{"type":"string"}},
- "weights":{"type":"array","items":{"type":"integer","format":"int64"}},
- "next":{"type":"string","nullable":true},"complete":{"type":"boolean"},
- "missing":{"type":"array","items":{"type":"string"}}}},
-"Count":{"type":"object","properties":{"prefix":{"type":"string"},
- "count":{"type":"integer","format":"int64"}}},
-"Counters":{"type":"object","properties":{"lines":{"type":"integer","format":"int64"},
- "added":{"type":"integer","format":"int64"},"existing":{"type":"integer","format":"int64"},
- "deleted":{"type":"integer","format":"int64"},"missing":{"type":"integer","format":"int64"},
- "rejected":{"type":"integer","format":"int64"},
- "errors":{"type":"array","items":{"type":"object","properties":{"line":{"type":"integer"},
- "code":{"type":"string"},"detail":{"type":"string"}}}}}},
-"Nodes":{"type":"object","properties":{"nodes":{"type":"array","items":{"type":"object"}}}},
-"Node":{"type":"object","properties":{"node":{"type":"string"},"dry_run":{"type":"boolean"}}},
-"Setting":{"type":"object","required":["key","value"],"properties":{"key":{"type":"string"},
- "value":{"oneOf":[{"type":"integer"},{"type":"string"}]}}},
-"Live":{"type":"string"},
-"Problem":{"type":"object","required":["type","title","status","code","detail"],"properties":{
- "type":{"type":"string"},"title":{"type":"string"},"status":{"type":"integer"},
- "code":{"type":"string"},"detail":{"type":"string"},"retryable":{"type":"boolean"}}}
-})";
+// A property of an object. `type` is a JSON Schema type, the name of a schema, or a schema as JSON;
+// the suffix "[]" makes it an array, and "?" nullable.
+struct Property {
+  std::string_view name, type;
+  bool required = true;
+};
+
+struct ObjectSchema {
+  std::string_view name;
+  std::vector<Property> properties;
+};
+
+std::vector<ObjectSchema> Schemas() {
+  // clang-format off
+  return {
+    {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false}}},
+    {"Weight", {{"weight", "integer", false}, {"increment", "integer", false}}},
+    {"Added", {{"message", "string"}, {"word", "string"}, {"created", "boolean"},
+               {"weight", "integer", false}}},
+    {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean"}}},
+    {"Found", {{"word", "string"}, {"weight", "integer"}}},
+    {"Results", {{"results", "string[]"}, {"weights", "integer[]", false},
+                 {"next", "string?", false}, {"complete", "boolean", false},
+                 {"missing", "string[]", false}}},
+    {"Count", {{"prefix", "string"}, {"count", "integer"}}},
+    {"Counters", {{"lines", "integer"}, {"added", "integer", false}, {"existing", "integer", false},
+                  {"deleted", "integer", false}, {"missing", "integer", false},
+                  {"rejected", "integer"}, {"errors", "LineError[]"}}},
+    {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
+
+    {"Cluster", {{"cluster", "string"}, {"id", "string"},
+                 {"health", R"({"type":"string","enum":["healthy","degraded"]})"},
+                 {"can_read", "boolean"}, {"can_write", "boolean"}, {"verdict", "string"},
+                 {"next_step", "string?"}, {"may_fail", "FaultTolerance"},
+                 {"replication_factor", "integer"}, {"copies", "integer"},
+                 {"read_quorum", "integer"}, {"write_quorum", "integer"},
+                 {"protocol_version", "integer"}, {"ring_epoch", "integer"},
+                 {"partitions", "integer"}, {"k_factor", "integer"}, {"tombstone_grace", "string"},
+                 {"lexicon", "string"}, {"words", "integer?"}, {"operation", "Operation?"},
+                 {"notes", "string[]"}, {"nodes", "Member[]"},
+                 {"hints_pending",
+                  R"({"type":"object","additionalProperties":{"type":"integer"}})"}}},
+    {"FaultTolerance", {{"nodes", "integer"}, {"zones", "string[]"}, {"detail", "string"}}},
+    {"Operation", {{"kind", "string"}, {"node", "string"}, {"address", "string"},
+                   {"partitions_left", "integer"}, {"detail", "string"}, {"done_ratio", "number"},
+                   {"seconds_left", "integer?"}}},
+    {"Member", {{"id", "string"}, {"address", "string"}, {"zone", "string"}, {"state", "string"},
+                {"self", "boolean"}, {"version", "string"}, {"protocol_version", "integer?"},
+                {"words", "integer"}, {"bytes", "integer"}, {"owns_ratio", "number"},
+                {"requests_per_second", "integer"}, {"shards", "integer"}, {"hints", "integer"},
+                {"heartbeat_age_ms", "integer?"}, {"clock_offset_ms", "integer?"},
+                {"uptime_seconds", "integer"}, {"ring_epoch", "integer"}}},
+    {"Ring", {{"ring_epoch", "integer"}, {"partitions", "Partition[]"}}},
+    {"Partition", {{"partition", "integer"}, {"begin", "string"}, {"bytes", "integer"},
+                   {"owners", "string[]"}, {"moving_to", "string[]", false},
+                   {"step", "string", false}}},
+    {"Nodes", {{"nodes", "NodeSummary[]"}}},
+    {"NodeSummary", {{"id", "string"}, {"host", "string"}, {"zone", "string"},
+                     {"status", "NodeStatus"}, {"version", "string"}, {"words", "integer"}}},
+    {"NodeStatus", {{"healthy", "boolean"}, {"message", "string"}}},
+    {"Ranges", {{"ranges", "string[]"}}},
+    {"Owners", {{"node", "string[]"}}},
+
+    {"Node", {{"node", "string"}, {"dry_run", "boolean", false}}},
+    {"NodeAddress", {{"id", "string"}, {"address", "string"}}},
+    {"LeavePlan", {{"operation", "string"}, {"node", "NodeAddress"}, {"dry_run", "boolean"},
+                   {"ring_epoch", "integer"}, {"partitions", "integer"}, {"moves", "Move[]"},
+                   {"copies_before", "integer"}, {"copies_after", "integer"},
+                   {"notes", "string[]"}}},
+    {"Move", {{"to", "string"}, {"partitions", "integer"}}},
+    {"Replacement", {{"operation", "string"}, {"node", "NodeAddress"}, {"dry_run", "boolean"}}},
+    {"RecoverRequest", {{"lost", "string[]", false}, {"dry_run", "boolean", false}}},
+    {"RecoverPlan", {{"operation", "string"}, {"dry_run", "boolean"}, {"id", "string"},
+                     {"nodes", "NodeAddress[]"}, {"lost", "NodeAddress[]"},
+                     {"partitions", "integer"}, {"partitions_lost", "integer"},
+                     {"partitions_incomplete", "integer"}}},
+    {"Setting", {{"key", "string"},
+                 {"value", R"({"oneOf":[{"type":"integer"},{"type":"string"}]})"}}},
+    {"SettingResult", {{"operation", "string"}, {"key", "string"}, {"value", "string"},
+                       {"notes", "string[]"}}},
+    {"RepairRequest", {{"prefix", "string", false}, {"dry_run", "boolean", false}}},
+    {"Repair", {{"operation", "string"}, {"run", "integer"}, {"running", "boolean"},
+                {"prefix", "string"}, {"peers", "integer"}, {"peers_done", "integer"},
+                {"fetched", "integer"}, {"sent", "integer"}, {"whole", "boolean"},
+                {"failures", "string[]"}}},
+    {"DrainRequest", {{"node", "string", false}, {"dry_run", "boolean", false}}},
+    {"Drain", {{"operation", "string"}, {"node", "NodeAddress"}, {"dry_run", "boolean"},
+               {"notes", "string[]"}}},
+
+    {"Ready", {{"status", "string"}}},
+    {"Version", {{"version", "string"}}},
+    {"Problem", {{"type", "string"}, {"title", "string"}, {"status", "integer"}, {"code", "string"},
+                 {"detail", "string"}, {"retryable", "boolean"},
+                 {"outcome", R"({"type":"string","enum":["unknown"]})", false},
+                 {"durable_through_line", "integer", false}, {"lines", "integer", false},
+                 {"added", "integer", false}, {"existing", "integer", false},
+                 {"deleted", "integer", false}, {"missing", "integer", false},
+                 {"rejected", "integer", false}, {"errors", "LineError[]", false},
+                 {"change_under_way", "boolean", false}, {"reasons", "string[]", false},
+                 {"drained", "boolean", false}}},
+  };
+  // clang-format on
+}
+
+void WriteType(JsonWriter* json, std::string_view type) {
+  if (type.starts_with('{')) {
+    json->Raw(type);
+    return;
+  }
+  const bool nullable = type.ends_with('?');
+  if (nullable) type.remove_suffix(1);
+  json->BeginObject();
+  if (nullable) json->Key("nullable").Bool(true);
+  if (type.ends_with("[]")) {
+    json->Key("type").String("array").Key("items");
+    WriteType(json, type.substr(0, type.size() - 2));
+  } else if (type.front() >= 'a') {
+    json->Key("type").String(type);
+    if (type == "integer") json->Key("format").String("int64");
+  } else if (nullable) {  // OpenAPI 3.0 ignores the siblings of a $ref
+    json->Key("type").String("object").Key("allOf").BeginArray();
+    WriteType(json, type);
+    json->EndArray();
+  } else {
+    json->Key("$ref").String(StrCat("#/components/schemas/", type));
+  }
+  json->EndObject();
+}
+
+void WriteSchemas(JsonWriter* json) {
+  json->Key("schemas").BeginObject();
+  json->Key("Object").Raw(R"({"type":"object","additionalProperties":true})");
+  json->Key("Live").Raw(kString);
+  for (const auto& [name, properties] : Schemas()) {
+    json->Key(name).BeginObject().Key("type").String("object");
+    if (std::ranges::any_of(properties, &Property::required)) {  // the list may not be empty
+      json->Key("required").BeginArray();
+      for (const Property& property : properties) {
+        if (property.required) json->String(property.name);
+      }
+      json->EndArray();
+    }
+    json->Key("properties").BeginObject();
+    for (const Property& property : properties) WriteType(&json->Key(property.name), property.type);
+    json->EndObject().EndObject();
+  }
+  json->EndObject();
+}
+
+void WriteParameter(JsonWriter* json, const Parameter& parameter, bool required) {
+  json->BeginObject().Key("name").String(parameter.name).Key("in").String("query");
+  if (required) json->Key("required").Bool(true);
+  json->Key("description").String(parameter.description);
+  json->Key("schema").Raw(parameter.schema).EndObject();
+}
 
 // "/api/v1/words/{word}" as the pattern of a route: "/api/v1/words/*".
 std::string PatternOf(std::string_view path) {
@@ -151,9 +278,8 @@ std::string PatternOf(std::string_view path) {
 void WriteContent(JsonWriter* json, std::string_view what) {
   json->Key("content").BeginObject();
   if (what.find('/') == std::string_view::npos) {
-    json->Key("application/json").BeginObject().Key("schema").BeginObject();
-    json->Key("$ref").String(StrCat("#/components/schemas/", what.empty() ? "Object" : what));
-    json->EndObject().EndObject();
+    WriteType(&json->Key("application/json").BeginObject().Key("schema"), what);
+    json->EndObject();
     what = {};
   }
   while (!what.empty()) {
@@ -181,12 +307,16 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   if (route.gated) {
     parameters.insert(parameters.end(), std::begin(kGatedParameters), std::end(kGatedParameters));
   }
+  for (const Parameter& parameter : kParameters) {
+    if (parameter.name == operation.required_parameter) WriteParameter(json, parameter, true);
+  }
   for (const std::string_view name : parameters) {
+    if (name == operation.required_parameter) continue;
     json->BeginObject().Key("$ref").String(StrCat("#/components/parameters/", name)).EndObject();
   }
   json->EndArray();
   if (!operation.body.empty()) {
-    json->Key("requestBody").BeginObject();
+    json->Key("requestBody").BeginObject().Key("required").Bool(!operation.body_optional);
     WriteContent(json, operation.body);
     json->EndObject();
   }
@@ -196,12 +326,15 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
     WriteContent(json, operation.answer);
     json->EndObject();
   };
-  success("200", "done");
+  success("200", "Success");
   // A change of the cluster goes on after its answer.
   if (operation.method == "POST" && operation.path.starts_with("/api/v1/cluster/")) {
-    success("202", "begun");
+    success("202", "Accepted; the operation continues in the background");
   }
-  json->Key("default").BeginObject().Key("description").String("a problem (RFC 9457)");
+  json->Key("default")
+      .BeginObject()
+      .Key("description")
+      .String("An error (RFC 9457 problem details)");
   json->Key("content").BeginObject().Key("application/problem+json").BeginObject();
   json->Key("schema").Raw(R"({"$ref":"#/components/schemas/Problem"})");
   json->EndObject().EndObject().EndObject().EndObject();
@@ -212,9 +345,7 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
 void WriteParameters(JsonWriter* json) {
   json->Key("parameters").BeginObject();
   for (const Parameter& parameter : kParameters) {
-    json->Key(parameter.name).BeginObject().Key("name").String(parameter.name);
-    json->Key("in").String("query").Key("description").String(parameter.description);
-    json->Key("schema").Raw(parameter.schema).EndObject();
+    WriteParameter(&json->Key(parameter.name), parameter, false);
   }
   json->EndObject();
 }
@@ -237,7 +368,8 @@ std::string OpenApiDocument(const std::vector<ApiRoute>& routes, std::string_vie
   JsonWriter json;
   json.BeginObject().Key("openapi").String("3.0.3").Key("info").BeginObject();
   json.Key("title").String("Trifecta").Key("version").String(version);
-  json.Key("description").String("A distributed trie database. trifecta-api(7) says more.");
+  json.Key("description")
+      .String("A distributed autocomplete database. See trifecta-api(7) for the full reference.");
   // Relative to this document, so that it is right behind a proxy, too.
   json.EndObject().Key("servers").Raw(R"([{"url":"."}])").Key("paths").BeginObject();
   std::string_view path;
@@ -258,7 +390,7 @@ std::string OpenApiDocument(const std::vector<ApiRoute>& routes, std::string_vie
   }
   json.EndObject().EndObject().Key("components").BeginObject();
   WriteParameters(&json);
-  json.Key("schemas").Raw(kSchemas);
+  WriteSchemas(&json);
   json.Key("securitySchemes").Raw(R"({"token":{"type":"http","scheme":"bearer"}})");
   return json.EndObject().EndObject().Take();
 }

@@ -170,7 +170,7 @@ std::string MediaTypeParameter(std::string_view header, std::string_view name) {
 }
 
 Result<BodyCoding> BodyCodingOf(const net::Request& request) {
-  const std::string_view header = request.Header("content-encoding");
+  const std::string header = net::HeaderList(request.headers, "content-encoding");
   if (header.empty()) return BodyCoding::kNone;
   const std::string coding = MediaType(header);
   if (coding.empty() || coding == "identity") return BodyCoding::kNone;

@@ -55,7 +55,24 @@ Status ParsePlace(std::string_view place, storage::SearchOptions* search) {
   return Status::Ok();
 }
 
-Result<SearchCall> ParseSearch(const Request& request) {
+// Whether `after`, in a search without `order`, is a plain word rather than a WEIGHT:WORD cursor.
+// A word such as "12:30" has the form of a cursor; if the prefix allows both readings, it counts as
+// a word only if it is stored and the entry that the cursor would name is not.
+bool IsPlainWord(const ApiContext& context, const SearchCall& call, std::string_view after) {
+  storage::SearchOptions cursor = call.search;
+  if (!ParsePlace(after, &cursor).ok()) return true;
+  if (!after.starts_with(cursor.prefix) || !ValidateWord(after).ok()) return false;
+  if (!cursor.after.starts_with(cursor.prefix)) return true;
+  // A lookup could spend the whole timeout on a replica that a partial search would skip.
+  if (call.partial) return false;
+  const Result<Lookup> word = context.coordinator->Find(after, call.options);
+  if (!word.ok() || !word->live()) return false;
+  if (cursor.after.empty()) return true;
+  const Result<Lookup> named = context.coordinator->Find(cursor.after, call.options);
+  return named.ok() && !(named->live() && named->weight == cursor.after_weight);
+}
+
+Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request) {
   SearchCall call;
   const Result<std::string_view> prefix = PrefixParameter(request, "q");
   if (!prefix.ok()) return prefix.status();
@@ -83,13 +100,17 @@ Result<SearchCall> ParseSearch(const Request& request) {
   call.search.fold = *fold == 1;
   call.typos_if_none = *typos == 3;
   call.search.typos = call.typos_if_none ? 0 : static_cast<unsigned>(*typos);
-  TRIFECTA_RETURN_IF_ERROR(
-      ParsePlace(request.Query("after").value_or(std::string_view()), &call.search));
   call.search.weights_alone = true;
   call.weights = *weights == 1;
   call.options = *options;
   call.partial = *partial == 1;
   call.paged = request.Query("limit") || request.Query("after");
+  const std::string_view after = request.Query("after").value_or(std::string_view());
+  const bool implies_order = !after.empty() && !request.Query("order") && *fold == 0 && *typos == 0;
+  if (implies_order && IsPlainWord(context, call, after)) {
+    call.search.order = storage::Order::kAscending;
+  }
+  TRIFECTA_RETURN_IF_ERROR(ParsePlace(after, &call.search));
   return call;
 }
 
@@ -173,7 +194,7 @@ void SearchOthers(const ApiContext& context, const SearchCall& call, Response& r
 }
 
 void Search(const ApiContext& context, const Request& request, Response& response) {
-  Result<SearchCall> call = ParseSearch(request);
+  Result<SearchCall> call = ParseSearch(context, request);
   if (!call.ok()) {
     response = net::ResponseFor(call.status());
     return;

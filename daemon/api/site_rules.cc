@@ -101,9 +101,13 @@ std::string SiteRules::CorsHeaders(const net::HttpHead& head) const {
   if (head.method == "OPTIONS") {
     lines +=
         "\r\nAccess-Control-Allow-Methods: GET, HEAD, POST, PUT, DELETE"
-        "\r\nAccess-Control-Allow-Headers: Authorization, Content-Type, Content-Encoding, "
-        "Trifecta-Cluster, X-Request-Id"
-        "\r\nAccess-Control-Max-Age: 600";
+        "\r\nAccess-Control-Max-Age: 600\r\nVary: Access-Control-Request-Headers";
+    // The origin is trusted, so its pages may send any header, such as those of tracing libraries.
+    const std::string requested = net::HeaderList(head.headers, "access-control-request-headers");
+    constexpr std::string_view kUsed =
+        "Authorization, Content-Type, Content-Encoding, Trifecta-Cluster, X-Request-Id";
+    StrAppend(&lines, "\r\nAccess-Control-Allow-Headers: ",
+              requested.empty() ? kUsed : std::string_view(requested));
   }
   return lines;
 }

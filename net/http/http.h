@@ -33,6 +33,8 @@ class BodyReader {
   // The whole body without a copy, where all of it is there and nothing of it was read; valid as
   // long as the handler runs. Nothing: Read has to be asked.
   virtual std::optional<std::string_view> Whole() const { return std::nullopt; }
+  // After `deadline`, Read returns kTimeout instead of receiving more from the client.
+  virtual void SetDeadline(std::chrono::steady_clock::time_point /*deadline*/) {}
 };
 
 // Its views live as long as the handler runs.
@@ -78,6 +80,9 @@ struct Response {
   // Instead of `body`: called after the handler with a writer; sends chunks. Returning false ends
   // the stream without its closing chunk, so that the client sees that it was cut.
   std::function<bool(BodyWriter&)> stream;
+  // After this time a stream is cut instead of waiting for the client to read.
+  std::chrono::steady_clock::time_point stream_deadline =
+      std::chrono::steady_clock::time_point::max();
   // Instead of all of this: called after the handler with what takes the answer. Meanwhile no
   // worker is kept, so that many requests can wait for one thing without a thread each. Whoever
   // takes `answer` calls it, whatever happens: the server's stop waits for that. May throw as long

@@ -6,14 +6,15 @@
 
 #include "net/http_text.h"
 #include "net/limits.h"
+#include "net/tls/tls_session.h"
 
 namespace trifecta::net {
 namespace {
 
-constexpr HeadRefusal kBadLine{400, "bad_request",
-                               "the request line is malformed: METHOD SP TARGET SP HTTP/1.1 CRLF "
-                               "is expected (this port speaks "
-                               "HTTP without TLS)"};
+constexpr HeadRefusal kBadLine{
+    400, "bad_request", "malformed request line: expected METHOD SP TARGET SP HTTP/1.1 CRLF"};
+constexpr HeadRefusal kUnexpectedTls{
+    400, "bad_request", "received a TLS handshake instead of an HTTP request; use http://"};
 constexpr HeadRefusal kBadHeader{400, "bad_request",
                                  "a header line is malformed: NAME: VALUE CRLF is expected, on one "
                                  "line and without control characters"};
@@ -79,15 +80,14 @@ std::optional<std::string_view> TakeLine(std::string_view* bytes) {
 // "http://host:port/path" (a proxy's form) to "/path" and the host that then counts.
 bool SplitAbsoluteForm(std::string_view* target, std::string_view* authority) {
   const size_t scheme = target->find("://");
-  if (scheme == std::string_view::npos || !EqualsIgnoringCase(target->substr(0, scheme), "http")) {
-    return false;
-  }
+  if (scheme == std::string_view::npos) return false;
+  const std::string_view name = target->substr(0, scheme);
+  if (!EqualsIgnoringCase(name, "http") && !EqualsIgnoringCase(name, "https")) return false;
   target->remove_prefix(scheme + 3);
   const size_t end = std::min(target->find_first_of("/?"), target->size());
   *authority = target->substr(0, end);
   target->remove_prefix(end);
-  if (target->empty()) *target = "/";
-  return !authority->empty() && target->front() == '/';
+  return !authority->empty();
 }
 
 std::optional<HeadRefusal> ParseRequestLine(std::string_view line, HttpHead* head) {
@@ -100,7 +100,8 @@ std::optional<HeadRefusal> ParseRequestLine(std::string_view line, HttpHead* hea
   if (!IsToken(head->method)) return kBadLine;
   if (target.size() > kTargetBytesMax) return kTargetTooLong;
   if (version.size() != 8 || !version.starts_with("HTTP/") || version[6] != '.') return kBadLine;
-  if (version != "HTTP/1.1" && version != "HTTP/1.0") return kBadVersion;
+  // A later minor version is served as HTTP/1.1 (RFC 9110, section 2.5).
+  if (version[5] != '1' || version[7] < '0' || version[7] > '9') return kBadVersion;
   head->http10 = version.back() == '0';
   if (target.empty() || !MayStand(kInTarget, target)) return kBadLine;
   const bool whole_server = target == "*" && head->method == "OPTIONS";
@@ -108,6 +109,7 @@ std::optional<HeadRefusal> ParseRequestLine(std::string_view line, HttpHead* hea
     return kBadLine;
   const size_t question = target.find('?');
   head->path = target.substr(0, question);
+  if (head->path.empty()) head->path = "/";  // the absolute form may omit it
   if (question != std::string_view::npos) head->query = target.substr(question + 1);
   return std::nullopt;
 }
@@ -121,13 +123,29 @@ std::optional<HeadRefusal> SetContentLength(std::string_view value, HttpHead* he
   return std::nullopt;
 }
 
+// Removes the first element of a comma-separated list and returns it; it may be empty.
+std::string_view TakeListElement(std::string_view* list) {
+  const size_t comma = std::min(list->find(','), list->size());
+  const std::string_view element = Trim(list->substr(0, comma));
+  list->remove_prefix(std::min(comma + 1, list->size()));
+  return element;
+}
+
 bool ListHas(std::string_view list, std::string_view item) {
   while (!list.empty()) {
-    const size_t comma = std::min(list.find(','), list.size());
-    if (EqualsIgnoringCase(Trim(list.substr(0, comma)), item)) return true;
-    list.remove_prefix(std::min(comma + 1, list.size()));
+    if (EqualsIgnoringCase(TakeListElement(&list), item)) return true;
   }
   return false;
+}
+
+std::optional<HeadRefusal> SetExpectations(std::string_view list, HttpHead* head) {
+  while (!list.empty()) {
+    const std::string_view expectation = TakeListElement(&list);
+    if (expectation.empty()) continue;
+    if (!EqualsIgnoringCase(expectation, "100-continue")) return kBadExpectation;
+    head->expect_continue = true;
+  }
+  return std::nullopt;
 }
 
 // What the headers seen so far said, as far as it is settled only at the end.
@@ -151,8 +169,7 @@ std::optional<HeadRefusal> ApplyHeader(std::string_view name, std::string_view v
     connection->close |= ListHas(value, "close");
     connection->keep_alive |= ListHas(value, "keep-alive");
   } else if (EqualsIgnoringCase(name, "expect")) {
-    if (!EqualsIgnoringCase(value, "100-continue")) return kBadExpectation;
-    head->expect_continue = true;
+    return SetExpectations(value, head);
   }
   return std::nullopt;
 }
@@ -192,6 +209,19 @@ std::string_view HeaderValue(std::span<const std::pair<std::string_view, std::st
   return {};
 }
 
+std::string HeaderList(std::span<const std::pair<std::string_view, std::string_view>> headers,
+                       std::string_view name) {
+  std::string list;
+  for (auto [key, value] : headers) {
+    if (!EqualsIgnoringCase(key, name)) continue;
+    while (!value.empty()) {
+      const std::string_view element = TakeListElement(&value);
+      if (!element.empty()) list.append(list.empty() ? "" : ", ").append(element);
+    }
+  }
+  return list;
+}
+
 void HttpHead::Clear() {
   auto kept = std::move(headers);
   kept.clear();
@@ -224,6 +254,7 @@ HeadRefusal HeadTooLarge(std::string_view bytes) {
 
 std::optional<HeadRefusal> ParseHead(std::string_view bytes, HttpHead* head) {
   head->Clear();
+  if (bytes.starts_with(kTlsFirstByte)) return kUnexpectedTls;
   const std::optional<std::string_view> request_line = TakeLine(&bytes);
   if (!request_line) {
     return bytes.find('\n') == std::string_view::npos ? kBadLine : kBareLineFeed;

@@ -17,6 +17,11 @@ namespace trifecta::net {
 std::string_view HeaderValue(std::span<const std::pair<std::string_view, std::string_view>> headers,
                              std::string_view name);
 
+// The same for a header that is a comma-separated list: the non-empty elements of all its lines,
+// joined by ", " (RFC 9110, sections 5.3 and 5.6.1).
+std::string HeaderList(std::span<const std::pair<std::string_view, std::string_view>> headers,
+                       std::string_view name);
+
 // The views point into the bytes that were parsed.
 struct HttpHead {
   std::string_view method;

@@ -364,7 +364,7 @@ void HttpServer::Impl::EndLateAnswer() {
 void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response,
                               bool stays) {
   WorkerLane* const lane = LaneFor(*connection->request.route);
-  SocketWriter writer(&connection->socket, ReaderGuard(), lane);
+  SocketWriter writer(&connection->socket, ReaderGuard(), lane, response.stream_deadline);
   const AnswerWriter::Form form = FormOf(connection->request);
   // HTTP/1.0 knows no chunks: there a stream ends with its connection.
   const bool to_end = response.stream && form.http10;

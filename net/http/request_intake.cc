@@ -218,10 +218,10 @@ Verdict RequestIntake::TakeBody(ServerConnection* connection, Clock::time_point 
   if (request.body.size() > bound) return Refuse(TooLarge(*request.route), true, refusal);
   const bool enough = streams && request.body.size() == bound;
   if (request.decoder.state() == BodyDecoder::State::kMore && !enough) return Verdict::kMore;
-  const std::chrono::milliseconds allowed =
-      request.route->lane == Lane::kStream ? kStreamDeadline : options_.request_deadline;
   request.arrived = now;
-  request.deadline = request.arrived + allowed;
+  // A stream is bounded by its minimum rate, and by a timeout only if the client sets one.
+  request.deadline = request.route->lane == Lane::kStream ? Clock::time_point::max()
+                                                          : now + options_.request_deadline;
   return Verdict::kReady;
 }
 

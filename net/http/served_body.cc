@@ -10,12 +10,15 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 // Waits for the client for some time; false when it is too slow, or does nothing while others find
-// no place in the lane.
-bool WaitFor(Socket* socket, Socket::Direction direction, RateGuard* guard, WorkerLane* lane) {
+// no place in the lane, or `deadline` has passed.
+bool WaitFor(Socket* socket, Socket::Direction direction, RateGuard* guard, WorkerLane* lane,
+             Clock::time_point deadline) {
   constexpr RateGuard::Duration kLook =
       std::chrono::milliseconds(100);  // for the others, and a stop
   const auto begin = Clock::now();
-  const bool moves = socket->Wait(direction, std::min(guard->Patience(), kLook));
+  if (begin >= deadline) return false;
+  const bool moves =
+      socket->Wait(direction, std::min({guard->Patience(), kLook, deadline - begin}));
   if (guard->Waited(Clock::now() - begin)) return false;
   return moves || guard->silent() < kReaderPatience || !lane->TakeTurnedAway();
 }
@@ -83,6 +86,9 @@ Result<size_t> ServedBody::Receive(std::span<char> buffer) {
     if (ended_->load()) {
       return Status(StatusCode::kUnavailable, "this node stops: send the rest to another one");
     }
+    if (Clock::now() >= deadline_) {
+      return Status(StatusCode::kTimeout, "timed out while reading the request body");
+    }
     const Socket::Transfer transfer = connection_->socket.Receive(buffer);
     if (transfer.outcome == Socket::Outcome::kMoved) {
       guard_.Moved(transfer.count);
@@ -91,7 +97,7 @@ Result<size_t> ServedBody::Receive(std::span<char> buffer) {
     if (transfer.outcome == Socket::Outcome::kEnd) {
       return Status(StatusCode::kCancelled, "the client closed the connection within the body");
     }
-    if (!WaitFor(&connection_->socket, Socket::Direction::kIn, &guard_, lane_)) {
+    if (!WaitFor(&connection_->socket, Socket::Direction::kIn, &guard_, lane_, deadline_)) {
       return Status(StatusCode::kTimeout, "the body came too slowly");
     }
   }
@@ -104,7 +110,7 @@ bool SocketWriter::Write(std::string_view bytes) {
     bytes.remove_prefix(transfer.count);
     guard_.Moved(transfer.count);
     if (transfer.outcome == Socket::Outcome::kWouldBlock &&
-        !WaitFor(socket_, Socket::Direction::kOut, &guard_, lane_)) {
+        !WaitFor(socket_, Socket::Direction::kOut, &guard_, lane_, deadline_)) {
       return false;
     }
   }

@@ -29,6 +29,9 @@ class ServedBody : public BodyReader {
 
   Result<size_t> Read(std::span<char> buffer) override;
   std::optional<std::string_view> Whole() const override;
+  void SetDeadline(std::chrono::steady_clock::time_point deadline) override {
+    deadline_ = deadline;
+  }
 
   // Whether the body was read to its end, so that what follows is the next request.
   bool complete() const;
@@ -42,6 +45,7 @@ class ServedBody : public BodyReader {
   RateGuard guard_;
   WorkerLane* const lane_;
   const std::atomic<bool>* const ended_;
+  std::chrono::steady_clock::time_point deadline_ = std::chrono::steady_clock::time_point::max();
   size_t given_ = 0;  // of the buffered body
   Status failure_;    // what every further Read answers
   std::vector<char> raw_;
@@ -49,14 +53,16 @@ class ServedBody : public BodyReader {
 
 class SocketWriter : public BodyWriter {
  public:
-  SocketWriter(Socket* socket, RateGuard guard, WorkerLane* lane)
-      : socket_(socket), guard_(guard), lane_(lane) {}
+  SocketWriter(Socket* socket, RateGuard guard, WorkerLane* lane,
+               std::chrono::steady_clock::time_point deadline)
+      : socket_(socket), guard_(guard), lane_(lane), deadline_(deadline) {}
   bool Write(std::string_view bytes) override;
 
  private:
   Socket* const socket_;
   RateGuard guard_;
   WorkerLane* const lane_;
+  const std::chrono::steady_clock::time_point deadline_;
 };
 
 }  // namespace trifecta::net

@@ -108,5 +108,18 @@ TEST_CASE("a decoder that was not started has no body") {
   CHECK(decoder.state() == State::kDone);
 }
 
+TEST_CASE("spaces may precede a chunk extension, and nothing else") {
+  const std::string bytes = "4 ;a=b\r\nword\r\n1\t \t; c\r\ns\r\n0 ;d\r\n\r\n";
+  for (size_t cut = 0; cut <= bytes.size(); ++cut) {
+    const Decoded decoded = DecodeChunked(bytes, cut);
+    CHECK(decoded.state == State::kDone);
+    CHECK(decoded.body == "words");
+  }
+  for (const char* bad : {"1 2;a\r\n", " ;a\r\n", "1 a\r\n", "1\t\r\n"}) {
+    INFO(bad);
+    CHECK(DecodeChunked(bad).state == State::kBad);
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::net

@@ -120,7 +120,7 @@ TEST_CASE("What is not one whole, unambiguous document is refused with a reason"
                                       "099999999999999999999",
                                       "nul",
                                       "'a'",
-                                      "\xef\xbb\xbf{}"}) {
+                                      " \xef\xbb\xbf{}"}) {
     INFO("text " << text);
     CHECK(CodeOf(text) == StatusCode::kInvalidArgument);
   }
@@ -223,6 +223,18 @@ TEST_CASE("A number of any size is JSON, and harms no other member") {
     INFO(text);
     CHECK(CodeOf(text) == StatusCode::kInvalidArgument);
   }
+}
+
+TEST_CASE("a byte order mark before a document is ignored") {
+  const std::string mark = "\xEF\xBB\xBF";
+  const Result<JsonValue> json = ParseJson(mark + R"({"dry_run":true})");
+  REQUIRE(json.ok());
+  CHECK((*json)["dry_run"].boolean());
+  const Result<WordObject> object = ParseWordObject(mark + R"({"word":"trial","weight":7.0})");
+  REQUIRE(object.ok());
+  CHECK(object->word == "trial");
+  CHECK(object->weight == 7u);
+  CHECK_FALSE(ParseJson(mark).ok());
 }
 
 }  // namespace trifecta::net

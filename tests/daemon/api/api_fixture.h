@@ -19,6 +19,7 @@
 #include "net/json.h"
 #include "net/ring/ring_change.h"
 #include "net/url.h"
+#include "tests/daemon/api/openapi_check.h"
 #include "tests/support/catch.h"
 #include "tests/support/fake_store.h"
 #include "tests/support/manual_clock.h"
@@ -187,6 +188,7 @@ class Api {
     }
     net::Response response;
     Serve(*match.route, request, &response);
+    CheckAgainstOpenApi(*match.route, response);
     return response;
   }
 

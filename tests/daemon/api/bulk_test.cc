@@ -430,4 +430,60 @@ TEST_CASE("A bulk request sets weights, or adds to them") {
         R"({"lines":2,"added":1,"existing":1,"rejected":0,"errors":[]})");
 }
 
+TEST_CASE("A timeout ends a bulk load whose lines never fill a batch") {
+  // Repeats its text for ever.
+  class EndlessBody : public net::BodyReader {
+   public:
+    explicit EndlessBody(std::string text) : text_(std::move(text)) {}
+    Result<size_t> Read(std::span<char> buffer) override {
+      const size_t size = text_.copy(buffer.data(), buffer.size(), offset_);
+      offset_ = (offset_ + size) % text_.size();
+      return size;
+    }
+
+   private:
+    const std::string text_;
+    size_t offset_ = 0;
+  };
+  const std::string text = GENERATE("\n", "bad\x01\n", "no line end");
+  const bool compressed = GENERATE(false, true);
+  Api api;
+  EndlessBody body(compressed ? Zstd(text) : text);
+  const auto response = api.CallWith("POST", "/api/v1/bulk?op=increment&timeout=20ms", &body,
+                                     {{"content-encoding", compressed ? "zstd" : "identity"}});
+  CHECK(ProblemOf(response) == "504 timeout");
+  CHECK(response.body.find("\"durable_through_line\":0") != std::string::npos);
+  CHECK(Json(response)["outcome"].is_null());  // nothing was counted
+  CHECK(Json(response)["retryable"].boolean());
+}
+
+TEST_CASE("A timeout ends a stalled upload, and the response says what is stored") {
+  Api api;
+  net::HttpServerOptions options = net::QuietOptions();
+  options.least_rate = 0;  // only the timeout can end it
+  auto server = net::HttpServer::Listen(options, daemon::ApiRoutes(api.context));
+  REQUIRE(server.ok());
+  (*server)->Serve();
+  RawClient client((*server)->port());
+  client.Send(
+      "POST /api/v1/bulk?op=increment&timeout=2s HTTP/1.1\r\nHost: 127.0.0.1\r\n"
+      "Content-Length: 1000000000\r\n\r\n" +
+      Numbered(1, 15'000));
+  const RawAnswer answer = client.Read();
+  REQUIRE(net::ProblemOf(answer) == "504 timeout");
+  const net::JsonValue json = *net::ParseJson(answer.body);
+  CHECK(json["durable_through_line"].number() == 10'000);
+  CHECK(WordCount(api) == 10'000);
+  CHECK(json["outcome"].string() == "unknown");
+  CHECK_FALSE(json["retryable"].boolean());
+}
+
+TEST_CASE("Every Content-Encoding line counts") {
+  Api api;
+  const Headers twice = {{"content-encoding", "gzip"}, {"content-encoding", "zstd"}};
+  CHECK(ProblemOf(api.Call("POST", "/api/v1/bulk", Zstd(Gzip("a\n")), twice)) ==
+        "415 unsupported_media_type");
+  CHECK(api.Words().empty());
+}
+
 }  // namespace trifecta::test

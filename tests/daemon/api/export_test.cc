@@ -1,4 +1,5 @@
 #include "tests/daemon/api/api_fixture.h"
+#include "tests/net/http/http_server_fixture.h"
 
 namespace trifecta::test {
 namespace {
@@ -151,6 +152,45 @@ TEST_CASE("An export with weights is what a bulk request reads") {
   CHECK(api.Call("GET", "/api/v1/export?weights=true", {}, {{"accept", "application/x-ndjson"}})
             .stream(objects));
   CHECK(objects.text.starts_with(R"({"word":"tri","weight":0})"));
+}
+
+TEST_CASE("A wildcard does not revive a format that Accept excludes by name") {
+  Api api;
+  for (const std::string name : {"x-ndjson", "ndjson", "jsonl"}) {
+    CHECK(TypeFor(api, "application/" + name + ";q=0, text/plain;q=0.5, */*") ==
+          "text/plain; charset=utf-8");
+  }
+  CHECK(TypeFor(api, "application/x-ndjson;q=0, application/*") == "application/problem+json");
+}
+
+TEST_CASE("All Accept lines count, and the response varies by them") {
+  Api api;
+  const auto response = api.Call("GET", "/api/v1/export", "",
+                                 {{"accept", "text/html"}, {"Accept", "application/x-ndjson"}});
+  CHECK(response.content_type == "application/x-ndjson");
+  CHECK(HeaderOf(response, "Vary") == "Accept");
+  CHECK(HeaderOf(api.Call("GET", "/api/v1/export"), "Vary") == "Accept");
+  CHECK(HeaderOf(api.Call("GET", "/api/v1/export", "", {{"accept", "text/html"}}), "Vary") ==
+        "Accept");
+}
+
+TEST_CASE("A timeout cuts an export whose client does not read") {
+  Api api;
+  for (int i = 0; i < 12'000; ++i) api.store.Put({std::to_string(i) + std::string(1000, 'x')});
+  net::Gate ended;
+  ended.Open();
+  net::HttpServerOptions options = net::QuietOptions();
+  options.least_rate = 0;  // only the timeout can end it
+  options.on_request = [&ended](const net::AccessRecord&) { ended.Pass(); };
+  auto server = net::HttpServer::Listen(options, daemon::ApiRoutes(api.context));
+  REQUIRE(server.ok());
+  (*server)->Serve();
+  RawClient client((*server)->port(), 4096);
+  client.Send("GET /api/v1/export?timeout=1s HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+  REQUIRE(ended.Arrived(1));
+  const RawAnswer answer = client.Read();
+  CHECK(answer.status == 200);
+  CHECK_FALSE(answer.whole);
 }
 
 }  // namespace trifecta::test

@@ -97,4 +97,39 @@ TEST_CASE("Every parameter that is described is one of a route") {
   }
 }
 
+TEST_CASE("A parameter or body is marked as required if the route fails without it") {
+  Api api;
+  const JsonValue& paths = OpenApi()["paths"];
+  for (const auto& [method, path, name] : {std::tuple{"GET", "/api/v1/words", "word"},
+                                           {"PUT", "/api/v1/words", "word"},
+                                           {"GET", "/search/nodes", "q"}}) {
+    CHECK(ProblemOf(api.Call(method, path)) == "400 bad_request");
+    const JsonValue& parameter = paths[path][net::LowerCase(method)]["parameters"].array().at(0);
+    CHECK(parameter["name"].string() == name);
+    CHECK(parameter["required"].boolean());
+  }
+  for (const auto& [path, operations] : paths.object()) {
+    INFO(path);
+    CHECK_FALSE(operations["put"]["requestBody"]["required"].boolean());
+    if (operations["post"].is_null()) continue;
+    CHECK(operations["post"]["requestBody"]["required"].boolean());
+  }
+}
+
+TEST_CASE("The schema of a cluster change describes the body that its route takes") {
+  const auto violations = [](const std::string& change, std::string_view body) {
+    const JsonValue& operation = OpenApi()["paths"]["/api/v1/cluster/" + change]["post"];
+    return SchemaViolations(operation["requestBody"]["content"]["application/json"]["schema"],
+                            *net::ParseJson(body), change);
+  };
+  for (const std::string change : {"decommission", "remove", "replace"}) {
+    CHECK(violations(change, R"({"node":"db1","dry_run":true})").empty());
+    CHECK(violations(change, "{}") == change + " lacks node\n");
+  }
+  CHECK(violations("drain", "{}").empty());
+  CHECK(violations("repair", R"({"prefix":"tri","dry_run":true})").empty());
+  CHECK(violations("repair", R"({"node":"db1"})") == "repair.node is not described\n");
+  CHECK(violations("recover", R"({"lost":["a"],"dry_run":false})").empty());
+}
+
 }  // namespace trifecta::test

@@ -188,7 +188,10 @@ TEST_CASE("Best first: the word that was typed, then weight, then bytes, page by
         R"({"results":["trio"],"next":null})");
   CHECK(api.Call("GET", "/search?q=tri&order=asc").body ==
         R"({"results":["tri","trial","tribe","trio"]})");
-  CHECK(ProblemOf(api.Call("GET", "/search?q=tri&after=trial")) == "400 bad_request");
+  for (const char* ranked : {"order=weight", "fold=true", "typos=auto"}) {
+    CHECK(ProblemOf(api.Call("GET", StrCat("/search?q=tri&after=trial&", ranked))) ==
+          "400 bad_request");
+  }
 }
 
 TEST_CASE("Pages go on behind the longest words, whatever the order") {
@@ -234,6 +237,36 @@ TEST_CASE("typos=auto allows errors only where no word begins as typed, fewer fi
   CHECK(search("tx") == R"({"results":[]})");
   CHECK(api.Call("GET", "/search?typos=auto&q=triatlon&limit=1").body ==
         R"({"results":["triathlon"],"next":null})");
+}
+
+TEST_CASE("A plain word as after, without order, continues in ascending byte order") {
+  Api api;
+  api.Call("POST", "/api/v1/bulk", "trial\t1\ntribe\t2\ntrick\t3\ntrio\t4\n");
+  CHECK(api.Call("GET", "/search?q=tri&limit=2&after=trial").body ==
+        R"({"results":["tribe","trick"],"next":"trick"})");
+  CHECK(api.Call("GET", "/search?q=tri&limit=2&after=trick").body ==
+        R"({"results":["trio"],"next":null})");
+  CHECK(Results(api, "q=tri&after=3:trick") == "tribe trial");
+}
+
+TEST_CASE("Paging by last word and by cursor both reach every word, even words with colons") {
+  Api api;
+  const std::string all = "10:15 10:30 12: 12:12 9:00 a:b tri";
+  api.store.Put({"10:15", "10:30", "12:", "12:12", "9:00", "a:b", "tri"});
+  const bool by_cursor = GENERATE(false, true);
+  for (const auto& [prefix, expected] :
+       {std::pair<std::string, std::string>{"", all}, {"1", "10:15 10:30 12: 12:12"}}) {
+    std::string words, after;
+    for (int page = 0; page < 10; ++page) {
+      const auto json =
+          Json(api.Call("GET", StrCat("/search?limit=1&q=", prefix, "&after=", after)));
+      const std::string_view word = json["results"].array().at(0).string();
+      words.append(words.empty() ? "" : " ").append(word);
+      if (json["next"].is_null()) break;
+      after = by_cursor ? json["next"].string() : word;
+    }
+    CHECK(words == expected);
+  }
 }
 
 }  // namespace trifecta::test

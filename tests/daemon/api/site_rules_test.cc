@@ -65,7 +65,7 @@ TEST_CASE("Without a token a page that points its own name to this machine reach
   const Headers rebound = {{"host", "evil.example:8000"},
                            {"origin", "http://evil.example:8000"},
                            {"sec-fetch-site", "same-origin"}};
-  for (const char* target : {"/", "/search?q=", "/api/v1/export", "/metrics", "/version"}) {
+  for (const char* target : {"/", "/search?q=", "/api/v1/export", "/version"}) {
     INFO(target);
     const auto refused = api.Call("GET", target, "", rebound);
     CHECK(ProblemOf(refused) == "421 unknown_host");
@@ -77,6 +77,7 @@ TEST_CASE("Without a token a page that points its own name to this machine reach
   // Probes tell nothing, and come by any name.
   CHECK(api.Call("GET", "/live", "", rebound).status == 200);
   CHECK(api.Call("GET", "/ready", "", rebound).status == 200);
+  CHECK(api.Call("GET", "/metrics", "", {{"host", "db1.svc:8000"}}).status == 200);
 
   api.context.site.AllowHost("evil.example");
   CHECK(api.Call("GET", "/search?q=", "", rebound).status == 200);
@@ -188,6 +189,20 @@ TEST_CASE("Every answer names the cluster, and a request for another one does no
   CHECK(ProblemOf(api.Call("POST", "/api/v1/bulk", "c\n", other)) == "421 other_cluster");
   CHECK(ProblemOf(api.Call("GET", "/live", "", other)) == "421 other_cluster");
   CHECK(api.Words() == "a");
+}
+
+TEST_CASE("A preflight from an allowed origin is granted the headers that it requests") {
+  daemon::SiteRules site;
+  site.AllowOrigin("https://shop.example");
+  const auto preflight = [&](std::string_view origin) {
+    return site.CorsHeaders(HeadWith(
+        {{"Origin", origin}, {"Access-Control-Request-Headers", "authorization,traceparent"}},
+        "OPTIONS"));
+  };
+  const std::string lines = preflight("https://shop.example");
+  CHECK(lines.ends_with("\r\nAccess-Control-Allow-Headers: authorization, traceparent"));
+  CHECK(lines.find("\r\nVary: Access-Control-Request-Headers") != std::string::npos);
+  CHECK(preflight("https://other.example") == "\r\nVary: Origin");
 }
 
 }  // namespace trifecta::test

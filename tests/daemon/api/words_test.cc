@@ -392,4 +392,29 @@ TEST_CASE("A node that was given up takes no words, and still gives those that i
   CHECK(api.Call("GET", "/api/v1/words/trial").status == 200);
 }
 
+TEST_CASE("A write with a precondition is rejected and changes nothing") {
+  Api api;
+  api.Call("PUT", "/api/v1/words/a?weight=5");
+  for (const Headers& condition : std::vector<Headers>{{{"if-none-match", "*"}},
+                                                       {{"If-Match", "*"}},
+                                                       {{"if-match", "\"5\""}},
+                                                       {{"If-Match", ""}}}) {
+    const auto rejects = [&](const char* method, const char* target, const char* body = "") {
+      const auto response = api.Call(method, target, body, condition);
+      INFO(method << " " << target);
+      CHECK(ProblemOf(response) == "400 bad_request");
+      CHECK(response.body.find("Match: conditional writes are not supported") != std::string::npos);
+    };
+    rejects("PUT", "/api/v1/words/a?weight=9");
+    rejects("PUT", "/api/v1/words?word=b");
+    rejects("POST", "/api/v1/words", R"({"word":"b"})");
+    rejects("DELETE", "/api/v1/words/a");
+    rejects("DELETE", "/api/v1/words?word=a");
+    rejects("POST", "/api/v1/bulk", "b\n");
+    rejects("POST", "/api/v1/cluster/set", R"({"key":"lexicon","value":"a"})");
+    CHECK(api.Call("GET", "/api/v1/words/a", "", condition).body == R"({"word":"a","weight":5})");
+  }
+  CHECK(api.Words() == "a");
+}
+
 }  // namespace trifecta::test

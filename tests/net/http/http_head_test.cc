@@ -87,7 +87,7 @@ TEST_CASE("a malformed request line is refused") {
     CHECK(StatusOf(line + rest) == 400);
   }
   CHECK(StatusOf("GET / HTTP/2.0" + rest) == 505);
-  CHECK(StatusOf("GET / HTTP/1.2" + rest) == 505);
+  CHECK(StatusOf("GET / HTTP/1.x" + rest) == 505);
   CHECK(StatusOf("GET /" + std::string(kTargetBytesMax, 'a') + " HTTP/1.1" + rest) == 414);
   CHECK(StatusOf("GET /?q=\xC3\xA4 HTTP/1.1" + rest) == 0);
 }
@@ -184,6 +184,49 @@ TEST_CASE("only pages of the same origin may change state") {
     INFO(row.origin);
     CHECK(SameOrigin(row.origin, row.host) == row.same);
   }
+}
+
+TEST_CASE("an absolute target may use https, and may have a query without a path") {
+  for (const std::string scheme : {"http", "https", "HTTPS"}) {
+    HttpHead head;
+    const std::string with_path = "GET " + scheme + "://h/search?x=1 HTTP/1.1\r\nHost: a\r\n\r\n";
+    REQUIRE(Parse(with_path, &head) == 0);
+    CHECK(head.path == "/search");
+    const std::string without = "GET " + scheme + "://h:1?x=/1 HTTP/1.1\r\nHost: a\r\n\r\n";
+    REQUIRE(Parse(without, &head) == 0);
+    CHECK(head.host == "h:1");
+    CHECK(head.path == "/");
+    CHECK(head.query == "x=/1");
+  }
+  CHECK(StatusOf("GET ftp://h/ HTTP/1.1\r\nHost: a\r\n\r\n") == 400);
+  CHECK(StatusOf("GET https://?x HTTP/1.1\r\nHost: a\r\n\r\n") == 400);
+}
+
+TEST_CASE("only a TLS handshake gets an error that mentions TLS") {
+  HttpHead head;
+  CHECK(ParseHead("GET\r\n\r\n", &head)->detail.find("TLS") == std::string_view::npos);
+  CHECK(ParseHead("\x16\x03\x01\n", &head)->detail.find("TLS") != std::string_view::npos);
+}
+
+TEST_CASE("a later minor version of HTTP is served as 1.1") {
+  HttpHead head;
+  const std::string bytes = "GET / HTTP/1.2\r\nHost: a\r\n\r\n";
+  REQUIRE(Parse(bytes, &head) == 0);
+  CHECK_FALSE(head.http10);
+  CHECK_FALSE(head.close);
+  CHECK(StatusOf("GET / HTTP/1.9\r\n\r\n") == 400);  // needs Host
+}
+
+TEST_CASE("Expect is a list whose empty elements are ignored") {
+  for (const auto& [value, continues] :
+       {std::pair{"", false}, {" , ", false}, {", 100-continue,", true}}) {
+    HttpHead head;
+    const std::string bytes =
+        "POST / HTTP/1.1\r\nHost: a\r\nExpect: " + std::string(value) + "\r\n\r\n";
+    REQUIRE(Parse(bytes, &head) == 0);
+    CHECK(head.expect_continue == continues);
+  }
+  CHECK(StatusWith("Expect: 100-continue, more\r\n") == 417);
 }
 
 }  // namespace

@@ -1,0 +1,86 @@
+// Validates responses against /openapi.json. The API fixture applies it to every call, so a member
+// that a route returns but the document omits fails the tests of that route.
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <variant>
+
+#include "daemon/api/openapi.h"
+#include "net/http_text.h"
+#include "net/json.h"
+#include "storage/base/text.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::test {
+
+inline const net::JsonValue& OpenApi() {
+  static const net::JsonValue document =
+      *net::ParseJson(daemon::OpenApiDocument(daemon::PublicRoutes(), "1"));
+  return document;
+}
+
+inline std::string_view SchemaTypeOf(const net::JsonValue& value) {
+  if (std::holds_alternative<bool>(value.value_)) return "boolean";
+  if (std::holds_alternative<double>(value.value_)) return "number";
+  if (std::holds_alternative<std::string>(value.value_)) return "string";
+  if (std::holds_alternative<net::JsonValue::Array>(value.value_)) return "array";
+  if (std::holds_alternative<net::JsonValue::Object>(value.value_)) return "object";
+  return "integer";
+}
+
+// One line per violation; "" if `value` conforms. Undescribed members are violations.
+inline std::string SchemaViolations(const net::JsonValue& schema, const net::JsonValue& value,
+                                    const std::string& path) {
+  if (const std::string_view name = schema["$ref"].string(); !name.empty()) {
+    return SchemaViolations(OpenApi()["components"]["schemas"][name.substr(name.rfind('/') + 1)],
+                            value, path);
+  }
+  if (schema.is_null()) return StrCat(path, " is not described\n");
+  if (schema.boolean()) return "";
+  if (value.is_null()) return schema["nullable"].boolean() ? "" : StrCat(path, " is null\n");
+  if (!schema["allOf"].is_null()) return SchemaViolations(schema["allOf"].array()[0], value, path);
+  if (schema["type"].string() != SchemaTypeOf(value)) return StrCat(path, " has the wrong type\n");
+  const auto& choices = schema["enum"].array();
+  if (!choices.empty() &&
+      std::ranges::count(choices, value.string(), &net::JsonValue::string) == 0) {
+    return StrCat(path, " is not in its enum\n");
+  }
+  std::string found;
+  for (const net::JsonValue& name : schema["required"].array()) {
+    if (!value.object().contains(name.string()))
+      StrAppend(&found, path, " lacks ", name.string(), "\n");
+  }
+  for (const auto& [name, member] : value.object()) {
+    const net::JsonValue& property = schema["properties"][name];
+    found += SchemaViolations(property.is_null() ? schema["additionalProperties"] : property,
+                              member, StrCat(path, ".", name));
+  }
+  for (const net::JsonValue& item : value.array()) {
+    found += SchemaViolations(schema["items"], item, path + "[]");
+  }
+  return found;
+}
+
+inline void CheckAgainstOpenApi(const net::Route& route, const net::Response& response) {
+  const std::string_view type = response.content_type.substr(0, response.content_type.find(';'));
+  if (!type.ends_with("json") || response.stream) return;
+  for (const auto& [path, operations] : OpenApi()["paths"].object()) {
+    std::string pattern = path;
+    if (const size_t open = path.find('{'); open != std::string::npos) {
+      pattern.replace(open, path.find('}') - open + 1, "*");
+    }
+    if (pattern != route.pattern) continue;
+    const net::JsonValue& responses = operations[net::LowerCase(route.method)]["responses"];
+    const std::string status = response.status < 400 ? std::to_string(response.status) : "default";
+    const Result<net::JsonValue> body = net::ParseJson(response.body);
+    REQUIRE(body.ok());
+    const std::string violations =
+        SchemaViolations(responses[status]["content"][type]["schema"], *body, path);
+    INFO(violations);
+    CHECK(violations.empty());
+  }
+}
+
+}  // namespace trifecta::test
