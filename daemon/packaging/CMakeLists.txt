@@ -50,12 +50,12 @@ set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "systemd | systemd-standalone-sysusers, debconf (>= 0.5) | debconf-2.0")
 set(CPACK_DEBIAN_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
-set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "masterless, distributed trie database")
+set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "masterless distributed autocomplete database")
 set(CPACK_DEBIAN_PACKAGE_DESCRIPTION
-"Trifecta keeps words durably on disk and gives them back by prefix, in order,
+"Trifecta stores weighted words durably and returns ranked prefix completions
 over HTTP and from the command line.
 
-This package has the daemon trifectad and the command line tool trifecta.")
+This package contains the server, trifectad, and the CLI, trifecta.")
 foreach(script conffiles templates config postinst prerm postrm)
   list(APPEND CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian/${script})
 endforeach()

@@ -1,20 +1,20 @@
-# Alerts for a cluster of Trifecta, for Prometheus: name this file under rule_files of prometheus.yml.
-# trifecta-cluster(7), "Monitoring", has the rest of the configuration. Each cluster needs a job of its own,
-# whose name begins with trifecta.
+# Prometheus alerts for a Trifecta cluster. List this file under rule_files in prometheus.yml; see
+# trifecta-cluster(7), "Monitoring", for the rest of the configuration. Each cluster needs its own job, with
+# a name that begins with "trifecta".
 groups:
   - name: trifecta
     rules:
-      # Words cannot be read or written, or soon cannot be.
+      # Availability.
 
       - alert: TrifectaNoNodeAnswers
         expr: max by (job) (up{job=~"trifecta.*"}) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: No node of {{ $labels.job }} answers.
+          summary: No node of {{ $labels.job }} is responding.
           description: >-
-            Prometheus reaches none of the nodes. Look on their machines whether trifectad runs
-            (systemctl status trifectad), and why it ended (journalctl -u trifectad).
+            Prometheus cannot reach any node. On each machine, check whether trifectad is running (systemctl
+            status trifectad) and why it exited (journalctl -u trifectad).
 
       - alert: TrifectaNoQuorum
         expr: max by (job) (trifecta_partitions_without_quorum) > 0
@@ -23,68 +23,71 @@ groups:
         annotations:
           summary: Some words of {{ $labels.job }} cannot be read or written.
           description: >-
-            Too many nodes with copies of {{ $value }} ranges of words are away. Start them again, and
-            everything works again. Only if they are lost for good: trifecta-cluster(7), "A lost majority".
+            {{ $value }} partitions have too few live replicas for a quorum. Restart the nodes that are down
+            to restore service. Only if they are permanently lost, see trifecta-cluster(7),
+            "A lost majority".
 
       - alert: TrifectaNodeDown
         expr: max by (job, peer) (trifecta_peer_up) == 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: The node {{ $labels.peer }} is down.
+          summary: Node {{ $labels.peer }} is down.
           description: >-
-            No other node hears of {{ $labels.peer }}. Reads and writes go on, but fewer further nodes may
-            fail ('trifecta cluster-status' says how many). Look at its machine and at journalctl -u
-            trifectad, and start it: it gets what it missed. If it is lost for good: trifecta-cluster(7),
-            "A machine is lost".
+            No other node can reach {{ $labels.peer }}. Reads and writes continue, but the cluster tolerates
+            fewer further failures (see 'trifecta cluster-status'). Check the machine and journalctl -u
+            trifectad, then start the node; it catches up automatically. If it is permanently lost, see
+            trifecta-cluster(7), "A machine is lost".
 
       - alert: TrifectaUnderReplicated
         expr: max by (job) (trifecta_partitions_under_replicated) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: Some words of {{ $labels.job }} have too few live copies.
+          summary: Some partitions of {{ $labels.job }} are under-replicated.
           description: >-
-            {{ $value }} ranges of words have had fewer live copies than replication_factor for half an
-            hour. Start the nodes that are down, or replace or remove them (trifecta-cluster(7), "A machine
-            is lost"): copies are then made by themselves. Where all are up, 'trifecta cluster-status' says
-            what the cluster waits for.
+            {{ $value }} partitions have had fewer live replicas than replication_factor for 30 minutes.
+            Start, replace or remove the nodes that are down (trifecta-cluster(7), "A machine is lost");
+            replicas are then rebuilt automatically. If all nodes are up, 'trifecta cluster-status' shows
+            what the cluster is waiting for.
 
       - alert: TrifectaTwoClusters
         expr: count by (job) (count by (job, cluster_id) (trifecta_node_info{cluster_id!=""})) > 1
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: The nodes of {{ $labels.job }} are of {{ $value }} clusters that do not know each other.
+          summary: The nodes of {{ $labels.job }} form {{ $value }} separate clusters.
           description: >-
-            Each has words that the others lack. 'trifecta --node ADDRESS cluster-status' shows which nodes
-            belong together. After 'cluster recover' the nodes that were given up have to stay away:
-            trifecta-cluster(7), "A lost majority". Two clusters on purpose need a job each.
+            Each cluster has data that the others lack. 'trifecta --node ADDRESS cluster-status' shows which
+            nodes belong together. Nodes evicted by 'cluster recover' must stay offline; see
+            trifecta-cluster(7), "A lost majority". If the clusters are meant to be separate, give each its
+            own job.
 
       - alert: TrifectaNodeNotReady
         expr: trifecta_ready == 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The node {{ $labels.instance }} runs, but takes no requests.
+          summary: Node {{ $labels.instance }} is running but not ready.
           description: >-
-            'trifecta --node {{ $labels.instance }} health' says why (with TLS: --node https://...): it
-            starts, joins, drains, or does not find its cluster. A node that was drained has to be restarted.
+            'trifecta --node {{ $labels.instance }} health' shows why (with TLS, use --node https://...):
+            the node is starting, joining or draining, or cannot find its cluster. A drained node must be
+            restarted.
 
-      # The disk.
+      # Storage.
 
       - alert: TrifectaDiskFull
         expr: trifecta_storage_disk_full == 1
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.instance }} is full, and the node takes deletions only.
+          summary: The disk of {{ $labels.instance }} is full; the node accepts only deletions.
           description: >-
-            Make room on the disk of its data folder; writes then go on by themselves. Reads are not
-            concerned.
+            Free some space on the disk of the data directory; writes then resume automatically. Reads are
+            not affected.
 
-      # A bulk load is no trend. So both the first and the last two hours of the last six have to say that the
-      # disk is full within a day: a load that takes up to two hours is never in both.
+      # A bulk load is not a trend. Both the first and the last two of the past six hours must predict a full
+      # disk within a day; a load of up to two hours never falls into both windows.
       - alert: TrifectaDiskFillsUp
         expr: >-
           trifecta_disk_free_bytes < 2 * 1024 ^ 3
@@ -96,18 +99,19 @@ groups:
         annotations:
           summary: The disk of {{ $labels.instance }} is nearly full.
           description: >-
-            {{ $value | humanize1024 }}B are left: less than 2 GiB, or than what a day takes as things go. Make
-            room, give the machine a larger disk, or add a node, which takes over a part of the words.
+            {{ $value | humanize1024 }}B is free, which is less than 2 GiB or less than one day of growth.
+            Free some space, enlarge the disk, or add a node to take over part of the data.
 
       - alert: TrifectaCheckpointsFail
         expr: increase(trifecta_checkpoint_failures_total[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Checkpoints of {{ $labels.instance }} fail.
+          summary: Checkpoints are failing on {{ $labels.instance }}.
           description: >-
-            Nothing is lost, but memory and log grow, and at their limit the node refuses writes. The reason
-            is in journalctl -u trifectad; mostly the disk has no room, or is broken.
+            No data is lost, but memory use and the write-ahead log keep growing, and the node rejects
+            writes when they reach their limits. See journalctl -u trifectad for the cause, usually a full
+            or failing disk.
 
       - alert: TrifectaCheckpointLate
         expr: >-
@@ -116,43 +120,44 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: The last checkpoint of {{ $labels.instance }} is too long ago.
+          summary: A checkpoint is overdue on {{ $labels.instance }}.
           description: >-
-            The log has {{ $value | humanize1024 }}B, all of which the next start has to replay. The disk is
-            too slow for what is written: see trifecta_wal_sync_seconds_total, and what else uses the disk.
+            The write-ahead log holds {{ $value | humanize1024 }}B, all of which must be replayed at the
+            next start. The disk is too slow for the write load; check trifecta_wal_sync_seconds_total and
+            other users of the disk.
 
       - alert: TrifectaStorageDamaged
         expr: trifecta_storage_damaged == 1
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: The node {{ $labels.instance }} has damaged files.
+          summary: Node {{ $labels.instance }} has corrupt files.
           description: >-
-            journalctl -u trifectad names them. The node fetches the words from the others by itself; it has
-            not managed to for 15 minutes, so look whether they are up. Then look for the cause: damage comes
-            from disks, controllers and memory. Replace what is faulty before it is the turn of other copies.
+            journalctl -u trifectad names the files. The node refetches the data from other replicas
+            automatically, but has not succeeded for 15 minutes; check that they are up. Then find the cause
+            (disk, controller or memory) and replace the faulty hardware before other replicas are affected.
 
-      # What operators forget.
+      # Maintenance.
 
       - alert: TrifectaHintsRemain
         expr: trifecta_hints > 0 and trifecta_cluster_members_live == trifecta_cluster_members
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: The node {{ $labels.instance }} cannot hand over writes that others missed.
+          summary: Node {{ $labels.instance }} cannot deliver its hints.
           description: >-
-            All nodes are up, and {{ $value }} writes still wait for one of them. Look in the logs of the
-            other nodes for a full disk or a refused token.
+            All nodes are up, but {{ $value }} hints are still undelivered. Check the logs of the other
+            nodes for a full disk or a rejected token.
 
       - alert: TrifectaClockSkew
         expr: min by (job, peer) (abs(trifecta_peer_clock_offset_seconds)) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: The clock of {{ $labels.peer }} is {{ $value | humanizeDuration }} off.
+          summary: The clock of {{ $labels.peer }} is off by {{ $value | humanizeDuration }}.
           description: >-
-            All other nodes find so. Where a word is written twice, the later write wins, by the clocks of
-            the nodes. Have the machine keep its time by NTP ('timedatectl' says whether it does).
+            All other nodes report this skew. Conflicting writes are resolved by timestamp, so clocks must
+            agree. Synchronize the machine with NTP (check with 'timedatectl').
 
       - alert: TrifectaCertificateExpires
         expr: trifecta_certificate_expiry_time_seconds - time() < 14 * 86400
@@ -161,8 +166,8 @@ groups:
         annotations:
           summary: The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
           description: >-
-            From then on neither clients nor other nodes talk to it. Put a new one in its place, and reload:
-            trifecta-cluster(7), "TLS", has the commands.
+            After that, clients and peers cannot connect to the node. Replace the certificate and reload;
+            see trifecta-cluster(7), "TLS".
 
       # Slow or failing requests.
 
@@ -174,11 +179,11 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} fail.'
+          summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} are failing.'
           description: >-
-            The answers say why, in "detail": a request by hand shows it ('trifecta --node
-            {{ $labels.instance }} search tri'; with TLS: --node https://...). 503 stands for too few live
-            copies or too much load, 504 for a node that is too slow, 507 for a full disk.
+            The "detail" of an error response gives the cause. To see it, send a request by hand ('trifecta
+            --node {{ $labels.instance }} search tri'; with TLS, use --node https://...). 503 means too few
+            live replicas or overload, 504 a slow node, and 507 a full disk.
 
       - alert: TrifectaRequestsSlow
         expr: >-
@@ -190,8 +195,9 @@ groups:
         annotations:
           summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} are slow.'
           description: >-
-            'journalctl -u trifectad | grep "slow request"' says of each where its time went: the queue (too
-            much load), the own store (a slow disk), or other nodes, by address.
+            'journalctl -u trifectad | grep "slow request"' shows where each request spent its time: in the
+            queue (overload), in the local store (slow disk), or waiting for peers, which are listed by
+            address.
 
       - alert: TrifectaPeerSlow
         expr: >-
@@ -200,18 +206,18 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The node {{ $labels.peer }} answers the others slowly.
+          summary: Node {{ $labels.peer }} is responding slowly to its peers.
           description: >-
-            One in ten requests of other nodes takes it longer than {{ $value | humanizeDuration }}. Look at
-            its disk (trifecta_wal_sync_seconds_total), its load and its network.
+            Its 90th percentile latency for peer requests is {{ $value | humanizeDuration }}. Check its disk
+            (trifecta_wal_sync_seconds_total), load and network.
 
       - alert: TrifectaOverloaded
         expr: min_over_time(trifecta_http_requests_waiting{lane="client"}[5m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Requests to {{ $labels.instance }} queue up.
+          summary: Requests are queuing on {{ $labels.instance }}.
           description: >-
-            All workers have been busy for minutes. Where max_queue is reached, clients get 503. Spread the
-            requests over all nodes, or add one; where the processor is idle, the log says what the requests
-            wait for ("slow request").
+            All workers have been busy for several minutes. When the queue reaches max_queue, clients get
+            503. Spread the requests over all nodes, or add a node. If the CPU is idle, the "slow request"
+            log lines show what the requests are waiting for.

@@ -18,12 +18,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: trifecta, peer: 'db3:8000'}
             exp_annotations:
-              summary: The node db3:8000 is down.
+              summary: Node db3:8000 is down.
               description: >-
-                No other node hears of db3:8000. Reads and writes go on, but fewer further nodes may fail
-                ('trifecta cluster-status' says how many). Look at its machine and at journalctl -u trifectad,
-                and start it: it gets what it missed. If it is lost for good: trifecta-cluster(7), "A machine is
-                lost".
+                No other node can reach db3:8000. Reads and writes continue, but the cluster tolerates fewer
+                further failures (see 'trifecta cluster-status'). Check the machine and journalctl -u
+                trifectad, then start the node; it catches up automatically. If it is permanently lost, see
+                trifecta-cluster(7), "A machine is lost".
 
   - name: A cluster of which nothing answers has nobody else to tell it
     interval: 1m
@@ -38,10 +38,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: trifecta}
             exp_annotations:
-              summary: No node of trifecta answers.
+              summary: No node of trifecta is responding.
               description: >-
-                Prometheus reaches none of the nodes. Look on their machines whether trifectad runs (systemctl
-                status trifectad), and why it ended (journalctl -u trifectad).
+                Prometheus cannot reach any node. On each machine, check whether trifectad is running
+                (systemctl status trifectad) and why it exited (journalctl -u trifectad).
 
   - name: The clock that is off is that which all others find off
     interval: 1m

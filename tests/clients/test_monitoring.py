@@ -93,7 +93,7 @@ class Monitoring(World):
         with open(DASHBOARD, encoding="utf-8") as file:
             panels = json.load(file)["panels"]
         # They have values only where there is TLS, or where requests fail.
-        may_be_empty = {"Certificates", "Refused and failed"}
+        may_be_empty = {"Certificates", "Errors"}
         for panel in panels:
             for target in panel.get("targets", []):
                 expression = target["expr"]
