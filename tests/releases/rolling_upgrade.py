@@ -1,0 +1,325 @@
+"""Upgrades a three-node cluster one node at a time while clients write and search through it.
+
+The clients are plain HTTP, the old CLI and the new CLI. Each writer has its own words and knows the
+state that each must be in. A request may fail only if it overlaps with a node's shutdown, and only
+if it was sent to that node or is an increment, which that node may have been applying.
+"""
+import contextlib
+import json
+import random
+import threading
+from collections import Counter
+from collections.abc import Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Protocol
+
+from cluster import (CONNECTION_ERRORS, Cluster, Failure, Node, Programs, main, output_of, require,
+                     require_same_lines, temporary_cluster, wait_until)
+
+ROUNDS_PER_PHASE = 3
+# Words that never change, with distinct weights, for the readers.
+CATALOG = {f"item{i:04}": i * 37 % 1009 for i in range(1000)}
+
+# A word's weight, or None if the word does not exist.
+State = int | None
+
+
+class RequestFailed(Exception):
+    """The request was not acknowledged. A write may or may not have been applied."""
+
+
+class Client(Protocol):
+    name: str
+
+    def add(self, node: Node, word: str, weight: int | None) -> None: ...
+    def increment(self, node: Node, word: str, amount: int) -> int: ...
+    def delete(self, node: Node, word: str) -> None: ...
+    def get(self, node: Node, word: str) -> State: ...
+    def search(self, node: Node, prefix: str) -> list[str]: ...
+
+
+class HttpClient:
+    name = "http"
+
+    def add(self, node: Node, word: str, weight: int | None) -> None:
+        query = "" if weight is None else f"?weight={weight}"
+        self._send(node, "PUT", f"/api/v1/words/{word}{query}")
+
+    def increment(self, node: Node, word: str, amount: int) -> int:
+        body = json.dumps({"word": word, "increment": amount})
+        return int(json.loads(self._send(node, "POST", "/api/v1/words", body))["weight"])
+
+    def delete(self, node: Node, word: str) -> None:
+        self._send(node, "DELETE", f"/api/v1/words/{word}")
+
+    def get(self, node: Node, word: str) -> State:
+        export = self._send(node, "GET", f"/api/v1/export?weights=true&q={word}")
+        return parse_dump(export).get(word)
+
+    def search(self, node: Node, prefix: str) -> list[str]:
+        return list(json.loads(self._send(node, "GET", f"/search?q={prefix}&limit=10"))["results"])
+
+    @staticmethod
+    def _send(node: Node, method: str, target: str, body: str | None = None) -> str:
+        try:
+            response = node.request(method, target, body)
+        except CONNECTION_ERRORS as error:
+            raise RequestFailed(f"{method} {target}: {error!r}") from error
+        if response.status >= 300:
+            raise RequestFailed(f"{method} {target}: {response.status} {response.body}")
+        return response.body
+
+
+class CliClient:
+    def __init__(self, programs: Programs) -> None:
+        self.name = f"cli-{programs.name}"
+        self._programs = programs
+
+    def add(self, node: Node, word: str, weight: int | None) -> None:
+        self._run(node, "add", word, *([] if weight is None else ["--weight", str(weight)]))
+
+    def increment(self, node: Node, word: str, amount: int) -> int:
+        return parse_dump(self._run(node, "increment", word, str(amount)))[word]
+
+    def delete(self, node: Node, word: str) -> None:
+        self._run(node, "del", word)
+
+    def get(self, node: Node, word: str) -> State:
+        return parse_dump(self._run(node, "get", "--weights", word)).get(word)
+
+    def search(self, node: Node, prefix: str) -> list[str]:
+        return self._run(node, "search", prefix, "--limit", "10").splitlines()
+
+    def _run(self, node: Node, *arguments: str) -> str:
+        result = node.command(self._programs, *arguments)
+        # A read exits with 1 if it finds nothing.
+        if result.returncode not in ((0, 1) if arguments[0] in ("get", "search") else (0,)):
+            raise RequestFailed(f"{arguments}: exit status {result.returncode}: {result.stderr}")
+        return result.stdout
+
+
+def parse_dump(text: str) -> dict[str, int]:
+    return {word: int(weight) for word, weight in (line.split("\t") for line in text.splitlines())}
+
+
+class Balancer:
+    """The nodes that clients may send requests to. Requests in flight are not drained."""
+
+    def __init__(self, nodes: list[Node]) -> None:
+        self._nodes = nodes
+        self._out: Node | None = None
+        self._stopping = False
+        self._stops: list[Node] = []
+        self._lock = threading.Lock()
+        self.interrupted: list[str] = []
+
+    def serving(self) -> list[Node]:
+        with self._lock:
+            return [node for node in self._nodes if node is not self._out]
+
+    def stop(self, node: Node) -> None:
+        with self._lock:
+            self._out, self._stopping = node, True
+            self._stops.append(node)
+        node.stop()
+        with self._lock:
+            self._stopping = False
+
+    def readmit(self) -> None:
+        with self._lock:
+            self._out = None
+
+    @contextlib.contextmanager
+    def attempt(self, node: Node, increment: bool = False) -> Iterator[None]:
+        """Suppresses a RequestFailed that a shutdown explains; any other fails the test."""
+        with self._lock:
+            first = len(self._stops) - (self._stopping or node is self._out)
+        try:
+            yield
+        except RequestFailed as error:
+            with self._lock:
+                overlapping = self._stops[first:]
+                self.interrupted.append(str(error))
+            if not (node in overlapping or (increment and overlapping)):
+                raise Failure(f"a request to {node.name} failed: {error}") from error
+
+
+class Writer:
+    """Writes through every node, and reads each write back through another node."""
+
+    def __init__(self, client: Client, balancer: Balancer) -> None:
+        self._client = client
+        self._balancer = balancer
+        self._random = random.Random(client.name)
+        # The states that each word may be in: one, or two after a write without a response.
+        self.states: dict[str, set[State]] = {}
+        self.acknowledged: Counter[str] = Counter()
+
+    def round(self) -> None:
+        for node in self._balancer.serving():
+            for operation in ("add", "weigh", "increment", "delete"):
+                if node in self._balancer.serving():
+                    self._write(node, operation)
+
+    def _pick_word(self, must_exist: bool) -> str | None:
+        # A word in an unknown state is left alone: its last write may still be in flight.
+        known = [word for word, states in self.states.items()
+                 if len(states) == 1 and not (must_exist and None in states)]
+        if known and (must_exist or self._random.random() < 0.5):
+            return self._random.choice(known)
+        if must_exist:
+            return None
+        # Different first letters spread the words over the partitions.
+        word = f"{self._random.choice('bdgkmptw')}-{self._client.name}-{len(self.states)}"
+        self.states[word] = {None}
+        return word
+
+    def _write(self, node: Node, operation: str) -> None:
+        word = self._pick_word(must_exist=operation == "delete")
+        if word is None:
+            return
+        (before,) = self.states[word]
+        number = self._random.randint(1, 1000)
+        after = {"add": before or 0, "weigh": number, "increment": (before or 0) + number,
+                 "delete": None}[operation]
+        self.states[word] = {before, after}
+        with self._balancer.attempt(node, increment=operation == "increment"):
+            if operation == "increment":
+                weight = self._client.increment(node, word, number)
+                require(weight == after, f"increment of {word} returned {weight}, not {after}")
+            elif operation == "delete":
+                self._client.delete(node, word)
+            else:
+                self._client.add(node, word, number if operation == "weigh" else None)
+            self.states[word] = {after}
+            self.acknowledged[operation] += 1
+
+        other = self._random.choice([n for n in self._balancer.serving() if n is not node])
+        with self._balancer.attempt(other):
+            state = self._client.get(other, word)
+            require(state in self.states[word],
+                    f"after '{operation}' through {node.name}, {other.name} has {word} as {state}, "
+                    f"not {self.states[word]}")
+
+
+class Reader:
+    """Searches the catalog through every node, and requires the exact ranking."""
+
+    def __init__(self, client: Client, balancer: Balancer) -> None:
+        self._client = client
+        self._balancer = balancer
+        self._random = random.Random(client.name)
+        self.searches = 0
+
+    def round(self) -> None:
+        for node in self._balancer.serving():
+            prefix = self._random.choice(list(CATALOG))[:self._random.randint(1, 7)]
+            matches = [word for word in CATALOG if word.startswith(prefix)]
+            expected = sorted(matches, key=lambda word: -CATALOG[word])[:10]
+            with self._balancer.attempt(node):
+                found = self._client.search(node, prefix)
+                require(found == expected,
+                        f"{self._client.name}: search for {prefix} on {node.name} returned "
+                        f"{found}, not {expected}")
+                self.searches += 1
+
+
+class Workload:
+    """Repeats each of the given rounds on a thread of its own."""
+
+    def __init__(self, rounds: list[Callable[[], None]]) -> None:
+        self._completed = [0] * len(rounds)
+        self._done = threading.Event()
+        self._pool = ThreadPoolExecutor(len(rounds))
+        self._futures: list[Future[None]] = [
+            self._pool.submit(self._repeat, index, work) for index, work in enumerate(rounds)]
+
+    def _repeat(self, index: int, work: Callable[[], None]) -> None:
+        while not self._done.is_set():
+            work()
+            self._completed[index] += 1
+
+    def _raise_failures(self) -> None:
+        for future in self._futures:
+            if future.done():
+                future.result()
+
+    def run_phase(self, name: str) -> None:
+        """Returns when every client has run ROUNDS_PER_PHASE whole rounds from now on."""
+        goals = [count + 1 + ROUNDS_PER_PHASE for count in self._completed]
+
+        def reached() -> bool:
+            self._raise_failures()
+            return all(count >= goal for count, goal in zip(self._completed, goals))
+
+        wait_until(reached, f"all clients have made progress ({name})")
+        print(f"clients were served: {name}")
+
+    def close(self) -> None:
+        self._done.set()
+        self._pool.shutdown()
+        self._raise_failures()
+
+
+def mismatches(dump: str, states: dict[str, set[State]]) -> list[str]:
+    found = parse_dump(dump)
+    return [f"{word} is {found.get(word)}, not {states.get(word, {None})}"
+            for word in sorted(found.keys() | states.keys())
+            if found.get(word) not in states.get(word, {None})]
+
+
+def verify(cluster: Cluster, old: Programs, new: Programs, states: dict[str, set[State]]) -> None:
+    for node in cluster.nodes:
+        for programs in (old, new):
+            wrong = mismatches(output_of(node.command(programs, "dump", "--weights")), states)
+            require(not wrong, f"{node.name} has {len(wrong)} wrong words: {wrong[:5]}")
+
+    # A quorum read hides a replica that has missed writes, so read each one alone too.
+    def local_dump(node: Node) -> str:
+        return output_of(node.command(new, "--consistency", "one", "dump", "--weights"))
+
+    for node in cluster.nodes:
+        wait_until(lambda: not mismatches(local_dump(node), states),
+                   f"the replica on {node.name} has every acknowledged write")
+    catalog = output_of(cluster.nodes[0].command(new, "search", "item", "--all", "--order", "asc"))
+    require_same_lines(catalog, "".join(f"{word}\n" for word in CATALOG), "the catalog")
+
+
+def rolling_upgrade(old: Programs, new: Programs) -> None:
+    with temporary_cluster(3) as cluster:
+        cluster.start(old)
+        cluster.wait_until_healthy()
+        catalog = "".join(f"{word}\t{weight}\n" for word, weight in CATALOG.items())
+        output_of(cluster.nodes[0].command(old, "add", "-", stdin=catalog))
+
+        balancer = Balancer(cluster.nodes)
+        clients: list[Client] = [HttpClient(), CliClient(old), CliClient(new)]
+        writers = [Writer(client, balancer) for client in clients]
+        readers = [Reader(client, balancer) for client in clients]
+        rounds = [writer.round for writer in writers] + [reader.round for reader in readers]
+        with contextlib.closing(Workload(rounds)) as workload:
+            workload.run_phase(f"all nodes run {old.name}")
+            for node in cluster.nodes:
+                balancer.stop(node)
+                workload.run_phase(f"{node.name} is down")
+                node.start(new)
+                node.wait_until_ready()
+                balancer.readmit()
+                cluster.wait_until_healthy()
+                workload.run_phase(f"{node.name} is upgraded")
+
+        states: dict[str, set[State]] = {word: {weight} for word, weight in CATALOG.items()}
+        acknowledged: Counter[str] = Counter()
+        for writer in writers:
+            states.update(writer.states)
+            acknowledged.update(writer.acknowledged)
+        verify(cluster, old, new, states)
+        cluster.stop_and_check(new)
+        print(f"every node has all {acknowledged.total()} acknowledged writes "
+              f"({', '.join(f'{name} {count}' for name, count in acknowledged.items())}); "
+              f"{sum(reader.searches for reader in readers)} searches were exact; "
+              f"shutdowns interrupted {len(balancer.interrupted)} requests")
+
+
+if __name__ == "__main__":
+    main(rolling_upgrade)

@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# Tests upgrades from each release to the programs in NEW_BIN_DIR, and that the release's interface
+# still works. The releases are built from git once and kept in build/releases.
+# Usage: upgrade.sh NEW_BIN_DIR
+set -euo pipefail
+
+if [[ $# -ne 1 || ! -x $1/trifectad || ! -x $1/trifecta ]]; then
+  echo "usage: $0 NEW_BIN_DIR (the directory that contains trifectad and trifecta)" >&2
+  exit 2
+fi
+new=$1
+here=$(cd "$(dirname "$0")" && pwd)
+failed=()
+
+check() {
+  local test=$1 release=$2
+  "$here/build_release.sh" "$release"
+  echo "== $test, from $release"
+  python3 -B -u "$here/$test.py" "$release" "$here/../../build/releases/$release/bin" "$new" ||
+    failed+=("$test ($release)")
+}
+
+check rolling_upgrade bcc00388
+check interface bcc00388
+check offline_upgrade 7ed675a
+check interface 7ed675a
+
+if ((${#failed[@]} > 0)); then
+  echo "failed: ${failed[*]}" >&2
+  exit 1
+fi
+echo "all upgrade tests passed"
