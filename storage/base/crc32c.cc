@@ -6,6 +6,8 @@
 
 #if defined(__x86_64__)
 #include <nmmintrin.h>
+#elif defined(__aarch64__)
+#include <sys/auxv.h>
 #endif
 
 namespace trifecta {
@@ -44,6 +46,20 @@ __attribute__((target("sse4.2"))) uint32_t ByInstruction(const char* data, size_
   for (; size > 0; --size, ++data) crc = _mm_crc32_u8(crc, static_cast<uint8_t>(*data));
   return crc;
 }
+#elif defined(__aarch64__)
+// Inline assembly, because compilers disagree on how to enable the intrinsics for one function.
+uint32_t ByInstruction(const char* data, size_t size, uint32_t crc) {
+  for (; size >= 8; size -= 8, data += 8) {
+    uint64_t word = 0;
+    std::memcpy(&word, data, 8);
+    asm volatile(".arch_extension crc\ncrc32cx %w0, %w0, %x1" : "+r"(crc) : "r"(word));
+  }
+  for (; size > 0; --size, ++data) {
+    const uint32_t byte = static_cast<uint8_t>(*data);
+    asm volatile(".arch_extension crc\ncrc32cb %w0, %w0, %w1" : "+r"(crc) : "r"(byte));
+  }
+  return crc;
+}
 #endif
 
 }  // namespace
@@ -51,6 +67,9 @@ __attribute__((target("sse4.2"))) uint32_t ByInstruction(const char* data, size_
 uint32_t Crc32c(std::string_view bytes, uint32_t crc) {
 #if defined(__x86_64__)
   static const bool has_instruction = __builtin_cpu_supports("sse4.2");
+  if (has_instruction) return ~ByInstruction(bytes.data(), bytes.size(), ~crc);
+#elif defined(__aarch64__)
+  static const bool has_instruction = (getauxval(AT_HWCAP) & HWCAP_CRC32) != 0;
   if (has_instruction) return ~ByInstruction(bytes.data(), bytes.size(), ~crc);
 #endif
   return ~ByTable(bytes.data(), bytes.size(), ~crc);

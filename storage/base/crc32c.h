@@ -6,8 +6,8 @@
 
 namespace trifecta {
 
-// The CRC of `bytes`, or of what `crc` covers followed by `bytes`. Uses the SSE4.2 instruction
-// where the processor has it (about 10 GB/s over long runs), a table where not.
+// The CRC of `bytes`, or of what `crc` covers followed by `bytes`. Uses the SSE4.2 or ARMv8
+// instruction if the CPU has it, and a table otherwise.
 uint32_t Crc32c(std::string_view bytes, uint32_t crc = 0);
 
 }  // namespace trifecta
