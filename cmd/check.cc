@@ -39,7 +39,7 @@ class CheckedFiles : public FileSystem {
   Status SyncFolder(const std::string&) override { return Refused(); }
 
  private:
-  static Status Refused() { return {StatusCode::kPermissionDenied, "the check changes nothing"}; }
+  static Status Refused() { return {StatusCode::kPermissionDenied, "the check is read-only"}; }
 
   const Context& context_;
   FileSystem* const files_ = PosixFileSystem();
@@ -78,7 +78,9 @@ int RunCheck(Context& context) {
   const std::string& folder = context.arguments().positional[0];
   const bool words = context.arguments().Has("words");
   if (words && out.json()) {
-    return out.Fail({kExitUsage, "usage", "--words prints lines, not JSON: leave out --json", ""});
+    return out.Fail({kExitUsage, "usage",
+                     "--words cannot be combined with --json: it prints plain lines; omit --json",
+                     ""});
   }
   net::JsonWriter faults;
   faults.BeginArray();

@@ -32,7 +32,7 @@ constexpr milliseconds kLivePatience = seconds(5);
 
 // While a drain waits for requests under way.
 constexpr milliseconds kDrainBeat{50};
-constexpr std::string_view kAskedToStop = "draining: the node was asked to stop";
+constexpr std::string_view kAskedToStop = "draining: the node is shutting down";
 
 net::HttpServerOptions ServerOptions(const Config& config, const DaemonParts& parts,
                                      const ApiContext& context, Metrics* metrics,
@@ -112,8 +112,9 @@ ExitStatus Daemon::Listen() {
   // A name may be another address here than on the other machines.
   const Result<std::string> found = net::AddressToListenOn(config_.listen.host);
   const std::string address = found.ok() ? *found : config_.listen.host;
-  log_->Info(StrCat("listening on ", bound_.ToString(),
-                    address == bound_.host ? "" : StrCat(", which is ", address, " here")));
+  log_->Info(StrCat(
+      "listening on ", bound_.ToString(),
+      address == bound_.host ? "" : StrCat(", which resolves to ", address, " on this host")));
   const std::string unreachable = UnreachableWarning(config_, address);
   if (!unreachable.empty()) log_->Warning(unreachable);
   return kExitClean;
@@ -236,9 +237,10 @@ void Daemon::TellWaiting() {
   const std::string waiting = cluster_->Waiting();
   if (waiting.empty()) return;
   // What a node gets as it joins may not fit, and then nothing else ends the waiting.
-  readiness_.Set(Phase::kRecovering, disk_full_ ? StrCat(FullDisk(config_.data_dir),
-                                                         ", and this goes on by itself: ", waiting)
-                                                : waiting);
+  readiness_.Set(Phase::kRecovering,
+                 disk_full_ ? StrCat(FullDisk(config_.data_dir),
+                                     "; startup then continues automatically: ", waiting)
+                            : waiting);
   if (std::exchange(waiting_, waiting) != waiting) log_->Info(waiting);
 }
 
@@ -253,6 +255,7 @@ void Daemon::BecomeReady() {
   log_->Info(cluster_->Summary());
   log_->Info(Summary());
   parts_.notifier->Ready(Summary());
+  reported_ready_ = true;
 }
 
 void Daemon::Serve() {
@@ -297,35 +300,36 @@ void Daemon::BeginLeaving() {
   refuse_from_ = steady_clock::now() + wait;
   if (wait.count() == 0) return;
   readiness_.Set(Phase::kLeaving,
-                 "draining: ask other nodes from now on; this one still answers for a while");
-  log_->Info(StrCat("/ready says 503 from now on; everything else is served for ",
-                    ShowDuration(wait), " more (drain_wait)"));
+                 "draining: send requests to other nodes; this node keeps serving until drain_wait "
+                 "has elapsed");
+  log_->Info(StrCat("/ready now returns 503; other requests are served for another ",
+                    ShowDuration(wait), " (drain_wait)"));
 }
 
 void Daemon::BeginStopAsLeft() {
-  log_->Info(StrCat(
-      "decommissioned: this node has left the cluster '", config_.cluster,
-      "', and the other nodes have all its words; ", config_.data_dir,
-      " is not needed any more; to use this machine again, start it with an empty data folder"));
-  BeginStop("draining: the node has left its cluster and stops");
+  log_->Info(
+      StrCat("decommissioned: this node has left the cluster '", config_.cluster,
+             "' and transferred all its words to the other nodes; ", config_.data_dir,
+             " is no longer needed; to reuse this machine, start it with an empty data directory"));
+  BeginStop("draining: the node has left its cluster and is shutting down");
 }
 
 void Daemon::BeginStop(std::string_view why) {
   if (stop_deadline_) return;
   parts_.events->LetSignalsKill();
-  stop_deadline_.emplace(parts_.times.total, kExitClean,
-                         "stopping took too long and was cut short: nothing acknowledged is lost, "
-                         "but the next start replays the log",
-                         parts_.log);
+  stop_deadline_.emplace(
+      parts_.times.total, kExitClean,
+      "shutdown timed out: no acknowledged write is lost, but the next startup will replay the log",
+      parts_.log);
   readiness_.Set(Phase::kDraining, why);
-  log_->Info("stopping: requests under way finish, new ones are refused");
+  log_->Info("stopping: finishing requests in progress and rejecting new ones");
   parts_.notifier->Stopping("stopping");
 }
 
 // A load that is cut off is told how far it has come, while the cluster still takes its last batch.
 void Daemon::AwaitRequests() {
   if (in_flight_.WaitForNone(parts_.times.drain)) return;
-  log_->Warning("requests are still under way: they are cut off");
+  log_->Warning("aborting requests that are still in progress");
   server_->EndUploads();
   in_flight_.WaitForNone(parts_.times.hang_up / 2);
 }
@@ -350,11 +354,11 @@ ExitStatus Daemon::Close() {
   const Status closed = node_->Close();
   if (failed()) return FailureExit();
   if (closed.ok()) {
-    log_->Info("stopped: everything is checkpointed");
+    log_->Info("stopped: checkpoint complete");
     return kExitClean;
   }
-  log_->Warning(StrCat("stopped, but not everything is checkpointed: ", closed.message(),
-                       "; nothing is lost, the next start replays the log"));
+  log_->Warning(StrCat("stopped, but the final checkpoint failed: ", closed.message(),
+                       "; no data is lost, and the next startup will replay the log"));
   // A full disk does not make the stop a failure: what was acknowledged is in the log.
   return closed.code() == StatusCode::kDiskFull ? kExitClean : ExitStatusForFolder(closed);
 }
@@ -362,7 +366,8 @@ ExitStatus Daemon::Close() {
 // What was acknowledged is set aside before anything else can go wrong, and given to the cluster in
 // the next life. A signal to stop that comes meanwhile ends that one.
 ExitStatus Daemon::GiveWay() {
-  readiness_.Set(Phase::kDraining, "joining an older cluster: this node was alone in its own");
+  readiness_.Set(Phase::kDraining,
+                 "joining an older cluster: this node was the only member of its own");
   parts_.notifier->ShowStatus("joining an older cluster");
   AwaitRequests();
   server_->Stop(parts_.times.hang_up);
@@ -391,9 +396,12 @@ void Daemon::Reload() {
   if (fresh.errors.empty()) {
     TakeConfig(fresh);
   } else {
-    log_->Error("the configuration has errors; everything stays as it was");
+    log_->Error("reload failed: the configuration has errors; keeping the current configuration");
   }
-  if (node_ != nullptr) parts_.notifier->Ready(Summary());
+  // READY=1 ends a reload, but it would also end a startup that is still in progress.
+  if (!reported_ready_) return;
+  const std::vector<std::string> reasons = readiness_.Reasons();
+  parts_.notifier->Ready(reasons.empty() ? Summary() : reasons.front());
 }
 
 void Daemon::TakeConfig(const Effective& fresh) {
@@ -402,7 +410,7 @@ void Daemon::TakeConfig(const Effective& fresh) {
   ReloadReport report = TakeReloadable(fresh.config, &config_);
   if (!credentials_.ReadAgain(config_, &report.changed)) {
     config_ = std::move(before);
-    log_->Error("the tokens cannot be read; everything stays as it was");
+    log_->Error("reload failed: cannot read the tokens; keeping the current configuration");
     return;
   }
   if (config_.tls()) metrics_.SetCertificateExpiry(credentials_.tls().Get()->Expiry());
@@ -421,8 +429,7 @@ void Daemon::Beat() {
     if (live.ok()) {
       parts_.notifier->Watchdog();
     } else {
-      log_->Error(
-          StrCat("no watchdog ping was sent, since the node does not answer: ", live.message()));
+      log_->Error(StrCat("watchdog ping skipped: the node is not responding: ", live.message()));
     }
   }
   WatchDisk();
@@ -440,18 +447,18 @@ void Daemon::WatchDisk() {
   if (full) {
     log_->Warning(ServesWithFullDisk(config_.data_dir));
   } else {
-    log_->Info(StrCat("the disk of ", config_.data_dir, " has room again: writes go on"));
+    log_->Info(
+        StrCat("disk space is available again for ", config_.data_dir, ": accepting writes"));
   }
 }
 
 void Daemon::Fail(const Status& status) {
   if (status.code() == StatusCode::kAlreadyInUse) {
-    readiness_.Set(Phase::kFailed, "failed: the data folder may be another process's");
-    return EndWith(status.WithContext("the node ends"), kExitCannotCreate);
+    readiness_.Set(Phase::kFailed, "failed: another process may be using the data directory");
+    return EndWith(status.WithContext("exiting"), kExitCannotCreate);
   }
-  readiness_.Set(Phase::kFailed, "failed: the disk could not be written");
-  EndWith(status.WithContext(
-              "the node ends, since what is on the disk is unknown until it is read again"),
+  readiness_.Set(Phase::kFailed, "failed: cannot write to the disk");
+  EndWith(status.WithContext("exiting because the state of the disk is unknown until recovery"),
           kExitIoError);
 }
 
@@ -460,7 +467,7 @@ void Daemon::FailCluster(const Status& status) {
     return Fail(status);
   }
   readiness_.Set(Phase::kFailed, StrCat("failed: ", status.message()));
-  EndWith(status.WithContext("the node ends"), ExitStatusForFolder(status));
+  EndWith(status.WithContext("exiting"), ExitStatusForFolder(status));
 }
 
 void Daemon::EndWith(const Status& status, ExitStatus exit_status) {
@@ -469,8 +476,8 @@ void Daemon::EndWith(const Status& status, ExitStatus exit_status) {
     if (!failure_.ok()) return;
     failure_ = status;
     failure_exit_ = exit_status;
-    failure_deadline_.emplace(parts_.times.failure, exit_status, "the node is stuck and ends now",
-                              parts_.log);
+    failure_deadline_.emplace(parts_.times.failure, exit_status,
+                              "shutdown after a failure timed out; exiting now", parts_.log);
   }
   log_->Error(status.message());
   parts_.events->Wake();

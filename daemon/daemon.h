@@ -155,6 +155,7 @@ class Daemon {
   std::optional<Config> next_life_;
   std::string waiting_;     // for what, as the log has it
   bool disk_full_ = false;  // as the log has it
+  bool reported_ready_ = false;
 };
 
 }  // namespace trifecta::daemon

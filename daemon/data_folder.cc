@@ -24,19 +24,20 @@ constexpr std::array<std::string_view, 7> kHarmless = {
 
 Status Unfit(const std::string& folder, std::string_view reason) {
   return {StatusCode::kNotFound,
-          StrCat("data folder ", folder, ": ", reason, "; choose another folder")};
+          StrCat("data directory ", folder, ": ", reason, "; choose another directory")};
 }
 
 // One step on the way to `folder`. What is missing will be made, unless its name is taken.
 Status CheckStep(const std::string& folder, const std::string& step) {
   struct stat about {};
   if (stat(step.c_str(), &about) == 0) {
-    return S_ISDIR(about.st_mode) ? Status::Ok() : Unfit(folder, StrCat(step, " is not a folder"));
+    return S_ISDIR(about.st_mode) ? Status::Ok()
+                                  : Unfit(folder, StrCat(step, " is not a directory"));
   }
   if (errno == ENAMETOOLONG) return Unfit(folder, "the name is too long");
-  if (errno == ELOOP) return Unfit(folder, StrCat(step, " is a link to itself"));
+  if (errno == ELOOP) return Unfit(folder, StrCat(step, " is a symbolic link loop"));
   if (errno == ENOENT && lstat(step.c_str(), &about) == 0) {
-    return Unfit(folder, StrCat(step, " is not a folder but a link to nothing"));
+    return Unfit(folder, StrCat(step, " is a dangling symbolic link"));
   }
   return Status::Ok();
 }
@@ -56,14 +57,14 @@ Status CheckOwner(const std::string& folder) {
   if (stat(folder.c_str(), &about) != 0) return Status::Ok();
   if (about.st_uid != 0 && about.st_uid != geteuid()) {
     return {StatusCode::kPermissionDenied,
-            StrCat("data folder ", folder, " belongs to user ", about.st_uid, ", not to user ",
-                   geteuid(), ", as who trifectad runs: start it as that user, or give the folder ",
-                   "to its user with chown -R")};
+            StrCat("data directory ", folder, " is owned by user ", about.st_uid,
+                   ", but trifectad runs as user ", geteuid(),
+                   "; run trifectad as the owner, or change the owner with chown -R")};
   }
   if ((about.st_mode & S_IWOTH) != 0) {
     return {StatusCode::kPermissionDenied,
-            StrCat("every user of this machine may write to the data folder ", folder,
-                   "; take that away with chmod o-w, or give a folder inside of it")};
+            StrCat("data directory ", folder,
+                   " is world-writable; run chmod o-w on it, or use a subdirectory")};
   }
   return Status::Ok();
 }
@@ -101,14 +102,14 @@ Status CheckDataFolder(const std::string& path) {
   if (foreign.empty() && own.empty()) return Status::Ok();
   if (foreign.empty()) {
     return {StatusCode::kAlreadyInUse,
-            StrCat("data folder ", path, " has '", own,
-                   "' of a node, but no words: if its disk is not mounted, mount it; to begin anew "
-                   "on this machine, empty the folder")};
+            StrCat("data directory ", path, " contains the node file '", own,
+                   "' but no data; if its disk is not mounted, mount it; to start as a new node, "
+                   "empty the directory")};
   }
   return {
       StatusCode::kAlreadyInUse,
-      StrCat("data folder ", path, " holds other files ('", foreign, "' for one) and no words; ",
-             "give an empty folder, or one that does not exist yet")};
+      StrCat("data directory ", path, " contains unrelated files (such as '", foreign,
+             "') and no Trifecta data; use an empty directory, or one that does not exist yet")};
 }
 
 }  // namespace trifecta::daemon

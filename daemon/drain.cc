@@ -27,8 +27,8 @@ void Drain::Step() {
 void Drain::Begin() {
   stage_ = Stage::kRequests;
   parts_.readiness->Set(Phase::kDraining,
-                        "draining: requests under way finish, new ones are refused");
-  parts_.logger->Info("draining, as asked for: requests under way finish, new ones are refused");
+                        "draining: finishing requests in progress and rejecting new ones");
+  parts_.logger->Info("drain requested: finishing requests in progress and rejecting new ones");
   parts_.say_goodbye();
 }
 
@@ -45,9 +45,10 @@ void Drain::End(const Status& checkpointed) {
   stage_ = Stage::kDone;
   const std::string done =
       checkpointed.ok()
-          ? "everything is checkpointed, and the process can be stopped"
-          : StrCat("no request is under way, but not everything is checkpointed: ",
-                   checkpointed.message(), "; nothing is lost, the next start replays the log");
+          ? "checkpoint complete; the process can be stopped"
+          : StrCat(
+                "no requests are in progress, but the checkpoint failed: ", checkpointed.message(),
+                "; no data is lost, and the next startup will replay the log");
   parts_.readiness->Set(Phase::kDrained, StrCat("draining: ", done));
   parts_.logger->Info(StrCat("drained: ", done));
 }

@@ -215,9 +215,9 @@ void LogWriter::WriteLines(const std::shared_ptr<Queue>& queue, int fd) {
     }
     lines.swap(queue->lines);
     if (const uint64_t dropped = std::exchange(queue->dropped, 0); dropped > 0) {
-      lines += queue->writer->Line(
-          LogLevel::kWarning, StrCat(dropped, dropped == 1 ? " line is" : " lines are",
-                                     " missing here: nobody read this log, and it does not wait"));
+      lines += queue->writer->Line(LogLevel::kWarning,
+                                   StrCat(dropped, dropped == 1 ? " log line" : " log lines",
+                                          " dropped: standard error was not being read"));
     }
     queue->writing = true;
     // The descriptor may be somebody else's once the writer is gone.

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <exception>
 #include <new>
@@ -66,9 +67,9 @@ void PrintFault(std::string_view text) {
   } catch (...) {
   }
   WriteLastWords(FaultLine(StrCat(
-      "trifectad ends: ", what, "; what was acknowledged is in the log, which the next start ",
-      "replays. It may need a higher limit (ulimit -v and -u; MemoryMax= and TasksMax= of the ",
-      "unit), or a smaller memtable_size")));
+      "trifectad is exiting: ", what,
+      "; acknowledged writes are in the log, which the next startup will replay; raise the limits "
+      "(ulimit -v and -u; MemoryMax= and TasksMax= in the unit) or reduce memtable_size")));
   _exit(kExitInternal);
 }
 
@@ -106,9 +107,9 @@ void FitToDescriptorLimit(size_t wished, Logger* log, DaemonParts* parts) {
   if (limit.rlim_cur < needed) {
     own = std::min(kOwnDescriptors, limit.rlim_cur / 2);
     parts->connections_max = limit.rlim_cur - own;
-    log->Info(StrCat("at most ", parts->connections_max,
-                     " connections, since the system lets this process open ", limit.rlim_cur,
-                     " files; to have more, raise that (ulimit -n, LimitNOFILE=)"));
+    log->Info(StrCat("accepting at most ", parts->connections_max,
+                     " connections: the open file limit is ", limit.rlim_cur,
+                     "; raise it to allow more (ulimit -n, LimitNOFILE=)"));
   }
   const rlim_t files = std::min(own, kOwnDescriptors) / 2;
   parts->peer_connections_max = std::min<size_t>(parts->peer_connections_max, own - files);
@@ -125,7 +126,7 @@ ExitStatus RunDaemon(const CommandLine& command_line, const Environment& environ
     return kExitInternal;
   }
   EndOnUnreadablePages(DetectLogFormat(STDERR_FILENO) == LogFormat::kJournal);
-  log.Info(StrCat("trifectad ", TRIFECTA_VERSION, " starts, data folder ", config.data_dir));
+  log.Info(StrCat("trifectad ", TRIFECTA_VERSION, " starting, data directory ", config.data_dir));
   for (const std::string& warning : effective.warnings) log.Warning(warning);
   DaemonParts parts;
   parts.log = &log;
@@ -148,6 +149,7 @@ ExitStatus RunDaemon(const CommandLine& command_line, const Environment& environ
 int RunProgram(int argc, char** argv, net::ProtocolVersion protocol) {
   ReturnLargeBlocks();
   OpenStandardStreams();
+  std::signal(SIGXFSZ, SIG_IGN);  // a write beyond `ulimit -f` then fails with EFBIG
   std::set_terminate(EndOnException);
   Notifier notifier = Notifier::FromEnvironment();
   const Result<CommandLine> command_line = ParseCommandLine(argc, argv);

@@ -11,10 +11,10 @@ ReloadReport TakeReloadable(const Config& fresh, Config* running) {
     if (before == after) continue;
     // What was shown parses back, so the set cannot fail.
     if (key.reloads && key.set(running, after).ok()) {
-      report.changed.push_back(StrCat(key.name, ": '", before, "' is now '", after, "'"));
+      report.changed.push_back(StrCat(key.name, " changed from '", before, "' to '", after, "'"));
     } else {
-      report.needs_restart.push_back(StrCat(key.name, ": stays '", before, "' until a restart; '",
-                                            after, "' is in the configuration now"));
+      report.needs_restart.push_back(StrCat(key.name, ": keeping '", before, "'; the new value '",
+                                            after, "' requires a restart"));
     }
   }
   return report;

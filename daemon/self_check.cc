@@ -30,14 +30,13 @@ Status CheckLive(net::HttpServer* server, std::chrono::milliseconds patience) {
     answer.append(buffer, transfer.count);
     if (transfer.outcome == net::Socket::Outcome::kWouldBlock &&
         !socket->Wait(net::Socket::Direction::kIn, deadline - steady_clock::now())) {
-      return {StatusCode::kTimeout, StrCat("this node's server did not answer GET /live within ",
+      return {StatusCode::kTimeout, StrCat("self-check failed: no response to GET /live within ",
                                            patience.count(), " ms")};
     }
   }
   if (answer.starts_with(kAlive)) return Status::Ok();
   const std::string_view line = std::string_view(answer).substr(0, answer.find('\r'));
-  return {StatusCode::kUnavailable,
-          StrCat("this node's server answered GET /live with '", line, "'")};
+  return {StatusCode::kUnavailable, StrCat("self-check failed: GET /live returned '", line, "'")};
 }
 
 }  // namespace trifecta::daemon

@@ -99,7 +99,7 @@ bool SayMappedFile(uintptr_t address) {
 void OnBusError(int signal_number, siginfo_t* info, void*) {
   if (info->si_code == BUS_ADRERR && SayMappedFile(reinterpret_cast<uintptr_t>(info->si_addr))) {
     WriteLastWords(
-        ": a page of this file cannot be read: the disk failed, or the file was cut short\n");
+        ": cannot read a page of this file: the disk failed, or the file was truncated\n");
     _exit(kExitIoError);
   }
   signal(signal_number, SIG_DFL);  // back to the faulting instruction, which now ends the process

@@ -87,7 +87,7 @@ Status Checkpointer::WaitForRoom(bool deletes) {
       // A full disk takes deletions for as long as the log has room, and memory as much again.
       const bool full = last_status_.code() == StatusCode::kDiskFull;
       if (full && deletes && !doubled()) return Status::Ok();
-      return last_status_.WithContext("the memtable is full and cannot be merged");
+      return last_status_.WithContext("the memtable is full and the checkpoint failed");
     }
     if (stopped_) return {StatusCode::kCancelled, "the store is closing"};
     // The end of a checkpoint wakes us; a log that fails meanwhile does not.
@@ -114,7 +114,7 @@ Status Checkpointer::Run(Next next, unsigned threads) {
     checkpoints_.fetch_add(1, std::memory_order_relaxed);
     last_checkpoint_.store(SystemClock()->WallMilliseconds(), std::memory_order_relaxed);
     if (Status released = log_->Release(files_->covered()); !released.ok()) {
-      options_.logger->Warning(StrCat("old log segments stay for now: ", released.message()));
+      options_.logger->Warning(StrCat("cannot remove old log segments yet: ", released.message()));
     }
   } else {
     failures_.fetch_add(1, std::memory_order_relaxed);
@@ -128,9 +128,8 @@ Status Checkpointer::Run(Next next, unsigned threads) {
   if (news && !status.ok()) {
     const bool full = status.code() == StatusCode::kDiskFull;
     options_.logger->Warning(
-        StrCat(full ? "the disk is too full to merge what was written; that is tried"
-                    : "a checkpoint failed and is tried",
-               " again every second: ", status.message()));
+        StrCat(full ? "not enough disk space for a checkpoint" : "checkpoint failed",
+               " (retrying every second): ", status.message()));
   }
   room_.NotifyAll();
   layers_->epoch()->Reclaim();

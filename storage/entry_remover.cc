@@ -104,8 +104,9 @@ Status EntryRemover::DiscardTablet(size_t index, size_t* made_count) {
   uint64_t left = 0;
   for (const TabletPtr& part : made) left += part->file->entries();
   const uint64_t held = tablet->record.live + tablet->record.tombstones;
-  options_.logger->Warning(StrCat(tablet->file->name(), ": given up; ", left, " of its ", held,
-                                  " entries could be read, the others have to come from replicas"));
+  options_.logger->Warning(
+      StrCat(tablet->file->name(), ": discarded as corrupt; ", left, " of its ", held,
+             " entries were salvaged, and the rest must be fetched from other replicas"));
   return Status::Ok();
 }
 

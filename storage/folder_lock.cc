@@ -23,8 +23,8 @@ std::string Holder(int fd) {
 }
 
 Status InUse(const std::string& folder, int fd) {
-  return {StatusCode::kAlreadyInUse, StrCat("data folder ", folder, " is in use", Holder(fd),
-                                            "; stop it or choose another folder")};
+  return {StatusCode::kAlreadyInUse, StrCat("data directory ", folder, " is in use", Holder(fd),
+                                            "; stop that process or choose another directory")};
 }
 
 // For people only: a disk too full for it does not matter.
@@ -37,13 +37,13 @@ void WriteHolder(int fd) {
 
 Result<std::unique_ptr<FolderLock>> FolderLock::Acquire(const std::string& folder) {
   if (::access(folder.c_str(), W_OK | X_OK) != 0) {
-    return ErrnoStatus(errno, StrCat("data folder ", folder, " is not writable"));
+    return ErrnoStatus(errno, StrCat("data directory ", folder, " is not writable"));
   }
   const std::string path = PathIn(folder, kLockName);
   // The holder's number must not end up in a file that somebody has linked here.
   const int fd = ::open(path.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0640);
   if (fd < 0 && errno == ELOOP) {
-    return Status(StatusCode::kPermissionDenied, StrCat(path, " is a link; remove it"));
+    return Status(StatusCode::kPermissionDenied, StrCat(path, " is a symbolic link; remove it"));
   }
   if (fd < 0) return ErrnoStatus(errno, StrCat("cannot open ", path));
   std::unique_ptr<FolderLock> lock(new FolderLock(fd, path));
@@ -82,12 +82,13 @@ Status FolderLock::Check() const {
   if (::stat(path_.substr(0, path_.rfind('/') + 1).c_str(), &folder) == 0 &&
       folder.st_dev != device_) {
     return {StatusCode::kAlreadyInUse,
-            StrCat("the disk with ", path_, " was unmounted, or another one is mounted over it; ",
-                   "mount it, then start again")};
+            StrCat("the file system containing ", path_,
+                   " was unmounted, or another was mounted over it; ", "remount it, then restart")};
   }
   return {StatusCode::kAlreadyInUse,
-          StrCat(path_, " was removed or replaced, so another process may have the data folder; ",
-                 "start again once it is known whose the folder is")};
+          StrCat(path_,
+                 " was removed or replaced, so another process may be using the data directory; ",
+                 "make sure that none is, then restart")};
 }
 
 FolderLock::~FolderLock() { ::close(fd_); }

@@ -166,7 +166,7 @@ Status StoreOnDisk::Lose(const WordRange& range) {
 
 Status StoreOnDisk::Refilled(const WordRange& range) {
   if (std::max(range.low.size(), range.end.size()) > kWordBytesMax) {
-    return {StatusCode::kInvalidArgument, "a range begins or ends with more than a word"};
+    return {StatusCode::kInvalidArgument, "a range boundary exceeds the maximum word length"};
   }
   MutexLock changing_tablets(files_->mutex());
   Status status = health_.CheckWritten(files_->Refill(range));

@@ -19,7 +19,8 @@ Result<std::unique_ptr<StoreFiles>> StoreFiles::Open(FileSystem* file_system, Lo
   Result<std::optional<Manifest>> manifest = ReadManifest(file_system, files->folder_, &skipped);
   if (!manifest.ok()) return manifest.status();
   for (const std::string& name : skipped) {
-    logger->Warning(StrCat(name, " was cut short by a crash before it counted; it is removed"));
+    logger->Warning(
+        StrCat(name, " was left incomplete by a crash and never committed; removing it"));
   }
   if (!manifest->has_value()) {
     TRIFECTA_RETURN_IF_ERROR(files->MakeFirst());
@@ -43,7 +44,7 @@ Status StoreFiles::MakeFirst() {
     const std::optional<FileName> parsed = ParseFileName(name);
     if (parsed.has_value() && (parsed->kind == FileKind::kLog || parsed->kind == FileKind::kBase)) {
       return {StatusCode::kDataDamaged,
-              StrCat(folder_, ": holds ", name, " but no manifest; ", kLostLogAdvice)};
+              StrCat(folder_, ": contains ", name, " but no manifest; ", kLostLogAdvice)};
     }
   }
   manifest_.generation = 1;
@@ -72,7 +73,7 @@ Result<std::shared_ptr<const BaseFile>> StoreFiles::OpenTablet(const TabletRecor
     if (file.status().code() != StatusCode::kNotFound) return file.status();
     return Status(StatusCode::kDataDamaged,
                   StrCat(path,
-                         ": missing, though the manifest names it; restore it from a backup or "
+                         ": listed in the manifest but missing; restore it from a backup or "
                          "rebuild the node from its replicas"));
   }
   const BaseHeader& header = (*file)->header();
@@ -80,7 +81,7 @@ Result<std::shared_ptr<const BaseFile>> StoreFiles::OpenTablet(const TabletRecor
       header.file_bytes != record.file_bytes) {
     return Status(StatusCode::kDataDamaged,
                   StrCat(path,
-                         ": at offset 0: not the file that the manifest names; restore it from "
+                         ": at offset 0: does not match its entry in the manifest; restore it from "
                          "a backup or rebuild the node from its replicas"));
   }
   return std::shared_ptr<const BaseFile>(std::move(*file));
@@ -90,8 +91,8 @@ Status StoreFiles::Incomplete() const {
   return {StatusCode::kDataDamaged,
           StrCat(PathIn(folder_, ManifestName(manifest_.generation)), ": at offset 0: words from '",
                  lost()[0].low,
-                 "' on are missing, and were not fetched from other nodes yet; start the node with "
-                 "its replicas, or restore the data folder from a backup")};
+                 "' onward are missing and have not yet been fetched from other replicas; start "
+                 "the node in its cluster, or restore the data directory from a backup")};
 }
 
 // The manifest says that there is a log once the first write is durable, and the last segment that
@@ -106,10 +107,10 @@ Status StoreFiles::FindLog() const {
   const Result<bool> found = HasFrames(file_system_, folder_, *names);
   if (!found.ok()) return found.status();
   if (*found) return Status::Ok();
-  return {
-      StatusCode::kDataDamaged,
-      StrCat(folder_, ": the log is missing (no file log-* holds a write), though the manifest ",
-             "says that there is one; ", kLostLogAdvice)};
+  return {StatusCode::kDataDamaged,
+          StrCat(folder_,
+                 ": the log is missing (no log-* file contains a write), although the manifest ",
+                 "requires one; ", kLostLogAdvice)};
 }
 
 // Makes `next`, which lacks its generation, the manifest.
@@ -215,8 +216,7 @@ bool StoreFiles::GiveUp(const Tablet& tablet) {
   const Status status = file_system_->Rename(path, PathIn(folder_, aside));
   if (status.code() == StatusCode::kNotFound) return true;  // that was the damage
   if (status.ok()) {
-    logger_->Warning(
-        StrCat(path, " is damaged and was given up; it is kept as ", aside, " for inspection"));
+    logger_->Warning(StrCat(path, " is corrupt; it was quarantined as ", aside, " for inspection"));
   }
   return Told(status);
 }
@@ -225,7 +225,7 @@ bool StoreFiles::GiveUp(const Tablet& tablet) {
 bool StoreFiles::Told(const Status& status) const {
   if (status.ok()) return true;
   logger_->Warning(
-      StrCat("files of an earlier state stay until the next start: ", status.message()));
+      StrCat("cannot remove obsolete files until the next startup: ", status.message()));
   return false;
 }
 

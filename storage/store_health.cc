@@ -12,7 +12,7 @@ Status StoreHealth::Note(Status status) {
   MutexLock lock(&mutex_);
   if (damage_.empty()) {
     damage_ = status.message();
-    logger_->Error(StrCat("damage found: ", damage_));
+    logger_->Error(StrCat("corruption detected: ", damage_));
   }
   return status;
 }
@@ -45,7 +45,7 @@ void StoreHealth::Fail(const Status& why) {
     failed_.store(true);
     callback = on_failure_;
   }
-  logger_->Error(StrCat("the store takes no more writes: ", why.message()));
+  logger_->Error(StrCat("the store rejects further writes: ", why.message()));
   if (callback) callback(why);
 }
 
@@ -73,7 +73,7 @@ void StoreHealth::Describe(StoreStats* stats) const {
     stats->damage = damage_;
   } else if (!lost_.empty()) {
     stats->damage = StrCat(folder_, ": words from '", lost_[0].low,
-                           "' on are missing here, and are being fetched from other nodes");
+                           "' onward are missing and are being fetched from other replicas");
   }
   stats->damaged = !stats->damage.empty();
 }

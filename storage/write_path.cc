@@ -49,15 +49,16 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
 Status WritePath::Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes) {
   if (entries.empty()) return Status::Ok();
   if (entries.size() > kWriteEntriesMax) {
-    return {StatusCode::kTooLarge, StrCat("a write of ", entries.size(), " words; at most ",
-                                          kWriteEntriesMax, " go at once")};
+    return {StatusCode::kTooLarge,
+            StrCat("write too large: ", entries.size(), " words, but at most ", kWriteEntriesMax,
+                   " are allowed per write")};
   }
   const bool deletes = OnlyDeletions(entries);
   // What room is left is for deletions and for merges. The background threads see each second
   // whether there is more, so no writer has to try.
   if (!deletes && prepare_ != nullptr && (disk_full() || checkpointer_->disk_full())) {
     return {StatusCode::kDiskFull,
-            StrCat(options_.folder, ": the disk is full; it takes deletions only")};
+            StrCat(options_.folder, ": the disk is full; only deletions are accepted")};
   }
   TRIFECTA_RETURN_IF_ERROR(checkpointer_->WaitForRoom(deletes));
 

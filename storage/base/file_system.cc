@@ -25,7 +25,7 @@ Status Failed(std::string_view verb, std::string_view path, int error) {
   const std::string what = StrCat("cannot ", verb, " ", path);
   if (error == EMFILE || error == ENFILE) {
     return {StatusCode::kUnavailable,
-            what + ": too many open files; raise the limit of open files"};
+            what + ": too many open files; raise the open file limit (ulimit -n, LimitNOFILE=)"};
   }
   return ErrnoStatus(error, what);
 }
@@ -80,9 +80,9 @@ class PosixWritableFile : public WritableFile {
 
 Status SyncFolderAt(const std::string& path) {
   const Descriptor folder(Open(path, O_RDONLY | O_DIRECTORY));
-  if (!folder.open()) return Failed("open folder", path, errno);
+  if (!folder.open()) return Failed("open directory", path, errno);
   if (Uninterrupted([&] { return ::fsync(folder.get()); }) == 0) return Status::Ok();
-  return Failed("sync folder", path, errno);
+  return Failed("sync directory", path, errno);
 }
 
 std::string Parent(const std::string& path) {
@@ -101,7 +101,7 @@ bool IsFolder(const std::string& path) {
 Status CreateOneFolder(const std::string& path) {
   if (::mkdir(path.c_str(), kFolderMode) != 0) {
     if (errno == EEXIST && IsFolder(path)) return Status::Ok();
-    return Failed("create folder", path, errno);
+    return Failed("create directory", path, errno);
   }
   const Status synced = SyncFolderAt(Parent(path));
   return synced.code() == StatusCode::kPermissionDenied ? Status::Ok() : synced;
@@ -126,9 +126,9 @@ class PosixFiles : public FileSystem {
       return Status(StatusCode::kIoError, StrCat("cannot read ", path, ": not a regular file"));
     }
     if (static_cast<uint64_t>(info.st_size) > kFileBytesMax) {
-      return Status(StatusCode::kTooLarge,
-                    StrCat("cannot read ", path, ": it has ", info.st_size, " bytes, above the ",
-                           kFileBytesMax, " that a file of Trifecta has at most"));
+      return Status(StatusCode::kTooLarge, StrCat("cannot read ", path, ": its size of ",
+                                                  info.st_size, " bytes exceeds the limit of ",
+                                                  kFileBytesMax, " bytes for a Trifecta file"));
     }
     std::string bytes(static_cast<size_t>(info.st_size), '\0');
     size_t done = 0;
@@ -147,20 +147,20 @@ class PosixFiles : public FileSystem {
 
   Result<uint64_t> Size(const std::string& path) override {
     struct stat info;
-    if (::stat(path.c_str(), &info) != 0) return Failed("look up", path, errno);
+    if (::stat(path.c_str(), &info) != 0) return Failed("stat", path, errno);
     return static_cast<uint64_t>(info.st_size);
   }
 
   Result<std::vector<std::string>> List(const std::string& folder) override {
     const std::unique_ptr<DIR, int (*)(DIR*)> stream(::opendir(folder.c_str()), ::closedir);
-    if (stream == nullptr) return Failed("open folder", folder, errno);
+    if (stream == nullptr) return Failed("open directory", folder, errno);
     std::vector<std::string> names;
     errno = 0;
     while (const dirent* item = ::readdir(stream.get())) {  // NOLINT: each stream has one thread
       if (item->d_type != DT_DIR) names.emplace_back(item->d_name);
       errno = 0;
     }
-    if (errno != 0) return Failed("list folder", folder, errno);
+    if (errno != 0) return Failed("list directory", folder, errno);
     std::erase_if(names, [](const std::string& name) { return name == "." || name == ".."; });
     std::sort(names.begin(), names.end());
     return names;
@@ -187,9 +187,9 @@ class PosixFiles : public FileSystem {
 
   Result<uint64_t> FreeBytes(const std::string& folder) override {
     struct statvfs info;
-    if (::statvfs(folder.c_str(), &info) != 0) return Failed("look up", folder, errno);
+    if (::statvfs(folder.c_str(), &info) != 0) return Failed("stat", folder, errno);
     // Some file systems in user space do not know their size, and say 0 of everything.
-    if (info.f_blocks == 0) return Failed("look up the free space of", folder, ENOTSUP);
+    if (info.f_blocks == 0) return Failed("determine the free space of", folder, ENOTSUP);
     return static_cast<uint64_t>(info.f_bavail) * info.f_frsize;
   }
 

@@ -2,6 +2,7 @@
 
 #include <cerrno>
 #include <system_error>
+#include <utility>
 
 namespace trifecta {
 
@@ -34,7 +35,7 @@ std::string_view StatusCodeName(StatusCode code) {
     case StatusCode::kDiskFull:
       return "disk full";
     case StatusCode::kDataDamaged:
-      return "data damaged";
+      return "data corrupted";
     case StatusCode::kIoError:
       return "I/O error";
     case StatusCode::kCancelled:
@@ -81,7 +82,9 @@ Status ErrnoStatus(int errno_value, std::string_view what) {
     default:
       break;
   }
-  return {code, std::string(what) + ": " + std::system_category().message(errno_value)};
+  std::string message = std::string(what) + ": " + std::system_category().message(errno_value);
+  if (errno_value == EFBIG) message += "; raise the file size limit (ulimit -f, LimitFSIZE=)";
+  return {code, std::move(message)};
 }
 
 Status AfterPartStored(const Status& status) {

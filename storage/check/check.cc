@@ -74,16 +74,16 @@ class FolderCheck {
       if (parsed->kind == FileKind::kBase) bases_.push_back(name);
       if (parsed->kind == FileKind::kDamaged) {
         report_->AddNote(PathOf(name),
-                         "a damaged base file that the node has set aside; nothing needs it");
+                         "a corrupt base file that the node has quarantined; it can be deleted");
       }
     }
     if (!any) {
       return {StatusCode::kNotFound,
               StrCat(report_->folder(),
-                     ": not a data folder of Trifecta: it holds none of the files of one")};
+                     ": not a Trifecta data directory: it contains no Trifecta files")};
     }
     for (const std::string& name : unknown) {
-      report_->AddNote(PathOf(name), "not a file of Trifecta; not checked");
+      report_->AddNote(PathOf(name), "not a Trifecta file; not checked");
     }
     return Status::Ok();
   }
@@ -102,7 +102,7 @@ class FolderCheck {
     }
     for (const std::string& name : skipped) {
       report_->AddNote(PathOf(name),
-                       "a manifest whose writing was cut short; the next start removes it");
+                       "an incompletely written manifest; the next startup removes it");
     }
     if (!manifest->has_value()) return CheckUnfounded();
     has_manifest_ = true;
@@ -110,12 +110,12 @@ class FolderCheck {
     for (const WordRange& range : manifest_.lost) {
       report_->AddFault(PathOf(ManifestName(manifest_.generation)), 0,
                         StrCat("words from '", range.low, "' ",
-                               range.end.empty() ? "on" : StrCat("up to '", range.end, "'"),
-                               " are missing, and were not fetched from other nodes yet"));
+                               range.end.empty() ? "onward" : StrCat("up to '", range.end, "'"),
+                               " are missing and have not yet been fetched from other replicas"));
     }
     for (const std::string& name : manifests_) {
       if (ParseFileName(name)->number >= manifest_.generation) continue;
-      report_->AddNote(PathOf(name), "the manifest of an earlier state; the next start removes it");
+      report_->AddNote(PathOf(name), "an obsolete manifest; the next startup removes it");
     }
     return Status::Ok();
   }
@@ -123,9 +123,10 @@ class FolderCheck {
   // A folder without a manifest. A new store writes its manifest before every other file.
   Status CheckUnfounded() {
     if (logs_.empty() && bases_.empty()) {
-      report_->AddNote(report_->folder(), "no store was made here yet");
+      report_->AddNote(report_->folder(), "no store has been created here yet");
     } else {
-      report_->AddFault(report_->folder(), 0, "log segments or base files, but no manifest");
+      report_->AddFault(report_->folder(), 0,
+                        "contains log segments or base files but no manifest");
     }
     return Status::Ok();
   }
@@ -141,8 +142,8 @@ class FolderCheck {
     for (const std::string& name : bases_) {
       if (named.contains(ParseFileName(name)->number)) continue;
       report_->AddNote(PathOf(name),
-                       "a base file that the manifest does not name, left by a checkpoint that "
-                       "was cut short; the next start removes it");
+                       "a base file that is not in the manifest, left by an interrupted "
+                       "checkpoint; the next startup removes it");
     }
     return Status::Ok();
   }
@@ -189,7 +190,7 @@ class FolderCheck {
     const std::string name = BaseName(record.file_number);
     const std::string path = PathOf(name);
     if (!std::binary_search(bases_.begin(), bases_.end(), name)) {
-      report_->AddFault(path, 0, "missing, though the manifest names it");
+      report_->AddFault(path, 0, "listed in the manifest but missing");
       CountWords(nullptr, record.low, EndOf(i));
       return Status::Ok();
     }
@@ -205,10 +206,9 @@ class FolderCheck {
   void CheckAgainst(const TabletRecord& record, const std::string& path, const BaseHeader& header) {
     if (header.file_number != record.file_number || header.header_crc != record.header_crc ||
         header.file_bytes != record.file_bytes) {
-      report_->AddFault(path, 0, "not the file that the manifest names");
+      report_->AddFault(path, 0, "does not match its entry in the manifest");
     } else if (header.live != record.live || header.tombstones != record.tombstones) {
-      report_->AddFault(path, 0,
-                        "the manifest and the header of the file disagree on its number of words");
+      report_->AddFault(path, 0, "the word counts in the manifest and the file header differ");
     }
   }
 
@@ -223,7 +223,7 @@ class FolderCheck {
       beyond = cursor.valid();
     }
     if (below || beyond)
-      report_->AddFault(path, 0, "the file holds words outside its tablet's range");
+      report_->AddFault(path, 0, "the file contains words outside its tablet's range");
   }
 
   // Counts what a node would hold of the range after its start: of each word the newest entry, from

@@ -48,17 +48,17 @@ Status CheckLog(CheckReport* report, const std::vector<std::string>& names,
   if (!log.ok()) return log.status();
   const bool empty = std::ranges::all_of(log->segments, &LogSegment::empty);
   if (manifest.has_log && empty && !reporter.found_fault()) {
-    report->AddFault(report->folder(), 0, "the log is missing (no file log-* holds a write)");
+    report->AddFault(report->folder(), 0, "the log is missing (no log-* file contains a write)");
   }
   for (const std::string& path : log->unfinished) {
-    report->AddNote(path, "a log segment whose making was cut short; the next start removes it");
+    report->AddNote(path, "an incompletely created log segment; the next startup removes it");
   }
   if (log->torn) {
-    report->AddNote(log->torn->path,
-                    StrCat(log->torn->bytes, " bytes from offset ", log->torn->offset,
-                           " on are a last write that is not whole: the node stopped before it was "
-                           "acknowledged, unless something else has damaged the end of the log "
-                           "since; the next start wipes them"));
+    report->AddNote(
+        log->torn->path,
+        StrCat(log->torn->bytes, " bytes at offset ", log->torn->offset,
+               " are an incomplete final write: either the node stopped before acknowledging it, "
+               "or the end of the log was corrupted later; the next startup discards them"));
   }
   return Status::Ok();
 }

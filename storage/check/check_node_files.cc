@@ -75,21 +75,21 @@ bool IsUnfinishedNodeFile(std::string_view name) {
 }
 
 Status CheckNodeFile(CheckReport* report) {
-  return CheckWhole(report, kNodeFile, "the node's identity is damaged",
+  return CheckWhole(report, kNodeFile, "the node identity is corrupt",
                     [](std::string_view bytes) { return TextIsWhole(bytes, kNodeMagic); });
 }
 
 Status CheckIncarnationFile(CheckReport* report) {
-  return CheckWhole(report, kIncarnationFile, "the node's incarnation number is damaged",
+  return CheckWhole(report, kIncarnationFile, "the incarnation number is corrupt",
                     [](std::string_view bytes) { return TextIsWhole(bytes, kIncarnationMagic); });
 }
 
 Status CheckRingFile(CheckReport* report) {
-  return CheckWhole(report, kRingFile, "the saved ring is damaged", EndsWithChecksum);
+  return CheckWhole(report, kRingFile, "the saved ring is corrupt", EndsWithChecksum);
 }
 
 Status CheckMarksFile(CheckReport* report) {
-  return CheckWhole(report, kMarksFile, "what this node knows of the others' disks is damaged",
+  return CheckWhole(report, kMarksFile, "the peers' high-water marks are corrupt",
                     EndsWithChecksum);
 }
 
@@ -99,16 +99,16 @@ Status CheckClockFile(CheckReport* report) {
   if (!bytes.ok()) return bytes.status();
   if (!bytes->has_value()) return Status::Ok();
   if ((*bytes)->size() < kClockSlotOffset + kClockRecordBytes) {
-    report->AddNote(path, "the making of this file was cut short; the next start makes it anew");
+    report->AddNote(path, "an incompletely created file; the next startup recreates it");
     return Status::Ok();
   }
   const bool first = ClockSlotIsWhole(**bytes, 0);
   const bool second = ClockSlotIsWhole(**bytes, kClockSlotOffset);
   if (!first && !second) {
-    report->AddFault(path, 0, "both slots of the clock's ceiling are damaged");
+    report->AddFault(path, 0, "both slots of the clock ceiling are corrupt");
   } else if (!first || !second) {
     report->AddNote(path, StrCat("the slot at offset ", first ? kClockSlotOffset : 0,
-                                 " is torn, as power loss may leave one; the other slot counts"));
+                                 " is torn, which a power loss can cause; the other slot is used"));
   }
   return Status::Ok();
 }

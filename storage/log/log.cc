@@ -136,7 +136,7 @@ Status Log::WriteFrame(WritableFile* file, uint64_t offset, std::string_view fra
 Status Log::Die(const Status& status) {
   const MutexLock lock(&mutex_);
   if (failure_.ok()) {
-    failure_ = Status(StatusCode::kIoError, status.message() + "; the log takes no more writes");
+    failure_ = Status(StatusCode::kIoError, status.message() + "; the log rejects further writes");
     options_.logger->Error(failure_.message());
   }
   return failure_;

@@ -136,8 +136,9 @@ Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
     count += group.size();
   }
   if (bound > kLogFrameBytesMax) {
-    return {StatusCode::kTooLarge, StrCat("a log frame of up to ", bound, " bytes; at most ",
-                                          kLogFrameBytesMax, " are allowed")};
+    return {StatusCode::kTooLarge,
+            StrCat("log frame too large: up to ", bound, " bytes, but at most ", kLogFrameBytesMax,
+                   " are allowed")};
   }
   Reserve(bound);
   char* to = buffer_.get() + kFrameHeaderBytes;
@@ -166,7 +167,7 @@ std::string_view FrameEncoder::Seal(uint64_t sequence, uint64_t salt) {
 
 Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
   if (frame.count > frame.body.size() / kRecordBytesMin) {
-    return Malformed(frame, "counts more records than it has room for");
+    return Malformed(frame, "declares more records than fit in it");
   }
   words_.clear();
   entries_.clear();
@@ -181,15 +182,16 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     }
     if ((flags & kSameVersion) == 0) version = ReadVersion(&body);
     const uint64_t weight = (flags & kHasWeight) != 0 ? body.Varint() : 0;
-    if (weight > kWeightMax) return Malformed(frame, "has a weight above the greatest");
+    if (weight > kWeightMax) return Malformed(frame, "has a weight above the maximum");
     const Version weight_version =
         (flags & kHasWeightVersion) != 0 ? ReadVersion(&body) : WeightVersionBy(flags, version);
     const uint64_t shared = body.Varint();
     const std::string_view suffix = body.LengthPrefixed();
     const size_t begin = words_.size();
-    if (!body.ok() || shared > begin - last_begin) return Malformed(frame, "has a broken record");
+    if (!body.ok() || shared > begin - last_begin)
+      return Malformed(frame, "has a malformed record");
     const uint64_t size = shared + suffix.size();
-    if (size == 0 || size > kWordBytesMax) return Malformed(frame, "has a word of a wrong length");
+    if (size == 0 || size > kWordBytesMax) return Malformed(frame, "has a word of invalid length");
     words_.resize(begin + size);
     std::memcpy(words_.data() + begin, words_.data() + last_begin, shared);
     std::memcpy(words_.data() + begin + shared, suffix.data(), suffix.size());
@@ -198,7 +200,7 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     entries_.emplace_back(std::string_view(frame.body.data(), size),
                           WordState(version, (flags & kTombstone) != 0, weight, weight_version));
   }
-  if (!body.empty()) return Malformed(frame, "has bytes behind its records");
+  if (!body.empty()) return Malformed(frame, "has trailing bytes after its records");
   const char* at = words_.data();
   for (Entry& entry : entries_) {
     entry.word = {at, entry.word.size()};

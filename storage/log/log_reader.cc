@@ -30,14 +30,14 @@ class LogReader {
       log_.unfinished.push_back(segment.path);
       return Status::Ok();
     }
-    if (!header) return Damaged(segment.path, 0, "the header of a log segment is damaged");
+    if (!header) return Damaged(segment.path, 0, "the log segment header is corrupt");
     if (header->version != kLogFormatVersion) {
       return UnknownFormat(segment.path, 8,
                            StrCat("log format version ", header->version,
                                   "; this program reads version ", kLogFormatVersion));
     }
     if (header->number != segment.number) {
-      return Damaged(segment.path, 24, "the segment has the name of another one");
+      return Damaged(segment.path, 24, "the segment number does not match the file name");
     }
     segment.salt = header->salt;
     segment.bytes = bytes.size();
@@ -82,7 +82,7 @@ class LogReader {
       const auto beyond = reader.FindBeyond(last_ + 1, next());
       if (!beyond) break;
       TRIFECTA_RETURN_IF_ERROR(
-          Damaged(segment->path, segment->end, "a log frame is damaged and valid ones follow it"));
+          Damaged(segment->path, segment->end, "a corrupt log frame is followed by valid frames"));
       reader.GoOnAt(*beyond);
     }
     if (!segment->empty()) {
@@ -125,15 +125,15 @@ class LogReader {
   // segments have gaps only where making one failed, so the frames were at the end of the segment
   // before if that has the number before.
   LogDamage Gap(const LogSegment& segment, uint64_t offset, uint64_t sequence) const {
-    const std::string goes_on = "a log frame is damaged and the log goes on in the next segment";
+    const std::string goes_on = "a log frame is corrupt and the log continues in the next segment";
     if (log_.torn) return {log_.torn->path, log_.torn->offset, goes_on};
-    std::string what = StrCat("log frame ", sequence, " where ", next(), " is expected");
+    std::string what = StrCat("found log frame ", sequence, " where ", next(), " was expected");
     if (!segment.empty()) return {segment.path, offset, what};
-    what += ": the segment before it is missing";
+    what += ": the previous segment is missing";
     if (!log_.segments.empty()) {
       const LogSegment& before = log_.segments.back();
       if (before.number + 1 == segment.number) return {before.path, before.end, goes_on};
-      what += StrCat(", or ", before.path, " is damaged at offset ", before.end);
+      what += StrCat(", or ", before.path, " is corrupt at offset ", before.end);
     }
     return {segment.path, offset, what};
   }

@@ -27,7 +27,7 @@ class StartReporter : public LogReporter {
   Status Damaged(const LogDamage& damage) override {
     std::string text = StrCat(damage.path, ": offset ", damage.offset, ": ", damage.what);
     if (!damage.unknown_format) {
-      text += StrCat("; ", kLostLogAdvice, " (`trifecta check` lists every fault)");
+      text += StrCat("; ", kLostLogAdvice, " ('trifecta check' lists every fault)");
     }
     return {StatusCode::kDataDamaged, std::move(text)};
   }
@@ -74,8 +74,8 @@ Result<RecoveredLog> RecoverLog(const LogOptions& options, uint64_t covered,
   if (log->torn) {
     options.logger->Warning(
         StrCat(log->torn->path, ": offset ", log->torn->offset, ": dropped ", log->torn->bytes,
-               " bytes of a last write that is not whole: the node stopped before it was "
-               "acknowledged, unless something else has damaged the end of the log since"));
+               " bytes of an incomplete final write: either the node stopped before acknowledging "
+               "it, or the end of the log was corrupted later"));
   }
 
   // Remove what nothing needs, and keep each other segment for what it is still good for.

@@ -15,9 +15,9 @@ namespace trifecta::storage {
 
 // What to do where the log is damaged or missing. All nodes may have met with the same mishap.
 inline constexpr std::string_view kLostLogAdvice =
-    "while other nodes serve their copies, set the data folder aside and start the node with an "
-    "empty one: they give it what they have; else do so too, and load what 'trifecta check "
-    "--words' reads of the old folder, or a backup";
+    "move the data directory aside and restart with an empty one; if other replicas are healthy, "
+    "the node rebuilds from them; otherwise restore a backup, or load what 'trifecta check "
+    "--words' salvages from the old directory";
 
 struct RecoveredLog {
   std::vector<LogSegment> full;      // closed, oldest first; all hold frames above `covered`

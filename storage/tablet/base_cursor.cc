@@ -20,7 +20,7 @@ bool BaseCursor::ReachFurther(const uint8_t* end) {
   const uint8_t* const data = file_->data_;
   const SectionExtent& section = file_->header_.sections[kEntries];
   if (end > data + section.offset + section.bytes + kSectionSlack) {
-    return Fail("an entry reaches beyond the end of the entries");
+    return Fail("an entry extends past the end of its section");
   }
   const uint8_t* const begin = std::max(checked_, at_);
   Status status =
@@ -54,7 +54,8 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
     uint64_t depth;
     if (!Varint(&depth)) return false;
     bucket_.depth = static_cast<uint32_t>(depth);
-    if (bucket_.depth > kWordBytesMax) return Fail("a bucket's depth is above the limit of words");
+    if (bucket_.depth > kWordBytesMax)
+      return Fail("a bucket's depth exceeds the maximum word length");
   }
   if (bucket_.mode == VersionMode::kFirst) [[likely]]
     return OpenWeights();
@@ -65,7 +66,8 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
     return OpenWeights();
   }
   bucket_.width = *at_++;
-  if (bucket_.width == 0 || bucket_.width > 8) return Fail("a version's width is not 1 to 8");
+  if (bucket_.width == 0 || bucket_.width > 8)
+    return Fail("a version width is not between 1 and 8");
   bucket_.versions = at_;
   const unsigned raw_node = bucket_.mode == VersionMode::kRaw ? 2 : 0;
   at_ += bucket_.count * (bucket_.width + raw_node);
@@ -77,7 +79,7 @@ inline bool BaseCursor::OpenWeights() {
   if (file_->header_.has_weights == 0) [[likely]]
     return true;
   const WeightBlock block(at_, bucket_.count);
-  if (block.version_width > 8) return Fail("a weight's version has a width above 8");
+  if (block.version_width > 8) return Fail("a weight version width exceeds 8");
   bucket_.weights = WeightReader(block);
   at_ = block.end;
   return Reach(at_);
@@ -102,7 +104,8 @@ void BaseCursor::Next() {
 }
 
 bool BaseCursor::Append(uint32_t depth, std::string_view bytes) {
-  if (depth + bytes.size() > kWordBytesMax) return Fail("a path is longer than any word");
+  if (depth + bytes.size() > kWordBytesMax)
+    return Fail("a trie path exceeds the maximum word length");
   bytes.copy(word_ + depth, bytes.size());  // none may have no address, which memcpy must not get
   return true;
 }
@@ -114,15 +117,15 @@ bool BaseCursor::DescendAlong(Edge edge, TrieValue* value, uint32_t* depth) {
     uint32_t base = value->payload();
     if (value->is_chain()) {
       BaseFile::Chain chain;
-      if (!file_->ReadChain(*value, &chain)) return Fail("a chain breaks its bounds");
+      if (!file_->ReadChain(*value, &chain)) return Fail("a chain is out of bounds");
       if (!Append(*depth, chain.bytes)) return false;
       *depth += static_cast<uint32_t>(chain.bytes.size());
       base = chain.base;
     }
-    if (!file_->GoodBase(base)) return Fail("a base is beyond the array");
+    if (!file_->GoodBase(base)) return Fail("a base index is out of bounds");
     const int label =
         edge == Edge::kFirst ? file_->array_.FirstChild(base) : file_->array_.LastChild(base);
-    if (label == DoubleArray::kNone) return Fail("a node without children");
+    if (label == DoubleArray::kNone) return Fail("a trie node has no children");
     *value = file_->array_.Child(base, static_cast<uint8_t>(label));
     if (value->is_leaf()) break;
     const char byte = static_cast<char>(label);
@@ -136,7 +139,7 @@ bool BaseCursor::DescendAlong(Edge edge, TrieValue* value, uint32_t* depth) {
 bool BaseCursor::EnterBucket(uint32_t offset, uint32_t depth) {
   length_ = depth;
   if (!OpenBucket(offset)) return false;
-  if (bucket_.depth != depth) return Fail("a bucket's depth is not that of its path");
+  if (bucket_.depth != depth) return Fail("a bucket's depth does not match its path");
   return true;
 }
 
@@ -244,7 +247,7 @@ void BaseCursor::SeekSample(size_t i) {
   length_ = 0;
   Raw raw;
   if (!OpenBucket(file_->SampleAt(i).bucket) || !ReadRaw(&raw)) return;
-  if (raw.shared != 0) return void(Fail("the first word of a page is not whole"));
+  if (raw.shared != 0) return void(Fail("the first word of a page is not stored in full"));
   Take(raw);
 }
 

@@ -40,30 +40,30 @@ Status BaseFile::Damaged(uint64_t offset, std::string_view what) const {
   damaged_.store(true, std::memory_order_relaxed);
   return {StatusCode::kDataDamaged,
           StrCat(name_, ": at offset ", offset, ": ", what,
-                 "; run 'trifecta check' on the data folder, then restore this file from a backup "
-                 "or rebuild the node from its replicas")};
+                 "; run 'trifecta check' on the data directory, then restore this file from a "
+                 "backup or rebuild the node from its replicas")};
 }
 
 Status BaseFile::ReadHeader() {
-  if (bytes_ < kBasePageBytes) return Damaged(bytes_, "cut short: the header is missing");
+  if (bytes_ < kBasePageBytes) return Damaged(bytes_, "truncated: the header is missing");
   std::memcpy(&header_, data_, sizeof header_);
-  if (header_.magic != kBaseMagic) return Damaged(0, "not a base file of Trifecta");
+  if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (header_.format != kBaseFormat) {
     return Damaged(8,
                    StrCat("format version ", header_.format, ", this program reads ", kBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
-  if (Crc32c(page) != header_.header_crc) return Damaged(0, "the header's checksum does not match");
+  if (Crc32c(page) != header_.header_crc) return Damaged(0, "header checksum mismatch");
   if (header_.file_bytes != bytes_) {
-    return Damaged(bytes_,
-                   StrCat("the file has ", bytes_, " bytes, its header says ", header_.file_bytes));
+    return Damaged(bytes_, StrCat("the file has ", bytes_, " bytes, but its header declares ",
+                                  header_.file_bytes));
   }
   uint64_t least = kBasePageBytes;
   for (const SectionExtent& section : header_.sections) {
     if (section.offset < least || section.offset > bytes_ ||
         section.bytes > bytes_ - section.offset) {
-      return Damaged(0, "a section lies outside of the file");
+      return Damaged(0, "a section lies outside the file");
     }
     // Readers load up to 16 bytes at any place of a section: no accident leaves them out of a file
     // whose checksums are right, but a file may be made to have them beyond the mapping.
@@ -79,7 +79,7 @@ Status BaseFile::ReadHeader() {
       SectionBytes(kVersions) % kVersionBytes != 0 ||
       SectionBytes(kTops) != (header_.has_weights != 0 ? units : 0) ||
       SectionBytes(kBestTable) % sizeof(BestSlot) != 0) {
-    return Damaged(0, "the header's sections do not fit together");
+    return Damaged(0, "the section sizes in the header are inconsistent");
   }
   checked_pages_ = std::make_unique<std::atomic<uint64_t>[]>(pages / 64 + 1);
   return Status::Ok();
@@ -92,7 +92,7 @@ Status BaseFile::SetUpIndex() const {
   const SectionExtent& checksums = header_.sections[kChecksums];
   if (Crc32c({reinterpret_cast<const char*>(Section(kChecksums)), checksums.bytes}) !=
       header_.checksums_crc) {
-    return Damaged(checksums.offset, "the checksums' own checksum does not match");
+    return Damaged(checksums.offset, "checksum table checksum mismatch");
   }
   TRIFECTA_RETURN_IF_ERROR(CheckPages(header_.sections[kLabels].offset, checksums.offset));
   Result<SymbolTable> symbols = SymbolTable::Parse(
@@ -122,7 +122,7 @@ Status BaseFile::CheckAgain() const {
   for (uint64_t page = 1; page < pages; ++page) {
     if (IsPageGood(page)) continue;
     checked_pages_[page / 64].fetch_and(~(1ull << (page % 64)), std::memory_order_relaxed);
-    if (status.ok()) status = Damaged(page * kBasePageBytes, "a page's checksum does not match");
+    if (status.ok()) status = Damaged(page * kBasePageBytes, "page checksum mismatch");
   }
   return status;
 }
@@ -134,7 +134,7 @@ Status BaseFile::CheckPages(uint64_t begin, uint64_t end) const {
     const uint64_t bit = 1ull << (page % 64);
     if ((bits.load(std::memory_order_relaxed) & bit) != 0) continue;
     if (!IsPageGood(page)) {
-      return Damaged(page * kBasePageBytes, "a page's checksum does not match");
+      return Damaged(page * kBasePageBytes, "page checksum mismatch");
     }
     bits.fetch_or(bit, std::memory_order_relaxed);
   }
@@ -211,7 +211,7 @@ void BaseFile::Verify(
   for (uint64_t at = kBasePageBytes; at < header_.sections[kChecksums].offset;
        at += kBasePageBytes) {
     if (Status status = CheckPages(at, at + 1); !status.ok()) {
-      report(at, "the page's checksum does not match");
+      report(at, "page checksum mismatch");
       pages_good = false;
     }
   }
@@ -228,29 +228,30 @@ void BaseFile::Verify(
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
     const uint64_t offset = header_.sections[kEntries].offset + cursor.bucket_.offset;
     if (!before.empty() && cursor.word() <= before) report(offset, "words out of order");
-    if (!ValidateWord(cursor.word()).ok()) report(offset, "a word that breaks the rules of words");
+    if (!ValidateWord(cursor.word()).ok()) report(offset, "an invalid word");
     if (const uint64_t time = cursor.state().version.time;
         time < header_.min_time || time > header_.max_time) {
-      report(offset, "a version outside of those that the header names");
+      report(offset, "a version outside the range in the header");
     }
     const uint32_t depth = cursor.bucket_.depth;
     const unsigned kind =
         LabelKind(depth < cursor.word().size() ? static_cast<uint8_t>(cursor.word()[depth]) : 0);
     if (cursor.bucket_.index == 1) kind_of_bucket = kind;
     if (kind != kind_of_bucket && !TrieValue(header_.root).is_leaf()) {
-      report(offset, "a bucket of labels that must not be together");
+      report(offset, "a bucket mixes incompatible kinds of label");
     }
     if (cursor.bucket_.index == 1) {
       ++buckets;
       const Result<uint64_t> rank = RankAt(cursor.bucket_.offset, 0);
-      if (!rank.ok() || *rank != live) report(offset, "the ranks miscount the words before it");
+      if (!rank.ok() || *rank != live)
+        report(offset, "the rank does not match the number of preceding words");
     }
     before = cursor.word();
     ++(cursor.tombstone() ? tombstones : live);
     if (!cursor.tombstone()) weight_max = std::max(weight_max, cursor.state().weight);
     Lookup found;
     if (Status status = Find(before, &found); !status.ok() || !found.known) {
-      report(offset, "the index does not lead to a word that is there");
+      report(offset, "a stored word is not reachable through the index");
     }
   }
   if (!cursor.status().ok()) {
@@ -258,11 +259,11 @@ void BaseFile::Verify(
   } else if (live != header_.live || tombstones != header_.tombstones ||
              buckets != header_.buckets) {
     report(0, StrCat("the header counts ", header_.live, " live words, ", header_.tombstones,
-                     " tombstones and ", header_.buckets, " buckets, the file holds ", live, ", ",
-                     tombstones, " and ", buckets));
+                     " tombstones and ", header_.buckets, " buckets, but the file contains ", live,
+                     ", ", tombstones, " and ", buckets));
   } else if (weight_max != header_.weight_max) {
-    report(0, StrCat("the header has ", header_.weight_max, " as the greatest weight, the words ",
-                     weight_max));
+    report(0, StrCat("the header declares ", header_.weight_max,
+                     " as the maximum weight, but it is ", weight_max));
   }
 }
 

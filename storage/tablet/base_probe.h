@@ -93,7 +93,7 @@ inline void BaseProbe::Arrive() {
 
 inline void BaseProbe::FollowChain() {
   BaseFile::Chain chain;
-  if (!file_->ReadChain(value_, &chain)) return Fail("a chain breaks its bounds");
+  if (!file_->ReadChain(value_, &chain)) return Fail("a chain is out of bounds");
   const int order = word_.substr(depth_, chain.bytes.size()).compare(chain.bytes);
   if (order != 0) {
     state_ = order < 0 ? State::kBefore : State::kAfter;
@@ -108,12 +108,12 @@ inline void BaseProbe::Step() {
   const DoubleArray& array = file_->array_;
   if (value_.is_chain()) return FollowChain();
   const uint32_t base = value_.payload();
-  if (!file_->GoodBase(base)) return Fail("a base is beyond the array");
+  if (!file_->GoodBase(base)) return Fail("a base index is out of bounds");
   const uint8_t label = Label();
   if (array.HasChild(base, label)) {
     value_ = array.Child(base, label);
     if (!value_.is_leaf()) {
-      if (label == 0) return Fail("a word's end has children");
+      if (label == 0) return Fail("an end-of-word node has children");
       ++depth_;
     }
     return Arrive();

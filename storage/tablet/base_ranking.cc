@@ -10,7 +10,7 @@ Status BaseRanking::FindOwn(uint32_t base, std::string_view word, Lookup* found)
   // Its label is 0, and it is the first of its bucket.
   if (!file_.array_.HasChild(base, 0)) return Status::Ok();
   const TrieValue value = file_.array_.Child(base, 0);
-  if (!value.is_leaf()) return Damaged("a word's end has children");
+  if (!value.is_leaf()) return Damaged("an end-of-word node has children");
   BaseCursor cursor(&file_);
   if (!cursor.Append(0, word) ||
       !cursor.EnterBucket(value.payload(), static_cast<uint32_t>(word.size())) ||

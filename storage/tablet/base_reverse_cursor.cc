@@ -19,7 +19,7 @@ std::string_view BaseReverseCursor::word() const {
 // last leaf below it.
 bool BaseReverseCursor::Enter(uint32_t base, uint32_t depth, int label) {
   for (;;) {
-    if (label == DoubleArray::kNone) return Fail("a node without children");
+    if (label == DoubleArray::kNone) return Fail("a trie node has no children");
     steps_.push_back({base, depth, static_cast<uint8_t>(label)});
     const TrieValue value = file_->array_.Child(base, static_cast<uint8_t>(label));
     if (value.is_leaf()) {
@@ -27,7 +27,7 @@ bool BaseReverseCursor::Enter(uint32_t base, uint32_t depth, int label) {
       leaf_depth_ = depth;
       return true;
     }
-    if (depth >= kWordBytesMax) return Fail("a path is longer than any word");
+    if (depth >= kWordBytesMax) return Fail("a trie path exceeds the maximum word length");
     path_[depth++] = static_cast<char>(label);
     if (!FollowChain(value, &depth, &base)) return false;
     label = file_->array_.LastChild(base);
@@ -40,13 +40,13 @@ bool BaseReverseCursor::FollowChain(TrieValue value, uint32_t* depth, uint32_t* 
   if (value.is_chain()) {
     BaseFile::Chain chain;
     if (!file_->ReadChain(value, &chain) || *depth + chain.bytes.size() > kWordBytesMax) {
-      return Fail("a chain breaks its bounds");
+      return Fail("a chain is out of bounds");
     }
     std::memcpy(path_.data() + *depth, chain.bytes.data(), chain.bytes.size());
     *depth += static_cast<uint32_t>(chain.bytes.size());
     *base = chain.base;
   }
-  return file_->GoodBase(*base) || Fail("a base is beyond the array");
+  return file_->GoodBase(*base) || Fail("a base index is out of bounds");
 }
 
 // To the last leaf before the one that the steps lead to; false at the first of all.
@@ -89,7 +89,7 @@ bool BaseReverseCursor::Descend(std::string_view key) {
       leaf_depth_ = depth;
       return true;
     }
-    if (depth >= kWordBytesMax) return Fail("a path is longer than any word");
+    if (depth >= kWordBytesMax) return Fail("a trie path exceeds the maximum word length");
     path_[depth++] = static_cast<char>(label);
   }
 }

@@ -18,7 +18,7 @@ inline bool BaseCursor::Varint(uint64_t* value) {
     *value |= static_cast<uint64_t>(byte & 0x7f) << shift;
     if (byte < 0x80) return true;
   }
-  return Fail("a number has too many bytes");
+  return Fail("a varint is too long");
 }
 
 // Reads the lengths and flags of the next entry, and steps over its codes.
@@ -39,7 +39,8 @@ inline bool BaseCursor::Varint(uint64_t* value) {
   raw->flags = bucket_.has_flags ? *at_++ : 0;
   // The first entry's length says how much of the path it repeats.
   if (bucket_.index == 0) {
-    if (raw->shared > bucket_.depth) return Fail("an entry repeats more than its path");
+    if (raw->shared > bucket_.depth)
+      return Fail("an entry's shared prefix is longer than its path");
     raw->shared = bucket_.depth - raw->shared;
   } else {
     raw->shared += bucket_.depth;
@@ -49,7 +50,7 @@ inline bool BaseCursor::Varint(uint64_t* value) {
   at_ += raw->count;
   if (raw->flags > kTombstone) [[unlikely]] {
     if ((raw->flags & ~(kTombstone | kHasValue)) != 0) {
-      return Fail("an entry has flags that are not known");
+      return Fail("an entry has unknown flags");
     }
     if (!Reach(at_ + 8)) return false;
     if (!Varint(&more) || !Reach(at_ + more)) return false;
@@ -63,7 +64,7 @@ inline bool BaseCursor::Varint(uint64_t* value) {
 [[gnu::always_inline]] inline bool BaseCursor::Take(const Raw& raw) {
   // A first entry may share less than the path that word_ holds, and repeats the rest.
   if (raw.shared > std::max<size_t>(length_, bucket_.depth) || raw.shared > kWordBytesMax) {
-    return Fail("an entry shares more than there is before it");
+    return Fail("an entry's shared prefix is longer than the previous word");
   }
   const char* const end =
       file_->symbols_.Decode(raw.codes, raw.count, word_ + raw.shared, word_ + kWordBytesMax);

@@ -82,13 +82,12 @@ Status CheckRules(const Manifest& manifest) {
       return Damaged(kHeaderBytes, StrCat("tablet ", i, " is out of order"));
     }
     if (tablet.file_number >= manifest.next_file) {
-      return Damaged(kHeaderBytes,
-                     StrCat("tablet ", i, " has a file number that was not given out"));
+      return Damaged(kHeaderBytes, StrCat("tablet ", i, " has an unallocated file number"));
     }
   }
   for (const WordRange& range : manifest.lost) {
     if (std::max(range.low.size(), range.end.size()) > kWordBytesMax) {
-      return Damaged(kHeaderBytes, "a lost range begins or ends with more than a word");
+      return Damaged(kHeaderBytes, "a boundary of a lost range exceeds the maximum word length");
     }
   }
   if (!IsRangeList(manifest.lost)) {
@@ -100,16 +99,16 @@ Status CheckRules(const Manifest& manifest) {
 // Whether the bytes are what a writer wrote, whole: the only thing that a crash can break.
 Status CheckWhole(std::string_view bytes) {
   if (bytes.size() < kHeaderBytes) {
-    return Damaged(bytes.size(), "cut short inside the header of a manifest");
+    return Damaged(bytes.size(), "truncated within the manifest header");
   }
-  if (bytes.substr(0, kMagic.size()) != kMagic) return Damaged(0, "not a manifest of Trifecta");
+  if (bytes.substr(0, kMagic.size()) != kMagic) return Damaged(0, "not a Trifecta manifest");
   const auto length = LoadFixed<uint64_t>(bytes.data() + kCheckedOffset);
-  if (length > bytes.size() - kHeaderBytes) return Damaged(bytes.size(), "cut short");
+  if (length > bytes.size() - kHeaderBytes) return Damaged(bytes.size(), "truncated");
   if (length < bytes.size() - kHeaderBytes) {
-    return Damaged(kHeaderBytes + length, "bytes after the end of the manifest");
+    return Damaged(kHeaderBytes + length, "trailing bytes after the end of the manifest");
   }
   if (LoadFixed<uint32_t>(bytes.data() + kCrcOffset) != Checksum(bytes)) {
-    return Damaged(kCrcOffset, "wrong checksum");
+    return Damaged(kCrcOffset, "checksum mismatch");
   }
   return Status::Ok();
 }
@@ -158,7 +157,8 @@ Result<std::optional<Manifest>> ReadOne(FileSystem* file_system, const std::stri
   auto manifest = DecodeManifest(*bytes);
   if (!manifest.ok()) return manifest.status().WithContext(path);
   if (manifest->generation != found.generation) {
-    return Damaged(kHeaderBytes, StrCat("generation ", manifest->generation, " under another name"))
+    return Damaged(kHeaderBytes,
+                   StrCat("generation ", manifest->generation, " does not match the file name"))
         .WithContext(path);
   }
   return std::optional<Manifest>(std::move(*manifest));
@@ -170,7 +170,7 @@ Status RemoveTorn(FileSystem* file_system, const std::string& path) {
   if (bytes.status().code() == StatusCode::kNotFound) return Status::Ok();
   if (!bytes.ok()) return bytes.status();
   if (!CheckWhole(*bytes).ok()) return file_system->Remove(path);
-  return {StatusCode::kInternal, StrCat(path, ": exists already and would be written again")};
+  return {StatusCode::kInternal, StrCat(path, ": already exists; refusing to overwrite it")};
 }
 
 Status WriteSynced(WritableFile* file, std::string_view bytes) {
@@ -216,11 +216,12 @@ Result<Manifest> DecodeManifest(std::string_view bytes) {
     manifest.tablets.push_back(ReadTablet(&body));
   }
   const auto has_log = body.Fixed<uint8_t>();
-  if (has_log > 1) return Damaged(kHeaderBytes, "neither with a log nor without one");
+  if (has_log > 1) return Damaged(kHeaderBytes, "invalid log flag");
   manifest.has_log = has_log == 1;
   manifest.lost = ReadLost(&body);
-  if (!body.ok()) return Damaged(kHeaderBytes, "fewer bytes than its fields need");
-  if (!body.empty()) return Damaged(kHeaderBytes, "more bytes than its fields need");
+  if (!body.ok()) return Damaged(kHeaderBytes, "the manifest is too short for its fields");
+  if (!body.empty())
+    return Damaged(kHeaderBytes, "the manifest has trailing bytes after its fields");
   TRIFECTA_RETURN_IF_ERROR(CheckRules(manifest));
   return manifest;
 }
@@ -237,7 +238,8 @@ Status WriteManifest(FileSystem* file_system, const std::string& folder, const M
   Status removed = file_system->Remove(path);
   if (removed.ok()) removed = file_system->SyncFolder(folder);
   if (removed.ok()) return status;
-  return {StatusCode::kIoError, StrCat(status.message(), "; and then: ", removed.message())};
+  return {StatusCode::kIoError,
+          StrCat(status.message(), "; cleanup also failed: ", removed.message())};
 }
 
 Status MendManifest(FileSystem* file_system, const std::string& folder, const Manifest& manifest) {

@@ -33,17 +33,18 @@ Result<SymbolTable> SymbolTable::Parse(std::string_view bytes) {
   Decoder decoder(bytes);
   const size_t count = decoder.Fixed<uint8_t>();
   const std::string_view lengths = decoder.Bytes(count);
-  if (!decoder.ok()) return Damaged("cut short");
+  if (!decoder.ok()) return Damaged("truncated");
   SymbolTable table;
   for (size_t i = 0; i < lengths.size(); ++i) {
     const auto length = static_cast<uint8_t>(lengths[i]);
-    if (length == 0 || length > kSymbolBytesMax) return Damaged("a symbol's length is not 1 to 8");
+    if (length == 0 || length > kSymbolBytesMax)
+      return Damaged("a symbol length is not between 1 and 8");
     const std::string_view symbol = decoder.Bytes(length);
-    if (!decoder.ok()) return Damaged("cut short");
+    if (!decoder.ok()) return Damaged("truncated");
     table.symbols_[i] = Load(symbol.data(), symbol.size());
     table.lengths_[i] = length;
   }
-  if (!decoder.empty()) return Damaged("bytes after the last symbol");
+  if (!decoder.empty()) return Damaged("trailing bytes after the last symbol");
   return table;
 }
 

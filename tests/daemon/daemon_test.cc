@@ -201,7 +201,7 @@ TEST_CASE("a stop closes the store, after which the port is free") {
   CHECK(node.Stop() == kExitClean);
   CHECK(node.store_->closed());
   CHECK(node.events_.signals_kill);
-  CHECK(node.Logged("<6>stopped: everything is checkpointed\n"));
+  CHECK(node.Logged("<6>stopped: checkpoint complete\n"));
   CHECK_THROWS(RawClient(node.daemon_->port()));
 }
 
@@ -282,6 +282,40 @@ TEST_CASE("a manager is told that the recovery goes on, then that the node is re
   CHECK(node.Stop() == kExitClean);
 }
 
+TEST_CASE("a reload while the node waits for its seeds does not report readiness to the manager") {
+  Fixture seed;
+  Gate seed_recovery;
+  seed.before_open_ = [&] { seed_recovery.Pass(); };
+  seed.Start();
+  Fixture node;
+  node.config_.seeds = {{"127.0.0.1", seed.daemon_->port()}};
+  node.reloaded_.config = node.config_;
+  node.Start();
+  node.Until([&] {
+    node.events_.Play(Event::kTimeout);
+    return !node.manager_.Receive().ends_with("STATUS=recovering\n");
+  });
+  node.events_.Play(Event::kReload);
+  node.events_.Play(Event::kTimeout);
+  CHECK(node.manager_.Receive().starts_with("RELOADING=1\n"));
+  CHECK(node.manager_.Receive().starts_with("EXTEND_TIMEOUT_USEC="));
+  CHECK(node.Get("/ready").status == 503);
+  CHECK(node.Stop() == kExitClean);
+  seed_recovery.Open();
+}
+
+TEST_CASE("a reload during drain_wait is acknowledged without calling the node ready") {
+  Fixture node;
+  node.config_.drain_wait = std::chrono::hours(1);
+  node.reloaded_.config = node.config_;
+  node.StartAndWaitUntilReady();
+  REQUIRE(node.manager_.ReceiveOne("READY=1").starts_with("READY=1\nSTATUS=ready on "));
+  node.events_.Play(Event::kStop);
+  node.events_.Play(Event::kReload);
+  CHECK(node.manager_.ReceiveOne("READY=1").starts_with("READY=1\nSTATUS=draining: "));
+  CHECK(node.Stop() == kExitClean);
+}
+
 TEST_CASE("a data folder that cannot be opened ends the daemon with the status of its fault") {
   const std::pair<StatusCode, ExitStatus> rows[] = {
       {StatusCode::kDataDamaged, kExitDataDamaged},
@@ -348,7 +382,7 @@ TEST_CASE("a full disk is warned of once, and its end is told once") {
   node.store_->FailWrites({});
   beats(false);
   CHECK(count("<4>the disk of ") == 1);
-  CHECK(count("<6>the disk of " + node.config_.data_dir + " has room again") == 1);
+  CHECK(count("<6>disk space is available again for " + node.config_.data_dir + ": ") == 1);
 }
 
 TEST_CASE("a log that fails ends the daemon with 74") {
@@ -367,7 +401,7 @@ TEST_CASE("a stop whose checkpoint fails says so; a full disk is not its fault")
     node.StartAndWaitUntilReady();
     node.store_->FailCheckpoints(Status(code, "/data/base-2: the reason"));
     CHECK(node.Stop() == status);
-    CHECK(node.Logged("not everything is checkpointed: /data/base-2: the reason"));
+    CHECK(node.Logged("the final checkpoint failed: /data/base-2: the reason"));
   }
 }
 
@@ -381,8 +415,8 @@ TEST_CASE("a reload takes over what may change and names what may not") {
   node.events_.Play(Event::kReload);
   CHECK(node.Stop() == kExitClean);
   CHECK(node.Logged("<4>a warning\n"));
-  CHECK(node.Logged("<4>k_factor: stays '2' until a restart; '3' is in the configuration now\n"));
-  CHECK_FALSE(node.Logged("stopped: everything"));  // below the new level
+  CHECK(node.Logged("<4>k_factor: keeping '2'; the new value '3' requires a restart\n"));
+  CHECK_FALSE(node.Logged("stopped: checkpoint complete"));  // below the new level
 }
 
 TEST_CASE("a reload with errors changes nothing") {
@@ -394,8 +428,8 @@ TEST_CASE("a reload with errors changes nothing") {
   node.events_.Play(Event::kReload);
   CHECK(node.Stop() == kExitClean);
   CHECK(node.Logged("<3>d.toml:3: unknown key 'x'\n"));
-  CHECK(node.Logged("everything stays as it was"));
-  CHECK(node.Logged("<6>stopped: everything is checkpointed\n"));
+  CHECK(node.Logged("has errors; keeping the current configuration"));
+  CHECK(node.Logged("<6>stopped: checkpoint complete\n"));
 }
 
 TEST_CASE("with a token requests must show it, probes need not, and a reload changes it") {
@@ -416,7 +450,7 @@ TEST_CASE("with a token requests must show it, probes need not, and a reload cha
   std::filesystem::remove(node.config_.token_file);
   node.events_.Play(Event::kReload);
   CHECK(node.Stop() == kExitClean);
-  CHECK(node.Logged("the tokens cannot be read; everything stays as it was"));
+  CHECK(node.Logged("cannot read the tokens; keeping the current configuration"));
 }
 
 TEST_CASE("a stranger cannot tell what nodes ask each other from what does not exist") {

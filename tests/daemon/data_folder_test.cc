@@ -36,7 +36,7 @@ TEST_CASE("a folder of foreign files is no data folder, hidden files and folders
     INFO(name);
     const Status status = CheckDataFolder(folder.path());
     CHECK(status.code() == StatusCode::kAlreadyInUse);
-    CHECK(status.message().find("empty folder") != std::string::npos);
+    CHECK(status.message().find("empty directory") != std::string::npos);
   }
 }
 
@@ -74,7 +74,7 @@ TEST_CASE("a folder that others may write to, or that belongs to another user, i
   REQUIRE(chown(folder.path().c_str(), 12'345, getegid()) == 0);
   const Status foreign = CheckDataFolder(folder.path());
   CHECK(foreign.code() == StatusCode::kPermissionDenied);
-  CHECK(foreign.message().find("belongs to user 12345") != std::string::npos);
+  CHECK(foreign.message().find("is owned by user 12345") != std::string::npos);
 }
 
 TEST_CASE("what is no folder, or lies below one that is none, is told so") {
@@ -88,8 +88,8 @@ TEST_CASE("what is no folder, or lies below one that is none, is told so") {
   }
   CHECK(CheckDataFolder(folder.File(std::string(300, 'a'))).code() == StatusCode::kNotFound);
   CHECK(CheckDataFolder(folder.File("file/x")).message() ==
-        "data folder " + folder.File("file/x") + ": " + folder.File("file") +
-            " is not a folder; choose another folder");
+        "data directory " + folder.File("file/x") + ": " + folder.File("file") +
+            " is not a directory; choose another directory");
 }
 
 }  // namespace

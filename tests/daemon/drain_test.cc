@@ -67,7 +67,7 @@ TEST_CASE("a drain refuses new requests, says goodbye, checkpoints, and then onl
   node.StepUntilDone();
   CHECK(node.readiness.phase() == Phase::kDrained);
   CHECK(node.readiness.Reasons().front() ==
-        "draining: everything is checkpointed, and the process can be stopped");
+        "draining: checkpoint complete; the process can be stopped");
   CHECK(node.goodbyes == 1);
   node.drain->Ask();
   node.drain->Step();
@@ -101,7 +101,7 @@ TEST_CASE("a checkpoint that fails is told, and ends the drain all the same") {
   node.drain->Step();
   node.StepUntilDone();
   CHECK(node.readiness.phase() == Phase::kDrained);
-  CHECK(node.readiness.Reasons().front().find("not everything is checkpointed: no room") !=
+  CHECK(node.readiness.Reasons().front().find("the checkpoint failed: no room") !=
         std::string::npos);
 }
 

@@ -118,7 +118,7 @@ TEST_CASE("a pipe that nobody reads holds up nobody, and what is dropped is told
     read += pipe.Read();
     for (size_t end = read.find('\n'); end != std::string::npos; end = read.find('\n')) {
       const bool tells =
-          read.find(" are missing here") < end || read.find(" is missing here") < end;
+          read.find(" log lines dropped") < end || read.find(" log line dropped") < end;
       (tells ? dropped : written) += tells ? std::stoi(read.substr(3)) : 1;
       read.erase(0, end + 1);
     }

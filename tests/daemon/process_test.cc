@@ -2,6 +2,7 @@
 #include "tests/support/process.h"
 
 #include <fcntl.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -115,7 +116,7 @@ TEST_CASE("after a stop everything is checkpointed and no preallocated log space
   CHECK(AddWord(daemon, "trial") == 200);
   const ProcessResult ended = daemon.Stop();
   CHECK(ended.status == 0);
-  CHECK(Has(ended.error, "stopped: everything is checkpointed"));
+  CHECK(Has(ended.error, "stopped: checkpoint complete"));
   uintmax_t bytes = 0;
   for (const auto& file : std::filesystem::directory_iterator(daemon.data_dir())) {
     struct stat about {};
@@ -172,7 +173,8 @@ TEST_CASE("a data folder that is a file, below one, or full of other files ends 
     const ProcessResult ended =
         RunDaemon({"--config", "/dev/null", "--listen", "127.0.0.1:0", "--data-dir", data});
     CHECK(ended.status == 73);
-    CHECK(Has(ended.error, data == folder.path() ? "give an empty folder" : " is not a folder"));
+    CHECK(
+        Has(ended.error, data == folder.path() ? "use an empty directory" : " is not a directory"));
   }
   CHECK_FALSE(std::filesystem::exists(folder.File("LOCK")));
 }
@@ -195,6 +197,43 @@ TEST_CASE("damage ends it with 65 and names file and offset") {
   const ProcessResult ended = daemon.Wait();
   CHECK(ended.status == 65);
   CHECK(Has(ended.error, path + ": offset 0: "));
+}
+
+TEST_CASE("a write beyond the file size limit exits with 74 and loses no acknowledged word") {
+  DaemonProcess daemon;
+  REQUIRE(daemon.running());
+  REQUIRE(AddWord(daemon, "trial") == 200);
+  const rlimit one_byte{1, 1};
+  REQUIRE(prlimit(daemon.process().pid(), RLIMIT_FSIZE, &one_byte, nullptr) == 0);
+  CHECK(AddWord(daemon, "triathlon") != 200);
+  const ProcessResult ended = daemon.Wait();
+  CHECK(ended.status == 74);
+  CHECK(Has(ended.error, "File too large; raise the file size limit (ulimit -f, LimitFSIZE=)"));
+  daemon.Start();
+  REQUIRE(daemon.running());
+  CHECK(Search(daemon, "tria") == R"({"results":["trial"]})");
+}
+
+TEST_CASE("a file size limit that is too low at startup exits with 74 and leaves the data usable") {
+  DaemonProcess daemon;
+  REQUIRE(daemon.running());
+  REQUIRE(AddWord(daemon, "trial") == 200);
+  daemon.Kill();
+  ProcessOptions options;
+  options.command = {"/bin/sh",
+                     "-c",
+                     R"(ulimit -f 0 && exec "$0" "$@")",
+                     DaemonProgram(),
+                     "--config=/dev/null",
+                     "--listen=127.0.0.1:0",
+                     "--data-dir",
+                     daemon.data_dir()};
+  const ProcessResult ended = Run(std::move(options));
+  CHECK(ended.status == 74);
+  CHECK(Has(ended.error, "File too large; raise the file size limit (ulimit -f, LimitFSIZE=)"));
+  daemon.Start();
+  REQUIRE(daemon.running());
+  CHECK(Search(daemon, "tria") == R"({"results":["trial"]})");
 }
 
 TEST_CASE("a wrong command line ends it with 64 and two lines") {
@@ -251,7 +290,7 @@ TEST_CASE("a name that is a loopback address here is named as such, and warned o
   options.flags = {"--listen", "localhost:0"};
   DaemonProcess daemon(options);
   REQUIRE(daemon.running());
-  CHECK(Has(daemon.process().Error(), ", which is 127.0.0.1 here\n"));
+  CHECK(Has(daemon.process().Error(), ", which resolves to 127.0.0.1 on this host\n"));
   CHECK_FALSE(Has(daemon.process().Error(), "other machines"));
 }
 
@@ -301,7 +340,7 @@ TEST_CASE("an upload that never ends does not hold up SIGTERM, and is told how f
   CHECK(Has(answer.body, R"("durable_through_line":)"));
   const ProcessResult ended = daemon.Wait();
   CHECK(ended.status == 0);
-  CHECK(Has(ended.error, "cut off"));
+  CHECK(Has(ended.error, "aborting requests"));
 }
 
 TEST_CASE("a stop and a drain serve all but /ready for drain_wait, then go on by themselves") {
@@ -311,16 +350,16 @@ TEST_CASE("a stop and a drain serve all but /ready for drain_wait, then go on by
   REQUIRE(daemon.running());
   const ProcessResult ended = daemon.Stop();
   CHECK(ended.status == 0);
-  CHECK(Has(ended.error, "everything else is served for 300ms more"));
-  CHECK(Has(ended.error, "stopped: everything is checkpointed"));
+  CHECK(Has(ended.error, "other requests are served for another 300ms"));
+  CHECK(Has(ended.error, "stopped: checkpoint complete"));
 
   daemon.Start();
   REQUIRE(daemon.running());
   CHECK(RawClient(daemon.port())
             .Ask("POST", "/api/v1/cluster/drain", "Content-Length: 2\r\n", "{}")
             .status == 202);
-  REQUIRE_FALSE(daemon.process().WaitForError("drained: everything is checkpointed").empty());
-  CHECK(Has(daemon.process().Error(), "everything else is served for 300ms more"));
+  REQUIRE_FALSE(daemon.process().WaitForError("drained: checkpoint complete").empty());
+  CHECK(Has(daemon.process().Error(), "other requests are served for another 300ms"));
   CHECK(RawClient(daemon.port()).Get("/search?q=a").status == 503);
   CHECK(daemon.Stop().status == 0);
 }
@@ -353,15 +392,15 @@ TEST_CASE("SIGHUP takes over what may change and says what may not") {
   REQUIRE_FALSE(daemon.process().WaitForError("need a restart").empty());
   INFO(daemon.process().Error());
   REQUIRE_FALSE(daemon.process().WaitForError("reloaded: 2 changed, 1 need a restart").empty());
-  CHECK(Has(daemon.process().Error(), "log_level: 'info' is now 'debug'"));
-  CHECK(Has(daemon.process().Error(), "k_factor: stays '2' until a restart"));
+  CHECK(Has(daemon.process().Error(), "log_level changed from 'info' to 'debug'"));
+  CHECK(Has(daemon.process().Error(), "k_factor: keeping '2'; the new value"));
   RawClient client(daemon.port());
   CHECK(client.Ask("GET", "/search?q=a", "Authorization: Bearer first\r\n").status == 401);
   CHECK(client.Ask("GET", "/search?q=a", "Authorization: Bearer second\r\n").status == 200);
 
   WriteFile(file, "k_factor = 0\n");
   daemon.process().Signal(SIGHUP);
-  REQUIRE_FALSE(daemon.process().WaitForError("everything stays as it was").empty());
+  REQUIRE_FALSE(daemon.process().WaitForError("keeping the current configuration").empty());
   CHECK(Has(daemon.process().Error(), file + ":1: k_factor: '0' is out of range"));
   CHECK(client.Ask("GET", "/search?q=a", "Authorization: Bearer second\r\n").status == 200);
   CHECK(daemon.Stop().status == 0);
@@ -469,7 +508,7 @@ TEST_CASE("a base file cut short by somebody else ends it with 74 and the file's
   client.Send("GET /search?q=t HTTP/1.1\r\nHost: localhost\r\n\r\n");
   const ProcessResult ended = daemon.Wait();
   CHECK(ended.status == 74);
-  CHECK(Has(ended.error, "trifectad: " + cut + ": a page of this file cannot be read"));
+  CHECK(Has(ended.error, "trifectad: " + cut + ": cannot read a page of this file"));
 }
 
 }  // namespace

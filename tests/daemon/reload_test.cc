@@ -14,11 +14,10 @@ TEST_CASE("what may change changes, the rest stays and is named") {
   CHECK(running.log_level == LogLevel::kDebug);
   CHECK(running.log_format == LogFormat::kJson);
   CHECK(running.k_factor == 2);
-  CHECK(report.changed == std::vector<std::string>{"log_level: 'info' is now 'debug'",
-                                                   "log_format: 'auto' is now 'json'"});
+  CHECK(report.changed == std::vector<std::string>{"log_level changed from 'info' to 'debug'",
+                                                   "log_format changed from 'auto' to 'json'"});
   CHECK(report.needs_restart ==
-        std::vector<std::string>{"k_factor: stays '2' until a restart; '3' is in the configuration "
-                                 "now"});
+        std::vector<std::string>{"k_factor: keeping '2'; the new value '3' requires a restart"});
 }
 
 TEST_CASE("an unchanged configuration reports nothing") {

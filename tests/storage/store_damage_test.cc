@@ -155,7 +155,7 @@ TEST_CASE("A log of which only the segment for the next writes is left counts as
   const Damaged damaged(image);
   CHECK(damaged.status.code() == StatusCode::kDataDamaged);
   CHECK(damaged.status.message().find("log is missing") != std::string::npos);
-  CHECK(damaged.status.message().find("set the data folder aside") != std::string::npos);
+  CHECK(damaged.status.message().find("move the data directory aside") != std::string::npos);
 }
 
 TEST_CASE("A log that is lost after a start had refused it as damaged is missed all the same") {

@@ -24,7 +24,7 @@ Result<int> Half(int number) {
 TEST_CASE("A status carries a code and a sentence, and context goes before the sentence") {
   const Status status(StatusCode::kDataDamaged, "wrong checksum");
   CHECK_FALSE(status.ok());
-  CHECK(status.ToString() == "data damaged: wrong checksum");
+  CHECK(status.ToString() == "data corrupted: wrong checksum");
   const Status outer = status.WithContext("base-1");
   CHECK(outer.code() == StatusCode::kDataDamaged);
   CHECK(outer.message() == "base-1: wrong checksum");

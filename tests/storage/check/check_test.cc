@@ -425,7 +425,7 @@ TEST_CASE("A pipe or a file of absurd size in a file's place is a fault of that 
       REQUIRE(checked.status.ok());
       REQUIRE(checked.faults.size() == 1);
       CHECK(checked.faults[0].path == dir.File(name));
-      CHECK(checked.faults[0].what.find(pipe ? "not a regular file" : "above the") !=
+      CHECK(checked.faults[0].what.find(pipe ? "not a regular file" : "exceeds the limit") !=
             std::string::npos);
     }
   }

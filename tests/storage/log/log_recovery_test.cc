@@ -465,7 +465,7 @@ TEST_CASE("Where a segment is missing between two that are there, both places ar
   const std::string message = OpenLog(&disk, kLogFolder).status.message();
   INFO(message);
   CHECK(message.starts_with(PathInLog(image[1].first)));
-  CHECK(message.find(StrCat("or ", PathInLog(image[0].first), " is damaged at offset ",
+  CHECK(message.find(StrCat("or ", PathInLog(image[0].first), " is corrupt at offset ",
                             Bounds(image[0].second).back())) != std::string::npos);
 }
 

@@ -216,7 +216,7 @@ TEST_CASE("A flipped bit of a base file is found when touched, or harmless; neve
     const bool seen = !FaultsOf(**file).empty();
     if (!seen) ++undetected;
     const auto harmless = [&](const std::string& difference) {
-      return difference.empty() || (seen && difference.starts_with("data damaged: base: at "));
+      return difference.empty() || (seen && difference.starts_with("data corrupted: base: at "));
     };
     if (!harmless(ScanDifference(**file, entries)) ||
         !harmless(LookupDifference(**file, entries, probes)) ||
