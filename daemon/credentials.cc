@@ -19,7 +19,8 @@ bool Credentials::Read(const Config& config) {
   }
   if (tls->context == nullptr) return true;
   if (!tls->refused.ok()) {
-    log_->Error(StrCat(tls->refused.message(), "; until then clients and nodes refuse this one"));
+    log_->Error(
+        StrCat(tls->refused.message(), "; until then, clients and peers will reject this node"));
   }
   for (const std::string& warning : tls->warnings) log_->Warning(warning);
   log_->Info(StrCat("TLS: the certificate is ", tls->context->Summary()));
@@ -30,16 +31,16 @@ bool Credentials::Read(const Config& config) {
 bool Credentials::ReadAgain(const Config& config, std::vector<std::string>* changed) {
   const std::optional<bool> other_tokens = ReadTokens(config);
   if (!other_tokens.has_value()) return false;
-  if (*other_tokens) changed->emplace_back("the tokens in the token files have changed");
+  if (*other_tokens) changed->emplace_back("the token files have changed");
   if (tls_.Get() == nullptr) return true;
   Result<NodeTls> tls = ReadTlsFiles(config);
   const Status fault = tls.ok() ? tls->refused : tls.status();
   if (!fault.ok()) {
-    log_->Error(StrCat(fault.message(), "; the certificate that was read before stays in use"));
+    log_->Error(StrCat(fault.message(), "; keeping the previous certificate"));
     return true;
   }
   for (const std::string& warning : tls->warnings) log_->Warning(warning);
-  log_->Info(StrCat("TLS: from now on the certificate is ", tls->context->Summary()));
+  log_->Info(StrCat("TLS: the reloaded certificate is ", tls->context->Summary()));
   tls_.Set(std::move(tls->context));
   return true;
 }

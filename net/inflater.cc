@@ -36,7 +36,7 @@ Status Inflater::BeginMember(std::string_view* compressed) {
   // The first byte tells a further member from something else; the rest of its header, and all of
   // the first one's, is zlib's to judge.
   if (members_ > 0 && (padded_ || compressed->front() != kGzipFirstByte)) {
-    return {StatusCode::kDataDamaged, "the gzip data is followed by something else"};
+    return {StatusCode::kDataDamaged, "unexpected data after the gzip stream"};
   }
   inflateReset(&stream_->z);
   in_member_ = true;
@@ -65,10 +65,11 @@ Result<size_t> Inflater::Decompress(std::string_view* compressed, std::span<char
     if (result == Z_STREAM_END) {
       in_member_ = false;
     } else if (result == Z_MEM_ERROR) {
-      failure_ = {StatusCode::kUnavailable, "no memory to undo gzip"};
+      failure_ = {StatusCode::kUnavailable, "cannot decompress gzip: out of memory"};
     } else if (result != Z_OK && result != Z_BUF_ERROR) {  // the latter: it needs more input
-      failure_ = {StatusCode::kDataDamaged, StrCat("the data is damaged, or is not gzip (",
-                                                   z.msg == nullptr ? "no reason" : z.msg, ")")};
+      failure_ = {StatusCode::kDataDamaged,
+                  StrCat("the data is corrupt or not gzip (",
+                         z.msg == nullptr ? "unknown error" : z.msg, ")")};
     }
   } while (written == 0 && (!compressed->empty() || !failure_.ok()));
   return written;
@@ -76,7 +77,7 @@ Result<size_t> Inflater::Decompress(std::string_view* compressed, std::span<char
 
 Status Inflater::CheckEnd() const {
   if (!in_member_ && members_ > 0) return failure_;
-  return {StatusCode::kDataDamaged, "the gzip data ends in the middle"};
+  return {StatusCode::kDataDamaged, "the gzip data is truncated"};
 }
 
 }  // namespace trifecta::net

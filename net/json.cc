@@ -87,25 +87,25 @@ Status Malformed(std::string text) { return {StatusCode::kInvalidArgument, std::
 Status MalformedBy(simdjson::error_code error) {
   switch (error) {
     case simdjson::EMPTY:
-      return Malformed("not JSON: there is nothing in it");
+      return Malformed("not JSON: the document is empty");
     case simdjson::UTF8_ERROR:
       return Malformed("not JSON: not valid UTF-8");
     case simdjson::STRING_ERROR:
-      return Malformed("not JSON: a string has a bad escape (a lone surrogate, or no such escape)");
+      return Malformed("not JSON: invalid escape sequence or lone surrogate in a string");
     case simdjson::UNESCAPED_CHARS:
-      return Malformed("not JSON: a control character in a string (write it as \\u00XX)");
+      return Malformed("not JSON: unescaped control character in a string; write it as \\u00XX");
     case simdjson::UNCLOSED_STRING:
-      return Malformed("not JSON: a string without its end");
+      return Malformed("not JSON: unterminated string");
     case simdjson::NUMBER_ERROR:
-      return Malformed("not JSON: a number is malformed");
+      return Malformed("not JSON: malformed number");
     case simdjson::DEPTH_ERROR:
       return Malformed("not JSON: nested too deeply");
     case simdjson::CAPACITY:
       return Malformed("not JSON: the document is too large");
     case simdjson::MEMALLOC:
-      return {StatusCode::kUnavailable, "no memory to parse JSON"};
+      return {StatusCode::kUnavailable, "cannot parse JSON: out of memory"};
     default:
-      return Malformed("not JSON: braces, commas or quotes do not fit, or something follows");
+      return Malformed("not JSON: misplaced bracket, comma or quote, or trailing data");
   }
 }
 
@@ -202,7 +202,7 @@ Status CopyArray(dom::array from, JsonValue* to) {
 Status CopyObject(dom::object from, JsonValue* to) {
   JsonValue::Object members;
   for (dom::key_value_pair member : from) {
-    if (HasNul(member.key)) return Malformed("a member's name contains NUL");
+    if (HasNul(member.key)) return Malformed("a member name contains NUL");
     const auto [place, is_new] = members.try_emplace(std::string(member.key));
     if (!is_new) return Malformed(StrCat("the member \"", member.key, "\" is given twice"));
     TRIFECTA_RETURN_IF_ERROR(CopyValue(member.value, &place->second));
@@ -258,7 +258,7 @@ Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_
         return Malformed("\"word\" is not a string");
       }
       if (!known.empty() && value != known) {
-        return Malformed("\"word\" is another one than in the path or the query");
+        return Malformed("\"word\" differs from the word in the path or query");
       }
       object.word = value;
       has_word = true;

@@ -16,9 +16,10 @@ bool DashAt(size_t i) { return i == 8 || i == 13 || i == 18 || i == 23; }
 
 Result<NodeId> NodeId::Parse(std::string_view text) {
   const auto invalid = [&] {
-    return Status(StatusCode::kInvalidArgument, StrCat("'", text.substr(0, 2 * kTextBytes),
-                                                       "' is not a node's id; an id looks like "
-                                                       "3e0f5b1c-8a52-4c0d-9d0f-6f1f0c6f2a11"));
+    return Status(
+        StatusCode::kInvalidArgument,
+        StrCat("'", text.substr(0, 2 * kTextBytes),
+               "' is not a node ID; expected a UUID such as 3e0f5b1c-8a52-4c0d-9d0f-6f1f0c6f2a11"));
   };
   if (text.size() != kTextBytes) return invalid();
   std::array<uint8_t, kBytes> bytes{};

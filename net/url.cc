@@ -40,7 +40,7 @@ Status AddParameter(std::string_view piece, QueryParameters* parameters) {
   const size_t equals = piece.find('=');
   Result<std::string> name = Decode(piece.substr(0, equals), true);
   if (!name.ok()) return name.status();
-  if (name->empty()) return {StatusCode::kInvalidArgument, "a parameter without a name"};
+  if (name->empty()) return {StatusCode::kInvalidArgument, "a parameter has no name"};
   Result<std::string> value = Decode(
       equals == std::string_view::npos ? std::string_view() : piece.substr(equals + 1), true);
   if (!value.ok()) return value.status();

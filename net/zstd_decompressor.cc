@@ -13,14 +13,14 @@ namespace {
 Status Failure(size_t result) {
   switch (ZSTD_getErrorCode(result)) {
     case ZSTD_error_memory_allocation:
-      return {StatusCode::kUnavailable, "no memory to undo zstd"};
+      return {StatusCode::kUnavailable, "cannot decompress zstd: out of memory"};
     case ZSTD_error_frameParameter_windowTooLarge:
       return {StatusCode::kInvalidArgument,
-              StrCat("zstd data that needs a window of more than ", (1 << kZstdWindowLogMax) >> 20,
-                     " MiB: compress it without --long and --ultra")};
+              StrCat("the zstd data needs a window of more than ", (1 << kZstdWindowLogMax) >> 20,
+                     " MiB; compress it without --long and --ultra")};
     default:
       return {StatusCode::kDataDamaged,
-              StrCat("the data is damaged, or is not zstd (", ZSTD_getErrorName(result), ")")};
+              StrCat("the data is corrupt or not zstd (", ZSTD_getErrorName(result), ")")};
   }
 }
 
@@ -58,7 +58,7 @@ Result<size_t> ZstdDecompressor::Decompress(std::string_view* compressed, std::s
 
 Status ZstdDecompressor::CheckEnd() const {
   if (!failure_.ok() || complete_) return failure_;
-  return {StatusCode::kDataDamaged, "the zstd data ends in the middle"};
+  return {StatusCode::kDataDamaged, "the zstd data is truncated"};
 }
 
 }  // namespace trifecta::net

@@ -15,18 +15,18 @@ namespace {
 
 // `sent`: the request has an Authorization header.
 net::Response Unauthorized(bool sent) {
-  net::Response response = net::ProblemResponse(
-      401, "unauthorized",
-      sent ? "this node does not know the token that was sent: send one of its token_file as "
-             "'Authorization: Bearer TOKEN' (trifecta: --token-file)"
-           : "this node asks for a token: send it as 'Authorization: Bearer TOKEN' (trifecta: "
-             "--token-file)");
+  net::Response response =
+      net::ProblemResponse(401, "unauthorized",
+                           sent ? "invalid token: send a token from this node's token_file as "
+                                  "'Authorization: Bearer TOKEN' (trifecta: --token-file)"
+                                : "this node requires a token: send it as 'Authorization: Bearer "
+                                  "TOKEN' (trifecta: --token-file)");
   response.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"trifecta\"");
   return response;
 }
 
 net::Response TooWeak() {
-  return net::ProblemResponse(403, "read_only_token", "this token may only read");
+  return net::ProblemResponse(403, "read_only_token", "this token is read-only");
 }
 
 // Whether it comes without what the route needs: a body of known length, or its word in the query.
@@ -65,9 +65,8 @@ bool HasRight(const ApiContext& context, Right right, const net::HttpHead& head,
   if (verdict == AccessToken::Verdict::kAllowed) return true;
   if (right == Right::kPeer && context.token->NoteRefusedPeer(head.remote)) {
     context.logger->Warning(
-        StrCat("the node at ", context.token->RefusedPeer(),
-               " is refused: the token that it sends is not in peer_token_file, or in token_file "
-               "where there is none"));
+        StrCat("rejected the node at ", context.token->RefusedPeer(),
+               ": its token is not in peer_token_file (or token_file, if that is not set)"));
   }
   *refusal = verdict == AccessToken::Verdict::kTooWeak
                  ? TooWeak()
@@ -88,17 +87,17 @@ bool Admit(const ApiContext& context, const ApiRoute& route, const net::HttpHead
   if (!needs_token && !route.any_host && !context.site.KnowsHost(head.host)) {
     *refusal = net::ProblemResponse(
         421, "unknown_host",
-        StrCat("this node does not go by the name ", Shown(head.host),
-               ": if it should, add the name to allow_hosts in the node's configuration"));
+        StrCat("unknown host name ", Shown(head.host),
+               "; to accept it, add it to allow_hosts in the node's configuration"));
   } else if (IsForeign(context, route, head)) {
-    *refusal = net::ProblemResponse(403, "foreign_origin",
-                                    "web pages of other origins may neither read nor change "
-                                    "anything here, but for those of allow_origins");
-  } else if (route.for_nodes && context.certified_peers && !head.certified) {
     *refusal = net::ProblemResponse(
-        403, "certificate_required",
-        "nodes of this cluster show each other a certificate that its CA has signed; set "
-        "tls_cert_file, tls_key_file and tls_ca_file");
+        403, "foreign_origin",
+        "cross-origin request rejected; to allow this origin, add it to allow_origins");
+  } else if (route.for_nodes && context.certified_peers && !head.certified) {
+    *refusal =
+        net::ProblemResponse(403, "certificate_required",
+                             "internode requests require a certificate signed by the cluster's CA; "
+                             "set tls_cert_file, tls_key_file and tls_ca_file");
   } else if (route.gated && !HasRight(context, RightFor(route), head, refusal)) {
     return false;
   } else if (const std::string_view name = PreconditionOf(head); !name.empty()) {
@@ -109,8 +108,9 @@ bool Admit(const ApiContext& context, const ApiRoute& route, const net::HttpHead
   } else if (LacksBody(route, head)) {
     *refusal = net::ProblemResponse(
         411, "length_required",
-        StrCat("send the body with Content-Length or Transfer-Encoding: chunked, or no body and ?",
-               route.instead_of_body, "="));
+        StrCat(
+            "send the body with Content-Length or Transfer-Encoding: chunked, or omit it and use ?",
+            route.instead_of_body, "="));
     refusal->close = true;  // there may be a body all the same
   } else if (route.problem_of != nullptr) {
     std::optional<net::Response> problem = route.problem_of(head);
@@ -138,8 +138,8 @@ bool IsForThisCluster(const ApiContext& context, const net::Request& request,
   if (own.is_zero() || named == own.ToString()) return true;
   *response = net::ProblemResponse(
       421, "other_cluster",
-      StrCat("the request is for the cluster ", Shown(named), ", but this node is of the cluster '",
-             context.cluster, "' (", own.ToString(), "); nothing was done"));
+      StrCat("the request is for cluster ", Shown(named), ", but this node belongs to cluster '",
+             context.cluster, "' (", own.ToString(), "); nothing was changed"));
   return false;
 }
 

@@ -66,7 +66,7 @@ Result<NamedType> TypeOf(const Request& request) {
   const std::string charset = MediaTypeParameter(header, "charset");
   if (!charset.empty() && charset != "utf-8" && charset != "utf8" && charset != "us-ascii") {
     return Status(StatusCode::kInvalidArgument,
-                  StrCat("charset ", Shown(charset), ": words are UTF-8"));
+                  StrCat("charset ", Shown(charset), " is not supported; send UTF-8"));
   }
   if (type.empty()) return NamedType::kNone;
   if (type == "application/x-www-form-urlencoded") return NamedType::kForm;
@@ -77,18 +77,18 @@ Result<NamedType> TypeOf(const Request& request) {
   }
   return Status(StatusCode::kInvalidArgument,
                 StrCat("Content-Type ", Shown(type),
-                       ": send text/plain, a word a line, or application/x-ndjson, {\"word\":...} "
-                       "a line"));
+                       " is not supported; send text/plain (one word per line) or "
+                       "application/x-ndjson (one {\"word\":...} per line)"));
 }
 
 // What begins a file that somebody forgot to unpack, and what to do. No word begins so.
 constexpr std::pair<std::string_view, const char*> kPackedBeginnings[] = {
     {"\x1f\x8b", "gzip data: send it with 'Content-Encoding: gzip'"},
     {"\x28\xb5\x2f\xfd", "zstd data: send it with 'Content-Encoding: zstd'"},
-    {"\xfd\x37zXZ", "xz data: unpack it first, or load it with 'trifecta load'"},
-    {"BZh", "bzip2 data: unpack it first, or load it with 'trifecta load'"},
-    {"\x04\x22\x4d\x18", "lz4 data: unpack it first, or load it with 'trifecta load'"},
-    {"PK\x03\x04", "a zip archive: unpack it first"},
+    {"\xfd\x37zXZ", "xz data: decompress it first, or use 'trifecta load'"},
+    {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
+    {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
+    {"PK\x03\x04", "a zip archive: extract it first"},
 };
 
 // What a body is whose first line shows that its lines are no words, with what to do; else "".
@@ -105,14 +105,13 @@ std::string OtherThanLines(std::string_view first_line, std::string_view second_
   if (type == NamedType::kLines) return "";
   if (net::ParseWordObject(first_line).ok()) {
     return "JSON objects: send them with 'Content-Type: application/x-ndjson', or with "
-           "'text/plain' "
-           "if each line is a word just as it stands";
+           "'text/plain' to store each line verbatim";
   }
   second_line.remove_prefix(std::min(second_line.size(), second_line.find_first_not_of(" \t")));
   if (first_line.starts_with("[\"") || first_line.starts_with("[{\"") ||
       (first_line == "[" && (second_line.starts_with('"') || second_line.starts_with('{')))) {
-    return "a JSON array: send a word a line (jq -r '.[]'), or load it with 'trifecta load'; with "
-           "'Content-Type: text/plain' each line is a word just as it stands";
+    return "a JSON array: send one word per line (jq -r '.[]') or use 'trifecta load'; send "
+           "'Content-Type: text/plain' to store each line verbatim";
   }
   return "";
 }
@@ -218,9 +217,8 @@ class Bulk {
   void Reject(Status reason) {
     const bool too_long = !reader_.problem().ok() || reader_.word().size() > kWordBytesMax;
     if (type_ == NamedType::kForm && reader_.line() == 1 && too_long) {
-      reason = {
-          reason.code(),
-          StrCat(reason.message(), "; curl -d joins the lines of a file, --data-binary does not")};
+      reason = {reason.code(),
+                StrCat(reason.message(), "; curl -d strips line breaks, so use --data-binary")};
     }
     ++rejected_;
     stopped_ = call_.stop_on_error;
@@ -290,7 +288,7 @@ class Bulk {
     const RejectedLine& bad = errors_.back();
     return net::ProblemResponse(422, "invalid_word",
                                 StrCat("line ", bad.line, ": ", bad.reason.message(),
-                                       "; the lines before it are stored, nothing after it is"),
+                                       "; all earlier lines are stored, and no later ones"),
                                 Counters(true));
   }
 

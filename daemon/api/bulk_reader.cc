@@ -60,7 +60,8 @@ void BulkReader::ParseWord(std::string_view text) {
   }
   Result<net::WordObject> object = net::ParseWordObject(text);
   if (object.ok() && object->increment) {
-    problem_ = InvalidArgument("\"increment\": a line says \"weight\", the request op=increment");
+    problem_ = InvalidArgument(
+        "\"increment\" is not allowed in a bulk line; use \"weight\" with op=increment");
   } else if (object.ok()) {
     json_word_ = std::move(object->word);
     word_ = json_word_;

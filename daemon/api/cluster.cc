@@ -163,7 +163,7 @@ void Nodes(const ApiContext& context, const Request& request, Response& response
     json.BeginObject().Key("id").String(node.id.ToString());
     json.Key("host").String(node.address).Key("zone").String(node.zone);
     json.Key("status").BeginObject().Key("healthy").Bool(false);
-    json.Key("message").String("waits to join").EndObject();
+    json.Key("message").String("waiting to join").EndObject();
     json.Key("version").String(node.version).Key("words").Number(uint64_t{0}).EndObject();
   }
   response.body = json.EndArray().EndObject().Take();
@@ -246,7 +246,7 @@ void Owners(const ApiContext& context, const Request& request, Response& respons
   if (!prefix.ok() || !request.Query("q")) {
     response = prefix.ok()
                    ? net::ProblemResponse(400, "bad_request",
-                                          "the query parameter q is missing: a word or prefix")
+                                          "the query parameter q is missing; give a word or prefix")
                    : net::ResponseFor(prefix.status());
     return;
   }
@@ -271,10 +271,10 @@ ClusterSnapshot SnapshotOf(const ApiContext& context, const Request& request) {
 }
 
 Response NodeNotFound(std::string_view name) {
-  return net::ProblemResponse(404, "node_not_found",
-                              StrCat("no node ", Shown(name),
-                                     " in this cluster: give an id or an address that 'trifecta "
-                                     "cluster nodes' (GET /nodes) shows"));
+  return net::ProblemResponse(
+      404, "node_not_found",
+      StrCat("no node ", Shown(name),
+             " in this cluster; use an ID or address from 'trifecta cluster nodes' (GET /nodes)"));
 }
 
 std::vector<ApiRoute> ClusterRoutes() {

@@ -45,14 +45,14 @@ Status ReadMember(const std::string& name, const JsonValue& value, std::string_v
                   ChangeRequest* change) {
   if (name == named) {
     const auto* text = std::get_if<std::string>(&value.value_);
-    if (text == nullptr) return Bad(StrCat("\"", named, "\" is to be a string"));
+    if (text == nullptr) return Bad(StrCat("\"", named, "\" must be a string"));
     (named == "node" ? change->node : change->prefix) = *text;
   } else if (name == "dry_run") {
     const auto* flag = std::get_if<bool>(&value.value_);
-    if (flag == nullptr) return Bad("\"dry_run\" is to be true or false");
+    if (flag == nullptr) return Bad("\"dry_run\" must be true or false");
     change->dry_run = *flag;
   } else {
-    return Bad(StrCat("unknown member ", Shown(name), "; it has \"", named, "\" and \"dry_run\""));
+    return Bad(StrCat("unknown member ", Shown(name), "; expected \"", named, "\" or \"dry_run\""));
   }
   return Status::Ok();
 }
@@ -127,9 +127,10 @@ void WritePlan(const LeavePlan& plan, JsonWriter* json) {
   json->EndArray().Key("copies_before").Number(uint64_t{plan.copies_before});
   json->Key("copies_after").Number(uint64_t{plan.copies_after}).Key("notes").BeginArray();
   if (plan.copies_after < plan.copies_before) {
-    json->String(StrCat("fewer nodes are left than there are copies: each word is kept ",
-                        plan.copies_after == 1 ? "once" : StrCat(plan.copies_after, " times"),
-                        " afterwards, instead of ", plan.copies_before, " times"));
+    json->String(
+        StrCat("fewer nodes remain than the replication factor: each word will have ",
+               plan.copies_after == 1 ? "1 replica" : StrCat(plan.copies_after, " replicas"),
+               " instead of ", plan.copies_before));
   }
   json->EndArray();
 }
@@ -147,7 +148,7 @@ std::optional<NamedNode> ReadNode(const ApiContext& context, const Request& requ
   const std::optional<ChangeRequest> change = ReadChange(request, "node", response);
   if (!change) return std::nullopt;
   if (change->node.empty()) {
-    *response = net::ResponseFor(Bad("\"node\" is missing: an id or an address"));
+    *response = net::ResponseFor(Bad("\"node\" is missing; give an ID or address"));
     return std::nullopt;
   }
   std::optional<NamedNode> named({SnapshotOf(context, request), nullptr, change->dry_run});
@@ -156,11 +157,11 @@ std::optional<NamedNode> ReadNode(const ApiContext& context, const Request& requ
   std::string ids;
   for (const NodeSnapshot* const node : NodesAt(named->cluster, change->node)) {
     ids += StrCat(ids.empty() ? "" : " and ", node->member.id.ToString(),
-                  node->answers() ? " (up)" : " (does not answer)");
+                  node->answers() ? " (up)" : " (not responding)");
   }
   *response = ids.empty() ? NodeNotFound(change->node)
                           : net::ResponseFor(Bad(StrCat("two nodes have the address ", change->node,
-                                                        ": ", ids, "; name the one by its id")));
+                                                        ": ", ids, "; specify the node by ID")));
   return std::nullopt;
 }
 
@@ -174,7 +175,7 @@ void Leave(std::string_view name, LeaveCheck check, const ApiContext& context,
   if (allowed.ok()) allowed = plan.status();
   if (allowed.ok() && !dry_run) {
     context.logger->Info(StrCat(name, " of node ", node->member.address, " (",
-                                node->member.id.ToString(), ") was asked for by ", request.remote));
+                                node->member.id.ToString(), ") requested by ", request.remote));
     allowed = context.admin->BeginLeave(node->member.id, request.deadline);
   }
   if (!allowed.ok()) {
@@ -207,8 +208,8 @@ void Replace(const ApiContext& context, const Request& request, Response& respon
   const auto& [cluster, node, dry_run] = *named;
   Status allowed = CheckRemove(cluster, *node);
   if (allowed.ok() && !dry_run) {
-    context.logger->Info(StrCat("a replacement of node ", node->member.address, " (",
-                                node->member.id.ToString(), ") was asked for by ", request.remote));
+    context.logger->Info(StrCat("replacement of node ", node->member.address, " (",
+                                node->member.id.ToString(), ") requested by ", request.remote));
     if (Status done = context.admin->AwaitReplacement(node->member.id, request.deadline);
         !done.ok()) {
       response = ProposalProblem(context, cluster, done);
@@ -249,13 +250,12 @@ Result<RecoverRequest> ParseRecover(std::string_view body) {
     } else if (name == "dry_run" && std::holds_alternative<bool>(value.value_)) {
       request.dry_run = value.boolean();
     } else {
-      return Bad("it has \"lost\", an array of ids, and \"dry_run\", true or false");
+      return Bad("expected only \"lost\" (an array of node IDs) and \"dry_run\" (true or false)");
     }
   }
   if (request.lost.empty() && !request.dry_run) {
     return Bad(
-        "\"lost\" is missing: the ids of all nodes that are gone for good, as a dry run "
-        "names them");
+        "\"lost\" is missing; list the IDs of all permanently lost nodes, as shown by a dry run");
   }
   return request;
 }
@@ -282,11 +282,11 @@ void Recover(const ApiContext& context, const Request& request, Response& respon
     if (!std::is_permutation(names.begin(), names.end(), wanted->lost.begin(),
                              wanted->lost.end())) {
       allowed = Status(StatusCode::kAlreadyInUse,
-                       "the nodes that do not answer are not those that the request names: look at "
-                       "'trifecta cluster-status', and ask again");
+                       "the listed nodes differ from the unresponsive nodes; check 'trifecta "
+                       "cluster-status' and retry");
     } else {
-      context.logger->Warning(StrCat("to go on without ", lost.size(), " of ", cluster.nodes.size(),
-                                     " nodes was asked for by ", request.remote));
+      context.logger->Warning(StrCat("recovery without ", lost.size(), " of ", cluster.nodes.size(),
+                                     " nodes requested by ", request.remote));
       allowed = context.admin->Recover(lost, request.deadline);
     }
   }
@@ -318,7 +318,7 @@ Result<SettingRequest> ReadSetting(std::string_view body) {
   const bool number = std::holds_alternative<int64_t>(value.value_);
   if (json->object().size() != 2 || (*json)["key"].string().empty() ||
       !(number || std::holds_alternative<std::string>(value.value_))) {
-    return Bad("it is to have a \"key\" and a \"value\", a number or a string, and nothing else");
+    return Bad("expected only \"key\" and \"value\" (a number or a string)");
   }
   SettingRequest request;
   request.key = (*json)["key"].string();
@@ -341,8 +341,8 @@ Status CheckQuorum(ClusterSnapshot cluster, const SettingRequest& wanted) {
   if (reads ? after.reads || !before.reads : after.writes || !before.writes) return Status::Ok();
   return {StatusCode::kAlreadyInUse,
           StrCat(wanted.key, " ", wanted.value, " would stop ", reads ? "reads" : "writes",
-                 " of some words at once, since too few nodes answer: start those that are down "
-                 "first ('trifecta cluster-status' shows them)")};
+                 " of some words immediately because too few nodes are up; start the down nodes "
+                 "first (see 'trifecta cluster-status')")};
 }
 
 void Set(const ApiContext& context, const Request& request, Response& response) {
@@ -354,7 +354,7 @@ void Set(const ApiContext& context, const Request& request, Response& response) 
     return;
   }
   context.logger->Info(StrCat(wanted->key, " = ", Shown(wanted->value),
-                              " for the cluster was asked for by ", request.remote));
+                              " requested for the cluster by ", request.remote));
   const ClusterSnapshot cluster = SnapshotOf(context, request);
   if (Status allowed = CheckQuorum(cluster, *wanted); !allowed.ok()) {
     response = ChangeProblem(allowed);
@@ -414,14 +414,14 @@ void DrainNode(const ApiContext& context, const Request& request, Response& resp
   }
   Status done;
   if (node->member.state == net::MemberState::kJoining) {
-    done = Status(StatusCode::kAlreadyInUse,
-                  StrCat("node ", node->member.address, " is joining, and takes no requests yet"));
+    done = Status(StatusCode::kAlreadyInUse, StrCat("node ", node->member.address,
+                                                    " is joining and does not serve requests yet"));
   } else if (!node->answers() && node->liveness != net::Liveness::kLeft) {
     done = Status(StatusCode::kAlreadyInUse,
-                  StrCat("node ", node->member.address, " does not answer"));
+                  StrCat("node ", node->member.address, " is not responding"));
   } else if (!change->dry_run) {
     context.logger->Info(
-        StrCat("drain of node ", node->member.address, " was asked for by ", request.remote));
+        StrCat("drain of node ", node->member.address, " requested by ", request.remote));
     done = context.admin->Drain(node->member.id, request.deadline);
   }
   if (!done.ok()) {

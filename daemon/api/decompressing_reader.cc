@@ -21,7 +21,8 @@ DecompressingReader::DecompressingReader(net::BodyReader* compressed, BodyCoding
 Status DecompressingReader::Refused(const Status& reason) const {
   if (reason.code() == StatusCode::kUnavailable) return reason;
   return Status(StatusCode::kInvalidArgument, reason.message())
-      .WithContext(StrCat("the body, at byte ", received_ - unread_.size(), " as it was sent"));
+      .WithContext(
+          StrCat("the body, at byte ", received_ - unread_.size(), " of the compressed data"));
 }
 
 Result<size_t> DecompressingReader::Read(std::span<char> buffer) {

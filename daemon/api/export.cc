@@ -89,7 +89,8 @@ class Export {
       count_ += answer_.page.size();
       if (answer_.page.size() < kPageWords) break;
       if (const Status read = ReadPage(); !read.ok()) {
-        context_.logger->Warning(StrCat("export cut after ", Shown(after_), ": ", read.message()));
+        context_.logger->Warning(
+            StrCat("export aborted after ", Shown(after_), ": ", read.message()));
         return false;
       }
     }
@@ -132,9 +133,10 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   }
   const std::optional<ExportFormat> format = Negotiate(net::HeaderList(request.headers, "accept"));
   if (!format) {
-    response = net::ProblemResponse(406, "not_acceptable",
-                                    "Accept: export comes as text/plain, a word a line, or as "
-                                    "application/x-ndjson, {\"word\":...} a line");
+    response =
+        net::ProblemResponse(406, "not_acceptable",
+                             "no acceptable format: Accept must allow text/plain (one word per "
+                             "line) or application/x-ndjson (one {\"word\":...} per line)");
     response.headers.emplace_back("Vary", "Accept");
     return;
   }

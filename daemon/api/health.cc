@@ -31,7 +31,7 @@ std::vector<std::string> ReasonsAgainst(const ApiContext& context) {
   // before the first has its words.
   if (HoldsAllWords(context.coordinator->LocalStats().lost_ranges)) {
     reasons.emplace_back(
-        "the data folder is an older copy: this node fetches what it lacks from the others");
+        "the data directory is stale: this node is fetching missing data from other replicas");
   }
   std::string given_up = context.members == nullptr ? "" : context.members->GivenUp();
   if (!given_up.empty()) reasons.push_back(std::move(given_up));

@@ -93,65 +93,65 @@ void AppendLanes(const std::vector<net::LaneStats>& lanes, std::string name, std
 
 void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
                 std::vector<MetricFamily>* to) {
-  AppendGauge(to, "trifecta_node_info", "1, with what tells this node and its cluster apart.", 1);
+  AppendGauge(to, "trifecta_node_info", "Always 1; the labels identify this node and its cluster.",
+              1);
   std::vector<prometheus::ClientMetric::Label>& labels = to->back().metric[0].label;
   labels = {{"node_id", stats.id}, {"address", stats.address}, {"zone", stats.zone}};
   if (cluster != nullptr) {
     labels.push_back({"cluster", cluster->name});
     labels.push_back({"cluster_id", cluster->id.ToString()});
   }
-  AppendLanes(stats.lanes, "trifecta_http_requests_waiting", "Requests that wait for a worker.",
+  AppendLanes(stats.lanes, "trifecta_http_requests_waiting", "Requests waiting for a worker.",
               &net::LaneStats::waiting, to);
-  AppendLanes(stats.lanes, "trifecta_http_requests_in_progress",
-              "Requests that a worker has taken, and that are not answered yet.",
+  AppendLanes(stats.lanes, "trifecta_http_requests_in_progress", "Requests in progress.",
               &net::LaneStats::working, to);
-  AppendLanes(stats.lanes, "trifecta_http_workers", "Requests that can be worked on at a time.",
+  AppendLanes(stats.lanes, "trifecta_http_workers", "Maximum number of worker threads.",
               &net::LaneStats::workers, to);
   MetricFamily* const slow = AppendFamily(
       to, "trifecta_slow_requests_total",
-      "Requests of clients, and of other nodes for them, that took longer than slow_request.",
+      "Client requests, and peer requests on their behalf, that exceeded slow_request.",
       MetricType::Counter);
   Add(slow, "lane", "client", Number(stats.slow.client));
   Add(slow, "lane", "peer", Number(stats.slow.peer));
   if (stats.free_bytes) {
-    AppendGauge(to, "trifecta_disk_free_bytes", "Room left on the disk of the data folder.",
-                Number(*stats.free_bytes));
+    AppendGauge(to, "trifecta_disk_free_bytes",
+                "Free space on the file system of the data directory.", Number(*stats.free_bytes));
   }
 }
 
 void AppendStore(const storage::StoreStats& stats, std::vector<MetricFamily>* to) {
   AppendGauge(to, "trifecta_words", "Live words stored on this node.", Number(stats.words));
-  AppendGauge(to, "trifecta_memtable_entries", "Entries newer than the base files.",
+  AppendGauge(to, "trifecta_memtable_entries", "Entries in memtables.",
               Number(stats.memtable_entries));
-  AppendGauge(to, "trifecta_memtable_bytes", "Memory of the entries newer than the base files.",
+  AppendGauge(to, "trifecta_memtable_bytes", "Memory used by memtables.",
               Number(stats.memtable_bytes));
   AppendGauge(to, "trifecta_tablets", "Base files in use.", Number(stats.tablets));
-  AppendGauge(to, "trifecta_base_bytes", "Bytes of the base files in use.",
+  AppendGauge(to, "trifecta_base_bytes", "Size of the base files in use.",
               Number(stats.base_bytes));
   AppendGauge(to, "trifecta_base_entries", "Entries in the base files, tombstones included.",
               Number(stats.base_entries));
-  AppendGauge(to, "trifecta_wal_bytes", "Bytes of the write-ahead log.", Number(stats.log_bytes));
+  AppendGauge(to, "trifecta_wal_bytes", "Size of the write-ahead log.", Number(stats.log_bytes));
   AppendGauge(to, "trifecta_wal_limit_bytes",
-              "Size of the write-ahead log from which on a checkpoint is due.",
-              Number(stats.log_limit));
+              "Size of the write-ahead log that triggers a checkpoint.", Number(stats.log_limit));
   AppendGauge(to, "trifecta_wal_segments", "Segments of the write-ahead log.",
               Number(stats.log_segments));
   AppendCounter(to, "trifecta_wal_syncs_total", "Syncs of the write-ahead log.",
                 Number(stats.syncs));
-  AppendCounter(to, "trifecta_wal_sync_seconds_total", "Time spent in syncs of the log.",
+  AppendCounter(to, "trifecta_wal_sync_seconds_total", "Time spent syncing the write-ahead log.",
                 Number(stats.sync_seconds_e6) / 1e6);
   AppendCounter(to, "trifecta_written_bytes_total",
                 "Bytes written to log, base files and manifests.", Number(stats.written_bytes));
-  AppendCounter(to, "trifecta_checkpoints_total", "Checkpoints done.", Number(stats.checkpoints));
-  AppendCounter(to, "trifecta_checkpoint_failures_total", "Checkpoints that failed.",
+  AppendCounter(to, "trifecta_checkpoints_total", "Completed checkpoints.",
+                Number(stats.checkpoints));
+  AppendCounter(to, "trifecta_checkpoint_failures_total", "Failed checkpoints.",
                 Number(stats.checkpoint_failures));
   AppendGauge(to, "trifecta_last_checkpoint_time_seconds",
-              "When the last checkpoint succeeded, since 1970; 0: none has since the start.",
+              "Unix time of the last successful checkpoint; 0 if there was none since startup.",
               Number(stats.last_checkpoint) / 1e3);
-  AppendGauge(to, "trifecta_storage_damaged", "1 when damage was met in the data folder.",
+  AppendGauge(to, "trifecta_storage_damaged", "1 if corruption was detected in the data directory.",
               stats.damaged ? 1 : 0);
   AppendGauge(to, "trifecta_storage_disk_full",
-              "1 when there is no room for writes other than deletions.", stats.disk_full ? 1 : 0);
+              "1 if the disk is full and only deletions are accepted.", stats.disk_full ? 1 : 0);
 }
 
 // A number of each peer; one that nothing was sent to for long is not there any more.
@@ -166,10 +166,10 @@ void AppendPeers(const std::vector<net::PeerStats>& peers, std::string name, std
 }
 
 void AppendPeerDurations(const std::vector<net::PeerStats>& peers, std::vector<MetricFamily>* to) {
-  MetricFamily* const family =
-      AppendFamily(to, "trifecta_peer_request_duration_seconds",
-                   "Requests to a peer, until their answer came or nobody waited for it any more.",
-                   MetricType::Histogram);
+  MetricFamily* const family = AppendFamily(
+      to, "trifecta_peer_request_duration_seconds",
+      "Latency of requests to a peer, until the response arrived or the request was abandoned.",
+      MetricType::Histogram);
   std::map<std::pair<std::string, size_t>, net::DurationCounts> series;
   for (const net::PeerStats& peer : peers) {
     for (size_t lane = 0; lane < kPeerLanes.size(); ++lane) {
@@ -193,9 +193,8 @@ void AppendPeerDurations(const std::vector<net::PeerStats>& peers, std::vector<M
 }
 
 void AppendMembers(const std::vector<MemberStats>& members, std::vector<MetricFamily>* to) {
-  MetricFamily* const up =
-      AppendFamily(to, "trifecta_peer_up", "1 when this node believes the member to be alive.",
-                   MetricType::Gauge);
+  MetricFamily* const up = AppendFamily(
+      to, "trifecta_peer_up", "1 if this node considers the member alive.", MetricType::Gauge);
   for (const MemberStats& member : members) Add(up, "peer", member.address, member.live ? 1 : 0);
   MetricFamily* const offsets =
       AppendFamily(to, "trifecta_peer_clock_offset_seconds",
@@ -209,46 +208,45 @@ void AppendMembers(const std::vector<MemberStats>& members, std::vector<MetricFa
 void AppendCluster(const ClusterStats& stats, std::vector<MetricFamily>* to) {
   AppendGauge(to, "trifecta_cluster_members", "Members of the cluster that have not left.",
               Number(stats.members));
-  AppendGauge(to, "trifecta_cluster_members_live", "Members that this node believes to be alive.",
+  AppendGauge(to, "trifecta_cluster_members_live", "Members that this node considers alive.",
               Number(stats.members_live));
   AppendMembers(stats.others, to);
-  AppendGauge(to, "trifecta_partitions", "Ranges of words that the cluster has.",
-              Number(stats.partitions));
+  AppendGauge(to, "trifecta_partitions", "Partitions in the cluster.", Number(stats.partitions));
   AppendGauge(to, "trifecta_partitions_under_replicated",
-              "Ranges of words with fewer live copies than there should be.",
-              Number(stats.under_replicated));
+              "Partitions with fewer live replicas than required.", Number(stats.under_replicated));
   AppendGauge(to, "trifecta_partitions_without_quorum",
-              "Ranges of words with too few live copies to be read or written.",
+              "Partitions with too few live replicas for reads or writes.",
               Number(stats.without_quorum));
-  AppendGauge(to, "trifecta_ring_epoch", "Epoch of the ring document in force.",
-              Number(stats.ring_epoch));
-  AppendGauge(to, "trifecta_operations", "Operations on the cluster under way on this node.",
+  AppendGauge(to, "trifecta_ring_epoch", "Epoch of the current ring.", Number(stats.ring_epoch));
+  AppendGauge(to, "trifecta_operations", "Cluster operations in progress on this node.",
               Number(stats.operations));
-  AppendGauge(to, "trifecta_hints", "Writes kept for nodes that are away.", Number(stats.hints));
-  AppendGauge(to, "trifecta_streams_left", "Partitions that this node has still to fetch.",
+  AppendGauge(to, "trifecta_hints", "Hints: writes held for unavailable nodes.",
+              Number(stats.hints));
+  AppendGauge(to, "trifecta_streams_left", "Partitions that this node has yet to fetch.",
               Number(stats.streams_left));
   AppendGauge(to, "trifecta_lost_ranges",
-              "Ranges of words lost with damaged files, being fetched from other nodes.",
+              "Key ranges lost to corruption that are being fetched from other replicas.",
               Number(stats.lost_ranges));
-  AppendCounter(to, "trifecta_anti_entropy_exchanges_total", "Comparisons with a peer.",
+  AppendCounter(to, "trifecta_anti_entropy_exchanges_total", "Anti-entropy sessions with peers.",
                 Number(stats.exchanges));
-  AppendCounter(to, "trifecta_anti_entropy_failures_total", "Comparisons that ended early.",
-                Number(stats.exchange_failures));
+  AppendCounter(to, "trifecta_anti_entropy_failures_total",
+                "Anti-entropy sessions that failed to complete.", Number(stats.exchange_failures));
   AppendCounter(to, "trifecta_anti_entropy_pulled_total",
-                "Entries that this node lacked and has taken from a peer.", Number(stats.pulled));
+                "Entries pulled from peers by anti-entropy.", Number(stats.pulled));
   AppendCounter(to, "trifecta_anti_entropy_pushed_total",
-                "Entries that a peer lacked and has taken from this node.", Number(stats.pushed));
+                "Entries pushed to peers by anti-entropy.", Number(stats.pushed));
   AppendPeers(stats.peers, "trifecta_peer_requests_total", "Requests sent to a peer.",
               &net::PeerStats::requests, to);
   AppendPeers(stats.peers, "trifecta_peer_items_total",
-              "Items sent to a peer; several go in a request.", &net::PeerStats::items, to);
+              "Messages sent to a peer; one request carries several.", &net::PeerStats::items, to);
   AppendPeers(stats.peers, "trifecta_peer_failures_total",
-              "Items that got no answer, were refused or dropped.", &net::PeerStats::failures, to);
+              "Messages to a peer that got no response, were rejected or were dropped.",
+              &net::PeerStats::failures, to);
   AppendPeers(stats.peers, "trifecta_peer_sent_bytes_total", "Bytes sent to a peer.",
               &net::PeerStats::bytes_sent, to);
   AppendPeers(stats.peers, "trifecta_peer_received_bytes_total", "Bytes received from a peer.",
               &net::PeerStats::bytes_received, to);
-  AppendPeers(stats.peers, "trifecta_peer_waiting_items", "Items that wait to be sent to a peer.",
+  AppendPeers(stats.peers, "trifecta_peer_waiting_items", "Messages queued for a peer.",
               &net::PeerStats::waiting, to, MetricType::Gauge);
   AppendPeerDurations(stats.peers, to);
 }
@@ -285,9 +283,9 @@ void AppendProcess(double started, std::vector<MetricFamily>* to) {
   AppendGauge(to, "process_resident_memory_bytes", "Resident memory, mapped files included.",
               ResidentBytes());
   AppendGauge(to, "process_open_fds", "Open file descriptors.", OpenDescriptors());
-  AppendGauge(to, "process_max_fds", "File descriptors that may be open.",
+  AppendGauge(to, "process_max_fds", "Maximum number of open file descriptors.",
               static_cast<double>(descriptors.rlim_cur));
-  AppendGauge(to, "process_start_time_seconds", "When the process started, since 1970.", started);
+  AppendGauge(to, "process_start_time_seconds", "Unix time at which the process started.", started);
 }
 
 double SecondsSince1970() {
@@ -317,11 +315,11 @@ class Metrics::Impl {
       : version_(version),
         requests_(prometheus::BuildHistogram()
                       .Name("trifecta_http_request_duration_seconds")
-                      .Help("Requests by route, method and status, from first byte to last.")
+                      .Help("Request latency by route, method and status, from first byte to last.")
                       .Register(registry_)),
         words_(prometheus::BuildCounter()
                    .Name("trifecta_words_written_total")
-                   .Help("Words written by clients, by what was found in their place.")
+                   .Help("Words written by clients, by result.")
                    .Register(registry_)) {
     for (size_t i = 0; i < kWordResults.size(); ++i) {
       word_results_[i] = &words_.Add({{"result", std::string(kWordResults[i])}});
@@ -348,12 +346,12 @@ class Metrics::Impl {
   std::string Text(bool ready, const storage::StoreStats* store, const ClusterStats* cluster,
                    const NodeStats* node) const {
     std::vector<MetricFamily> families = registry_.Collect();
-    AppendGauge(&families, "trifecta_build_info", "1, with the version as a label.", 1);
+    AppendGauge(&families, "trifecta_build_info", "Always 1; the label is the version.", 1);
     families.back().metric[0].label.push_back({"version", version_});
-    AppendGauge(&families, "trifecta_ready", "1 when the node takes requests.", ready ? 1 : 0);
+    AppendGauge(&families, "trifecta_ready", "1 if the node is ready for requests.", ready ? 1 : 0);
     if (const int64_t expiry = certificate_expiry.load(); expiry != 0) {
       AppendGauge(&families, "trifecta_certificate_expiry_time_seconds",
-                  "When the node's TLS certificate expires, since 1970.",
+                  "Unix time at which the node's TLS certificate expires.",
                   static_cast<double>(expiry));
     }
     if (node != nullptr) AppendNode(*node, cluster, &families);

@@ -66,7 +66,7 @@ Status CheckParameterNames(const net::Request& request, std::span<const std::str
     const std::string hint = DidYouMean(name, known);
     return {StatusCode::kInvalidArgument,
             StrCat("unknown query parameter ", Shown(name),
-                   hint.empty() ? "; known are " + Joined(known) : hint)};
+                   hint.empty() ? "; expected " + Joined(known) : hint)};
   }
   return Status::Ok();
 }
@@ -91,7 +91,7 @@ Result<uint64_t> NumberParameter(const net::Request& request, std::string_view n
   const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
   const bool whole = error == std::errc() && end == text->data() + text->size();
   if (whole && number >= least && number <= most) return number;
-  return BadParameter(name, *text, StrCat("a whole number from ", least, " to ", most));
+  return BadParameter(name, *text, StrCat("an integer from ", least, " to ", most));
 }
 
 Result<std::optional<std::chrono::milliseconds>> TimeParameter(const net::Request& request,
@@ -108,7 +108,7 @@ Result<std::optional<std::chrono::milliseconds>> TimeParameter(const net::Reques
     if (unit == "s") return std::optional(milliseconds(number * int64_t{1'000}));
     if (unit == "m") return std::optional(milliseconds(number * int64_t{60'000}));
   }
-  return BadParameter(name, *text, "a time such as 200ms, 5s or 2m");
+  return BadParameter(name, *text, "a duration such as 200ms, 5s or 2m");
 }
 
 Result<std::optional<uint64_t>> WeightParameter(const net::Request& request,
@@ -176,8 +176,9 @@ Result<BodyCoding> BodyCodingOf(const net::Request& request) {
   if (coding.empty() || coding == "identity") return BodyCoding::kNone;
   if (coding == "gzip" || coding == "x-gzip") return BodyCoding::kGzip;
   if (coding == "zstd") return BodyCoding::kZstd;
-  return Status(StatusCode::kInvalidArgument, StrCat("Content-Encoding ", Shown(coding),
-                                                     ": send the body as it is, gzip or zstd"));
+  return Status(StatusCode::kInvalidArgument,
+                StrCat("Content-Encoding ", Shown(coding),
+                       " is not supported; use gzip, zstd or no encoding"));
 }
 
 Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding coding,
@@ -201,8 +202,8 @@ Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding c
     room->append(piece, *read);
     if (room->size() > net::kBufferedBodyBytes) {
       return Status(StatusCode::kTooLarge,
-                    StrCat("the body is larger than ", net::kBufferedBodyBytes,
-                           " bytes; send many words to /api/v1/bulk"));
+                    StrCat("the request body exceeds ", net::kBufferedBodyBytes,
+                           " bytes; use /api/v1/bulk for many words"));
     }
   }
 }

@@ -18,7 +18,7 @@ std::vector<std::string> Readiness::Reasons() const {
 Status Readiness::Check() const {
   if (serves()) return Status::Ok();
   MutexLock lock(&mutex_);
-  return {StatusCode::kUnavailable, reason_ + "; try again later or ask another node"};
+  return {StatusCode::kUnavailable, reason_ + "; retry later or on another node"};
 }
 
 }  // namespace trifecta::daemon

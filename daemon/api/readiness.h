@@ -45,7 +45,7 @@ class Readiness {
  private:
   std::atomic<Phase> phase_ = Phase::kRecovering;
   mutable Mutex mutex_;
-  std::string reason_ TRIFECTA_GUARDED_BY(mutex_) = "recovering: the data folder is being opened";
+  std::string reason_ TRIFECTA_GUARDED_BY(mutex_) = "recovering: opening the data directory";
 };
 
 }  // namespace trifecta::daemon

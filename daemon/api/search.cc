@@ -49,7 +49,8 @@ Status ParsePlace(std::string_view place, storage::SearchOptions* search) {
   const Result<uint64_t> weight = ParseWeight(place.substr(0, colon));
   if (colon == std::string_view::npos || !weight.ok()) {
     return InvalidArgument(
-        StrCat("after=", Shown(place), ": best first, this is the \"next\" of the page before"));
+        StrCat("after=", Shown(place),
+               ": a ranked search expects the \"next\" value of the previous page"));
   }
   search->after_weight = *weight;
   return Status::Ok();
@@ -89,7 +90,7 @@ Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request
   const Result<size_t> typos = ChoiceParameter(request, "typos", {"0", "1", "2", "auto"});
   if (!typos.ok()) return typos.status();
   if (*order != 0 && (*fold != 0 || *typos != 0)) {
-    return InvalidArgument("fold and typos need the order best first: leave out order");
+    return InvalidArgument("fold and typos require ranked order; omit order");
   }
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();

@@ -30,7 +30,7 @@ std::string LineFor(const net::AccessRecord& record) {
   std::string line =
       StrCat("slow request ", trace.id, ": ", record.method, " ", target, ", ", record.status,
              " after ", Milliseconds(record.served), " ms for ", record.remote, "; queue ",
-             Milliseconds(trace.queue), " ms, own store ", Milliseconds(trace.store), " ms");
+             Milliseconds(trace.queue), " ms, local store ", Milliseconds(trace.store), " ms");
   for (const net::TracedCall& call : trace.calls) {
     line += StrCat(", ", call.peer, " ", Milliseconds(call.duration), " ms (", call.result, ")");
   }
@@ -65,8 +65,7 @@ void SlowLog::EndPeriod(TimePoint now) {
   const size_t left_out = std::exchange(left_out_, 0);
   const Duration longest = std::exchange(longest_, Duration(0));
   if (left_out == 0) return;
-  logger_->Warning(StrCat(left_out,
-                          " more slow requests have no line of their own; the slowest took ",
+  logger_->Warning(StrCat(left_out, " more slow requests were not logged; the slowest took ",
                           Milliseconds(longest), " ms (trifecta_slow_requests_total counts all)"));
 }
 

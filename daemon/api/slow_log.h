@@ -2,7 +2,7 @@
 // went, so that "why was it slow?" has an answer later. For instance:
 //
 //   slow request 7f3a01c2d4e5: GET /search?q=tri, 200 after 812 ms for 10.0.0.9:51034; queue 0 ms,
-//   own store 2 ms, 10.0.0.2:8000 3 ms (ok), 10.0.0.3:8000 811 ms (ok)
+//   local store 2 ms, 10.0.0.2:8000 3 ms (ok), 10.0.0.3:8000 811 ms (ok)
 //
 // The node that was asked for a slow part has a line with the same id if the part alone was slow.
 //

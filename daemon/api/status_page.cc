@@ -128,7 +128,7 @@ void StatusPage(const ApiContext& context, const net::Request& request, net::Res
                           AccessToken::Verdict::kAllowed;
   if (locked) {
     values.emplace_back("health", "locked");
-    values.emplace_back("state", "this cluster is open to those who have a token");
+    values.emplace_back("state", "this cluster requires an access token");
     values.emplace_back("hidden", "hidden");
   } else if (!ready.ok()) {
     values.emplace_back("health", "starting");

@@ -81,13 +81,11 @@ void Add(const ApiContext& context, const Request& request, WordObject&& given,
     return;
   }
   if (given.increment && given.weight) {
-    response = net::ProblemResponse(400, "bad_request",
-                                    "a weight is either set (weight) or added to (increment)");
+    response = net::ProblemResponse(400, "bad_request", "weight and increment cannot be combined");
     return;
   }
   if (*existing == 1 && !given.increment) {
-    response = net::ProblemResponse(400, "bad_request",
-                                    "existing=true is for increments: give an increment, too");
+    response = net::ProblemResponse(400, "bad_request", "existing=true requires an increment");
     return;
   }
   WriteKind kind = WriteKind::kAdd;
@@ -171,8 +169,8 @@ void Put(const ApiContext& context, const Request& request, WordObject&& named,
   if (!given) return;
   if (!*weight && !*increment) return Add(context, request, std::move(*given), response);
   if (given->weight || given->increment) {
-    response = net::ProblemResponse(400, "bad_request",
-                                    "a weight or increment is in the query, and one in the body");
+    response = net::ProblemResponse(
+        400, "bad_request", "give the weight or increment in the query or in the body, not both");
     return;
   }
   Add(context, request, {std::move(named.word), *weight, *increment}, response);

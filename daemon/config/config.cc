@@ -44,7 +44,7 @@ Status TakeOneOf(const std::array<Text, N>& names, Text text, Enum* member) {
   }
   std::string known;
   for (Text name : names) known += StrCat(known.empty() ? "" : ", ", name);
-  return InvalidArgument(StrCat("'", text, "' is none of ", known));
+  return InvalidArgument(StrCat("'", text, "' is not one of ", known));
 }
 
 Status TakeSeeds(Text text, std::vector<Endpoint>* seeds) {
@@ -74,7 +74,8 @@ Status TakeAdvertise(Text text, std::optional<Endpoint>* advertise) {
   }
   Result<Endpoint> parsed = net::ParseEndpoint(text);
   if (parsed.ok() && IsEveryInterface(*parsed)) {
-    return InvalidArgument(StrCat("'", text, "' is not an address that others can connect to"));
+    return InvalidArgument(
+        StrCat("'", text, "' is a wildcard address; give one that other nodes can connect to"));
   }
   return Take(std::move(parsed), advertise);
 }
@@ -86,8 +87,9 @@ Status TakeLexicon(Text text, std::string* lexicon) {
 }
 
 Status TakePath(Text text, bool may_be_empty, std::string* path) {
-  if (text.empty() && !may_be_empty) return InvalidArgument("a path is missing");
-  if (text.find('\0') != Text::npos) return InvalidArgument("a path cannot hold a NUL character");
+  if (text.empty() && !may_be_empty) return InvalidArgument("the path is empty");
+  if (text.find('\0') != Text::npos)
+    return InvalidArgument("a path cannot contain a NUL character");
   *path = text;
   return Status::Ok();
 }
@@ -98,100 +100,98 @@ constexpr auto kEither = ValueKind::kTextOrNumber;
 constexpr auto kList = ValueKind::kList;
 
 const Key kKeys[] = {
-    {"cluster", kText, "NAME", "the cluster's name; nodes refuse peers of another", false,
+    {"cluster", kText, "NAME", "cluster name; peers must have the same one", false,
      [](Config* c, Text t) { return Take(ParseName(t, false), &c->cluster); },
      [](const Config& c) { return c.cluster; }},
-    {"listen", kText, "HOST:PORT", "where to serve HTTP; port 0: the system chooses", false,
+    {"listen", kText, "HOST:PORT", "address to serve HTTP on; port 0 picks a free port", false,
      [](Config* c, Text t) { return Take(ParseListen(t), &c->listen); },
      [](const Config& c) { return c.listen.ToString(); }},
-    {"advertise", kText, "HOST:PORT", "where others reach this node, if not at `listen`", false,
+    {"advertise", kText, "HOST:PORT", "address that peers use, if different from `listen`", false,
      [](Config* c, Text t) { return TakeAdvertise(t, &c->advertise); },
      [](const Config& c) { return c.advertise ? c.advertise->ToString() : ""; }},
-    {"seeds", kList, "HOST:PORT,...", "nodes of the cluster to join", false,
+    {"seeds", kList, "HOST:PORT,...", "nodes to contact to join the cluster", false,
      [](Config* c, Text t) { return TakeSeeds(t, &c->seeds); },
      [](const Config& c) { return ShowSeeds(c.seeds); }},
-    {"zone", kText, "NAME", "what fails together with this node: a rack, a site", false,
+    {"zone", kText, "NAME", "failure domain, such as a rack or site", false,
      [](Config* c, Text t) { return Take(ParseName(t, true), &c->zone); },
      [](const Config& c) { return c.zone; }},
-    {"data_dir", kText, "DIR", "the data folder", false,
+    {"data_dir", kText, "DIR", "data directory", false,
      [](Config* c, Text t) { return TakePath(t, false, &c->data_dir); },
      [](const Config& c) { return c.data_dir; }},
 
-    {"replication_factor", kNumber, "N", "copies of each word", false,
+    {"replication_factor", kNumber, "N", "replicas of each word", false,
      [](Config* c, Text t) {
        return Take(ParseNumber(t, 1, net::kCopiesMax), &c->replication_factor);
      },
      [](const Config& c) { return StrCat(c.replication_factor); }},
-    {"read_quorum", kEither, "N", "copies that answer a read: a number or 'majority'", false,
+    {"read_quorum", kEither, "N", "replicas that must respond to a read", false,
      [](Config* c, Text t) { return Take(ParseQuorum(t, net::kCopiesMax), &c->read_quorum); },
      [](const Config& c) { return ShowQuorum(c.read_quorum); }},
-    {"write_quorum", kEither, "N", "copies that hold a write before its answer", false,
+    {"write_quorum", kEither, "N", "replicas that must store a write", false,
      [](Config* c, Text t) { return Take(ParseQuorum(t, net::kCopiesMax), &c->write_quorum); },
      [](const Config& c) { return ShowQuorum(c.write_quorum); }},
-    {"k_factor", kNumber, "N", "characters that a range begins with, where they divide evenly",
-     false,
+    {"k_factor", kNumber, "N", "preferred length of a partition boundary, in characters", false,
      [](Config* c, Text t) { return Take(ParseNumber(t, 1, net::kFactorMax), &c->k_factor); },
      [](const Config& c) { return StrCat(c.k_factor); }},
-    {"partitions", kNumber, "N",
-     "ranges that a new cluster begins with; it divides them as it grows", false,
+    {"partitions", kNumber, "N", "initial number of partitions in a new cluster", false,
      [](Config* c, Text t) { return Take(ParseNumber(t, 1, net::kPartitionsMax), &c->partitions); },
      [](const Config& c) { return StrCat(c.partitions); }},
-    {"gossip_interval", kText, "TIME", "between two probes of other nodes", false,
+    {"gossip_interval", kText, "TIME", "interval between probes of other nodes", false,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, Duration(50), minutes(1)), &c->gossip_interval);
      },
      [](const Config& c) { return ShowDuration(c.gossip_interval); }},
-    {"hint_window", kText, "TIME", "how long writes are kept for a node that is down", false,
+    {"hint_window", kText, "TIME", "how long to keep hints for a node that is down", false,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, Duration(0), hours(24 * 30)), &c->hint_window);
      },
      [](const Config& c) { return ShowDuration(c.hint_window); }},
-    {"tombstone_grace", kText, "TIME", "how long a deletion is remembered", false,
+    {"tombstone_grace", kText, "TIME", "minimum time to keep a tombstone", false,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, hours(1), hours(24 * 3650)), &c->tombstone_grace);
      },
      [](const Config& c) { return ShowDuration(c.tombstone_grace); }},
-    {"max_shard_words", kNumber, "N", "a range with more words is divided", false,
+    {"max_shard_words", kNumber, "N", "split a partition that has more words than this", false,
      [](Config* c, Text t) {
        return Take(ParseNumber(t, 1'000, 1'000'000'000), &c->max_shard_words);
      },
      [](const Config& c) { return StrCat(c.max_shard_words); }},
-    {"lexicon", kText, "CHARACTERS", "the characters that words may have; empty: all", false,
+    {"lexicon", kText, "CHARACTERS", "characters allowed in words; empty allows all", false,
      [](Config* c, Text t) { return TakeLexicon(t, &c->lexicon); },
      [](const Config& c) { return c.lexicon; }},
 
-    {"memtable_size", kEither, "SIZE", "memory for what is newer than the last checkpoint", false,
+    {"memtable_size", kEither, "SIZE", "memory for writes since the last checkpoint", false,
      [](Config* c, Text t) { return Take(ParseSize(t, 1u << 20, 16ull << 30), &c->memtable_size); },
      [](const Config& c) { return ShowSize(c.memtable_size); }},
-    {"max_connections", kNumber, "N", "connections of clients", false,
+    {"max_connections", kNumber, "N", "maximum client connections", false,
      [](Config* c, Text t) { return Take(ParseNumber(t, 16, 1'000'000), &c->max_connections); },
      [](const Config& c) { return StrCat(c.max_connections); }},
-    {"max_streams", kNumber, "N", "bulk loads and exports at a time", false,
+    {"max_streams", kNumber, "N", "maximum concurrent bulk loads, and exports", false,
      [](Config* c, Text t) { return Take(ParseNumber(t, 1, kThreadsMax), &c->max_streams); },
      [](const Config& c) { return StrCat(c.max_streams); }},
-    {"workers", kNumber, "N", "requests of clients worked on at a time", false,
+    {"workers", kNumber, "N", "worker threads for client requests", false,
      [](Config* c, Text t) { return Take(ParseNumber(t, 1, kThreadsMax), &c->workers); },
      [](const Config& c) { return StrCat(c.workers); }},
-    {"max_queue", kNumber, "N", "requests that wait for a worker; more get 503", false,
+    {"max_queue", kNumber, "N", "maximum queued requests; more get 503", false,
      [](Config* c, Text t) { return Take(ParseNumber(t, 1, 1'000'000), &c->max_queue); },
      [](const Config& c) { return StrCat(c.max_queue); }},
-    {"request_timeout", kText, "TIME", "for the answer to a request", false,
+    {"request_timeout", kText, "TIME", "time limit for a request", false,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, Duration(100), minutes(10)), &c->request_timeout);
      },
      [](const Config& c) { return ShowDuration(c.request_timeout); }},
-    {"idle_timeout", kText, "TIME", "after it an idle connection is closed", false,
+    {"idle_timeout", kText, "TIME", "how long an idle connection stays open", false,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, seconds(1), hours(24)), &c->idle_timeout);
      },
      [](const Config& c) { return ShowDuration(c.idle_timeout); }},
-    {"drain_wait", kText, "TIME", "at a stop: served so long after /ready has turned 503", true,
+    {"drain_wait", kText, "TIME", "how long to keep serving after /ready turns 503", true,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, Duration(0), hours(1)), &c->drain_wait);
      },
      [](const Config& c) { return ShowDuration(c.drain_wait); }},
 
-    {"slow_request", kText, "TIME", "the log says where the time of a slower request went", true,
+    {"slow_request", kText, "TIME", "log timings of requests slower than this", true,
      [](Config* c, Text t) {
        return Take(ParseDuration(t, Duration(0), minutes(10)), &c->slow_request);
      },
@@ -202,28 +202,28 @@ const Key kKeys[] = {
     {"log_format", kText, "FORMAT", "auto, text, journal, json or logfmt", true,
      [](Config* c, Text t) { return TakeOneOf(kFormats, t, &c->log_format); },
      [](const Config& c) { return std::string(kFormats[static_cast<size_t>(c.log_format)]); }},
-    {"token_file", kText, "FILE", "requests must show one of its lines as a bearer token", true,
+    {"token_file", kText, "FILE", "require one of these bearer tokens, one per line", true,
      [](Config* c, Text t) { return TakePath(t, true, &c->token_file); },
      [](const Config& c) { return c.token_file; }},
-    {"allow_hosts", kList, "NAME,...", "further names by which clients may call this node", false,
+    {"allow_hosts", kList, "NAME,...", "additional host names that clients may use", false,
      [](Config* c, Text t) { return Take(ParseHosts(t), &c->allow_hosts); },
      [](const Config& c) { return JoinList(c.allow_hosts); }},
-    {"allow_origins", kList, "ORIGIN,...", "web pages that may use the API", false,
+    {"allow_origins", kList, "ORIGIN,...", "web origins that may use the API", false,
      [](Config* c, Text t) { return Take(ParseOrigins(t), &c->allow_origins); },
      [](const Config& c) { return JoinList(c.allow_origins); }},
-    {"read_token_file", kText, "FILE", "tokens that may only read", true,
+    {"read_token_file", kText, "FILE", "read-only tokens", true,
      [](Config* c, Text t) { return TakePath(t, true, &c->read_token_file); },
      [](const Config& c) { return c.read_token_file; }},
-    {"peer_token_file", kText, "FILE", "tokens of nodes among themselves; else token_file", true,
-     [](Config* c, Text t) { return TakePath(t, true, &c->peer_token_file); },
+    {"peer_token_file", kText, "FILE", "tokens for internode requests; defaults to token_file",
+     true, [](Config* c, Text t) { return TakePath(t, true, &c->peer_token_file); },
      [](const Config& c) { return c.peer_token_file; }},
-    {"tls_cert_file", kText, "FILE", "this node's certificate; with one it serves https://", false,
+    {"tls_cert_file", kText, "FILE", "this node's certificate; enables https://", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_cert_file); },
      [](const Config& c) { return c.tls_cert_file; }, "tls_certificate_file"},
-    {"tls_key_file", kText, "FILE", "the certificate's key", false,
+    {"tls_key_file", kText, "FILE", "private key of the certificate", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_key_file); },
      [](const Config& c) { return c.tls_key_file; }},
-    {"tls_ca_file", kText, "FILE", "the CA that signs the certificates of all nodes", false,
+    {"tls_ca_file", kText, "FILE", "CA that signs the certificates of all nodes", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_ca_file); },
      [](const Config& c) { return c.tls_ca_file; }},
 };
@@ -271,7 +271,8 @@ void CheckQuorums(Effective* effective) {
   for (const auto& [key, copies] : {std::pair<Text, unsigned>{"read_quorum", reads},
                                     std::pair<Text, unsigned>{"write_quorum", writes}}) {
     if (copies <= replicas) continue;
-    AddError(key, StrCat(copies, " is above ", wanted, ": it could never be met"), effective);
+    AddError(key, StrCat(copies, " exceeds ", wanted, ", so the quorum could never be reached"),
+             effective);
     reachable = false;
   }
   if (!reachable) return;
@@ -279,8 +280,8 @@ void CheckQuorums(Effective* effective) {
     if (2 * writes > replicas) return;
     return AddError(
         "write_quorum",
-        StrCat(writes, ": two writes could miss each other, and an acknowledged one be ",
-               "undone; it must be more than half of ", wanted),
+        StrCat(writes, ": two write quorums might not overlap, so an acknowledged write could be ",
+               "lost; it must be more than half of ", wanted),
         effective);
   }
   // A majority overlaps with another one, so at least one of the two was given.
@@ -289,7 +290,7 @@ void CheckQuorums(Effective* effective) {
            StrCat(read_given ? reads : writes, " and ",
                   read_given ? Named(*effective, "write_quorum", writes)
                              : Named(*effective, "read_quorum", reads),
-                  ": a read could miss what a write stored; together they must exceed ", wanted),
+                  ": a read could miss an acknowledged write; their sum must exceed ", wanted),
            effective);
 }
 
@@ -298,12 +299,12 @@ void CheckTls(Effective* effective) {
   if (AnyFaulty(*effective, {"tls_cert_file", "tls_key_file", "tls_ca_file"})) return;
   const Config& config = effective->config;
   if (config.tls() && config.tls_key_file.empty()) {
-    AddError("tls_cert_file", "the certificate needs its key: set tls_key_file, too", effective);
+    AddError("tls_cert_file", "requires a private key; set tls_key_file", effective);
   }
   for (const auto& [key, value] : {std::pair<Text, Text>{"tls_key_file", config.tls_key_file},
                                    std::pair<Text, Text>{"tls_ca_file", config.tls_ca_file}}) {
     if (config.tls() || value.empty()) continue;
-    AddError(key, "without tls_cert_file this node serves no TLS; set that one, too", effective);
+    AddError(key, "TLS is off without a certificate; set tls_cert_file", effective);
   }
   if (config.tls() || AnyFaulty(*effective, {"advertise", "seeds", "listen"})) return;
   const auto is_tls = [](const Endpoint& endpoint) { return endpoint.tls; };
@@ -313,7 +314,7 @@ void CheckTls(Effective* effective) {
         std::pair<Text, bool>{"seeds",
                               std::any_of(config.seeds.begin(), config.seeds.end(), is_tls)}}) {
     if (!named) continue;
-    AddError(key, "https:// needs a certificate: set tls_cert_file and tls_key_file", effective);
+    AddError(key, "https:// requires a certificate; set tls_cert_file and tls_key_file", effective);
   }
 }
 
@@ -321,16 +322,15 @@ void CheckTokens(Effective* effective) {
   if (AnyFaulty(*effective, {"token_file", "read_token_file"})) return;
   const Config& config = effective->config;
   if (config.read_token_file.empty() || !config.token_file.empty()) return;
-  AddError("read_token_file", "without token_file everybody may read and write; set that one, too",
-           effective);
+  AddError("read_token_file", "anyone can read and write unless token_file is also set", effective);
 }
 
 void CheckExposure(Effective* effective) {
   const Config& config = effective->config;
   if (config.listen.IsLoopback() || !config.token_file.empty()) return;
-  effective->warnings.push_back(
-      StrCat("listening on ", config.listen.ToString(), " without a token: whoever reaches this ",
-             "address may read and change every word; set token_file, or listen on 127.0.0.1"));
+  effective->warnings.push_back(StrCat(
+      "listening on ", config.listen.ToString(), " without a token: anyone who can reach this ",
+      "address can read and change all data; set token_file, or listen on 127.0.0.1"));
 }
 
 }  // namespace
@@ -421,12 +421,12 @@ std::string UnreachableWarning(const Config& config, const std::string& address)
   const std::string others = StrCat("other machines, such as the seed ", elsewhere->HostAndPort(),
                                     ", cannot reach this node; ");
   if (listen.host == address) {
-    return StrCat("listening on ", address, " alone: ", others,
-                  "set `listen` to the name or address that they have for this machine");
+    return StrCat("listening on ", address, " only: ", others,
+                  "set `listen` to a name or address that they can reach");
   }
-  return StrCat(listen.host, " is ", address, " here: ", others,
+  return StrCat(listen.host, " resolves to ", address, " on this machine: ", others,
                 "correct that in /etc/hosts, or set ",
-                "`listen` to the address that they have for this machine");
+                "`listen` to an address that they can reach");
 }
 
 Endpoint AdvertisedEndpoint(const Config& config, uint16_t port) {

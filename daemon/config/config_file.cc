@@ -32,11 +32,11 @@ size_t LineWithTooManyDots(std::string_view text) {
 std::string_view KindName(ValueKind kind) {
   switch (kind) {
     case ValueKind::kText:
-      return "a string in quotes";
+      return "a quoted string";
     case ValueKind::kNumber:
-      return "a whole number";
+      return "an integer";
     case ValueKind::kTextOrNumber:
-      return "a whole number or a string in quotes";
+      return "an integer or a quoted string";
     case ValueKind::kList:
       return "an array of strings";
   }
@@ -108,7 +108,7 @@ std::string QuotesHint(std::string_view text, size_t number) {
       text.find_first_not_of("0123456789 \t\r", value) == std::string_view::npos) {
     return "";
   }
-  return "; text stands in quotes, as in listen = \"127.0.0.1:8000\"";
+  return "; strings must be quoted, as in listen = \"127.0.0.1:8000\"";
 }
 
 }  // namespace
@@ -146,7 +146,7 @@ FileSettings ParseConfigText(std::string_view text, std::string_view name) {
 FileSettings ReadConfigFile(const std::string& path, bool must_exist) {
   FileSettings file;
   if (path.empty()) {
-    file.errors.push_back("the name of the configuration file is empty");
+    file.errors.push_back("the configuration file name is empty");
     return file;
   }
   Result<std::string> text = ReadSmallFile(path, kFileBytesMax);

@@ -23,12 +23,12 @@ struct ModeFlag {
   Mode mode;
 };
 constexpr ModeFlag kModes[] = {
-    {"--check-config", "--check-config", "check the configuration, print every fault, and end",
+    {"--check-config", "--check-config", "check the configuration, print all errors and exit",
      Mode::kCheckConfig},
-    {"--print-config", "--print-config", "print the configuration in effect, and end",
+    {"--print-config", "--print-config", "print the effective configuration and exit",
      Mode::kPrintConfig},
-    {"-h,--help", "--help", "print this, and end", Mode::kHelp},
-    {"-V,--version", "--version", "print the version, and end", Mode::kVersion},
+    {"-h,--help", "--help", "print this help and exit", Mode::kHelp},
+    {"-V,--version", "--version", "print the version and exit", Mode::kVersion},
 };
 
 Status Usage(std::string_view message) {
@@ -152,8 +152,8 @@ void AddEnvironment(const Environment& environment, std::vector<Setting>* settin
   for (const auto& [name, value] : environment) {
     if (!name.starts_with(kEnvironmentPrefix)) continue;
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-    warnings->push_back(StrCat("unknown variable ", name, " in the environment is ignored",
-                               MeantVariable(name, known)));
+    warnings->push_back(
+        StrCat("ignoring unknown environment variable ", name, MeantVariable(name, known)));
   }
 }
 
@@ -281,15 +281,16 @@ Effective LoadConfig(const CommandLine& command_line, const Environment& environ
 
 std::string HelpText() {
   std::string text =
-      "trifectad, the daemon of Trifecta, a distributed trie database\n\n"
-      "  trifectad --data-dir DIR    run a cluster of one node on 127.0.0.1:8000\n\n"
+      "trifectad, the server of Trifecta, a distributed autocomplete database\n\n"
+      "  trifectad --data-dir DIR    run a single-node cluster on 127.0.0.1:8000\n\n"
       "Options\n";
-  AppendHelpLine(&text, "--config FILE",
-                 StrCat("the configuration file (", kDefaultConfigFile, ")"));
+  AppendHelpLine(&text, "--config FILE", StrCat("configuration file (", kDefaultConfigFile, ")"));
   for (const ModeFlag& flag : kModes) AppendHelpLine(&text, flag.flags, flag.help);
   text +=
-      "\nKeys: each is an option, a key of the file (data_dir = \"DIR\") and a variable of the\n"
-      "environment (TRIFECTAD_DATA_DIR); the option wins, then the variable, then the file.\n";
+      "\n"
+      "Settings: each is an option, a key in the file (data_dir = \"DIR\") and an environment\n"
+      "variable (TRIFECTAD_DATA_DIR). Precedence: option, variable, file, default (in "
+      "parentheses).\n";
   const Config defaults;
   for (const Key& key : Keys()) {
     const std::string value = key.show(defaults);

@@ -36,13 +36,12 @@ std::string WarningAboutSecret(const std::string& path) {
   if (reads || writes) {
     const std::string_view what = !writes ? "read " : reads ? "read and change " : "change ";
     const std::string_view mode = !writes ? "o-r" : reads ? "o-rw" : "o-w";
-    return StrCat("every user of this machine may ", what, path, "; take that away with chmod ",
-                  mode);
+    return StrCat("every user on this machine can ", what, path, "; restrict it with chmod ", mode);
   }
   const uid_t self = geteuid();
   if (self == 0 || about.st_uid == 0 || about.st_uid == self) return "";
-  return StrCat(path, " belongs to user ", about.st_uid,
-                ", who may change it; give it to root or to the daemon's user with chown");
+  return StrCat(path, " is owned by user ", about.st_uid,
+                ", who can change it; chown it to root or to the daemon's user");
 }
 
 std::string WarningAboutReader(const std::string& path, const char* user) {
@@ -56,8 +55,7 @@ std::string WarningAboutReader(const std::string& path, const char* user) {
   const auto end = groups.begin() + count;
   const bool member = std::find(groups.begin(), end, about.st_gid) != end;
   if ((about.st_mode & (owns ? S_IRUSR : member ? S_IRGRP : S_IROTH)) != 0) return "";
-  return StrCat("user ", user, ", as which the service runs, cannot read ", path,
-                "; allow it with: ",
+  return StrCat("the service user ", user, " cannot read ", path, "; grant access with: ",
                 owns ? "chmod u+r " : StrCat("chgrp ", user, " ", path, " && chmod g+r "), path);
 }
 
@@ -74,12 +72,12 @@ Result<TokenFile> ReadTokenFile(const std::string& path) {
     const bool visible =
         std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c < '\x7F'; });
     if (!visible || token.size() > kTokenBytesMax) {
-      return InvalidArgument(StrCat(path, " must hold a token a line: up to ", kTokenBytesMax,
-                                    " visible ASCII characters, no spaces among them"));
+      return InvalidArgument(StrCat(path, " must contain one token per line: up to ",
+                                    kTokenBytesMax, " visible ASCII characters, without spaces"));
     }
     if (!token.empty()) file.tokens.push_back(std::move(token));
   }
-  if (file.tokens.empty()) return InvalidArgument(StrCat(path, " does not hold a token"));
+  if (file.tokens.empty()) return InvalidArgument(StrCat(path, " contains no token"));
   return file;
 }
 

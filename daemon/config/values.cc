@@ -74,13 +74,13 @@ Result<Duration> ParseDuration(std::string_view text, Duration least, Duration m
   const std::optional<uint64_t> value = Scaled(text, kTimeUnits);
   if (!value) {
     return InvalidArgument(StrCat(Quoted(text),
-                                  " is not a duration; write a number and a unit, such as ",
+                                  " is not a duration; expected a number and a unit, such as ",
                                   "500ms, 5s, 3m, 12h or 10d"));
   }
   if (*value < static_cast<uint64_t>(least.count()) ||
       *value > static_cast<uint64_t>(most.count())) {
-    return InvalidArgument(StrCat(Quoted(text), " is out of range; ", ShowDuration(least), " to ",
-                                  ShowDuration(most), " are allowed"));
+    return InvalidArgument(StrCat(Quoted(text), " is out of range; expected ", ShowDuration(least),
+                                  " to ", ShowDuration(most)));
   }
   return Duration(*value);
 }
@@ -93,13 +93,13 @@ std::string ShowDuration(Duration duration) {
 Result<uint64_t> ParseSize(std::string_view text, uint64_t least, uint64_t most) {
   const std::optional<uint64_t> value = Scaled(text, kSizeUnits);
   if (!value) {
-    return InvalidArgument(StrCat(Quoted(text),
-                                  " is not a size; write bytes, or a number and a unit, such as ",
-                                  "64KiB, 128MiB or 2GiB"));
+    return InvalidArgument(
+        StrCat(Quoted(text), " is not a size; expected bytes, or a number and a unit, such as ",
+               "64KiB, 128MiB or 2GiB"));
   }
   if (*value < least || *value > most) {
-    return InvalidArgument(StrCat(Quoted(text), " is out of range; ", ShowSize(least), " to ",
-                                  ShowSize(most), " are allowed"));
+    return InvalidArgument(StrCat(Quoted(text), " is out of range; expected ", ShowSize(least),
+                                  " to ", ShowSize(most)));
   }
   return *value;
 }
@@ -108,10 +108,10 @@ std::string ShowSize(uint64_t bytes) { return Show(bytes, kSizeUnits); }
 
 Result<uint64_t> ParseNumber(std::string_view text, uint64_t least, uint64_t most) {
   const std::optional<uint64_t> value = Number(text);
-  if (!value) return InvalidArgument(StrCat(Quoted(text), " is not a whole number"));
+  if (!value) return InvalidArgument(StrCat(Quoted(text), " is not a non-negative integer"));
   if (*value < least || *value > most) {
     return InvalidArgument(
-        StrCat(Quoted(text), " is out of range; ", least, " to ", most, " are allowed"));
+        StrCat(Quoted(text), " is out of range; expected ", least, " to ", most));
   }
   return *value;
 }
@@ -167,7 +167,8 @@ Result<std::vector<std::string>> ParseOrigins(std::string_view text) {
     const size_t host = scheme == std::string::npos ? part.size() : scheme + 3;
     if (scheme == 0 || host == part.size() ||
         part.find_first_of("/?#@* \t\r\n", host) != std::string::npos) {
-      return InvalidArgument(StrCat(Quoted(part), " is not an origin: give SCHEME://HOST[:PORT], ",
+      return InvalidArgument(StrCat(Quoted(part),
+                                    " is not an origin; expected SCHEME://HOST[:PORT], ",
                                     "such as https://shop.example"));
     }
     origins.push_back(std::move(part));
@@ -191,8 +192,8 @@ Result<std::string> ParseName(std::string_view text, bool may_be_empty) {
   if (text.empty() && may_be_empty) return std::string();
   if (text.empty() || text.size() > kNameBytesMax ||
       !std::all_of(text.begin(), text.end(), IsNameCharacter)) {
-    return InvalidArgument(StrCat(Quoted(text), " is not a name; 1 to ", kNameBytesMax,
-                                  " letters, digits, '.', '_' and '-' are allowed"));
+    return InvalidArgument(StrCat(Quoted(text), " is not a valid name; expected 1 to ",
+                                  kNameBytesMax, " letters, digits, '.', '_' or '-'"));
   }
   return std::string(text);
 }

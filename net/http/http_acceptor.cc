@@ -207,8 +207,9 @@ void HttpAcceptor::AcceptFailed(int error) {
 
 void HttpAcceptor::Admit(Socket socket, std::string remote) {
   if (OpenConnections() >= options_.connections_max && !MakeRoom()) {
-    return Complain(StrCat("refused a connection from ", remote, ": ", connections_.size(),
-                           " are open, and all of them at work"));
+    return Complain(
+        StrCat("refused a connection from ", remote, ": ", connections_.size(),
+               " connections are open and all are busy; consider raising max_connections"));
   }
   ServerConnection* const connection = Add(std::move(socket), std::move(remote));
   if (!options_.tls) return ParkForInput(connection);
@@ -283,15 +284,15 @@ void HttpAcceptor::MakeMemory() {
   }
   if (loop_bytes_ <= kLoopBytesMax - kLoopBytesSpare) return;
   const auto chosen = ChooseEvicted(waiting, kLoopBytesSpare);
-  Evict(chosen, "too many requests that are not all there");
+  Evict(chosen, "too many incomplete requests");
   if (chosen.size() == waiting.size()) search_at_ = now + connections_.size() * kVainSearchPause;
 }
 
 void HttpAcceptor::Evict(const std::vector<WaitingConnection>& chosen, std::string_view why) {
   for (const WaitingConnection& one : chosen) {
     if (!one.spare) {
-      Complain(StrCat(why, ": closed that of ", one.connection->remote,
-                      ", which kept the server waiting in the middle of a request"));
+      Complain(StrCat(why, ": closed the connection from ", one.connection->remote,
+                      ", which had stalled in the middle of a request"));
     }
     Close(one.connection);
   }

@@ -102,7 +102,8 @@ void HttpAcceptor::WarnOfRefusal(const ServerConnection& connection) {
     refusal_ = reason;
     refusal_at_ = now;
   }
-  options_.logger->Warning(StrCat("no TLS connection with ", connection.address(), ": ", reason));
+  options_.logger->Warning(
+      StrCat("TLS handshake failed with ", connection.address(), ": ", reason));
 }
 
 }  // namespace trifecta::net

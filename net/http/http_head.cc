@@ -15,25 +15,28 @@ constexpr HeadRefusal kBadLine{
     400, "bad_request", "malformed request line: expected METHOD SP TARGET SP HTTP/1.1 CRLF"};
 constexpr HeadRefusal kUnexpectedTls{
     400, "bad_request", "received a TLS handshake instead of an HTTP request; use http://"};
-constexpr HeadRefusal kBadHeader{400, "bad_request",
-                                 "a header line is malformed: NAME: VALUE CRLF is expected, on one "
-                                 "line and without control characters"};
-constexpr HeadRefusal kBareLineFeed{400, "bad_request", "lines of a head end with CR LF, not LF"};
+constexpr HeadRefusal kBadHeader{
+    400, "bad_request",
+    "malformed header: expected NAME: VALUE CRLF on one line, without control characters"};
+constexpr HeadRefusal kBareLineFeed{400, "bad_request",
+                                    "request and header lines must end with CRLF, not LF"};
 constexpr HeadRefusal kBadLength{400, "bad_request",
                                  "Content-Length must be given once, in decimal digits"};
 constexpr HeadRefusal kBothFramings{
     400, "bad_request",
-    "Content-Length and Transfer-Encoding exclude each other, and HTTP/1.0 knows the first only"};
-constexpr HeadRefusal kBadHost{400, "bad_request", "exactly one valid Host header is needed"};
-constexpr HeadRefusal kBadVersion{505, "http_version", "HTTP/1.1 and HTTP/1.0 are spoken here"};
+    "Transfer-Encoding cannot be combined with Content-Length or used with HTTP/1.0"};
+constexpr HeadRefusal kBadHost{400, "bad_request", "exactly one valid Host header is required"};
+constexpr HeadRefusal kBadVersion{505, "http_version",
+                                  "unsupported HTTP version; use HTTP/1.1 or HTTP/1.0"};
 constexpr HeadRefusal kBadCoding{501, "not_implemented",
-                                 "the only Transfer-Encoding understood is chunked"};
+                                 "unsupported Transfer-Encoding; only chunked is supported"};
 constexpr HeadRefusal kBadExpectation{417, "expectation_failed",
-                                      "the only expectation understood is 100-continue"};
+                                      "unsupported Expect header; only 100-continue is supported"};
 constexpr HeadRefusal kTargetTooLong{414, "uri_too_long",
                                      "the request target is longer than 8,192 bytes"};
 constexpr HeadRefusal kHeadersTooLarge{
-    431, "headers_too_large", "the head has more than 100 headers or is longer than 16,384 bytes"};
+    431, "headers_too_large",
+    "the request has more than 100 headers or more than 16,384 bytes of headers"};
 
 // Where a byte may stand.
 enum Place : uint8_t {

@@ -220,10 +220,9 @@ HttpAcceptor::Delegate::Next HttpServer::Impl::OnInput(ServerConnection* connect
 }
 
 void HttpServer::Impl::OnPlainText(ServerConnection* connection) {
-  Response refusal = ProblemResponse(
-      400, "https_required",
-      "this port speaks TLS: ask it at https:// instead of http:// (other nodes need tls_cert_file "
-      "and tls_key_file for that)");
+  Response refusal = ProblemResponse(400, "https_required",
+                                     "this port requires TLS: use https:// instead of http:// (on "
+                                     "a peer node, set tls_cert_file and tls_key_file)");
   refusal.close = true;
   Refuse(connection, std::move(refusal));
 }
@@ -239,8 +238,7 @@ void HttpServer::Impl::OnInputTimeout(ServerConnection* connection) {
 }
 
 void HttpServer::Impl::OnOverload(ServerConnection* connection) {
-  Response refusal =
-      ProblemResponse(503, "unavailable", "too many requests are arriving; try again");
+  Response refusal = ProblemResponse(503, "unavailable", "too many incoming requests; retry later");
   refusal.close = true;
   Refuse(connection, std::move(refusal));
 }
@@ -270,8 +268,7 @@ void HttpServer::Impl::Dispatch(ServerConnection* connection) {
                                    : lane->Push(connection, request.gives_way)) {
     return;
   }
-  Response refusal =
-      ProblemResponse(503, "unavailable", "too many requests are waiting; try again");
+  Response refusal = ProblemResponse(503, "unavailable", "the request queue is full; retry later");
   refusal.close = request.decoder.state() != BodyDecoder::State::kDone;
   Refuse(connection, std::move(refusal));
 }
@@ -397,8 +394,8 @@ void HttpServer::Impl::CallHandler(ServerConnection* connection, BodyReader* bod
   if (acceptor_->cut() || now > pending.deadline) {
     *response =
         ProblemResponse(503, "unavailable",
-                        acceptor_->cut() ? "the server stops"
-                                         : "the request waited too long for its turn; try again");
+                        acceptor_->cut() ? "node is shutting down; retry on another node"
+                                         : "the request timed out in the queue; retry later");
     return;
   }
   const Route& route = *pending.route;
@@ -420,7 +417,7 @@ void HttpServer::Impl::CallHandler(ServerConnection* connection, BodyReader* bod
 
 Response HttpServer::Impl::Threw(const Route& route, std::string_view what) const {
   options_.logger->Error(StrCat(route.method, " ", route.pattern, ": the handler threw: ", what));
-  return ProblemResponse(500, "internal", "an internal error; the server's log says more");
+  return ProblemResponse(500, "internal", "internal error; see the node's log");
 }
 
 void HttpServer::Impl::Record(const ServerConnection& connection, int status) const {

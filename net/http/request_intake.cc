@@ -59,8 +59,8 @@ void TakeRequestId(PendingRequest* request) {
 
 Response TooLarge(const Route& route) {
   return ProblemResponse(413, "too_large",
-                         StrCat("a body of this request may have ", route.body_bytes_max,
-                                " bytes; many words go to /api/v1/bulk"));
+                         StrCat("the request body exceeds ", route.body_bytes_max,
+                                " bytes; use /api/v1/bulk for many words"));
 }
 
 Status DecodeSegments(const Route& route, std::string_view path, Request* request) {
@@ -100,12 +100,10 @@ bool RefuseHead(const Router& router, const HttpHead& head, const Route** route,
     refusal->status = 204;  // what proxies and browsers ask before they send requests
     refusal->headers.emplace_back("Allow", match.allow.empty() ? "OPTIONS" : match.allow);
   } else if (match.route == nullptr && match.allow.empty()) {
-    *refusal =
-        ProblemResponse(404, "not_found", StrCat("nothing is served at ", Quoted(head.path)));
+    *refusal = ProblemResponse(404, "not_found", StrCat("no such route: ", Quoted(head.path)));
   } else if (match.route == nullptr) {
-    *refusal =
-        ProblemResponse(405, "method_not_allowed",
-                        StrCat(Quoted(head.path), " knows the methods ", match.allow, " only"));
+    *refusal = ProblemResponse(405, "method_not_allowed",
+                               StrCat(Quoted(head.path), " supports only ", match.allow));
     refusal->headers.emplace_back("Allow", match.allow);
   } else if (match.route->admit && !match.route->admit(head, *refusal)) {
     // The route has said why.
@@ -182,7 +180,7 @@ Verdict RequestIntake::Admit(ServerConnection* connection, Clock::time_point now
     return Verdict::kRefused;
   }
   if (request.route->streams_body && full_(*request.route)) {
-    return Refuse(ProblemResponse(503, "unavailable", "too many uploads are under way; try again"),
+    return Refuse(ProblemResponse(503, "unavailable", "too many uploads in progress; retry later"),
                   true, refusal);
   }
   if (head.chunked) {
@@ -212,8 +210,9 @@ Verdict RequestIntake::TakeBody(ServerConnection* connection, Clock::time_point 
   connection->input.erase(0, connection->input.size() - raw.size());
 
   if (request.decoder.state() == BodyDecoder::State::kBad) {
-    return Refuse(ProblemResponse(400, "bad_request", "the body's chunks are malformed"), true,
-                  refusal);
+    return Refuse(
+        ProblemResponse(400, "bad_request", "malformed chunked encoding in the request body"), true,
+        refusal);
   }
   if (request.body.size() > bound) return Refuse(TooLarge(*request.route), true, refusal);
   const bool enough = streams && request.body.size() == bound;

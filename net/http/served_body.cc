@@ -53,7 +53,7 @@ Result<size_t> ServedBody::ReadOn(std::span<char> buffer) {
     if (const size_t count = Decode(buffer); count > 0) return count;
     if (decoder.state() == BodyDecoder::State::kDone || buffer.empty()) return size_t{0};
     if (decoder.state() == BodyDecoder::State::kBad) {
-      return Status(StatusCode::kInvalidArgument, "the body's chunks are malformed");
+      return Status(StatusCode::kInvalidArgument, "malformed chunked encoding in the request body");
     }
     if (decoder.announced() >= buffer.size()) {  // straight to the reader
       Result<size_t> received = Receive(buffer);
@@ -84,7 +84,8 @@ size_t ServedBody::Decode(std::span<char> buffer) {
 Result<size_t> ServedBody::Receive(std::span<char> buffer) {
   while (true) {
     if (ended_->load()) {
-      return Status(StatusCode::kUnavailable, "this node stops: send the rest to another one");
+      return Status(StatusCode::kUnavailable,
+                    "node is shutting down; send the rest to another node");
     }
     if (Clock::now() >= deadline_) {
       return Status(StatusCode::kTimeout, "timed out while reading the request body");
@@ -95,10 +96,11 @@ Result<size_t> ServedBody::Receive(std::span<char> buffer) {
       return transfer.count;
     }
     if (transfer.outcome == Socket::Outcome::kEnd) {
-      return Status(StatusCode::kCancelled, "the client closed the connection within the body");
+      return Status(StatusCode::kCancelled,
+                    "the client closed the connection before the end of the body");
     }
     if (!WaitFor(&connection_->socket, Socket::Direction::kIn, &guard_, lane_, deadline_)) {
-      return Status(StatusCode::kTimeout, "the body came too slowly");
+      return Status(StatusCode::kTimeout, "the request body arrived too slowly");
     }
   }
 }

@@ -33,7 +33,7 @@ std::string_view BytesOf(const ASN1_STRING* text) {
 std::string DayOf(const ASN1_TIME* time) {
   tm parts{};
   char day[16];
-  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unknown day";
+  if (ASN1_TIME_to_tm(time, &parts) != 1) return "an unknown date";
   strftime(day, sizeof day, "%Y-%m-%d", &parts);
   return day;
 }
@@ -71,7 +71,7 @@ std::string MachinesOf(const X509* certificate) {
   }
   if (count > kNamesQuoted) list += " and others";
   if (list.empty()) list = CommonName(X509_get_subject_name(certificate));
-  return list.empty() ? "no machine" : list;
+  return list.empty() ? "no host name" : list;
 }
 
 std::string ExpiryOf(const X509* certificate) { return DayOf(X509_get0_notAfter(certificate)); }
@@ -81,16 +81,16 @@ std::string WhyRefused(int error, const X509* certificate, std::string_view host
                        std::string_view ca_setting) {
   switch (error) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
-      return StrCat("expired on ", ExpiryOf(certificate), ": it needs a new one");
+      return StrCat("expired on ", ExpiryOf(certificate), "; renew it");
     case X509_V_ERR_CERT_NOT_YET_VALID:
-      return StrCat("is valid from ", StartOf(certificate),
-                    " on: compare the clocks of both machines");
+      return StrCat("is not valid until ", StartOf(certificate),
+                    "; check the clocks of both machines");
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
       return StrCat("is for ", MachinesOf(certificate), ", not for ", host,
-                    ": use a name that it has, or make one that has this name, too");
+                    "; connect by one of its names, or issue a certificate that includes this one");
     case X509_V_ERR_INVALID_PURPOSE:
-      return "is not made for this use: nodes need extendedKeyUsage = serverAuth, clientAuth";
+      return "has the wrong key usage; nodes need extendedKeyUsage = serverAuth, clientAuth";
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
@@ -98,12 +98,12 @@ std::string WhyRefused(int error, const X509* certificate, std::string_view host
     case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
     case X509_V_ERR_CERT_SIGNATURE_FAILURE: {
       const std::string signer = CommonName(X509_get_issuer_name(certificate));
-      return StrCat("is signed by ", signer.empty() ? "somebody" : StrCat("'", signer, "'"),
-                    ", who is not trusted here: if that is right, give the file of that CA with ",
+      return StrCat("is signed by ", signer.empty() ? "an unnamed CA" : StrCat("'", signer, "'"),
+                    ", which is not trusted; to trust that CA, specify its certificate with ",
                     ca_setting);
     }
     default:
-      return StrCat("is not accepted: ", X509_verify_cert_error_string(error));
+      return StrCat("was rejected: ", X509_verify_cert_error_string(error));
   }
 }
 

@@ -137,13 +137,13 @@ Result<TlsContextPtr> TlsContext::ForNode(const TlsFiles& files) {
   made->server_.reset(NewContext());
   made->client_.reset(NewContext());
   for (SSL_CTX* const context : {made->server_.get(), made->client_.get()}) {
-    if (context == nullptr) return OpenSslFault("OpenSSL", "cannot be used");
+    if (context == nullptr) return OpenSslFault("OpenSSL", "could not be initialized");
     if (SSL_CTX_use_certificate_chain_file(context, files.certificate.c_str()) != 1) {
-      return OpenSslFault(files.certificate, "does not hold a certificate in PEM format");
+      return OpenSslFault(files.certificate, "does not contain a certificate in PEM format");
     }
     if (SSL_CTX_use_PrivateKey_file(context, files.key.c_str(), SSL_FILETYPE_PEM) != 1 &&
         ERR_GET_REASON(ERR_peek_last_error()) != X509_R_KEY_VALUES_MISMATCH) {
-      return OpenSslFault(files.key, "does not hold a key in PEM format without a passphrase");
+      return OpenSslFault(files.key, "does not contain an unencrypted private key in PEM format");
     }
     // A context has one slot per key type, so loading compares only keys of the certificate's type.
     if (SSL_CTX_check_private_key(context) != 1) {
@@ -173,7 +173,7 @@ Result<TlsContextPtr> TlsContext::ForNode(const TlsFiles& files) {
 Result<TlsContextPtr> TlsContext::ForClient(const std::string& ca_file) {
   std::shared_ptr<TlsContext> made(new TlsContext("--ca"));
   made->client_.reset(NewContext());
-  if (made->client_ == nullptr) return OpenSslFault("OpenSSL", "cannot be used");
+  if (made->client_ == nullptr) return OpenSslFault("OpenSSL", "could not be initialized");
   TRIFECTA_RETURN_IF_ERROR(made->Trust(ca_file));
   return TlsContextPtr(std::move(made));
 }
@@ -185,7 +185,7 @@ Status TlsContext::Trust(const std::string& ca_file) {
     for (SSL_CTX* const context : {client, server_.get()}) {
       if (context == nullptr) continue;
       if (SSL_CTX_load_verify_file(context, ca_file.c_str()) != 1) {
-        return OpenSslFault(ca_file, "does not hold a CA's certificate in PEM format");
+        return OpenSslFault(ca_file, "does not contain a CA certificate in PEM format");
       }
     }
   } else if (std::getenv("SSL_CERT_FILE") != nullptr) {
@@ -293,7 +293,7 @@ Status TlsContext::CheckOwnCertificate(int64_t now) const {
 
 std::string TlsContext::Summary() const {
   const X509* const own = SSL_CTX_get0_certificate(client_.get());
-  return StrCat("for ", MachinesOf(own), ", until ", ExpiryOf(own));
+  return StrCat("for ", MachinesOf(own), ", valid until ", ExpiryOf(own));
 }
 
 int64_t TlsContext::Expiry() const {
@@ -307,7 +307,7 @@ std::string TlsContext::Warning(const std::string& host, int64_t now) const {
   time_t soon = now + kWarningSeconds;
   if (X509_cmp_time(X509_get0_notAfter(own), &soon) < 0) {
     return StrCat(certificate_file_, ": the certificate expires on ", ExpiryOf(own),
-                  "; put a new one there and reload");
+                  "; replace it and reload");
   }
   if (host.empty()) return "";
   const std::string name = WithoutTrailingDot(host);
@@ -316,7 +316,7 @@ std::string TlsContext::Warning(const std::string& host, int64_t now) const {
                         : X509_check_host(own, name.data(), name.size(), 0, nullptr) == 1;
   if (fits) return "";
   return StrCat(certificate_file_, ": the certificate is for ", MachinesOf(own), ", but not for ",
-                host, ", at which others reach this node: they will refuse it");
+                host, ", this node's advertised address; peers will reject it");
 }
 
 }  // namespace trifecta::net

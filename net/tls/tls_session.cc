@@ -21,30 +21,30 @@ constexpr size_t kRecordBytesMax = 16 * 1024;
 // What the other side holds against us, by its alert (RFC 8446, section 6). "" for alerts that are
 // about the connection alone.
 std::string AlertText(int alert, bool server, std::string_view ca_setting) {
-  const std::string_view whom =
-      server ? "it refuses this node's certificate: " : "it refuses our certificate: ";
+  const std::string_view whom = server ? "the client rejected this node's certificate: "
+                                       : "the server rejected our certificate: ";
   switch (alert) {
     case SSL_AD_CERTIFICATE_EXPIRED:
-      return StrCat(whom, "it has expired, or their clocks differ");
+      return StrCat(whom, "it has expired, or the clocks differ");
     case SSL_AD_UNKNOWN_CA:
       return StrCat(whom,
-                    "it does not trust the CA that has signed it; give it the file of that CA");
+                    "the issuing CA is not trusted there; add it to the CA file on that side");
     case SSL_AD_BAD_CERTIFICATE:
     case SSL_AD_CERTIFICATE_UNKNOWN:
     case SSL_AD_CERTIFICATE_REVOKED:
     case SSL_AD_UNSUPPORTED_CERTIFICATE:
       return StrCat(whom, SSL_alert_desc_string_long(alert));
     case TLS13_AD_CERTIFICATE_REQUIRED:
-      return StrCat("it asks for a certificate, and we have none that ", ca_setting, " fits");
+      return StrCat("the server requires a client certificate, and none matches ", ca_setting);
     case SSL_AD_PROTOCOL_VERSION:
-      return "it speaks no TLS version that we do: 1.2 and 1.3";
+      return "no common TLS version; 1.2 or later is required";
     case SSL_AD_HANDSHAKE_FAILURE:
     case SSL_AD_INSUFFICIENT_SECURITY:
-      return "it and we have no cipher in common";
+      return "no common cipher suite";
     case SSL_AD_NO_APPLICATION_PROTOCOL:
-      return "it does not speak HTTP/1.1";
+      return "the other side does not support HTTP/1.1";
     default:
-      return StrCat("it ended TLS: ", SSL_alert_desc_string_long(alert));
+      return StrCat("the other side sent a TLS alert: ", SSL_alert_desc_string_long(alert));
   }
 }
 
@@ -61,13 +61,13 @@ std::string ReasonText(unsigned long error, bool server, std::string_view ca_set
     case SSL_R_WRONG_VERSION_NUMBER:
     case SSL_R_HTTP_REQUEST:
     case SSL_R_PACKET_LENGTH_TOO_LONG:
-      return server ? "what it sends is not TLS"
-                    : "no TLS is spoken there: it serves http://, or is no server for the web";
+      return server ? "the client sent data that is not TLS"
+                    : "the server does not use TLS; try http://, or check the port";
     case SSL_R_UNSUPPORTED_PROTOCOL:
     case SSL_R_VERSION_TOO_LOW:
-      return "it speaks no TLS version that we do: 1.2 and 1.3";
+      return "no common TLS version; 1.2 or later is required";
     case SSL_R_NO_SHARED_CIPHER:
-      return "it and we have no cipher in common";
+      return "no common cipher suite";
     default:
       return StrCat("TLS failed: ", ErrorText(error));
   }

@@ -127,7 +127,7 @@ test('the range that has the words is pointed out, and each can be reached by ke
   await open();
   await browser.type('#search', 'web server');
   const owners = trifecta(nodes[0], 'cluster', 'owners', 'web server').trim().split('\t')[1].split(' ');
-  await until('the range', async () => (await textOf('#range')).startsWith('Range '));
+  await until('the range', async () => (await textOf('#range')).startsWith('Partition '));
   for (const owner of owners) assert.ok((await textOf('#range')).includes(owner));
   const range = async () => Number((await attribute('#copies', 'aria-valuetext')).match(/^Range (\d+), /)[1]);
   const found = await range();
@@ -221,7 +221,7 @@ test('it asks for the token where one is set, and keeps it out of every address'
   const shows = id => browser.run('return document.getElementById(arguments[0]).checkVisibility()', id);
   assert.deepEqual([await shows('open'), await shows('document')], [false, false]);
   await browser.type('#token', 'wrong' + ENTER);
-  await says('#notes', /does not know/);
+  await says('#notes', /rejected the token/);
   await browser.type('#token', 's3cret-of-the-cluster' + ENTER);
   await says('#state', /every word can be read and written/);
   await isWhole();
@@ -267,7 +267,7 @@ test('a node dies, and the page says so by itself', async () => {
   const row = (await textsOf('#rows tr')).find(text => text.includes(nodes[4]));
   assert.match(row, /\bdown\b/);
   assert.ok(await browser.run("return document.getElementById('state').closest('[role=status]') !== null"));
-  await says('#ranges', /with 2 of 3 copies that answer/);
+  await says('#ranges', /with 2 of 3 replicas up/);
   await looksRight('one node down');
 });
 
@@ -275,10 +275,10 @@ test('the node that the page asks hangs, comes back, and dies', async () => {
   await open();
   assert.deepEqual((await browser.complaints()).filter(text => !/ 401 /.test(text)), []);
   signal(nodes[0], 'SIGSTOP');
-  await says('#state', /does not answer/);
+  await says('#state', /is not responding/);
   signal(nodes[0], 'SIGCONT');
   await says('#state', /every word can be read and written/);
   signal(nodes[0], 'SIGKILL');
-  await says('#state', /does not answer/);
+  await says('#state', /is not responding/);
   await says('#next', new RegExp(`another node: .*${nodes[1]}`));
 });

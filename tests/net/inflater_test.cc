@@ -16,8 +16,8 @@ std::string Inflated(std::string_view compressed, size_t piece = SIZE_MAX, size_
   return Decompressed(&inflater, compressed, piece, room);
 }
 
-constexpr char kCut[] = "!the gzip data ends in the middle";
-constexpr char kFollowed[] = "!the gzip data is followed by something else";
+constexpr char kCut[] = "!the gzip data is truncated";
+constexpr char kFollowed[] = "!unexpected data after the gzip stream";
 
 }  // namespace
 
@@ -54,8 +54,8 @@ TEST_CASE("Gzip data cut at any byte is damage, and what came before the cut is 
 TEST_CASE("A wrong checksum, and what is not gzip, are damage") {
   std::string packed = Gzip("words");
   packed[packed.size() - 5] ^= 1;
-  CHECK(Inflated(packed) == "words!the data is damaged, or is not gzip (incorrect data check)");
-  CHECK(Inflated("plain text") == "!the data is damaged, or is not gzip (incorrect header check)");
+  CHECK(Inflated(packed) == "words!the data is corrupt or not gzip (incorrect data check)");
+  CHECK(Inflated("plain text") == "!the data is corrupt or not gzip (incorrect header check)");
   CHECK(Inflated(std::string(20, '\0')).starts_with("!"));
 }
 

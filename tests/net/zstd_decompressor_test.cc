@@ -36,23 +36,22 @@ TEST_CASE("Zstd data cut at any byte is damage") {
   const std::string text = "some words that are long enough to be cut";
   const std::string packed = Zstd(text);
   for (size_t size = 0; size < packed.size(); ++size) {
-    CHECK(Unpacked(packed.substr(0, size)).ends_with("!the zstd data ends in the middle"));
+    CHECK(Unpacked(packed.substr(0, size)).ends_with("!the zstd data is truncated"));
   }
 }
 
 TEST_CASE("A wrong zstd checksum, and what is not zstd, are damage") {
   std::string packed = Zstd("words");
   packed.back() ^= 1;
-  CHECK(Unpacked(packed).find("!the data is damaged, or is not zstd (") != std::string::npos);
-  CHECK(Unpacked("plain text").starts_with("!the data is damaged, or is not zstd ("));
-  CHECK(Unpacked(Zstd("ab") + "plain text").starts_with("ab!the data is damaged"));
+  CHECK(Unpacked(packed).find("!the data is corrupt or not zstd (") != std::string::npos);
+  CHECK(Unpacked("plain text").starts_with("!the data is corrupt or not zstd ("));
+  CHECK(Unpacked(Zstd("ab") + "plain text").starts_with("ab!the data is corrupt"));
 }
 
 TEST_CASE("Zstd data with a larger window than 8 MiB is refused, and told how to be made") {
   CHECK(Unpacked(Zstd("words", net::kZstdWindowLogMax)) == "words");
-  CHECK(
-      Unpacked(Zstd("words", net::kZstdWindowLogMax + 1)) ==
-      "!zstd data that needs a window of more than 8 MiB: compress it without --long and --ultra");
+  CHECK(Unpacked(Zstd("words", net::kZstdWindowLogMax + 1)) ==
+        "!the zstd data needs a window of more than 8 MiB; compress it without --long and --ultra");
 }
 
 }  // namespace trifecta::test

@@ -30,11 +30,11 @@ async function ask(path, signal) {
   const headers = token ? { Authorization: 'Bearer ' + token } : {};
   const fail = error => {
     if (error.name === 'AbortError') throw error;
-    if (error.name === 'SyntaxError') throw new Error('something else than the node answers here');
-    throw new Gone('the node that this page asks does not answer');
+    if (error.name === 'SyntaxError') throw new Error('the response did not come from a Trifecta node');
+    throw new Gone('the node that serves this page is not responding');
   };
   const answer = await fetch(root + path, { headers, signal }).catch(fail);
-  if (answer.status === 401) throw new Locked('the node does not know this token');
+  if (answer.status === 401) throw new Locked('invalid token');
   const body = await answer.json().catch(fail);
   if (!answer.ok) throw new Error(body.detail || answer.statusText);
   return body;
@@ -96,13 +96,13 @@ function showWorks(cluster) {
   write($('operation'), operation ? operation.detail : '');
   $('moved').hidden = !operation;
   $('moved').value = operation ? operation.done_ratio : 0;
-  write($('hints'), hints ? `${several(hints, 'write')} to hand to nodes that were away or busy` : '');
+  write($('hints'), hints ? `${several(hints, 'hint')} to deliver to nodes that were down or busy` : '');
 }
 
 function showFacts(cluster) {
   const { nodes } = cluster;
   const zones = new Set(nodes.map(node => node.zone).filter(zone => zone));
-  write($('fact-words'), cluster.words === null ? 'not known' : number(cluster.words));
+  write($('fact-words'), cluster.words === null ? 'unknown' : number(cluster.words));
   write($('fact-nodes'), `${nodes.filter(node => !isAway(node)).length} of ${nodes.length}`);
   write($('fact-zones'), String(zones.size || '-'));
   write($('fact-copies'), String(cluster.copies));
@@ -260,8 +260,8 @@ function showRanges(cluster) {
     answering: outline(columns(ranges, range => range.up / range.owners.length, Math.min)),
   });
   const copies = [...counts].sort().reverse().map(([kind, count]) =>
-    counts.size === 1 ? `${kind} copies answer` : `${number(count)} with ${kind} copies that answer`);
-  write($('ranges'), `${several(ranges.length, 'range')}: ${copies.join(', ')}`);
+    counts.size === 1 ? `${kind} replicas up` : `${number(count)} with ${kind} replicas up`);
+  write($('ranges'), `${several(ranges.length, 'partition')}: ${copies.join(', ')}`);
   for (const node of cluster.nodes) {
     const cell = rowOf(node).lastChild;
     if (!cell.isConnected) continue;
@@ -276,22 +276,22 @@ function showRanges(cluster) {
   point(...pointed);
 }
 
-const HINT = 'High bars are words that a node has, half ones are on their way to it, and low ones are ' +
-  'on a node that does not answer. Point at the upper bar, or search, to see one range.';
+const HINT = 'Full bars are partitions that a node stores, half bars are moving to it, and low bars are ' +
+  'on an unavailable node. Point at the top bar, or search, to see one partition.';
 const quoted = text => `\u201c${text}\u201d`;
 
 function textOf(range) {
-  const words = range.end === undefined ? range.begin ? `from ${quoted(range.begin)} on` : 'all words'
+  const words = range.end === undefined ? range.begin ? `from ${quoted(range.begin)} to the end` : 'all words'
     : range.begin ? `from ${quoted(range.begin)} up to ${quoted(range.end)}`
     : `before ${quoted(range.end)}`;
   const moves = range.moving_to ? `, moving to ${range.moving_to.join(', ')}` : '';
-  return `Range ${number(range.i + 1)}, ${words}: about ${size(range.bytes)} on ` +
+  return `Partition ${number(range.i + 1)}, ${words}: about ${size(range.bytes)} on ` +
     range.owners.join(', ') + moves;
 }
 
 function textOfSeveral(these) {
   const owners = new Set(these.flatMap(range => range.owners));
-  return `Ranges ${number(these[0].i + 1)} to ${number(these.at(-1).i + 1)}: about ` +
+  return `Partitions ${number(these[0].i + 1)} to ${number(these.at(-1).i + 1)}: about ` +
     `${size(sum(these, 'bytes'))} on ${several(owners.size, 'node')}`;
 }
 
@@ -367,7 +367,7 @@ function showCluster() {
   const notes = cluster.notes.filter(note => note !== cluster.operation?.detail);
   showVerdict(cluster.health, cluster.verdict,
     { next: cluster.next_step || '', spare: cluster.may_fail.detail, notes });
-  write($('source'), `seen by ${cluster.nodes.find(node => node.self).address} at ` +
+  write($('source'), `reported by ${cluster.nodes.find(node => node.self).address} at ` +
     new Date().toLocaleTimeString());
   showWorks(cluster);
   showFacts(cluster);
@@ -387,16 +387,16 @@ function linkDocument() {
 
 function showFailure(error) {
   if (error instanceof Locked) {
-    showVerdict('locked', 'this cluster is open to those who have a token',
-      { notes: token ? ['the node does not know the token that was given'] : [] });
+    showVerdict('locked', 'this cluster requires an access token',
+      { notes: token ? ['the node rejected the token'] : [] });
     $('token-form').hidden = false;
     $('open').hidden = $('document').hidden = true;
     return;
   }
   const others = (cluster?.nodes || []).filter(node => !node.self && !isAway(node));
   const next = error instanceof Gone && others.length
-    ? 'open the page of another node: ' + others.slice(0, 5).map(node => node.address).join(', ') : '';
-  showVerdict('unknown', error.message, { next, notes: cluster ? ['what is below was so before'] : [] });
+    ? 'open this page on another node: ' + others.slice(0, 5).map(node => node.address).join(', ') : '';
+  showVerdict('unknown', error.message, { next, notes: cluster ? ['the data below may be out of date'] : [] });
 }
 
 async function refresh() {

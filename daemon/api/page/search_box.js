@@ -43,7 +43,7 @@ function showWords(words, weights) {
 
 // How many words begin just so. Where none does, the list has those that are like it.
 function countText(count, words) {
-  return count ? several(count, 'word') : words.length ? 'none; the nearest are' : 'none';
+  return count ? several(count, 'word') : words.length ? 'none; closest matches:' : 'none';
 }
 
 // `silently`: only says how many there are; the list stays closed.

@@ -154,7 +154,7 @@ TEST_CASE("A gzip body that is cut, damaged or followed by something is refused"
   };
   for (size_t size = 0; size < good.size(); ++size) {
     CHECK(read(good.substr(0, size)) == "error: the body, at byte " + std::to_string(size) +
-                                            " as it was sent: the gzip data ends in the middle");
+                                            " of the compressed data: the gzip data is truncated");
   }
   std::string bad_checksum = good;
   bad_checksum[good.size() - 5] ^= 1;

@@ -42,13 +42,13 @@ TEST_CASE("With a token set, requests without it are 401 and told how to send it
   for (const char* target : kGated) {
     const auto refused = api.Call("GET", target);
     CHECK(ProblemOf(refused) == "401 unauthorized");
-    CHECK(refused.body.find("asks for a token") != std::string::npos);
+    CHECK(refused.body.find("requires a token") != std::string::npos);
     CHECK(HeaderOf(refused, "WWW-Authenticate").starts_with("Bearer"));
     for (const char* wrong : {"Bearer wrong!", "Bearer s3cre", "Bearer s3crets", "Basic s3cret",
                               "s3cret", "Bearer", "Bearer "}) {
       const auto unknown = api.Call("GET", target, "", {{"authorization", wrong}});
       CHECK(ProblemOf(unknown) == "401 unauthorized");
-      CHECK(unknown.body.find("does not know the token") != std::string::npos);
+      CHECK(unknown.body.find("invalid token") != std::string::npos);
     }
     for (const char* right : {"Bearer s3cret", "bearer s3cret", "BEARER  s3cret "}) {
       CHECK(api.Call("GET", target, "", {{"authorization", right}}).status == 200);
@@ -151,7 +151,7 @@ TEST_CASE(
   REQUIRE(older.store.Lose({}).ok());
   const auto ready = older.Call("GET", "/ready");
   CHECK(ProblemOf(ready) == "503 unavailable");
-  CHECK(Json(ready)["reasons"].array()[0].string().find("older copy") != std::string::npos);
+  CHECK(Json(ready)["reasons"].array()[0].string().find("is stale") != std::string::npos);
   CHECK(older.Call("GET", "/nodes").status == 200);
 }
 

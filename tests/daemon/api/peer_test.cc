@@ -245,7 +245,7 @@ TEST_CASE("The answered items of a request come together, the one-way ones apart
 
 TEST_CASE("An item whose time is over is not looked at") {
   Joining node;
-  const std::string over = "x its time was over before it was looked at";
+  const std::string over = "x the request timed out before it was processed";
   const std::string message =
       Message({Call("a"), Call("b", milliseconds(500)), Call("c"), Call("d", milliseconds(0))});
   CHECK(AnswersOf(node.Post(message, milliseconds(500))) ==

@@ -114,7 +114,7 @@ TEST_CASE("A search with a bad parameter is 400 and names it") {
     return std::string(Json(response)["detail"].string());
   };
   CHECK(detail_of("q=a&limt=5") == "unknown query parameter 'limt'; did you mean 'limit'?");
-  CHECK(detail_of("q=a&limit=0") == "limit='0': expected a whole number from 1 to 1000");
+  CHECK(detail_of("q=a&limit=0") == "limit='0': expected an integer from 1 to 1000");
   for (const char* limit : {"1001", "-1", "5x", "", "1e2", "+5", "99999999999999999999"}) {
     detail_of(std::string("q=a&limit=") + net::PercentEncode(limit));
   }

@@ -60,7 +60,7 @@ TEST_CASE("The line of a slow request says whose it was and where its time went"
   REQUIRE(slow.logger.lines.size() == 1);
   CHECK(slow.logger.lines[0] ==
         "slow request web-17: GET /search?q=tri, 200 after 812 ms for 10.0.0.9:51034; queue 1 ms, "
-        "own store 3 ms, 10.0.0.2:8000 805 ms (ok), 10.0.0.3:8000 811 ms (no answer yet)");
+        "local store 3 ms, 10.0.0.2:8000 805 ms (ok), 10.0.0.3:8000 811 ms (no answer yet)");
 }
 
 TEST_CASE("A threshold of 0 makes nothing slow") {
@@ -92,7 +92,7 @@ TEST_CASE("A node that is slow for everybody writes some lines, and how many it 
   CHECK(slow.logger.lines.size() == written);
   CHECK(slow.log.counts().client == written + 30);
   const std::string left_out =
-      "30 more slow requests have no line of their own; the slowest took 639 ms "
+      "30 more slow requests were not logged; the slowest took 639 ms "
       "(trifecta_slow_requests_total counts all)";
 
   SECTION("with the next slow request") {

@@ -112,11 +112,11 @@ TEST_CASE("a reload takes new certificates, and keeps the old ones where the new
     return !node->process().WaitForError(line, test::kPatience, before).empty();
   };
   cluster.ca.Issue("db1", {.machines = {"127.0.0.1", "db1.example.org"}});
-  CHECK(reload("from now on the certificate is for 127.0.0.1, db1.example.org, until 20"));
+  CHECK(reload("the reloaded certificate is for 127.0.0.1, db1.example.org, valid until 20"));
   CHECK(cluster.Get(*node, "/live") == "\"OK\"");
   CHECK(Has(cluster.Get(*node, "/metrics"), "\ntrifecta_certificate_expiry_time_seconds 1"));
   cluster.ca.Issue("db1", {.last_day = 0});
-  CHECK(reload("the certificate that was read before stays in use"));
+  CHECK(reload("keeping the previous certificate"));
   CHECK(cluster.Get(*node, "/live") == "\"OK\"");
   CHECK(node->Stop().status == 0);
 }
@@ -141,7 +141,9 @@ TEST_CASE("a node with a foreign certificate finds no cluster, and both logs say
                                 cluster.folder.File("second"), "--listen", "127.0.0.1:0", "--seeds",
                                 first->address(), "--tls-cert-file", other.certificate,
                                 "--tls-key-file", other.key, "--tls-ca-file", cluster.ca.file()}));
-  CHECK_FALSE(second.WaitForError("it refuses our certificate: it does not trust the CA").empty());
+  CHECK_FALSE(
+      second.WaitForError("the server rejected our certificate: the issuing CA is not trusted")
+          .empty());
   CHECK_FALSE(
       first->process().WaitForError("127.0.0.1: its certificate is signed by 'foreign'").empty());
 }
@@ -153,7 +155,7 @@ TEST_CASE("a node without TLS hears from those with it what it lacks") {
   test::Process second(Command({test::DaemonProgram(), "--config", "/dev/null", "--data-dir",
                                 cluster.folder.File("second"), "--listen", "127.0.0.1:0", "--seeds",
                                 first->address()}));
-  CHECK_FALSE(second.WaitForError("this port speaks TLS").empty());
+  CHECK_FALSE(second.WaitForError("this port requires TLS").empty());
 }
 
 TEST_CASE("the tool says what is wrong with a certificate, and never goes on without TLS") {
@@ -168,10 +170,9 @@ TEST_CASE("the tool says what is wrong with a certificate, and never goes on wit
   const std::string port = std::to_string(node->port());
   const ProcessResult untrusted = ask({"--node", "https://127.0.0.1:" + port});
   CHECK(untrusted.status == 3);
-  CHECK(untrusted.error ==
-        "trifecta: cannot reach https://127.0.0.1:" + port +
-            ": its certificate is signed by 'ca', who is not trusted here: if that is right, give "
-            "the file of that CA with --ca\n");
+  CHECK(untrusted.error == "trifecta: cannot reach https://127.0.0.1:" + port +
+                               ": its certificate is signed by 'ca', which is not trusted; to "
+                               "trust that CA, specify its certificate with --ca\n");
   const ProcessResult other_name =
       ask({"--node", "https://localhost:" + port, "--ca", cluster.ca.file()});
   CHECK(other_name.status == 3);
@@ -179,7 +180,7 @@ TEST_CASE("the tool says what is wrong with a certificate, and never goes on wit
 
   const ProcessResult plain = ask({"--node", "127.0.0.1:" + port});
   CHECK(plain.status == 4);
-  CHECK(Has(plain.error, "this port speaks TLS: ask it at https://"));
+  CHECK(Has(plain.error, "this port requires TLS: use https://"));
   const ProcessResult unused = ask({"--node", "127.0.0.1:" + port, "--ca", cluster.ca.file()});
   CHECK(unused.status == 2);
   CHECK(Has(unused.error, "--node https://127.0.0.1:" + port));
@@ -187,7 +188,7 @@ TEST_CASE("the tool says what is wrong with a certificate, and never goes on wit
   const DaemonProcess without;
   const ProcessResult no_tls = ask({"--node", "https://" + without.address()});
   CHECK(no_tls.status == 3);
-  CHECK(Has(no_tls.error, "no TLS is spoken there"));
+  CHECK(Has(no_tls.error, "the server does not use TLS"));
 }
 
 TEST_CASE("a key of another type is rejected at start, by --check-config and on reload") {

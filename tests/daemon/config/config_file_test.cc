@@ -46,18 +46,17 @@ TEST_CASE("an unknown key is an error with its line and the key that was meant")
 TEST_CASE("every fault of a file is reported, in order") {
   CHECK(Errors("x = 1\nk_factor = \"3\"\n[log]\nlevel = 'info'\n") ==
         std::vector<std::string>{"f.toml:1: unknown key 'x'",
-                                 "f.toml:2: k_factor must be a whole number",
+                                 "f.toml:2: k_factor must be an integer",
                                  "f.toml:3: unknown table 'log'; all keys are at the top level"});
 }
 
 TEST_CASE("a value of another kind is an error that says which is wanted") {
   CHECK(Errors("listen = 8000") ==
-        std::vector<std::string>{"f.toml:1: listen must be a string in quotes"});
+        std::vector<std::string>{"f.toml:1: listen must be a quoted string"});
   CHECK(Errors("seeds = [1]") ==
         std::vector<std::string>{"f.toml:1: seeds must be an array of strings"});
   CHECK(Errors("read_quorum = true") ==
-        std::vector<std::string>{
-            "f.toml:1: read_quorum must be a whole number or a string in quotes"});
+        std::vector<std::string>{"f.toml:1: read_quorum must be an integer or a quoted string"});
   CHECK(Errors("k_factor = 1.5").size() == 1);
   CHECK(Errors("zone = 1979-05-27").size() == 1);
   CHECK(Errors("zone = { a = 1 }").size() == 1);
@@ -84,13 +83,13 @@ TEST_CASE("who forgot the quotes is told of them, and nobody else") {
   for (const std::string_view text :
        {"zone = \"a\"\nlisten = 127.0.0.1:8000\n", "\nzone=rack1", "\nzone = “a”"}) {
     INFO(text);
-    CHECK(
-        Errors(text).at(0).ends_with("; text stands in quotes, as in listen = \"127.0.0.1:8000\""));
+    CHECK(Errors(text).at(0).ends_with(
+        "; strings must be quoted, as in listen = \"127.0.0.1:8000\""));
   }
   for (const std::string_view text :
        {"k_factor 3", "k_factor = 99999999999999999999\n", "zone = \"a", "seeds = [\"a\""}) {
     INFO(text);
-    CHECK(Errors(text).at(0).find("quotes, as in") == std::string::npos);
+    CHECK(Errors(text).at(0).find("quoted, as in") == std::string::npos);
   }
 }
 
@@ -102,7 +101,7 @@ TEST_CASE("a file that was named must exist, the default one need not") {
         std::vector<std::string>{missing + ": No such file or directory"});
   CHECK(ReadConfigFile(folder.path(), false).errors.size() == 1);
   CHECK(ReadConfigFile("", true).errors ==
-        std::vector<std::string>{"the name of the configuration file is empty"});
+        std::vector<std::string>{"the configuration file name is empty"});
   CHECK(ReadConfigFile("/dev/null", true).errors.empty());
   CHECK(ReadConfigFile("/dev/zero", true).errors.size() == 1);
 }

@@ -84,8 +84,9 @@ TEST_CASE("a later setting wins, and its place is known") {
 TEST_CASE("a bad value names its place and key, and each one is reported") {
   const Effective effective = Given({{"k_factor", "0"}, {"log_level", "loud"}, {"zone", "a b"}});
   REQUIRE(effective.errors.size() == 3);
-  CHECK(effective.errors[0] == "test:1: k_factor: '0' is out of range; 1 to 16 are allowed");
-  CHECK(effective.errors[1] == "test:1: log_level: 'loud' is none of debug, info, warning, error");
+  CHECK(effective.errors[0] == "test:1: k_factor: '0' is out of range; expected 1 to 16");
+  CHECK(effective.errors[1] ==
+        "test:1: log_level: 'loud' is not one of debug, info, warning, error");
 }
 
 TEST_CASE("every key refuses nonsense") {
@@ -110,18 +111,18 @@ TEST_CASE("a lexicon is whole characters, none of them a control character") {
 TEST_CASE("quorums must be reachable and overlap") {
   CHECK(FirstError({{"read_quorum", "1"}, {"write_quorum", "3"}}).empty());
   CHECK(FirstError({{"replication_factor", "1"}, {"read_quorum", "1"}}).empty());
-  CHECK(FirstError({{"write_quorum", "4"}}).find("could never be met") != std::string::npos);
+  CHECK(FirstError({{"write_quorum", "4"}}).find("could never be reached") != std::string::npos);
   CHECK(FirstError({{"read_quorum", "1"}, {"write_quorum", "2"}}) ==
-        "test:1: read_quorum: 1 and the write_quorum of 2 (test:1): a read could miss what a write "
-        "stored; together they must exceed the replication_factor of 3 (default)");
+        "test:1: read_quorum: 1 and the write_quorum of 2 (test:1): a read could miss an "
+        "acknowledged write; their sum must exceed the replication_factor of 3 (default)");
   CHECK(FirstError({{"write_quorum", "1"}})
             .starts_with("test:1: write_quorum: 1 and the read_quorum of 2 (default): "));
   // A write that meets every read, but not every other write.
   CHECK(FirstError({{"read_quorum", "3"}, {"write_quorum", "1"}}) ==
-        "test:1: write_quorum: 1: two writes could miss each other, and an acknowledged one be "
-        "undone; it must be more than half of the replication_factor of 3 (default)");
+        "test:1: write_quorum: 1: two write quorums might not overlap, so an acknowledged write "
+        "could be lost; it must be more than half of the replication_factor of 3 (default)");
   CHECK(FirstError({{"replication_factor", "4"}, {"read_quorum", "3"}, {"write_quorum", "2"}})
-            .find("two writes could miss each other") != std::string::npos);
+            .find("two write quorums might not overlap") != std::string::npos);
 }
 
 TEST_CASE("faults of values together are told beside those of single values, but not made up") {
@@ -133,9 +134,9 @@ TEST_CASE("faults of values together are told beside those of single values, but
 
 TEST_CASE("half of what TLS needs is refused, since the words would go in the clear") {
   for (std::string_view key : {"tls_key_file", "tls_ca_file"}) {
-    CHECK(FirstError({{key, "/tmp/file"}}).find("without tls_cert_file") != std::string::npos);
+    CHECK(FirstError({{key, "/tmp/file"}}).find("set tls_cert_file") != std::string::npos);
   }
-  CHECK(FirstError({{"tls_cert_file", "/c"}}).find("set tls_key_file, too") != std::string::npos);
+  CHECK(FirstError({{"tls_cert_file", "/c"}}).find("set tls_key_file") != std::string::npos);
   CHECK(FirstError({{"seeds", "https://db1"}}).find("set tls_cert_file") != std::string::npos);
   CHECK(FirstError({{"seeds", "https://db1"}, {"tls_cert_file", "/c"}, {"tls_key_file", "/k"}})
             .empty());
@@ -166,10 +167,11 @@ TEST_CASE("listening beyond the loopback without a token is warned of") {
 TEST_CASE("a node that others cannot reach, since its name is a loopback address, is warned of") {
   Config config = Given({{"listen", "db1:8000"}, {"seeds", "db1:8000,db2:8000"}}).config;
   const std::string warning = UnreachableWarning(config, "127.0.1.1");
-  CHECK(warning.starts_with("db1 is 127.0.1.1 here: other machines, such as the seed db2:8000, "));
+  CHECK(warning.starts_with(
+      "db1 resolves to 127.0.1.1 on this machine: other machines, such as the seed db2:8000, "));
   CHECK(UnreachableWarning(config, "10.0.0.1").empty());
   config.listen.host = "127.0.0.1";
-  CHECK(UnreachableWarning(config, "127.0.0.1").starts_with("listening on 127.0.0.1 alone: "));
+  CHECK(UnreachableWarning(config, "127.0.0.1").starts_with("listening on 127.0.0.1 only: "));
   config.advertise = Endpoint{"db1", 80};
   CHECK(UnreachableWarning(config, "127.0.0.1").empty());
   // All on this machine.

@@ -74,7 +74,7 @@ TEST_CASE("a flag without a value, or with a bad one, is an error") {
   CHECK(Fault({"--data-dir", "--zone", "a"}) == "option '--data-dir' needs a value");
   CHECK(Fault({"--config"}) == "option '--config' needs a value");
   CHECK(Fault({"--k-factor", "0"}) ==
-        "--k-factor: k_factor: '0' is out of range; 1 to 16 are allowed");
+        "--k-factor: k_factor: '0' is out of range; expected 1 to 16");
   CHECK_FALSE(Fault({"--check-config=maybe"}).empty());
 }
 
@@ -108,7 +108,8 @@ TEST_CASE("a bad value in the environment names its variable") {
   const Effective effective =
       Load({"--config", "/dev/null"}, {{"TRIFECTAD_K_FACTOR", "many"}, {"OTHER", "x"}});
   CHECK(effective.errors ==
-        std::vector<std::string>{"TRIFECTAD_K_FACTOR: k_factor: 'many' is not a whole number"});
+        std::vector<std::string>{
+            "TRIFECTAD_K_FACTOR: k_factor: 'many' is not a non-negative integer"});
 }
 
 TEST_CASE("a value that is overruled must be right all the same") {
@@ -123,14 +124,14 @@ TEST_CASE("an unknown variable of ours is warned of") {
       Load({"--config", "/dev/null"}, {{"TRIFECTAD_LISTNE", "a:1"}, {"TRIFECTA_NODES", "x"}});
   CHECK(effective.errors.empty());
   CHECK(effective.warnings ==
-        std::vector<std::string>{"unknown variable TRIFECTAD_LISTNE in the environment is "
-                                 "ignored; did you mean 'TRIFECTAD_LISTEN'?"});
+        std::vector<std::string>{"ignoring unknown environment variable TRIFECTAD_LISTNE; did you "
+                                 "mean 'TRIFECTAD_LISTEN'?"});
 }
 
 TEST_CASE("an unknown variable that is near to none of ours has no suggestion") {
   const Effective effective = Load({"--config", "/dev/null"}, {{"TRIFECTAD_FOO", "x"}});
   CHECK(effective.warnings ==
-        std::vector<std::string>{"unknown variable TRIFECTAD_FOO in the environment is ignored"});
+        std::vector<std::string>{"ignoring unknown environment variable TRIFECTAD_FOO"});
 }
 
 TEST_CASE("an empty variable counts as one that is not set") {
@@ -151,10 +152,14 @@ TEST_CASE("every fault of the file is told, with its line and in the order of th
   const Effective effective =
       LoadConfig(*line, {{"TRIFECTAD_WORKERS", "x"}}, CheckDepth::kWithFiles);
   const std::vector<std::string> begins = {
-      path + ":1: seeds: 'db1:x'",        path + ":2: tls_key_file: without tls_cert_file",
-      path + ":3: k_factor: '0'",         path + ":4: unknown key 'segmnt'",
-      path + ":5: write_quorum: 4 is",    path + ":6: token_file: /no/such/file: ",
-      path + ":7: zone must be a string", "TRIFECTAD_WORKERS: workers: 'x'"};
+      path + ":1: seeds: 'db1:x'",
+      path + ":2: tls_key_file: TLS is off without a certificate",
+      path + ":3: k_factor: '0'",
+      path + ":4: unknown key 'segmnt'",
+      path + ":5: write_quorum: 4 exceeds",
+      path + ":6: token_file: /no/such/file: ",
+      path + ":7: zone must be a quoted string",
+      "TRIFECTAD_WORKERS: workers: 'x'"};
   REQUIRE(effective.errors.size() == begins.size());
   for (size_t i = 0; i < begins.size(); ++i) {
     INFO(effective.errors[i]);

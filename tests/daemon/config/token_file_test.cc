@@ -53,7 +53,7 @@ TEST_CASE("a file that belongs to another user than root and the daemon's is war
     const Result<TokenFile> token = ReadTokenFile(path);
     REQUIRE(seteuid(0) == 0);
     REQUIRE(token.ok());
-    CHECK((token->warning.find("belongs to user") != std::string::npos) == warned);
+    CHECK((token->warning.find("is owned by user") != std::string::npos) == warned);
   }
 }
 

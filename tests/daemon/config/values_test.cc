@@ -36,7 +36,7 @@ TEST_CASE("a duration is a number and a unit, shown in the largest unit that fit
 
 TEST_CASE("a duration without a unit, or with another, is refused with examples") {
   CHECK(Shown("5") ==
-        "'5' is not a duration; write a number and a unit, such as 500ms, 5s, 3m, 12h or 10d");
+        "'5' is not a duration; expected a number and a unit, such as 500ms, 5s, 3m, 12h or 10d");
   for (std::string_view text : {"", "s", "-1s", "1.5s", "1w", "1s ", "99999999999999999999d"}) {
     INFO(text);
     CHECK_FALSE(ParseDuration(text, milliseconds(0), hours(1)).ok());
@@ -46,7 +46,7 @@ TEST_CASE("a duration without a unit, or with another, is refused with examples"
 TEST_CASE("a duration out of range is told what is allowed") {
   const auto duration = ParseDuration("2m", milliseconds(100), seconds(60));
   REQUIRE_FALSE(duration.ok());
-  CHECK(duration.status().message() == "'2m' is out of range; 100ms to 1m are allowed");
+  CHECK(duration.status().message() == "'2m' is out of range; expected 100ms to 1m");
 }
 
 TEST_CASE("a size is bytes or a number of KiB, MiB or GiB") {
@@ -55,14 +55,15 @@ TEST_CASE("a size is bytes or a number of KiB, MiB or GiB") {
   CHECK(Size("64KiB") == "64KiB");
   CHECK(Size("2 GiB") == "2GiB");
   CHECK(Size("64KB") ==
-        "'64KB' is not a size; write bytes, or a number and a unit, such as 64KiB, 128MiB or 2GiB");
-  CHECK(Size("0") == "'0' is out of range; 1 to 1024GiB are allowed");
+        "'64KB' is not a size; expected bytes, or a number and a unit, such as 64KiB, 128MiB or "
+        "2GiB");
+  CHECK(Size("0") == "'0' is out of range; expected 1 to 1024GiB");
   CHECK_FALSE(ParseSize("99999999999GiB", 0, UINT64_MAX).ok());
 }
 
 TEST_CASE("a number has digits alone and stays in its range") {
   CHECK(*ParseNumber("16", 1, 16) == 16);
-  CHECK(ParseNumber("17", 1, 16).status().message() == "'17' is out of range; 1 to 16 are allowed");
+  CHECK(ParseNumber("17", 1, 16).status().message() == "'17' is out of range; expected 1 to 16");
   for (std::string_view text : {"", "x", "-1", "+1", "1.0", "0x10", " 1", "18446744073709551616"}) {
     INFO(text);
     CHECK_FALSE(ParseNumber(text, 0, UINT64_MAX).ok());

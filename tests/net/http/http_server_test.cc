@@ -74,7 +74,7 @@ TEST_CASE("a handler gets a body that is all there without a copy, until it read
   CHECK(PostTo(&client, "/long", std::string(2 * kBufferedBodyBytes, 'x')) == "not whole, read");
 }
 
-TEST_CASE("a handler sees the request as it was sent") {
+TEST_CASE("a handler sees the request of the compressed data") {
   std::vector<Route> routes;
   routes.push_back(NewRoute("DELETE", "/see/*", Lane::kPeer, [](const Request& r, Response& out) {
     out.body = StrCat(r.method, " ", r.path, " ", r.Header("x-test"), " ",

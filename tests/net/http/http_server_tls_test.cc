@@ -134,8 +134,9 @@ TEST_CASE("new certificates are for new connections, the others go on") {
   HttpClient late = server.Client();
   const Status refused = late.Send(Get("/live")).status();
   CHECK(refused.code() == StatusCode::kPermissionDenied);
-  CHECK(refused.message().starts_with("its certificate is signed by 'next', who is not trusted"));
-  CHECK(server.log.Has("no TLS connection with 127.0.0.1: it refuses this node's certificate"));
+  CHECK(refused.message().starts_with("its certificate is signed by 'next', which is not trusted"));
+  CHECK(server.log.Has(
+      "TLS handshake failed with 127.0.0.1: the client rejected this node's certificate"));
 }
 
 TEST_CASE("without whom to trust nothing is sent, in the clear neither") {
@@ -146,7 +147,7 @@ TEST_CASE("without whom to trust nothing is sent, in the clear neither") {
   HttpClient confused({"localhost", plain->port(), true},
                       {.connect_timeout = kPatience, .tls = ClientContext("")});
   CHECK(BodyOf(confused.Send(Get("/live"))) ==
-        "no TLS is spoken there: it serves http://, or is no server for the web");
+        "the server does not use TLS; try http://, or check the port");
 }
 
 TEST_CASE("a handshake that is not done in time is given up") {

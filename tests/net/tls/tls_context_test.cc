@@ -19,14 +19,17 @@ TEST_CASE("files that cannot be used are named, with what is wrong") {
   std::ofstream(text) << "no certificate\n";
 
   CHECK(FaultOf({folder.File("none"), own.key, ""}).starts_with(folder.File("none") + ": No such"));
-  CHECK(FaultOf({text, own.key, ""}).starts_with(text + " does not hold a certificate in PEM"));
-  CHECK(FaultOf({own.certificate, text, ""}).starts_with(text + " does not hold a key in PEM"));
+  CHECK(FaultOf({text, own.key, ""}).starts_with(text + " does not contain a certificate in PEM"));
+  CHECK(FaultOf({own.certificate, text, ""})
+            .starts_with(text + " does not contain an unencrypted private key in PEM"));
   CHECK(FaultOf({own.certificate, other.key, ""}) ==
         other.key + " is not the key of the certificate in " + own.certificate);
-  CHECK(FaultOf({own.certificate, own.key, text}).starts_with(text + " does not hold a CA's"));
+  CHECK(FaultOf({own.certificate, own.key, text})
+            .starts_with(text + " does not contain a CA certificate"));
   const CertificateFiles locked = ca.Issue("locked", {.passphrase = "secret"});
-  CHECK(FaultOf({locked.certificate, locked.key, ""})
-            .starts_with(locked.key + " does not hold a key in PEM format without a passphrase"));
+  CHECK(
+      FaultOf({locked.certificate, locked.key, ""})
+          .starts_with(locked.key + " does not contain an unencrypted private key in PEM format"));
 }
 
 TEST_CASE("a node finds out by itself what others would refuse it for") {
@@ -41,16 +44,16 @@ TEST_CASE("a node finds out by itself what others would refuse it for") {
             .starts_with(own.certificate + ": the certificate expired on "));
   CHECK(context->CheckOwnCertificate(now - 2 * kDay)
             .message()
-            .starts_with(own.certificate + ": the certificate is valid from "));
+            .starts_with(own.certificate + ": the certificate is not valid until "));
   CHECK(NodeContext(own, foreign.file())->CheckOwnCertificate(now).message() ==
         own.certificate +
-            ": the certificate is signed by 'ca', who is not trusted here: if that is right, give "
-            "the file of that CA with tls_ca_file");
+            ": the certificate is signed by 'ca', which is not trusted; to trust that CA, specify "
+            "its certificate with tls_ca_file");
   CHECK(NodeContext(own)->CheckOwnCertificate(now).ok());  // its CA is not asked for
   const CertificateFiles half = ca.Issue("half", {.usage = "serverAuth"});
   CHECK(NodeContext(half, ca.file())->CheckOwnCertificate(now).message() ==
         half.certificate +
-            ": the certificate is not made for this use: nodes need extendedKeyUsage = serverAuth, "
+            ": the certificate has the wrong key usage; nodes need extendedKeyUsage = serverAuth, "
             "clientAuth");
 }
 
@@ -69,7 +72,7 @@ TEST_CASE("a warning comes before the certificate expires, or where it has anoth
   CHECK(context->Warning("db1", now + 20 * kDay).find("the certificate expires on") !=
         std::string::npos);
   CHECK(std::abs(context->Expiry() - (now + 30 * kDay)) < 100);
-  CHECK(context->Summary().starts_with("for db1, 10.0.0.1, *.example.org, until 20"));
+  CHECK(context->Summary().starts_with("for db1, 10.0.0.1, *.example.org, valid until 20"));
 }
 
 TEST_CASE("a key of another type than the certificate's is not its key") {

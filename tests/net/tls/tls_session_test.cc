@@ -135,22 +135,22 @@ TEST_CASE("a certificate that is not right is refused, and both sides say why") 
   const Machines machines;
   CHECK(Refusal(machines, {.first_day = -9, .last_day = -2})
             .starts_with("its certificate expired on 20"));
-  CHECK(Refusal(machines, {.first_day = 3}).starts_with("its certificate is valid from 20"));
+  CHECK(Refusal(machines, {.first_day = 3}).starts_with("its certificate is not valid until 20"));
   CHECK(Refusal(machines, {.machines = {"db2", "10.0.0.2"}}) ==
-        "its certificate is for db2, 10.0.0.2, not for localhost: use a name that it has, or make "
-        "one that has this name, too");
-  CHECK(Refusal(machines, {.usage = "clientAuth"}).starts_with("its certificate is not made for"));
+        "its certificate is for db2, 10.0.0.2, not for localhost; connect by one of its names, or "
+        "issue a certificate that includes this one");
+  CHECK(Refusal(machines, {.usage = "clientAuth"})
+            .starts_with("its certificate has the wrong key usage"));
 
   const CertificateAuthority foreign(machines.folder.path(), "foreign");
   TlsPair pair(NodeContext(foreign.Issue("other")), machines.client);
   CHECK_FALSE(pair.Shake());
-  CHECK(
-      pair.client.tls()->problem() ==
-      "its certificate is signed by 'foreign', who is not trusted here: if that is right, give the "
-      "file of that CA with --ca");
+  CHECK(pair.client.tls()->problem() ==
+        "its certificate is signed by 'foreign', which is not trusted; to trust that CA, specify "
+        "its certificate with --ca");
   CHECK(pair.server.tls()->problem() ==
-        "it refuses this node's certificate: it does not trust the CA that has signed it; give it "
-        "the file of that CA");
+        "the client rejected this node's certificate: the issuing CA is not trusted there; add it "
+        "to the CA file on that side");
 }
 
 TEST_CASE(
@@ -164,14 +164,15 @@ TEST_CASE(
     CHECK(pair.client.TryReceive(buffer) == -1);
     return pair.server.tls()->problem() + "\n" + pair.client.tls()->problem();
   };
+  CHECK(refused(foreign.Issue("other")) ==
+        "its certificate is signed by 'foreign', which is not trusted; to trust that CA, specify "
+        "its certificate with tls_ca_file\n"
+        "the server rejected our certificate: the issuing CA is not trusted there; add it to the "
+        "CA file on that side");
   CHECK(
-      refused(foreign.Issue("other")) ==
-      "its certificate is signed by 'foreign', who is not trusted here: if that is right, give the "
-      "file of that CA with tls_ca_file\n"
-      "it refuses our certificate: it does not trust the CA that has signed it; give it the file "
-      "of that CA");
-  CHECK(refused(machines.ca.Issue("old", {.last_day = 0}))
-            .ends_with("\nit refuses our certificate: it has expired, or their clocks differ"));
+      refused(machines.ca.Issue("old", {.last_day = 0}))
+          .ends_with("\n"
+                     "the server rejected our certificate: it has expired, or the clocks differ"));
 }
 
 TEST_CASE("what is no TLS at the other end is called so") {
@@ -182,7 +183,7 @@ TEST_CASE("what is no TLS at the other end is called so") {
   REQUIRE(send(pair.server.fd(), answer.data(), answer.size(), 0) > 0);
   CHECK(pair.client.tls()->Handshake() == TlsSession::Progress::kFailed);
   CHECK(pair.client.tls()->problem() ==
-        "no TLS is spoken there: it serves http://, or is no server for the web");
+        "the server does not use TLS; try http://, or check the port");
 }
 
 }  // namespace
