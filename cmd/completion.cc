@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/cli/command.h"
+#include "cmd/cli/shell_line.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 
@@ -16,25 +17,6 @@ constexpr std::chrono::milliseconds kQuick{50};
 
 // More are never looked through.
 constexpr uint64_t kOfferedWords = 50;
-
-// A word as it stands in a shell's line, without its quotes; the last one may be open.
-std::string WithoutQuotes(std::string_view typed) {
-  std::string text;
-  char quote = 0;
-  for (size_t i = 0; i < typed.size(); ++i) {
-    const char c = typed[i];
-    if (quote == 0 && (c == '\'' || c == '"')) {
-      quote = c;
-    } else if (c == quote) {
-      quote = 0;
-    } else if (c == '\\' && quote != '\'' && i + 1 < typed.size()) {
-      text += typed[++i];
-    } else {
-      text += c;
-    }
-  }
-  return text;
-}
 
 // The options of all commands that the line has, with their values: which cluster to ask, and how.
 std::vector<std::string> GlobalsOf(const std::vector<std::string>& line) {
@@ -51,25 +33,27 @@ std::vector<std::string> GlobalsOf(const std::vector<std::string>& line) {
   return globals;
 }
 
-void OfferNodes(Context* context, const std::string& begin) {
+std::vector<std::string> MatchingNodes(Context* context, const std::string& begin) {
   const auto document = context->client().Nodes();
   const auto json = document.ok() ? net::ParseJson(*document) : document.status();
-  if (!json.ok()) return;
+  if (!json.ok()) return {};
+  std::vector<std::string> addresses;
   for (const net::JsonValue& node : (*json)["nodes"].array()) {
-    const std::string address(node["host"].string());
-    if (address.starts_with(begin)) context->out().Word(address, '\n');
+    const std::string_view address = node["host"].string();
+    if (address.starts_with(begin)) addresses.emplace_back(address);
   }
+  return addresses;
 }
 
-void OfferWords(Context* context, const std::string& begin) {
+std::vector<std::string> MatchingWords(Context* context, const std::string& begin) {
   net::SearchRequest request;
   request.prefix = begin;
   request.limit = kOfferedWords;
   const auto start = std::chrono::steady_clock::now();
   const auto best = context->client().Search(request);
-  if (!best.ok()) return;
+  if (!best.ok()) return {};
   const bool quick = std::chrono::steady_clock::now() - start < kQuick;
-  if (!best->next.empty() && !quick) return;
+  if (!best->next.empty() && !quick) return {};
   std::vector<std::string> words = best->words;
   // A shell fills in what all words that it is offered begin with. The first and the last of all
   // words keep it from filling in more than that.
@@ -78,36 +62,65 @@ void OfferWords(Context* context, const std::string& begin) {
     request.order = order;
     request.limit = 1;
     const auto end = context->client().Search(request);
-    if (!end.ok()) return;
+    if (!end.ok()) return {};
     words.insert(words.end(), end->words.begin(), end->words.end());
   }
   std::sort(words.begin(), words.end());
   words.erase(std::unique(words.begin(), words.end()), words.end());
-  for (const std::string& word : words) context->out().Word(word, '\n');
+  return words;
 }
 
-// `completion words -- LINE...`, and nodes, is what the scripts call: prints what the last word of
-// the line may become. A cluster that cannot be asked is no error here, since somebody is typing.
-int OfferFromCluster(Context& context) {
-  std::vector<std::string> line;
-  const auto& given = context.arguments().positional;
-  for (size_t i = 1; i < given.size(); ++i) line.push_back(WithoutQuotes(given[i]));
-  if (line.empty()) return kExitNo;
+// The length of "--option=" at the start of a word, or 0.
+size_t OptionBytes(const std::string& word) {
+  return word.starts_with("--") ? word.find('=') + 1 : 0;
+}
+
+// What the last word of the line may become, without its "--option=". Nothing if the line's
+// settings are invalid. A cluster that cannot be asked is no error here, since somebody is typing.
+std::optional<std::vector<std::string>> Matches(Context& context, bool nodes,
+                                                const std::vector<std::string>& line) {
   std::vector<std::string> words = GlobalsOf(line);
   words.emplace_back("count");
   Arguments arguments;
-  if (!ParseArguments(words, &arguments).ok()) return kExitNo;
+  if (line.empty() || !ParseArguments(words, &arguments).ok()) return {};
   const Process& process = context.process();
   auto settings = ResolveSettings(arguments, process.environment, process.system_settings);
-  if (!settings.ok()) return kExitNo;
+  if (!settings.ok()) return {};
   settings->timeout = std::min(settings->timeout, kTimeout);
   Context cluster(process, arguments, *settings, &context.out());
-  std::string begin = line.back();
-  if (begin.starts_with("--")) begin.erase(0, begin.find('=') + 1);
-  if (given[0] == "nodes") {
-    OfferNodes(&cluster, begin);
-  } else {
-    OfferWords(&cluster, begin);
+  const std::string begin = line.back().substr(OptionBytes(line.back()));
+  return nodes ? MatchingNodes(&cluster, begin) : MatchingWords(&cluster, begin);
+}
+
+// `completion words -- WORD...`, and nodes, is what zsh and fish call. They quote the matches.
+int OfferUnquoted(Context& context, bool nodes) {
+  std::vector<std::string> line;
+  const auto& given = context.arguments().positional;
+  for (size_t i = 1; i < given.size(); ++i) line.push_back(ParseShellLine(given[i]).words.back());
+  const auto matches = Matches(context, nodes, line);
+  if (!matches) return kExitNo;
+  for (const std::string& match : *matches) context.out().Word(match, '\n');
+  return kExitDone;
+}
+
+// `completion bash-words -- LINE TAIL`, and bash-nodes: LINE ends at the cursor, and readline
+// replaces only its TAIL, which starts after an open quote or after a character such as ':'. Prints
+// the replacements, quoted.
+int OfferToBash(Context& context, bool nodes) {
+  const auto& given = context.arguments().positional;
+  if (given.size() != 3 || !given[1].ends_with(given[2])) return kExitNo;
+  const ShellLine line = ParseShellLine(given[1]);
+  const ShellLine kept = ParseShellLine(given[1].substr(0, given[1].size() - given[2].size()));
+  // After $' or $( other quoting rules apply.
+  if (kept.expands || kept.words.size() != line.words.size()) return kExitNo;
+  const auto matches = Matches(context, nodes, line.words);
+  if (!matches) return kExitNo;
+  const std::string option = line.words.back().substr(0, OptionBytes(line.words.back()));
+  for (const std::string& match : *matches) {
+    const std::string word = option + match;
+    if (!word.starts_with(kept.words.back())) continue;
+    context.out().Word(QuoteForReadline(word.substr(kept.words.back().size()), kept.open_quote),
+                       '\n');
   }
   return kExitDone;
 }
@@ -116,7 +129,9 @@ int OfferFromCluster(Context& context) {
 
 int RunCompletion(Context& context) {
   const auto& given = context.arguments().positional;
-  if (given[0] == "words" || given[0] == "nodes") return OfferFromCluster(context);
+  const bool nodes = given[0].ends_with("nodes");
+  if (given[0] == "words" || given[0] == "nodes") return OfferUnquoted(context, nodes);
+  if (given[0] == "bash-words" || given[0] == "bash-nodes") return OfferToBash(context, nodes);
   const std::string script = CompletionScript(given[0]);
   if (script.empty() || given.size() > 1) {
     return context.FailUsage(

@@ -110,7 +110,7 @@ std::string BashScript() {
   return StrCat(
       R"(# bash completion for trifecta; written by: trifecta completion bash
 _trifecta() {
-  local current previous piece command='' words='' asks='' files='' rest=$COMP_LINE i
+  local current previous command='' words='' asks='' files='' rest=$COMP_LINE i
   local -a line=()
   # bash takes ':' and '=' for words of their own; here HOST:PORT is one.
   for ((i = 0; i <= COMP_CWORD; i++)); do
@@ -157,13 +157,12 @@ _trifecta() {
   elif [[ -n $files ]]; then
     mapfile -t COMPREPLY < <(compgen -f -- "$current")
   elif [[ -n $asks ]]; then
-    mapfile -t COMPREPLY < <("${1/#\~/$HOME}" completion "$asks" -- "${line[@]:1}" 2>/dev/null)
-    # Words are quoted as file names are; the ':' of a node is not.
-    [[ $asks == nodes ]] && compopt +o filenames 2>/dev/null
-    # Tab replaces only what is behind the last ':' or '='.
-    piece=${COMP_WORDS[COMP_CWORD]}
-    [[ $piece == [:=]* ]] && piece=
-    COMPREPLY=("${COMPREPLY[@]#"${current%"$piece"}"}")
+    # The matches arrive quoted. bash's own quoting of file names would leave $ and ` active.
+    compopt +o filenames 2>/dev/null
+    rest=${COMP_LINE:0:COMP_POINT}
+    # insert-completions removes an opening quote, on which that quoting relies.
+    [[ $COMP_TYPE == 42 && ${rest%"$2"} == *[\'\"] ]] && return
+    mapfile -t COMPREPLY < <("${1/#\~/$HOME}" completion "bash-$asks" -- "$rest" "$2" 2>/dev/null)
   else
     mapfile -t COMPREPLY < <(compgen -W "$words" -- "$current")
   fi

@@ -73,6 +73,32 @@ class Shells(ShellWorld):
         self.check_all(shell)
 
 
+class StoredWordsStayText(ShellWorld):
+    WORDS = ["qa`pwd`", "qb$HOME", "qc$(pwd)", "qd';pwd;'", 'qe";pwd;"', "qf!!", "qg(pwd) *\\"]
+
+    def check(self, command, script):
+        """`trifecta get` prints a word only if the completed line names exactly that word."""
+        self.write("words", "\n".join(self.WORDS))
+        self.run_ok("trifecta load words")
+        shell = self.shell(command, script)
+        for word in self.WORDS:
+            for quote in ("", "'", '"'):
+                with self.subTest(quote + word):
+                    shell.sendline(f"trifecta get {quote}{word[:2]}\t >found; echo fini''shed")
+                    shell.expect("finished", timeout=10)
+                    self.assertEqual(self.run_ok("cat found; rm found"), word + "\n")
+
+    def test_bash(self):
+        self.check("bash --norc --noprofile -i", "source <(trifecta completion bash)")
+
+    def test_zsh(self):
+        self.check("zsh -f -i", "autoload -U compinit; compinit -u -D; "
+                   "source <(trifecta completion zsh)")
+
+    def test_fish(self):
+        self.check("fish --private -i", "trifecta completion fish | source")
+
+
 class Interrupted(ShellWorld):
     def test_ctrl_c_reaches_sort_too_and_yet_interrupts_a_replacement(self):
         self.write("words", "".join(f"https://www.example.com/{i}\n" for i in range(3_000_000)))

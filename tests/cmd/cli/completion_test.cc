@@ -4,6 +4,7 @@
 #include <chrono>
 #include <fstream>
 
+#include "net/json.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/catch.h"
 #include "tests/support/daemon_process.h"
@@ -24,8 +25,11 @@ std::string Offered(const std::vector<std::string>& words, std::string line = ""
   if (line.empty()) {
     for (const std::string& word : words) line += (line.empty() ? "" : " ") + word;
   }
-  command += "); COMP_LINE='" + line + "'; COMP_CWORD=" + std::to_string(words.size() - 1) +
-             "; _trifecta " TRIFECTA_BIN "/trifecta; printf '%s\\n' \"${COMPREPLY[@]}\"";
+  const std::string replaced = words.back() == ":" ? "" : words.back();
+  command += "); COMP_LINE='" + line +
+             "'; COMP_POINT=${#COMP_LINE}; COMP_CWORD=" + std::to_string(words.size() - 1) +
+             "; _trifecta " TRIFECTA_BIN "/trifecta '" + replaced +
+             "'; printf '%s\\n' \"${COMPREPLY[@]}\"";
   test::ProcessOptions options;
   options.command = {"/bin/bash", "-c", command};
   options.folder = dir.path();
@@ -70,9 +74,9 @@ TEST_CASE("bash completes words and nodes, as the cluster that the line names ha
     words.insert(words.end(), rest.begin(), rest.end());
     return Offered(words, typed);
   };
-  CHECK(behind_node({"search", "tri"}) == "tri ng\ntrial\ntriathlon\n");
+  CHECK(behind_node({"search", "tri"}) == "tri\\ ng\ntrial\ntriathlon\n");
   CHECK(behind_node({"get", "b", "tria"}) == "trial\ntriathlon\n");
-  CHECK(behind_node({"get", "tri\\ "}) == "tri ng\n");
+  CHECK(behind_node({"get", "tri\\ "}) == "tri\\ ng\n");
   CHECK(behind_node({"cluster", "drain", ""}) == address + "\n");
   // The best of many are offered, and both ends: what they begin with is what all begin with.
   const std::string best = behind_node({"del", "a1"});
@@ -84,6 +88,63 @@ TEST_CASE("bash completes words and nodes, as the cluster that the line names ha
                 line + " --node 127.0.0.1:") == port + "\n");
   CHECK(Offered({"trifecta", "--node", "127.0.0.1", ":", port, "--node", "=", "127"},
                 line + " --node=127") == address + "\n");
+}
+
+// Types `trifecta get KEYS` and Enter into an interactive bash, at a node whose every search finds
+// `words`. Returns the arguments that the command then receives after `get`, one per line.
+std::string ArgumentsAfterTyping(const std::string& keys, const std::vector<std::string>& words,
+                                 const std::string& locale = "C.UTF-8") {
+  net::JsonWriter json;
+  json.BeginObject().Key("results").BeginArray();
+  for (const std::string& word : words) json.String(word);
+  const std::string body = json.EndArray().EndObject().Take();
+  test::CannedServer node([&](const test::CannedRequest&) { return test::Answer(200, body); });
+  test::TempDir dir;
+  // An empty result is retried, because a busy machine can exceed the 200 ms limit.
+  std::ofstream(dir.File("rc"))
+      << CompletionScript("bash")
+      << "trifecta() {\n"
+         "  if [[ $1 == get ]]; then printf '%s\\n' \"${@:2}\"; return; fi\n"
+         "  for _ in {1..10}; do " TRIFECTA_BIN
+         "/trifecta \"$@\" | grep -a '' && break; done\n"
+         "}\n";
+  test::ProcessOptions options;
+  // setsid keeps bash away from the terminal of whoever runs the tests.
+  options.command = {"/usr/bin/setsid", "--wait", "/bin/bash", "--rcfile", dir.File("rc"), "-i"};
+  options.environment = {{"TRIFECTA_NODES", node.address()},
+                         {"TRIFECTA_CONFIG", "/dev/null"},
+                         {"HOME", dir.path()},
+                         {"INPUTRC", "/dev/null"},
+                         {"TERM", "dumb"},
+                         {"LC_ALL", locale}};
+  options.folder = dir.path();
+  options.input = "trifecta get " + keys + "\nexit\n";
+  return test::Run(options).output;
+}
+
+TEST_CASE("a word that bash completes reaches the command as it is stored, never as shell code") {
+  const std::string quote = GENERATE("", "'", "\"");
+  for (const std::string word : {"q`pwd`", "q$HOME", "q$(pwd)", "q';pwd;'", "q\";pwd;\"", "q!!",
+                                 "q\\", "q\\$x\\'", "q *?[a]{a,b}~#&|<>", "q:a=b@c",
+                                 "q\u00e9 \u00e9", "';pwd #", "\";pwd #", "!!", "~", "#a"}) {
+    const std::string typed = quote + (word.starts_with('q') ? "q" : "");
+    INFO("typed " << typed);
+    CHECK(ArgumentsAfterTyping(typed + "\t", {word}) == word + "\n");
+  }
+}
+
+TEST_CASE("bash continues a word after escapes, closed quotes and word-break characters") {
+  for (const char* typed :
+       {"a:b", "a:", "a:b\\", "a:b\\'", "'a:b'", "a':b", "'a:b'\\''", "\"a:b'\\$"}) {
+    INFO("typed " << typed);
+    CHECK(ArgumentsAfterTyping(std::string(typed) + "\t", {"a:b'$(pwd)"}) == "a:b'$(pwd)\n");
+  }
+  CHECK(ArgumentsAfterTyping("a@b\t", {"a@b`pwd`"}) == "a@b`pwd`\n");
+  CHECK(ArgumentsAfterTyping("a\t", {"a\u00e9$x"}, "C") == "a\u00e9$x\n");
+  // The common prefix of several matches is quoted, too.
+  CHECK(ArgumentsAfterTyping("a\t", {"a`pwd`1", "a`pwd`2"}) == "a`pwd`\n");
+  // $'...' has other escapes, so nothing is inserted there.
+  CHECK(ArgumentsAfterTyping("$'a\t'", {"$a\\';pwd #"}) == "a\n");
 }
 
 TEST_CASE("where no cluster answers, nothing is offered, and soon") {
