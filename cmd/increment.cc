@@ -18,10 +18,10 @@ int RunIncrement(Context& context) {
   if (!by.ok()) return context.FailUsage(by.status());
   const auto weight = context.client().Increment(word, *by, context.arguments().Has("existing"));
   if (!weight.ok() && context.client().problem().code == "unknown") {
-    return out.Fail(
-        {kExitPartial, "unknown",
-         StrCat(Quoted(word), " may have been counted or not: ", context.client().problem().detail),
-         "See 'trifecta get --weights' before you count it again."});
+    return out.Fail({kExitPartial, "unknown",
+                     StrCat(Quoted(word), " may have been counted or not: ",
+                            Escaped(context.client().problem().detail)),
+                     "See 'trifecta get --weights' before you count it again."});
   }
   if (!weight.ok()) return context.FailCall();
   const bool found = weight->has_value();

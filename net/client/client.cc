@@ -87,6 +87,26 @@ bool IsOfNode(const HttpReply& reply) {
   return !(*json)["code"].string().empty() || !(*json)["detail"].string().empty();
 }
 
+// Whether this is a 5xx response that a proxy generated in place of the node's. It says nothing
+// about whether the node executed the request. 501 is exempt: the method was not forwarded.
+bool IsProxyFailure(const HttpReply& reply) {
+  if (reply.status < 500 || reply.status == 501) return false;
+  const auto json = ParseJson(reply.body);
+  if (!json.ok()) return true;
+  if ((*json)["type"].string().starts_with("urn:trifecta:problem:")) return false;
+  return reply.Header("trifecta-cluster").empty();
+}
+
+// RFC 9110, 15.6.3 and 15.6.5: the server behind the proxy failed or timed out.
+bool IsBadGateway(const HttpReply& reply) {
+  return (reply.status == 502 || reply.status == 504) && IsProxyFailure(reply);
+}
+
+Status ProxyFailure(const HttpReply& reply) {
+  return {StatusCode::kUnavailable,
+          StrCat("a proxy returned HTTP status ", reply.status, " instead of the node's response")};
+}
+
 // What answers there instead.
 Status OtherServer(const HttpReply& reply) {
   const std::string_view name = reply.Header("server"), location = reply.Header("location");
@@ -181,7 +201,8 @@ void Client::RecordAnswer(const HttpReply& reply) {
 
 // Whether a node of this cluster answers at the current address. The request has no token, since it
 // may go to a stranger, and does not name the cluster, which the node itself has to show.
-Status Client::CheckLive(HttpClient* http, milliseconds timeout) {
+// A request that is sent `once` is not risked on a proxy that already fails.
+Status Client::CheckLive(HttpClient* http, milliseconds timeout, bool once) {
   HttpCall live;
   live.target = "/live";
   live.timeout = timeout;
@@ -191,6 +212,7 @@ Status Client::CheckLive(HttpClient* http, milliseconds timeout) {
             StrCat("connected, but no answer within ", TimeText(options_.connect_timeout))};
   }
   if (!answered.ok()) return answered.status();
+  if (once ? IsProxyFailure(*answered) : IsBadGateway(*answered)) return ProxyFailure(*answered);
   const std::string_view shown = answered->Header("trifecta-cluster");
   const bool learned = current_ + options_.learned >= options_.nodes.size();
   // A node that was named may still be on its way into the cluster, and shows none then.
@@ -202,7 +224,7 @@ Status Client::CheckLive(HttpClient* http, milliseconds timeout) {
 
 // With one node that was named its connection alone decides; with several, a node that accepts
 // connections but does not answer (a stopped process) must not use up the time of the request.
-Status Client::Reach() {
+Status Client::Reach(bool once) {
   if (http_ != nullptr) return Status::Ok();
   const Endpoint& endpoint = options_.nodes[current_];
   if (options_.trace) options_.trace(StrCat("trying ", endpoint.ToString()));
@@ -211,14 +233,14 @@ Status Client::Reach() {
   const auto end = steady_clock::now() + options_.connect_timeout;
   TRIFECTA_RETURN_IF_ERROR(http->Connect());
   if (options_.nodes.size() > 1 || options_.learned > 0) {
-    TRIFECTA_RETURN_IF_ERROR(CheckLive(http.get(), Left(end)));
+    TRIFECTA_RETURN_IF_ERROR(CheckLive(http.get(), Left(end), once));
   }
   http_ = std::move(http);
   return Status::Ok();
 }
 
 bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply) {
-  if (Status reached = Reach(); !reached.ok()) {
+  if (Status reached = Reach(attempts.once); !reached.ok()) {
     RecordFailure(reached);
     return false;
   }
@@ -239,6 +261,14 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
     return false;
   }
   *reply = std::move(*answer);
+  // Equivalent to a lost response.
+  if (attempts.once ? IsProxyFailure(*reply) : IsBadGateway(*reply)) {
+    arrived_ = repeated_ = true;
+    unsure_ |= writes;
+    RecordFailure(ProxyFailure(*reply));
+    http_.reset();
+    return false;
+  }
   if (!(call->download && reply->status < 300) && !IsOfNode(*reply)) {
     RecordFailure(OtherServer(*reply));
     http_.reset();
@@ -248,7 +278,8 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
   if (reply->status < 400 || attempts.any_status) return true;
   RecordAnswer(*reply);
   const bool unknown = reply->body.find(R"("outcome":"unknown")") != std::string::npos;
-  unsure_ |= writes && unknown;
+  // A proxy's error page cannot say that nothing was stored.
+  unsure_ |= writes && (unknown || (IsProxyFailure(*reply) && problem_.body.empty()));
   // Though the node says that nobody should try again: some of it may be done.
   if (attempts.once && unknown) {
     problem_.code = "unknown";
@@ -269,6 +300,11 @@ bool Client::TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply
     if (TryNode(call, attempts, reply)) return true;
     const bool delivered = attempts.began != nullptr && *attempts.began;
     if (attempts.once && arrived_) {  // interrupted or not
+      // The cause is this node's failure, not what earlier nodes said.
+      if (problem_.code != "interrupted") {
+        const auto& [endpoint, reason] = problem_.unreachable.back();
+        problem_.detail = StrCat(endpoint.ToString(), ": ", reason);
+      }
       problem_.code = "unknown";
       return false;
     }

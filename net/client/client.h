@@ -4,6 +4,7 @@
 // goes on to the next one when a node cannot be reached, or answers that it cannot now (503), and
 // starts over after a pause until its time is up. Every request of the API may be repeated but an
 // increment, which would count twice: that is never sent again once a node may have counted it.
+// A proxy's 502 or 504 counts as a lost response; for an increment, so does its every other 5xx.
 //
 // All of that happens within one cluster. The first answer shows its id, and each request from then
 // on names it, so that a node of another cluster refuses it (421). An address that the cluster
@@ -191,8 +192,8 @@ class Client {
   Result<HttpReply> Call(HttpCall call, const Attempts& attempts);
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   bool TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply);
-  Status Reach();
-  Status CheckLive(HttpClient* http, std::chrono::milliseconds timeout);
+  Status Reach(bool once);
+  Status CheckLive(HttpClient* http, std::chrono::milliseconds timeout, bool once);
   Result<std::string> Document(std::string_view path);
   Status Fail() const;
   bool AllRefused() const;

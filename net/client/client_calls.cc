@@ -106,11 +106,14 @@ Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
 
 Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by,
                                                   bool existing) {
-  const std::string number = std::to_string(by);
-  auto reply = Call(
-      MakeCall("PUT", "/api/v1/words",
-               {{"word", word}, {"increment", number}, {"existing", existing ? "true" : "false"}}),
-      {.once = true});
+  // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
+  HttpCall call = MakeCall("POST", "/api/v1/words", {{"existing", existing ? "true" : "false"}});
+  JsonWriter object;
+  object.BeginObject().Key("word").String(word).Key("increment").Number(by);
+  const std::string body = object.EndObject().Take();
+  call.body = body;
+  call.headers.emplace_back("Content-Type", "application/json");
+  auto reply = Call(std::move(call), {.once = true});
   if (!reply.ok() && problem_.code == "word_not_found") return std::optional<uint64_t>();
   if (!reply.ok()) return reply.status();
   auto json = ParseJson(reply->body);

@@ -259,11 +259,14 @@ TEST_CASE("an increment is sent once where it may have been counted") {
     const char* const retryable = GENERATE("true", "false");
     Pair pair(Answer(
         503, StrCat(R"({"code":"unavailable","retryable":)", retryable, R"(,"outcome":"unknown"})"),
-        kProblem));
+        StrCat(kProblem, "Trifecta-Cluster: c1\r\n")));
     CHECK_FALSE(pair.client.Increment("trial", 2, true).ok());
     CHECK(pair.client.problem().code == "unknown");
     CHECK(pair.server.requests().size() == 1);
-    CHECK(pair.request().target == "/api/v1/words?word=trial&increment=2&existing=true");
+    // Proxies retry PUT.
+    CHECK(pair.request().method == "POST");
+    CHECK(pair.request().target == "/api/v1/words?existing=true");
+    CHECK(pair.request().body == R"({"word":"trial","increment":2})");
   }
   SECTION("the answer is lost") {
     Pair pair({"", true});
@@ -404,6 +407,87 @@ TEST_CASE("other nodes are learnt from the cluster, loopback only from loopback"
   for (const Endpoint& node : pair.client.options().nodes) nodes.push_back(node.ToString());
   CHECK(nodes ==
         std::vector<std::string>{pair.server.address(), "10.1.2.3:8000", "127.0.0.1:1", "db2:80"});
+}
+
+CannedAnswer ProxyError(int status) {
+  return Answer(status, "<html>", "Content-Type: text/html\r\n");
+}
+
+// A proxy whose node is up, but whose responses to API requests are replaced by `failure`.
+CannedServer::Handler LosingProxy(CannedAnswer failure) {
+  return [failure](const CannedRequest& request) {
+    return request.target == "/live" ? AnswerOf("c1", "\"OK\"") : failure;
+  };
+}
+
+TEST_CASE("a proxy's 5xx for an increment is an unknown outcome, and is not retried anywhere") {
+  const int status = GENERATE(500, 502, 503, 504, 520);
+  const char* const body = GENERATE("<html>", R"({"code":"unavailable","detail":"upstream"})");
+  const bool bulk = GENERATE(false, true);
+  CannedServer proxy(LosingProxy(Answer(status, body)));
+  CannedServer next([](const CannedRequest&) { return AnswerOf("c1", R"({"weight":2})"); });
+  Client client(Options({proxy.port(), next.port()}));
+  CHECK_FALSE((bulk
+                   ? client.Bulk(BulkOp::kIncrement, "a\n", false, false, milliseconds(30'000)).ok()
+                   : client.Increment("a", 1, false).ok()));
+  CHECK(client.problem().code == "unknown");
+  CHECK(client.problem().detail == StrCat(proxy.address(), ": a proxy returned HTTP status ",
+                                          status, " instead of the node's response"));
+  CHECK(proxy.requests().size() == 2);  // /live, and the increment
+  CHECK(next.requests().empty());
+}
+
+TEST_CASE("an increment that a node itself turns away is retried") {
+  const CannedAnswer refusal =
+      GENERATE(Answer(503, R"({"type":"urn:trifecta:problem:unavailable","code":"unavailable"})"),
+               Answer(503, R"({"code":"unavailable"})", "Trifecta-Cluster: c1\r\n"));
+  std::atomic<int> calls = 0;
+  CannedServer server([&](const CannedRequest&) {
+    return calls++ == 0 ? refusal : AnswerOf("c1", R"({"weight":1})");
+  });
+  CHECK(*Client(Options({server.port()})).Increment("a", 1, false) == 1);
+}
+
+TEST_CASE("a proxy whose node is down is passed over, for increments too") {
+  const int status = GENERATE(502, 503, 504);
+  CannedServer proxy([status](const CannedRequest&) { return ProxyError(status); });
+  CannedServer next(
+      [](const CannedRequest&) { return AnswerOf("c1", R"({"count":7,"weight":1})"); });
+  const ClientOptions options = Options({proxy.port(), next.port()});
+  CHECK(*Client(options).Increment("a", 1, false) == 1);
+  CHECK(proxy.requests().size() == 1);
+  CHECK(proxy.requests().at(0).target == "/live");
+  CHECK(*Client(options).Count("") == 7);
+}
+
+TEST_CASE("a proxy's 502 or 504 counts as a lost response") {
+  const int status = GENERATE(502, 504);
+  std::atomic<int> calls = 0;
+  CannedServer next([](const CannedRequest&) { return AnswerOf("c1", R"({"count":7})"); });
+  SECTION("the next node is tried") {
+    CannedServer proxy(LosingProxy(ProxyError(status)));
+    CHECK(*Client(Options({proxy.port(), next.port()})).Count("") == 7);
+  }
+  SECTION("a batch is sent again") {
+    CannedServer proxy([&](const CannedRequest&) {
+      return calls++ == 0 ? ProxyError(status) : AnswerOf("c1", R"({"lines":1,"existing":1})");
+    });
+    const auto summary = Client(Options({proxy.port()}))
+                             .Bulk(BulkOp::kAdd, "a\n", false, false, milliseconds(30'000));
+    REQUIRE(summary.ok());
+    CHECK(summary->repeated);
+  }
+  SECTION("without another node, the cluster is unreachable") {
+    Pair pair(ProxyError(status));
+    CHECK_FALSE(pair.client.Count("").ok());
+    CHECK(pair.client.problem().code == "unreachable");
+  }
+}
+
+TEST_CASE("a node's own 504 is reported as its response") {
+  Pair pair(Answer(504, R"({"type":"urn:trifecta:problem:timeout","code":"timeout"})", kProblem));
+  CHECK(pair.client.Count("").status().code() == StatusCode::kTimeout);
+  CHECK(pair.client.problem().code == "timeout");
 }
 
 }  // namespace
