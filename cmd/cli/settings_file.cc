@@ -32,7 +32,29 @@ Result<std::string> ValueText(const toml::node& node, std::string_view key,
   return joined;
 }
 
+// toml++ recurses once per part of a dotted key, and does not limit their number. Keys on several
+// lines can nest, so the dots of the whole file are limited as well as the length of a line.
+Status CheckKeyDepth(const std::string& path, std::string_view text) {
+  constexpr size_t kLineBytesMax = size_t{16} * 1024, kDotsMax = 8192;
+  size_t dots = 0;
+  for (uint64_t number = 1; !text.empty(); ++number) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    if (line.size() > kLineBytesMax) {
+      return Wrong(StrCat(path, ":", number),
+                   StrCat("line is longer than ", kLineBytesMax, " bytes"));
+    }
+    dots += static_cast<size_t>(std::count(line.begin(), line.end(), '.'));
+    if (dots > kDotsMax) {
+      return Wrong(StrCat(path, ":", number),
+                   StrCat("file contains more than ", kDotsMax, " dots"));
+    }
+  }
+  return Status::Ok();
+}
+
 Result<toml::table> ParseToml(const std::string& path, const std::string& text) {
+  TRIFECTA_RETURN_IF_ERROR(CheckKeyDepth(path, text));
   try {
     return toml::parse(text, path);
   } catch (const toml::parse_error& error) {

@@ -165,5 +165,25 @@ TEST_CASE("where each value came from is known") {
         std::vector<std::string>{"nodes = a (option --node)", "timeout = 3s (TRIFECTA_TIMEOUT)"});
 }
 
+TEST_CASE("a key with very many parts is refused instead of overflowing the stack") {
+  Machine machine;
+  const auto key = [](int parts) {
+    std::string text = "a";
+    for (int i = 1; i < parts; ++i) text += ".a";
+    return text;
+  };
+  machine.Write(machine.UserFile(), "timeout = '1s'\n" + key(200'000) + " = 1\n");
+  CHECK(machine.ErrorOf() == machine.UserFile() + ":2: line is longer than 16384 bytes");
+
+  std::string nested = "a = [\n";
+  for (int i = 0; i < 60; ++i) nested += "{" + key(5000) + " = [\n";
+  for (int i = 0; i < 60; ++i) nested += "]}\n";
+  machine.Write(machine.UserFile(), nested + "]\n");
+  CHECK(machine.ErrorOf() == machine.UserFile() + ":3: file contains more than 8192 dots");
+
+  machine.Write(machine.UserFile(), key(8000) + " = 1\n");
+  CHECK(machine.ErrorOf().starts_with(machine.UserFile() + ":1: unknown key 'a'"));
+}
+
 }  // namespace
 }  // namespace trifecta::cmd
