@@ -4,10 +4,18 @@
 #include "cmd/word_hints.h"
 #include "net/json.h"
 #include "storage/base/text.h"
+#include "storage/base/weight.h"
 #include "storage/base/word.h"
 
 namespace trifecta::cmd {
 namespace {
+
+// The word of a ranked cursor, WEIGHT:WORD; nothing for other text.
+std::optional<std::string_view> WordOfRankedCursor(std::string_view cursor) {
+  const size_t colon = cursor.find(':');
+  if (colon == std::string_view::npos || !ParseWeight(cursor.substr(0, colon)).ok()) return {};
+  return cursor.substr(colon + 1);
+}
 
 // Prints pages as they come, so that memory stays flat however many words there are.
 class Search {
@@ -17,18 +25,24 @@ class Search {
     const Arguments& arguments = context->arguments();
     request_.prefix = arguments.positional[0];
     request_.after = arguments.Value("after");
-    request_.order = arguments.Value("order");
+    request_.order = arguments.Has("desc") ? "desc" : arguments.Value("order");
     request_.fold = arguments.Has("fold");
     request_.typos = arguments.Value("typos");
     request_.weights = arguments.Has("weights");
     terminator_ = arguments.Has("null") ? '\0' : '\n';
+    // A bare word continues in byte order, which --fold and --typos do not support.
+    const bool exact = !request_.fold && (request_.typos.empty() || request_.typos == "0");
+    order_implied_ = exact && request_.order.empty() && !request_.after.empty() &&
+                     !WordOfRankedCursor(request_.after);
+    if (order_implied_) request_.order = "asc";
   }
 
   int Run() {
-    for (const std::string* text : {&request_.prefix, &request_.after}) {
-      if (Status valid = ValidatePrefix(*text); !valid.ok()) {
+    const std::string_view after = WordOfRankedCursor(request_.after).value_or(request_.after);
+    for (const std::string_view text : {std::string_view(request_.prefix), after}) {
+      if (Status valid = ValidatePrefix(text); !valid.ok()) {
         return out_.Fail(
-            {kExitRefused, "invalid_word", StrCat(Quoted(*text), ": ", valid.message()), ""});
+            {kExitRefused, "invalid_word", StrCat(Quoted(text), ": ", valid.message()), ""});
       }
     }
     while (more_ && left_ > 0) {
@@ -93,7 +107,9 @@ class Search {
       out_.Data(StrCat(end, ",\"complete\":", complete_ ? "true" : "false", "}\n"));
     } else if (more_) {
       out_.Flush();
-      out_.Note(StrCat("there are more: --all, -n N, or --after ", ShellWord(request_.after)));
+      const bool ambiguous = order_implied_ && WordOfRankedCursor(request_.after);
+      out_.Note(StrCat("there are more: --all, -n N, or ", ambiguous ? "--order asc " : "",
+                       "--after ", ShellWord(request_.after)));
     }
   }
 
@@ -102,7 +118,8 @@ class Search {
   net::SearchRequest request_;
   uint64_t left_;
   char terminator_ = '\n';
-  std::string weights_;  // for JSON, which has them behind the words
+  bool order_implied_ = false;  // by --after
+  std::string weights_;         // for JSON, which has them behind the words
   bool more_ = true, complete_ = true, any_ = false, begun_ = false;
 };
 
@@ -114,6 +131,10 @@ int RunSearch(Context& context) {
   if (context.arguments().Has("all") && context.arguments().Has("limit")) {
     return context.FailUsage(
         {StatusCode::kInvalidArgument, "--all and --limit cannot be used together"});
+  }
+  if (context.arguments().Has("desc") && context.arguments().Value("order", "desc") != "desc") {
+    return context.FailUsage(InvalidArgument(StrCat(
+        "--desc and --order ", context.arguments().Value("order"), " cannot be used together")));
   }
   return Search(&context, context.arguments().Has("all") ? UINT64_MAX : *limit).Run();
 }

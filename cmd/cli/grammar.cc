@@ -42,6 +42,7 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--all", "", "all words", ""},
     {"--order", "ORDER", "by weight, best first, or by bytes: asc, desc (weight)",
      "weight|asc|desc"},
+    {"--desc", "", "same as --order desc", ""},
     {"--after", "NEXT", "go on where the previous page has ended, as it said", ""},
     {"-i,--fold", "", "case and accents do not matter", ""},
     {"--typos", "N", "typing errors allowed: auto, where nothing else is found, or 0, 1, 2 (0)",

@@ -329,5 +329,43 @@ TEST_CASE("a dump that cannot go on ends with 5, and says how far it came") {
                                  cut.address()));
 }
 
+TEST_CASE("search --desc is --order desc, and a bare word in --after implies byte order") {
+  test::CannedServer server([](const test::CannedRequest&) {
+    return test::Answer(200, R"({"results":["12:30"],"next":"12:30"})");
+  });
+  const auto query = [&](std::vector<std::string> options) {
+    options.insert(options.begin(), {"search", "", "-n", "1"});
+    CHECK(RunAt(server, options).status == 0);
+    return server.requests().back().target.substr(std::string("/api/v1/search?q=&limit=1").size());
+  };
+  CHECK(query({"--desc"}) == "&order=desc");
+  CHECK(query({"--desc", "--after", "trial"}) == "&after=trial&order=desc");
+  CHECK(query({"--after", "trial"}) == "&after=trial&order=asc");
+  CHECK(query({"--after", "http://a"}) == "&after=http%3A%2F%2Fa&order=asc");
+  CHECK(query({"--after", "7:trial"}) == "&after=7%3Atrial");
+  CHECK(query({"--after", "7:" + std::string(1024, 'a')}).starts_with("&after=7%3Aaaa"));
+  CHECK(query({"--after", ""}).empty());
+  CHECK(query({"--after", "trial", "--fold"}) == "&after=trial&fold=true");
+  CHECK(RunAt(server, {"search", "", "--desc", "--order", "asc"}).status == 2);
+  // The next cursor would be taken for a ranked one.
+  CHECK(RunAt(server, {"search", "", "-n", "1", "--after", "1"})
+            .error.ends_with(" --order asc --after 12:30\n"));
+}
+
+TEST_CASE("an increment that a proxy fails is sent once, and ends with status 6") {
+  const std::vector<std::string> command = GENERATE(
+      std::vector<std::string>{"increment", "a"}, std::vector<std::string>{"load", "--increment"});
+  std::atomic<int> writes = 0;
+  test::CannedServer proxy([&](const test::CannedRequest& request) {
+    if (request.method == "GET") return test::Answer(200, "{}");
+    ++writes;
+    return test::Answer(503, "Backend fetch failed", "Content-Type: text/html\r\n");
+  });
+  const ToolResult result = RunAt(proxy, command, {.input = "a\n"});
+  CHECK(result.status == 6);
+  CHECK(result.error.find("may have been counted or not") != std::string::npos);
+  CHECK(writes == 1);
+}
+
 }  // namespace
 }  // namespace trifecta::cmd
