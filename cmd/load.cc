@@ -71,7 +71,8 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.stop = arguments.Value("on-error") == "stop";
   options.rejects = arguments.Value("rejects");
   options.continues = arguments.Has("start-line");
-  options.command = CommandOf(arguments, "start-line");
+  options.command = CommandOf(arguments, {"start-line"});
+  options.command_for_text = CommandOf(arguments, {"start-line", "format", "field"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (Status read = ReadNumbers(arguments, &options); !read.ok()) return read;

@@ -23,7 +23,7 @@ class Restore {
     options_.merge = arguments.Has("merge");
     options_.progress = ParseProgress(arguments.Value("progress"));
     // What an interrupted restore has stored is there when it goes on.
-    options_.command = CommandOf(arguments, "merge") + " --merge";
+    options_.command = CommandOf(arguments, {"merge"}) + " --merge";
   }
 
   int Run() {
@@ -32,7 +32,7 @@ class Restore {
       return refused ? out_.Fail(*refused) : Tell();
     }
     if (const auto refused = CheckCluster()) return out_.Fail(*refused);
-    if (IsFile()) {
+    if (!IsPipe()) {
       if (auto refused = Verify()) {
         refused->hint = "Nothing was sent.";
         return out_.Fail(*refused);
@@ -48,10 +48,11 @@ class Restore {
  private:
   const std::string& path() const { return options_.files[0]; }
 
-  // What can be read twice.
-  bool IsFile() const {
+  // What cannot be read twice. A missing file or a directory is left for Verify to report.
+  bool IsPipe() const {
     struct stat file = {};
-    return path() != "-" && stat(path().c_str(), &file) == 0 && S_ISREG(file.st_mode);
+    return path() == "-" ||
+           (stat(path().c_str(), &file) == 0 && !S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode));
   }
 
   std::optional<Error> CheckCluster() {

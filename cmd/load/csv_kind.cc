@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "cmd/load/text_line.h"
+#include "net/http_text.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -104,7 +105,115 @@ Columns ColumnsOf(std::span<const std::string_view> lines, char separator) {
   return columns;
 }
 
+// A number as reports print it: "900", "1,234.5", "+250%", "<1", "$12".
+bool IsFigure(std::string_view text) {
+  return text.find_first_not_of("0123456789 .,+-%<>$") == std::string_view::npos &&
+         text.find_first_of("0123456789") != std::string_view::npos;
+}
+
+std::vector<std::string_view> FilledLinesOf(std::string_view text) {
+  std::vector<std::string_view> lines;
+  while (!text.empty()) {
+    std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (line.find_first_not_of(" \t") != std::string_view::npos) lines.push_back(line);
+  }
+  return lines;
+}
+
+// Joins the lines of each record that has a line break in a quoted cell. Such a record starts and
+// ends with a line that has an odd number of quotes. The lines must be views of one text.
+std::vector<std::string_view> RecordsOf(std::span<const std::string_view> lines, char separator) {
+  const auto is_unbalanced = [](std::string_view line) {
+    return std::count(line.begin(), line.end(), '"') % 2 == 1;
+  };
+  const std::string opening{separator, '"'}, closing{'"', separator};
+  std::vector<std::string_view> records;
+  for (auto line = lines.begin(); line != lines.end(); ++line) {
+    records.push_back(*line);
+    const bool opens_later_cell = line->find(opening) != std::string_view::npos;
+    if (!is_unbalanced(*line) || !(opens_later_cell || line->starts_with('"'))) continue;
+    const auto last = std::find_if(line + 1, lines.end(), is_unbalanced);
+    if (last == lines.end()) continue;
+    if (last->find(closing) != std::string_view::npos ||
+        (opens_later_cell && last->ends_with('"'))) {
+      records.back() = {line->data(), last->data() + last->size()};
+      line = last;
+    }
+  }
+  return records;
+}
+
+// Whether the lines are mostly rows with this separator; with `one_is_enough`, whether any is.
+bool HasRows(std::span<const std::string_view> lines, char separator, bool one_is_enough) {
+  const std::vector<std::string_view> records = RecordsOf(lines, separator);
+  std::vector<std::string_view> separated;
+  size_t rows = 0, with_figure = 0;
+  for (const std::string_view record : records) {
+    const std::vector<std::string_view> fields = FieldsOf(record, separator);
+    if (fields.size() < 2) continue;
+    separated.push_back(record);
+    // A word and its count, unlike "10,000".
+    const bool figure = IsFigure(fields.back()) && !IsFigure(record);
+    // Prose has a space after its commas: "Paris, TX".
+    const bool tight = std::any_of(fields.begin() + 1, fields.end(),
+                                   [](std::string_view field) { return !field.starts_with(' '); });
+    rows += figure || tight;
+    with_figure += figure;
+  }
+  if (rows * 2 > records.size() || (one_is_enough && rows > 0)) return true;
+  // Short reports have nearly as many headings as rows.
+  if (with_figure > 1 && with_figure * 3 >= records.size()) return true;
+  if (!records.empty() && records[0] == StrCat("sep=", separator)) return true;
+  if (separated.size() * 2 <= records.size()) return false;
+  separated.resize(std::min(separated.size(), kJudgedLines));
+  return one_is_enough || HasColumnNames(separated, separator);
+}
+
+bool HasSuffix(std::string_view name, std::string_view suffix) {
+  return name.size() >= suffix.size() &&
+         net::EqualsIgnoringCase(name.substr(name.size() - suffix.size()), suffix);
+}
+
+// What kind of table the lines look like; "" for a list of words.
+std::string TableNameOf(std::span<const std::string_view> lines, std::string_view file_name) {
+  const bool csv = HasSuffix(file_name, ".csv"), tsv = HasSuffix(file_name, ".tsv");
+  size_t weighted = 0, other_tabs = 0, quoted = 0, number_first = 0, number_last = 0;
+  for (std::string_view line : lines) {
+    const size_t tab = line.find('\t');
+    const std::string_view word = line.substr(0, tab);
+    quoted += word.size() > 1 && word.starts_with('"') && word.ends_with('"');
+    if (tab != std::string_view::npos) {
+      ++(tab + 1 == line.size() || IsCount(line.substr(tab + 1)) ? weighted : other_tabs);
+      continue;
+    }
+    line = net::Trim(line);
+    if (line.find(' ') == std::string_view::npos) continue;
+    number_first += IsFigure(line.substr(0, line.find(' ')));
+    number_last += IsFigure(line.substr(line.rfind(' ')));
+  }
+  const auto most = [&](size_t count) { return count * 2 > lines.size(); };
+  if (most(quoted) || (csv && quoted > 0)) return "quoted cells";
+  if ((csv || tsv) && other_tabs > 0) return "tab-separated columns";
+  if (most(weighted)) return "";  // the words themselves may contain any separator
+  for (const char separator : {',', ';', '|'}) {
+    if (HasRows(lines, separator, csv)) return StrCat("columns separated by '", separator, "'");
+  }
+  return most(number_first) || most(number_last) ? "a word and a number per line" : "";
+}
+
 }  // namespace
+
+std::optional<ListKind> RecogniseIrregularTable(std::string_view sample,
+                                                std::string_view file_name) {
+  const std::string name = TableNameOf(FilledLinesOf(sample), file_name);
+  if (name.empty()) return std::nullopt;
+  return NotAList(StrCat("looks like a table (", name, "), not a word list"), "",
+                  "--replace would store each row as one word and delete all other words. Convert "
+                  "it to a file with one word per line, optionally followed by a tab and a weight, "
+                  "and load that file.");
+}
 
 Separators SeparatorsOf(std::span<const std::string_view> lines) {
   for (const char character : {',', ';', '|'}) {

@@ -31,4 +31,10 @@ size_t WordColumnOf(std::span<const std::string_view> lines, char separator);
 // which may be words with a comma in them.
 std::optional<ListKind> RecogniseCsv(std::span<const std::string_view> lines);
 
+// A stricter test for `load --replace`, where mistaking a table for a list deletes the real words.
+// It judges by most lines of the sample, so that a title or a multi-line cell does not hide the
+// table. In a file named .csv or .tsv, one row is enough. Nothing for a list of words.
+std::optional<ListKind> RecogniseIrregularTable(std::string_view sample,
+                                                std::string_view file_name);
+
 }  // namespace trifecta::cmd

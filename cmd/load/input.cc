@@ -43,14 +43,24 @@ constexpr Packing kTar = {"tar", "", ARCHIVE_FILTER_NONE};
 // that is typed never has to wait for more.
 constexpr size_t kMagicBytes = 10;
 
+// zstd and lz4 share skippable frames: a magic number, a 32-bit length, and that many bytes.
+constexpr size_t kSkippableHeaderBytes = 8;
+
+bool IsSkippableFrame(std::string_view begin) {
+  return begin.size() >= 4 && (begin[0] & 0xf0) == 0x50 && begin.substr(1, 3) == "\x2a\x4d\x18";
+}
+
+// An lzip member ends with its CRC (4 bytes), its data size (8) and its own size (8).
+constexpr size_t kLzipTrailerBytes = 20;
+
+bool IsEmptyLzipTrailer(std::string_view begin) {
+  return begin.size() >= kLzipTrailerBytes && begin.find_first_not_of('\0') == 12;
+}
+
 const Packing* PackingOf(std::string_view begin) {
   using namespace std::string_view_literals;
   if (begin.starts_with("\x1f\x8b")) return &kGzip;
   if (begin.starts_with("\x28\xb5\x2f\xfd")) return &kZstd;
-  // A frame to be skipped, with which pzstd begins.
-  if (begin.size() >= 4 && (begin[0] & 0xf0) == 0x50 && begin.substr(1, 3) == "\x2a\x4d\x18") {
-    return &kZstd;
-  }
   if (begin.starts_with("\xfd\x37zXZ\0"sv)) return &kXz;
   if (begin.starts_with("BZh") && begin.size() >= kMagicBytes &&
       (begin.substr(4, 6) == "1AY&SY" || begin.substr(4, 6) == "\x17\x72\x45\x38\x50\x90")) {
@@ -168,6 +178,22 @@ class PeekStream final : public ByteStream {
     return begin_;
   }
 
+  // Puts bytes back in front of the stream.
+  void Unread(std::string_view bytes) { begin_.insert(0, bytes); }
+
+  // False if the stream ends or fails first.
+  bool Skip(uint64_t bytes) {
+    while (bytes > 0 && !Peek(1, false).empty()) {
+      const size_t count = std::min<uint64_t>(bytes, begin_.size());
+      begin_.erase(0, count);
+      bytes -= count;
+    }
+    return bytes == 0;
+  }
+
+  // The failure at which Peek or Skip stopped, if any.
+  Status status() const { return end_ ? end_->status() : Status::Ok(); }
+
   Result<std::string_view> Read() override {
     if (!begin_.empty()) {
       given_ = std::exchange(begin_, {});
@@ -183,6 +209,26 @@ class PeekStream final : public ByteStream {
   std::string given_;
   std::optional<Result<std::string_view>> end_;  // what came behind begin_
 };
+
+Status SkipSkippableFrames(const std::string& name, PeekStream* from) {
+  while (IsSkippableFrame(from->Peek(kSkippableHeaderBytes, false))) {
+    const std::string_view header = from->Peek(kSkippableHeaderBytes, false);
+    uint64_t length = 0;
+    for (size_t i = std::min(header.size(), kSkippableHeaderBytes); i > 4; --i) {
+      length = length << 8 | static_cast<uint8_t>(header[i - 1]);
+    }
+    if (from->Skip(kSkippableHeaderBytes + length)) continue;
+    TRIFECTA_RETURN_IF_ERROR(from->status());
+    return {StatusCode::kDataDamaged, StrCat(name, ": truncated zstd or lz4 data")};
+  }
+  return Status::Ok();
+}
+
+Status CheckNotTruncated(const std::string& name, const Packing& packing, PeekStream* from) {
+  if (from->Peek(packing.bytes_min, false).size() >= packing.bytes_min) return Status::Ok();
+  TRIFECTA_RETURN_IF_ERROR(from->status());
+  return {StatusCode::kDataDamaged, StrCat(name, ": truncated ", packing.name, " data")};
+}
 
 // gzip goes through net/inflater.h: libarchive does not check a member's checksum, and would load
 // damage as words.
@@ -219,40 +265,21 @@ class GzipStream final : public ByteStream {
 // lost when the data turns out to be damaged.
 class ArchiveStream final : public ByteStream {
  public:
-  ArchiveStream(std::string name, const Packing& packing, ByteStream* from)
-      : name_(std::move(name)), packing_(packing), from_(*from), archive_(archive_read_new()) {
-    if (IsTar()) {
-      archive_read_support_format_tar(archive_);
-    } else {
-      archive_read_append_filter(archive_, packing.filter);
-      archive_read_support_format_raw(archive_);
-      archive_read_support_format_empty(archive_);
-    }
+  ArchiveStream(std::string name, const Packing& packing, PeekStream* from)
+      : name_(std::move(name)), packing_(packing), from_(*from) {
+    Reset();
   }
   ~ArchiveStream() override { archive_read_free(archive_); }
   ArchiveStream(const ArchiveStream&) = delete;
   ArchiveStream& operator=(const ArchiveStream&) = delete;
 
   Result<std::string_view> Read() override {
-    if (!opened_) {
-      const Result<bool> found = NextFile();
-      if (!found.ok()) return found.status();
+    while (!exhausted_) {
+      auto piece = ReadUntilEof();
+      if (!piece.ok() || !piece->empty() || IsTar()) return piece;
+      TRIFECTA_RETURN_IF_ERROR(NextPart());
     }
-    const void* block = nullptr;
-    size_t size = 0;
-    la_int64_t offset = 0;
-    while (size == 0 && !ended_) {
-      const int read = archive_read_data_block(archive_, &block, &size, &offset);
-      // Filters may take a failure of their input for its end, and pass over damage behind a part.
-      if (read == ARCHIVE_EOF && failure_.ok()) {
-        if (IsTar() || !IsLeftOver()) break;
-        return Status(StatusCode::kDataDamaged,
-                      StrCat(name_, ": what follows its first part is no ", packing_.name,
-                             " data; a part of the list may be missing"));
-      }
-      if (read != ARCHIVE_OK) return Failure();
-    }
-    return std::string_view(static_cast<const char*>(block), size);
+    return std::string_view();
   }
 
   // Goes to the next regular file of the archive. False when there is none.
@@ -285,7 +312,7 @@ class ArchiveStream final : public ByteStream {
     }
     ended_ = true;
     // What follows the last file is padding, and behind it the checksum of a packing.
-    std::string_view rest = IsTar() ? LeftOfLast() : std::string_view();
+    std::string_view rest = IsTar() ? Unused() : std::string_view();
     while (IsTar()) {
       if (rest.find_first_not_of('\0') != std::string_view::npos) {
         return Status(StatusCode::kDataDamaged,
@@ -307,6 +334,63 @@ class ArchiveStream final : public ByteStream {
  private:
   bool IsTar() const { return packing_.filter == ARCHIVE_FILTER_NONE; }
 
+  // Starts a new decoder at the current position of from_.
+  void Reset() {
+    archive_read_free(archive_);
+    archive_ = archive_read_new();
+    opened_ = ended_ = false;
+    supplied_ = 0;
+    unused_.clear();
+    if (IsTar()) {
+      archive_read_support_format_tar(archive_);
+    } else {
+      archive_read_append_filter(archive_, packing_.filter);
+      archive_read_support_format_raw(archive_);
+      archive_read_support_format_empty(archive_);
+    }
+  }
+
+  Result<std::string_view> ReadUntilEof() {
+    if (!opened_) {
+      const Result<bool> found = NextFile();
+      if (!found.ok()) return found.status();
+    }
+    const void* block = nullptr;
+    size_t size = 0;
+    la_int64_t offset = 0;
+    while (size == 0 && !ended_) {
+      const int read = archive_read_data_block(archive_, &block, &size, &offset);
+      // Filters may take a failure of their input for its end.
+      if (read == ARCHIVE_EOF && failure_.ok()) break;
+      if (read != ARCHIVE_OK) return Failure();
+    }
+    return std::string_view(static_cast<const char*>(block), size);
+  }
+
+  // libarchive reports the end of the data at an empty lz4 frame or lzip member, and at anything it
+  // does not recognise. Continues with the next part, or checks that no input is left.
+  Status NextPart() {
+    if (archive_errno(archive_) != 0) return Failure();
+    const bool advanced = Unused().size() < supplied_;
+    from_.Unread(Unused());
+    if (&packing_ == &kLzip && IsEmptyLzipTrailer(from_.Peek(kLzipTrailerBytes, false))) {
+      from_.Skip(kLzipTrailerBytes);
+    }
+    if (&packing_ == &kLz4) TRIFECTA_RETURN_IF_ERROR(SkipSkippableFrames(name_, &from_));
+    const std::string_view next = from_.Peek(kMagicBytes, false);
+    TRIFECTA_RETURN_IF_ERROR(from_.status());
+    exhausted_ = next.empty();
+    if (exhausted_) return Status::Ok();
+    if (!advanced || PackingOf(next) != &packing_) {
+      return {StatusCode::kDataDamaged,
+              StrCat(name_, ": unexpected bytes after the ", packing_.name,
+                     " data; part of the list may be missing")};
+    }
+    TRIFECTA_RETURN_IF_ERROR(CheckNotTruncated(name_, packing_, &from_));
+    Reset();
+    return Status::Ok();
+  }
+
   // libarchive's callback: the next bytes for it, 0 of them at the end.
   static la_ssize_t Supply(archive*, void* self, const void** block) {
     auto* const stream = static_cast<ArchiveStream*>(self);
@@ -314,7 +398,8 @@ class ArchiveStream final : public ByteStream {
     if (bytes.ok()) {
       stream->asked_behind_end_ = bytes->empty();
       *block = bytes->data();
-      stream->last_ = *bytes;
+      stream->unused_.erase(0, stream->unused_.size() - stream->Unused().size());
+      stream->unused_.append(*bytes);
       stream->supplied_ += bytes->size();
       return static_cast<la_ssize_t>(bytes->size());
     }
@@ -323,20 +408,12 @@ class ArchiveStream final : public ByteStream {
     return ARCHIVE_FATAL;
   }
 
-  // What libarchive was given last, and has not used.
-  std::string_view LeftOfLast() const {
-    const uint64_t left = supplied_ - static_cast<uint64_t>(archive_filter_bytes(archive_, -1));
-    return last_.substr(last_.size() - std::min<uint64_t>(left, last_.size()));
-  }
-
-  // Whether the decoder has left bytes that are not zero: tapes and disks pad with those.
-  bool IsLeftOver() {
-    if (archive_filter_bytes(archive_, -1) < static_cast<la_int64_t>(supplied_)) return true;
-    for (;;) {
-      const auto rest = from_.Read();
-      if (!rest.ok() || rest->empty()) return false;
-      if (rest->find_first_not_of('\0') != std::string_view::npos) return true;
-    }
+  // What libarchive was given, and has not consumed.
+  std::string_view Unused() const {
+    const la_int64_t consumed = std::max<la_int64_t>(0, archive_filter_bytes(archive_, -1));
+    const uint64_t left = supplied_ - static_cast<uint64_t>(consumed);
+    return std::string_view(unused_).substr(unused_.size() -
+                                            std::min<uint64_t>(left, unused_.size()));
   }
 
   Status Failure() const {
@@ -350,13 +427,14 @@ class ArchiveStream final : public ByteStream {
 
   const std::string name_;
   const Packing& packing_;
-  ByteStream& from_;
-  archive* const archive_;
+  PeekStream& from_;
+  archive* archive_ = nullptr;
   std::string file_;
   bool opened_ = false, ended_ = false;
+  bool exhausted_ = false;         // no part follows
   bool asked_behind_end_ = false;  // by libarchive, for more than there is
   uint64_t supplied_ = 0;          // bytes that libarchive was given
-  std::string_view last_;          // of them; valid until from_ is read again
+  std::string unused_;             // the last of them, including all that it has not consumed
   Status failure_;                 // of what libarchive was to be given
 };
 
@@ -399,12 +477,20 @@ class PackedInput final : public Input {
   // Finds out how the file is packed, and puts the streams on top of each other that undo it.
   Status Begin() {
     top_ = &packed_;
-    packing_ = PackingOf(packed_.Peek(kMagicBytes, true));
-    if (packing_ != nullptr &&
-        packed_.Peek(packing_->bytes_min, false).size() < packing_->bytes_min) {
-      return {StatusCode::kDataDamaged,
-              StrCat(name_, ": the ", packing_->name, " data is cut off")};
+    if (IsSkippableFrame(packed_.Peek(kMagicBytes, true))) {
+      // Only the first real frame tells zstd from lz4.
+      TRIFECTA_RETURN_IF_ERROR(SkipSkippableFrames(name_, &packed_));
+      const std::string_view next = packed_.Peek(kMagicBytes, false);
+      packing_ = PackingOf(next);
+      if (!next.empty() && packing_ != &kZstd && packing_ != &kLz4) {
+        return {StatusCode::kDataDamaged,
+                StrCat(name_, ": a skippable frame is followed by neither zstd nor lz4 data")};
+      }
+    } else {
+      packing_ = PackingOf(packed_.Peek(kMagicBytes, true));
     }
+    if (packing_ != nullptr)
+      TRIFECTA_RETURN_IF_ERROR(CheckNotTruncated(name_, *packing_, &packed_));
     if (packing_ == &kZstd) TRIFECTA_RETURN_IF_ERROR(CheckWindow());
     if (packing_ == &kGzip) {
       unpacker_ = std::make_unique<GzipStream>(name_, &packed_);
@@ -426,10 +512,9 @@ class PackedInput final : public Input {
   Status CheckWindow() {
     const uint64_t window = ZstdWindow(packed_.Peek(kZstdHeaderBytes, false));
     if (window <= kZstdWindowMax) return Status::Ok();
-    const std::string file = size_ > 0 ? StrCat(" ", ShellWord(name_)) : "";
-    return InvalidArgument(StrCat(name_, ": zstd data that needs a window of ", Bytes(window),
-                                  " to be unpacked; load it with: ", file.empty() ? "... | " : "",
-                                  "zstd -dc --long=31", file, " | trifecta load -"));
+    return {StatusCode::kTooLarge,
+            StrCat(name_, ": the zstd data needs a window of ", Bytes(window),
+                   "; decompress it first with ", kZstdLongWindowCommand)};
   }
 
   const bool owned_;
@@ -445,13 +530,21 @@ class PackedInput final : public Input {
 
 }  // namespace
 
+bool IsUrl(std::string_view path) { return path.find("://") != std::string_view::npos; }
+
+std::string WithoutCredentials(std::string url) {
+  const size_t host = url.find("://") + 3;
+  const size_t at = url.rfind('@', url.find('/', host));
+  return at == std::string::npos || at < host ? url : url.erase(host, at + 1 - host);
+}
+
 Result<std::unique_ptr<Input>> Input::Open(const std::string& path, int in_fd, int cancel_fd) {
   const bool standard = path == "-";
   const std::string name = standard ? "standard input" : path;
   const int fd = standard ? in_fd : open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0 && path.find("://") != std::string::npos) {
-    return InvalidArgument(StrCat(name, " is no file; load what is there with: curl -fsSL ",
-                                  ShellWord(path), " | trifecta load -"));
+  if (fd < 0 && IsUrl(path)) {
+    return Status(StatusCode::kNotFound,
+                  StrCat(WithoutCredentials(path), " is a URL, not a file; download it first"));
   }
   struct stat file = {};
   if (fd < 0 || fstat(fd, &file) != 0) return ErrnoStatus(errno, name);

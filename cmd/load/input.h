@@ -15,6 +15,14 @@
 
 namespace trifecta::cmd {
 
+// Decompresses zstd data for which Input::Read fails with kTooLarge.
+inline constexpr std::string_view kZstdLongWindowCommand = "zstd -dc --long=31";
+
+// Input::Open fails with kNotFound for a URL that is not also the name of a file.
+bool IsUrl(std::string_view path);
+// The URL without its "user:password@".
+std::string WithoutCredentials(std::string url);
+
 // Read by one thread; consumed() may be asked by any.
 class Input {
  public:

@@ -2,6 +2,7 @@
 
 #include <sys/stat.h>
 
+#include "cmd/load/csv_kind.h"
 #include "cmd/load/load_summary.h"
 #include "storage/base/text.h"
 
@@ -17,11 +18,25 @@ constexpr size_t kToldMax = 20;
 // Puts `file`, as a shell takes it, in the place of the % of a command; without one, the command
 // reads what a pipe brings.
 std::string WithFile(std::string command, const std::string& file) {
-  const size_t at = command.find('%');
-  if (at == std::string::npos) return command;
+  size_t at = command.find(" %");  // "grep -v '^%' %" has another one
+  if (at++ == std::string::npos) return command;
   if (!file.empty()) return command.replace(at, 1, file);
   const size_t end = command.find_last_not_of(" <", at - 1) + 1;
   return command.erase(end, at + 1 - end);
+}
+
+// A file as a shell argument that no program takes for an option; "" for standard input.
+std::string FileArgument(const std::string& file) {
+  if (file == "-") return "";
+  return ShellWord(file.starts_with('-') ? "./" + file : file);
+}
+
+// A name in the working directory that a suggested command may write without overwriting a file.
+std::string UnusedFileName() {
+  std::string name = "converted.txt";
+  struct stat status = {};
+  for (int i = 2; lstat(name.c_str(), &status) == 0; ++i) name = StrCat("converted-", i, ".txt");
+  return name;
 }
 
 // The input as messages name it.
@@ -50,16 +65,9 @@ std::optional<Error> Inputs::Look(Which which) {
                                          !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode));
     if (is_pipe != (which == Which::kPipes)) continue;
     auto begun = Begin(i);
-    if (!begun.ok()) {
-      if (begun.status().code() == StatusCode::kCancelled) {
-        return Error{kExitInterrupted, "interrupted", "interrupted", ""};
-      }
-      const bool damaged = begun.status().code() == StatusCode::kDataDamaged;
-      return Error{kExitUsage, "input", Escaped(begun.status().message()),
-                   damaged ? "Nothing was sent." : ""};
-    }
+    if (!begun.ok()) return FailToBegin(i, begun.status());
     for (;;) {
-      if (begun->kind.refused) return Refuse(file, *begun);
+      if (begun->kind.refused) return Refuse(i, *begun);
       Tell(*begun);
       if (is_pipe) break;
       const auto more = begun->input->NextFile();
@@ -132,30 +140,93 @@ Status Inputs::ReadBegin(BegunInput* begun) const {
   }
   if (begin.starts_with(kByteOrderMark)) begin.erase(0, kByteOrderMark.size());
   const std::string_view sample = std::string_view(begin).substr(0, kSampleBytes);
-  begun->kind =
-      RecogniseList(sample, whole && sample.size() == begin.size(), begun->input->name(), options_);
+  whole = whole && sample.size() == begin.size();
+  ListKind& kind = begun->kind;
+  kind = RecogniseList(sample, whole, begun->input->name(), options_);
+  if (auto table = TableOf(*begun, sample)) kind = std::move(*table);
   return Status::Ok();
 }
 
-Error Inputs::Refuse(const std::string& file, const BegunInput& begun) const {
+std::optional<ListKind> Inputs::TableOf(const BegunInput& begun, std::string_view sample) const {
+  const bool guessed_lines = options_.format == LoadFormat::kAuto && !options_.null &&
+                             !begun.kind.refused && begun.kind.format == LoadFormat::kLines;
+  if (!options_.replace || !guessed_lines) return std::nullopt;
+  const std::string member = begun.input->FileName();
+  return RecogniseIrregularTable(sample,
+                                 WithoutPacking(member.empty() ? begun.input->name() : member));
+}
+
+Status Inputs::CheckNoTable(const BegunInput& begun, std::string_view sample) const {
+  const auto table = TableOf(begun, sample);
+  if (!table) return Status::Ok();
+  return InvalidArgument(StrCat(begun.input->name(), ": ", table->name,
+                                "; if each line is a word, add --format lines"));
+}
+
+std::string Inputs::Suggest(size_t index, const std::string& producer, std::string load) const {
+  const std::string command = StrCat(options_.files[index] == "-" ? "... | " : "", producer);
+  if (!options_.replace) {
+    if (options_.continues && index == 0) load += StrCat(" --start-line ", options_.start_line);
+    return StrCat(" To load its words, run:\n  ", command, " | ", load, " -");
+  }
+  // In a pipe, a converter that fails looks like the end of the list.
+  const std::string converted = UnusedFileName();
+  for (size_t i = 0; i < options_.files.size(); ++i) {
+    const std::string& file = options_.files[i];
+    load +=
+        StrCat(" ", i == index    ? converted
+                    : file == "-" ? file
+                                  : FileArgument(IsUrl(file) ? WithoutCredentials(file) : file));
+  }
+  return StrCat(" Write its words to a file first:\n  ", command, " > ", converted,
+                "\nCheck that file, because --replace deletes every word that is not listed. Then "
+                "run:\n  ",
+                load);
+}
+
+Error Inputs::FailToBegin(size_t index, const Status& status) const {
+  if (status.code() == StatusCode::kCancelled) {
+    return {kExitInterrupted, "interrupted", "interrupted", ""};
+  }
+  const std::string& file = options_.files[index];
+  std::string producer;
+  if (status.code() == StatusCode::kTooLarge) {
+    producer = WithFile(StrCat(kZstdLongWindowCommand, " %"), FileArgument(file));
+  } else if (status.code() == StatusCode::kNotFound && IsUrl(file)) {
+    const std::string url = WithoutCredentials(file);
+    producer = StrCat("curl -fsSL ", url == file ? "" : "-u USER ", FileArgument(url));
+  }
+  std::string hint;
+  if (!producer.empty() || status.code() == StatusCode::kDataDamaged) hint = "Nothing was sent.";
+  if (!producer.empty()) hint += Suggest(index, producer, options_.command);
+  return {kExitUsage, "input", Escaped(status.message()), hint};
+}
+
+Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
   const ListKind& kind = begun.kind;
-  std::string load = "trifecta load";
-  if (options_.op == net::BulkOp::kDelete) load += " --delete";
   std::string hint = "Nothing was sent.";
   if (!kind.command.empty()) {
     // What unpacks the input comes first, then what makes a list of it.
-    const std::string path = file == "-" ? "" : ShellWord(file);
+    const std::string path = FileArgument(options_.files[index]);
     const std::string inner = begun.input->FileName();
     std::string unpack = WithFile(begun.input->UnpackCommand(), path);
     if (!inner.empty()) {
-      unpack = !path.empty()
-                   ? StrCat("tar -xOf ", path, " ", ShellWord(inner))
-                   : StrCat(unpack, unpack.empty() ? "" : " | ", "tar -xO ", ShellWord(inner));
+      const std::string member = StrCat(inner.starts_with('-') ? "-- " : "", ShellWord(inner));
+      unpack = !path.empty() ? StrCat("tar -xOf ", path, " ", member)
+                             : StrCat(unpack, unpack.empty() ? "" : " | ", "tar -xO ", member);
     }
     const std::string command = unpack.empty() ? WithFile(kind.command, path)
                                                : StrCat(unpack, " | ", WithFile(kind.command, ""));
-    hint += StrCat(" To load the words of it:\n  ", path.empty() ? "... | " : "", command, " | ",
-                   load, " -");
+    if (options_.replace && !inner.empty()) {
+      // Replacing with this member alone would delete the words of the others.
+      hint += StrCat(
+          " Extract the archive, convert this member, and load all its files in one "
+          "command. To convert it, run:\n  ",
+          path.empty() ? "... | " : "", command, " > ", UnusedFileName());
+    } else {
+      const bool json_to_text = kind.command.starts_with("jq -r");
+      hint += Suggest(index, command, json_to_text ? options_.command_for_text : options_.command);
+    }
   }
   if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
   if (!options_.null) hint += "\nIf each line is a word just as it stands: --format lines";

@@ -41,16 +41,25 @@ class Inputs {
   // a list of words, which Check cannot tell of what comes through a pipe.
   Result<bool> Next(BegunInput* begun) const;
 
+  // With --replace, kInvalidArgument if the input's first lines look like a table. Check may have
+  // seen only a few of them, if a pipe paused.
+  Status CheckNoTable(const BegunInput& begun, std::string_view sample) const;
+
   // Bytes of all inputs as they are stored; 0 when that is not known. After Check.
   uint64_t size() const { return pipes_ ? 0 : size_; }
 
  private:
   Result<BegunInput> Begin(size_t index) const;
   Status ReadBegin(BegunInput* begun) const;
+  std::optional<ListKind> TableOf(const BegunInput& begun, std::string_view sample) const;
   std::optional<Error> Look(Which which);
   // Notes down what the input is taken for.
   void Tell(const BegunInput& begun);
-  Error Refuse(const std::string& file, const BegunInput& begun) const;
+  Error Refuse(size_t index, const BegunInput& begun) const;
+  Error FailToBegin(size_t index, const Status& status) const;
+  // How to load the output of the shell command `producer` in place of input `index`. `load` is the
+  // user's command, without its files.
+  std::string Suggest(size_t index, const std::string& producer, std::string load) const;
 
   const LoadOptions& options_;
   const Process& process_;

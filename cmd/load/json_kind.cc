@@ -249,7 +249,7 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
   const std::string_view text = sample.substr(begin);
   if (text.starts_with("{\"header\":{\"cluster_id\":")) {
     return NotAList("JSON of etcdctl, whose keys are in base64", "",
-                    "To load the keys: etcdctl get --prefix '' --keys-only | trifecta load");
+                    "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
   switch (text.front()) {
     case '[':

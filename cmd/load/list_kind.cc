@@ -431,18 +431,18 @@ std::optional<ListKind> JudgeCommented(std::string_view sample, bool whole,
   return kind;
 }
 
+bool IsNamedNdjson(std::string_view name) {
+  return name.ends_with(".ndjson") || name.ends_with(".jsonl");
+}
+
+}  // namespace
+
 std::string_view WithoutPacking(std::string_view name) {
   for (std::string_view suffix : {".gz", ".zst", ".xz", ".bz2", ".lz4", ".lz"}) {
     if (name.ends_with(suffix)) name.remove_suffix(suffix.size());
   }
   return name;
 }
-
-bool IsNamedNdjson(std::string_view name) {
-  return name.ends_with(".ndjson") || name.ends_with(".jsonl");
-}
-
-}  // namespace
 
 ListKind NotAList(std::string name, std::string command, std::string advice) {
   ListKind kind;

@@ -32,6 +32,9 @@ struct ListKind {
   std::string note;    // on a list that may not be what the user wants; may be empty
 };
 
+// A file name without its compression suffix, such as ".gz".
+std::string_view WithoutPacking(std::string_view name);
+
 // The kind of something else, see ListKind::refused.
 ListKind NotAList(std::string name, std::string command, std::string advice = "");
 

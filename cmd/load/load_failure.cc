@@ -92,12 +92,14 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
   return {kExitPartial, "stopped", "stopped at the first rejected line", hint};
 }
 
-std::string CommandOf(const Arguments& arguments, std::string_view left_out) {
+std::string CommandOf(const Arguments& arguments,
+                      std::initializer_list<std::string_view> left_out) {
   std::string command = StrCat("trifecta ", arguments.command->name);
   for (const auto options : {arguments.command->options, GlobalOptions()}) {
     for (const OptionSpec& option : options) {
       const auto given = arguments.options.find(option.key());
-      if (given == arguments.options.end() || option.key() == left_out) continue;
+      if (given == arguments.options.end()) continue;
+      if (std::find(left_out.begin(), left_out.end(), option.key()) != left_out.end()) continue;
       for (const std::string& value : given->second) {
         command += StrCat(" --", option.key());
         // A value that begins with a dash would be taken for an option.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -40,7 +41,7 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
 
 // Every option as it was given, quoted for a shell, but `left_out` and the files: so that a command
 // which goes on asks the same cluster and does the same.
-std::string CommandOf(const Arguments& arguments, std::string_view left_out);
+std::string CommandOf(const Arguments& arguments, std::initializer_list<std::string_view> left_out);
 
 // An input as messages name it: the path, or "standard input".
 std::string InputName(const LoadOptions& options, size_t input);

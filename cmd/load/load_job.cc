@@ -172,7 +172,10 @@ class LoadJob {
         return ReadLines(&backup, first);
       }
       reader.on_overlong = [this](std::string_view piece) { TakePiece(piece); };
-      return ReadLines(&reader, first);
+      sample_.clear();
+      if (!ReadLines(&reader, first)) return false;
+      failure_ = inputs_.CheckNoTable(begun, sample_);
+      return failure_.ok();
     }
     std::string_view begin = begun.begin;
     const auto source = [&]() -> Result<std::string_view> {
@@ -271,6 +274,7 @@ class LoadJob {
   }
 
   void TakeText(const Line& line, std::string_view text) {
+    if (replacement_ && sample_.size() < kSampleBytes) StrAppend(&sample_, text, '\n');
     const auto parsed = ParseTextLine(text, format_, count_behind_);
     if (!parsed.ok()) return Reject(line, parsed.status());
     if (stored_words_) {
@@ -439,6 +443,7 @@ class LoadJob {
   bool count_behind_ = false;               // see ListKind
   uint64_t lines_before_ = 0;               // in the files before, of an archive
   uint64_t bytes_before_ = 0;               // of the inputs before it
+  std::string sample_;                      // with --replace: the first lines of the list
   std::vector<ShownWord> shown_;            // the first words of a dry run
   bool in_pieces_ = false;                  // an overlong line is being written to the rejects
   bool rejected_stop_ = false;              // a bad line was met that ends the load

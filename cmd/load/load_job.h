@@ -31,6 +31,8 @@ struct LoadOptions {
   // What was typed, quoted for a shell, without --start-line and the files: for the line that says
   // how to go on.
   std::string command = "trifecta load";
+  // The same without --format and --field: for JSON that has been converted to text.
+  std::string command_for_text = "trifecta load";
   uint64_t batch_lines = net::kBulkBatchWords;
   uint64_t parallel = 4;
   bool replace = false;     // delete every other word at the end

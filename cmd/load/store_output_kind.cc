@@ -52,7 +52,7 @@ std::optional<ListKind> RecogniseStoreOutput(std::span<const std::string_view> l
   }
   if (lines[0].starts_with("\"ClusterID\" : ")) {
     return NotAList("fields as etcdctl prints them", "",
-                    "To load the keys: etcdctl get --prefix '' --keys-only | trifecta load");
+                    "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
   const bool escaped = std::any_of(lines.begin(), lines.end(), [](std::string_view line) {
     return line.find('\\') != std::string_view::npos;

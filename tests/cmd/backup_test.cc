@@ -280,5 +280,16 @@ TEST_CASE("a backup under writes, in which a node is killed, has all that was ac
   }
 }
 
+TEST_CASE("a missing backup, or a directory, is reported as such and not taken for a pipe") {
+  test::TempDir dir;
+  test::CannedServer server(
+      [](const test::CannedRequest&) { return test::Answer(200, R"({"count":0})"); });
+  for (const std::string& path : {dir.File("missing.zst"), dir.path()}) {
+    const ToolResult result = RunAt(server, {"restore", path});
+    CHECK(result.status == 2);
+    CHECK(result.error.starts_with("trifecta: " + path));
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

@@ -48,7 +48,9 @@ class BulkNode {
 
   test::CannedAnswer Export() const {
     std::string body;
-    for (const std::string& word : words) body += "{\"word\":\"" + word + "\"}\n";
+    for (const std::string& word : words) {
+      body += net::JsonWriter().BeginObject().Key("word").String(word).EndObject().Take() + "\n";
+    }
     return test::Answer(200,
                         body + "{\"end\":true,\"count\":" + std::to_string(words.size()) + "}\n");
   }

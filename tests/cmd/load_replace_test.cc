@@ -192,5 +192,73 @@ TEST_CASE("what cannot go with --replace is refused before anything is sent") {
   CHECK(node.server().requests().empty());
 }
 
+TEST_CASE("an input that looks like a table deletes nothing, however irregular its lines") {
+  const std::string rows = "lamp,900\ndesk,70\nchair,5\n";
+  std::string long_table = "Top queries\nquery,count\n";
+  for (int i = 0; i < 2000; ++i) long_table += "query " + std::to_string(i) + "x,7\n";
+  const std::pair<std::string, std::string> tables[] = {
+      {"a", "Top queries\nquery,count\n" + rows},
+      {"a", long_table},
+      {"a", "sep=,\r\nquery,count\r\nlamp,900\r\n"},
+      {"a", "query,count\n   \n" + rows},
+      {"a", "query,count\n\"floor\nlamp\",12\n" + rows},
+      {"a", "query,note\nlamp,\"one\ntwo\nthree\nfour\"\ndesk,\"five\nsix\nseven\"\n"},
+      {"a", "Category: All categories\n\nTOP\nlamp,100\ndesk,70\n\nRISING\nchair,Breakout\n"},
+      {"a", "Report\nlamp;900\ndesk;70\n"},
+      {"a", "Report\nlamp|red\ndesk|blue\n"},
+      {"a", "Report\nlamp, 900\ndesk, 70\n"},
+      {"a", "Report\nname, colour\nlamp, red\ndesk, blue\n"},
+      {"a", "lamp,red\ndesk,blue\n"},
+      {"a", "word count\nlamp 900\ndesk 70\nchair 5\n"},
+      {"a", "count word\n 900 lamp\n  70 desk\n"},
+      {"a", "\"lamp\"\t900\n\"desk\"\t70\n"},
+      {"a.csv", "Report\nMarch\nAll countries\nlamp,900\n"},
+      {"A.CSV", "lamp\ndesk\n\"shoes, red\"\n"},
+      {"a.csv.gz", Compressed("Report\nMarch\nlamp,900\n", Compression::kGzip)},
+      {"a.tar", Tar({{"a.csv", "Report\nMarch\nlamp,900\n"}})},
+      {"a.tsv", "Report\nMarch\nAll countries\nlamp\t900\tnoun\n"},
+  };
+  for (const auto& [name, text] : tables) {
+    INFO(name << ": " << text.substr(0, 80));
+    Files files;
+    BulkNode node;
+    node.words = {"chair", "desk", "lamp"};
+    const ToolResult result =
+        node.Run({"load", "--replace", "--yes", "--on-error", "skip", files.Write(name, text)});
+    CHECK(result.status == 2);
+    CHECK(result.error.find("looks like a table") != std::string::npos);
+    if (name == "a") CHECK(node.Run({"load", "--replace"}, {.input = text}).status == 2);
+    CHECK(node.bulk_requests == 0);
+  }
+}
+
+TEST_CASE("--format lines replaces with an input that looks like a table") {
+  Files files;
+  BulkNode node;
+  node.words = {"old"};
+  const std::string path = files.Write("a.csv", "Report\nlamp,900\ndesk,70\n");
+  CHECK(node.Run({"load", "--replace", "--format", "lines", path}).status == 0);
+  CHECK(node.words == Words{"Report", "desk,70", "lamp,900"});
+}
+
+TEST_CASE("lists and dumps with commas, quotes or numbers in their words still replace") {
+  const std::pair<std::string, std::string> lists[] = {
+      {"a", "Berlin\nParis, TX\nRome\n"},
+      {"a", "Austin, TX\nParis, TX\nRome, GA\n"},
+      {"a", "\"Heroes\nHome\n12\" pizza\n10,000\n7 up\na,b\niphone 15\nlamp\n"},
+      {"a.csv", "Berlin\nParis, TX\nRome\n"},
+      {"a.tsv", "\"Heroes\"\t1\na,1\t0\nb,2\t7\nc,3\t7\n"},
+  };
+  for (const auto& [name, text] : lists) {
+    INFO(name << ": " << text);
+    Files files;
+    BulkNode node;
+    node.words = {"old"};
+    CHECK(node.Run({"load", "--replace", files.Write(name, text)}).status == 0);
+    CHECK(node.words.size() == static_cast<size_t>(std::count(text.begin(), text.end(), '\n')));
+    CHECK_FALSE(node.words.contains("old"));
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

@@ -161,6 +161,23 @@ TEST_CASE("a replacement that is killed has deleted nothing, and the next one en
   CHECK(RunAt(daemon, {"dump"}).output == "new1\nword1\nword2\n");
 }
 
+TEST_CASE("a table whose rows follow a pause in the pipe deletes nothing") {
+  DaemonProcess daemon;
+  REQUIRE(daemon.running());
+  RunAt(daemon, {"add", "lamp"});
+  ProcessOptions options = Program(daemon.address(), {"load", "--replace"});
+  options.keep_input_open = true;
+  Process load(options);
+  REQUIRE(load.WriteInput("Top queries\n"));
+  REQUIRE_FALSE(load.WaitForError("standard input: ").empty());  // judged by its title
+  REQUIRE(load.WriteInput("query,count\nlamp,900\ndesk,70\n"));
+  load.CloseInput();
+  const ProcessResult result = load.Wait();
+  CHECK(result.status == 6);
+  CHECK(result.error.find("looks like a table") != std::string::npos);
+  CHECK(RunAt(daemon, {"get", "lamp"}).output == "lamp\n");
+}
+
 TEST_CASE("Ctrl-C, which reaches the programs that a replacement uses, too, interrupts it") {
   DaemonProcess daemon;
   REQUIRE(daemon.running());

@@ -246,8 +246,7 @@ TEST_CASE("what cannot be opened is told by name") {
   CHECK(Input::Open("/tmp", -1, -1).status().message() ==
         "/tmp is a folder; name the files in it: /tmp/*");
   CHECK(Input::Open("https://x.org/words", -1, -1).status().message() ==
-        "https://x.org/words is no file; load what is there with: curl -fsSL https://x.org/words | "
-        "trifecta load -");
+        "https://x.org/words is a URL, not a file; download it first");
 }
 
 TEST_CASE("standard input may be compressed too, and has no size") {
@@ -274,6 +273,58 @@ TEST_CASE("waiting for standard input ends when the user interrupts") {
   REQUIRE(input.ok());
   CHECK((*input)->Read().status().code() == StatusCode::kCancelled);
   for (const int fd : {input_fds[0], input_fds[1], cancel_fds[0], cancel_fds[1]}) close(fd);
+}
+
+TEST_CASE("empty parts at the start, in the middle and at the end lose no line") {
+  const std::string words = ManyWords();
+  for (const auto compression : kPackings) {
+    const std::string none = Compressed("", compression), some = Compressed(words, compression);
+    for (const std::string_view layout : {"-w", "--w", "w-w", "w--w-", "w-", "--"}) {
+      INFO(static_cast<int>(compression) << " " << layout);
+      std::string bytes, expected;
+      for (const char part : layout) {
+        bytes += part == 'w' ? some : none;
+        if (part == 'w') expected += words;
+      }
+      Source source(bytes);
+      CHECK((source.ReadAll() == expected));
+      CHECK(source.status.message() == "");
+    }
+  }
+}
+
+TEST_CASE("garbage or a truncated part after an empty part is an error") {
+  for (const auto compression : kPackings) {
+    const std::string part = Compressed("alpha\nbeta\n", compression);
+    std::vector<std::string> tails = {"not compressed\n"};
+    for (size_t size = 1; size < part.size(); ++size) tails.push_back(part.substr(0, size));
+    for (const std::string& tail : tails) {
+      INFO(static_cast<int>(compression) << " " << tail.size());
+      Source source(Compressed("", compression) + tail);
+      source.ReadAll();
+      CHECK(source.status.code() == StatusCode::kDataDamaged);
+    }
+  }
+}
+
+TEST_CASE("skippable frames of any size are passed over, in lz4 as in zstd") {
+  const auto compression = GENERATE(Compression::kLz4, Compression::kZstd);
+  // The second ends 8 bytes before the end of the first read; the third spans two reads.
+  const uint32_t size = GENERATE(0, 256 * 1024 - 16, 300'000);
+  std::string skipped = "\x5a\x2a\x4d\x18";
+  for (int shift = 0; shift < 32; shift += 8) skipped += static_cast<char>(size >> shift);
+  skipped.append(size, '\n');
+  const std::string a = Compressed("a\n", compression), none = Compressed("", compression);
+  Source source(skipped + none + skipped + a + skipped + a + skipped);
+  CHECK(source.ReadAll() == "a\na\n");
+  CHECK(source.status.message() == "");
+
+  const std::string cut = skipped.substr(0, skipped.size() - 1);
+  for (const std::string& bytes : {cut, a + cut, none + cut, skipped + "text\n"}) {
+    Source damaged(bytes);
+    damaged.ReadAll();
+    CHECK(damaged.status.code() == StatusCode::kDataDamaged);
+  }
 }
 
 }  // namespace

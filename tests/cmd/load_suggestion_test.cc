@@ -1,0 +1,131 @@
+// The commands that a refused load suggests, run by a real shell against a real node.
+#include <sstream>
+
+#include "tests/cmd/bulk_node.h"
+#include "tests/cmd/load/compressed.h"
+#include "tests/support/catch.h"
+#include "tests/support/daemon_process.h"
+#include "tests/support/process.h"
+
+namespace trifecta::cmd {
+namespace {
+
+// The indented lines of an error.
+std::string SuggestedCommands(const std::string& error) {
+  std::string commands;
+  std::istringstream lines(error);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("  ")) commands += line.substr(2) + "\n";
+  }
+  return commands;
+}
+
+// A node with two words, which only --node names, and a working directory.
+class SuggestionFixture {
+ public:
+  SuggestionFixture() {
+    REQUIRE(daemon_.running());
+    REQUIRE(Shell("printf 'lamp\\t900\\nold\\t1\\n' | trifecta load" + Node()).status == 0);
+    files_.Write("it's.csv", "query,count\nlamp,2\ndesk,70\n");
+  }
+
+  Files& files() { return files_; }
+
+  // Runs a load that is refused, then the commands that it suggests. Returns the node's words.
+  std::string Follow(const std::string& arguments) {
+    const test::ProcessResult refused = Shell("trifecta load" + Node() + " " + arguments);
+    INFO(refused.error);
+    REQUIRE(refused.status == 2);
+    const std::string commands = SuggestedCommands(refused.error);
+    REQUIRE(commands.find(Node()) != std::string::npos);
+    const test::ProcessResult followed = Shell(commands);
+    INFO(followed.error);
+    CHECK(followed.status == 0);
+    return Shell("trifecta dump -w" + Node()).output;
+  }
+
+ private:
+  std::string Node() { return " --node " + daemon_.address(); }
+
+  test::ProcessResult Shell(const std::string& script) {
+    test::ProcessOptions options;
+    options.command = {"/bin/sh", "-ec", "PATH='" TRIFECTA_BIN "':$PATH\n" + script};
+    options.environment["TRIFECTA_CONFIG"] = "/dev/null";
+    options.folder = files_.dir.path();
+    return test::Run(options);
+  }
+
+  test::DaemonProcess daemon_;
+  Files files_;
+};
+
+TEST_CASE("the suggested command of a dry run changes nothing") {
+  SuggestionFixture fixture;
+  CHECK(fixture.Follow(R"(--delete --dry-run "it's.csv")") == "lamp\t900\nold\t1\n");
+  CHECK(fixture.Follow(R"(--dry-run "it's.csv")") == "lamp\t900\nold\t1\n");
+  CHECK(fixture.Follow(R"(--replace --dry-run "it's.csv")") == "lamp\t900\nold\t1\n");
+}
+
+TEST_CASE("the suggested command of an increment adds to the weights") {
+  SuggestionFixture fixture;
+  CHECK(fixture.Follow(R"(--increment --existing "it's.csv")") == "lamp\t902\nold\t1\n");
+}
+
+TEST_CASE("the suggestion for --replace converts to a new file, and keeps the other inputs") {
+  SuggestionFixture fixture;
+  fixture.files().Write("converted.txt", "sofa\n");
+  CHECK(fixture.Follow(R"(--replace converted.txt "it's.csv")") == "desk\t70\nlamp\t2\nsofa\t0\n");
+  CHECK(fixture.files().Read("converted.txt") == "sofa\n");
+  CHECK(fixture.files().Read("converted-2.txt") == "lamp\t2\ndesk\t70\n");
+}
+
+TEST_CASE("a suggested command copes with % comments and a file named like an option") {
+  SuggestionFixture fixture;
+  fixture.files().Write("-list", "% comment\nsofa\n");
+  CHECK(fixture.Follow("-- -list") == "lamp\t900\nold\t1\nsofa\t0\n");
+}
+
+TEST_CASE("every suggested load keeps the options, quoted, and shows no secret") {
+  Files files;
+  const std::string token = files.Write("token", "s3cret\n");
+  const auto suggested = [&](const std::string& input) {
+    const ToolResult result =
+        RunTool({"load", "--node", "127.0.0.1:1", "--token-file", token, "--rejects", "a $b",
+                 "--dry-run", "--start-line", "2", input});
+    CHECK(result.status == 2);
+    CHECK(result.error.find("s3cret") == std::string::npos);
+    return SuggestedCommands(result.error);
+  };
+  const std::string load =
+      " | trifecta load --rejects 'a $b' --dry-run --node 127.0.0.1:1 --token-file " + token +
+      " --start-line 2 -\n";
+  const std::string table = files.Write("table", "a\tx\n");
+  CHECK(suggested(table) == "cut -f1 " + table + load);
+  const std::string zstd = files.Write("long", std::string("\x28\xb5\x2f\xfd\x04\xa8\x31\0\0", 9));
+  CHECK(suggested(zstd) == "zstd -dc --long=31 " + zstd + load);
+  CHECK(suggested("https://words.example/a@b") == "curl -fsSL https://words.example/a@b" + load);
+  CHECK(suggested("https://me:s3cret@words.example/a") ==
+        "curl -fsSL -u USER https://words.example/a" + load);
+}
+
+TEST_CASE("JSON options are dropped only from a command that converts the JSON to text") {
+  const auto suggested = [](const std::string& input) {
+    return SuggestedCommands(
+        RunTool({"load", "--dry-run", "--format", "json", "--field", "term"}, {.input = input})
+            .error);
+  };
+  CHECK(suggested("[1,2]") == "... | jq -r '.. | strings' | trifecta load --dry-run -\n");
+  CHECK(suggested(R"({"_source":{"term":"a"}})") ==
+        "... | jq -c ._source | trifecta load --format json --field term --dry-run -\n");
+}
+
+TEST_CASE("no command is suggested that replaces all words with one member of an archive") {
+  Files files;
+  const std::string tar = files.Write("a.tar", Tar({{"a", "a\n"}, {"-t", "b\tx\n"}}));
+  const std::string commands = SuggestedCommands(RunTool({"load", "--replace", tar}).error);
+  CHECK(commands.starts_with("tar -xOf " + tar + " -- -t | cut -f1 > converted"));
+  CHECK(commands.find("trifecta load") == std::string::npos);
+}
+
+}  // namespace
+}  // namespace trifecta::cmd
