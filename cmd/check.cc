@@ -1,10 +1,14 @@
 #include "storage/check/check.h"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "cmd/cli/command.h"
+#include "daemon/upgrade/converted_view.h"
+#include "daemon/upgrade/directory_format.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 
@@ -15,11 +19,17 @@ namespace {
 // interrupted, so that the check ends within the file that it is at.
 class CheckedFiles : public FileSystem {
  public:
-  explicit CheckedFiles(const Context* context) : context_(*context) {}
+  CheckedFiles(const Context* context, const std::string& folder) : context_(*context) {
+    if (std::optional<storage::Manifest> old = upgrade::FindManifest1a(files_, folder)) {
+      converted_.emplace(folder, std::move(*old),
+                         [this](const std::string& path) { return ReadFromDisk(path); });
+    }
+  }
+
+  bool has_old_format() const { return converted_.has_value(); }
 
   Result<std::string> ReadAll(const std::string& path) override {
-    if (context_.interrupted()) return Status(StatusCode::kCancelled, "interrupted");
-    return files_->ReadAll(path);
+    return converted_ ? converted_->ReadAll(path) : ReadFromDisk(path);
   }
   Result<uint64_t> Size(const std::string& path) override { return files_->Size(path); }
   Result<std::vector<std::string>> List(const std::string& folder) override {
@@ -41,8 +51,14 @@ class CheckedFiles : public FileSystem {
  private:
   static Status Refused() { return {StatusCode::kPermissionDenied, "the check is read-only"}; }
 
+  Result<std::string> ReadFromDisk(const std::string& path) const {
+    if (context_.interrupted()) return Status(StatusCode::kCancelled, "interrupted");
+    return files_->ReadAll(path);
+  }
+
   const Context& context_;
   FileSystem* const files_ = PosixFileSystem();
+  std::optional<upgrade::ConvertedView> converted_;
 };
 
 void WriteFault(net::JsonWriter* json, const storage::Fault& fault) {
@@ -99,8 +115,13 @@ int RunCheck(Context& context) {
     take = [&out](std::string_view word, uint64_t weight) { out.Word(word, '\n', weight); };
   }
   storage::CheckSummary summary;
-  CheckedFiles files(&context);
-  Status checked = storage::CheckFolder(&files, folder, report, &summary, take);
+  CheckedFiles files(&context, folder);
+  Status checked = upgrade::RefuseNewerFormats(folder);
+  if (checked.ok()) checked = storage::CheckFolder(&files, folder, report, &summary, take);
+  if (files.has_old_format()) {
+    summary.notes.push_back(
+        StrCat(folder, ": format 1a (Trifecta 0.1.0); trifectad converts it at its next start"));
+  }
   if (context.interrupted()) {
     return out.Fail(
         {kExitInterrupted, "interrupted", "interrupted; not every file was checked", ""});

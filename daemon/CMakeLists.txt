@@ -5,6 +5,12 @@ add_library(trifecta_replication STATIC ${replication_sources})
 trifecta_compile_by_folder(trifecta_replication)
 target_link_libraries(trifecta_replication PUBLIC trifecta_net trifecta_storage)
 
+# The formats of other releases. `trifecta check` reads them too.
+file(GLOB upgrade_sources CONFIGURE_DEPENDS upgrade/*.cc)
+add_library(trifecta_upgrade STATIC ${upgrade_sources})
+trifecta_compile_by_folder(trifecta_upgrade)
+target_link_libraries(trifecta_upgrade PUBLIC trifecta_net trifecta_storage)
+
 # The daemon: joins the store and the network.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
@@ -21,7 +27,7 @@ configure_file(api/page/files.cc.in status_page_files.cc @ONLY)
 add_library(trifecta_daemon STATIC ${daemon_sources}
                                    ${CMAKE_CURRENT_BINARY_DIR}/status_page_files.cc)
 trifecta_compile_by_folder(trifecta_daemon)
-target_link_libraries(trifecta_daemon PUBLIC trifecta_replication trifecta_net trifecta_storage
+target_link_libraries(trifecta_daemon PUBLIC trifecta_replication trifecta_upgrade
                       PRIVATE PkgConfig::PROMETHEUS
                               CLI11::CLI11 tomlplusplus::tomlplusplus)
 add_executable(trifectad main.cc)

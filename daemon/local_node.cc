@@ -5,10 +5,13 @@
 #include <thread>
 #include <utility>
 
+#include "daemon/cluster/cluster_setting.h"
 #include "daemon/cluster/former_folder.h"
 #include "daemon/cluster/node_identity.h"
 #include "daemon/cluster/saved_ring.h"
 #include "daemon/data_folder.h"
+#include "daemon/upgrade/converter.h"
+#include "daemon/upgrade/directory_format.h"
 #include "storage/base/random.h"
 
 namespace trifecta::daemon {
@@ -26,6 +29,9 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
                                                    const OpenStore& open_store, Logger* logger) {
   TRIFECTA_RETURN_IF_ERROR(FinishSetAside(config.data_dir));
   TRIFECTA_RETURN_IF_ERROR(CheckDataFolder(config.data_dir));
+  TRIFECTA_RETURN_IF_ERROR(upgrade::RefuseNewerFormats(config.data_dir));
+  TRIFECTA_RETURN_IF_ERROR(upgrade::ConvertDirectory(
+      {config.data_dir, RingConstantsOf(config), PosixFileSystem(), logger}));
   const Result<bool> copies = EachWordHasCopies(config.data_dir, protocol);
   if (!copies.ok()) return copies.status();
   storage::StoreOptions options;

@@ -4,6 +4,7 @@
 #include <thread>
 #include <utility>
 
+#include "daemon/cluster/cluster_setting.h"
 #include "daemon/cluster/former_folder.h"
 #include "net/peer/peer_refusal.h"
 #include "storage/base/check.h"
@@ -54,11 +55,7 @@ replication::TopologyOptions TopologyOf(const ClusterParts& parts) {
       options.seeds.end()) {
     options.contact.clear();
   }
-  options.constants = {config.cluster,      {},
-                       config.partitions,   config.replication_factor,
-                       config.k_factor,     config.read_quorum,
-                       config.write_quorum, static_cast<uint64_t>(config.tombstone_grace.count()),
-                       config.lexicon};
+  options.constants = RingConstantsOf(config);
   options.detector = DetectorOf(config.gossip_interval);
   return options;
 }

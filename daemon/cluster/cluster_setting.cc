@@ -75,6 +75,14 @@ Result<net::SettingChange> ParseSetting(std::string_view key, std::string_view v
   return InvalidArgument(StrCat("the cluster has no such setting", hint));
 }
 
+net::RingConstants RingConstantsOf(const Config& config) {
+  return {config.cluster,      {},
+          config.partitions,   config.replication_factor,
+          config.k_factor,     config.read_quorum,
+          config.write_quorum, static_cast<uint64_t>(config.tombstone_grace.count()),
+          config.lexicon};
+}
+
 std::string TombstoneGraceOf(const net::Ring& ring) {
   return ShowDuration(Duration(ring.tombstone_grace_ms));
 }

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/config/config.h"
 #include "net/ring/ring_change.h"
 #include "storage/base/status.h"
 
@@ -13,6 +14,9 @@ namespace trifecta::daemon {
 // kInvalidArgument with a sentence for a setting that is not there or cannot be changed, and for a
 // value that none can have.
 Result<net::SettingChange> ParseSetting(std::string_view key, std::string_view value);
+
+// The cluster-wide settings in a node's configuration. The cluster id is left zero.
+net::RingConstants RingConstantsOf(const Config& config);
 
 // "10d"
 std::string TombstoneGraceOf(const net::Ring& ring);

@@ -23,14 +23,15 @@ net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
+daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config $protocols
 daemon/api: $store net net/http net/ring daemon/cluster
-daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/cluster daemon/api
+daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/cluster daemon/api daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net
 cmd/load: storage/base net net/client cmd/cli cmd/backup
-cmd: storage/base storage/check net net/client cmd/cli cmd/backup cmd/load
+cmd: storage/base storage/check net net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 
 # "FILE FOLDER INCLUDED-FOLDER" of each include of ours, held against the table.

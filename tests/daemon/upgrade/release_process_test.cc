@@ -1,0 +1,207 @@
+// The real programs on the data directories of other releases.
+#include <chrono>
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "daemon/upgrade/file_headers.h"
+#include "storage/base/coding.h"
+#include "storage/base/crc32c.h"
+#include "storage/log/log_format.h"
+#include "tests/daemon/cluster/node_process.h"
+#include "tests/daemon/upgrade/release_fixture.h"
+#include "tests/support/catch.h"
+#include "tests/support/folder_image.h"
+
+namespace trifecta::test {
+namespace {
+
+using Nodes = std::vector<std::unique_ptr<DaemonProcess>>;
+
+ProcessResult RunCli(std::vector<std::string> arguments) {
+  ProcessOptions options;
+  options.command = std::move(arguments);
+  options.command.insert(options.command.begin(), DaemonProgram("trifecta"));
+  options.environment = {{"TRIFECTA_CONFIG", "/dev/null"}};
+  return Run(options);
+}
+
+// On new ports, so the nodes find each other through the first one.
+void StartNext(const ReleaseFixture& fixture, Nodes* nodes) {
+  DaemonProcessOptions options;
+  options.data_dir = fixture.directory(static_cast<int>(nodes->size()) + 1);
+  options.flags = {"--gossip-interval", "100ms"};
+  if (!nodes->empty())
+    options.flags.insert(options.flags.end(), {"--seeds", (*nodes)[0]->address()});
+  nodes->push_back(std::make_unique<DaemonProcess>(options));
+  INFO(nodes->back()->process().Error());
+  REQUIRE(nodes->back()->running());
+}
+
+Nodes StartAll(const ReleaseFixture& fixture, size_t count) {
+  Nodes nodes;
+  while (nodes.size() < count) StartNext(fixture, &nodes);
+  return nodes;
+}
+
+// The first dump that succeeds. One may fail while the node has not reached its peers.
+std::string FirstDump(DaemonProcess& node, bool weights = false) {
+  std::vector<std::string> arguments = {"--node", node.address(), "dump"};
+  if (weights) arguments.emplace_back("--weights");
+  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  ProcessResult dump = RunCli(arguments);
+  while (dump.status != 0 && std::chrono::steady_clock::now() < deadline) dump = RunCli(arguments);
+  INFO(dump.error);
+  REQUIRE(dump.status == 0);
+  return dump.output;
+}
+
+void StopAndCheck(const Nodes& nodes) {
+  for (const auto& node : nodes) CHECK(node->Stop().status == 0);
+  for (const auto& node : nodes) CHECK(RunCli({"check", node->data_dir()}).status == 0);
+}
+
+void ExpectDumpFromEveryNode(const std::string& release, const std::string& name, size_t count) {
+  CAPTURE(release, name);
+  const ReleaseFixture fixture(release, name);
+  const Nodes nodes = StartAll(fixture, count);
+  for (const auto& node : nodes) {
+    CHECK(FirstDump(*node, release == "bcc00388") == fixture.dump());
+    CHECK(Has(node->process().Error(), "the data directory is converted") ==
+          (release == "7ed675a"));
+  }
+  StopAndCheck(nodes);
+}
+
+TEST_CASE("a single node of each release serves its exact dump after a clean stop or kill -9") {
+  for (const char* release : {"7ed675a", "bcc00388"}) {
+    for (const char* name : {"single-clean", "single-killed"}) {
+      ExpectDumpFromEveryNode(release, name, 1);
+    }
+  }
+  ExpectDumpFromEveryNode("7ed675a", "single-reused-log", 1);
+}
+
+TEST_CASE(
+    "three nodes of each release, one of them stale, serve their exact dump from every node") {
+  ExpectDumpFromEveryNode(GENERATE("7ed675a", "bcc00388"), "cluster3-hints", 3);
+}
+
+TEST_CASE("five nodes of 7ed675a serve their exact dump while and after they move to 3 replicas") {
+  const ReleaseFixture fixture("7ed675a", "cluster5-hints");
+  Nodes nodes = StartAll(fixture, 4);
+  // Some words may be on the missing node alone: an error, never a partial result.
+  CHECK(RawClient(nodes[0]->port()).Get("/api/v1/count").status >= 500);
+  StartNext(fixture, &nodes);
+  for (const auto& node : nodes) CHECK(FirstDump(*node) == fixture.dump());
+  for (const auto& node : nodes) {
+    REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"operation\":null"));
+    CHECK(Has(Get(*node, "/api/v1/cluster"), "\"copies\":3"));
+    CHECK(FirstDump(*node) == fixture.dump());
+  }
+  nodes.back()->Kill();
+  nodes.pop_back();
+  for (const auto& node : nodes) CHECK(FirstDump(*node) == fixture.dump());
+  StopAndCheck(nodes);
+}
+
+TEST_CASE("a replica of 7ed675a with a corrupt base file is rebuilt from the others") {
+  const ReleaseFixture fixture("7ed675a", "cluster3-hints");
+  const std::string path = fixture.directory(2) + "/base-0000000000000001";
+  std::string bytes = FileBytes(path);
+  bytes.at(5'000) ^= 1;
+  ReplaceFile(path, bytes);
+  const Nodes nodes = StartAll(fixture, 3);
+  for (const auto& node : nodes) CHECK(FirstDump(*node) == fixture.dump());
+  REQUIRE(GetUntil(*nodes[1], "/metrics", "\ntrifecta_lost_ranges 0"));
+  StopAndCheck(nodes);
+  CHECK(RunCli({"check", "--words", fixture.directory(2)}).output.size() >
+        fixture.dump().size() - 1);
+}
+
+TEST_CASE("a backup of bcc00388 restores to its exact dump") {
+  DaemonProcess node;
+  const std::string golden = TRIFECTA_SOURCE "/tests/golden/release-bcc00388/single-clean";
+  CHECK(RunCli({"--node", node.address(), "restore", golden + ".backup.zst"}).status == 0);
+  CHECK(FirstDump(node, true) == FileBytes(golden + ".dump"));
+}
+
+TEST_CASE("check verifies and lists a directory of 7ed675a without changing it") {
+  const ReleaseFixture fixture("7ed675a",
+                               GENERATE("single-clean", "single-killed", "single-reused-log"));
+  const FolderImage before = ReadFolder(fixture.directory());
+  const ProcessResult listed = RunCli({"check", "--words", fixture.directory()});
+  CHECK(listed.status == 0);
+  CHECK(Has(listed.error, "format 1a"));
+  std::string words = listed.output;
+  for (size_t at = 0; (at = words.find("\t0\n", at)) != std::string::npos;) words.erase(at, 2);
+  CHECK(words == fixture.dump());
+  CHECK((ReadFolder(fixture.directory()) == before));
+}
+
+TEST_CASE("check names the corrupt page of a base file of 7ed675a") {
+  const ReleaseFixture fixture("7ed675a", "single-clean");
+  const std::string path = fixture.directory() + "/base-0000000000000001";
+  std::string bytes = FileBytes(path);
+  bytes.at(5'000) ^= 1;
+  ReplaceFile(path, bytes);
+  const ProcessResult checked = RunCli({"check", fixture.directory()});
+  CHECK(checked.status == 1);
+  CHECK(Has(checked.output, path + ":4096: "));
+}
+
+// The file as a release with format `version` would have sealed it.
+std::string WithVersion(const std::string& name, std::string file, char version) {
+  const auto seal = [&file](size_t end) {
+    StoreFixed(file.data() + end - 4, Crc32c(std::string_view(file).substr(0, end - 4)));
+  };
+  if (name.starts_with("log-")) {
+    storage::SegmentHeader header = storage::DecodeSegmentHeader(file).value();
+    header.version = static_cast<uint8_t>(version);
+    file.replace(0, storage::kSegmentHeaderBytes, storage::EncodeSegmentHeader(header));
+  } else if (name.starts_with("manifest-") || name.starts_with("base-")) {
+    file[upgrade::kVersionOffset] = version;
+    const auto checksum = name[0] == 'm' ? upgrade::ManifestChecksum : upgrade::BaseHeaderChecksum;
+    StoreFixed(file.data() + upgrade::kChecksumOffset, checksum(file));
+  } else if (name == "clock") {
+    file[7] = static_cast<char>('0' + version);
+    seal(20);
+  } else if (name == "ring" || name == "marks") {
+    file[0] = version;
+    seal(file.size());
+  } else {
+    file[file.find(' ') + 1] = static_cast<char>('0' + version);
+    file.resize(file.rfind("crc32c "));
+    char crc[9];
+    std::snprintf(crc, sizeof crc, "%08x", Crc32c(file));
+    file += StrCat("crc32c ", crc, "\n");
+  }
+  return file;
+}
+
+TEST_CASE("any file of a newer release is refused as such, and the directory stays as it is") {
+  const ReleaseFixture fixture("bcc00388", "cluster3-hints");
+  const std::string directory = fixture.directory(3);
+  const FolderImage original = ReadFolder(directory);
+  for (const char* kind :
+       {"manifest-", "base-", "log-", "node", "clock", "incarnation", "ring", "marks"}) {
+    const std::string name = NameIn(original, kind);
+    CAPTURE(kind, name);
+    FolderImage image = original;
+    image.at(name) = WithVersion(name, image.at(name), name == "marks" ? 3 : 2);
+    WriteFolder(directory, image);
+    const ProcessResult daemon = DaemonProcess({.data_dir = directory, .flags = {}}).Wait();
+    const ProcessResult check = RunCli({"check", directory});
+    CHECK(daemon.status == 77);
+    CHECK(check.status == 2);
+    for (const std::string& text : {daemon.error, check.error}) {
+      CHECK(Has(text, name + ": a newer release of Trifecta wrote it"));
+      CHECK_FALSE((Has(text, "corrupt") || Has(text, "damage")));
+    }
+    CHECK((ReadFolder(directory) == image));
+  }
+}
+
+}  // namespace
+}  // namespace trifecta::test
