@@ -16,10 +16,11 @@ set(test_timeout_seconds 300)
 # 20 rounds of killing and restarting the daemon take 20 to 40 s.
 set(crash_timeout_seconds 600)
 
-# The program LAYER_tests of all sources in FOLDERS, linked to LIBRARY,
+# The program LAYER_tests of all sources in FOLDERS (which may name single sources too), linked to LIBRARY,
 # each test stopped after TIMEOUT seconds; with a fifth argument, only those that have this tag.
 function(trifecta_add_tests layer folders library timeout)
   list(TRANSFORM folders APPEND "/*.cc" OUTPUT_VARIABLE patterns)
+  list(TRANSFORM patterns REPLACE "\\.cc/\\*\\.cc$" ".cc")
   file(GLOB sources CONFIGURE_DEPENDS ${patterns})
   add_executable(${layer}_tests ${sources})
   trifecta_compile_by_folder(${layer}_tests)
@@ -44,6 +45,15 @@ if(TRIFECTA_TESTS)
   set(storage_folders "storage;storage/*")
   set(storage_tag)
   set(net_folders "net;net/*")
+  set(daemon_folders "daemon;daemon/config;daemon/cluster;daemon/api;daemon/upgrade")
+  if(TRIFECTA_SANITIZE)
+    # The write and search paths, from the API to the store. The other tests of the daemon depend
+    # on resource limits or on timing that a sanitizer changes.
+    set(daemon_folders api/bulk api/search api/words cluster/background_writer
+        cluster/comparison_queue cluster/concurrent_load cluster/operation_runner cluster/ring_gate
+        cluster/sole_coordinator cluster/write_queue)
+    list(TRANSFORM daemon_folders REPLACE ".+" "daemon/\\0_test.cc")
+  endif()
   if(TRIFECTA_SANITIZE STREQUAL "thread")
     # In one thread this sanitizer finds nothing: so run the tests of the other folders, and
     # stories with a fault at every call.
@@ -59,23 +69,26 @@ if(TRIFECTA_TESTS)
   trifecta_add_tests(sim sim trifecta_replication ${test_timeout_seconds})
   # Simulated nodes have the daemon's clock; nothing else of it that is not replication.
   target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/cluster/hybrid_clock.cc)
-  trifecta_add_tests(daemon "daemon;daemon/config;daemon/cluster;daemon/api"
-                     trifecta_daemon ${test_timeout_seconds})
+  trifecta_add_tests(daemon "${daemon_folders}" trifecta_daemon ${test_timeout_seconds})
   trifecta_add_tests(cmd "cmd;cmd/*" trifecta_cmd ${test_timeout_seconds})
   trifecta_add_tests(crash crash trifecta_storage ${crash_timeout_seconds})
   # All of them with ./dev faults.
   trifecta_add_tests(faults faults trifecta_replication ${test_timeout_seconds} [quick])
   target_sources(faults_tests PRIVATE sim/checker.cc sim/history.cc sim/word_timeline.cc)
-  foreach(layer daemon cmd crash faults)  # they start the real programs
+  foreach(layer cmd crash faults)  # they start the real programs
     add_dependencies(${layer}_tests trifecta trifectad)
   endforeach()
-  # The daemon of the next release, and of the one after it.
-  foreach(later 1 2)
-    add_executable(trifectad_${later}_later releases/later_release.cc)
-    target_compile_definitions(trifectad_${later}_later PRIVATE TRIFECTA_RELEASES_LATER=${later})
-    target_link_libraries(trifectad_${later}_later PRIVATE trifecta_daemon)
-    add_dependencies(daemon_tests trifectad_${later}_later)
-  endforeach()
+  add_dependencies(daemon_tests trifectad)
+  if(NOT TRIFECTA_SANITIZE)
+    add_dependencies(daemon_tests trifecta)
+    # The daemon of the next release, and of the one after it.
+    foreach(later 1 2)
+      add_executable(trifectad_${later}_later releases/later_release.cc)
+      target_compile_definitions(trifectad_${later}_later PRIVATE TRIFECTA_RELEASES_LATER=${later})
+      target_link_libraries(trifectad_${later}_later PRIVATE trifecta_daemon)
+      add_dependencies(daemon_tests trifectad_${later}_later)
+    endforeach()
+  endif()
 
   file(GLOB tidy_scripts CONFIGURE_DEPENDS tidy/*.sh)
   if(TRIFECTA_SANITIZE)
@@ -91,11 +104,18 @@ if(TRIFECTA_TESTS)
   endforeach()
 endif()
 if(TRIFECTA_TESTS AND NOT TRIFECTA_SANITIZE)
-  add_test(NAME "the commands of trifecta-cluster(7)" COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/operators_page.sh
-           WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
-  set_tests_properties("the commands of trifecta-cluster(7)" PROPERTIES
-    SKIP_RETURN_CODE 77 TIMEOUT ${test_timeout_seconds}
-    ENVIRONMENT "TRIFECTA_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+  # A script that drives the built programs. These run long, so COST makes them start first.
+  function(trifecta_add_script_test name script)
+    add_test(NAME ${name} COMMAND bash ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN}
+             WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+    set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 TIMEOUT ${crash_timeout_seconds}
+      COST 100 LABELS manual ENVIRONMENT "TRIFECTA_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
+  endfunction()
+  trifecta_add_script_test("the commands of trifecta-cluster(7)" operators_page.sh)
+  trifecta_add_script_test("the commands of the manual" manual_test.sh)
+  trifecta_add_script_test("the demo, with and without a terminal" demo_test.sh)
+  trifecta_add_script_test("real word lists and a million URLs survive the loss of a node"
+                           demo_checks.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})
 endif()
 if(TRIFECTA_FUZZ)
   add_subdirectory(fuzz)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# `./dev test`: every stage, a line each, then what failed and how to repeat it, then the count.
+# `./dev test` and `./dev check`: every stage, a line each, then what failed and how to repeat it, then the count.
 # Sourced by ./dev, whose functions build. Logs of the stages are in build/test.
 
 # Each fuzz target runs for this long here; `./dev fuzz` runs them for longer.
@@ -76,31 +76,26 @@ fuzz_stages() {
   failures+=("fuzz: see $log")
 }
 
-# Builds what the later stages need, with the processor time that nobody else wants. They find it
-# there, and tell what failed.
-build_ahead() {
-  chrt --idle --pid 0 "$BASHPID"
-  build_preset release
-  build_preset asan storage_tests net_tests fuzz
-  build_preset tsan storage_tests net_tests
-}
-
-run_all_stages() {
-  if stage "dev: build" build_preset dev; then
-    # These tests wait for half of their time: for deadlines, elections, disks.
-    build_ahead >build/test/ahead.log 2>&1 </dev/null &
-    local ahead=$!
-    ctest_stage dev
-    wait "$ahead" || true
-  fi
-  stage "release: build" build_preset release || true
-  preset_stages asan storage_tests net_tests || true
-  fuzz_stages || true
-  preset_stages tsan storage_tests net_tests || true
+# Prints the failures and the count, and exits.
+finish() {
   if ((failed)); then
     echo "failed:"
     printf '  %s\n' "${failures[@]}"
   fi
   echo "$passed passed, $failed failed"
   exit $((failed > 0))
+}
+
+run_test_stages() {
+  preset_stages dev || true
+  finish
+}
+
+run_check_stages() {
+  stage "lint" lint_files || true
+  stage "release: build" build_preset release || true
+  preset_stages asan storage_tests net_tests daemon_tests || true
+  fuzz_stages || true
+  preset_stages tsan storage_tests net_tests daemon_tests || true
+  finish
 }

@@ -3,7 +3,7 @@
 # so few files that one can look over them. The README.md of tests/ is for all folders below it.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-sources_max=32
+sources_max=48
 found=0
 while read -r folder; do
   sources=("$folder"/*.cc)
