@@ -24,10 +24,10 @@ class Backup {
 
   int Run() {
     if (is_output() && (out_.json() || out_.out_is_terminal())) {
-      return context_.FailUsage(
-          InvalidArgument(out_.json() ? "'-' and --json both need standard output"
-                                      : "a backup is not for a terminal; name a file, or send "
-                                        "standard output to one"));
+      return context_.FailUsage(InvalidArgument(
+          out_.json()
+              ? "'-' and --json both need standard output"
+              : "cannot write a backup to a terminal; name a file or redirect standard output"));
     }
     // The backup names its cluster; the progress line shows a share of its number of words.
     const auto document = context_.client().Cluster();
@@ -100,8 +100,8 @@ class Backup {
     if (words > 0 && error.exit_status != kExitInterrupted) {
       error.exit_status = kExitServerError;
       error.code = "incomplete";
-      error.message = StrCat("the backup is incomplete, it ends after ", Thousands(words),
-                             " words: ", error.message);
+      error.message =
+          StrCat("the backup is incomplete after ", Thousands(words), " words: ", error.message);
     }
     error.hint += StrCat(error.hint.empty() ? "" : "\n", NoFile());
     return out_.Fail(error);
@@ -109,9 +109,9 @@ class Backup {
 
   // What became of the file, after a failure.
   std::string NoFile() const {
-    if (is_output()) return "What was written is no whole backup, and restore refuses it.";
+    if (is_output()) return "The output is not a complete backup, and restore will refuse it.";
     return StrCat(Escaped(path_),
-                  access(path_.c_str(), F_OK) == 0 ? " is as it was before." : " was not written.");
+                  access(path_.c_str(), F_OK) == 0 ? " is unchanged." : " was not written.");
   }
 
   void Report(const BackupHead& head, const BackupWriter& writer, double seconds) {

@@ -33,9 +33,9 @@ std::string Partitions(uint64_t count) {
 
 // What moves where, and notes about it, a line each.
 std::string PlanText(const Change& change, const JsonValue& plan) {
-  std::string text = StrCat("node ", change.address, " (", change.id, ") has copies of ",
+  std::string text = StrCat("node ", change.address, " (", change.id, ") has replicas of ",
                             Partitions(plan["partitions"].number()));
-  if (plan["moves"].array().empty()) text += "; no copy has to be made elsewhere";
+  if (plan["moves"].array().empty()) text += "; no new replicas are needed";
   text.push_back('\n');
   for (const JsonValue& move : plan["moves"].array()) {
     text += StrCat("  ", Partitions(move["partitions"].number()), " to ",
@@ -50,7 +50,7 @@ std::string PlanText(const Change& change, const JsonValue& plan) {
 Result<Change> ParseChange(std::string verb, std::string_view document) {
   const auto json = net::ParseJson(document);
   if (!json.ok() || (*json)["node"]["id"].string().empty()) {
-    return Status(StatusCode::kInternal, "the node's answer is not understood: it names no node");
+    return Status(StatusCode::kInternal, "invalid response: no node is identified");
   }
   Change change{std::move(verb),
                 Escaped((*json)["node"]["id"].string()),
@@ -70,8 +70,9 @@ int TellEnd(Context& context, const Change& change) {
     json.Key("done").Bool(true);
     out.Data(json.EndObject().Take() + "\n");
   } else {
-    out.Data(StrCat("node ", change.address, " has left the cluster",
-                    change.verb == "decommission" ? "; its trifectad stops by itself\n" : "\n"));
+    out.Data(
+        StrCat("node ", change.address, " has left the cluster",
+               change.verb == "decommission" ? "; its trifectad exits automatically\n" : "\n"));
   }
   return kExitDone;
 }
@@ -81,7 +82,7 @@ ClusterProgress::Step StepOf(const Change& change, const ClusterDocument& cluste
   using Step = ClusterProgress::Step;
   if (cluster.ring_epoch < change.ring_epoch) return Step{};
   if (cluster.change && cluster.change->node == change.id) {
-    return Step{.line = StrCat(Partitions(cluster.change->partitions_left), " still to move")};
+    return Step{.line = StrCat(Partitions(cluster.change->partitions_left), " left to move")};
   }
   for (const NodeEntry& node : cluster.nodes) {
     if (node.id == change.id) return Step{.end = Step::End::kGivenUp};
@@ -99,12 +100,12 @@ int Follow(Context& context, const Change& change) {
     case End::kGivenUp:
       return context.out().Fail({kExitServerError, "given_up",
                                  StrCat("the ", change.noun(), " of node ", change.address,
-                                        " was given up; it is still a member"),
-                                 "The logs of the nodes say why."});
+                                        " was aborted; the node is still a member"),
+                                 "See the node logs for the cause."});
     case End::kInterrupted:
       return context.out().Fail({kExitInterrupted, "interrupted",
                                  StrCat("interrupted; the ", change.noun(), " of node ",
-                                        change.address, " goes on without this command"),
+                                        change.address, " continues in the background"),
                                  "'trifecta cluster-status' shows the progress."});
     case End::kOpen:
       break;
@@ -112,7 +113,7 @@ int Follow(Context& context, const Change& change) {
   const Error why = ExplainProblem(context.client().problem(), context.settings().nodes_named);
   return context.out().Fail(
       {why.exit_status, why.code,
-       StrCat(why.message, "; the ", change.noun(), " of node ", change.address, " goes on"),
+       StrCat(why.message, "; the ", change.noun(), " of node ", change.address, " continues"),
        "'trifecta cluster-status' shows the progress."});
 }
 

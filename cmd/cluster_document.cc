@@ -49,7 +49,7 @@ const NodeEntry* ClusterDocument::self() const {
 Result<ClusterDocument> ParseCluster(std::string_view document) {
   auto json = net::ParseJson(document);
   if (!json.ok() || (*json)["health"].string().empty()) {
-    return Status(StatusCode::kInternal, "the node's answer is not understood: it has no 'health'");
+    return Status(StatusCode::kInternal, "invalid response: the 'health' field is missing");
   }
   ClusterDocument cluster;
   cluster.name = Text((*json)["cluster"]);

@@ -26,7 +26,7 @@ struct Drained {
 Result<Drained> Parse(std::string_view document) {
   auto json = net::ParseJson(document);
   if (!json.ok() || (*json)["node"]["address"].string().empty()) {
-    return Status(StatusCode::kInternal, "the node's answer is not understood: it names no node");
+    return Status(StatusCode::kInternal, "invalid response: no node is identified");
   }
   Drained node{Escaped((*json)["node"]["id"].string()),
                std::string((*json)["node"]["address"].string()),
@@ -54,8 +54,8 @@ std::optional<std::string> NodeOf(Context& context, int* failed) {
   }
   const auto cluster = ParseCluster(*document);
   if (const NodeEntry* self = cluster.ok() ? cluster->self() : nullptr) return self->id;
-  *failed = context.out().Fail(
-      {kExitServerError, "not_understood", "the node's answer does not say which node it is", ""});
+  *failed = context.out().Fail({kExitServerError, "not_understood",
+                                "invalid response: the node does not identify itself", ""});
   return std::nullopt;
 }
 
@@ -78,10 +78,11 @@ int Follow(Context& context, const Drained& node, bool self) {
     auto answer = client->Ready(&ready);
     if (answer.ok() && ready) {
       if (has_begun || steady_clock::now() > give_up) {
-        return out.Fail({kExitServerError, "not_drained",
-                         StrCat("node ", Escaped(node.address),
-                                " takes requests: it was started again before it was drained"),
-                         "Run the command again if it is still to be drained."});
+        return out.Fail(
+            {kExitServerError, "not_drained",
+             StrCat("node ", Escaped(node.address),
+                    " is accepting requests: it was restarted before the drain finished"),
+             "Run the command again to drain it."});
       }
     } else if (answer.ok()) {
       has_begun = true;
@@ -102,10 +103,9 @@ int Follow(Context& context, const Drained& node, bool self) {
       return context.Fail(*client);
     }
     if (!context.Pause(kDrainPause)) {
-      return out.Fail(
-          {kExitInterrupted, "interrupted",
-           StrCat("interrupted; node ", Escaped(node.address), " drains without this command"),
-           "Its /ready shows the progress."});
+      return out.Fail({kExitInterrupted, "interrupted",
+                       StrCat("interrupted; node ", Escaped(node.address), " continues to drain"),
+                       "Its /ready endpoint shows the progress."});
     }
   }
 }
@@ -125,8 +125,8 @@ int RunClusterDrain(Context& context) {
     return out.Fail({kExitServerError, "not_understood", node.status().message(), ""});
   }
   if (dry_run) {
-    std::string text =
-        StrCat("node ", Escaped(node->address), " (", node->id, ") would take no more requests\n");
+    std::string text = StrCat("node ", Escaped(node->address), " (", node->id,
+                              ") would stop accepting requests\n");
     for (const std::string& note : node->notes) text += note + "\n";
     out.Data(out.json() ? *document + "\n" : text);
     return kExitDone;
@@ -135,7 +135,7 @@ int RunClusterDrain(Context& context) {
     for (const std::string& note : node->notes) out.Note(note);
   }
   if (!node->notes.empty()) {
-    if (const auto refused = context.Confirm("drain the node all the same")) return *refused;
+    if (const auto refused = context.Confirm("drain the node anyway")) return *refused;
   }
   if (!context.client().ChangeCluster("drain", DrainBody(*name, false)).ok())
     return context.FailCall();

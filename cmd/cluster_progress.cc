@@ -64,12 +64,12 @@ std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
     const auto problem = net::ParseJson(refusal->body);
     if (!problem.ok() || !(*problem)["change_under_way"].boolean()) return std::nullopt;
     if (!std::exchange(told, true)) {
-      context->out().Note("waiting for the end of another change of the cluster");
+      context->out().Note("waiting for another cluster change to finish");
     }
     const Step last = ClusterProgress(context).Run([](const ClusterDocument& now) {
       if (!now.change) return Step{.end = Step::End::kDone};
-      return Step{.line = StrCat(Thousands(now.change->partitions_left), " partitions still to ",
-                                 "move for it")};
+      return Step{.line =
+                      StrCat(Thousands(now.change->partitions_left), " partitions left to move")};
     });
     if (last.end != Step::End::kDone) return std::nullopt;
   } while (context->Pause(kPause));

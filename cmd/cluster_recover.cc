@@ -23,21 +23,21 @@ std::string LossText(const JsonValue& plan) {
   const uint64_t partitions = plan["partitions"].number();
   const uint64_t lost = plan["partitions_lost"].number();
   const uint64_t incomplete = plan["partitions_incomplete"].number();
-  std::string text = StrCat("These nodes go on:\n", ListOf(plan["nodes"]),
-                            "These nodes are given up for lost:\n", ListOf(plan["lost"]));
+  std::string text = StrCat("Surviving nodes:\n", ListOf(plan["nodes"]), "Nodes to be evicted:\n",
+                            ListOf(plan["lost"]));
   if (lost > 0) {
-    text += StrCat("Words lost: all of ", Thousands(lost), " of ", Thousands(partitions),
-                   " partitions, of which no copy is left.\n");
+    text += StrCat("Data loss: ", Thousands(lost), " of ", Thousands(partitions),
+                   " partitions have no surviving replica; all their words are lost.\n");
   }
   if (incomplete > 0) {
-    text += StrCat("Of ", Thousands(incomplete), " of ", Thousands(partitions),
-                   " partitions too few copies are left to be sure of the last writes: those that "
-                   "only lost nodes have are lost.\n");
+    text += StrCat("Possible data loss: ", Thousands(incomplete), " of ", Thousands(partitions),
+                   " partitions have too few surviving replicas; recent writes that reached only "
+                   "the evicted nodes are lost.\n");
   }
   // From here a machine that burned down looks like one behind a cut cable.
   return text +
-         "Go on only if these machines are gone for good. If they are just stopped, start them; if "
-         "the network is cut, mend it: then nothing is lost.\n";
+         "Continue only if these machines are permanently lost. If they are only stopped or cut "
+         "off from the network, start or reconnect them instead, and no data is lost.\n";
 }
 
 }  // namespace
@@ -49,15 +49,15 @@ int RunClusterRecover(Context& context) {
   if (!planned.ok()) return context.FailCall();
   const auto plan = net::ParseJson(*planned);
   if (!plan.ok() || (*plan)["lost"].array().empty()) {
-    return out.Fail({kExitServerError, "not_understood",
-                     "the node's answer is not understood: it names no lost node", ""});
+    return out.Fail(
+        {kExitServerError, "not_understood", "invalid response: no lost node is listed", ""});
   }
   if (dry_run) {
     out.Data(out.json() ? *planned + "\n" : LossText(*plan));
     return kExitDone;
   }
   if (!out.json()) out.RawError(LossText(*plan));
-  if (const auto refused = context.Confirm("go on without the lost nodes")) return *refused;
+  if (const auto refused = context.Confirm("continue without the lost nodes")) return *refused;
   net::JsonWriter body;
   body.BeginObject().Key("lost").BeginArray();
   for (const JsonValue& member : (*plan)["lost"].array()) body.String(member["id"].string());
@@ -65,8 +65,8 @@ int RunClusterRecover(Context& context) {
   const auto done = context.client().ChangeCluster("recover", body.Take());
   if (!done.ok()) return context.FailCall();
   out.Data(out.json() ? *done + "\n"
-                      : "the cluster goes on without the lost nodes; to use their machines again, "
-                        "start them with empty data folders\n");
+                      : "the cluster continues without the lost nodes; to reuse their machines, "
+                        "start them with empty data directories\n");
   return kExitDone;
 }
 

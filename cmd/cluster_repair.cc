@@ -41,8 +41,8 @@ class RepairCommand {
       if (interrupted_) {
         return context_.out().Fail({kExitInterrupted, "interrupted",
                                     StrCat("interrupted; the repair of node ", node.address,
-                                           " goes on without this command"),
-                                    "The nodes after it were not repaired."});
+                                           " continues in the background"),
+                                    "The remaining nodes were not repaired."});
       }
       Tell(done_.back());
     }
@@ -61,7 +61,7 @@ class RepairCommand {
       if (!answer.ok()) return Fail(*client, repair);
       auto json = net::ParseJson(*answer);
       if (!json.ok() || (*json)["run"].is_null()) {
-        return repair->failures.push_back("the answer is not understood");
+        return repair->failures.push_back("invalid response");
       }
       Take(*json, repair);
       const uint64_t now = (*json)["run"].number();
@@ -121,7 +121,7 @@ class RepairCommand {
     } else if (!dry_run_) {
       out.Data(StrCat(Thousands(entries), entries == 1 ? " entry" : " entries",
                       " sent between nodes; ", whole, " of ", done_.size(),
-                      " nodes match the other owners\n"));
+                      " nodes match the other replicas\n"));
     }
     return whole == done_.size() ? kExitDone : kExitPartial;
   }

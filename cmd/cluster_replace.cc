@@ -22,12 +22,12 @@ int RunClusterReplace(Context& context) {
   const auto json = net::ParseJson(*answer);
   const std::string address = json.ok() ? Escaped((*json)["node"]["address"].string()) : "";
   if (address.empty()) {
-    return out.Fail({kExitServerError, "not_understood",
-                     "the node's answer is not understood: it names no node", ""});
+    return out.Fail(
+        {kExitServerError, "not_understood", "invalid response: no node is identified", ""});
   }
   out.Data(dry_run ? StrCat("node ", address, " can be replaced\n")
-                   : StrCat("the next node that joins takes the place of node ", address,
-                            ": start one with an empty data folder\n"));
+                   : StrCat("the next node that joins will replace node ", address,
+                            "; start one with an empty data directory\n"));
   return kExitDone;
 }
 

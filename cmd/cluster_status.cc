@@ -59,10 +59,9 @@ std::string NodeTable(const ClusterDocument& cluster, size_t width) {
 }
 
 std::string RingLine(const ClusterDocument& cluster) {
-  return StrCat(
-      "replication ", cluster.replication_factor, ", read quorum ", cluster.read_quorum,
-      ", write quorum ", cluster.write_quorum, ", ring epoch ", cluster.ring_epoch, ", ",
-      cluster.words ? Thousands(*cluster.words) + " words" : "not all words can be counted now");
+  return StrCat("replication ", cluster.replication_factor, ", read quorum ", cluster.read_quorum,
+                ", write quorum ", cluster.write_quorum, ", ring epoch ", cluster.ring_epoch, ", ",
+                cluster.words ? Thousands(*cluster.words) + " words" : "word count unavailable");
 }
 
 }  // namespace
@@ -82,11 +81,11 @@ int RunClusterStatus(Context& context) {
   }
   const size_t width = out.out_is_terminal() ? static_cast<size_t>(out.columns()) : SIZE_MAX;
   const auto print = [&](const std::string& text) { out.Data(Wrap(text, width, 2) + "\n"); };
-  print(StrCat("cluster ", cluster->name, " (* the node that answered)"));
+  print(StrCat("cluster ", cluster->name, " (* the contacted node)"));
   out.Data(NodeTable(*cluster, width));
   print(
-      "OWNS: share of all words, in bytes; HINTS: writes it keeps for nodes that are away; SEEN: "
-      "time since its last message");
+      "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
+      "since the node's last message");
   print(RingLine(*cluster));
   if (!cluster->spare.empty()) print(cluster->spare);
   for (const std::string& note : cluster->notes) print("note: " + note);

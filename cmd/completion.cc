@@ -136,7 +136,7 @@ int RunCompletion(Context& context) {
   if (script.empty() || given.size() > 1) {
     return context.FailUsage(
         {StatusCode::kInvalidArgument, StrCat("no completion for '", given[script.empty() ? 0 : 1],
-                                              "'; there are bash, zsh, fish")});
+                                              "'; supported shells are bash, zsh and fish")});
   }
   context.out().Data(script);
   return kExitDone;

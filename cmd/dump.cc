@@ -50,10 +50,10 @@ class Dump {
     const net::Problem& problem = context_.client().problem();
     if (count_ == 0 || problem.code == "interrupted") return context_.FailCall();
     const Error reason = ExplainProblem(problem, context_.settings().nodes_named);
-    return out_.Fail({kExitServerError, "incomplete",
-                      StrCat("the dump is incomplete, it ends after ", Thousands(count_),
-                             " words: ", reason.message),
-                      reason.hint, problem.http_status});
+    return out_.Fail(
+        {kExitServerError, "incomplete",
+         StrCat("the dump is incomplete after ", Thousands(count_), " words: ", reason.message),
+         reason.hint, problem.http_status});
   }
 
   Context& context_;

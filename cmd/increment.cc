@@ -19,9 +19,9 @@ int RunIncrement(Context& context) {
   const auto weight = context.client().Increment(word, *by, context.arguments().Has("existing"));
   if (!weight.ok() && context.client().problem().code == "unknown") {
     return out.Fail({kExitPartial, "unknown",
-                     StrCat(Quoted(word), " may have been counted or not: ",
+                     StrCat(Quoted(word), " may or may not have been counted: ",
                             Escaped(context.client().problem().detail)),
-                     "See 'trifecta get --weights' before you count it again."});
+                     "Check with 'trifecta get --weights' before you retry."});
   }
   if (!weight.ok()) return context.FailCall();
   const bool found = weight->has_value();

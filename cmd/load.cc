@@ -36,7 +36,7 @@ Status ReadNumbers(const Arguments& arguments, LoadOptions* options) {
 // What cannot go with --replace, with the reason.
 Status CheckReplace(const Arguments& arguments) {
   if (!arguments.Has("replace")) {
-    return arguments.Has("yes") ? Usage("--yes is for --replace") : Status::Ok();
+    return arguments.Has("yes") ? Usage("--yes requires --replace") : Status::Ok();
   }
   for (const char* key : {"delete", "increment"}) {
     if (arguments.Has(key))
@@ -58,7 +58,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
     if (arguments.Has("delete")) return Usage("--delete and --increment cannot be used together");
     options.op = existing ? net::BulkOp::kIncrementExisting : net::BulkOp::kIncrement;
   } else if (existing) {
-    return Usage("--existing is for --increment");
+    return Usage("--existing requires --increment");
   }
   TRIFECTA_RETURN_IF_ERROR(CheckReplace(arguments));
   options.replace = arguments.Has("replace");
@@ -81,7 +81,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
     return Usage("-0 cannot be used with --format json or ndjson");
   }
   if (!options.field.empty() && (lines || options.null)) {
-    return Usage(StrCat("--field is for JSON; it cannot be used with ",
+    return Usage(StrCat("--field applies only to JSON and cannot be used with ",
                         options.null ? "-0" : "--format lines or counts"));
   }
   if (std::count(options.files.begin(), options.files.end(), "-") > 1) {

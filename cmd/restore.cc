@@ -39,8 +39,7 @@ class Restore {
       }
     } else if (!out_.json()) {
       out_.Note(
-          "note: what comes through a pipe is restored as it comes; whether it is whole is "
-          "known at its end");
+          "note: piped input is restored as it is read; its integrity is verified only at the end");
     }
     return RunLoadJob(context_, options_);
   }
@@ -64,9 +63,9 @@ class Restore {
     if (*words == 0) return std::nullopt;
     return Error{
         kExitRefused, "not_empty",
-        StrCat("the cluster has ", Thousands(*words), *words == 1 ? " word" : " words", " already"),
-        "Nothing was sent. With --merge the words of the backup are added that the "
-        "cluster lacks; the others stay as they are."};
+        StrCat("the cluster already has ", Thousands(*words), *words == 1 ? " word" : " words"),
+        "Nothing was sent. Use --merge to add only the missing words; existing words stay "
+        "unchanged."};
   }
 
   // Reads the whole backup. Why it is none, or not whole.
@@ -111,9 +110,9 @@ class Restore {
       json.Key("finished").String(end_.finished).Key("words").Number(end_.words);
       out_.Data(json.EndObject().Take() + "\n");
     } else {
-      out_.Data(StrCat("a whole backup of ", Thousands(end_.words),
-                       end_.words == 1 ? " word" : " words", " of the cluster '",
-                       Escaped(head_.cluster), "' (", Escaped(head_.cluster_id), "), made from ",
+      out_.Data(StrCat("a complete backup of ", Thousands(end_.words),
+                       end_.words == 1 ? " word" : " words", " from cluster '",
+                       Escaped(head_.cluster), "' (", Escaped(head_.cluster_id), "), taken from ",
                        Escaped(head_.started), " to ", Escaped(end_.finished), "\n"));
     }
     return kExitDone;

@@ -54,8 +54,7 @@ class Search {
     Finish();
     if (!complete_) {
       return out_.Fail({kExitPartial, "incomplete",
-                        "the answer is incomplete: parts of the "
-                        "cluster did not answer",
+                        "the result is incomplete: part of the cluster did not respond",
                         "See 'trifecta cluster-status'."});
     }
     if (!any_) {
@@ -108,7 +107,7 @@ class Search {
     } else if (more_) {
       out_.Flush();
       const bool ambiguous = order_implied_ && WordOfRankedCursor(request_.after);
-      out_.Note(StrCat("there are more: --all, -n N, or ", ambiguous ? "--order asc " : "",
+      out_.Note(StrCat("more results: use --all, -n N, or ", ambiguous ? "--order asc " : "",
                        "--after ", ShellWord(request_.after)));
     }
   }

@@ -25,7 +25,7 @@ std::string FindFolded(Context* context, const std::string& prefix) {
   return page.ok() && !page->words.empty() ? page->words[0] : "";
 }
 
-constexpr const char* kOtherForm = "has its letters in another form of Unicode (NFC or NFD)";
+constexpr const char* kOtherForm = "uses a different Unicode normalization form (NFC or NFD)";
 constexpr const char* kOtherLetters = "differs in case or accents";
 
 }  // namespace
@@ -35,9 +35,8 @@ void NoteOnPattern(Output* out, std::string_view command, std::string_view prefi
   if (end == prefix.size() || out->json()) return;
   std::string_view beginning = prefix.substr(0, end);
   if (prefix.substr(end) == "*" && beginning.ends_with('.')) beginning.remove_suffix(1);
-  out->Note(StrCat("note: '", prefix[end],
-                   "' is a character like any other; a prefix needs none: trifecta ", command, " '",
-                   Escaped(beginning), "'"));
+  out->Note(StrCat("note: '", prefix[end], "' is not a wildcard; to match a prefix, run: trifecta ",
+                   command, " '", Escaped(beginning), "'"));
 }
 
 void NoteOnOtherForm(Context* context, const std::string& word) {
@@ -45,7 +44,7 @@ void NoteOnOtherForm(Context* context, const std::string& word) {
   const size_t given = CountLetterParts(word), found = CountLetterParts(other);
   // With as many letters it is no longer than the word.
   if (other.empty() || CountCharacters(word) - given != CountCharacters(other) - found) return;
-  context->out().Note(StrCat("note: ", Quoted(other), " is there, which ",
+  context->out().Note(StrCat("note: ", Quoted(other), " exists but ",
                              given != found ? kOtherForm : kOtherLetters,
                              "; 'trifecta search --fold' finds both"));
 }
@@ -54,7 +53,7 @@ void NoteOnOtherBeginning(Context* context, const std::string& prefix) {
   const std::string other = FindFolded(context, prefix);
   if (other.empty()) return;
   const bool parts = (CountLetterParts(prefix) > 0) != (CountLetterParts(other) > 0);
-  context->out().Note(StrCat("note: ", Quoted(other), " is there, which ",
+  context->out().Note(StrCat("note: ", Quoted(other), " exists but ",
                              parts ? kOtherForm : kOtherLetters, "; --fold finds it"));
 }
 

@@ -108,7 +108,7 @@ void PrintText(Output* out, const Tally& tally, const Names& names, uint64_t wei
     out->Warn(StrCat(Quoted(refusal.word), ": ", Escaped(refusal.detail)));
   }
   if (tally.unlisted > 0) {
-    out->Warn(StrCat(Thousands(tally.unlisted), " further words were refused"));
+    out->Warn(StrCat(Thousands(tally.unlisted), " more words were refused"));
   }
   if (tally.changed + tally.unchanged == 0) return;
   std::string line;
@@ -117,7 +117,7 @@ void PrintText(Output* out, const Tally& tally, const Names& names, uint64_t wei
   }
   if (tally.unchanged > 0) {
     line += StrCat(line.empty() ? "" : ", ", Thousands(tally.unchanged), " ", names.unchanged_text);
-    if (weight != kNoWeight) line += StrCat(", now with the weight ", weight);
+    if (weight != kNoWeight) line += StrCat(", weight set to ", weight);
   }
   out->Note(line);
 }

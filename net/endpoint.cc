@@ -12,7 +12,7 @@ namespace {
 
 Status Bad(std::string_view text, std::string_view reason) {
   return {StatusCode::kInvalidArgument,
-          StrCat("'", text, "' is not a node's address: ", reason, "; give HOST or HOST:PORT")};
+          StrCat("'", text, "' is not a valid node address: ", reason, "; use HOST or HOST:PORT")};
 }
 
 bool IsHostCharacter(char c) {
@@ -53,7 +53,7 @@ Result<Endpoint> ParseEndpoint(std::string_view text, uint16_t least_port) {
     rest = rest.substr(1, close - 1);
     has_port = after.starts_with(':');
     if (has_port) port = after.substr(1);
-    if (!has_port && !after.empty()) return Bad(text, "something other than a port follows ']'");
+    if (!has_port && !after.empty()) return Bad(text, "expected a port after ']'");
   } else if (std::count(rest.begin(), rest.end(), ':') == 1) {
     const size_t colon = rest.find(':');
     port = rest.substr(colon + 1);
@@ -63,7 +63,7 @@ Result<Endpoint> ParseEndpoint(std::string_view text, uint16_t least_port) {
 
   if (rest.empty()) return Bad(text, "the host is missing");
   if (!std::all_of(rest.begin(), rest.end(), IsHostCharacter)) {
-    return Bad(text, "a host has no such characters");
+    return Bad(text, "the host contains invalid characters");
   }
   Endpoint endpoint{std::string(rest)};
   endpoint.tls = tls;
@@ -71,7 +71,7 @@ Result<Endpoint> ParseEndpoint(std::string_view text, uint16_t least_port) {
     const char* end = port.data() + port.size();
     const auto [parsed, error] = std::from_chars(port.data(), end, endpoint.port);
     if (error != std::errc() || parsed != end || endpoint.port < least_port) {
-      return Bad(text, StrCat("the port is a number from ", least_port, " to 65535"));
+      return Bad(text, StrCat("the port must be a number from ", least_port, " to 65535"));
     }
   }
   return endpoint;

@@ -43,8 +43,8 @@ HttpReplyParser::State HttpReplyParser::Take(std::string_view bytes) {
 
 HttpReplyParser::State HttpReplyParser::TakeEnd() {
   if (to_end_) return State::kDone;
-  return Bad(StatusCode::kUnavailable, began_ ? "connection closed in the middle of the answer"
-                                              : "connection closed before an answer came");
+  return Bad(StatusCode::kUnavailable, began_ ? "connection closed in the middle of the response"
+                                              : "connection closed before a response arrived");
 }
 
 // Parses the head if all of it is there. False when it is bad.
@@ -56,7 +56,7 @@ bool HttpReplyParser::TakeHead() {
       return Refuse("no status line");
     }
     const size_t end = head_.find("\r\n\r\n");
-    if (std::min(end, head_.size()) > kReplyHeadBytesMax) return Refuse("a head without end");
+    if (std::min(end, head_.size()) > kReplyHeadBytesMax) return Refuse("headers too long");
     if (end == std::string::npos) return true;
 
     // Lines that all end with CR LF, the status line first.
@@ -92,16 +92,16 @@ bool HttpReplyParser::ParseStatusLine(std::string_view line) {
 
 bool HttpReplyParser::ParseHeader(std::string_view line) {
   const size_t colon = line.find(':');
-  if (colon == std::string_view::npos) return Refuse("a malformed header");
+  if (colon == std::string_view::npos) return Refuse("malformed header");
   const std::string_view name = line.substr(0, colon);
   const std::string_view value = Trim(line.substr(colon + 1));
   headers_.emplace_back(name, value);
   if (EqualsIgnoringCase(name, "content-length")) {
     uint64_t length = 0;
-    if (length_ || !ParseDigits(value, &length)) return Refuse("a bad Content-Length");
+    if (length_ || !ParseDigits(value, &length)) return Refuse("invalid Content-Length");
     length_ = length;
   } else if (EqualsIgnoringCase(name, "transfer-encoding")) {
-    if (!EqualsIgnoringCase(value, "chunked")) return Refuse("an unknown Transfer-Encoding");
+    if (!EqualsIgnoringCase(value, "chunked")) return Refuse("unsupported Transfer-Encoding");
     chunked_ = true;
   } else if (EqualsIgnoringCase(name, "connection")) {
     keep_alive_ = EqualsIgnoringCase(value, "keep-alive") ||
@@ -111,10 +111,11 @@ bool HttpReplyParser::ParseHeader(std::string_view line) {
 }
 
 bool HttpReplyParser::StartBody() {
-  if (chunked_ && length_) return Refuse("Content-Length and chunks");
+  if (chunked_ && length_) return Refuse("both Content-Length and chunked encoding");
   if (server_ == Server::kNode) {
-    if (!length_) return Refuse("an answer without Content-Length");
-    if (*length_ > body_bytes_max_) return Refuse(StrCat("an answer of ", *length_, " bytes"));
+    if (!length_) return Refuse("missing Content-Length");
+    if (*length_ > body_bytes_max_)
+      return Refuse(StrCat("response too large (", *length_, " bytes)"));
   }
   head_complete_ = true;
   if (status_ == 204 || status_ == 304) length_ = 0;  // never has a body
@@ -137,13 +138,13 @@ HttpReplyParser::State HttpReplyParser::TakeBody(std::string_view bytes) {
     std::string_view piece;
     while (!(piece = decoder_.Next(&bytes, bytes.size())).empty()) body_.append(piece);
     if (decoder_.state() == BodyDecoder::State::kBad) {
-      return Bad(StatusCode::kInternal, "a malformed chunk");
+      return Bad(StatusCode::kInternal, "malformed chunk");
     }
-    if (!bytes.empty()) return Bad(StatusCode::kInternal, "more than was asked for");
+    if (!bytes.empty()) return Bad(StatusCode::kInternal, "unexpected data after the response");
   }
   if (body_.size() > body_bytes_max_) {
     return Bad(StatusCode::kTooLarge,
-               StrCat("the answer is larger than ", body_bytes_max_, " bytes"));
+               StrCat("the response is larger than ", body_bytes_max_, " bytes"));
   }
   return !to_end_ && decoder_.state() == BodyDecoder::State::kDone ? State::kDone : State::kMore;
 }

@@ -43,12 +43,12 @@ std::string EndLine(const BackupEnd& end, uint32_t crc) {
 Result<BackupHead> ParseHeadLine(std::string_view line) {
   const auto json = net::ParseJson(line);
   if (!json.ok() || (*json)[kVersionKey].is_null()) {
-    return InvalidArgument("not a backup of Trifecta");
+    return InvalidArgument("not a Trifecta backup");
   }
   if (const uint64_t version = (*json)[kVersionKey].number(); version != kVersion) {
-    return InvalidArgument(StrCat("a backup of format ", version,
-                                  ", but this trifecta knows only format ", kVersion,
-                                  ": restore it with a newer one"));
+    return InvalidArgument(StrCat("the backup has format ", version,
+                                  ", but this version supports only format ", kVersion,
+                                  "; restore it with a newer trifecta"));
   }
   return BackupHead{std::string((*json)["cluster"].string()),
                     std::string((*json)["cluster_id"].string()),
@@ -59,11 +59,11 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
   const size_t crc_at = line.rfind(kBeforeCrc);
   const auto json = net::ParseJson(line);
   if (crc_at == std::string_view::npos || !json.ok()) {
-    return Status(StatusCode::kDataDamaged, "the backup was cut off here, or is damaged");
+    return Status(StatusCode::kDataDamaged, "the backup is truncated or corrupt");
   }
   const size_t covered = crc_at + kBeforeCrc.size();
   if (line.substr(covered) != Seal(line.substr(0, covered), crc)) {
-    return Status(StatusCode::kDataDamaged, "the checksum is not that of the lines before");
+    return Status(StatusCode::kDataDamaged, "checksum mismatch");
   }
   return BackupEnd{(*json)["words"].number(), std::string((*json)["finished"].string())};
 }

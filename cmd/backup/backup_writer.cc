@@ -36,7 +36,7 @@ BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
 BackupWriter::~BackupWriter() = default;
 
 Status BackupWriter::Add(std::string_view word, uint64_t weight) {
-  if (word <= last_) return {StatusCode::kInternal, "the words do not come in their order"};
+  if (word <= last_) return {StatusCode::kInternal, "the node returned words out of order"};
   last_ = word;
   StrAppend(&text_, word, '\t', weight, '\n');
   ++words_;

@@ -14,11 +14,11 @@ Result<std::unique_ptr<WholeFile>> WholeFile::Create(FileSystem* files, const st
   const std::string name = error ? path : target.string();
   const auto status = std::filesystem::status(name, error);
   if (std::filesystem::is_directory(status)) {
-    return InvalidArgument(StrCat(path, " is a folder; name a file in it"));
+    return InvalidArgument(StrCat(path, " is a directory; name a file in it"));
   }
   if (std::filesystem::exists(status) && !std::filesystem::is_regular_file(status)) {
     return InvalidArgument(
-        StrCat(path, " is not a regular file; give '-' and send standard output there"));
+        StrCat(path, " is not a regular file; use '-' and redirect standard output to it"));
   }
   std::unique_ptr<WholeFile> file(
       new WholeFile(files, name, StrCat(name, ".", RandomSeed(), ".part")));

@@ -15,11 +15,11 @@ constexpr std::chrono::seconds kRefusedPatience{1};
 
 std::string UnreachableHint(bool nodes_named) {
   if (nodes_named) {
-    return "Is trifectad running there (systemctl status trifectad), and is the address right "
+    return "Is trifectad running there (systemctl status trifectad), and is the address correct "
            "(--node, TRIFECTA_NODES)?";
   }
   return "Is trifectad running? Start one with: trifectad --data-dir DIR\n"
-         "Or name a node: --node HOST[:PORT], or TRIFECTA_NODES.";
+         "Or specify a node with --node HOST[:PORT] or TRIFECTA_NODES.";
 }
 
 Error ExplainUnreachable(const net::Problem& problem, bool nodes_named) {
@@ -50,12 +50,12 @@ std::string AnswerHint(const net::Problem& problem) {
   switch (problem.http_status) {
     case 401:
     case 403:
-      return "Give an access token of that node with --token-file or TRIFECTA_TOKEN_FILE.";
+      return "Supply an access token for that node with --token-file or TRIFECTA_TOKEN_FILE.";
     case 429:
     case 503:
       return "Try again later; 'trifecta health' shows the state of the node.";
     case 507:
-      return "Reads still work, and deletions for some time; free space on the disk of that node.";
+      return "Reads still work, as do deletes for a limited time; free disk space on that node.";
     default:
       return "";
   }
@@ -66,11 +66,11 @@ Error ExplainLastAttempt(const net::Problem& problem, bool nodes_named) {
   if (problem.code == "cut") return {kExitServerError, problem.code, Escaped(problem.detail), ""};
   if (problem.http_status == 0) return ExplainUnreachable(problem, nodes_named);
   const bool refused = problem.http_status < 500;
-  return {refused ? kExitRefused : kExitServerError, problem.code,
-          StrCat(problem.node,
-                 refused ? " refused the request: " : " could not carry out the request: ",
-                 Escaped(problem.detail)),
-          AnswerHint(problem), problem.http_status};
+  return {
+      refused ? kExitRefused : kExitServerError, problem.code,
+      StrCat(problem.node, refused ? " refused the request: " : " could not complete the request: ",
+             Escaped(problem.detail)),
+      AnswerHint(problem), problem.http_status};
 }
 
 // Reads a line; true for "yes" or "y".
@@ -146,7 +146,8 @@ std::optional<int> Context::Confirm(std::string_view act) {
   if (arguments_.Has("yes")) return std::nullopt;
   if (isatty(process_.in_fd) == 0) {
     return FailUsage({StatusCode::kInvalidArgument,
-                      StrCat("nobody can be asked here whether to ", act, ": add --yes")});
+                      StrCat("confirmation is required to ", act,
+                             ", but standard input is not a terminal; add --yes")});
   }
   std::string question = StrCat(act, "? [yes/no] ");
   question[0] = static_cast<char>(std::toupper(question[0]));
@@ -161,9 +162,8 @@ int Context::Fail(const net::Client& client) {
 }
 
 int Context::FailUsage(const Status& status) {
-  return out_.Fail(
-      {kExitUsage, "usage", Escaped(status.message()),
-       StrCat("Run 'trifecta help ", arguments_.command->name, "' for how to use it.")});
+  return out_.Fail({kExitUsage, "usage", Escaped(status.message()),
+                    StrCat("Run 'trifecta help ", arguments_.command->name, "' for usage.")});
 }
 
 }  // namespace trifecta::cmd

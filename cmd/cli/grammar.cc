@@ -10,117 +10,120 @@ namespace {
 
 constexpr OptionSpec kGlobalOptions[] = {
     {"--node", "HOST[:PORT]",
-     "a node to ask, or https://HOST[:PORT]; repeat it, or separate several by commas", ""},
-    {"--consistency", "LEVEL", "replicas that must answer: one, quorum or all", "one|quorum|all"},
-    {"--timeout", "TIME", "for a request, such as 500ms, 5s or 1m (5s)", ""},
-    {"--token-file", "FILE", "the access token, if the cluster asks for one", ""},
-    {"--ca", "FILE", "who signs the certificates of https:// nodes, if not a CA of the system", ""},
-    {"--config", "FILE", "read this configuration instead of the usual ones", ""},
-    {"--json", "", "print JSON, errors too", ""},
-    {"-q,--quiet", "", "no notes on standard error, only errors", ""},
+     "node to contact, or https://HOST[:PORT]; repeat the option or use commas for several", ""},
+    {"--consistency", "LEVEL", "replicas that must respond: one, quorum or all", "one|quorum|all"},
+    {"--timeout", "TIME", "request timeout, such as 500ms, 5s or 1m (default: 5s)", ""},
+    {"--token-file", "FILE", "read the access token from this file", ""},
+    {"--ca", "FILE", "CA certificate for https:// nodes (default: the system's trusted CAs)", ""},
+    {"--config", "FILE", "read this configuration file instead of the default ones", ""},
+    {"--json", "", "print results and errors as JSON", ""},
+    {"-q,--quiet", "", "print only errors to standard error", ""},
     {"-v,--verbose", "", "show where settings come from and which nodes are tried", ""},
-    {"--no-color", "", "no colours, as with NO_COLOR in the environment", ""},
-    {"-h", "", "a short help", ""},
-    {"--help", "", "the whole help", ""},
-    {"-V,--version", "", "the version", ""},
+    {"--no-color", "", "disable colours, like NO_COLOR", ""},
+    {"-h", "", "print a summary of the help", ""},
+    {"--help", "", "print the full help", ""},
+    {"-V,--version", "", "print the version", ""},
 };
 
 constexpr OptionSpec kAddOptions[] = {
-    {"--weight", "N", "how often the words are searched, sold or linked", ""},
+    {"--weight", "N", "weight of the words, such as how often they are searched for", ""},
 };
 
 constexpr OptionSpec kIncrementOptions[] = {
-    {"--existing", "", "leave out a word that is not there, instead of adding it", ""},
+    {"--existing", "", "skip a word that does not exist instead of adding it", ""},
 };
 
 constexpr OptionSpec kGetOptions[] = {
-    {"-w,--weights", "", "print a tab and the weight behind each word", ""},
+    {"-w,--weights", "", "print a tab and the weight after each word", ""},
 };
 
 constexpr OptionSpec kSearchOptions[] = {
-    {"-n,--limit", "N", "at most N words (10)", ""},
-    {"--all", "", "all words", ""},
-    {"--order", "ORDER", "by weight, best first, or by bytes: asc, desc (weight)",
+    {"-n,--limit", "N", "print at most N words (default: 10)", ""},
+    {"--all", "", "print all matching words", ""},
+    {"--order", "ORDER", "weight (ranked), or byte order: asc, desc (default: weight)",
      "weight|asc|desc"},
     {"--desc", "", "same as --order desc", ""},
-    {"--after", "NEXT", "go on where the previous page has ended, as it said", ""},
-    {"-i,--fold", "", "case and accents do not matter", ""},
-    {"--typos", "N", "typing errors allowed: auto, where nothing else is found, or 0, 1, 2 (0)",
+    {"--after", "NEXT",
+     "continue from the cursor of the previous page; a bare word implies --order asc", ""},
+    {"-i,--fold", "", "ignore case and accents", ""},
+    {"--typos", "N", "typos to allow: 0, 1, 2, or auto if nothing matches exactly (default: 0)",
      "auto|0|1|2"},
-    {"-w,--weights", "", "print a tab and the weight behind each word", ""},
+    {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
 constexpr OptionSpec kDumpOptions[] = {
-    {"-w,--weights", "", "print a tab and the weight behind each word", ""},
+    {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
 constexpr OptionSpec kCheckOptions[] = {
-    {"--words", "", "print the words that can be read, each with a tab and its weight", ""},
+    {"--words", "", "print the readable words, each with a tab and its weight", ""},
 };
 
 constexpr OptionSpec kLoadOptions[] = {
     {"--delete", "", "delete the words instead of adding them", ""},
-    {"--increment", "", "add to the weights of the words: 1, or what the list says", ""},
-    {"--existing", "", "with --increment: leave out words that are not there", ""},
-    {"--replace", "", "make the words of the list the only ones: at the end, delete all others",
-     ""},
+    {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
+    {"--existing", "", "with --increment: skip words that do not exist", ""},
+    {"--replace", "", "store the list, then delete all other words", ""},
     {"--yes", "", "with --replace: delete every word if the list is empty", ""},
     {"--format", "FORMAT",
-     "auto, lines, counts (a number and a word, or the other way round), json, or ndjson: "
-     "{\"word\":\"...\"} a line (auto)",
+     "auto, lines, counts (a number and a word, in either order), json, or ndjson (one "
+     "{\"word\":\"...\"} per line) (default: auto)",
      "auto|lines|counts|json|ndjson"},
-    {"--field", "NAME", "the member of JSON objects that has the word (word)", ""},
+    {"--field", "NAME", "JSON field that holds the word (default: word)", ""},
     {"-0,--null", "", "words end with NUL instead of a newline", ""},
-    {"--batch", "N", "lines in a request (10000)", ""},
-    {"--parallel", "N", "requests under way at a time (4)", ""},
-    {"--on-error", "WHAT", "skip bad lines, or stop at the first (skip)", "skip|stop"},
+    {"--batch", "N", "lines per request (default: 10000)", ""},
+    {"--parallel", "N", "maximum concurrent requests (default: 4)", ""},
+    {"--on-error", "WHAT", "skip invalid lines, or stop at the first (default: skip)", "skip|stop"},
     {"--rejects", "FILE", "write the rejected lines to this file, unchanged", ""},
     {"--start-line", "N", "start at this line of the first file", ""},
-    {"--dry-run", "", "read and check everything, show the first words, send nothing", ""},
-    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (auto)", "auto|bar|log|none"},
+    {"--dry-run", "", "validate the input and show the first words, but send nothing", ""},
+    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
+     "auto|bar|log|none"},
 };
 
 constexpr OptionSpec kBackupOptions[] = {
-    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (auto)", "auto|bar|log|none"},
+    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
+     "auto|bar|log|none"},
 };
 
 constexpr OptionSpec kRestoreOptions[] = {
-    {"--merge", "", "into a cluster that has words: add those that it lacks", ""},
-    {"--dry-run", "", "only check the file, and say what is in it; asks no node", ""},
-    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (auto)", "auto|bar|log|none"},
+    {"--merge", "", "add only the missing words to a non-empty cluster", ""},
+    {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
+    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
+     "auto|bar|log|none"},
 };
 
 constexpr OptionSpec kPingOptions[] = {
-    {"-c,--count", "N", "number of requests (3)", ""},
-    {"--wait", "TIME", "first wait until the node is ready, for so long at most", ""},
+    {"-c,--count", "N", "number of requests (default: 3)", ""},
+    {"--wait", "TIME", "first wait up to TIME for the node to be ready", ""},
 };
 
 constexpr OptionSpec kStatusOptions[] = {
-    {"--wait", "TIME", "wait until the node is ready, for so long at most", ""},
+    {"--wait", "TIME", "wait up to TIME for the node to be ready", ""},
 };
 
 constexpr OptionSpec kHealthOptions[] = {
-    {"--wait", "TIME", "wait until both are, for so long at most", ""},
+    {"--wait", "TIME", "wait up to TIME for a ready node and a healthy cluster", ""},
 };
 
 constexpr OptionSpec kChangeOptions[] = {
-    {"--dry-run", "", "show what would move where; change nothing", ""},
+    {"--dry-run", "", "show which replicas would move; change nothing", ""},
 };
 
 constexpr OptionSpec kReplaceOptions[] = {
-    {"--dry-run", "", "only say whether the node can be replaced", ""},
+    {"--dry-run", "", "only check whether the node can be replaced", ""},
 };
 
 constexpr OptionSpec kRecoverOptions[] = {
-    {"--dry-run", "", "show what is left and what is lost; change nothing", ""},
-    {"--yes", "", "do not ask", ""},
+    {"--dry-run", "", "show what survives and what is lost; change nothing", ""},
+    {"--yes", "", "do not ask for confirmation", ""},
 };
 
 constexpr OptionSpec kDrainOptions[] = {
-    {"--dry-run", "", "show what would not work meanwhile; change nothing", ""},
-    {"--yes", "", "do not ask, even where words could not be read or written meanwhile", ""},
+    {"--dry-run", "", "show what would become unavailable; change nothing", ""},
+    {"--yes", "", "do not ask for confirmation, even if some words would become unavailable", ""},
 };
 
 constexpr OptionSpec kRepairOptions[] = {
@@ -129,16 +132,15 @@ constexpr OptionSpec kRepairOptions[] = {
 
 constexpr CommandSpec kCommands[] = {
     {"add", "WORD... | -", "add words",
-     "With -, words are read from standard input, one per line. For large inputs see load. A word "
-     "that is there already keeps its weight where none is given.",
+     "With -, words are read from standard input, one per line. For large inputs, use load. An "
+     "existing word keeps its weight unless a new one is given.",
      "trifecta add trial triathlon\n"
      "trifecta add --weight 120 trial\n"
      "cut -d, -f1 names.csv | trifecta add -",
      1, kManyArguments, ArgumentKind::kWord, kAddOptions, RunAdd},
-    {"increment", "WORD [N]", "a word was chosen once more, or N times",
-     "Adds 1, or N, to the weight of the word, and prints the new one. A word that is not there is "
-     "added.",
-     "trifecta increment trial", 1, 2, ArgumentKind::kWord, kIncrementOptions, RunIncrement},
+    {"increment", "WORD [N]", "add 1, or N, to a word's weight",
+     "Prints the new weight. A word that does not exist is added.", "trifecta increment trial", 1,
+     2, ArgumentKind::kWord, kIncrementOptions, RunIncrement},
     {"del",
      "WORD... | -",
      "delete words",
@@ -149,20 +151,19 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kWord,
      {},
      RunDel},
-    {"get", "WORD...", "print those of the words that exist",
-     "The exit status is 1 when none of them does.", "trifecta get trial || echo not found", 1,
+    {"get", "WORD...", "print the given words that exist",
+     "The exit status is 1 if none of them exists.", "trifecta get trial || echo not found", 1,
      kManyArguments, ArgumentKind::kWord, kGetOptions, RunGet},
-    {"search", "PREFIX", "words that begin with a prefix, best first",
-     "The word that is just the prefix comes first, then the others by weight, and by bytes where "
-     "weights are equal. The exit status is 1 when no word is found. An empty prefix ('') finds "
-     "every word.",
+    {"search", "PREFIX", "find words by prefix, ranked by weight",
+     "An exact match comes first, then the other words by descending weight, with ties in byte "
+     "order. The exit status is 1 if no word matches. An empty prefix ('') matches every word.",
      "trifecta search tria\n"
      "trifecta search zuri --fold --typos auto\n"
      "trifecta search '' --all --order desc",
      1, 1, ArgumentKind::kWord, kSearchOptions, RunSearch},
     {"count",
      "[PREFIX]",
-     "how many words begin with a prefix",
+     "count the words that start with a prefix",
      "",
      "trifecta count tri",
      0,
@@ -170,38 +171,37 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kWord,
      {},
      RunCount},
-    {"load", "[FILE...|-]", "add or delete whole files of words",
-     "A file has one word per line, with a tab and its weight behind it if it has one, or is JSON; "
-     "it may be compressed, and in a tar archive. What "
-     "is "
-     "not a list of words is refused before anything is sent. Without FILE, or "
-     "with -, standard input is read. Rejected lines are listed with number and reason. A load "
-     "that is interrupted says which --start-line to continue with; adding a word twice does no "
-     "harm, counting it twice with --increment does.",
+    {"load", "[FILE...|-]", "add or delete words in bulk from files",
+     "Input is JSON, or one word per line, optionally followed by a tab and a weight. It may be "
+     "compressed or in a tar archive. Input that is not a word list is refused before anything is "
+     "sent. Without FILE, or with -, standard input is read. Rejected lines are reported with "
+     "their line number and the reason. An interrupted load prints the --start-line at which to "
+     "resume. Adding a word twice is harmless; with --increment, a repeated line is counted twice.",
      "trifecta load words.txt.gz --rejects bad.txt\n"
      "sort queries.log | uniq -c | trifecta load --format counts\n"
      "trifecta load --delete old.txt\n"
      "trifecta load --replace today.txt",
      0, kManyArguments, ArgumentKind::kFile, kLoadOptions, RunLoad},
-    {"dump", "[PREFIX]", "every word that begins with a prefix, in order", "",
+    {"dump", "[PREFIX]", "print all words with a prefix, in byte order", "",
      "trifecta dump > words.txt", 0, 1, ArgumentKind::kWord, kDumpOptions, RunDump},
-    {"backup", "FILE | -", "write all words to a file, weights included",
-     "The cluster serves meanwhile. The file has each word as it was acknowledged when the backup "
-     "began, or newer. It appears under its name once it is whole. With -, the backup goes to "
+    {"backup", "FILE | -", "write all words and weights to a file",
+     "The cluster stays online. The backup includes every write acknowledged before it began, or a "
+     "newer version. The file appears under its name only when it is complete. With -, the backup "
+     "goes to "
      "standard output.",
      "trifecta backup words.zst\n"
      "trifecta backup - | ssh store 'cat >words.zst'",
      1, 1, ArgumentKind::kFile, kBackupOptions, RunBackup},
-    {"restore", "FILE | -", "bring the words of a backup back",
-     "The cluster may have another size than the one of the backup. One that has words is refused "
-     "without --merge. The whole file is checked before anything is sent.",
+    {"restore", "FILE | -", "restore words from a backup",
+     "The cluster may differ in size from the one that was backed up. It must be empty unless "
+     "--merge is given. The whole file is verified before anything is sent.",
      "trifecta restore words.zst\n"
      "trifecta restore --dry-run words.zst",
      1, 1, ArgumentKind::kFile, kRestoreOptions, RunRestore},
     {"cluster-status",
      "",
-     "the cluster on one screen (also: cluster status)",
-     "The exit status is 1 when the cluster is not healthy.",
+     "show cluster health (also: cluster status)",
+     "The exit status is 1 if the cluster is not healthy.",
      "",
      0,
      0,
@@ -220,7 +220,7 @@ constexpr CommandSpec kCommands[] = {
      RunClusterStatus},
     {"cluster nodes",
      "",
-     "the nodes, one per line: id, address, zone, state",
+     "list the nodes: ID, address, zone, state",
      "",
      "",
      0,
@@ -230,7 +230,7 @@ constexpr CommandSpec kCommands[] = {
      RunClusterNodes},
     {"cluster ring",
      "",
-     "the ranges of words, and who owns them",
+     "list the partitions and their replicas",
      "",
      "",
      0,
@@ -240,7 +240,7 @@ constexpr CommandSpec kCommands[] = {
      RunClusterRing},
     {"cluster owners",
      "WORD...",
-     "the nodes that own a word or prefix",
+     "list the replicas of a word or prefix",
      "",
      "trifecta cluster owners trial",
      1,
@@ -248,44 +248,42 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kWord,
      {},
      RunClusterOwners},
-    {"cluster decommission", "NODE", "have a node hand over its words, and leave",
-     "NODE is an id, the first 8 characters of an id, or an address. Reads and writes go on. "
-     "Afterwards the node stops by itself. The command waits for that; if you interrupt it, the "
-     "node leaves all the same.",
+    {"cluster decommission", "NODE", "move a live node's data and remove the node",
+     "NODE is a node ID, its first 8 characters, or an address. Reads and writes continue. The "
+     "node exits after it has left. The command waits for the decommission, which continues if you "
+     "interrupt the command.",
      "trifecta cluster decommission 10.0.0.2:8000 --dry-run\n"
      "trifecta cluster decommission 10.0.0.2:8000",
      1, 1, ArgumentKind::kNode, kChangeOptions, RunClusterDecommission},
-    {"cluster remove", "NODE...", "take out nodes that are down for good",
-     "NODE is an id, the first 8 characters of an id, or an address. The other owners make new "
-     "copies of its words; reads and writes go on. For a node that is up, use decommission. The "
-     "command waits until all copies are made, one node after the other; if you interrupt it, the "
-     "removal that has begun goes on.",
+    {"cluster remove", "NODE...", "remove nodes that are permanently down",
+     "NODE is a node ID, its first 8 characters, or an address. Its data is re-replicated from the "
+     "remaining replicas while reads and writes continue. For a live node, use decommission. The "
+     "command removes one node at a time and waits for each; if you interrupt it, the removal in "
+     "progress continues.",
      "trifecta cluster remove 46a7c62a\n"
      "trifecta cluster remove 10.0.0.5:8000 10.0.0.6:8000",
      1, kManyArguments, ArgumentKind::kNode, kChangeOptions, RunClusterRemove},
-    {"cluster replace", "DEAD", "a new node takes the place of a dead one",
-     "DEAD is an id, the first 8 characters of an id, or an address. Start the new node with an "
-     "empty data folder; it gets exactly what the dead one had. A node that starts at the address "
-     "of "
-     "a dead one does so without this command.",
+    {"cluster replace", "DEAD", "replace a dead node with a new one",
+     "DEAD is a node ID, its first 8 characters, or an address. Start the new node with an empty "
+     "data directory; it takes over exactly the dead node's partitions. A new node at the dead "
+     "node's address replaces it without this command.",
      "trifecta cluster replace 10.0.0.3:8000", 1, 1, ArgumentKind::kNode, kReplaceOptions,
      RunClusterReplace},
-    {"cluster recover", "", "go on after a majority was lost for good",
-     "The nodes that answer go on by themselves, with all that they have; all others are given up. "
-     "What the lost nodes alone had is lost, and the command says how much that may be before it "
-     "asks. It is refused while one of the others can still be reached, and where 'cluster remove' "
-     "loses nothing.",
+    {"cluster recover", "", "recover from the permanent loss of a majority",
+     "The reachable nodes continue with the data they have, and all other nodes are evicted. Data "
+     "held only by evicted nodes is lost; the command shows the possible loss and asks for "
+     "confirmation. It is refused if any of those nodes is still reachable, or if 'cluster remove' "
+     "would lose nothing.",
      "trifecta cluster recover --dry-run\n"
      "trifecta cluster recover",
      0, 0, ArgumentKind::kNone, kRecoverOptions, RunClusterRecover},
     {"cluster set",
      "KEY VALUE",
-     "change a setting of the whole cluster",
-     "KEY is replication_factor, the copies of each word; read_quorum or write_quorum, how many "
-     "of them answer a read or hold a write: a number or 'majority'; lexicon, the characters that "
-     "words added from now on may have, '' for all; or tombstone_grace. Reads and writes go on. "
-     "The command waits while nodes join or leave. Copies are made or dropped after it; "
-     "cluster-status shows the progress.",
+     "change a cluster-wide setting",
+     "KEY is replication_factor (replicas per word), read_quorum or write_quorum (a number or "
+     "'majority'), lexicon (the characters allowed in new words; '' allows all), or "
+     "tombstone_grace. Reads and writes continue. The command waits while nodes are joining or "
+     "leaving. Replicas are added or dropped in the background; cluster-status shows the progress.",
      "trifecta cluster set write_quorum 3\n"
      "trifecta cluster set replication_factor 5",
      2,
@@ -293,34 +291,35 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kSetting,
      {},
      RunClusterSet},
-    {"cluster repair", "[PREFIX]", "compare all owners, and make them equal",
-     "Nodes do this by themselves, a little at a time. The command does all of it at once, node by "
-     "node, for all words or for those that begin with PREFIX. The exit status is 6 when some "
-     "owners could not be compared.",
+    {"cluster repair", "[PREFIX]", "compare all replicas and repair differences",
+     "Background anti-entropy does this gradually. The command runs a full repair now, one node at "
+     "a time, for all words or those that start with PREFIX. The exit status is 6 if some replicas "
+     "could not be compared.",
      "trifecta cluster repair\n"
      "trifecta cluster repair tri",
      0, 1, ArgumentKind::kWord, kRepairOptions, RunClusterRepair},
-    {"cluster drain", "[NODE]", "have a node finish its requests before a stop",
-     "NODE is an id, the first 8 characters of an id, or an address; without it, the node that "
-     "answers is drained. It takes no more requests, finishes those under way, and checkpoints "
-     "everything. It stays so until it is stopped. Where some words could not be read or written "
-     "without it, the command asks first. It waits until the node is drained; if you interrupt it, "
-     "the node drains all the same.",
+    {"cluster drain", "[NODE]", "prepare a node for shutdown",
+     "NODE is a node ID, its first 8 characters, or an address; the default is the contacted node. "
+     "The node rejects new requests, finishes those in progress, and writes a checkpoint. It stays "
+     "drained until it is stopped. If some words would become unavailable, the command asks for "
+     "confirmation. It waits for the drain, which continues if you interrupt the command.",
      "trifecta cluster drain 10.0.0.2:8000", 0, 1, ArgumentKind::kNode, kDrainOptions,
      RunClusterDrain},
-    {"status", "", "the node that answers, in detail", "", "", 0, 0, ArgumentKind::kNone,
+    {"status", "", "show details of the contacted node", "", "", 0, 0, ArgumentKind::kNone,
      kStatusOptions, RunStatus},
-    {"health", "", "whether the node is ready and the cluster healthy",
-     "The exit status is 0 when both are, else 1; 3 when no node can be reached.",
+    {"health", "", "check node readiness and cluster health",
+     "The exit status is 0 if the node is ready and the cluster is healthy, 1 if not, and 3 if no "
+     "node can be reached.",
      "trifecta health -q && echo fine", 0, 0, ArgumentKind::kNone, kHealthOptions, RunHealth},
-    {"ping", "", "the latency of the node that answers", "",
+    {"ping", "", "measure the latency to the contacted node", "",
      "trifecta ping -c 100\n"
      "trifecta ping --wait 10s && trifecta load words.txt",
      0, 0, ArgumentKind::kNone, kPingOptions, RunPing},
-    {"check", "DIR", "verify a data folder offline; changes nothing",
-     "Reads every file of a folder that no node uses, and prints every fault with its file and "
-     "offset. The exit status is 1 when there is a fault. --words prints what can be read of the "
-     "words instead, faults on standard error: the way out of a folder that no node starts with.",
+    {"check", "DIR", "verify a data directory offline (read-only)",
+     "Reads every file in the data directory of a stopped node, and prints each fault with its "
+     "file and offset. The exit status is 1 if there is a fault. --words prints the readable words "
+     "instead, with faults on standard error; use it to salvage a directory with which the node "
+     "cannot start.",
      "trifecta check /var/lib/trifecta\n"
      "trifecta check --words /var/lib/trifecta.bad | trifecta load -",
      1, 1, ArgumentKind::kFolder, kCheckOptions, RunCheck, true},
@@ -338,7 +337,7 @@ constexpr CommandSpec kCommands[] = {
     {"version", "", "print the version", "", "", 0, 0, ArgumentKind::kNone, {}, RunVersion, true},
     {"help",
      "[COMMAND]",
-     "print the help, or the help of a command",
+     "print general help, or help for a command",
      "",
      "trifecta help load",
      0,

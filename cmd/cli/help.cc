@@ -73,16 +73,16 @@ std::string Examples(std::string_view lines) {
 
 constexpr std::string_view kExitStatuses =
     "Exit status:\n"
-    "  0    done; search, get: something found\n"
-    "  1    ran well, and the answer is no: no match, word not there,\n"
+    "  0    success; for search and get, something was found\n"
+    "  1    negative result: no match, word not found,\n"
     "       cluster degraded\n"
-    "  2    usage or configuration\n"
+    "  2    usage or configuration error\n"
     "  3    no node reachable\n"
-    "  4    refused by the server\n"
-    "  5    the server could not carry out the request\n"
-    "  6    partial: lines rejected, or an answer or output incomplete\n"
+    "  4    the server refused the request\n"
+    "  5    the server could not complete the request\n"
+    "  6    partial success: lines rejected, or incomplete result or output\n"
     "  130  interrupted\n"
-    "  141  the reader of standard output is gone\n";
+    "  141  standard output was closed by its reader\n";
 
 constexpr std::string_view kEnvironment =
     "Environment: TRIFECTA_NODES, TRIFECTA_CONSISTENCY, TRIFECTA_TIMEOUT,\n"
@@ -100,8 +100,7 @@ std::string ProgramHelp(bool whole) {
     for (const CommandSpec& command : Commands()) {
       if (!command.summary.starts_with(kAlias)) text += CommandRow(command);
     }
-    return text +
-           "Nodes to ask: --node HOST[:PORT]. More: trifecta --help, trifecta help COMMAND\n";
+    return text + "Select a node: --node HOST[:PORT]. See trifecta --help, trifecta help COMMAND\n";
   }
   text += "Add words to a Trifecta cluster, find them by prefix, and manage its nodes:\n\n";
   for (const CommandSpec& command : Commands()) text += CommandRow(command);
@@ -121,7 +120,7 @@ std::string CommandHelp(const CommandSpec& command, bool whole) {
   text += StrCat("\n", Sentence(command.summary), "\n");
   if (whole && !command.details.empty()) text += StrCat("\n", Wrap(command.details, kWidth), "\n");
   if (!command.options.empty()) text += StrCat("\nOptions:\n", Rows(command.options));
-  if (whole) text += StrCat("\nOptions of every command:\n", Rows(GlobalOptions()));
+  if (whole) text += StrCat("\nGlobal options:\n", Rows(GlobalOptions()));
   if (!command.examples.empty()) {
     text += StrCat("\nExamples:\n", Examples(command.examples));
   }

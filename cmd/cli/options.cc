@@ -142,7 +142,8 @@ class Parser {
             StrCat("unknown option '", name, "'", DidYouMean(name, OptionNames(parsed.command))));
       }
       if (parsed.command != nullptr) {
-        return Usage(StrCat("'", parsed.command->name, "' takes no argument '", rest, "'"));
+        return Usage(
+            StrCat("'", parsed.command->name, "' does not accept the argument '", rest, "'"));
       }
       const std::string what = parsed.group.empty() ? "" : parsed.group + " ";
       if (const auto like = CommandLike(rest); parsed.group.empty() && !like.empty()) {
@@ -219,7 +220,7 @@ Status ParseArguments(const std::vector<std::string>& arguments, Arguments* pars
     return Usage(StrCat("'", command->name, "' needs ", command->arguments));
   }
   if (count > command->arguments_max) {
-    return Usage(StrCat("'", command->name, "' takes no further argument '",
+    return Usage(StrCat("'", command->name, "': unexpected argument '",
                         parsed->positional[command->arguments_max], "'"));
   }
   return Status::Ok();

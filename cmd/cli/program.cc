@@ -21,7 +21,7 @@ OutputOptions MakeOutputOptions(const Process& process, const std::vector<std::s
 
 std::string UsageHint(const Arguments& arguments) {
   if (arguments.command != nullptr) {
-    return StrCat("Run 'trifecta help ", arguments.command->name, "' for how to use it.");
+    return StrCat("Run 'trifecta help ", arguments.command->name, "' for usage.");
   }
   return "Run 'trifecta help' for the list of commands.";
 }
@@ -77,7 +77,7 @@ int Dispatch(const Process& process, const std::vector<std::string>& given) {
         arguments.group.empty()
             ? "no command given"
             : StrCat("'", arguments.group,
-                     "' needs one of its commands: ", JoinNames(CommandNames(arguments.group)));
+                     "' needs a subcommand: ", JoinNames(CommandNames(arguments.group)));
     return FailUsage(&out, {StatusCode::kInvalidArgument, missing}, arguments);
   }
   return FinishOutput(&out, RunCommand(process, arguments, &out));

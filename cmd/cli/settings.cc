@@ -115,14 +115,15 @@ Status SetNodes(const Value& value, Settings* settings) {
     if (!endpoint.ok()) return Wrong(value, endpoint.status().message());
     settings->nodes.push_back(std::move(*endpoint));
   }
-  if (settings->nodes.empty()) return Wrong(value, "names no node; give HOST or HOST:PORT");
+  if (settings->nodes.empty()) return Wrong(value, "no node specified; use HOST or HOST:PORT");
   settings->nodes_named = true;
   return Status::Ok();
 }
 
 Status SetConsistency(const Value& value, Settings* settings) {
   if (value.text != "one" && value.text != "quorum" && value.text != "all") {
-    return Wrong(value, StrCat("'", value.text, "' is not one of one, quorum, all"));
+    return Wrong(value,
+                 StrCat("'", value.text, "' is not a consistency level; use one, quorum or all"));
   }
   settings->consistency = value.text;
   return Status::Ok();
@@ -140,10 +141,11 @@ Status SetToken(const Value& value, Settings* settings) {
   if (!text.ok()) return text.status().WithContext(value.source);
   settings->token = text->substr(0, text->find('\n'));
   while (!settings->token.empty() && settings->token.back() <= ' ') settings->token.pop_back();
-  if (settings->token.empty()) return Wrong(value, StrCat(value.text, " does not hold a token"));
+  if (settings->token.empty()) return Wrong(value, StrCat(value.text, " does not contain a token"));
   for (const char c : settings->token) {
     if (c <= ' ' || c == 0x7f)
-      return Wrong(value, StrCat(value.text, " does not hold a token: it contains a blank"));
+      return Wrong(
+          value, StrCat(value.text, " does not contain a valid token: whitespace is not allowed"));
   }
   return Status::Ok();
 }
@@ -153,10 +155,11 @@ Status SetTls(const std::optional<Value>& ca_file, Settings* settings) {
   const bool wanted = std::any_of(settings->nodes.begin(), settings->nodes.end(),
                                   [](const net::Endpoint& node) { return node.tls; });
   if (!wanted && ca_file && ca_file->source == StrCat("option --", kCaFile.option)) {
-    return Wrong(*ca_file,
-                 StrCat("is for nodes with TLS, but words and token would go in the clear; "
-                        "name them with --node https://",
-                        settings->nodes.front().HostAndPort()));
+    return Wrong(
+        *ca_file,
+        StrCat(
+            "no node uses TLS, so words and token would be sent unencrypted; use --node https://",
+            settings->nodes.front().HostAndPort()));
   }
   if (!wanted) return Status::Ok();
   auto tls = net::TlsContext::ForClient(ca_file ? ca_file->text : "");
@@ -207,7 +210,7 @@ Result<std::chrono::milliseconds> ParseDuration(std::string_view text) {
     }
   }
   return Status(StatusCode::kInvalidArgument,
-                StrCat("'", text, "' is not a time from 1ms to 24h, such as 500ms, 5s or 1m"));
+                StrCat("'", text, "' is not a duration from 1ms to 24h, such as 500ms, 5s or 1m"));
 }
 
 }  // namespace trifecta::cmd

@@ -22,11 +22,11 @@ Result<std::string> ValueText(const toml::node& node, std::string_view key,
   if (const auto* text = node.as_string()) return text->get();
   const auto* list = node.as_array();
   if (list == nullptr) {
-    return Wrong(source, StrCat("'", key, "' is a string, or a list of strings, in quotes"));
+    return Wrong(source, StrCat("'", key, "' must be a quoted string or a list of quoted strings"));
   }
   std::string joined;
   for (const toml::node& item : *list) {
-    if (!item.is_string()) return Wrong(source, StrCat("'", key, "' is a list of strings"));
+    if (!item.is_string()) return Wrong(source, StrCat("'", key, "' must be a list of strings"));
     joined += StrCat(joined.empty() ? "" : ",", item.as_string()->get());
   }
   return joined;

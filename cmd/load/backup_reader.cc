@@ -18,7 +18,7 @@ bool BackupReader::Next(Line* line) {
   if (!lines_.Next(line)) {
     status_ = lines_.status();
     if (status_.ok()) {
-      status_ = Damaged(StrCat("the backup was cut off after ", Thousands(words_), " words"));
+      status_ = Damaged(StrCat("the backup is truncated after ", Thousands(words_), " words"));
     }
     return false;
   }
@@ -50,7 +50,7 @@ Status BackupReader::CheckWord(const Line& line) {
   const bool is_weight =
       error == std::errc() && end == number.data() + number.size() && weight <= kWeightMax;
   if (word <= last_ || !is_weight || !ValidateWord(word).ok()) {
-    return Damaged(StrCat("line ", Thousands(line.number), " is damaged"));
+    return Damaged(StrCat("line ", Thousands(line.number), " is corrupt"));
   }
   last_ = word;
   crc_ = Crc32c("\n", Crc32c(line.text, crc_));
@@ -64,11 +64,11 @@ Status BackupReader::CheckEnd(const Line& line) {
     return Damaged(StrCat("line ", Thousands(line.number), ": ", end.status().message()));
   end_ = std::move(*end);
   if (end_.words != words_) {
-    return Damaged(
-        StrCat("the backup has ", Thousands(words_), " words, but says ", Thousands(end_.words)));
+    return Damaged(StrCat("the backup has ", Thousands(words_),
+                          " words, but its last line records ", Thousands(end_.words)));
   }
   Line more;
-  if (lines_.Next(&more)) return Damaged("something follows the end of the backup");
+  if (lines_.Next(&more)) return Damaged("unexpected data after the end of the backup");
   return lines_.status();
 }
 

@@ -279,15 +279,14 @@ std::optional<ListKind> RecogniseCsv(std::span<const std::string_view> lines) {
   const std::string_view weight = columns.EndsWith(columns.counts) ? ", row[-1], sep=\"\\t\"" : "";
   // Quotes may come in later lines, too, so this takes more than cut.
   return NotAList(
-      quoted != 0 ? "columns with quotes around some (CSV)"
-                  : StrCat("columns with '", separator, "' between them"),
+      quoted != 0 ? "CSV with quoted fields" : StrCat("columns separated by '", separator, "'"),
       StrCat("python3 -c 'import csv, sys; ", names ? "next(sys.stdin); " : "", "[print(row[",
              column, "]", weight, ") for row in csv.reader(sys.stdin, delimiter=\"", separator,
              "\") if row]' < %"),
-      weight.empty() ? ""
-                     : StrCat("The last column becomes the weights. To load the words alone, leave "
-                              "out '",
-                              weight, "'."));
+      weight.empty()
+          ? ""
+          : StrCat("The last column is used as the weight. To load only the words, remove '",
+                   weight, "'."));
 }
 
 }  // namespace trifecta::cmd

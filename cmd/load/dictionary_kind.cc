@@ -78,9 +78,9 @@ std::optional<ListKind> JudgeWordNet(std::string_view sample) {
     line = NextFilledLine(&sample);
   } while (line.starts_with("  "));
   if (NumberOf(line.substr(0, line.find(' ')))) {
-    return NotAList("definitions of WordNet", "", "Its words are in the files index.*");
+    return NotAList("WordNet definitions", "", "Its words are in the files index.*");
   }
-  return NotAList("an index of WordNet", R"(sed -e '/^  /d' -e 's/ .*//' -e 'y/_/ /' %)");
+  return NotAList("a WordNet index", R"(sed -e '/^  /d' -e 's/ .*//' -e 'y/_/ /' %)");
 }
 
 }  // namespace
@@ -104,27 +104,27 @@ bool HasFlags(std::string_view line) {
 std::optional<ListKind> RecogniseDictionary(std::string_view sample, bool whole,
                                             std::string_view file_name) {
   if (IsHunspell(sample, whole, file_name)) {
-    return NotAList("a dictionary of Hunspell",
+    return NotAList("a Hunspell dictionary",
                     R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)");
   }
   if (auto kind = JudgeWordNet(sample)) return kind;
   if (HasGlosses(sample)) {
-    return NotAList("words with their meanings between slashes", "sed 's, .*,,' %");
+    return NotAList("words with definitions between slashes", "sed 's, .*,,' %");
   }
   std::string_view rest = sample;
   const std::string_view first = NextFilledLine(&rest), second = NextFilledLine(&rest);
   if (first.starts_with("00-database-")) {
-    return NotAList("definitions of dictd", "",
-                    "Its words are in the file of the same name that ends with .index.");
+    return NotAList("dictd definitions", "",
+                    "Its words are in the file with the same name and the suffix .index.");
   }
   if (first.starts_with("SET ") && IsEncodingName(first.substr(4))) {
-    return NotAList("the rules of a Hunspell dictionary", "",
-                    "Its words are in the file of the same name that ends with .dic.");
+    return NotAList("a Hunspell affix file", "",
+                    "Its words are in the file with the same name and the suffix .dic.");
   }
   if (!IsEncodingName(first)) return std::nullopt;
-  if (second.starts_with("LEFTHYPHENMIN")) return NotAList("patterns for hyphenation", "");
+  if (second.starts_with("LEFTHYPHENMIN")) return NotAList("hyphenation patterns", "");
   if (NumberOf(second) && NextFilledLine(&rest).find('|') != std::string_view::npos) {
-    return NotAList("the index of a thesaurus", "sed -e 1,2d -e 's/|.*//' %");
+    return NotAList("a thesaurus index", "sed -e 1,2d -e 's/|.*//' %");
   }
   if (second.find('|') != std::string_view::npos) {
     return NotAList("a thesaurus", R"(sed -n -E '2,$s/^([^(|-][^|]*)\|[0-9]+$/\1/p' %)");

@@ -298,7 +298,7 @@ class ArchiveStream final : public ByteStream {
         // it has looked for more behind the last byte.
         if (!IsTar() || !asked_behind_end_) break;
         return Status(StatusCode::kDataDamaged,
-                      StrCat(name_, ": the tar archive is cut off behind ", ShellWord(file_),
+                      StrCat(name_, ": the tar archive is truncated after ", ShellWord(file_),
                              "; files may be missing"));
       }
       // A warning is about names that the locale does not have.
@@ -317,8 +317,8 @@ class ArchiveStream final : public ByteStream {
       if (rest.find_first_not_of('\0') != std::string_view::npos) {
         return Status(StatusCode::kDataDamaged,
                       StrCat(name_,
-                             ": something follows the end of the tar archive, and is not read; "
-                             "of several archives in one file, load each by itself"));
+                             ": unexpected data after the end of the tar archive; load "
+                             "concatenated archives separately"));
       }
       const auto more = from_.Read();
       if (!more.ok()) return more.status();
@@ -421,8 +421,8 @@ class ArchiveStream final : public ByteStream {
     // libarchive names no reason when it fails before it knows what the data is.
     const char* const text = archive_error_string(archive_);
     return {StatusCode::kDataDamaged,
-            StrCat(name_, ": ", text == nullptr ? "it cannot be read" : text, " (", packing_.name,
-                   " data, damaged or cut off)")};
+            StrCat(name_, ": ", text == nullptr ? "cannot be read" : text, " (", packing_.name,
+                   " data is corrupt or truncated)")};
   }
 
   const std::string name_;
@@ -553,7 +553,7 @@ Result<std::unique_ptr<Input>> Input::Open(const std::string& path, int in_fd, i
       cancel_fd);
   if (S_ISDIR(file.st_mode)) {
     return InvalidArgument(
-        StrCat(name, " is a folder; name the files in it: ", ShellWord(name), "/*"));
+        StrCat(name, " is a directory; name the files in it: ", ShellWord(name), "/*"));
   }
   return input;
 }

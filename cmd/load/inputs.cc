@@ -92,7 +92,7 @@ void Inputs::Tell(const BegunInput& begun) {
   told_ = kind;
   if ((!tells && note.empty()) || told_count_ > kToldMax) return;
   if (++told_count_ > kToldMax) {
-    told_lines_.emplace_back("note: nothing is said of further inputs");
+    told_lines_.emplace_back("note: further inputs are not reported");
     return;
   }
   if (tells) told_lines_.push_back(StrCat(NameOf(begun), ": ", kind));
@@ -229,7 +229,7 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
     }
   }
   if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
-  if (!options_.null) hint += "\nIf each line is a word just as it stands: --format lines";
+  if (!options_.null) hint += "\nTo load each line as a word, unchanged, use --format lines";
   return {kExitUsage, "not_a_list", StrCat(NameOf(begun), ": ", kind.name), hint};
 }
 

@@ -62,8 +62,9 @@ std::string AdviceOn(const net::JsonValue& object, const std::string& within = "
     const bool has_text =
         !value.array().empty() && std::holds_alternative<std::string>(value.array().front().value_);
     if (!is_text && !has_text) continue;
-    advice += StrCat(advice.empty() ? "To load a member of the objects: --field " : ", or --field ",
-                     ShellWord(within + name));
+    advice +=
+        StrCat(advice.empty() ? "To load a field of the objects, use --field " : ", or --field ",
+               ShellWord(within + name));
   }
   // Only where the object itself has none.
   for (const auto& [name, value] : object.object()) {
@@ -78,8 +79,8 @@ ListKind JudgeObject(const std::string& value, const LoadOptions& options, ListK
   if (word.ok()) return words;
   const auto object = net::ParseJson(value);
   if (word.status().code() == StatusCode::kInvalidWeight) {
-    return NotAList("JSON objects whose \"weight\" is none", "",
-                    "A weight is a whole number from 0 on.");
+    return NotAList("JSON objects with an invalid \"weight\"", "",
+                    "A weight must be a non-negative integer.");
   }
   // As elasticdump writes them.
   const bool wrapped = !(*object)["_source"].object().empty();
@@ -183,7 +184,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const LoadOptions& o
       return Json(StrCat("JSON with no words in \"", member, "\""), std::string(member));
     }
     const ListKind kind =
-        JudgeObject(std::string(line), options, Ndjson("JSON objects, one a line"));
+        JudgeObject(std::string(line), options, Ndjson("JSON objects, one per line"));
     return kind.refused ? JudgeRows(text).value_or(kind) : kind;
   }
   if (const std::vector<std::string> values = FirstValues(text, ""); !values.empty()) {
@@ -198,9 +199,9 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const LoadOptions& o
   if (colon == std::string_view::npos || text[name] != '"' || text[colon] != ':') {
     return std::nullopt;
   }
-  return NotAList("one long JSON object", "jq -r '.. | strings' %",
-                  "To load the names of its members: jq -r 'keys_unsorted[]'; an array that it has "
-                  "as a member: --field NAME");
+  return NotAList(
+      "one long JSON object", "jq -r '.. | strings' %",
+      "To load its keys, use jq -r 'keys_unsorted[]'; to load an array field, use --field NAME");
 }
 
 // Strings, one a line, as jq prints them, or several in one line, as redis-cli --csv does.
@@ -217,12 +218,12 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
       for (const std::string& value : values) {
         if (!value.starts_with('"')) return std::nullopt;
       }
-      return Json("strings in quotes");
+      return Json("quoted strings");
     }
     if (!net::ParseJson(line).ok()) return std::nullopt;
     ++lines;
   }
-  return Ndjson("strings in quotes, one a line");
+  return Ndjson("quoted strings, one per line");
 }
 
 }  // namespace
@@ -231,11 +232,11 @@ ListKind JsonWithBoth(std::string_view beside, std::string_view member) {
   if (beside == "word") {
     // Either may be what the user wants, and the other would be lost.
     return NotAList(StrCat("JSON objects with both a \"word\" and an array \"", member, "\""), "",
-                    StrCat("To load one of them: --field word, or --field ", member));
+                    StrCat("To choose one, use --field word or --field ", member));
   }
   // The weights follow all words: to join them here would take memory for all.
   return NotAList(
-      StrCat("JSON with the words in \"", member, "\", and their weights apart from them"),
+      StrCat("JSON with the words in \"", member, "\" and the weights in a separate array"),
       StrCat(R"~(jq -r '[.)~", member, R"~(, .weights] | transpose[] | "\(.[0])\t\(.[1])"' %)~"),
       StrCat("'trifecta search -w' without --json prints such lines; to load the words "
              "without their weights: --field ",
@@ -248,7 +249,7 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
   if (begin == std::string_view::npos) return std::nullopt;
   const std::string_view text = sample.substr(begin);
   if (text.starts_with("{\"header\":{\"cluster_id\":")) {
-    return NotAList("JSON of etcdctl, whose keys are in base64", "",
+    return NotAList("etcdctl JSON with base64-encoded keys", "",
                     "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
   switch (text.front()) {

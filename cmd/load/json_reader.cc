@@ -49,7 +49,7 @@ bool JsonReader::Next(Line* value) {
       text_ = *piece;
       if (text_.empty()) {
         if (in_value_ || in_array_ || !sought_.empty()) {
-          status_ = {StatusCode::kDataDamaged, "the JSON text ends in the middle"};
+          status_ = {StatusCode::kDataDamaged, "unexpected end of JSON input"};
         }
         return false;
       }
@@ -185,8 +185,7 @@ Result<net::WordObject> WordOfJson(std::string_view value, const std::string& fi
   }
   const net::JsonValue& word = (*object)[name];
   if (!std::holds_alternative<std::string>(word.value_)) {
-    return InvalidArgument(
-        StrCat("no member \"", field.empty() ? "word" : field, "\" that is a string"));
+    return InvalidArgument(StrCat("no string field \"", field.empty() ? "word" : field, "\""));
   }
   net::WordObject found{std::string(word.string()), {}, {}};
   const net::JsonValue& number = (*object)["weight"];

@@ -27,30 +27,30 @@ struct KnownBeginning {
 
 // Files that people take for lists, or get instead of one. Text is compared in lower case.
 constexpr KnownBeginning kKnownBeginnings[] = {
-    {"pk\x03\x04", "a zip archive, or a document of an office program", "unzip -p %"},
+    {"pk\x03\x04", "a zip archive or an office document", "unzip -p %"},
     {"7z\xbc\xaf\x27\x1c", "a 7z archive", "7z x -so %"},
     {"rar!\x1a\x07", "a RAR archive", "unrar p -inul %"},
     {"\x1f\x8b", "gzip data", "gzip -dc %"},
     // Without a checksum: what is cut off could not be told from what is whole.
-    {{"]\0\0", 3}, "data of the old format lzma", "xz -dc %"},
+    {{"]\0\0", 3}, "legacy lzma data", "xz -dc %"},
     {"%pdf-", "a PDF document", "pdftotext % -"},
     {"sqlite format 3", "an SQLite database", "sqlite3 % 'SELECT word FROM words'"},
     {R"({"trifecta_backup":)", "a backup, which 'trifecta restore' reads", "sed '1d;$d' %"},
-    {"redis0", "a dump of Redis", ""},
-    {"pgdmp", "a dump of PostgreSQL", ""},
-    {"-- postgresql database dump", "a dump of PostgreSQL", ""},
-    {"--\n-- postgresql database dump", "a dump of PostgreSQL", ""},
-    {"-- mysql dump", "a dump of MySQL", ""},
-    {"-- mariadb dump", "a dump of MariaDB", ""},
-    {"pragma foreign_keys=", "a dump of SQLite", ""},
-    {"insert into ", "statements of SQL", ""},
-    {"create table ", "statements of SQL", ""},
-    {"['", "a list as Python prints it", ""},
-    {"{'", "a set as Python prints it", ""},
+    {"redis0", "a Redis dump", ""},
+    {"pgdmp", "a PostgreSQL dump", ""},
+    {"-- postgresql database dump", "a PostgreSQL dump", ""},
+    {"--\n-- postgresql database dump", "a PostgreSQL dump", ""},
+    {"-- mysql dump", "a MySQL dump", ""},
+    {"-- mariadb dump", "a MariaDB dump", ""},
+    {"pragma foreign_keys=", "an SQLite dump", ""},
+    {"insert into ", "SQL statements", ""},
+    {"create table ", "SQL statements", ""},
+    {"['", "a Python list", ""},
+    {"{'", "a Python set", ""},
     {"<!doctype html", "an HTML page", ""},
     {"<html", "an HTML page", ""},
     {"<?xml", "an XML document", ""},
-    {"version https://git-lfs.github.com/spec/", "a pointer of Git LFS", "git lfs smudge < %"},
+    {"version https://git-lfs.github.com/spec/", "a Git LFS pointer", "git lfs smudge < %"},
 };
 
 bool BeginsWith(std::string_view text, std::string_view lower_case) {
@@ -182,7 +182,7 @@ std::optional<ListKind> JudgeNuls(std::string_view sample, bool null) {
   const uint64_t all = nuls[0] + nuls[1];
   if (null) {
     if (all > 0 || newlines < 2) return std::nullopt;
-    return NotAList("words that end with a newline, not with NUL", "", "Leave out -0.");
+    return NotAList("newline-terminated words, not NUL-terminated", "", "Omit -0.");
   }
   if (all <= newlines) return std::nullopt;
   // No character is above U+10FFFF, so one byte of four is always NUL, and the next one nearly so.
@@ -206,7 +206,7 @@ std::optional<ListKind> JudgeNuls(std::string_view sample, bool null) {
   if (words.control * 10 > words.all || words.not_utf8 * 2 > words.all || words.all == 0) {
     return NotAList("binary data", "");
   }
-  return NotAList("words that end with NUL, not with a newline", "", "Add -0 to load them.");
+  return NotAList("NUL-terminated words, not newline-terminated", "", "Add -0 to load them.");
 }
 
 // The command without its file: for what a pipe brings.
@@ -244,8 +244,7 @@ ListKind JudgeTable(const Lines& lines) {
   if (auto kind = RecogniseStoreOutput(lines.first)) return *kind;
   if (auto kind = RecogniseCsv(lines.first)) return *kind;
   if (lines.EachOfFirst(IsItem)) {
-    return NotAList("a list with a mark before each word",
-                    R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)");
+    return NotAList("a bulleted or numbered list", R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)");
   }
   // Words may begin with numbers: "7 up", a tab and a weight is what it says. A line with another
   // number, or with none, costs that line alone.
@@ -253,35 +252,34 @@ ListKind JudgeTable(const Lines& lines) {
   const std::span<const std::string_view> first = lines.first;
   const bool names = HasColumnNames(first, '\t');
   if (names && lines.tabs * 2 > lines.all && (lines.odd_tabs - 1) * 2 <= lines.all - 1) {
-    return NotAList("a word, a tab and its weight a line, below the names of the columns",
-                    "tail -n +2 %");
+    return NotAList("tab-separated words and weights with a header row", "tail -n +2 %");
   }
   if (lines.tabs * 2 > lines.all && lines.odd_tabs * 2 <= lines.all) return {};
   if (lines.EachOfFirst([](std::string_view line) { return HasCount(line, false); }) &&
       std::any_of(lines.first.begin(), lines.first.end(), HasCountBefore)) {
-    return NotAList("a number and a word a line, as uniq -c prints them",
+    return NotAList("a number and a word per line, as from uniq -c",
                     R"(sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %)",
                     "To load the numbers as weights: --format counts");
   }
   if (lines.EachOfFirst(HasCountBehind)) {
     return NotAList(
-        "a word and a number a line", R"(sed -E 's/ +[^ ]+ *$//' %)",
+        "a word and a number per line", R"(sed -E 's/ +[^ ]+ *$//' %)",
         lines.blank_behind > 0 ? "" : "To load the numbers as weights: --format counts");
   }
   if (lines.tabs * 2 > lines.all) {
     const std::string cut = StrCat("cut -f", WordColumnOf(first, '\t'));
-    return NotAList("columns with tabs between them",
+    return NotAList("tab-separated columns",
                     names ? StrCat("tail -n +2 % | ", cut) : StrCat(cut, " %"));
   }
   if (lines.flagged >= kJudgedLines && lines.flagged * 5 > lines.all) {
-    return NotAList("words with the flags of a dictionary", "sed 's,/[A-Za-z]*$,,' %");
+    return NotAList("words with dictionary affix flags", "sed 's,/[A-Za-z]*$,,' %");
   }
   // Two separators or more in each of ten lines are no accident, as one may be, but not behind
   // numbers that count the lines.
   const Separators separators = SeparatorsOf(lines.first);
   if (separators.count > 0 && lines.first.size() == kJudgedLines &&
       (separators.count > 1 || HasLineNumbers(lines.first, separators.character))) {
-    return NotAList(StrCat("columns with '", separators.character, "' between them"),
+    return NotAList(StrCat("columns separated by '", separators.character, "'"),
                     StrCat("cut -d '", separators.character, "' -f",
                            WordColumnOf(lines.first, separators.character), " %"));
   }
@@ -294,33 +292,32 @@ std::string NoteOn(const Lines& lines, bool whole) {
                   " words ");
   };
   if (lines.odd_tabs > 1 && lines.odd_tabs < lines.tabs) {
-    return share(lines.odd_tabs) +
-           "have something else than a weight behind a tab and are rejected";
+    return share(lines.odd_tabs) + "have an invalid weight after a tab and are rejected";
   }
   if (lines.odd_tabs > 1) {
     return share(lines.odd_tabs) +
-           "have a tab in them and are rejected; cut -f1 takes what is before it";
+           "contain a tab and are rejected; cut -f1 extracts the first column";
   }
   if (lines.decomposed > 1 && lines.decomposed * 50 > lines.all) {
     return share(lines.decomposed) +
-           "have letters in parts (NFD), and are not found by what is typed (NFC); this joins "
-           "them: perl "
+           "are in decomposed form (NFD) and will not match typed text (NFC); normalize them with: "
+           "perl "
            "-CS -MUnicode::Normalize -pe '$_ = NFC($_)'";
   }
   if (lines.flagged > kJudgedLines) {
     return share(lines.flagged) +
-           "end with flags of a dictionary; sed 's,/[A-Z]*$,,' takes them off";
+           "end with dictionary affix flags; sed 's,/[A-Z]*$,,' removes them";
   }
   if (lines.blank_before * 5 > lines.all) {
-    return share(lines.blank_before) + "begin with a blank; they are stored as they are";
+    return share(lines.blank_before) + "begin with a space and are stored unchanged";
   }
   if (lines.blank_behind * 5 > lines.all) {
-    return share(lines.blank_behind) + "end with a blank; they are stored as they are";
+    return share(lines.blank_behind) + "end with a space and are stored unchanged";
   }
   if (const Separators separators = SeparatorsOf(lines.first); separators.count > 0) {
     const size_t column = WordColumnOf(lines.first, separators.character);
     return StrCat("each line has a '", separators.character, "' and is stored whole; cut -d '",
-                  separators.character, "' -f", column, " takes column ", column);
+                  separators.character, "' -f", column, " extracts column ", column);
   }
   return "";
 }
@@ -328,7 +325,7 @@ std::string NoteOn(const Lines& lines, bool whole) {
 // By all lines, since the first ones of a sorted list may all begin with numbers.
 ListKind JudgeCounts(const Lines& lines) {
   if (std::max(lines.count_before, lines.count_behind) * 2 <= lines.all) {
-    return NotAList("not a number and a word a line, nor a word and a number", "");
+    return NotAList("lines do not consist of a word and a number", "");
   }
   ListKind kind;
   kind.format = LoadFormat::kCounts;
@@ -338,7 +335,7 @@ ListKind JudgeCounts(const Lines& lines) {
   if (lines.count_behind != lines.count_before) return kind;
   kind.count_behind = lines.tabs * 2 > lines.all;
   kind.note = StrCat("lines have a number on both sides; the ",
-                     kind.count_behind ? "last" : "first", " one is taken for the count");
+                     kind.count_behind ? "last" : "first", " one is used as the count");
   return kind;
 }
 
@@ -353,7 +350,7 @@ ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_n
   }
   if (lines.control > 1 && lines.control * 2 > lines.all) {
     const bool colours = lines.first[0].find("\x1b[") != std::string_view::npos;
-    return colours ? NotAList("text with the colours of a terminal",
+    return colours ? NotAList("text with terminal colour codes",
                               R"(sed 's/\x1b\[[0-9;]*[A-Za-z]//g' %)")
                    : NotAList("binary data", "");
   }
@@ -373,7 +370,7 @@ ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_n
       return kind;
     }
     return NotAList(StrCat("text that is not UTF-8; it looks like ", GuessEncoding(sample)), iconv,
-                    "If the list is in another encoding, name that one.");
+                    "If the list uses a different encoding, specify that instead.");
   }
   if (!kind.refused && terminator == '\n' && lines.all == 1) {
     if (const char* command = SplitOneLine(lines.first[0])) {
@@ -381,9 +378,9 @@ ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_n
     }
   }
   if (!kind.refused && !counts) {
-    kind.name = terminator == '\0'           ? "words that end with NUL"
-                : lines.tabs * 2 > lines.all ? "a word, a tab and its weight a line"
-                                             : "a word a line";
+    kind.name = terminator == '\0'           ? "NUL-terminated words"
+                : lines.tabs * 2 > lines.all ? "a word, a tab and a weight per line"
+                                             : "one word per line";
     kind.note = NoteOn(lines, whole);
   }
   return kind;
@@ -465,7 +462,7 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   const bool json = options.format == LoadFormat::kJson;
   file_name = WithoutPacking(file_name);
   if (file_name.ends_with(".cwl") && sample[0] < ' ') {
-    return NotAList("a word list packed by aspell", "prezip-bin -d < %");
+    return NotAList("a compressed aspell word list", "prezip-bin -d < %");
   }
   if (!options.null) {
     for (const KnownBeginning& known : kKnownBeginnings) {

@@ -12,10 +12,10 @@ namespace {
 // add and del cannot skip lines, and what a pipe brought is gone.
 std::string AgainHint(const LoadOptions& options, const LoadPosition& position) {
   const std::string harmless =
-      StrCat(options.op == net::BulkOp::kAdd ? "adding" : "deleting", " a word twice does no harm");
-  if (position.line == 1) return StrCat("Give the words again: ", harmless);
+      StrCat(options.op == net::BulkOp::kAdd ? "adding" : "deleting", " a word twice is harmless");
+  if (position.line == 1) return StrCat("Send the words again: ", harmless);
   return StrCat("Stored up to line ", Thousands(position.line - 1),
-                "; give the words after it, or all of them again: ", harmless);
+                "; send the remaining words, or all of them again: ", harmless);
 }
 
 std::string CommandHint(const LoadOptions& options, const LoadPosition& position) {
@@ -36,23 +36,23 @@ std::string CommandHint(const LoadOptions& options, const LoadPosition& position
 // For an input that could not be read to its end.
 std::string HowFarHint(const LoadOptions& options, const LoadPosition& position) {
   if (options.replace && !options.dry_run) {
-    return "No word was deleted. Once that is mended, run the same command again.";
+    return "No word was deleted. Fix the input and run the same command again.";
   }
   const uint64_t first = position.input == 0 ? options.start_line : 1;
-  if (position.line <= first) return options.dry_run ? "" : "None of its lines is stored.";
+  if (position.line <= first) return options.dry_run ? "" : "None of its lines was stored.";
   if (options.format == LoadFormat::kBackup) {
     return StrCat("The words up to line ", Thousands(position.line - 1),
-                  " are stored; some of them may be damaged.");
+                  " are stored; some of them may be corrupt.");
   }
   return StrCat("The lines up to ", Thousands(position.line - 1), " are ",
-                options.dry_run ? "sound." : "stored.");
+                options.dry_run ? "valid." : "stored.");
 }
 
 std::string GoOnHint(const LoadOptions& options, const LoadPosition& position) {
   if (options.dry_run) return "";
   if (options.terse) return AgainHint(options, position);
   if (options.replace) {
-    return "No word was deleted. Run the same command again: adding a word twice does no harm.";
+    return "No word was deleted. Run the same command again: adding a word twice is harmless.";
   }
   if (position.line == 1) return "Continue" + CommandHint(options, position);
   return StrCat("Stored up to line ", Thousands(position.line - 1),
@@ -72,8 +72,8 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
         StrCat("lines ", Thousands(lines.first), " to ", Thousands(lines.end - 1),
                options.files.size() > 1 ? StrCat(" of ", Escaped(InputName(options, lines.input)))
                                         : "",
-               " may have been counted or not: ", Escaped(failure.problem->detail)),
-        "The lines before are counted; leave these out and continue" +
+               " may or may not have been counted: ", Escaped(failure.problem->detail)),
+        "All earlier lines were counted; skip these and continue" +
             CommandHint(options, failure.GoOnAt())};
   }
   const std::string hint = GoOnHint(options, failure.stored);

@@ -67,7 +67,7 @@ class LoadJob {
     }
     const auto& files = options_.files;
     if (std::count(files.begin(), files.end(), "-") > 0 && isatty(context_.process().in_fd)) {
-      out_.Note("reading words from the terminal, one per line; end with Ctrl-D");
+      out_.Note("reading words from the terminal, one per line; finish with Ctrl-D");
     }
     if (const auto refused = inputs_.Check(Inputs::Which::kPipes, &out_))
       return out_.Fail(*refused);
@@ -220,7 +220,7 @@ class LoadJob {
     if (out_.json() || lines + 1 >= options_.start_line) return;
     out_.Note(StrCat("note: ", Escaped(InputName(options_, input)), " has ", Thousands(lines),
                      lines == 1 ? " line" : " lines", ": --start-line ", options_.start_line,
-                     " is behind its end"));
+                     " is past its end"));
   }
 
   void NewBatch(size_t input, uint64_t first_line) {

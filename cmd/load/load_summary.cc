@@ -20,9 +20,9 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
   if (const auto& replaced = totals.replaced) {
     const std::string rest =
         StrCat(Thousands(replaced->deleted), " deleted, ", most, Thousands(totals.kept()), " kept");
-    text += options.dry_run
-                ? StrCat("; it would be ", Thousands(replaced->listed), " added, ", rest)
-                : StrCat(", ", rest);
+    text += options.dry_run ? StrCat("; a real run would report ", Thousands(replaced->listed),
+                                     " added, ", rest)
+                            : StrCat(", ", rest);
   } else if (totals.unchanged > 0) {
     text +=
         StrCat(", ", most, Thousands(totals.unchanged), adding ? " already there" : " not there");

@@ -37,7 +37,7 @@ Status Rejects::OpenFile(const std::string& path, const std::vector<std::string>
   for (const std::string& input : inputs) {
     if (IsSameFile(fd_, input, in_fd)) {
       return {StatusCode::kInvalidArgument,
-              StrCat("option --rejects: ", path, " is the input itself; name another file")};
+              StrCat("option --rejects: ", path, " is also an input; choose a different file")};
     }
   }
   return Status::Ok();

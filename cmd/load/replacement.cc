@@ -31,9 +31,9 @@ std::optional<Error> Replacement::Refusal(uint64_t rejected) const {
   if (rejected > 0 && !options_.skip_named) {
     return Error{
         kExitPartial, "rejected",
-        StrCat("no word was deleted, since ", LineCount(rejected),
+        StrCat("no word was deleted because ", LineCount(rejected),
                " of the list could not be stored"),
-        "Mend the list and run it again; or add --on-error skip to do without such lines."};
+        "Fix the list and run the command again, or add --on-error skip to ignore such lines."};
   }
   if (words_ == nullptr && !options_.yes) {
     return Error{kExitUsage, "empty_list", "the list is empty, so every word would be deleted",
@@ -80,7 +80,7 @@ bool Replacement::Compare() {
 bool Replacement::TakeStored(std::string_view word) {
   // In another order than the list's, words would be missed in it, and deleted.
   if (word <= last_) {
-    failure_ = {StatusCode::kInternal, "the cluster did not give its words in order"};
+    failure_ = {StatusCode::kInternal, "the cluster returned words out of order"};
     return false;
   }
   last_ = word;
@@ -126,9 +126,9 @@ Error Replacement::Explain() {
   }
   if (options_.dry_run) return error;
   error.hint +=
-      StrCat(error.hint.empty() ? "" : "\n", "The whole list is stored; of the other words ",
-             replaced_.deleted == 0 ? "none was" : StrCat(Thousands(replaced_.deleted), " were"),
-             " deleted. Run the same command again to delete the rest.");
+      StrCat(error.hint.empty() ? "" : "\n", "The whole list is stored; ",
+             replaced_.deleted == 0 ? "none" : Thousands(replaced_.deleted),
+             " of the other words were deleted. Run the same command again to delete the rest.");
   return error;
 }
 

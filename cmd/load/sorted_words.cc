@@ -61,7 +61,7 @@ Status SortedWords::Start() {
   close(out[1]);
   if (failed == 0) return Status::Ok();
   sorter_ = -1;
-  return ErrnoStatus(failed, "the program 'sort' cannot be started");
+  return ErrnoStatus(failed, "cannot run 'sort'");
 }
 
 SortedWords::~SortedWords() {
@@ -103,8 +103,8 @@ Status SortedWords::Failure() const {
   std::string reason(text);
   if (reason.ends_with('\n')) reason.pop_back();
   return {StatusCode::kIoError,
-          StrCat("the words cannot be sorted: ", reason.empty() ? "sort has ended" : reason,
-                 "; TMPDIR may name a folder with more room")};
+          StrCat("cannot sort the words: ", reason.empty() ? "sort exited unexpectedly" : reason,
+                 "; set TMPDIR to a directory with enough free space")};
 }
 
 }  // namespace trifecta::cmd

@@ -6,7 +6,7 @@ namespace trifecta::cmd {
 namespace {
 
 constexpr std::string_view kDigits = "0123456789";
-constexpr char kRawReply[] = "redis-cli --raw prints the words alone.";
+constexpr char kRawReply[] = "redis-cli --raw prints only the words.";
 
 // `"trial"`, which is no JSON where bytes are escaped as in "caf\xc3\xa9".
 bool IsQuoted(std::string_view line) {
@@ -32,11 +32,11 @@ bool IsRuleOfColumns(std::string_view line) {
 ListKind JudgeDump(std::string_view format) {
   // With -p only bytes that cannot be printed are in hexadecimal.
   if (format == "format=print") {
-    return NotAList("a dump of LMDB or Berkeley DB",
+    return NotAList("an LMDB or Berkeley DB dump",
                     R"~(perl -ne 'if (/^ (.*)/ && ($n ^= 1)) { $_ = $1; )~"
                     R"~(s/\\([0-9a-f]{2})/chr hex $1/ge; print "$_\n" }' %)~");
   }
-  return NotAList("a dump of LMDB or Berkeley DB",
+  return NotAList("an LMDB or Berkeley DB dump",
                   R"~(perl -ne 'print pack("H*", $1), "\n" if /^ (.*)/ && ($n ^= 1)' %)~");
 }
 
@@ -47,22 +47,22 @@ std::optional<ListKind> RecogniseStoreOutput(std::span<const std::string_view> l
   if (lines[0] == "VERSION=3" && second.starts_with("format=")) return JudgeDump(second);
   const bool framed = lines[0].starts_with("+-") && lines[0].ends_with("-+");
   if (framed || lines[0].starts_with("┌─") || IsRuleOfColumns(second)) {
-    return NotAList("a table drawn for people", "",
-                    "psql -At, mysql -NB and sqlite3 -list print the words alone.");
+    return NotAList("a table formatted for display", "",
+                    "psql -At, mysql -NB and sqlite3 -list print only the words.");
   }
   if (lines[0].starts_with("\"ClusterID\" : ")) {
-    return NotAList("fields as etcdctl prints them", "",
+    return NotAList("etcdctl field output", "",
                     "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
   const bool escaped = std::any_of(lines.begin(), lines.end(), [](std::string_view line) {
     return line.find('\\') != std::string_view::npos;
   });
   if (std::all_of(lines.begin(), lines.end(), IsNumberedReply)) {
-    return NotAList("a numbered reply of redis-cli",
+    return NotAList("a numbered redis-cli reply",
                     escaped ? "" : R"~(sed -E 's/^ *[0-9]+\) "(.*)"$/\1/' %)~", kRawReply);
   }
   if (escaped && std::all_of(lines.begin(), lines.end(), IsQuoted)) {
-    return NotAList("words in quotes, with bytes written as \\x..", "", kRawReply);
+    return NotAList("quoted words with \\x.. escapes", "", kRawReply);
   }
   return std::nullopt;
 }

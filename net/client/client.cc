@@ -111,9 +111,9 @@ Status ProxyFailure(const HttpReply& reply) {
 Status OtherServer(const HttpReply& reply) {
   const std::string_view name = reply.Header("server"), location = reply.Header("location");
   return {StatusCode::kUnavailable,
-          StrCat("another web server answers there, not trifectad (HTTP status ", reply.status,
+          StrCat("the server is not trifectad (HTTP status ", reply.status,
                  location.empty() ? "" : StrCat(", to ", location),
-                 name.empty() ? "" : StrCat("; it calls itself ", name), ")")};
+                 name.empty() ? "" : StrCat("; server: ", name), ")")};
 }
 
 }  // namespace
@@ -159,7 +159,7 @@ Status Client::Fail() const {
 
 void Client::TraceFailure(std::string_view reason) const {
   if (!options_.trace) return;
-  options_.trace(StrCat("no success at ", options_.nodes[current_].ToString(), ": ", reason));
+  options_.trace(StrCat("request failed at ", options_.nodes[current_].ToString(), ": ", reason));
 }
 
 void Client::RecordFailure(const Status& status) {
@@ -183,7 +183,7 @@ void Client::RecordAnswer(const HttpReply& reply) {
   problem_.http_status = reply.status;
   problem_.node = node();
   problem_.code = StrCat("http_", reply.status);
-  problem_.detail = StrCat("the node answered with HTTP status ", reply.status);
+  problem_.detail = StrCat("the node responded with HTTP status ", reply.status);
   problem_.retryable = reply.status == 503;  // unless a problem document says otherwise
   const std::string_view after = reply.Header("retry-after");
   int64_t seconds = 0;
@@ -209,7 +209,7 @@ Status Client::CheckLive(HttpClient* http, milliseconds timeout, bool once) {
   const Result<HttpReply> answered = http->Send(live);
   if (answered.status().code() == StatusCode::kTimeout) {
     return {StatusCode::kTimeout,
-            StrCat("connected, but no answer within ", TimeText(options_.connect_timeout))};
+            StrCat("connected, but no response within ", TimeText(options_.connect_timeout))};
   }
   if (!answered.ok()) return answered.status();
   if (once ? IsProxyFailure(*answered) : IsBadGateway(*answered)) return ProxyFailure(*answered);
@@ -219,7 +219,7 @@ Status Client::CheckLive(HttpClient* http, milliseconds timeout, bool once) {
   if (shown == options_.cluster || (!learned && (shown.empty() || options_.cluster.empty()))) {
     return Status::Ok();
   }
-  return {StatusCode::kUnavailable, "what answers there is not of the same cluster"};
+  return {StatusCode::kUnavailable, "the server does not belong to this cluster"};
 }
 
 // With one node that was named its connection alone decides; with several, a node that accepts

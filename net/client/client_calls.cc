@@ -42,8 +42,7 @@ BulkSummary ParseSummary(const JsonValue& json, BulkOp op) {
 }
 
 Status NotOurs(const Status& status) {
-  return {StatusCode::kInternal,
-          StrCat("the node's answer is not understood (", status.message(), ")")};
+  return {StatusCode::kInternal, StrCat("invalid response from the node (", status.message(), ")")};
 }
 
 // Cuts a stream into lines; what follows the last newline waits for more.
@@ -201,7 +200,7 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   if (!taken.ok()) return taken;
   if (whole) return Status::Ok();
   if (sent.ok()) {
-    problem_.detail = StrCat(node(), ": the answer ended before its last line");
+    problem_.detail = StrCat(node(), ": the response ended before its last line");
   } else if (!began || problem_.code == "interrupted") {
     return sent;
   }
@@ -225,8 +224,8 @@ Status Client::ExportAll(std::string_view prefix, bool weights,
     fruitless = words > 0 ? 0 : fruitless + 1;
     if (fruitless == kFruitlessExportsMax) return status;
     if (options_.trace) {
-      options_.trace(
-          StrCat("the stream was cut after ", words, " words; going on behind the last"));
+      options_.trace(StrCat("the stream was interrupted after ", words,
+                            " words; resuming after the last one"));
     }
   }
 }

@@ -78,7 +78,7 @@ Result<HttpReply> HttpClient::Exchange(const HttpCall& call, HttpReplyParser* pa
   }
   const Status& problem = parser->problem();
   if (problem.code() == StatusCode::kInternal) {
-    return Status(StatusCode::kInternal, StrCat("the answer is not HTTP: ", problem.message()));
+    return Status(StatusCode::kInternal, StrCat("invalid HTTP response: ", problem.message()));
   }
   if (!problem.ok()) return problem;
   if (!*sent || !parser->keep_alive()) connection_.reset();
@@ -112,7 +112,7 @@ Result<HttpReply> HttpClient::Send(const HttpCall& call) {
     connection_.reset();
     if (reply.status().code() == StatusCode::kTimeout) {
       return Status(StatusCode::kTimeout,
-                    StrCat("connected, but no answer within ", TimeText(call.timeout)));
+                    StrCat("connected, but no response within ", TimeText(call.timeout)));
     }
     // The node had closed the kept connection before it saw the request.
     const bool stale = reused && !call.once && !parser.began() &&

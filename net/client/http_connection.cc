@@ -34,7 +34,7 @@ Result<std::vector<SocketAddress>> LookUpWithin(const Endpoint& endpoint, Deadli
   auto found = task.get_future();
   std::thread(std::move(task)).detach();
   if (found.wait_until(deadline) != std::future_status::ready) {
-    return Status(StatusCode::kTimeout, "name not known (the name server does not answer)");
+    return Status(StatusCode::kTimeout, "name not known (the name server did not respond)");
   }
   return found.get();
 }
@@ -66,7 +66,7 @@ Result<short> WaitFor(int fd, short events, int cancel_fd, Deadline deadline) {
     if (count < 0 && errno != EINTR) return ErrnoStatus(errno, "poll");
     if (count <= 0 && ms > 0) continue;
     if (fds[1].revents != 0) return Status(StatusCode::kCancelled, "interrupted");
-    if (count <= 0) return Status(StatusCode::kTimeout, "no answer in time");
+    if (count <= 0) return Status(StatusCode::kTimeout, "timed out");
     return fds[0].revents;
   }
 }
@@ -93,7 +93,7 @@ Result<std::unique_ptr<HttpConnection>> HttpConnection::Connect(const Endpoint& 
     if (failure.ok()) return connection;
     if (failure.code() == StatusCode::kCancelled) return failure;
     if (failure.code() == StatusCode::kTimeout) {
-      return Status(StatusCode::kTimeout, StrCat("no answer within ", TimeText(timeout)));
+      return Status(StatusCode::kTimeout, StrCat("no response within ", TimeText(timeout)));
     }
   }
   return failure;
@@ -101,7 +101,7 @@ Result<std::unique_ptr<HttpConnection>> HttpConnection::Connect(const Endpoint& 
 
 Status HttpConnection::StartTls(const Endpoint& endpoint, const TlsContextPtr& tls,
                                 Deadline deadline) {
-  if (tls == nullptr) return {StatusCode::kPermissionDenied, "TLS is not set up here"};
+  if (tls == nullptr) return {StatusCode::kPermissionDenied, "TLS is not configured"};
   socket_.StartTls(tls->Connect(socket_.fd(), endpoint.host, endpoint.port));
   if (socket_.tls() == nullptr) return {StatusCode::kInternal, "out of memory"};
   for (;;) {
@@ -136,7 +136,7 @@ Result<short> HttpConnection::Wait(short events, Deadline deadline) {
   }
   auto ready = WaitFor(socket_.fd(), events, -1, std::min(deadline, *grace_end_));
   if (ready.status().code() != StatusCode::kTimeout) return ready;
-  return Status(StatusCode::kCancelled, "interrupted before the answer came");
+  return Status(StatusCode::kCancelled, "interrupted before the response arrived");
 }
 
 Result<bool> HttpConnection::Send(std::string_view bytes, Deadline deadline) {

@@ -81,8 +81,8 @@ FILES = [
         "ar", "de_DE", "en_US", "fr", "hu_HU", "it_IT", "ko", "nl", "ru_RU", "vi_VN")),
     (HUNSPELL + "pl_PL.dic", lambda path: hunspell(path, "iso8859-2")),
     (HUNSPELL + "lt_LT.dic", lambda path: hunspell(path, "iso8859-13")),
-    (HUNSPELL + "de_DE.aff", "Its words are in the file of the same name that ends with .dic."),
-    ("/usr/share/hyphen/hyph_en_US.dic", "patterns for hyphenation"),
+    (HUNSPELL + "de_DE.aff", "Its words are in the file with the same name and the suffix .dic."),
+    ("/usr/share/hyphen/hyph_en_US.dic", "hyphenation patterns"),
     ("/usr/share/mythes/th_en_US_v2.dat", thesaurus),
     ("/usr/share/mythes/th_en_US_v2.idx", lambda path: columns(path, "|")[2:]),
     *((WORDNET + name, wordnet) for name in ("index.noun", "index.verb", "index.adj", "index.adv")),
@@ -144,7 +144,7 @@ class FilesOfDebian(World):
         """All of hunspell-ko has its syllables in parts, which no keyboard gives."""
         said = self.load(HUNSPELL + "ko.dic")
         self.assertEqual(self.run_line("trifecta search 한국")[0], 1)
-        joins = re.search(r"this joins them: (.*)", said)[1]
+        joins = re.search(r"normalize them with: (.*)", said)[1]
         self.empty()
         self.run_ok(f"sed -E -e 1d -e 's,/.*,,' {HUNSPELL}ko.dic | {joins} | trifecta load")
         self.assertIn("한국\n", self.run_ok("trifecta search 한국"))

@@ -47,7 +47,7 @@ TEST_CASE("a backup brings words and weights back to an empty cluster") {
 
   const ToolResult checked = RunTool({"restore", "--dry-run", path});
   CHECK(checked.status == 0);
-  CHECK(checked.output.starts_with("a whole backup of 3 words of the cluster 'trifecta' ("));
+  CHECK(checked.output.starts_with("a complete backup of 3 words from cluster 'trifecta' ("));
 
   DaemonProcess to;
   const ToolResult restored = RunWith(to, {"restore", path});
@@ -73,8 +73,8 @@ TEST_CASE("a cluster that has words is not mixed with a backup unless that is as
   const ToolResult refused = RunWith(node, {"restore", path});
   CHECK(refused.status == 4);
   CHECK(
-      refused.error.starts_with("trifecta: the cluster has 3 words already\nNothing was sent. "
-                                "With --merge "));
+      refused.error.starts_with("trifecta: the cluster already has 3 words\nNothing was sent. "
+                                "Use --merge "));
   CHECK(RunWith(node, {"count"}).output == "3\n");
 
   // What is there is newer than the backup, and keeps its weight.
@@ -117,7 +117,7 @@ TEST_CASE("nothing of a file that is damaged or cut off is sent") {
   CHECK(node.Run({"restore", "--dry-run", files.dir.File("other.zst")}).status == 6);
   const ToolResult list = node.Run({"restore", "--merge", files.Write("list", "trial\n")});
   CHECK(list.status == 2);
-  CHECK(list.error.find("list: not a backup of Trifecta\n") != std::string::npos);
+  CHECK(list.error.find("list: not a Trifecta backup\n") != std::string::npos);
   CHECK(node.Run({"restore", "--merge", files.dir.File("no")}).status == 2);
   CHECK(node.bulk_requests == 0);
 
@@ -125,7 +125,7 @@ TEST_CASE("nothing of a file that is damaged or cut off is sent") {
   const ToolResult piped =
       node.Run({"restore", "--merge", "-"}, {.input = packed.substr(0, packed.size() / 2)});
   CHECK(piped.status == 6);
-  CHECK(piped.error.starts_with("note: what comes through a pipe is restored as it comes"));
+  CHECK(piped.error.starts_with("note: piped input is restored as it is read"));
 }
 
 TEST_CASE("an interrupted restore says how to go on") {
@@ -174,7 +174,7 @@ TEST_CASE("a backup that breaks off leaves no file, and the one before as it was
   });
   const ToolResult none = RunAt(server, {"backup", path});
   CHECK(none.status == 5);
-  CHECK(none.error.starts_with("trifecta: the backup is incomplete, it ends after 2 words: "));
+  CHECK(none.error.starts_with("trifecta: the backup is incomplete after 2 words: "));
   CHECK(none.error.ends_with("words.zst was not written.\n"));
   CHECK(FilesIn(files.dir) == 0);
 
@@ -182,12 +182,11 @@ TEST_CASE("a backup that breaks off leaves no file, and the one before as it was
   REQUIRE(RunAt(server, {"backup", path}).status == 0);
   const std::string whole = files.Read("words.zst");
   ordered = false;
-  CHECK(
-      RunAt(server, {"backup", path}).error ==
-      StrCat("trifecta: the words do not come in their order\n", path, " is as it was before.\n"));
+  CHECK(RunAt(server, {"backup", path}).error ==
+        StrCat("trifecta: the node returned words out of order\n", path, " is unchanged.\n"));
   ordered = true;
   cut = true;
-  CHECK(RunAt(server, {"backup", path}).error.ends_with("words.zst is as it was before.\n"));
+  CHECK(RunAt(server, {"backup", path}).error.ends_with("words.zst is unchanged.\n"));
   CHECK(files.Read("words.zst") == whole);
   CHECK(FilesIn(files.dir) == 1);
 

@@ -76,9 +76,9 @@ TEST_CASE("a decommission is begun and followed until the node has left") {
   CHECK(result.status == 0);
   CHECK(asked == R"(/api/v1/cluster/decommission {"node":"10.0.0.2:8000","dry_run":false})");
   CHECK(result.output ==
-        "node 10.0.0.2:8000 has left the cluster; its trifectad stops by itself\n");
+        "node 10.0.0.2:8000 has left the cluster; its trifectad exits automatically\n");
   CHECK(result.error ==
-        "node 10.0.0.2:8000 (46a7c62a-ca8e) has copies of 171 partitions\n"
+        "node 10.0.0.2:8000 (46a7c62a-ca8e) has replicas of 171 partitions\n"
         "  1 partition to 10.0.0.1:8000\n"
         "  170 partitions to 10.0.0.3:8000\n"
         "note: each word is kept twice afterwards\n");
@@ -93,7 +93,7 @@ TEST_CASE("a dry run prints the plan and follows nothing") {
   const ToolResult result = RunAt(server, {"cluster", "remove", "46a7c62a", "--dry-run"});
   CHECK(result.status == 0);
   CHECK(asked == R"(/api/v1/cluster/remove {"node":"46a7c62a","dry_run":true})");
-  CHECK(result.output.starts_with("node 10.0.0.2:8000 (46a7c62a-ca8e) has copies of 171 part"));
+  CHECK(result.output.starts_with("node 10.0.0.2:8000 (46a7c62a-ca8e) has replicas of 171 part"));
   CHECK(RunAt(server, {"cluster", "remove", "46a7c62a", "--dry-run", "--json"}).output ==
         std::string(kPlan) + "\n");
 }
@@ -124,7 +124,7 @@ TEST_CASE("a removal waits for its turn while another change is under way") {
   const ToolResult result = RunAt(server, {"cluster", "remove", "46a7c62a"});
   CHECK(result.status == 0);
   CHECK(*asked == 2);
-  CHECK(result.error.starts_with("waiting for the end of another change of the cluster\n"));
+  CHECK(result.error.starts_with("waiting for another cluster change to finish\n"));
 }
 
 TEST_CASE("the next node that joins is to replace a dead one") {
@@ -137,8 +137,8 @@ TEST_CASE("the next node that joins is to replace a dead one") {
   CHECK(result.status == 0);
   CHECK(asked == R"(/api/v1/cluster/replace {"node":"n3","dry_run":false})");
   CHECK(result.output ==
-        "the next node that joins takes the place of node 10.0.0.3:8000: start one with an empty "
-        "data folder\n");
+        "the next node that joins will replace node 10.0.0.3:8000; start one with an empty data "
+        "directory\n");
   CHECK(RunAt(server, {"cluster", "replace", "n3", "--dry-run"}).output ==
         "node 10.0.0.3:8000 can be replaced\n");
 }
@@ -153,13 +153,13 @@ TEST_CASE("a recovery shows what is lost, and begins only with --yes where nobod
                        R"("partitions_incomplete":256})");
   });
   const std::string plan =
-      "These nodes go on:\n  10.0.0.1:8000 (n1)\n"
-      "These nodes are given up for lost:\n  10.0.0.2:8000 (n2)\n  10.0.0.3:8000 (n3)\n"
-      "Of 256 of 256 partitions too few copies are left to be sure of the last writes: those that "
-      "only lost nodes have are lost.\n"
-      "Go on only if these machines are gone for good. If they are just stopped, start them; if "
-      "the "
-      "network is cut, mend it: then nothing is lost.\n";
+      "Surviving nodes:\n  10.0.0.1:8000 (n1)\n"
+      "Nodes to be evicted:\n  10.0.0.2:8000 (n2)\n  10.0.0.3:8000 (n3)\n"
+      "Possible data loss: 256 of 256 partitions have too few surviving replicas; recent writes "
+      "that reached only "
+      "the evicted nodes are lost.\n"
+      "Continue only if these machines are permanently lost. If they are only stopped or cut off "
+      "from the network, start or reconnect them instead, and no data is lost.\n";
   CHECK(RunAt(server, {"cluster", "recover", "--dry-run"}).output == plan);
   ToolResult result = RunAt(server, {"cluster", "recover"});
   CHECK(result.status == 2);
@@ -168,7 +168,7 @@ TEST_CASE("a recovery shows what is lost, and begins only with --yes where nobod
   result = RunAt(server, {"cluster", "recover", "--yes"});
   CHECK(result.status == 0);
   CHECK(asked.back() == R"({"lost":["n2","n3"]})");
-  CHECK(result.output.starts_with("the cluster goes on without the lost nodes"));
+  CHECK(result.output.starts_with("the cluster continues without the lost nodes"));
 }
 
 TEST_CASE("a setting is changed for the whole cluster") {
@@ -194,14 +194,15 @@ TEST_CASE("a setting and a replacement wait for their turn while a node joins") 
   const ToolResult result = RunAt(server, arguments);
   CHECK(result.status == 0);
   CHECK(*asked == 2);
-  CHECK(result.error.starts_with("waiting for the end of another change of the cluster\n"));
+  CHECK(result.error.starts_with("waiting for another cluster change to finish\n"));
 }
 
 TEST_CASE("a change that was given up is told, and fails") {
   CannedServer server(NodeThatTells({Document(8, true, {})}));
   const ToolResult result = RunAt(server, {"cluster", "remove", "10.0.0.2:8000"});
   CHECK(result.status == 5);
-  CHECK(result.error.find("the removal of node 10.0.0.2:8000 was given up; it is still a member") !=
+  CHECK(result.error.find(
+            "the removal of node 10.0.0.2:8000 was aborted; the node is still a member") !=
         std::string::npos);
 }
 
@@ -220,8 +221,8 @@ TEST_CASE("interrupted, it says that the change goes on") {
   options.cancel_fd = fds[0];
   const ToolResult result = RunAt(*server, {"cluster", "decommission", "46a7c62a"}, options);
   CHECK(result.status == 130);
-  CHECK(result.error.find("interrupted; the decommission of node 10.0.0.2:8000 goes on without "
-                          "this command\n'trifecta cluster-status' shows the progress.") !=
+  CHECK(result.error.find("interrupted; the decommission of node 10.0.0.2:8000 continues in the "
+                          "background\n'trifecta cluster-status' shows the progress.") !=
         std::string::npos);
   server.reset();
   close(fds[0]);
@@ -288,7 +289,7 @@ TEST_CASE("a drain is not waited for once the node has been started again") {
   const ToolResult result = RunAt(server, {"cluster", "drain"});
   CHECK(result.status == 5);
   CHECK(looks == 3);
-  CHECK(result.error.find("was started again before it was drained") != std::string::npos);
+  CHECK(result.error.find("was restarted before the drain finished") != std::string::npos);
 }
 
 TEST_CASE("a drain that takes words away is not begun unless somebody agrees") {
@@ -300,7 +301,7 @@ TEST_CASE("a drain that takes words away is not begun unless somebody agrees") {
   CHECK(result.error.find("note: some words cannot be read\n") == 0);
   CHECK(result.error.find("add --yes") != std::string::npos);
   CHECK(RunAt(server, {"cluster", "drain", "n1", "--dry-run"}).output ==
-        "node " + server.address() + " (n1) would take no more requests\n" +
+        "node " + server.address() + " (n1) would stop accepting requests\n" +
             "note: some words cannot be read\n");
   for (const std::string& request : asked) CHECK(request.find("true") != std::string::npos);
   result = RunAt(server, {"cluster", "drain", "n1", "--yes"});

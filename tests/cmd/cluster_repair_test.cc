@@ -59,7 +59,7 @@ TEST_CASE("a repair is followed on every node, and says how many entries were se
   CHECK(result.status == 0);
   CHECK(node.asked() == R"({"prefix":"tri","dry_run":false})");
   CHECK(result.error == "node " + node.address() + ": 1 entry fetched, 5 sent\n");
-  CHECK(result.output == "6 entries sent between nodes; 1 of 1 nodes match the other owners\n");
+  CHECK(result.output == "6 entries sent between nodes; 1 of 1 nodes match the other replicas\n");
   CHECK(node.Run({"cluster", "repair", "--json"}).output ==
         R"({"operation":"repair","prefix":"","dry_run":false,"entries":6,"whole":true,"nodes":[)"
         R"({"id":"n1","address":")" +

@@ -45,13 +45,13 @@ TEST_CASE("cluster-status shows the nodes, and a verdict") {
   const ToolResult result = RunAt(server, {"cluster-status"});
   CHECK(result.status == 0);
   CHECK(result.output ==
-        "cluster words (* the node that answered)\n"
+        "cluster words (* the contacted node)\n"
         "   NODE      ADDRESS        ZONE  STATE  VERSION       WORDS     DATA    OWNS  REQ/S  "
         "SHARDS  HINTS  SEEN  CLOCK\n"
         "*  46a7c62a  10.0.0.1:8000  a     up     1.0.0    12,406,113  1.1 GiB  100.0%  1,234  "
         "   671      0     -      -\n"
-        "OWNS: share of all words, in bytes; HINTS: writes it keeps for nodes that are away; SEEN: "
-        "time since its last message\n"
+        "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
+        "since the node's last message\n"
         "replication 3, read quorum 1, write quorum 1, ring epoch 1, 12,406,113 words\n"
         "no node may fail: reads or writes would stop\n"
         "note: 1 node for replication_factor 3\n"
@@ -81,7 +81,7 @@ TEST_CASE("an answer without health is not understood") {
   CannedServer server(NodeWith("{}"));
   const ToolResult result = RunAt(server, {"cluster-status"});
   CHECK(result.status == 5);
-  CHECK(result.error == "trifecta: the node's answer is not understood: it has no 'health'\n");
+  CHECK(result.error == "trifecta: invalid response: the 'health' field is missing\n");
   CHECK(RunAt(server, {"health"}).status == 5);
 }
 

@@ -35,12 +35,12 @@ TEST_CASE("usage errors are two lines and end with 2") {
   CHECK(RunTool({}).error ==
         "trifecta: no command given\nRun 'trifecta help' for the list of commands.\n");
   CHECK(RunTool({"cluster"}).error ==
-        "trifecta: 'cluster' needs one of its commands: status, nodes, ring, owners, "
+        "trifecta: 'cluster' needs a subcommand: status, nodes, ring, owners, "
         "decommission, remove, replace, recover, set, repair, drain\n"
         "Run 'trifecta help' for the list of commands.\n");
   CHECK(RunTool({"search", "x", "-n", "many"}).error ==
         "trifecta: option --limit: 'many' is not a number of at least 1\n"
-        "Run 'trifecta help search' for how to use it.\n");
+        "Run 'trifecta help search' for usage.\n");
 }
 
 TEST_CASE("a usage error is JSON when that was asked for anywhere") {
@@ -63,9 +63,10 @@ TEST_CASE("a closed standard input is an error, and no connection takes its numb
 
 TEST_CASE("a fault in the configuration ends with 2") {
   CHECK(RunTool({"count", "--config", "/no/such"}).status == 2);
-  CHECK(RunTool({"count"}, {.environment = {{"TRIFECTA_TIMEOUT", "soon"}}}).error ==
-        "trifecta: TRIFECTA_TIMEOUT: 'soon' is not a time from 1ms to 24h, such as 500ms, 5s or "
-        "1m\n");
+  CHECK(
+      RunTool({"count"}, {.environment = {{"TRIFECTA_TIMEOUT", "soon"}}}).error ==
+      "trifecta: TRIFECTA_TIMEOUT: 'soon' is not a duration from 1ms to 24h, such as 500ms, 5s or "
+      "1m\n");
 }
 
 TEST_CASE("what asks no node works whatever is wrong with the configuration") {
@@ -87,7 +88,7 @@ TEST_CASE("a node that cannot be reached is told with reason and next step, and 
   CHECK(result.error ==
         "trifecta: cannot reach " + node +
             ": connection refused\n"
-            "Is trifectad running there (systemctl status trifectad), and is the address right "
+            "Is trifectad running there (systemctl status trifectad), and is the address correct "
             "(--node, TRIFECTA_NODES)?\n");
 }
 
@@ -189,7 +190,7 @@ TEST_CASE("what the server refuses ends with 4, what it cannot do with 5") {
     CHECK(result.status == exit_status);
     CHECK(result.error.starts_with(
         "trifecta: " + server.address() +
-        (exit_status == 4 ? " refused the request" : " could not carry out the request") +
+        (exit_status == 4 ? " refused the request" : " could not complete the request") +
         ": the reason\\x1b\n"));
     auto json = net::ParseJson(RunAtNodes(server.address(), {"count", "--json"}).error);
     REQUIRE(json.ok());
@@ -227,9 +228,9 @@ TEST_CASE("nobody is told to try again later where data is damaged") {
     return RunAtNodes(server.address(), {"count", "--timeout", "100ms"}).error;
   };
   CHECK(error_for(R"({"code":"damaged","detail":"page 7 of x.tab"})")
-            .ends_with(" could not carry out the request: page 7 of x.tab\n"));
+            .ends_with(" could not complete the request: page 7 of x.tab\n"));
   CHECK(error_for(R"({"code":"unavailable","detail":"x.tab: page 7 is damaged","retryable":false})")
-            .ends_with(" could not carry out the request: x.tab: page 7 is damaged\n"));
+            .ends_with(" could not complete the request: x.tab: page 7 is damaged\n"));
   CHECK(error_for(R"({"code":"unavailable","detail":"busy","retryable":true})")
             .find("Try again later") != std::string::npos);
 }
@@ -248,7 +249,7 @@ TEST_CASE("-v tells of each node that fails which it is and why") {
   const ToolResult result = RunAtNodes(down + "," + server.address(), {"count", "-v"});
   CHECK(result.status == 0);
   CHECK(result.error.ends_with("trifecta: trying " + down + "\n" +  //
-                               "trifecta: no success at " + down + ": connection refused\n" +
+                               "trifecta: request failed at " + down + ": connection refused\n" +
                                "trifecta: trying " + server.address() + "\n"));
 }
 

@@ -37,7 +37,7 @@ TEST_CASE("what is not a list of words is refused before anything is sent, with 
                     counts = files.Write("it's", "  2 a\n  1 b\n");
   ToolResult result = node.Run({"load", "--delete", good, counts});
   CHECK(result.status == 2);
-  CHECK(result.error.starts_with("trifecta: " + counts + ": a number and a word a line"));
+  CHECK(result.error.starts_with("trifecta: " + counts + ": a number and a word per line"));
   CHECK(result.error.find("\n  sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' '" + files.dir.File("it") +
                           "'\\''s' | trifecta load --delete -\n") != std::string::npos);
   CHECK(result.error.ends_with("--format lines\n"));
@@ -142,9 +142,9 @@ TEST_CASE("every kind of input is named once, and of many inputs only the first"
                                                                      : "c\t3\n"));
   }
   const std::string error = RunTool(arguments).error;
-  CHECK(error.starts_with(files.dir.File("f0") + ": a word a line\n" + files.dir.File("f3") +
+  CHECK(error.starts_with(files.dir.File("f0") + ": one word per line\n" + files.dir.File("f3") +
                           ": a JSON array of strings\n" + files.dir.File("f4") +
-                          ": a word, a tab and its weight a line\n"));
+                          ": a word, a tab and a weight per line\n"));
   CHECK(std::count(error.begin(), error.end(), '\n') == 20 + 2);
 }
 

@@ -49,8 +49,8 @@ TEST_CASE("nothing is deleted unless the whole list was read and stored") {
   const ToolResult cut =
       node.Run({"load", "--replace", files.Write("cut.gz", whole.substr(0, whole.size() / 2))});
   CHECK(cut.status == 6);
-  CHECK(cut.error.ends_with(
-      "No word was deleted. Once that is mended, run the same command again.\n"));
+  CHECK(
+      cut.error.ends_with("No word was deleted. Fix the input and run the same command again.\n"));
   CHECK(node.words.contains("old"));
 
   // An archive with a block for its header, one for the list, and no end.
@@ -63,7 +63,7 @@ TEST_CASE("nothing is deleted unless the whole list was read and stored") {
   const ToolResult full = node.Run({"load", "--replace"}, {.input = "a\n"});
   CHECK(full.status == 5);
   CHECK(full.error.ends_with(
-      "No word was deleted. Run the same command again: adding a word twice does no harm.\n"));
+      "No word was deleted. Run the same command again: adding a word twice is harmless.\n"));
   CHECK(node.words.contains("old"));
 }
 
@@ -73,8 +73,8 @@ TEST_CASE("a rejected line keeps the other words, unless such lines are to be sk
   const std::string list = GENERATE("a\n!b\n", "a\nb\xff\n");
   const ToolResult kept = node.Run({"load", "--replace"}, {.input = list});
   CHECK(kept.status == 6);
-  CHECK(kept.error.find("trifecta: no word was deleted, since 1 line of the list could not be "
-                        "stored\nMend the list") != std::string::npos);
+  CHECK(kept.error.find("trifecta: no word was deleted because 1 line of the list could not be "
+                        "stored\nFix the list") != std::string::npos);
   CHECK(node.words == Words{"a", "old"});
   CHECK(node.Run({"load", "--replace", "--on-error", "stop"}, {.input = list}).status == 6);
   CHECK(node.words == Words{"a", "old"});
@@ -105,7 +105,8 @@ TEST_CASE("a dry run of a replacement says what would change") {
   const ToolResult result = node.Run({"load", "--replace", "--dry-run"}, {.input = "d\nb\n"});
   CHECK(result.status == 0);
   CHECK(result.output == "d\nb\n");
-  CHECK(result.error.ends_with(": nothing was sent; it would be 1 added, 2 deleted, 1 kept\n"));
+  CHECK(result.error.ends_with(
+      ": nothing was sent; a real run would report 1 added, 2 deleted, 1 kept\n"));
   CHECK(node.bulk_requests == 0);
   CHECK(node.words.size() == 3);
 }
@@ -129,8 +130,8 @@ TEST_CASE("an interrupted replacement has deleted nothing too early, and says to
   CHECK(result.error.ends_with(
       interrupted == 0
           ? "trifecta: interrupted\nNo word was deleted. Run the same command again: adding a word "
-            "twice does no harm.\n"
-          : "trifecta: interrupted\nThe whole list is stored; of the other words 30 were deleted. "
+            "twice is harmless.\n"
+          : "trifecta: interrupted\nThe whole list is stored; 30 of the other words were deleted. "
             "Run "
             "the same command again to delete the rest.\n"));
   close(fds[0]);
@@ -188,7 +189,7 @@ TEST_CASE("what cannot go with --replace is refused before anything is sent") {
             .error.starts_with("trifecta: --replace needs the whole list: with --start-line, the "
                                "words before that line would "
                                "be deleted\n"));
-  CHECK(node.Run({"load", "--yes"}).error.starts_with("trifecta: --yes is for --replace\n"));
+  CHECK(node.Run({"load", "--yes"}).error.starts_with("trifecta: --yes requires --replace\n"));
   CHECK(node.server().requests().empty());
 }
 

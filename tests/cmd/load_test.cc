@@ -95,7 +95,7 @@ TEST_CASE("the rejects never go into an input") {
   for (const std::string& rejects : {in, files.dir.File("same")}) {
     const ToolResult result = node.Run({"load", in, "--rejects", rejects});
     CHECK(result.status == 2);
-    CHECK(result.error.find("is the input itself; name another file") != std::string::npos);
+    CHECK(result.error.find("is also an input; choose a different file") != std::string::npos);
   }
   CHECK(files.Read("in") == "a\n");
   CHECK(node.words.empty());
@@ -153,11 +153,11 @@ TEST_CASE("a start line behind the end of the file is noted") {
   const std::string in = files.Write("in", Numbers(1, 7));
   const ToolResult result = node.Run({"load", "--start-line", "99", in});
   CHECK(result.status == 0);
-  CHECK(result.error.find("note: " + in + " has 7 lines: --start-line 99 is behind its end\n") !=
+  CHECK(result.error.find("note: " + in + " has 7 lines: --start-line 99 is past its end\n") !=
         std::string::npos);
   // What a load that was interrupted at its very end says is no mistake.
   CHECK(node.Run({"load", "--start-line", "8", in})
-            .error.starts_with(in + ": a word a line\nloaded 0 words"));
+            .error.starts_with(in + ": one word per line\nloaded 0 words"));
   CHECK(node.Run({"load", "--start-line", "99", in, "--json"}).error.empty());
 }
 
@@ -166,7 +166,7 @@ TEST_CASE("a dry run reads and checks everything, and needs no node") {
       RunTool({"load", "--dry-run", "--node", "nosuch.invalid"}, {.input = "a\nb\xff\n"});
   CHECK(result.status == 6);
   CHECK(result.error.starts_with(
-      "standard input: a word a line\ntrifecta: standard input:2: not valid UTF-8"));
+      "standard input: one word per line\ntrifecta: standard input:2: not valid UTF-8"));
   CHECK(result.error.ends_with(": nothing was sent, 1 rejected\n"));
 }
 
@@ -219,7 +219,7 @@ TEST_CASE("when a batch cannot be stored, the line to go on with is the first no
       node.Run({"load", "--batch", "10", "--parallel", "1"}, {.input = Numbers(1, 100)});
   CHECK(result.status == 5);
   CHECK(result.error.find(node.server().address() +
-                          " could not carry out the request: no room left\n") != std::string::npos);
+                          " could not complete the request: no room left\n") != std::string::npos);
   CHECK(
       result.error.ends_with("Stored up to line 30; continue with: trifecta load --batch 10 "
                              "--parallel 1 --start-line 31 -\n"));
@@ -304,9 +304,10 @@ TEST_CASE("an interrupted count waits for the answer under way, and names lines 
     CHECK(result.error.find("trifecta: interrupted\nStored up to line 30; ") != std::string::npos);
   } else {
     CHECK(result.status == 6);
-    CHECK(result.error.find("trifecta: lines 21 to 30 may have been counted or not: interrupted "
-                            "before the answer came\nThe lines before are counted; leave these out "
-                            "and continue with: trifecta load --increment ") != std::string::npos);
+    CHECK(result.error.find("trifecta: lines 21 to 30 may or may not have been counted: "
+                            "interrupted before the response arrived\nAll earlier lines were "
+                            "counted; skip these and continue with: trifecta load --increment ") !=
+          std::string::npos);
   }
   close(fds[0]);
   close(fds[1]);
@@ -320,8 +321,8 @@ TEST_CASE("lines that may have been counted are named in the file that they are 
   const std::string a = files.Write("a", Numbers(1, 5)), b = files.Write("b", Numbers(6, 9));
   const ToolResult result = node.Run({"load", "--increment", a, b});
   CHECK(result.status == 6);
-  CHECK(result.error.find("trifecta: lines 1 to 4 of " + b + " may have been counted or not: ") !=
-        std::string::npos);
+  CHECK(result.error.find("trifecta: lines 1 to 4 of " + b +
+                          " may or may not have been counted: ") != std::string::npos);
   CHECK(result.error.ends_with(" --start-line 5 " + b + "\n"));
 }
 
@@ -373,10 +374,10 @@ TEST_CASE("add from standard input says which words to give again") {
   node.failure = Answer(507, R"({"code":"disk_full","detail":"no room left"})");
   node.fails = [](int request) { return request != 1; };
   CHECK(node.Run({"add", "-"}, {.input = "a\nb\n"})
-            .error.ends_with("\nGive the words again: adding a word twice does no harm\n"));
+            .error.ends_with("\nSend the words again: adding a word twice is harmless\n"));
   const std::string error = node.Run({"del", "-"}, {.input = Numbers(1, 10'001)}).error;
   CHECK(error.find("--start-line") == std::string::npos);
-  CHECK(error.ends_with("deleting a word twice does no harm\n"));
+  CHECK(error.ends_with("deleting a word twice is harmless\n"));
   CHECK(node.Run({"load", "--format", "lines"}, {.input = "a\n"})
             .error.ends_with("Continue with: trifecta load --format lines --start-line 1 -\n"));
 }
@@ -401,8 +402,7 @@ TEST_CASE("a truncated file is an error that names it, and what came before it i
   BulkNode node;
   const ToolResult result = node.Run({"load", in});
   CHECK(result.status == 6);
-  CHECK(result.error.find("trifecta: " + in + ": the gzip data ends in the middle") !=
-        std::string::npos);
+  CHECK(result.error.find("trifecta: " + in + ": the gzip data is truncated") != std::string::npos);
   CHECK(node.words.size() > 1000);
 }
 

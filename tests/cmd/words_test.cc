@@ -30,8 +30,7 @@ TEST_CASE("a few words are added one by one, and the outcome is a note") {
 
 TEST_CASE("a weight for words that are there already is told") {
   CannedServer server(Always(200, R"({"message":"","word":"w","created":false})"));
-  CHECK(RunAt(server, {"add", "w", "--weight", "9"}).error ==
-        "1 already there, now with the weight 9\n");
+  CHECK(RunAt(server, {"add", "w", "--weight", "9"}).error == "1 already there, weight set to 9\n");
   CHECK(RunAt(server, {"add", "w"}).error == "0 added, 1 already there\n");
 }
 
@@ -83,7 +82,7 @@ TEST_CASE("refused words that the answer does not list are counted") {
   const ToolResult result = RunAt(server, {"add", "a", "b", "c", "d", "e"});
   CHECK(result.status == 6);
   CHECK(result.error ==
-        "trifecta: 'b': not allowed\ntrifecta: 3 further words were refused\n1 added\n");
+        "trifecta: 'b': not allowed\ntrifecta: 3 more words were refused\n1 added\n");
   CHECK(RunAt(server, {"add", "a", "b", "c", "d", "e", "--json"}).output.find(R"("rejected":4)") !=
         std::string::npos);
 }
@@ -188,8 +187,7 @@ TEST_CASE("a pattern that finds nothing is told that a prefix needs none") {
     return request.target.find("/count") == std::string::npos ? Answer(200, R"({"results":[]})")
                                                               : Answer(200, R"({"count":0})");
   });
-  const std::string note =
-      "note: '*' is a character like any other; a prefix needs none: trifecta ";
+  const std::string note = "note: '*' is not a wildcard; to match a prefix, run: trifecta ";
   CHECK(RunAt(server, {"search", "tri*"}).error == note + "search 'tri'\n");
   CHECK(RunAt(server, {"search", "tri*"}).status == 1);
   CHECK(RunAt(server, {"search", "tri.*"}).error == note + "search 'tri'\n");
@@ -217,7 +215,7 @@ TEST_CASE("a word that is there in another form of Unicode is named") {
     });
     const std::string note =
         std::string("note: '") + stored +
-        "' is there, which has its letters in another form of Unicode (NFC or NFD)";
+        "' exists but uses a different Unicode normalization form (NFC or NFD)";
     const ToolResult got = RunAt(server, {"get", asked});
     CHECK(got.status == 1);
     CHECK((got.error.find(note) != std::string::npos) == is_same);
@@ -248,7 +246,7 @@ TEST_CASE("an incomplete answer of a search is partial") {
   const ToolResult result = RunAt(server, {"search", "a"});
   CHECK(result.status == 6);
   CHECK(result.output == "a\n");
-  CHECK(result.error.starts_with("trifecta: the answer is incomplete"));
+  CHECK(result.error.starts_with("trifecta: the result is incomplete"));
 }
 
 TEST_CASE("weights are printed behind a tab, and are what load reads") {
@@ -268,7 +266,7 @@ TEST_CASE("an increment whose answer is lost is not repeated, and is said to be 
       503, R"({"code":"unavailable","retryable":true,"outcome":"unknown","detail":"late"})"));
   const ToolResult result = RunAt(server, {"increment", "a"});
   CHECK(result.status == 6);
-  CHECK(result.error.starts_with("trifecta: 'a' may have been counted or not: "));
+  CHECK(result.error.starts_with("trifecta: 'a' may or may not have been counted: "));
 }
 
 TEST_CASE("count prints a number, and nothing found is 0 and no failure") {
@@ -325,8 +323,8 @@ TEST_CASE("a dump that cannot go on ends with 5, and says how far it came") {
   const ToolResult result = RunAt(cut, {"dump"});
   CHECK(result.status == 5);
   CHECK(result.output == "a\nb\n");
-  CHECK(result.error.starts_with("trifecta: the dump is incomplete, it ends after 2 words: " +
-                                 cut.address()));
+  CHECK(
+      result.error.starts_with("trifecta: the dump is incomplete after 2 words: " + cut.address()));
 }
 
 TEST_CASE("search --desc is --order desc, and a bare word in --after implies byte order") {
@@ -363,7 +361,7 @@ TEST_CASE("an increment that a proxy fails is sent once, and ends with status 6"
   });
   const ToolResult result = RunAt(proxy, command, {.input = "a\n"});
   CHECK(result.status == 6);
-  CHECK(result.error.find("may have been counted or not") != std::string::npos);
+  CHECK(result.error.find("may or may not have been counted") != std::string::npos);
   CHECK(writes == 1);
 }
 

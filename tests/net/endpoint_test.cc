@@ -23,7 +23,7 @@ TEST_CASE("a node's address is a host with or without port, IPv6 and scheme incl
 }
 
 TEST_CASE("what is no address is refused with the reason") {
-  CHECK(Parsed("") == "'' is not a node's address: the host is missing; give HOST or HOST:PORT");
+  CHECK(Parsed("") == "'' is not a valid node address: the host is missing; use HOST or HOST:PORT");
   for (std::string_view text : {":8000", "db1:", "db1:0", "db1:70000", "db1:80x", "[::1", "[::1]x",
                                 "db 1", "db1/path", "https://", "http://", "ftp://db1"}) {
     INFO(text);
@@ -34,8 +34,8 @@ TEST_CASE("what is no address is refused with the reason") {
 TEST_CASE("an address to listen on may leave the port to the system") {
   CHECK(ParseEndpoint("db1:0", 0)->port == 0);
   CHECK(ParseEndpoint("db1:65536", 0).status().message() ==
-        "'db1:65536' is not a node's address: the port is a number from 0 to 65535; give HOST or "
-        "HOST:PORT");
+        "'db1:65536' is not a valid node address: the port must be a number from 0 to 65535; use "
+        "HOST or HOST:PORT");
 }
 
 TEST_CASE("loopback addresses are known as such") {

@@ -59,10 +59,10 @@ TEST_CASE("of any server, bodies also come in chunks and up to the end, whatever
 TEST_CASE("an answer whose connection ends too early is never taken for a whole one") {
   HttpReplyParser parser(Server::kAny, kBodyMax);
   CHECK(parser.TakeEnd() == ReplyState::kBad);
-  CHECK(parser.problem().message() == "connection closed before an answer came");
+  CHECK(parser.problem().message() == "connection closed before a response arrived");
   REQUIRE(parser.Take("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhell") == ReplyState::kMore);
   CHECK(parser.TakeEnd() == ReplyState::kBad);
-  CHECK(parser.problem().message() == "connection closed in the middle of the answer");
+  CHECK(parser.problem().message() == "connection closed in the middle of the response");
 }
 
 TEST_CASE("a body is bounded, but for what was taken out of it on the way") {

@@ -75,21 +75,21 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
   CHECK(ReadPlainBackup(text.substr(0, b) + text.substr(b + 4)).status.code() ==
         StatusCode::kDataDamaged);
   CHECK(ReadPlainBackup(text.substr(0, b) + text.substr(b, 4) + text.substr(b)).status.message() ==
-        "text: line 4 is damaged");
+        "text: line 4 is corrupt");
   CHECK(ReadPlainBackup(text + "d\t4\n").status.message() ==
-        "text: something follows the end of the backup");
+        "text: unexpected data after the end of the backup");
   CHECK(ReadPlainBackup(text.substr(0, b)).status.message() ==
-        "text: the backup was cut off after 1 words");
+        "text: the backup is truncated after 1 words");
   CHECK(ReadPlainBackup(text.substr(0, b + 1)).status.message() ==
-        "text: line 3: the backup was cut off here, or is damaged");
+        "text: line 3: the backup is truncated or corrupt");
 }
 
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
-  CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a backup of Trifecta");
-  CHECK(ReadPlainBackup("").status.message() == "text: not a backup of Trifecta");
+  CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
+  CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("{\"trifecta_backup\":2}\n").status.message() ==
-        "text: a backup of format 2, but this trifecta knows only format 1: restore it with a "
-        "newer one");
+        "text: the backup has format 2, but this version supports only format 1; restore it with a "
+        "newer trifecta");
 }
 
 TEST_CASE("words that do not come in their order are not written") {

@@ -105,9 +105,10 @@ TEST_CASE("nodes come from repeated flags, comma lists and arrays") {
   machine.environment.erase("TRIFECTA_NODES");
   machine.Write(machine.UserFile(), "nodes = [\"e\", \"f:1\"]\n");
   CHECK(nodes(machine.Resolve()) == "e:8000 f:1 ");
-  CHECK(machine.ErrorOf({"--node", ","}) == "option --node: names no node; give HOST or HOST:PORT");
-  CHECK(
-      machine.ErrorOf({"--node", "a:x"}).starts_with("option --node: 'a:x' is not a node's addr"));
+  CHECK(machine.ErrorOf({"--node", ","}) ==
+        "option --node: no node specified; use HOST or HOST:PORT");
+  CHECK(machine.ErrorOf({"--node", "a:x"})
+            .starts_with("option --node: 'a:x' is not a valid node addr"));
 }
 
 TEST_CASE("a fault in a file is told with file and line") {
@@ -116,15 +117,18 @@ TEST_CASE("a fault in a file is told with file and line") {
   machine.Write(file, "# mine\n\nnods = [\"a\"]\n");
   CHECK(machine.ErrorOf() == file + ":3: unknown key 'nods'; did you mean 'nodes'?");
   machine.Write(file, "timeout = \"5 parsecs\"\n");
-  CHECK(machine.ErrorOf() == file +
-                                 ":1: '5 parsecs' is not a time from 1ms to 24h, such as 500ms, "
-                                 "5s or 1m");
+  CHECK(machine.ErrorOf() ==
+        file +
+            ":1: '5 parsecs' is not a duration from 1ms to 24h, such as 500ms, "
+            "5s or 1m");
   machine.Write(file, "\ntimeout = 5\n");
-  CHECK(machine.ErrorOf() == file + ":2: 'timeout' is a string, or a list of strings, in quotes");
+  CHECK(machine.ErrorOf() ==
+        file + ":2: 'timeout' must be a quoted string or a list of quoted strings");
   machine.Write(file, "nodes = [1]\n");
-  CHECK(machine.ErrorOf() == file + ":1: 'nodes' is a list of strings");
+  CHECK(machine.ErrorOf() == file + ":1: 'nodes' must be a list of strings");
   machine.Write(file, "consistency = \"most\"\n");
-  CHECK(machine.ErrorOf() == file + ":1: 'most' is not one of one, quorum, all");
+  CHECK(machine.ErrorOf() ==
+        file + ":1: 'most' is not a consistency level; use one, quorum or all");
   machine.Write(file, "a = \n");
   CHECK(machine.ErrorOf().starts_with(file + ":1: "));
 }
@@ -136,7 +140,7 @@ TEST_CASE("the token is the first line of its file") {
   CHECK(machine.Resolve({"--token-file", file})->token == "s3cret");
   machine.Write(file, "\n");
   CHECK(machine.ErrorOf({"--token-file", file}) ==
-        "option --token-file: " + file + " does not hold a token");
+        "option --token-file: " + file + " does not contain a token");
   machine.Write(file, "a b\n");
   CHECK_FALSE(machine.Resolve({"--token-file", file}).ok());
   CHECK(machine.ErrorOf({"--token-file", "/no/such"}) ==

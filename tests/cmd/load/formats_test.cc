@@ -32,7 +32,7 @@ TEST_CASE("an object with both a word and results behind the judged beginning fa
   const ToolResult result = node.Run({"load", "--replace"}, {.input = list});
   INFO(result.error);
   CHECK(result.status == 6);
-  CHECK(result.error.find("--field word, or --field results") != std::string::npos);
+  CHECK(result.error.find("--field word or --field results") != std::string::npos);
   CHECK(node.words.contains("trident"));
 }
 

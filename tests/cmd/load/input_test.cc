@@ -244,7 +244,7 @@ TEST_CASE("what cannot be opened is told by name") {
   CHECK(Input::Open("/no/such", -1, -1).status().message() ==
         "/no/such: No such file or directory");
   CHECK(Input::Open("/tmp", -1, -1).status().message() ==
-        "/tmp is a folder; name the files in it: /tmp/*");
+        "/tmp is a directory; name the files in it: /tmp/*");
   CHECK(Input::Open("https://x.org/words", -1, -1).status().message() ==
         "https://x.org/words is a URL, not a file; download it first");
 }

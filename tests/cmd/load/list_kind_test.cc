@@ -19,21 +19,21 @@ TEST_CASE("lists are recognised with the way in which they hold their words") {
     LoadFormat format;
     std::string_view name, member = "";
   } const rows[] = {
-      {"trial\nzebra\n", LoadFormat::kLines, "a word a line"},
+      {"trial\nzebra\n", LoadFormat::kLines, "one word per line"},
       {"", LoadFormat::kLines, ""},
       {"\n\n", LoadFormat::kLines, ""},
-      {"trial\t7\nzebra\t2\n", LoadFormat::kLines, "a word, a tab and its weight a line"},
-      {"trial", LoadFormat::kLines, "a word a line"},
-      {"1984\n2001\n", LoadFormat::kLines, "a word a line"},
-      {"[sic]\nzebra\n", LoadFormat::kLines, "a word a line"},
-      {"[\n\\\n]\n", LoadFormat::kLines, "a word a line"},
-      {"{brace\n{\"word\":\"c\"}\n", LoadFormat::kLines, "a word a line"},
-      {"\"Heroes\"\nLow\n", LoadFormat::kLines, "a word a line"},
-      {"and/or\neither/or\n", LoadFormat::kLines, "a word a line"},
-      {"https://x.org/a\nhttps://x.org/b\n", LoadFormat::kLines, "a word a line"},
-      {"iPhone 15\nGalaxy\n", LoadFormat::kLines, "a word a line"},
-      {"7 up\t120\n7 zip\t31\n", LoadFormat::kLines, "a word, a tab and its weight a line"},
-      {"na\xc3\xafve\ncaf\xc3\xa9\nbad\xff\n", LoadFormat::kLines, "a word a line"},
+      {"trial\t7\nzebra\t2\n", LoadFormat::kLines, "a word, a tab and a weight per line"},
+      {"trial", LoadFormat::kLines, "one word per line"},
+      {"1984\n2001\n", LoadFormat::kLines, "one word per line"},
+      {"[sic]\nzebra\n", LoadFormat::kLines, "one word per line"},
+      {"[\n\\\n]\n", LoadFormat::kLines, "one word per line"},
+      {"{brace\n{\"word\":\"c\"}\n", LoadFormat::kLines, "one word per line"},
+      {"\"Heroes\"\nLow\n", LoadFormat::kLines, "one word per line"},
+      {"and/or\neither/or\n", LoadFormat::kLines, "one word per line"},
+      {"https://x.org/a\nhttps://x.org/b\n", LoadFormat::kLines, "one word per line"},
+      {"iPhone 15\nGalaxy\n", LoadFormat::kLines, "one word per line"},
+      {"7 up\t120\n7 zip\t31\n", LoadFormat::kLines, "a word, a tab and a weight per line"},
+      {"na\xc3\xafve\ncaf\xc3\xa9\nbad\xff\n", LoadFormat::kLines, "one word per line"},
       {"[\"trial\",\"triangle\"]", LoadFormat::kJson, "a JSON array of strings"},
       {"[\n  \"trial\",\n  \"triangle\"\n]\n", LoadFormat::kJson, "a JSON array of strings"},
       {"[]\n", LoadFormat::kJson, "an empty JSON array"},
@@ -42,10 +42,10 @@ TEST_CASE("lists are recognised with the way in which they hold their words") {
       {"{\"results\":[\"trial\"],\"next\":null,\"complete\":true}\n", LoadFormat::kJson,
        "JSON with the words in \"results\"", "results"},
       {"{\"results\":[]}\n", LoadFormat::kJson, "JSON with no words in \"results\"", "results"},
-      {"{\"word\":\"a\"}\n{\"word\":7}\n", LoadFormat::kNdjson, "JSON objects, one a line"},
+      {"{\"word\":\"a\"}\n{\"word\":7}\n", LoadFormat::kNdjson, "JSON objects, one per line"},
       {"{\"end\":true,\"count\":0}\n", LoadFormat::kNdjson, ""},  // an export of no words
-      {"\"trial\"\n\"zebra\"\n", LoadFormat::kNdjson, "strings in quotes, one a line"},  // jq
-      {"\"trial\",\"zebra\"\n", LoadFormat::kJson, "strings in quotes"},  // redis-cli --csv
+      {"\"trial\"\n\"zebra\"\n", LoadFormat::kNdjson, "quoted strings, one per line"},  // jq
+      {"\"trial\",\"zebra\"\n", LoadFormat::kJson, "quoted strings"},  // redis-cli --csv
   };
   for (const auto& row : rows) {
     INFO(row.sample);
@@ -61,41 +61,38 @@ TEST_CASE("what is not a list of words is refused, with the command that makes o
   struct {
     std::string_view sample, name, command;
   } const rows[] = {
-      {"      2 trial\n      1 zebra\n", "a number and a word a line, as uniq -c prints them",
+      {"      2 trial\n      1 zebra\n", "a number and a word per line, as from uniq -c",
        "sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %"},
-      {"trial 2\nzebra 2.5e+10\n", "a word and a number a line", "sed -E 's/ +[^ ]+ *$//' %"},
-      {"tri angle  120  \nzebra      7    \n", "a word and a number a line",
+      {"trial 2\nzebra 2.5e+10\n", "a word and a number per line", "sed -E 's/ +[^ ]+ *$//' %"},
+      {"tri angle  120  \nzebra      7    \n", "a word and a number per line",
        "sed -E 's/ +[^ ]+ *$//' %"},
-      {"trial\tnoun\nzebra\tnoun\n", "columns with tabs between them", "cut -f1 %"},
-      {"2\ntrial/MS\nzebra/SM\n", "a dictionary of Hunspell",
+      {"trial\tnoun\nzebra\tnoun\n", "tab-separated columns", "cut -f1 %"},
+      {"2\ntrial/MS\nzebra/SM\n", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
       {"2\r\n\xe4rger/MS\r\n\xfc"
        "bel/SM\r\n",
-       "a dictionary of Hunspell",
+       "a Hunspell dictionary",
        R"(iconv -f ISO-8859-1 -t UTF-8 % | sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g')"},
       {"{\"term\":\"trial\",\"count\":3}\n", "JSON objects without a string \"word\"", ""},
-      {"{\"word\":\"trial\",\"weight\":-3}\n", "JSON objects whose \"weight\" is none", ""},
+      {"{\"word\":\"trial\",\"weight\":-3}\n", "JSON objects with an invalid \"weight\"", ""},
       {"{\"trial\":120,\"tri angle\":7}", "a JSON object with a number for each word",
        R"~(jq -r 'to_entries[] | "\(.key)\t\(.value)"' %)~"},
       {"{\n  \"trial\": 0.25,\n  \"zebra\": 1\n}\n", "a JSON object with a number for each word",
        "jq -r 'keys_unsorted[]' %"},
       {"[1,2]", "a JSON array without strings", "jq -r '.. | strings' %"},
-      {"{\"header\":{\"cluster_id\":1},\"kvs\":[]}", "JSON of etcdctl, whose keys are in base64",
-       ""},
-      {"1) \"trial\"\n2) \"zebra\"\n", "a numbered reply of redis-cli",
+      {"{\"header\":{\"cluster_id\":1},\"kvs\":[]}", "etcdctl JSON with base64-encoded keys", ""},
+      {"1) \"trial\"\n2) \"zebra\"\n", "a numbered redis-cli reply",
        "sed -E 's/^ *[0-9]+\\) \"(.*)\"$/\\1/' %"},
-      {"1) \"trial\"\n2) \"caf\\xc3\\xa9\"\n", "a numbered reply of redis-cli", ""},
-      {"\"trial\"\n\"caf\\xc3\\xa9\"\n", "words in quotes, with bytes written as \\x..", ""},
-      {" word  | count \n-------+-------\n trial |   120\n(1 row)\n", "a table drawn for people",
-       ""},
-      {"word   count\n-----  -----\ntrial  120\n", "a table drawn for people", ""},
-      {"┌───────┐\n│ word  │\n", "a table drawn for people", ""},
-      {"\"ClusterID\" : 14841639068965178418\n\"Key\" : \"trial\"\n",
-       "fields as etcdctl prints them", ""},
-      {"VERSION=3\nformat=bytevalue\nHEADER=END\n 61\n \nDATA=END\n",
-       "a dump of LMDB or Berkeley DB",
+      {"1) \"trial\"\n2) \"caf\\xc3\\xa9\"\n", "a numbered redis-cli reply", ""},
+      {"\"trial\"\n\"caf\\xc3\\xa9\"\n", "quoted words with \\x.. escapes", ""},
+      {" word  | count \n-------+-------\n trial |   120\n(1 row)\n",
+       "a table formatted for display", ""},
+      {"word   count\n-----  -----\ntrial  120\n", "a table formatted for display", ""},
+      {"┌───────┐\n│ word  │\n", "a table formatted for display", ""},
+      {"\"ClusterID\" : 14841639068965178418\n\"Key\" : \"trial\"\n", "etcdctl field output", ""},
+      {"VERSION=3\nformat=bytevalue\nHEADER=END\n 61\n \nDATA=END\n", "an LMDB or Berkeley DB dump",
        R"~(perl -ne 'print pack("H*", $1), "\n" if /^ (.*)/ && ($n ^= 1)' %)~"},
-      {std::string_view("a\0b c\0", 6), "words that end with NUL, not with a newline", ""},
+      {std::string_view("a\0b c\0", 6), "NUL-terminated words, not newline-terminated", ""},
       {std::string_view("a\0b\0\r\0\n\0", 8), "text in UTF-16LE", "iconv -f UTF-16LE -t UTF-8 %"},
       {std::string_view("\xff\xfe"
                         "a\0\n\0",
@@ -112,11 +109,11 @@ TEST_CASE("what is not a list of words is refused, with the command that makes o
       {"caf\xe9\nna\xefve\nplain\n", "text that is not UTF-8; it looks like ISO-8859-1",
        "iconv -f ISO-8859-1 -t UTF-8 %"},
       {std::string_view("\x01\x02\0\0\x07\0\0\x03\0\x04", 10), "binary data", ""},
-      {std::string_view("]\0\0\x80\0\xff\xff", 7), "data of the old format lzma", "xz -dc %"},
-      {"PK\x03\x04\x14", "a zip archive, or a document of an office program", "unzip -p %"},
+      {std::string_view("]\0\0\x80\0\xff\xff", 7), "legacy lzma data", "xz -dc %"},
+      {"PK\x03\x04\x14", "a zip archive or an office document", "unzip -p %"},
       {"<!DOCTYPE html>\n<html>\n", "an HTML page", ""},
       {"trial\rzebra\r", "lines that end with CR alone", "tr '\\r' '\\n' < %"},
-      {"\x1b[0mtrial\x1b[0m\n\x1b[0mzebra\x1b[0m\n", "text with the colours of a terminal",
+      {"\x1b[0mtrial\x1b[0m\n\x1b[0mzebra\x1b[0m\n", "text with terminal colour codes",
        "sed 's/\\x1b\\[[0-9;]*[A-Za-z]//g' %"},
   };
   for (const auto& row : rows) {
@@ -140,54 +137,54 @@ TEST_CASE(
     std::string sample, file, name, command;
   } const rows[] = {
       // Words alone, words with fields, and multiword entries, which stay whole.
-      {"3\nABC\nGIF\nHK\n", "-", "a dictionary of Hunspell",
+      {"3\nABC\nGIF\nHK\n", "-", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
-      {"9\t1\nABC\nGIF\n", "vi.dic", "a dictionary of Hunspell",
+      {"9\t1\nABC\nGIF\n", "vi.dic", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
-      {"99\n1er/-- po:adj\n1re/-- po:adj\n", "-", "a dictionary of Hunspell",
+      {"99\n1er/-- po:adj\n1re/-- po:adj\n", "-", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
-      {"# rules\nSET UTF-8\nTRY abc\n", "-", "the rules of a Hunspell dictionary", ""},
-      {licence + "'hood n 1 2 @ ; 1 0 08641944\n", "-", "an index of WordNet",
+      {"# rules\nSET UTF-8\nTRY abc\n", "-", "a Hunspell affix file", ""},
+      {licence + "'hood n 1 2 @ ; 1 0 08641944\n", "-", "a WordNet index",
        "sed -e '/^  /d' -e 's/ .*//' -e 'y/_/ /' %"},
-      {licence + "00001740 29 v 04 breathe 0\n", "-", "definitions of WordNet", ""},
-      {"UTF-8\n2\n.22|171\nabaci|9\n", "-", "the index of a thesaurus",
-       "sed -e 1,2d -e 's/|.*//' %"},
+      {licence + "00001740 29 v 04 breathe 0\n", "-", "WordNet definitions", ""},
+      {"UTF-8\n2\n.22|171\nabaci|9\n", "-", "a thesaurus index", "sed -e 1,2d -e 's/|.*//' %"},
       {"UTF-8\nabaci|1\n(noun)|abacus\n", "-", "a thesaurus",
        R"(sed -n -E '2,$s/^([^(|-][^|]*)\|[0-9]+$/\1/p' %)"},
-      {"UTF-8\nLEFTHYPHENMIN 2\n.a2ch4\n", "-", "patterns for hyphenation", ""},
+      {"UTF-8\nLEFTHYPHENMIN 2\n.a2ch4\n", "-", "hyphenation patterns", ""},
       {"\u72ac [\u3044\u306c] /(n) dog/\n\u732b /cat/\n", "-",
-       "words with their meanings between slashes", "sed 's, .*,,' %"},
-      {"\n00-database-info\nThis is\n", "-", "definitions of dictd", ""},
+       "words with definitions between slashes", "sed 's, .*,,' %"},
+      {"\n00-database-info\nThis is\n", "-", "dictd definitions", ""},
       {"a, b, c, d, e, f, g, h, i, j, k\n", "-", "one long line", R"(sed 's/, */\n/g' %)"},
       {"// The list\n\nac\ncom.ac\n", "-", "a list with comments", "grep -v '^//' %"},
-      {"# The list\nac\tx\ncom.ac\ty\n", "-", "columns with tabs between them, and comments",
+      {"# The list\nac\tx\ncom.ac\ty\n", "-", "tab-separated columns, and comments",
        "grep -v '^#' % | cut -f1"},
       {"# The list\ncaf\xe9\nna\xefve\n", "-",
        "text that is not UTF-8; it looks like ISO-8859-1, and comments",
        "grep -av '^#' % | iconv -f ISO-8859-1 -t UTF-8"},
-      {"word,count\n\"trial\",3\n\"tri, angle\",4\n", "-", "columns with quotes around some (CSV)",
+      {"word,count\n\"trial\",3\n\"tri, angle\",4\n", "-", "CSV with quoted fields",
        "python3 -c 'import csv, sys; next(sys.stdin); [print(row[0], row[-1], sep=\"\\t\") for row "
        "in csv.reader(sys.stdin, delimiter=\",\") if row]' < %"},
-      {"word,weight\ntrial,120\nzebra,\n", "-", "columns with ',' between them",
+      {"word,weight\ntrial,120\nzebra,\n", "-", "columns separated by ','",
        "python3 -c 'import csv, sys; next(sys.stdin); [print(row[0], row[-1], sep=\"\\t\") for row "
        "in csv.reader(sys.stdin, delimiter=\",\") if row]' < %"},
-      {"7;trial;1e+06\n8;zebra;0\n", "-", "columns with ';' between them",
+      {"7;trial;1e+06\n8;zebra;0\n", "-", "columns separated by ';'",
        "python3 -c 'import csv, sys; [print(row[1], row[-1], sep=\"\\t\") for row in "
        "csv.reader(sys.stdin, delimiter=\";\") if row]' < %"},
-      {"+-------+\n| trial |\n+-------+\n", "-", "a table drawn for people", ""},
-      {"id,word\n1,\"trial\"\n2,\"zebra\"\n", "-", "columns with quotes around some (CSV)",
+      {"+-------+\n| trial |\n+-------+\n", "-", "a table formatted for display", ""},
+      {"id,word\n1,\"trial\"\n2,\"zebra\"\n", "-", "CSV with quoted fields",
        "python3 -c 'import csv, sys; next(sys.stdin); [print(row[1]) for row in "
        "csv.reader(sys.stdin, "
        "delimiter=\",\") if row]' < %"},
-      {"INSERT INTO words VALUES ('trial');\n", "-", "statements of SQL", ""},
-      {"---\n- trial\n- zebra\n", "-", "a list with a mark before each word",
+      {"INSERT INTO words VALUES ('trial');\n", "-", "SQL statements", ""},
+      {"---\n- trial\n- zebra\n", "-", "a bulleted or numbered list",
        R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)"},
-      {"1. trial\n2. zebra\n", "-", "a list with a mark before each word",
+      {"1. trial\n2. zebra\n", "-", "a bulleted or numbered list",
        R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)"},
-      {"['trial', 'zebra']\n", "-", "a list as Python prints it", ""},
+      {"['trial', 'zebra']\n", "-", "a Python list", ""},
       {"{\"_id\":\"1\",\"_source\":{\"word\":\"trial\"}}\n", "-",
        "JSON objects without a string \"word\"", "jq -c ._source %"},
-      {std::string("\x02\0A", 3), "en.cwl.gz", "a word list packed by aspell", "prezip-bin -d < %"},
+      {std::string("\x02\0A", 3), "en.cwl.gz", "a compressed aspell word list",
+       "prezip-bin -d < %"},
       {"{\"3166-1\":[{\"alpha_2\":\"AW\",\"name\":\"Aruba\"}]}", "-",
        "JSON with objects in \"3166-1\"", R"(jq -r '.["3166-1"][]["name"] // empty' %)"},
   };
@@ -256,7 +253,7 @@ TEST_CASE(
   CHECK(KindOf("id\tname\tkind\n1\tapple\tfruit\n").command == "tail -n +2 % | cut -f2");
   CHECK(KindOf("word\tweight\napple\t12\npear\t2.5\n").command == "tail -n +2 %");
   CHECK(KindOf("a\t1\nb\t2.5\nc\t3.5\nd\t4\n").note ==
-        "2 of 4 words have something else than a weight behind a tab and are rejected");
+        "2 of 4 words have an invalid weight after a tab and are rejected");
   // 2.5 alone is rejected.
   for (const char* list :
        {"a\t1\nb\t2.5\n", "a\t1\nb\nc\t3\n", "b\t2.5\na\t1\n", "7 up\t1\n7 b\t2\n7 c\n"}) {
@@ -269,7 +266,7 @@ TEST_CASE("of columns with numbers at the end, these are loaded as weights") {
   const ListKind kind = KindOf("word,weight\ntrial,120\n");
   CHECK(kind.command.find("print(row[0], row[-1], sep=\"\\t\")") != std::string::npos);
   CHECK(kind.advice ==
-        "The last column becomes the weights. To load the words alone, leave out ', row[-1], "
+        "The last column is used as the weight. To load only the words, remove ', row[-1], "
         "sep=\"\\t\"'.");
   CHECK(KindOf("word,kind\n\"trial\",noun\n").advice.empty());
   // Words that have a comma, but no number alone behind it.
@@ -277,7 +274,7 @@ TEST_CASE("of columns with numbers at the end, these are loaded as weights") {
 }
 
 TEST_CASE("where a database has no weight for a word, there is nothing behind the tab") {
-  CHECK(KindOf("trial\t\nzebra\t5\n").name == "a word, a tab and its weight a line");
+  CHECK(KindOf("trial\t\nzebra\t5\n").name == "a word, a tab and a weight per line");
 }
 
 TEST_CASE("a count without a word is an empty line, as uniq -c prints it") {
@@ -288,7 +285,7 @@ TEST_CASE("a count without a word is an empty line, as uniq -c prints it") {
   CHECK_FALSE(KindOf(before, options).count_behind);
   CHECK_FALSE(KindOf("      1 \n", options).refused);
   CHECK(KindOf(" 1\nred shoes 1\n", options).count_behind);
-  CHECK(KindOf(before).name == "a number and a word a line, as uniq -c prints them");
+  CHECK(KindOf(before).name == "a number and a word per line, as from uniq -c");
   CHECK_FALSE(KindOf("1984 \n2001 \n").refused);
   CHECK(IsEmptyWithCount("      1 ", false));
   CHECK(IsEmptyWithCount(" 1", true));
@@ -319,10 +316,10 @@ TEST_CASE(
   CHECK(printed.note.empty());
   const ListKind weights = KindOf("10115\t7\n80331\t3\n", options);
   CHECK(weights.count_behind);
-  CHECK(weights.note.find("the last one is taken for the count") != std::string::npos);
+  CHECK(weights.note.find("the last one is used as the count") != std::string::npos);
   const ListKind blanks = KindOf("7 10115\n3 80331\n", options);
   CHECK_FALSE(blanks.count_behind);
-  CHECK(blanks.note.find("the first one is taken for the count") != std::string::npos);
+  CHECK(blanks.note.find("the first one is used as the count") != std::string::npos);
 }
 
 TEST_CASE("a named format is believed, and a field or JSON needs JSON") {
@@ -357,7 +354,7 @@ TEST_CASE("objects with both a word and results are refused until the user names
         "{\"results\":[\"trident\"]}\n{\"results\":[\"a\"],\"word\":\"trial\"}\n"}) {
     const ListKind kind = KindOf(text);
     CHECK(kind.refused);
-    CHECK(kind.advice == "To load one of them: --field word, or --field results");
+    CHECK(kind.advice == "To choose one, use --field word or --field results");
     LoadOptions options;
     options.field = "results";
     CHECK(KindOf(text, options).json_member == "results");
@@ -384,28 +381,28 @@ TEST_CASE(
 
 TEST_CASE("objects without a word are told with the members that could be it") {
   CHECK(KindOf("{\"term\":\"trial\",\"count\":3}\n").advice ==
-        "To load a member of the objects: --field term");
+        "To load a field of the objects, use --field term");
   CHECK(KindOf("{\"items\":[\"trial\"],\"count\":3}\n").advice ==
-        "To load a member of the objects: --field items");
+        "To load a field of the objects, use --field items");
   CHECK(KindOf("{\"name\":{\"common\":\"Aruba\"},\"id\":3}\n").advice ==
-        "To load a member of the objects: --field name.common");
+        "To load a field of the objects, use --field name.common");
   CHECK(KindOf("{\"_id\":{\"$oid\":\"6b2b\"},\"name\":{\"first\":\"Ann\"}}\n").advice ==
-        "To load a member of the objects: --field name.first");
+        "To load a field of the objects, use --field name.first");
 }
 
 TEST_CASE("words that are stored as they are though they look odd are noted") {
   CHECK(KindOf(" word  \n-------\n trial \n zebra \n(2 rows)\n").note ==
-        "3 of 5 words begin with a blank; they are stored as they are");
+        "3 of 5 words begin with a space and are stored unchanged");
   std::string flagged = "TCP/IP\nand/or\n";  // words
   for (int i = 0; i < 20; ++i) flagged += "trial/MS\nzebra\ntriangle\na\nb\nc\n";
   CHECK(KindOf(flagged).note ==
-        "20 of 122 words end with flags of a dictionary; sed 's,/[A-Z]*$,,' takes them off");
+        "20 of 122 words end with dictionary affix flags; sed 's,/[A-Z]*$,,' removes them");
   CHECK(KindOf("trial,noun\nzebra,noun\n").note ==
-        "each line has a ',' and is stored whole; cut -d ',' -f1 takes column 1");
+        "each line has a ',' and is stored whole; cut -d ',' -f1 extracts column 1");
   CHECK(KindOf("a\tb\nc\td\ne\nf\n").note ==
-        "2 of 4 words have a tab in them and are rejected; cut -f1 takes what is before it");
+        "2 of 4 words contain a tab and are rejected; cut -f1 extracts the first column");
   CHECK(KindOf("cafe\u0301\nna\u0131\u0308ve\nplain\n")
-            .note.starts_with("2 of 3 words have letters in parts (NFD), and are not found"));
+            .note.starts_with("2 of 3 words are in decomposed form (NFD) and will not match"));
   CHECK(KindOf("trial\nzebra\ncaf\u00e9\n\ud55c\uad6d\n").note.empty());
 }
 

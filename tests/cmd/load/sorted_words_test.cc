@@ -60,7 +60,7 @@ TEST_CASE("a list that cannot be sorted never looks like one that ends") {
   Status status = AddMany(words->get());
   if (status.ok()) status = (*words)->Next().status();
   CHECK(status.code() == StatusCode::kIoError);
-  CHECK(status.message().starts_with("the words cannot be sorted: sort: "));
+  CHECK(status.message().starts_with("cannot sort the words: sort: "));
   CHECK(status.message().find("/no/such/folder") != std::string::npos);
 }
 

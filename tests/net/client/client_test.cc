@@ -145,7 +145,7 @@ TEST_CASE("an error of a proxy is told by its HTTP status") {
   Pair pair(Answer(413, "<html>", "Content-Type: text/html\r\n"));
   const Status status = pair.client.Count("x").status();
   CHECK(status.code() == StatusCode::kTooLarge);
-  CHECK(status.message() == "the node answered with HTTP status 413");
+  CHECK(status.message() == "the node responded with HTTP status 413");
   CHECK(pair.client.problem().code == "http_413");
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("another web server at a node's address is told, and the next node is 
     const char* told;
   };
   const Row row =
-      GENERATE(Row{200, "<html>", "Server: nginx\r\n", "(HTTP status 200; it calls itself nginx)"},
+      GENERATE(Row{200, "<html>", "Server: nginx\r\n", "(HTTP status 200; server: nginx)"},
                Row{404, "<html>", "Content-Type: text/html\r\n", "(HTTP status 404)"},
                Row{404, R"({"error":"no such index"})", "", "(HTTP status 404)"},
                Row{501, "", "", "(HTTP status 501)"},
@@ -172,8 +172,7 @@ TEST_CASE("another web server at a node's address is told, and the next node is 
         client.Increment("x", 1, false).status(), client.Cluster().status()}) {
     CHECK(status.code() == StatusCode::kUnavailable);
     CHECK(client.problem().code == "unreachable");
-    CHECK(status.message() == StrCat(other.address(), ": another web server answers there, not ",
-                                     "trifectad ", row.told));
+    CHECK(status.message() == StrCat(other.address(), ": the server is not trifectad ", row.told));
   }
   const CannedServer node([](const CannedRequest&) { return Answer(200, R"({"count":7})"); });
   options.nodes.push_back({"127.0.0.1", node.port()});
@@ -378,7 +377,7 @@ TEST_CASE("nothing is sent to a learned address before it has shown the same clu
   } else {
     CHECK(count.status().code() == StatusCode::kUnavailable);
     CHECK(client.problem().unreachable.back().second ==
-          "what answers there is not of the same cluster");
+          "the server does not belong to this cluster");
     for (const CannedRequest& request : learned.requests()) CHECK(request.target == "/live");
   }
   const CannedRequest first = learned.requests().at(0);

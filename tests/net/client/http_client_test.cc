@@ -147,14 +147,14 @@ TEST_CASE("an answer that is cut is never taken for a whole one") {
   ServerAndHttpClient pair({bytes, true});
   auto reply = pair.client.Send(Get("/"));
   REQUIRE_FALSE(reply.ok());
-  CHECK(reply.status().message() == "connection closed in the middle of the answer");
+  CHECK(reply.status().message() == "connection closed in the middle of the response");
 }
 
 TEST_CASE("what is no HTTP is said to be none") {
   ServerAndHttpClient pair({"SSH-2.0-OpenSSH_9.2\r\n", true});
   const Status status = pair.client.Send(Get("/")).status();
   CHECK(status.code() == StatusCode::kInternal);
-  CHECK(status.message() == "the answer is not HTTP: no status line");
+  CHECK(status.message() == "invalid HTTP response: no status line");
 }
 
 TEST_CASE("a refused connection says so, and nothing can have arrived") {
@@ -208,7 +208,7 @@ TEST_CASE("a node that accepts and never answers is left after the timeout") {
   call.timeout = std::chrono::milliseconds(20);
   const Status status = client.Send(call).status();
   CHECK(status.code() == StatusCode::kTimeout);
-  CHECK(status.message() == "connected, but no answer within 20 ms");
+  CHECK(status.message() == "connected, but no response within 20 ms");
   CHECK(client.may_have_arrived());
 }
 
