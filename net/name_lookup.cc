@@ -49,6 +49,18 @@ Result<std::vector<SocketAddress>> LookUp(const Endpoint& endpoint, int flags) {
 
 }  // namespace
 
+bool SocketAddress::operator==(const SocketAddress& other) const {
+  return length == other.length && std::memcmp(&storage, &other.storage, length) == 0;
+}
+
+Result<Endpoint> NumericEndpoint(const SocketAddress& address) {
+  char host[NI_MAXHOST], port[NI_MAXSERV];
+  const int error = getnameinfo(address.get(), address.length, host, sizeof host, port, sizeof port,
+                                NI_NUMERICHOST | NI_NUMERICSERV);
+  if (error != 0) return Status(StatusCode::kInvalidArgument, gai_strerror(error));
+  return Endpoint{host, static_cast<uint16_t>(std::stoi(port))};
+}
+
 Result<std::vector<SocketAddress>> ReadAddress(const Endpoint& endpoint) {
   return LookUp(endpoint, AI_NUMERICHOST);
 }

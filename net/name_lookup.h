@@ -17,6 +17,7 @@ struct SocketAddress {
   socklen_t length;
 
   const sockaddr* get() const { return reinterpret_cast<const sockaddr*>(&storage); }
+  bool operator==(const SocketAddress& other) const;
 };
 
 // The addresses of an endpoint whose host is an address already; at once. kUnavailable when it is a
@@ -26,6 +27,9 @@ Result<std::vector<SocketAddress>> ReadAddress(const Endpoint& endpoint);
 // Asks the system's resolver, which knows no deadline: a dead name server keeps the calling thread
 // for tens of seconds. kUnavailable ("name not known").
 Result<std::vector<SocketAddress>> LookUpName(const Endpoint& endpoint);
+
+// The numeric host and the port of an address.
+Result<Endpoint> NumericEndpoint(const SocketAddress& address);
 
 // Whether the name server says that there is no such name, which it cannot where it does not
 // answer. Takes as long as LookUpName.

@@ -72,7 +72,8 @@ RankedSearch::RankedSearch(const View& view, AnswerCache* answers, const SearchO
       answers_(answers),
       options_(options),
       counts_hold_(counts_hold),
-      walk_(WalkOfThread()) {}
+      walk_(WalkOfThread()),
+      deadline_(options.deadline) {}
 
 bool RankedSearch::IsByBytes(const View& view, const SearchOptions& options) {
   if (options.fold || options.typos != 0 || options.after_weight != 0) return false;
@@ -130,7 +131,8 @@ Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
                                   const RankedWalk::Place* after, const IsAnswer& is_answer,
                                   size_t limit, Page* page) {
   while (page->size() < limit) {
-    if (walk_.Next()) {
+    if (walk_.Next(&deadline_)) {
+      if (!deadline_.Spend(walk_.word().size())) return Deadline::Exceeded();
       if (is_answer(walk_.word())) TRIFECTA_RETURN_IF_ERROR(Add(page));
       continue;
     }
@@ -142,11 +144,12 @@ Status RankedSearch::FillFromWalk(std::span<const std::string_view> beginnings,
 
 // Whether reading all live words is quicker than to go on with a walk that has paused: one among
 // many deleted words takes as long as some dozen sources of the walk.
-bool RankedSearch::AreFewLeft(std::span<const std::string_view> beginnings) const {
+bool RankedSearch::AreFewLeft(std::span<const std::string_view> beginnings) {
   constexpr uint64_t kSourcesForOne = 50;
   if (!counts_hold_) return false;
   uint64_t live = 0;
   for (const std::string_view beginning : beginnings) {
+    if (!deadline_.Spend(kSourcesForOne)) return false;  // the walk then fails, too
     const Result<int64_t> count = LiveCounts(&view_).Between(beginning, PrefixEnd(beginning));
     if (!count.ok()) return false;
     live += static_cast<uint64_t>(*count);
@@ -158,7 +161,7 @@ bool RankedSearch::AreFewLeft(std::span<const std::string_view> beginnings) cons
 Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
                                  const RankedWalk::Place* after,
                                  const std::function<bool(std::string_view)>& is_answer,
-                                 size_t limit, Page* page) const {
+                                 size_t limit, Page* page) {
   std::set<std::string, std::less<>> given;
   for (size_t i = 0; i < page->size(); ++i) given.emplace(page->word(i));
   std::vector<Found> all;
@@ -167,6 +170,8 @@ Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
     cursor.Seek(beginning);
     DeletedRow<Ascending> deleted(&view_, beginning, counts_hold_);
     while (cursor.valid() && cursor.word().starts_with(beginning)) {
+      if (!deadline_.Spend(Deadline::kEntrySteps + cursor.word().size()))
+        return Deadline::Exceeded();
       if (cursor.tombstone()) {
         if (!deleted.Pass(&cursor)) break;
         continue;
@@ -276,6 +281,7 @@ Status RankedSearch::FillWithEqual(const Query& query, const Query::Level& level
                             options_.after_weight, options_.after};
   std::vector<Found> all;
   for (const std::string& word : words) {
+    if (!deadline_.Spend(Deadline::kEntrySteps + word.size())) return Deadline::Exceeded();
     if (query.ClosenessOf(word) != level.closeness) continue;
     Lookup found;
     TRIFECTA_RETURN_IF_ERROR(Find(word, &found));
@@ -313,6 +319,7 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
     matches->beginnings = folded_.beginnings;
   } else if (level.closeness == Closeness::kBegins) {
     for (const std::string& beginning : folded_.beginnings) {
+      if (!deadline_.Spend(beginning.size())) return Deadline::Exceeded();
       const Pattern::Share share = level.pattern.ShareOf(beginning);
       // An accent behind the last letter was typed, and some of the words have it.
       if (share == Pattern::Share::kSome) {
@@ -328,20 +335,25 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
 }
 
 // What matches in all layers, in order. Of the beginnings none begins with another one.
-Status RankedSearch::FindMatches(const Pattern& pattern, PatternMatches* matches) const {
+Status RankedSearch::FindMatches(const Pattern& pattern, PatternMatches* matches) {
   if (pattern.IsLiteral()) {
     matches->beginnings.emplace_back(options_.prefix);
     matches->words.emplace_back(options_.prefix);
     return Status::Ok();
   }
   for (const MemtableSet::Part& part : view_.active.parts()) {
-    storage::FindMatches(*part.memtable, pattern, matches);
+    if (!storage::FindMatches(*part.memtable, pattern, matches, &deadline_)) {
+      return Deadline::Exceeded();
+    }
   }
-  if (view_.frozen != nullptr) storage::FindMatches(*view_.frozen, pattern, matches);
+  if (view_.frozen != nullptr &&
+      !storage::FindMatches(*view_.frozen, pattern, matches, &deadline_)) {
+    return Deadline::Exceeded();
+  }
   for (size_t i = 0; i < view_.tablets.size(); ++i) {
     const Tablet& tablet = *view_.tablets[i];
     if (!pattern.MayMatchBetween(tablet.record.low, view_.tablets.EndOf(i))) continue;
-    TRIFECTA_RETURN_IF_ERROR(BaseWalk(tablet.file.get(), &pattern, matches).Run());
+    TRIFECTA_RETURN_IF_ERROR(BaseWalk(tablet.file.get(), &pattern, matches).Run(&deadline_));
   }
   KeepDistinct(&matches->words);
   KeepShortest(&matches->beginnings);

@@ -19,6 +19,7 @@
 
 #include "storage/answer_cache.h"
 #include "storage/base/status.h"
+#include "storage/match/deadline.h"
 #include "storage/match/query.h"
 #include "storage/ranked_walk.h"
 #include "storage/store.h"
@@ -38,7 +39,7 @@ class RankedSearch {
   // order finds the same, in half the time.
   static bool IsByBytes(const View& view, const SearchOptions& options);
 
-  // Appends the next `limit` live words to the page.
+  // Appends the next `limit` live words to the page. kTimeout at the deadline of the options.
   Status Fill(size_t limit, Page* page);
 
  private:
@@ -50,14 +51,14 @@ class RankedSearch {
   template <typename IsAnswer>
   Status FillFromWalk(std::span<const std::string_view> beginnings, const RankedWalk::Place* after,
                       const IsAnswer& is_answer, size_t limit, Page* page);
-  bool AreFewLeft(std::span<const std::string_view> beginnings) const;
+  bool AreFewLeft(std::span<const std::string_view> beginnings);
   Status FillWithFew(std::span<const std::string_view> beginnings, const RankedWalk::Place* after,
                      const std::function<bool(std::string_view)>& is_answer, size_t limit,
-                     Page* page) const;
+                     Page* page);
   Status FillWithEqual(const Query& query, const Query::Level& level,
                        std::span<const std::string> words, size_t limit, Page* page);
   Status FindLevel(const Query& query, const Query::Level& level, PatternMatches* matches);
-  Status FindMatches(const Pattern& pattern, PatternMatches* matches) const;
+  Status FindMatches(const Pattern& pattern, PatternMatches* matches);
   Status Find(std::string_view word, Lookup* found) const;
   Status Add(Page* page) const;
   void PutInOrder(size_t first, Page* page) const;
@@ -67,6 +68,7 @@ class RankedSearch {
   const SearchOptions& options_;
   const bool counts_hold_;
   RankedWalk& walk_;
+  Deadline deadline_;
   // What Query::folded has found, once it was looked for.
   bool has_folded_ = false;
   PatternMatches folded_;

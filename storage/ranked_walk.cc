@@ -141,7 +141,7 @@ bool RankedWalk::Pop(Item* item) {
   return true;
 }
 
-bool RankedWalk::Next() {
+bool RankedWalk::Next(Deadline* deadline) {
   if (has_typed_) {
     has_typed_ = false;
     word_ = typed_;
@@ -158,6 +158,9 @@ bool RankedWalk::Next() {
   }
   if (paused()) pause_at_ *= 2;
   for (Item item; !paused() && Pop(&item); ++opened_) {
+    if (deadline != nullptr && !deadline->Spend(Deadline::kEntrySteps)) [[unlikely]] {
+      return Fail(Deadline::Exceeded());
+    }
     const uint32_t i = item.source;
     switch (sources_[i].kind) {
       case Kind::kTablet:

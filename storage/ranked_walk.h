@@ -28,6 +28,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
 #include "storage/base/text_arena.h"
+#include "storage/match/deadline.h"
 #include "storage/memtable/memtable.h"
 #include "storage/memtable/memtable_ranking.h"
 #include "storage/tablet/base_ranking.h"
@@ -60,8 +61,9 @@ class RankedWalk {
     Start(view, {typed, 1}, after, *typed);
   }
 
-  // To the next word. False: there is none, or status() says why not, or the walk has paused.
-  bool Next();
+  // To the next word. False: there is none, or status() says why not, or the walk has paused. Fails
+  // with kTimeout if `deadline` (null: none) has passed.
+  bool Next(Deadline* deadline = nullptr);
   const Status& status() const { return status_; }
   // So many sources were opened that most words that they led to must be deleted ones. The caller
   // may know a quicker way; Next goes on, up to twice as many.

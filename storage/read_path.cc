@@ -89,6 +89,7 @@ Status FillPage(const View& view, std::optional<std::string_view> start, bool co
   // Ascending, the page before has ended with the word that this one starts behind.
   if (cursor.valid() && !options.after.empty() && cursor.word() == options.after) cursor.Next();
   DeletedRow<Direction> deleted(&view, options.prefix, counts_hold);
+  Deadline deadline(options.deadline);
   while (cursor.valid() && page->size() < limit) {
     const std::string_view word = cursor.word();
     // A word that shares the prefix with the one before it, which had it, need not be compared.
@@ -98,6 +99,8 @@ Status FillPage(const View& view, std::optional<std::string_view> start, bool co
     }
     if (!IsWithin(word, options)) break;
     if (cursor.tombstone() && !options.tombstones) {
+      // Only tombstones make a page take long: the other entries fill it.
+      if (!deadline.Spend(Deadline::kEntrySteps)) return Deadline::Exceeded();
       if (!deleted.Pass(&cursor)) return Status::Ok();
       continue;
     }
@@ -156,8 +159,8 @@ Result<uint64_t> ReadPath::CountWithin(const WordRange& range) const {
   return static_cast<uint64_t>(*count);
 }
 
-Result<std::vector<std::string>> ReadPath::ShardRoots(std::string_view prefix,
-                                                      unsigned k_factor) const {
+Result<std::vector<std::string>> ReadPath::ShardRoots(std::string_view prefix, unsigned k_factor,
+                                                      Deadline deadline) const {
   std::vector<std::string> roots;
   bool has_short = false;
   std::string from(prefix);
@@ -171,7 +174,11 @@ Result<std::vector<std::string>> ReadPath::ShardRoots(std::string_view prefix,
     if (!inclusive && cursor.valid() && cursor.word() == from) cursor.Next();
     DeletedRow<Ascending> deleted(&view, prefix, CountsHold(view));
     bool any_left = true;
-    while (any_left && cursor.valid() && cursor.tombstone()) any_left = deleted.Pass(&cursor);
+    while (deadline.Spend(Deadline::kEntrySteps) && any_left && cursor.valid() &&
+           cursor.tombstone()) {
+      any_left = deleted.Pass(&cursor);
+    }
+    if (!deadline.Spend(Deadline::kEntrySteps)) return Deadline::Exceeded();
     if (!cursor.status().ok()) return health_->Note(cursor.status());
     if (!any_left || !cursor.valid() || !cursor.word().starts_with(prefix)) break;
     const std::string_view root = ShardRoot(cursor.word(), k_factor);

@@ -11,6 +11,7 @@
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
 #include "storage/layers.h"
+#include "storage/match/deadline.h"
 #include "storage/store.h"
 #include "storage/store_health.h"
 
@@ -24,7 +25,8 @@ class ReadPath {
   Result<Lookup> Get(std::string_view word) const;
   Status Search(const SearchOptions& options, Page* page) const;
   Result<uint64_t> CountWithin(const WordRange& range) const;
-  Result<std::vector<std::string>> ShardRoots(std::string_view prefix, unsigned k_factor) const;
+  Result<std::vector<std::string>> ShardRoots(std::string_view prefix, unsigned k_factor,
+                                              Deadline deadline) const;
 
  private:
   Result<Lookup> GetFromAll(const View& view, std::string_view word) const;

@@ -50,9 +50,9 @@ class StoreOnDisk : public Store {
   Result<uint64_t> CountWithin(const WordRange& range) const override {
     return reads_.CountWithin(range);
   }
-  Result<std::vector<std::string>> ShardRoots(std::string_view prefix,
-                                              unsigned k_factor) const override {
-    return reads_.ShardRoots(prefix, k_factor);
+  Result<std::vector<std::string>> ShardRoots(std::string_view prefix, unsigned k_factor,
+                                              Deadline::TimePoint deadline) const override {
+    return reads_.ShardRoots(prefix, k_factor, Deadline(deadline));
   }
   Status Checkpoint() override { return checkpointer_->MergeAll(options_.merge_threads); }
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override {

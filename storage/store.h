@@ -18,6 +18,7 @@
 // Threads: every const method and Write may be called from any number of threads.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -110,6 +111,8 @@ struct SearchOptions {
   bool weights_alone = false;  // the page's states may lack their versions: saves a look-up a word
   // Only words from `low` on and below `end` (empty: no bound); not with kRanked.
   std::string_view low{}, end{};
+  // A search that is still running at this time fails with kTimeout.
+  std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
 };
 
 struct StoreStats {
@@ -179,9 +182,11 @@ class Store {
   virtual Result<uint64_t> CountWithin(const WordRange& range) const = 0;
 
   // The roots of the shards that hold live words and begin with `prefix`, in order: each word's
-  // first k_factor characters, and "" where shorter words exist.
-  virtual Result<std::vector<std::string>> ShardRoots(std::string_view prefix,
-                                                      unsigned k_factor) const = 0;
+  // first k_factor characters, and "" where shorter words exist. kTimeout at `deadline`.
+  virtual Result<std::vector<std::string>> ShardRoots(
+      std::string_view prefix, unsigned k_factor,
+      std::chrono::steady_clock::time_point deadline =
+          std::chrono::steady_clock::time_point::max()) const = 0;
 
   // Merges everything newer than the base into it now, and waits for that. kDiskFull leaves the
   // store as it was.

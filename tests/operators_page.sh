@@ -198,3 +198,7 @@ while IFS= read -r line; do
   esac
 done < <(commands)
 [[ $(curl -s --cacert ca.crt -H "Authorization: Bearer $(cat token)" 'https://db2:8000/search?q=tri') == *trial* ]]
+# Python 3.13 and other strict clients apply all of RFC 5280 to the CA and the node certificates.
+for purpose in sslserver sslclient; do
+  openssl verify -x509_strict -purpose "$purpose" -CAfile ca.crt db1.crt db2.crt db3.crt
+done

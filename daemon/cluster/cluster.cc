@@ -116,10 +116,11 @@ Status Cluster::Begin() {
   RunnerParts runner;
   runner.transport = transport_.get();
   runner.view = [this] { return gate_.view(); };
-  runner.answer_locally = [this](std::string_view request) {
+  runner.answer_locally = [this](std::string_view request,
+                                 std::chrono::steady_clock::time_point deadline) {
     std::vector<std::string> replies;
     const RingGate::Guard guard = gate_.Enter();
-    member_->Answer(*guard.view(), {&request, 1}, &replies);
+    member_->Answer(*guard.view(), {&request, 1}, &replies, {}, {&deadline, 1});
     return std::move(replies.front());
   };
   runner.pull = [this](net::NodeNumber node, net::Epoch epoch) { Pull(node, epoch); };
@@ -131,8 +132,9 @@ Status Cluster::Begin() {
   peers_ = std::make_unique<PeerService>(
       parts_.self, &fence_, &gate_, protocol_.get(),
       [this](const replication::ClusterView& view, std::span<const std::string_view> requests,
-             std::vector<std::string>* replies, const replication::Replica::Admission& admits) {
-        member_->Answer(view, requests, replies, admits);
+             std::vector<std::string>* replies, const replication::Replica::Admission& admits,
+             replication::Replica::Deadlines deadlines) {
+        member_->Answer(view, requests, replies, admits, deadlines);
       });
   protocol_->Start();
   return Status::Ok();

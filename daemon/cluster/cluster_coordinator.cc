@@ -14,6 +14,7 @@
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "net/ring/preference.h"
+#include "storage/match/deadline.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -181,18 +182,24 @@ bool ClusterCoordinator::SearchHere(const storage::SearchOptions& search, bool p
   const auto searched = std::make_shared<Searched>();
   // The store decodes each word where the longest one would fit.
   searched->page.Reserve(search.limit + 1, (search.limit + 1) * kUsualWordBytes + kWordBytesMax);
+  storage::SearchOptions bounded = search;
+  bounded.deadline = options.deadline;
   std::optional<replication::Agreement> agreement;
   {
     const RingGate::Guard guard = parts_.gate->Enter();
     const auto began = std::chrono::steady_clock::now();
     agreement =
         replication::SearchOwnStore(*guard.view(), *parts_.store, *parts_.lost, parts_.digests,
-                                    search, options.consistency, &searched->page);
+                                    bounded, options.consistency, &searched->page);
     if (options.trace != nullptr) {
       options.trace->store += std::chrono::steady_clock::now() - began;
     }
   }
-  if (!agreement) return false;
+  if (!agreement) {
+    if (options.CheckTime().ok()) return false;
+    found(storage::Deadline::Exceeded(), {}, {});
+    return true;
+  }
   if (agreement->with.empty()) {
     found(Status::Ok(), searched->page, {});
     return true;

@@ -303,7 +303,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
     std::string reply;
     {
       const Unlocked unlocked(&mutex_);
-      reply = parts_.answer_locally(call.request);
+      reply = parts_.answer_locally(call.request, TimePointOf(call.deadline));
     }
     const auto ended = steady_clock::now();
     if (trace_ != nullptr) trace_->store += ended - begun;

@@ -39,8 +39,10 @@ struct RunnerParts {
   net::PeerTransport* transport = nullptr;
   // The view in force.
   std::function<replication::ViewPtr()> view;
-  // This node's own replica: the reply to one request.
-  std::function<std::string(std::string_view request)> answer_locally;
+  // This node's own replica: the reply to one request. A read stops at `deadline`.
+  std::function<std::string(std::string_view request,
+                            std::chrono::steady_clock::time_point deadline)>
+      answer_locally;
   // Fetches the ring document of `node`, if it has at least `epoch`; returns at once.
   std::function<void(net::NodeNumber node, net::Epoch epoch)> pull;
   std::function<void(std::span<const replication::Hint> hints)> store_hints;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/replication/messages.h"
+#include "daemon/replication/read_context.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -21,6 +22,15 @@ constexpr std::chrono::milliseconds kCatchUpTime{200};
 // thousand nodes send in a minute.
 constexpr size_t kQueuedBytesMax = 64 << 20;
 constexpr size_t kDeliveryOverhead = 256;
+
+// When to stop a read for a peer. A coordinator stops waiting shortly before its deadline
+// (ReadContext::Ask); a refusal that arrives before then tells a slow read from a silent node.
+std::chrono::steady_clock::time_point StopTimeOf(const PeerCall& call,
+                                                 std::chrono::steady_clock::time_point now) {
+  constexpr std::chrono::nanoseconds kMarginMax =
+      std::chrono::milliseconds(replication::kAnswerTime * 3 / 2);
+  return call.deadline - std::min(kMarginMax, (call.deadline - now) / 3);
+}
 
 bool IsBehind(std::string_view reply) {
   const Result<Refusal> refusal = replication::RefusalOf(reply);
@@ -52,6 +62,9 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   // What is for the replica, and where its answers belong.
   std::vector<std::string_view> requests;
   std::vector<size_t> places;
+  std::vector<std::chrono::steady_clock::time_point> deadlines;
+  deadlines.reserve(calls.size());
+  const auto began = std::chrono::steady_clock::now();
   // Looked at before each item: those before it may have taken its time, or all the room that the
   // answer has. 1,024 scans fit into 16 KB, and their pages take gigabytes.
   const auto admits = [&](size_t index, size_t reply_bytes) {
@@ -70,6 +83,7 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
     }
     requests.push_back(calls[i].bytes);
     places.push_back(i);
+    deadlines.push_back(StopTimeOf(calls[i], began));
   }
   if (!gate_->open()) {
     for (const size_t place : places) {
@@ -85,7 +99,7 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   {
     const RingGate::Guard guard = gate_->Enter();
     epoch = guard.view()->ring->epoch;
-    replica_(*guard.view(), requests, &replies, admits);
+    replica_(*guard.view(), requests, &replies, admits, deadlines);
   }
 
   // A coordinator may have a later ring than this node. The guard is gone meanwhile: it would hold
@@ -93,17 +107,21 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   if (std::any_of(replies.begin(), replies.end(), IsBehind) && CatchUp(from, epoch)) {
     std::vector<std::string_view> again;
     std::vector<size_t> at;  // in `requests`
+    std::vector<std::chrono::steady_clock::time_point> deadlines_again;
     size_t reply_bytes = 0;
     for (size_t i = 0; i < replies.size(); ++i) {
       reply_bytes += replies[i].size();
       if (!IsBehind(replies[i])) continue;
       again.push_back(requests[i]);
       at.push_back(i);
+      deadlines_again.push_back(deadlines[i]);
     }
     std::vector<std::string> later;
     const RingGate::Guard guard = gate_->Enter();
-    replica_(*guard.view(), again, &later,
-             [&](size_t i, size_t bytes) { return admits(at[i], reply_bytes + bytes); });
+    replica_(
+        *guard.view(), again, &later,
+        [&](size_t i, size_t bytes) { return admits(at[i], reply_bytes + bytes); },
+        deadlines_again);
     for (size_t i = 0; i < at.size(); ++i) replies[at[i]] = std::move(later[i]);
   }
   for (size_t i = 0; i < places.size(); ++i) {

@@ -22,7 +22,8 @@ class PeerService : public PeerHandler {
   // not before the gate is open.
   using AnswerByReplica = std::function<void(
       const replication::ClusterView& view, std::span<const std::string_view> requests,
-      std::vector<std::string>*, const replication::Replica::Admission& admits)>;
+      std::vector<std::string>*, const replication::Replica::Admission& admits,
+      replication::Replica::Deadlines deadlines)>;
 
   // Fence, gate and thread outlive the service.
   PeerService(const net::NodeId& self, const net::MarkFence* fence, RingGate* gate,

@@ -25,6 +25,10 @@ constexpr Millis kBeat = 1'000;
 // rounds of gossip.
 constexpr Millis kStoreRest = 50;
 
+// Between lookups of the seeds in a cluster of several nodes. Other nodes resolve them at each
+// beat.
+constexpr Millis kResolvePeriod = 10'000;
+
 // How much larger the next version of a file may be than this one: the ring's has one document or,
 // while the members agree on something, three.
 constexpr size_t kRoomFactor = 4;
@@ -92,6 +96,12 @@ Result<replication::SavedState> ReadSaved(const ProtocolParts& parts) {
   return saved;
 }
 
+// Seeds that are names count as unresolved from the start.
+replication::TopologyOptions WithSeedNames(replication::TopologyOptions options) {
+  options.resolved = SeedResolver(options.OtherSeeds(), nullptr).addresses();
+  return options;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<ProtocolThread>> ProtocolThread::Make(ProtocolParts parts) {
@@ -111,12 +121,15 @@ void ProtocolThread::Start() { thread_ = std::thread(&ProtocolThread::Loop, this
 
 ProtocolThread::ProtocolThread(ProtocolParts parts)
     : parts_(std::move(parts)),
-      topology_(parts_.topology, parts_.seed, &outbox_),
+      topology_(WithSeedNames(parts_.topology), parts_.seed, &outbox_),
       knocker_([this](const net::Address& address, Knocked what) {
         Post([address, what](replication::Topology* topology, Millis now) {
           what == Knocked::kRefused ? topology->OnRefused(address, now)
                                     : topology->OnUnknownName(address, now);
         });
+      }),
+      seeds_(parts_.topology.OtherSeeds(), [this] {
+        Post([this](replication::Topology*, Millis now) { TakeSeedAddresses(now); });
       }) {}
 
 ProtocolThread::~ProtocolThread() { Stop(); }
@@ -171,6 +184,7 @@ void ProtocolThread::Loop() {
       topology_.SetClock(SystemClock()->WallMilliseconds(), now);
       topology_.SetLogFrames(parts_.log_frames(), now);
       NoteClockOffsets();
+      ResolveSeeds(now);
       clock_due = now + kBeat;
     }
     if (now >= store_due && stored_.exchange(false)) {
@@ -190,6 +204,20 @@ void ProtocolThread::Loop() {
   std::vector<Work> dropped;
   dropped.swap(queue_);
   lock.Unlock();
+}
+
+void ProtocolThread::ResolveSeeds(Millis now) {
+  const bool alone = topology_.ring() == nullptr || topology_.ring()->members.size() == 1;
+  if (!alone && now < resolve_due_) return;
+  resolve_due_ = now + kResolvePeriod;
+  seeds_.Invalidate();
+  TakeSeedAddresses(now);
+}
+
+void ProtocolThread::TakeSeedAddresses(Millis now) {
+  for (auto& [seed, addresses] : seeds_.TakeChanges()) {
+    topology_.OnResolved(seed, std::move(addresses), now);
+  }
 }
 
 void ProtocolThread::NoteClockOffsets() {
@@ -296,6 +324,9 @@ void ProtocolThread::Fail(const Status& status) {
 }
 
 void ProtocolThread::Send(net::OutgoingMessage message) {
+  if (const net::PeerAddress* const seed = seeds_.Find(message.address)) {
+    return parts_.transport->Post(message.kind, *seed, std::move(message.bytes));
+  }
   const bool to_seed = message.to.is_zero() && message.kind == net::ItemKind::kTopology;
   if (to_seed && topology_.wants_knocks()) knocker_.Knock(message.address);
   parts_.transport->Post(message.kind, {message.to, std::move(message.address)},

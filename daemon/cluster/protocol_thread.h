@@ -19,6 +19,7 @@
 
 #include "daemon/cluster/background_writer.h"
 #include "daemon/cluster/knock.h"
+#include "daemon/cluster/seed_resolver.h"
 #include "daemon/topology/topology.h"
 #include "net/peer/peer_transport.h"
 #include "storage/base/logger.h"
@@ -81,6 +82,8 @@ class ProtocolThread {
 
   void Loop();
   void NoteClockOffsets();
+  void ResolveSeeds(replication::Millis now);
+  void TakeSeedAddresses(replication::Millis now);
   void CarryOut(replication::Millis now);
   void TellFence();
   void Persist(replication::Millis now);
@@ -110,6 +113,8 @@ class ProtocolThread {
 
   // These end first: they post.
   Knocker knocker_;
+  SeedResolver seeds_;
+  replication::Millis resolve_due_ = 0;
   BackgroundWriter writer_;
 };
 

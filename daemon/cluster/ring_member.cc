@@ -112,9 +112,10 @@ void RingMember::OnView(const ViewPtr& view) {
 void RingMember::Answer(const replication::ClusterView& view,
                         std::span<const std::string_view> requests,
                         std::vector<std::string>* replies,
-                        const replication::Replica::Admission& admits) {
+                        const replication::Replica::Admission& admits,
+                        replication::Replica::Deadlines deadlines) {
   rate_.Count(requests.size(), Uptime());
-  replica_.Answer(view.ring, view.self, requests, replies, admits);
+  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines);
   if (std::any_of(requests.begin(), requests.end(), MayStore)) node_.protocol->OnStored();
 }
 

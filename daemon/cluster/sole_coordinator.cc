@@ -6,6 +6,7 @@
 #include "daemon/cluster/increment_sums.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
+#include "storage/match/deadline.h"
 #include "storage/match/query.h"
 
 namespace trifecta::daemon {
@@ -150,20 +151,23 @@ Status SoleCoordinator::Search(const storage::SearchOptions& search, bool partia
   answer->missing.clear();
   const StoreUse use(options);
   TRIFECTA_RETURN_IF_ERROR(use.InTime());
-  const Status searched = store_->Search(search, &answer->page);
+  storage::SearchOptions bounded = search;
+  bounded.deadline = options.deadline;
+  const Status searched = store_->Search(bounded, &answer->page);
   if (!partial || !IsUnreadable(searched)) return searched;
-  SearchByShard(search, answer);
-  return Status::Ok();
+  return SearchByShard(bounded, answer);
 }
 
-void SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
-                                    SearchAnswer* answer) const {
+Status SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
+                                      SearchAnswer* answer) const {
   answer->page.Clear();
   const std::string_view root = ShardRoot(search.prefix, k_factor_);
-  Result<std::vector<std::string>> roots = store_->ShardRoots(search.prefix, k_factor_);
+  Result<std::vector<std::string>> roots =
+      store_->ShardRoots(search.prefix, k_factor_, search.deadline);
+  if (roots.status().code() == StatusCode::kTimeout) return roots.status();
   if (!root.empty() || !roots.ok()) {
     answer->missing.emplace_back(root.empty() ? search.prefix : root);
-    return;
+    return Status::Ok();
   }
   // The words of the shard "", shorter than a root, lie between the others and cannot be read apart
   // from them.
@@ -176,7 +180,10 @@ void SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
     storage::SearchOptions one = search;
     one.prefix = shard;
     if (!ranked) one.limit = search.limit - answer->page.size();
-    if (!store_->Search(one, &found).ok()) {
+    if (std::chrono::steady_clock::now() >= search.deadline) return storage::Deadline::Exceeded();
+    const Status searched = store_->Search(one, &found);
+    if (searched.code() == StatusCode::kTimeout) return searched;
+    if (!searched.ok()) {
       answer->missing.push_back(shard);
       continue;
     }
@@ -187,6 +194,7 @@ void SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
       break;
     }
   }
+  return Status::Ok();
 }
 
 Result<uint64_t> SoleCoordinator::Count(std::string_view prefix, const CallOptions& options) {
@@ -196,8 +204,8 @@ Result<uint64_t> SoleCoordinator::Count(std::string_view prefix, const CallOptio
 }
 
 Result<std::vector<std::string>> SoleCoordinator::ShardRootsOf(net::NodeNumber,
-                                                               const CallOptions&) {
-  return store_->ShardRoots("", k_factor_);
+                                                               const CallOptions& options) {
+  return store_->ShardRoots("", k_factor_, options.deadline);
 }
 
 }  // namespace trifecta::daemon

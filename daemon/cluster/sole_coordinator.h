@@ -53,7 +53,7 @@ class SoleCoordinator : public Coordinator {
   Status TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done);
   Status Increment(const WordList& list, bool existing, std::vector<Written>* done);
   // Reads what can be read, a shard at a time, and names the rest.
-  void SearchByShard(const storage::SearchOptions& search, SearchAnswer* answer) const;
+  Status SearchByShard(const storage::SearchOptions& search, SearchAnswer* answer) const;
 
   storage::Store* const store_;
   HybridClock* const clock_;

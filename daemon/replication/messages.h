@@ -246,6 +246,10 @@ enum class Refusal : uint8_t {
   kLost = 10,        // of a read: words are lost here that the answer may lack
 };
 
+// The text of a kUnavailable refusal by a replica that stopped a read at its deadline. DO NOT
+// CHANGE: coordinators compare it.
+inline constexpr std::string_view kReadTimedOut = "the read did not finish before its deadline";
+
 // Every reply begins with one of these.
 struct ReplyHead {
   Refusal refusal = Refusal::kNone;

@@ -38,6 +38,7 @@ bool ReadContext::Refused(const ReplyHead& head, ReadCover* cover, size_t source
       AwaitView(cover->source(source).node, head.epoch, actions)) {
     return false;
   }
+  timed_out_ = timed_out_ || head.text == kReadTimedOut;
   return Refused(head.text, cover, source);
 }
 

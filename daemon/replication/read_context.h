@@ -78,6 +78,9 @@ class ReadContext {
   bool awaits_view() const { return awaited_ != 0; }
   net::Epoch awaited() const { return awaited_; }
 
+  // Whether a replica has stopped this read because it took too long.
+  bool timed_out() const { return timed_out_; }
+
   // kUnavailable: too few of the owners of a partition of `cover` can answer. `index` is its index
   // there.
   Status TooFew(const ReadCover& cover, size_t index) const;
@@ -90,6 +93,7 @@ class ReadContext {
   ViewPtr view_;
   uint32_t last_call_ = 0;
   net::Epoch awaited_ = 0;
+  bool timed_out_ = false;
   std::string last_loss_;  // a sentence; empty: nothing has failed
 };
 

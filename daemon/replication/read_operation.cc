@@ -4,6 +4,8 @@
 #include <cassert>
 #include <utility>
 
+#include "storage/match/deadline.h"
+
 namespace trifecta::replication {
 
 void ReadOperation::Start(ViewPtr view, Millis now, Actions* actions) {
@@ -45,7 +47,8 @@ Millis ReadOperation::next_due() const {
 void ReadOperation::Answer(Status status) {
   assert(!answered_);
   answered_ = true;
-  status_ = std::move(status);
+  const bool too_slow = status.code() == StatusCode::kUnavailable && context_.timed_out();
+  status_ = too_slow ? storage::Deadline::Exceeded() : std::move(status);
 }
 
 }  // namespace trifecta::replication

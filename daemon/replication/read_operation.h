@@ -19,7 +19,8 @@ class ReadOperation : public Operation {
   bool answered() const final { return answered_; }
   bool done() const override { return answered_; }
 
-  // Once answered. kUnavailable: too few replicas can be read, or answer in time.
+  // Once answered. kUnavailable: too few replicas can be read, or answer in time. kTimeout:
+  // the read itself takes too long.
   const Status& status() const { return status_; }
 
  protected:

@@ -11,10 +11,12 @@
 #include "net/ring/preference.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
+#include "storage/match/deadline.h"
 
 namespace trifecta::replication {
 namespace {
 
+using storage::Deadline;
 using storage::WriteOutcome;
 
 ReplyHead Refused(Refusal refusal, std::string text) { return {refusal, 0, std::move(text)}; }
@@ -28,6 +30,8 @@ ReplyHead Refused(const Status& status) {
     case StatusCode::kUnavailable:
     case StatusCode::kCancelled:
       return Refused(Refusal::kUnavailable, status.message());
+    case StatusCode::kTimeout:
+      return Refused(Refusal::kUnavailable, std::string(kReadTimedOut));
     default:
       return Refused(Refusal::kFailed, status.message());
   }
@@ -72,7 +76,7 @@ class Batch {
       : parts_(parts), recent_(recent), ring_(ring.get()), self_(self), replies_(*replies) {}
 
   // Answers it, unless it is a write: that waits for Flush.
-  void Take(size_t index, std::string_view request);
+  void Take(size_t index, std::string_view request, Deadline::TimePoint deadline);
   // Stores what was taken, and answers it.
   void Flush();
 
@@ -133,8 +137,9 @@ class Batch {
   std::vector<Entry> entries_;
   std::vector<WriteOutcome> outcomes_;
   std::vector<bool> fenced_;
-  storage::Page page_;        // its memory serves all searches of the batch
-  bool though_lost_ = false;  // the request has kThoughLost
+  storage::Page page_;                              // its memory serves all searches of the batch
+  bool though_lost_ = false;                        // the request has kThoughLost
+  Deadline::TimePoint deadline_ = Deadline::kNone;  // of the request
 };
 
 void Batch::Refuse(size_t index, ReplyHead refused) {
@@ -155,7 +160,8 @@ void Batch::Decoded(size_t index, std::string_view bytes,
   (this->*answer)(index, request);
 }
 
-void Batch::Take(size_t index, std::string_view request) {
+void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint deadline) {
+  deadline_ = deadline;
   std::string plain;  // these kinds are answered before this ends
   though_lost_ = request.size() > 1 && (request[1] & kThoughLost) != 0;
   if (though_lost_) {
@@ -408,7 +414,7 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   const LostRanges before = lost();
   ScanReply reply;
   const WordRange fenced = RangeOf(request.fences);
-  const Status status = replication::Scan(*parts_.store, fenced, request, &reply);
+  const Status status = replication::Scan(*parts_.store, fenced, request, &reply, deadline_);
   if (!status.ok()) return Refuse(index, Refused(status));
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
   reply.busy = parts_.is_busy && parts_.is_busy();
@@ -419,7 +425,9 @@ void Batch::Agree(size_t index, const AgreeRequest& request) {
   if (!Admits(index, request.scan.fences)) return;
   const LostRanges before = lost();
   page_.Clear();
-  const Status status = parts_.store->Search(LiveWordsOf(request.scan), &page_);
+  storage::SearchOptions search = LiveWordsOf(request.scan);
+  search.deadline = deadline_;
+  const Status status = parts_.store->Search(search, &page_);
   if (!status.ok()) return Refuse(index, Refused(status));
   if (!KnowsAll(index, before, {})) return;
   replies_[index] = Encode(head(), AgreeReply{PageHash(page_) == request.hash});
@@ -464,7 +472,7 @@ void Batch::Shards(size_t index) {
   if (ring_ == nullptr) {
     return Refuse(index, Refused(Refusal::kUnavailable, "this node has no ring document yet"));
   }
-  Result<std::vector<std::string>> roots = parts_.store->ShardRoots("", ring_->k_factor);
+  Result<std::vector<std::string>> roots = parts_.store->ShardRoots("", ring_->k_factor, deadline_);
   if (!roots.ok()) return Refuse(index, Refused(roots.status()));
   if (roots->size() > kShardsReplyMax) roots->resize(kShardsReplyMax);
   replies_[index] = Encode(head(), ShardsReply{std::move(*roots)});
@@ -474,13 +482,13 @@ void Batch::Shards(size_t index) {
 
 void Replica::Answer(const net::RingPtr& ring, net::NodeNumber self,
                      std::span<const std::string_view> requests, std::vector<std::string>* replies,
-                     const Admission& admits) {
+                     const Admission& admits, Deadlines deadlines) {
   replies->assign(requests.size(), {});
   Batch batch(parts_, &recent_, ring, self, replies);
   size_t reply_bytes = 0;
   for (size_t i = 0; i < requests.size(); ++i) {
     if (admits && !admits(i, reply_bytes)) continue;
-    batch.Take(i, requests[i]);
+    batch.Take(i, requests[i], deadlines.empty() ? Deadline::kNone : deadlines[i]);
     reply_bytes += (*replies)[i].size();  // a write has none yet, and a short one later
   }
   batch.Flush();

@@ -4,6 +4,7 @@
 // Any thread may call it; it blocks as the store does (a write until it is synced).
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <span>
 #include <string>
@@ -48,6 +49,10 @@ class Replica {
   // its request, so the caller must be able to stop before memory runs out.
   using Admission = std::function<bool(size_t index, size_t reply_bytes)>;
 
+  // One per request: the time at which a read that is still running is stopped and refused. Empty:
+  // no limit.
+  using Deadlines = std::span<const std::chrono::steady_clock::time_point>;
+
   // Answers requests that came together: one reply each, in order. Their writes go to the store as
   // one, so that they share a sync. `ring` is the document in force, null before there is one;
   // the caller holds it in force until this returns (daemon/cluster/ring_gate.h). A request with a
@@ -55,7 +60,7 @@ class Replica {
   // again. Without `admits` all requests are answered.
   void Answer(const net::RingPtr& ring, net::NodeNumber self,
               std::span<const std::string_view> requests, std::vector<std::string>* replies,
-              const Admission& admits = {});
+              const Admission& admits = {}, Deadlines deadlines = {});
 
  private:
   Parts parts_;

@@ -25,9 +25,10 @@ bool CutPage(Page* page) {
 }  // namespace
 
 Status Scan(const storage::Store& store, const WordRange& within, const ScanRequest& request,
-            ScanReply* reply) {
+            ScanReply* reply, storage::Deadline::TimePoint deadline) {
   const bool ranked = request.order == storage::Order::kRanked;
   storage::SearchOptions search = LiveWordsOf(request);
+  search.deadline = deadline;
   search.tombstones = !ranked;
   if (!ranked) {
     search.low = within.low;

@@ -6,6 +6,7 @@
 #include "daemon/replication/messages.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
+#include "storage/match/deadline.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
@@ -17,6 +18,6 @@ inline constexpr size_t kScanBytesMax = size_t{4} * 1024 * 1024;
 // Fills the reply to a request whose fences have been compared. `within`: from the first to the
 // last of the partitions that it names.
 Status Scan(const storage::Store& store, const WordRange& within, const ScanRequest& request,
-            ScanReply* reply);
+            ScanReply* reply, storage::Deadline::TimePoint deadline = storage::Deadline::kNone);
 
 }  // namespace trifecta::replication

@@ -26,6 +26,9 @@ constexpr Millis kSilentRounds = 15;
 // to look at it.
 constexpr Millis kContactRounds = 600;
 
+// Rounds after which a name under which only one node responds is taken for that node's host name.
+constexpr Millis kHostNameRounds = 60;
+
 uint64_t HashOfGroup(const std::set<NodeId>& members) {
   std::string bytes;
   for (const NodeId& member : members) bytes += member.bytes();
@@ -50,7 +53,7 @@ void ClusterSearch::OnHello(const NodeId& from, const TopologyMessage& hello, Mi
     // The question itself shows it already: the answer goes to the address that this node tells
     // others, which it may not reach itself.
     if (hello.process == options_.process) {
-      answers_[hello.asked] = {from, 0, now};
+      if (!options_.resolved.contains(hello.asked)) answers_[hello.asked] = {from, 0, now};
     } else if (is_reply && std::tuple(hello.incarnation, hello.process) >
                                std::tuple(uint64_t{0}, options_.process)) {
       Fail(StrCat("the seed ", hello.asked, " has the id of this node, ", from.ToString(),
@@ -74,8 +77,12 @@ void ClusterSearch::OnHello(const NodeId& from, const TopologyMessage& hello, Mi
   // nobody joins it, since its own cluster goes on elsewhere.
   const uint64_t group = hello.cluster.is_zero() ? hello.group : 0;
   const Address& seed = is_reply ? hello.asked : hello.address;
-  if (std::find(seeds_.begin(), seeds_.end(), seed) != seeds_.end()) {
-    answers_[seed] = {from, group, now, hello.standing == Standing::kGivenUp};
+  const Answer heard = {from, group, now, hello.standing == Standing::kGivenUp};
+  if (options_.resolved.contains(hello.address)) answers_[hello.address] = heard;
+  // Whoever responds under a name that is not resolved yet may be one of several.
+  const std::vector<Address> places = options_.SeedPlaces();
+  if (std::ranges::count(places, seed) > 0 && !options_.resolved.contains(seed)) {
+    answers_[seed] = heard;
   }
   if (seed == options_.contact && hello.cluster.is_zero()) contact_free_at_ = now;
   // The same node under another name.
@@ -146,11 +153,46 @@ bool ClusterSearch::IsContactAwaited(Millis now) const {
   return !began_ || now < *began_ + kContactRounds * options_.interval;
 }
 
+std::vector<Address> ClusterSearch::RequiredFor(const Address& seed, Millis now) const {
+  const auto name = options_.resolved.find(seed);
+  if (name == options_.resolved.end() || name->second.empty()) {
+    return IsUnknown(seed, now) ? std::vector<Address>() : std::vector{seed};
+  }
+  std::vector<Address> all, answered;
+  std::set<NodeId> nodes;
+  std::set<bool> families, incomplete_families;
+  for (const SeedAddress& address : name->second) {
+    all.push_back(address.place);
+    families.insert(address.ipv6);
+    if (const Answer* answer = FreshAnswer(address.place, now)) {
+      answered.push_back(address.place);
+      nodes.insert(answer->from);
+    } else {
+      incomplete_families.insert(address.ipv6);
+    }
+  }
+  if (FreshAnswer(seed, now) != nullptr) {  // a node advertises the name
+    answered.push_back(seed);
+    return answered;
+  }
+  const bool is_one_host =
+      nodes.size() == 1 && began_ && now >= *began_ + kHostNameRounds * options_.interval;
+  return is_one_host || incomplete_families.size() < families.size() ? answered : all;
+}
+
+std::vector<Address> ClusterSearch::Required(Millis now) const {
+  std::vector<Address> required;
+  for (const Address& seed : seeds_) {
+    const std::vector<Address> places = RequiredFor(seed, now);
+    required.insert(required.end(), places.begin(), places.end());
+  }
+  return required;
+}
+
 std::set<NodeId> ClusterSearch::Members(Millis now) const {
   if (IsContactAwaited(now)) return {};
   std::set<NodeId> members = {options_.self};
-  for (const Address& seed : seeds_) {
-    if (IsUnknown(seed, now)) continue;
+  for (const Address& seed : Required(now)) {
     const Answer* answer = FreshAnswer(seed, now);
     if (answer == nullptr) return {};
     members.insert(answer->from);
@@ -173,8 +215,9 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
         kContactRounds * options_.interval / 60'000, " minutes this node goes on without it");
     return Verdict::kGoOn;
   }
-  for (const Address& seed : seeds_) {
-    if (FreshAnswer(seed, now) != nullptr || IsUnknown(seed, now)) continue;
+  const std::vector<Address> required = Required(now);
+  for (const Address& seed : required) {
+    if (FreshAnswer(seed, now) != nullptr) continue;
     reason_ = StrCat("waiting for an answer of the seed ", seed,
                      ", which may belong to a cluster already: look whether it runs, and whether "
                      "it can reach this node at ",
@@ -183,8 +226,7 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
   }
   const std::set<NodeId> members = Members(now);
   const uint64_t group = HashOfGroup(members);
-  for (const Address& seed : seeds_) {
-    if (IsUnknown(seed, now)) continue;
+  for (const Address& seed : required) {
     const Answer& answer = answers_.at(seed);
     if (answer.from == options_.self || answer.group == group) continue;
     if (answer.given_up) {
@@ -199,8 +241,8 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
     return Verdict::kGoOn;
   }
   if (*members.begin() == options_.self) return Verdict::kFound;
-  for (const Address& seed : seeds_) {
-    if (IsUnknown(seed, now) || answers_.at(seed).from != *members.begin()) continue;
+  for (const Address& seed : required) {
+    if (answers_.at(seed).from != *members.begin()) continue;
     reason_ = StrCat("waiting for the seed ", seed, " to found the cluster");
   }
   return Verdict::kGoOn;

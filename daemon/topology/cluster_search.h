@@ -10,6 +10,11 @@
 // ever for others that are started once it is ready. Where the guess was wrong, the node that
 // founded gives way to the cluster that there was (daemon/topology/other_clusters.h).
 //
+// Each address of a seed's name is a seed: a headless service names all nodes, and gives each node
+// its own address first. But the addresses may also be one host's, which need not listen on all of
+// them. So a name is settled when a node advertises it, when all of its IPv4 or all of its IPv6
+// addresses have responded, or when only one node has responded under it for sixty intervals.
+//
 // Nor is the node waited for without end by which this one heard of a cluster that it gave way to,
 // where no seed names it: ten minutes, then the cluster is taken for gone, and this node founds one
 // again. Until then nobody has the words that it set aside. Where the guess was wrong it gives way
@@ -87,6 +92,9 @@ class ClusterSearch {
   bool IsFresh(Millis at, Millis now) const;
   bool IsUnknown(const Address& seed, Millis now) const;
   const Answer* FreshAnswer(const Address& seed, Millis now) const;
+  // The places whose responses are required for this seed.
+  std::vector<Address> RequiredFor(const Address& seed, Millis now) const;
+  std::vector<Address> Required(Millis now) const;
   // The ids of the group; empty while a seed has not answered lately.
   std::set<NodeId> Members(Millis now) const;
   void Fail(std::string reason);
@@ -95,7 +103,7 @@ class ClusterSearch {
   const TopologyOptions& options_;
   const std::vector<Address> seeds_;  // the others
 
-  std::map<Address, Answer> answers_;   // by seed
+  std::map<Address, Answer> answers_;   // by seed, or by address of a seed
   std::map<Address, Unknown> unknown_;  // seeds whose names do not exist
   std::optional<Millis> began_;         // the first Judge
   Millis contact_free_at_ = 0;          // the contact said last that it is of no cluster

@@ -45,7 +45,10 @@ void Joining::AskSeeds(Millis now) {
   const TopologyOptions& options = *parts_.options;
   search_due_ = now + options.interval;
   told_group_ = search_.Group(now);
-  for (const Address& seed : options.Places()) {
+  std::vector<Address> places =
+      cluster().is_zero() ? options.SeedPlaces() : options.SomeSeedPlaces(turn_++);
+  if (!options.contact.empty()) places.push_back(options.contact);
+  for (const Address& seed : places) {
     TopologyMessage hello = HelloOf(options, TopologyKind::kHello, seed);
     hello.cluster = cluster();
     hello.group = told_group_;

@@ -39,6 +39,8 @@ class Joining {
   // A hello, or the reply to one.
   void OnHello(const NodeId& from, const TopologyMessage& message, Millis now);
   void OnUnknownName(const Address& seed, Millis now) { search_.OnUnknownName(seed, now); }
+  // TopologyOptions::resolved has changed.
+  void OnResolved(Millis now) { search_due_ = now; }
   void OnJoinReply(const NodeId& from, const TopologyMessage& message);
 
   // The cluster to join, whose membership this node is to take part in from now on; zero before it
@@ -70,6 +72,7 @@ class Joining {
   uint64_t told_group_ = 0;
   Millis join_due_ = net::FailureDetector::kNever;  // not before a member is known
   size_t next_member_ = 0;
+  size_t turn_ = 0;
   std::string last_answer_;  // of the last member that was asked
   bool founding_ = false;
   std::string failure_;

@@ -42,7 +42,7 @@ void OtherClusters::OnRing(const net::Ring& ring) {
 void OtherClusters::Tick(Millis now) {
   if (now < ask_due_) return;
   ask_due_ = now + options_.interval * (standing_ == Standing::kSeveral ? kRareQuestions : 1);
-  for (const Address& seed : options_.OtherSeeds()) Ask(seed);
+  for (const Address& seed : options_.SomeSeedPlaces(turn_++)) Ask(seed);
 }
 
 void OtherClusters::Ask(const Address& place) const {

@@ -94,6 +94,7 @@ class OtherClusters {
   std::set<NodeId> former_;  // members that have left, or were given up for lost
   std::optional<Successor> successor_;
   Millis ask_due_ = 0;
+  size_t turn_ = 0;
   std::optional<Other> stronger_;
   std::set<NodeId> told_;  // clusters that the log names
 };

@@ -241,6 +241,19 @@ void Topology::OnUnknownName(const Address& address, Millis now) {
   Finish(now);
 }
 
+void Topology::OnResolved(const Address& seed, std::vector<SeedAddress> addresses, Millis now) {
+  if (addresses.size() > 1 && (joining_ || others_.standing() == Standing::kYields)) {
+    outbox_->Log(LogLevel::kInfo, StrCat("seed ", seed, " resolves to ", addresses.size(),
+                                         " addresses; contacting each of them"));
+  }
+  options_.resolved[seed] = std::move(addresses);
+  if (joining_) {
+    joining_->OnResolved(now);
+    detector_.SetSeeds(options_.Places());
+  }
+  Finish(now);
+}
+
 void Topology::OnPersisted(std::string_view name, uint64_t token, Millis now) {
   if (name == net::RingRegister::kFileName) {
     register_.OnPersisted(token, now);

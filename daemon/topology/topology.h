@@ -79,6 +79,8 @@ class Topology {
   void OnRefused(const Address& address, Millis now);
   // There is no such name. Call it again as long as that is so.
   void OnUnknownName(const Address& address, Millis now);
+  // The addresses of a seed in TopologyOptions::resolved have changed.
+  void OnResolved(const Address& seed, std::vector<SeedAddress> addresses, Millis now);
   void Tick(Millis now);
   Millis next_due() const;
   // The request for the file `name` with this token is on disk, or a later one for that file.
@@ -191,7 +193,7 @@ class Topology {
   net::NodeNumber Stamper() const;
   std::string HasLeft() const;
 
-  const TopologyOptions options_;
+  TopologyOptions options_;
   net::Outbox* const outbox_;
   net::RecentCallers knocks_;  // of nodes that are not members
   net::RecentCallers logged_;  // whose messages have caused log lines

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,14 @@ using net::Address;
 using net::Millis;
 using net::NodeId;
 
+// One of the addresses of a seed's name.
+struct SeedAddress {
+  Address place;  // how messages address it; opaque to the topology
+  bool ipv6 = false;
+
+  bool operator==(const SeedAddress&) const = default;
+};
+
 struct TopologyOptions {
   NodeId self;
   // A random number, never 0, that tells this process from another one with the same id.
@@ -26,6 +35,10 @@ struct TopologyOptions {
   std::string version;  // of the program
   net::ProtocolVersion protocol = net::kProtocolVersion;
   std::vector<Address> seeds;
+  // For each seed that is a DNS name, its addresses by the latest lookup; empty before the first
+  // one and after a failure. Each address counts as a seed. The only member that changes while a
+  // node runs (Topology::OnResolved).
+  std::map<Address, std::vector<SeedAddress>> resolved;
   // A node of the cluster to which this one gave way, until that one has its words; none of the
   // seeds. It is asked as they are, but not waited for without end, since nobody can take it out of
   // a configuration.
@@ -41,8 +54,13 @@ struct TopologyOptions {
   // The seeds but for this node's own address. One of them may be this node under another name:
   // asking there tells.
   std::vector<Address> OtherSeeds() const;
+  // The same with each resolved name replaced by its addresses.
+  std::vector<Address> SeedPlaces() const;
   // Those and the contact: whom to ask for a cluster.
   std::vector<Address> Places() const;
+  // SeedPlaces with at most a few addresses per name, different ones for each `turn`: enough for a
+  // node that knows its cluster, even if one name covers a thousand nodes.
+  std::vector<Address> SomeSeedPlaces(size_t turn) const;
 };
 
 }  // namespace trifecta::replication

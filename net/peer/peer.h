@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "net/endpoint.h"
 #include "net/peer/duration_counts.h"
@@ -36,6 +37,9 @@ struct Peer {
                  PeerChannel{this, ItemClass::kWrite, host},
                  PeerChannel{this, ItemClass::kBackground, host}} {}
 
+  // What is resolved in order to connect.
+  const Endpoint& target() const { return address.via ? *address.via : endpoint; }
+
   const PeerAddress address;
   const Endpoint endpoint;
   PeerBackoff backoff;
@@ -48,6 +52,8 @@ struct Peer {
   TimePoint unused_since{};  // as far as the loop has looked; zero: it is in use
   std::string warning;       // the last refusal in the log
   TimePoint warn_at{};       // the same one is not written again before
+  // Addresses of its name at which something else has responded, the most recent one last.
+  std::vector<SocketAddress> wrong_addresses;
 };
 
 }  // namespace trifecta::net

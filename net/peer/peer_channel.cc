@@ -225,8 +225,10 @@ void PeerChannel::OnEvent(PeerConnection* event, std::span<char> scratch,
       refusal = connection->tls_problem();
       if (!refusal.empty()) {
         Refused(refusal);
+        AvoidAddress(*connection, Failure(StatusCode::kUnavailable, refusal));
       } else if (connection->reply().problem().code() == StatusCode::kInternal) {
         NoteOtherProgram(connection->problem());
+        AvoidAddress(*connection, Failure(StatusCode::kUnavailable, connection->problem()));
       }
       return HandleLoss(connection, Failure(StatusCode::kUnavailable, connection->problem()),
                         callbacks);
@@ -238,10 +240,21 @@ void PeerChannel::HandleAnswer(const ConnectionPtr& connection, PeerCallbacks* c
   const std::string body = std::move(reply.body());
   const int http_status = reply.status();
   // An answer that came before the whole request was sent is a refusal; the rest is not sent.
-  const bool keep = reply.keep_alive() && connection->sent();
+  bool keep = reply.keep_alive() && connection->sent();
   connection->End();
   PeerCounters::Count(&peer_->counters.bytes_received, body.size());
-  peer_->refusal = IsLastingRefusal(http_status) ? http_status : 0;
+  const bool was_refusing =
+      peer_->refusal.exchange(IsLastingRefusal(http_status) ? http_status : 0) != 0;
+  const Result<PeerAnswers> answers =
+      http_status == 200
+          ? DecodePeerAnswers(body)
+          : Result<PeerAnswers>(Status(StatusCode::kUnavailable, PeerRefusal(http_status, body)));
+  if (!answers.ok() && (http_status == 200 || SuggestsWrongAddress(http_status, body))) {
+    keep = false;
+    AvoidAddress(*connection, Failure(StatusCode::kUnavailable, answers.status().message()));
+  } else if (was_refusing) {
+    peer_->backoff.Reached();
+  }
 
   std::vector<PendingItem> batch;
   Next next;
@@ -260,8 +273,9 @@ void PeerChannel::HandleAnswer(const ConnectionPtr& connection, PeerCallbacks* c
     next = PickNext(now, callbacks);
   }
   Perform(next);
-  if (http_status == 200) return Deliver(std::move(batch), DecodePeerAnswers(body), callbacks);
-  const std::string refusal = PeerRefusal(http_status, body);
+  if (answers.ok()) return Deliver(std::move(batch), *answers, callbacks);
+  const std::string refusal = answers.status().message();
+  if (http_status == 200) NoteOtherProgram(refusal);
   if (IsLastingRefusal(http_status)) {
     WarnAbout(StrCat("the node at ", peer_->address.address, " ", refusal));
   }
@@ -385,25 +399,21 @@ void PeerChannel::Close(PeerCallbacks* callbacks) {
 
 // --- replies
 
-void PeerChannel::Deliver(std::vector<PendingItem> batch, const Result<PeerAnswers>& answers,
+void PeerChannel::Deliver(std::vector<PendingItem> batch, const PeerAnswers& answers,
                           PeerCallbacks* callbacks) {
   const auto answered = std::count_if(
       batch.begin(), batch.end(), [](const PendingItem& item) { return IsAnswered(item.kind); });
-  if (!answers.ok() || answers->answers.size() != static_cast<size_t>(answered)) {
-    std::string text = "it did not answer each item";
-    if (!answers.ok()) {
-      text = answers.status().message();
-      NoteOtherProgram(text);
-    }
-    return FinishAll(std::move(batch), Failure(StatusCode::kUnavailable, text), callbacks);
+  if (answers.answers.size() != static_cast<size_t>(answered)) {
+    return FinishAll(std::move(batch),
+                     Failure(StatusCode::kUnavailable, "it did not answer each item"), callbacks);
   }
   const MarkFence* const fence = host_->options().fence;
-  if (answered > 0 && fence != nullptr && !fence->Admits(answers->mark)) {
+  if (answered > 0 && fence != nullptr && !fence->Admits(answers.mark)) {
     return FinishAll(std::move(batch), Failure(StatusCode::kUnavailable, MarkFence::kRefusal),
                      callbacks);
   }
   callbacks->Reserve(batch.size());
-  auto answer = answers->answers.begin();
+  auto answer = answers.answers.begin();
   for (PendingItem& item : batch) {
     if (!IsAnswered(item.kind)) {
       Finish(&item, std::string(), callbacks);

@@ -141,6 +141,10 @@ class PeerChannel {
   void FinishConnect(const ConnectionPtr& connection, PeerCallbacks* callbacks);
   void ConnectFailed(const ConnectionPtr& connection, Status failure, PeerCallbacks* callbacks);
 
+  // Something other than the peer listens at the other end of this connection.
+  void AvoidAddress(const PeerConnection& connection, const Status& failure);
+  void CloseIdle(const SocketAddress& remote);
+
   void HandleAnswer(const ConnectionPtr& connection, PeerCallbacks* callbacks);
   void HandleLoss(const ConnectionPtr& connection, const Status& failure, PeerCallbacks* callbacks);
 
@@ -150,7 +154,7 @@ class PeerChannel {
   void NoteOtherProgram(std::string_view why);
   void Refused(const std::string& problem);
 
-  void Deliver(std::vector<PendingItem> batch, const Result<PeerAnswers>& answers,
+  void Deliver(std::vector<PendingItem> batch, const PeerAnswers& answers,
                PeerCallbacks* callbacks);
   void Finish(PendingItem* item, Result<std::string> reply, PeerCallbacks* callbacks);
   void FinishAll(std::vector<PendingItem> items, const Status& failure, PeerCallbacks* callbacks);

@@ -13,11 +13,17 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
+// Moves the `wrong` addresses to the end, in their order, and forgets those that the name has lost.
+void TryWrongOnesLast(std::vector<SocketAddress>* wrong, std::vector<SocketAddress>* addresses) {
+  std::erase_if(*wrong, [&](const SocketAddress& one) { return std::erase(*addresses, one) == 0; });
+  addresses->insert(addresses->end(), wrong->begin(), wrong->end());
+}
+
 }  // namespace
 
 void PeerChannel::ContinueConnect(const ConnectionPtr& connection, PeerCallbacks* callbacks) {
   if (connection->resolved) return;
-  auto found = host_->Resolve(peer_->endpoint);
+  auto found = host_->Resolve(peer_->target());
   {
     MutexLock lock(&mutex_);
     if (connection->state != State::kConnecting) return;
@@ -27,6 +33,7 @@ void PeerChannel::ContinueConnect(const ConnectionPtr& connection, PeerCallbacks
   if (!found->ok()) return ConnectFailed(connection, found->status(), callbacks);
   connection->resolved = true;
   connection->addresses = std::move(**found);
+  TryWrongOnesLast(&peer_->wrong_addresses, &connection->addresses);
   std::reverse(connection->addresses.begin(), connection->addresses.end());
   connection->address_timeout =
       host_->options().connect_timeout / std::max<size_t>(connection->addresses.size(), 1);
@@ -57,11 +64,12 @@ void PeerChannel::TryConnect(const ConnectionPtr& connection, Status failure,
       host_->WakeBy(connection->give_up);
     }
     addresses.pop_back();
+    connection->remote = address;
     failure = connection->StartConnect(address);
     if (failure.ok()) failure = host_->Watch(connection.get());
     if (failure.ok()) return;
   }
-  host_->ForgetName(peer_->endpoint);
+  host_->ForgetName(peer_->target());
   ConnectFailed(connection, std::move(failure), callbacks);
 }
 
@@ -83,7 +91,8 @@ void PeerChannel::FinishConnect(const ConnectionPtr& connection, PeerCallbacks* 
     return;
   }
   if (!*connected) return;
-  peer_->backoff.Reached();
+  // After a refusal only a response shows that the peer is back.
+  if (peer_->refusal == 0) peer_->backoff.Reached();
   PeerCounters::Count(&peer_->counters.connects);
   Next next;
   {
@@ -104,6 +113,23 @@ void PeerChannel::ConnectFailed(const ConnectionPtr& connection, Status failure,
   MutexLock lock(&mutex_);
   Remove(connection.get());
   if (connections_.empty()) FinishQueued(failure, callbacks);
+}
+
+// Container platforms reassign addresses, and name caches lag. The next connection resolves the
+// name again, after a backoff, and prefers its other addresses (RFC 9110, 15.5.20).
+void PeerChannel::AvoidAddress(const PeerConnection& connection, const Status& failure) {
+  std::erase(peer_->wrong_addresses, connection.remote);
+  peer_->wrong_addresses.push_back(connection.remote);
+  host_->ForgetName(peer_->target());
+  peer_->backoff.Failed(failure, Clock::now());
+  for (PeerChannel& channel : peer_->channels) channel.CloseIdle(connection.remote);
+}
+
+void PeerChannel::CloseIdle(const SocketAddress& remote) {
+  MutexLock lock(&mutex_);
+  for (const ConnectionPtr& connection : std::vector(connections_)) {
+    if (connection->state == State::kIdle && connection->remote == remote) Remove(connection.get());
+  }
 }
 
 }  // namespace trifecta::net

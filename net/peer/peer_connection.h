@@ -84,6 +84,7 @@ class PeerConnection {
   std::vector<SocketAddress> addresses;          // not tried yet, the next at the back
   std::chrono::milliseconds address_timeout{0};  // each has its share of the time
   bool resolved = false;
+  SocketAddress remote{};  // the address of the last attempt
 
  private:
   void SendEncrypted();

@@ -29,4 +29,15 @@ bool IsLastingRefusal(int status) {
   return (status >= 400 && status < 500) || IsOfOtherProgram(status);
 }
 
+bool SuggestsWrongAddress(int status, std::string_view body) {
+  constexpr int kForbidden = 403;
+  if (status == kMisdirected || status == kTokenRefused || status == kForbidden ||
+      IsOfOtherProgram(status)) {
+    return true;
+  }
+  // A node explains each of its errors in a problem document.
+  const Result<JsonValue> problem = ParseJson(body);
+  return !problem.ok() || (*problem)["detail"].string().empty();
+}
+
 }  // namespace trifecta::net

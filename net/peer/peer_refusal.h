@@ -25,4 +25,8 @@ bool IsOfOtherProgram(int status);
 // Whether such an answer will stay the same until somebody mends something: worth a warning.
 bool IsLastingRefusal(int status);
 
+// Whether such a response, which is not 200, suggests that the peer's address now belongs to
+// another node, another cluster or another program.
+bool SuggestsWrongAddress(int status, std::string_view body);
+
 }  // namespace trifecta::net

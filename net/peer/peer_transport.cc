@@ -155,7 +155,7 @@ PeerTransport::Loop::PeerPtr PeerTransport::Loop::Find(const PeerAddress& addres
   const auto known = peers_.find(address.id);
   if (known == peers_.end()) return nullptr;
   for (const PeerPtr& peer : known->second) {
-    if (peer->address.address == address.address) return peer;
+    if (peer->address == address) return peer;
   }
   return nullptr;
 }

@@ -20,9 +20,11 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "net/endpoint.h"
 #include "net/item.h"
 #include "net/node.h"
 #include "net/peer/duration_counts.h"
@@ -37,6 +39,8 @@ namespace trifecta::net {
 struct PeerAddress {
   NodeId id;  // zero: whoever listens there
   Address address;
+  // Connect to this one of the name's addresses. The name still is what TLS verifies.
+  std::optional<Endpoint> via = std::nullopt;
 
   bool operator==(const PeerAddress&) const = default;
 };

@@ -2,13 +2,15 @@
 // file).
 #pragma once
 
+#include "storage/match/deadline.h"
 #include "storage/match/pattern.h"
 #include "storage/memtable/memtable.h"
 
 namespace trifecta::storage {
 
 // Appends what matches of all words in the memtable, deleted ones included. Any thread, inside a
-// guard of the epoch.
-void FindMatches(const Memtable& memtable, const Pattern& pattern, PatternMatches* matches);
+// guard of the epoch. False: `deadline` (null: none) has passed, and the matches are incomplete.
+bool FindMatches(const Memtable& memtable, const Pattern& pattern, PatternMatches* matches,
+                 Deadline* deadline = nullptr);
 
 }  // namespace trifecta::storage

@@ -11,11 +11,14 @@ constexpr int kFewBytes = 16;
 
 }  // namespace
 
-Status BaseWalk::Run() {
+Status BaseWalk::Run(Deadline* deadline) {
+  if (deadline != nullptr) deadline_ = *deadline;
   TRIFECTA_RETURN_IF_ERROR(file_->UseIndex());
   states_[0] = pattern_.Start();
   if (pattern_.HasBegun(states_[0])) matches_.beginnings.emplace_back();
-  if (!states_[0].matches) Visit(TrieValue(file_->header_.root), 0);
+  const bool finished = states_[0].matches || Visit(TrieValue(file_->header_.root), 0);
+  if (deadline != nullptr) *deadline = deadline_;
+  if (!finished && cursor_.status_.ok()) return Deadline::Exceeded();
   return cursor_.status_;
 }
 
@@ -31,14 +34,15 @@ bool BaseWalk::Step(uint8_t byte, uint32_t depth) {
 }
 
 // The subtrie at `value`, whose path of `depth` bytes is in the cursor's word. This and the others:
-// false when damage was met.
+// false when damage was met or the deadline has passed.
 bool BaseWalk::Visit(TrieValue value, uint32_t depth) {
+  if (!deadline_.Spend(Deadline::kEntrySteps)) return false;
   if (value.is_leaf()) return ScanBucket(value.payload(), depth);
   uint32_t base = value.payload();
   if (value.is_chain()) {
     BaseFile::Chain chain;
     if (!file_->ReadChain(value, &chain)) return cursor_.Fail("a chain breaks its bounds");
-    if (!cursor_.Append(depth, chain.bytes)) return false;
+    if (!cursor_.Append(depth, chain.bytes) || !deadline_.Spend(chain.bytes.size())) return false;
     for (const char byte : chain.bytes) {
       if (!Step(static_cast<uint8_t>(byte), depth)) return true;
       ++depth;
@@ -105,8 +109,9 @@ bool BaseWalk::ScanBucket(uint32_t offset, uint32_t depth) {
     const uint8_t* const codes_end = raw.codes + raw.count;
     char* end = word + raw.shared;  // of what is decoded
     // The bucket's first word repeats some of the path.
-    size_t at = std::max<size_t>(depth, raw.shared);
-    for (settled = 0; settled == 0; ++at) {
+    const size_t from = std::max<size_t>(depth, raw.shared);
+    settled = 0;
+    for (size_t at = from; settled == 0; ++at) {
       while (word + at >= end && codes < codes_end) {
         end = file_->symbols_.DecodeOne(&codes, codes_end, end, word + kWordBytesMax);
         if (end == nullptr) return cursor_.Fail("a suffix cannot be decoded");
@@ -125,6 +130,7 @@ bool BaseWalk::ScanBucket(uint32_t offset, uint32_t depth) {
         states_[at + 1] = state;
       }
     }
+    if (!deadline_.Spend(settled - from)) return false;
   }
   return true;
 }

@@ -10,6 +10,7 @@
 
 #include "storage/base/limits.h"
 #include "storage/base/status.h"
+#include "storage/match/deadline.h"
 #include "storage/match/pattern.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
@@ -24,8 +25,8 @@ class BaseWalk {
       : file_(file), pattern_(*pattern), matches_(*matches), cursor_(file) {}
 
   // Appends what matches of all words in the file, deleted ones included. kDataDamaged: a part of
-  // the file that may hold some cannot be read.
-  Status Run();
+  // the file that may hold some cannot be read. kTimeout: `deadline` (null: none) has passed.
+  Status Run(Deadline* deadline = nullptr);
 
  private:
   bool Visit(TrieValue value, uint32_t depth);
@@ -36,6 +37,7 @@ class BaseWalk {
   const BaseFile* const file_;
   const Pattern& pattern_;
   PatternMatches& matches_;
+  Deadline deadline_;
   BaseCursor cursor_;  // its word is the path; reads buckets
   // After so many bytes of that word.
   Pattern::State states_[kWordBytesMax + 1];

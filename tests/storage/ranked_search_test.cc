@@ -258,5 +258,40 @@ TEST_CASE("a ranked search gives each word once while weights change") {
   CHECK(faults == 0);
 }
 
+TEST_CASE("a long read stops at its deadline, and a short one does not check it") {
+  test::TempDir dir;
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
+  EntryMap entries;
+  for (size_t i = 0; i < 1'000; ++i) {
+    std::string word(200, 'a');
+    word[1 + i % 50] = static_cast<char>('b' + i / 50);
+    entries[word] = WordState({1, 1}, false, i, {1, 1});
+    entries[StrCat("b", i)] = WordState({1, 1}, false, i, {1, 1});
+  }
+  REQUIRE(test::WriteAll(store.get(), entries).ok());
+  SECTION("in the memtable") {}
+  SECTION("in base files") { REQUIRE(store->Checkpoint().ok()); }
+  const auto now = std::chrono::steady_clock::now();
+  const std::string typed = std::string(197, 'a') + "xyz";
+  const SearchOptions with_typos{
+      .prefix = typed, .after = {}, .order = Order::kRanked, .fold = true, .typos = 2};
+  const SearchOptions long_page{
+      .prefix = "a", .after = {}, .limit = 1'000, .order = Order::kRanked};
+  Page page;
+  for (SearchOptions options : {with_typos, long_page}) {
+    options.deadline = now;
+    CHECK(store->Search(options, &page).code() == StatusCode::kTimeout);
+    options.deadline = now + std::chrono::hours(1);
+    CHECK(store->Search(options, &page).ok());
+  }
+  CHECK(page.size() == 1'000);  // the stopped search has left nothing in the cache
+  CHECK(store->ShardRoots("", 4, now).status().code() == StatusCode::kTimeout);
+  CHECK(
+      store->Search({.prefix = "b99", .after = {}, .order = Order::kRanked, .deadline = now}, &page)
+          .ok());
+  CHECK(page.size() == 10);
+  CHECK_FALSE(store->Stats().damaged);
+}
+
 }  // namespace
 }  // namespace trifecta::storage

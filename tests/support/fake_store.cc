@@ -127,6 +127,7 @@ Status FakeStore::Search(const SearchOptions& options, Page* page) const {
   std::lock_guard lock(mutex_);
   page->Clear();
   TRIFECTA_RETURN_IF_ERROR(read_failure_);
+  if (std::chrono::steady_clock::now() >= options.deadline) return {StatusCode::kTimeout, "late"};
   WordRange range = {std::max(std::string(options.prefix), std::string(options.low)),
                      PrefixEnd(options.prefix)};
   if (range.end.empty() || (!options.end.empty() && options.end < range.end)) {
@@ -184,8 +185,9 @@ Result<uint64_t> FakeStore::CountWithin(const WordRange& range) const {
       std::count_if(begin, end, [](const auto& word) { return !word.second.tombstone; }));
 }
 
-Result<std::vector<std::string>> FakeStore::ShardRoots(std::string_view prefix,
-                                                       unsigned k_factor) const {
+Result<std::vector<std::string>> FakeStore::ShardRoots(
+    std::string_view prefix, unsigned k_factor,
+    std::chrono::steady_clock::time_point /*deadline*/) const {
   std::lock_guard lock(mutex_);
   if (!read_failure_.ok()) return read_failure_;
   std::set<std::string> roots;

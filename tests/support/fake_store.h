@@ -41,8 +41,10 @@ class FakeStore : public storage::Store {
   Result<Lookup> Get(std::string_view word) const override;
   Status Search(const storage::SearchOptions& options, storage::Page* page) const override;
   Result<uint64_t> CountWithin(const WordRange& range) const override;
-  Result<std::vector<std::string>> ShardRoots(std::string_view prefix,
-                                              unsigned k_factor) const override;
+  Result<std::vector<std::string>> ShardRoots(
+      std::string_view prefix, unsigned k_factor,
+      std::chrono::steady_clock::time_point deadline =
+          std::chrono::steady_clock::time_point::max()) const override;
   Status Checkpoint() override;
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override;
   // Nothing is ever damaged.

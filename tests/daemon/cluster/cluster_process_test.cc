@@ -379,5 +379,28 @@ TEST_CASE("a node that finds no seed is not ready, says for what it waits, and s
   CHECK(node.Wait().status == 0);
 }
 
+TEST_CASE("a search that is still running at its timeout is stopped with 504") {
+  std::vector<std::unique_ptr<DaemonProcess>> nodes;
+  nodes.push_back(StartNode("a"));
+  SECTION("on one node") {}
+  SECTION("on a cluster") { nodes.push_back(StartNode("b", nodes[0]->address())); }
+  for (const auto& node : nodes) REQUIRE(node->running());
+  // Long words within two typos of each other: the search reads all of them, for 100 ms or more.
+  std::string words;
+  for (size_t i = 0; i < 8'000; ++i) {
+    std::string word(1'024, 'a');
+    word[1 + i % 400] = static_cast<char>('b' + i / 400);
+    words += word + "\n";
+  }
+  REQUIRE(Post(*nodes[0], "/api/v1/bulk", words).status == 200);
+  const std::string search = StrCat("/search?fold=true&typos=2&q=", std::string(1'021, 'a'), "xyz");
+  for (const auto& node : nodes) {
+    const RawAnswer stopped = RawClient(node->port()).Get(search + "&timeout=5ms");
+    CHECK(stopped.status == 504);
+    CHECK(Has(stopped.body, R"("code":"timeout")"));
+    CHECK(RawClient(node->port()).Get("/search?q=ab").status == 200);
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::test

@@ -70,7 +70,9 @@ struct Fixture {
   };
   OperationRunner runner{
       RunnerParts{nullptr, [this] { return ViewAt(epoch); },
-                  [this](std::string_view request) { return answer(request); },
+                  [this](std::string_view request, std::chrono::steady_clock::time_point) {
+                    return answer(request);
+                  },
                   [this](net::NodeNumber, net::Epoch wanted) { pulled = wanted; },
                   [this](std::span<const Hint> more) {
                     MutexLock lock(&mutex);

@@ -21,7 +21,9 @@ class ServiceWithReplica {
                  [this, reply_bytes](const replication::ClusterView&,
                                      std::span<const std::string_view> requests,
                                      std::vector<std::string>* replies,
-                                     const replication::Replica::Admission& admits) {
+                                     const replication::Replica::Admission& admits,
+                                     replication::Replica::Deadlines deadlines) {
+                   deadlines_.assign(deadlines.begin(), deadlines.end());
                    replies->assign(requests.size(), {});
                    size_t made = 0;
                    for (size_t i = 0; i < requests.size(); ++i) {
@@ -41,11 +43,13 @@ class ServiceWithReplica {
     service_.Answer({}, calls, &answers);
     return answers;
   }
+  const std::vector<steady_clock::time_point>& deadlines() const { return deadlines_; }
   size_t served() const { return served_; }
 
  private:
   RingGate gate_{[] {}};
   size_t served_ = 0;
+  std::vector<steady_clock::time_point> deadlines_;
   PeerService service_;
 };
 
@@ -72,6 +76,14 @@ TEST_CASE("The time of each item is looked at before it is served, not once for 
   CHECK(answers[1].refused);
   CHECK(answers[1].bytes == "its time was over before it was looked at");
   CHECK_FALSE(answers[2].refused);
+}
+
+TEST_CASE("A read for a peer is stopped shortly before the peer stops waiting for it") {
+  ServiceWithReplica node(1);
+  const auto later = kNoHurry + std::chrono::hours(1);
+  node.Answer({{net::ItemKind::kReplica, "a", kNoHurry}, {net::ItemKind::kReplica, "b", later}});
+  constexpr std::chrono::milliseconds kMargin{150};
+  CHECK(node.deadlines() == std::vector{kNoHurry - kMargin, later - kMargin});
 }
 
 }  // namespace trifecta::daemon

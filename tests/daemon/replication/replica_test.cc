@@ -30,7 +30,8 @@ class Fixture {
   }
 
   std::vector<std::string> AnswerAll(const std::vector<std::string>& requests, uint16_t self = 1,
-                                     const Replica::Admission& admits = {}) {
+                                     const Replica::Admission& admits = {},
+                                     Replica::Deadlines deadlines = {}) {
     Replica::Parts parts;
     parts.store = &store_;
     parts.digests = &digests_;
@@ -43,7 +44,7 @@ class Fixture {
     Replica replica(std::move(parts));
     const std::vector<std::string_view> views(requests.begin(), requests.end());
     std::vector<std::string> replies;
-    replica.Answer(ring_, self, views, &replies, admits);
+    replica.Answer(ring_, self, views, &replies, admits, deadlines);
     REQUIRE(replies.size() == requests.size());
     return replies;
   }
@@ -261,6 +262,23 @@ TEST_CASE("What the store refuses is said as what it is") {
         Refusal::kDamaged);
   node.ring_ = nullptr;
   CHECK(node.Ask(Encode(LookupRequest{{0, 1}, "a"}), &lookup).refusal == Refusal::kUnavailable);
+}
+
+TEST_CASE("Each read is stopped at its own deadline") {
+  Fixture node;
+  const ScanRequest scan{node.AllFences(), "", "", 10};
+  AgreeRequest agree;
+  agree.scan = scan;
+  const auto now = std::chrono::steady_clock::now();
+  const std::vector deadlines = {now, now, now + std::chrono::hours(1)};
+  const auto replies =
+      node.AnswerAll({Encode(scan), Encode(agree), Encode(scan)}, 1, {}, deadlines);
+  ScanReply page;
+  AgreeReply agreed;
+  CHECK(Fixture::Read(replies[0], &page).refusal == Refusal::kUnavailable);
+  CHECK(Fixture::Read(replies[0], &page).text == kReadTimedOut);
+  CHECK(Fixture::Read(replies[1], &agreed).text == kReadTimedOut);
+  CHECK(Fixture::Read(replies[2], &page).refusal == Refusal::kNone);
 }
 
 TEST_CASE("A word whose place is damaged refuses only the request that writes it") {

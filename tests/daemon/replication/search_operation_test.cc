@@ -451,4 +451,14 @@ TEST_CASE("A search goes on by a new ring from where it is, and by the old one g
   CHECK(cluster.node(1).ring->epoch == ring.epoch);
 }
 
+TEST_CASE("A search that its replicas stop at the deadline is a timeout, not an outage") {
+  MiniCluster cluster({5, 16, 3, {}});
+  for (NodeNumber node = 1; node <= 5; ++node) {
+    static_cast<FakeStore&>(*cluster.node(node).store).FailReads({StatusCode::kTimeout, "late"});
+  }
+  SearchOperation search = SearchFor(cluster, "tria");
+  cluster.Run(&search);
+  CHECK(search.status().code() == StatusCode::kTimeout);
+}
+
 }  // namespace trifecta::test

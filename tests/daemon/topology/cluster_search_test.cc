@@ -31,6 +31,10 @@ class Searching {
   }
   // Another name at which the node listens.
   void Alias(const Address& name, const Address& address) { aliases_[name] = address; }
+  // Every node resolves the seed `name` to these addresses.
+  void Resolve(const Address& name, const std::vector<SeedAddress>& addresses) {
+    for (auto& [address, node] : nodes_) node.options.resolved[name] = addresses;
+  }
   ClusterSearch& at(const Address& address) { return *nodes_.at(address).search; }
 
   // Each asks all of its seeds once; those that are not there are silent.
@@ -309,6 +313,50 @@ TEST_CASE("seeds of another name or of two clusters, and a copy, end the search 
     CHECK(search.Judge(0) == Verdict::kFailed);
     CHECK(search.reason().find("is a copy of the other") != std::string::npos);
   }
+}
+
+TEST_CASE("each address of a seed's name is a seed") {
+  Searching nodes;
+  nodes.Add(5, kA, {"svc:8000"});
+  nodes.Add(7, kB, {"svc:8000"});
+  nodes.Alias("svc:8000", kA);
+  nodes.Resolve("svc:8000", {});
+  Millis now = 0;
+  const auto verdict_after = [&](int rounds) {
+    for (int i = 0; i < rounds; ++i) nodes.Round(now += kRound);
+    return nodes.at(kA).Judge(now);
+  };
+  // Before the lookup, a response under the name proves nothing.
+  CHECK(verdict_after(3) == Verdict::kGoOn);
+  nodes.Resolve("svc:8000", {{kA}, {kB}, {kC}});
+  CHECK(verdict_after(100) == Verdict::kGoOn);
+  CHECK(nodes.at(kA).reason().find(kC) != std::string::npos);
+  SECTION("the silent one responds") {
+    nodes.Add(9, kC, {"svc:8000"});
+    nodes.Resolve("svc:8000", {{kA}, {kB}, {kC}});
+  }
+  SECTION("the silent one is removed from the name") { nodes.Resolve("svc:8000", {{kA}, {kB}}); }
+  CHECK(verdict_after(3) == Verdict::kFound);
+  CHECK(nodes.at(kB).Judge(now) == Verdict::kGoOn);
+}
+
+TEST_CASE("a host that listens on only one address of its name does not prevent the bootstrap") {
+  Searching nodes;
+  Address advertised = "10.0.0.2:8000";
+  bool silent_is_ipv6 = false, waits = false;
+  SECTION("the silent address is of the other family") { silent_is_ipv6 = true; }
+  SECTION("the node advertises the name") { advertised = kB; }
+  SECTION("nothing tells the name from that of a service") { waits = true; }
+  nodes.Add(5, kA, {kB});
+  nodes.Add(7, advertised, {kA});
+  nodes.Alias("first", advertised);
+  nodes.Resolve(kB, {{"first"}, {"second", silent_is_ipv6}});
+  for (Millis round = 0; round < 3; ++round) nodes.Round(round * kRound);
+  CHECK(nodes.at(kA).Judge(2 * kRound) == (waits ? Verdict::kGoOn : Verdict::kFound));
+  for (Millis round = 3; round < 65; ++round) {
+    nodes.Round(round * kRound);
+  }
+  CHECK(nodes.at(kA).Judge(64 * kRound) == Verdict::kFound);
 }
 
 }  // namespace
