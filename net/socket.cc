@@ -48,7 +48,7 @@ Result<Addresses> Resolve(const std::string& host, uint16_t port) {
   if (error != 0) {
     return Status(StatusCode::kInvalidArgument,
                   StrCat("cannot listen on ", host, ": ", gai_strerror(error),
-                         "; give an address of this machine"));
+                         "; specify an address of this machine"));
   }
   return Addresses(found, &freeaddrinfo);
 }
@@ -65,7 +65,7 @@ Status ListenError(int error, const std::string& host, uint16_t port) {
   const std::string where = StrCat("cannot listen on ", host, ":", port);
   if (error == EADDRINUSE) {
     return {StatusCode::kAlreadyInUse,
-            StrCat(where, ": another process listens there; stop it or choose another port")};
+            StrCat(where, ": another process is listening there; stop it or choose another port")};
   }
   if (error == EADDRNOTAVAIL) {
     return {StatusCode::kInvalidArgument, StrCat(where, ": this machine has no such address")};
@@ -155,7 +155,8 @@ Result<std::string> AddressToListenOn(const std::string& host) {
   char text[INET6_ADDRSTRLEN + 16];
   if (getnameinfo(address->ai_addr, address->ai_addrlen, text, sizeof text, nullptr, 0,
                   NI_NUMERICHOST) != 0) {
-    return Status(StatusCode::kInvalidArgument, StrCat(host, " has an address of no known kind"));
+    return Status(StatusCode::kInvalidArgument,
+                  StrCat(host, " has an address of an unknown family"));
   }
   return std::string(text);
 }

@@ -209,7 +209,7 @@ bool RankedWalk::OpenTablet(uint32_t i) {
     case BaseRanking::Locus::Kind::kNowhere:
       return true;
     case BaseRanking::Locus::Kind::kDamaged:
-      return Fail(ranking.Damaged("the trie breaks its bounds"));
+      return Fail(ranking.Damaged("trie reference out of bounds"));
     case BaseRanking::Locus::Kind::kPartOfBucket:
       return OpenBucket(i, locus.value.payload(), begin.substr(0, locus.depth), begin);
     case BaseRanking::Locus::Kind::kSubtrie:
@@ -230,12 +230,12 @@ bool RankedWalk::OpenSubtrie(uint32_t i) {
   uint32_t base;
   std::string_view bytes;
   if (!ranking.NodeOf(value, &base, &bytes)) {
-    return Fail(ranking.Damaged("the trie breaks its bounds"));
+    return Fail(ranking.Damaged("trie reference out of bounds"));
   }
   Source& source = sources_[i];
   if (source.label != 0 || !bytes.empty()) {
     if (source.least.size() + 1 + bytes.size() > kWordBytesMax) {
-      return Fail(ranking.Damaged("a path is longer than any word"));
+      return Fail(ranking.Damaged("trie path exceeds the maximum word length"));
     }
     char* const path = text_.Room(kWordBytesMax);
     char* end = path + source.least.size();
@@ -279,7 +279,7 @@ bool RankedWalk::PushChildren(uint32_t i, uint32_t base) {
   // A node branches, so there are fewer than two children for each entry: more are met where a trie
   // leads back to itself.
   if (good && children_ <= 2 * view_->tablets.entries() + 2) return true;
-  return Fail(ranking.Damaged("the trie goes in circles"));
+  return Fail(ranking.Damaged("cycle in the trie"));
 }
 
 // Goes on to the next word of the list that was not given yet. At its end the node's children take
@@ -293,13 +293,13 @@ bool RankedWalk::PushList(uint32_t i) {
     list.path.copy(to, list.path.size());
     const char* const end =
         ranking.Decode(list.words.codes(), to + list.path.size(), to + kWordBytesMax);
-    if (end == nullptr) return Fail(ranking.Damaged("a list of best words cannot be decoded"));
+    if (end == nullptr) return Fail(ranking.Damaged("cannot decode a top-k list"));
     source.least = text_.Keep(end);
     if (IsGiven(list.words.weight(), source.least, source.given)) continue;
     Push(list.words.weight(), i);
     return true;
   }
-  if (!list.words.ok()) return Fail(ranking.Damaged("a list of best words breaks its bounds"));
+  if (!list.words.ok()) return Fail(ranking.Damaged("top-k list out of bounds"));
   if (!IsGiven(list.words.weight(), source.least, source.given)) {
     places_.push_back({list.words.weight(), source.least});
     source.given = static_cast<uint32_t>(places_.size() - 1);

@@ -37,7 +37,7 @@ Result<Lookup> ReadPath::GetFromAll(const View& view, std::string_view word) con
 Status ReadPath::CheckCountable(const Tablet& tablet) const {
   if (!tablet.file->damaged()) return Status::Ok();
   return {StatusCode::kDataDamaged,
-          StrCat(tablet.file->name(), ": damaged, so that words written since cannot be counted; ",
+          StrCat(tablet.file->name(), ": cannot count words: the file is corrupt; ",
                  "rebuild the node from its replicas")};
 }
 

@@ -47,12 +47,12 @@ bool HasBearerScheme(std::string_view authorization) {
 std::string WarningAboutTokens(const TokenLists& lists) {
   for (const std::string& token : lists.read) {
     if (IsAmong(lists.all, token)) {
-      return "a token of read_token_file is in token_file, too, so whoever has it may change "
-             "everything; make another one for reading";
+      return "a token in read_token_file is also in token_file, which gives its holders full "
+             "access; create a separate token for reading";
     }
     if (IsAmong(lists.peer, token)) {
-      return "a token of read_token_file is in peer_token_file, too, so whoever has it may act as "
-             "a node; make another one for reading";
+      return "a token in read_token_file is also in peer_token_file, which lets its holders act as "
+             "a node; create a separate token for reading";
     }
   }
   return "";

@@ -24,8 +24,8 @@ class ClockStamper : public replication::Stamper {
 
   void Observe(const Version& version) override {
     if (clock_->Observe(version.time)) return;
-    logger_->Warning(StrCat("a version of node ", version.node, " is ignored: its time, ",
-                            version.time, ", cannot come from a clock"));
+    logger_->Warning(StrCat("ignoring a version from node ", version.node, ": its timestamp, ",
+                            version.time, ", is out of range"));
   }
 
  private:

@@ -216,15 +216,16 @@ void Cluster::OnOlderCopy(const net::Ring& ring) {
     lacks_words_ = true;
     fence_.Lift();
     return parts_.logger->Warning(
-        "no other node has copies of the words of this one: what it had stored since is lost");
+        "no other node has a replica of this node's words: the writes missing from its stale data "
+        "directory are lost");
   }
   // A store does not open with words missing where, by the ring in the folder, nobody else has
   // them.
   if (!replication::HasOtherOwners(ring, ring.Find(parts_.self)->number)) {
     return parts_.on_failure(
         {StatusCode::kExcluded,
-         "the data folder is from a time when this node had the only copy of some words: start the "
-         "node with an empty data folder, and the others give it what they have"});
+         "the data directory dates from when this node was the only replica of some words; start "
+         "the node with an empty data directory, and it will rebuild from the other nodes"});
   }
   const Status noted = parts_.store->Lose({});
   if (!noted.ok()) return parts_.on_failure(noted);
@@ -292,10 +293,10 @@ RingMember* Cluster::member() {
 }
 
 std::string Cluster::Waiting() {
-  std::string waiting = "the node stops";
+  std::string waiting = "node is shutting down";
   protocol_->PostAndWait([&](Topology* topology, Millis) {
-    waiting = giving_ ? "giving the cluster the words that this node had before it joined"
-                      : topology->Waiting();
+    waiting =
+        giving_ ? "importing this node's earlier words into the cluster" : topology->Waiting();
   });
   for (const net::PeerStats& peer : transport_->Stats()) {
     if (peer.refusal != net::kTokenRefused && !net::IsOfOtherProgram(peer.refusal)) continue;
@@ -313,7 +314,7 @@ std::string Cluster::Summary() {
              nodes == 1 ? "its only node" : StrCat("one of ", nodes, " nodes"));
   if (nodes < view->ring->replication_factor) {
     text += StrCat(": fewer than replication_factor ", view->ring->replication_factor,
-                   ", so there are as many copies of each word as nodes");
+                   ", so each word has one replica per node");
   }
   return text;
 }

@@ -35,7 +35,7 @@ Millis DeadlineOf(const CallOptions& options) {
 
 Status CheckAnswered(const replication::Operation& operation) {
   if (operation.answered()) return Status::Ok();
-  return {StatusCode::kUnavailable, "this node stops; ask another one"};
+  return {StatusCode::kUnavailable, "node is shutting down; retry on another node"};
 }
 
 std::vector<Written> WrittenBy(const WriteOperation& write) {

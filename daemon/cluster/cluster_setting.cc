@@ -57,17 +57,18 @@ Result<net::SettingChange> ParseSetting(std::string_view key, std::string_view v
     return change;
   }
   if (key == "k_factor" || key == "partitions") {
-    return InvalidArgument(StrCat(key, " cannot be changed: the ranges of words were made by it"));
+    return InvalidArgument(
+        StrCat(key, " cannot be changed: the partition boundaries are derived from it"));
   }
   if (FindKey(key) != nullptr) {
     return InvalidArgument(StrCat(
-        key, " belongs to each node, not to the cluster: set it in the node's configuration"));
+        key, " is a node setting, not a cluster setting; set it in the node's configuration"));
   }
   std::vector<std::string_view> names;
   for (const NamedSetting& known : kSettings) names.push_back(known.name);
   std::string hint = DidYouMean(key, names);
   if (hint.empty()) {
-    hint = "; there are ";
+    hint = "; the cluster settings are ";
     for (const std::string_view name : names) {
       hint += StrCat(name == names.front() ? "" : name == names.back() ? " and " : ", ", name);
     }

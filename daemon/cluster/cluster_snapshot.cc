@@ -71,7 +71,7 @@ std::string_view Doing(net::RingChangeKind kind) {
     case net::RingChangeKind::kReplace:
       return "replaces a dead node";
     case net::RingChangeKind::kRemove:
-      return "is removed";
+      return "is being removed";
     case net::RingChangeKind::kBalance:
     case net::RingChangeKind::kRecover:
       break;
@@ -154,7 +154,8 @@ void JudgeNodes(const ClusterSnapshot& cluster, ClusterHealth* health) {
       health->notes.push_back(StrCat("node ", node.member.address, ": ", node.status->message));
     } else if (StateOf(node) == "suspect") {
       health->notes.push_back(
-          StrCat("node ", node.member.address, " does not answer; it is down if that lasts"));
+          StrCat("node ", node.member.address,
+                 " is not responding and will be marked down if this continues"));
     }
   }
 }
@@ -169,7 +170,7 @@ void JudgeRing(const ClusterSnapshot& cluster, ClusterHealth* health) {
   if (!is_behind) return;
   health->healthy = false;
   health->notes.emplace_back(
-      "this node has not heard of the latest change of the cluster yet: look again in a moment");
+      "this node has not received the latest topology change yet; check again shortly");
 }
 
 // Differences are there for hours at most, while nodes are upgraded one after the other.
@@ -185,7 +186,7 @@ void JudgeVersions(const ClusterSnapshot& cluster, ClusterHealth* health) {
                    nodes, nodes == 1 ? " node" : " nodes");
   }
   health->notes.push_back(StrCat("the nodes run different versions of Trifecta: ", list,
-                                 "; what is new is used once all of them have it"));
+                                 "; new features are enabled once all nodes are upgraded"));
 }
 
 // "3 min": for people who set a clock.
@@ -217,7 +218,7 @@ void JudgeClocks(const ClusterSnapshot& cluster, ClusterHealth* health) {
     if (off < kClockErrorMin) continue;
     health->notes.push_back(StrCat("the clock of node ", node->member.address, " is ",
                                    RoughTime(off), offset < median ? " behind" : " ahead of",
-                                   " the others: set it, and have NTP keep it right"));
+                                   " the others; set it and keep it synchronized with NTP"));
   }
 }
 
@@ -234,8 +235,8 @@ std::string CopiesWaitFor(const ClusterSnapshot& cluster) {
   const std::string away =
       NodesThat(cluster, [](const NodeSnapshot& node) { return !node.answers(); });
   if (away.empty()) return "";
-  return StrCat("copies for ", away,
-                " are made once that answers again, or elsewhere once it is removed");
+  return StrCat("replicas on ", away,
+                " will be created when it responds again, or elsewhere once it is removed");
 }
 
 ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
@@ -249,27 +250,27 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
   if (!cluster.given_up.empty()) health.notes.push_back(cluster.given_up);
   if (!cluster.refused_peer.empty()) {
     health.notes.push_back(StrCat(
-        "this node has refused the one at ", cluster.refused_peer,
-        ", whose token is not in its peer_token_file, or in token_file where there is none"));
+        "this node has rejected the node at ", cluster.refused_peer,
+        ", whose token is not in this node's peer_token_file (or token_file, if that is unset)"));
   }
   const net::Ring& ring = *cluster.ring;
   if (health.copies < ring.replication_factor) {
-    const std::string kept =
-        StrCat("each word is kept ", health.copies == 1 ? "once" : StrCat(health.copies, " times"));
+    const std::string kept = StrCat("each word is stored ",
+                                    health.copies == 1 ? "once" : StrCat(health.copies, " times"));
     if (health.copies < cluster.nodes.size()) {
       // Whoever waits for a healthy cluster before he stops a node must wait for them, too.
       health.healthy = false;
       const std::string lacking = CopiesWaitFor(cluster);
-      health.notes.push_back(StrCat("some words lack copies: ", kept, " at least, not ",
-                                    ring.replication_factor, " times; ",
-                                    ring.change       ? "they are being made"
-                                    : lacking.empty() ? "they are made soon"
+      health.notes.push_back(StrCat("some words are under-replicated: ", kept,
+                                    " at least, instead of ", ring.replication_factor, " times; ",
+                                    ring.change       ? "replicas are being created"
+                                    : lacking.empty() ? "replicas will be created shortly"
                                                       : lacking));
     } else {
       health.notes.push_back(StrCat(cluster.nodes.size(),
                                     cluster.nodes.size() == 1 ? " node" : " nodes",
                                     " for replication_factor ", ring.replication_factor, ": ", kept,
-                                    "; more copies are made as nodes join"));
+                                    "; more replicas are created as nodes join"));
     }
   }
   if (ring.change) health.notes.push_back(OperationNote(cluster));
@@ -281,8 +282,7 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
     health.notes.push_back(StrCat("waiting to join: ", waiting));
   }
   if (const net::Member* member = ring.Find(ring.to_replace)) {
-    health.notes.push_back(
-        StrCat("the next node that joins takes the place of node ", member->address));
+    health.notes.push_back(StrCat("the next node that joins will replace node ", member->address));
   }
   return health;
 }
@@ -305,15 +305,15 @@ std::string OperationNote(const ClusterSnapshot& cluster) {
   const net::Member* member = ring.Find(ring.change->node);
   const bool recovers = ring.change->kind == net::RingChangeKind::kRecover;
   std::string note =
-      StrCat(recovers              ? "copies are made anew after nodes were lost"
-             : net::EvensOut(ring) ? "copies are being spread evenly"
-             : member == nullptr   ? "the number of copies changes"
+      StrCat(recovers              ? "replicas are being rebuilt after the loss of nodes"
+             : net::EvensOut(ring) ? "replicas are being rebalanced"
+             : member == nullptr   ? "the replication factor is changing"
                                  : StrCat("node ", member->address, " ", Doing(ring.change->kind)),
              ": ", PartitionsToMove(ring), " of ", ring.partitions.size(),
-             " partitions are still to move");
+             " partitions remain to be moved");
   if (const auto left = TimeLeft(cluster)) note += StrCat(", ", Roughly(*left), " left");
   if (const std::string full = NodesWithoutRoom(cluster); !full.empty()) {
-    note += StrCat("; that waits for room on the disk of ", full);
+    note += StrCat("; waiting for free disk space on ", full);
   }
   const std::string away = NodesThat(cluster, [&ring](const NodeSnapshot& node) {
     const net::NodeNumber number = node.member.number;
@@ -324,7 +324,7 @@ std::string OperationNote(const ClusterSnapshot& cluster) {
                                           });
   });
   if (!away.empty()) {
-    note += StrCat("; that may have to wait for ", away, ", which does not answer");
+    note += StrCat("; this may have to wait for ", away, ", which is not responding");
   }
   return note;
 }
@@ -383,14 +383,14 @@ std::string_view FaultText(PeerFault fault) {
     case PeerFault::kNone:
       break;
     case PeerFault::kToken:
-      return "refuses the token of this node: give both the same peer_token_file, or token_file "
-             "where there is none";
+      return "rejects this node's token: give both nodes the same peer_token_file (or token_file, "
+             "if that is unset)";
     case PeerFault::kOtherNode:
-      return "runs as another node, or as one of another cluster: start it with the data folder "
-             "that it had, whose disk may not be mounted, and with its own address as `advertise`";
+      return "has a different node ID or cluster ID: start it with its original data directory "
+             "(check that the disk is mounted) and with its own address as `advertise`";
     case PeerFault::kTls:
-      return "has no TLS connection with this node: give both tls_cert_file, and certificates that "
-             "the CA of the other one has signed";
+      return "cannot establish TLS with this node: set tls_cert_file on both, with certificates "
+             "signed by a CA that the other trusts";
   }
   return "";
 }

@@ -72,12 +72,12 @@ std::string StepForEmptied(const ClusterSnapshot& cluster, const ClusterHealth& 
   const size_t left = cluster.nodes.size() - emptied.size() - down.size();
   if (left > emptied.size() + down.size() && health.reads) {
     return StrCat("wait until ", Enumerated(emptied),
-                  ", whose data folder is empty now, has its copies from the other nodes", start);
+                  ", whose data directory is now empty, has been rebuilt from the other nodes",
+                  start);
   }
-  return StrCat("trifectad runs on ", Enumerated(emptied),
-                ", but with an empty data folder: restart it there with the folder that it had",
-                start,
-                "; where such a folder is lost for good, stop trifectad there and run 'trifecta "
+  return StrCat("trifectad is running on ", Enumerated(emptied),
+                ", but with an empty data directory: restart it with its original directory", start,
+                "; if that directory is permanently lost, stop trifectad there and run 'trifecta "
                 "cluster recover'");
 }
 
@@ -93,7 +93,7 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
   const net::Member* replaced = ring.Find(ring.to_replace);
   if (!minority && replaced != nullptr && std::erase(down, replaced->address) > 0) {
     // An operator has given that one up: no advice may undo this.
-    return StrCat("start a new node with an empty data folder: it takes the place of ",
+    return StrCat("start a new node with an empty data directory: it will replace ",
                   replaced->address, down.empty() ? "" : "; start trifectad on ", Enumerated(down));
   }
   const bool one = down.size() == 1;
@@ -102,18 +102,18 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
   // An address that two members have names neither.
   if (const auto there = NodesAt(cluster, down[0]); one && there.size() > 1) {
     node = there[there[0]->answers() ? 1 : 0]->member.id.ToString().substr(0, kShortIdBytes);
-    start = StrCat("start node ", node, " again, at another address than ", down[0]);
+    start = StrCat("start node ", node, " again, at an address other than ", down[0]);
   }
   const std::string step =
-      StrCat(start, "; where ", one ? "that" : "a", " machine is gone for good, ");
+      StrCat(start, "; if ", one ? "that" : "a", " machine is permanently lost, run ");
   if (minority) {
     return step +
-           "'trifecta cluster recover'; where they run at other addresses by now, name "
-           "these in `seeds`";
+           "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
+           "`seeds`";
   }
   if (left >= ring.replication_factor) return StrCat(step, "'trifecta cluster remove ", node, "'");
   return StrCat(step, "'trifecta cluster replace ", node, "' and start a new one, or 'trifecta ",
-                "cluster remove ", node, "' to go on with fewer copies");
+                "cluster remove ", node, "' to continue with fewer replicas");
 }
 
 // What to do where nodes refuse what the one that answered sends: all that do so for one reason.
@@ -127,24 +127,23 @@ std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
   const std::string nodes = Enumerated(refusing);
   if (fault == PeerFault::kOtherNode) {
     const bool all_others = refusing.size() > 1 && refusing.size() + 1 == cluster.nodes.size();
-    return StrCat(
-        all_others ? "if the data folder of the node that answered is from before a recovery, "
-                     "start it with an empty one; else "
-                   : "",
-        "another node runs in the place of ", nodes,
-        ": start trifectad there with the data folder that it had, and with its own "
-        "address as `advertise`; where that folder is lost for good, stop it there first, "
-        "and see what 'trifecta cluster-status' says then");
+    return StrCat(all_others ? "if the data directory of the queried node predates a recovery, "
+                               "start it with an empty one; otherwise "
+                             : "",
+                  "a different node is running at ", nodes,
+                  ": start trifectad there with its original data directory and its own address as "
+                  "`advertise`; if that directory is permanently lost, stop trifectad there and "
+                  "run 'trifecta cluster-status' again");
   }
-  return StrCat("give ", nodes, " and the node that answered ",
-                fault == PeerFault::kTls ? "TLS, with certificates of one CA" : "the same tokens");
+  return StrCat("give ", nodes, " and the queried node ",
+                fault == PeerFault::kTls ? "TLS certificates from the same CA" : "the same tokens");
 }
 
 std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health) {
   if (health.healthy) return "";
   if (!cluster.given_up.empty()) {
-    return "ask the nodes that go on; save what only these have, and start them with empty data "
-           "folders";
+    return "use the nodes of the recovered cluster; save any words that only the evicted nodes "
+           "have, then start them with empty data directories";
   }
   for (const NodeSnapshot& node : cluster.nodes) {
     if (StateAt(cluster, node) == "refusing") return StepForRefusing(cluster, node.fault);
@@ -157,13 +156,13 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
   }
   if (const auto drained = AddressesIn(cluster, "drained"); !drained.empty()) {
     // A node that ended since its disk failed has said goodbye, too.
-    return StrCat("when the work on ", Enumerated(drained),
-                  " is done, restart trifectad there; if nobody works on it, its log says why it "
-                  "has stopped");
+    return StrCat("when maintenance on ", Enumerated(drained),
+                  " is finished, restart trifectad there; if it is not under maintenance, its log "
+                  "shows why it stopped");
   }
-  if (!AddressesIn(cluster, "suspect").empty()) return "look again in a few seconds";
+  if (!AddressesIn(cluster, "suspect").empty()) return "check again in a few seconds";
   if (!health.reads) {
-    return "see the log of the node; stop the node and run 'trifecta check DIR' there";
+    return "check the node's log; stop the node and run 'trifecta check DIR' there";
   }
   std::vector<std::string> full;
   for (const NodeSnapshot& node : cluster.nodes) {
@@ -173,7 +172,7 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
   }
   if (!full.empty()) {
     return StrCat("free space on the disk", full.size() == 1 ? " of " : "s of ", Enumerated(full),
-                  "; writes then go on there by themselves");
+                  "; writes then resume automatically");
   }
   return "see the notes";
 }
@@ -185,8 +184,8 @@ std::string SpareSentence(const ClusterHealth& health) {
   const std::string_view end = " may fail before reads or writes stop";
   if (nodes == 0 && zones.empty()) return "no node may fail: reads or writes would stop";
   if (nodes == 0) {
-    return StrCat("nothing but ",
-                  health.zones_may_fail.size() == 1 ? "zone " : "one whole zone of ", zones, end);
+    return StrCat("only ", health.zones_may_fail.size() == 1 ? "zone " : "one whole zone of ",
+                  zones, end);
   }
   return StrCat(nodes, nodes == 1 ? " node" : " nodes", end,
                 zones.empty() ? "" : "; or one whole zone of ", zones);

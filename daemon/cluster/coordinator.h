@@ -50,8 +50,7 @@ struct CallOptions {
   Status CheckTime(
       std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const {
     if (now < deadline) return Status::Ok();
-    return Status(StatusCode::kTimeout,
-                  "the request waited too long for its turn; nothing was done")
+    return Status(StatusCode::kTimeout, "the request timed out in the queue; nothing was done")
         .WithNothingDone();
   }
 
@@ -59,10 +58,8 @@ struct CallOptions {
   Status CheckClient(
       std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const {
     if (client == nullptr || !client->HasGone(read_at, now)) return Status::Ok();
-    return Status(
-               StatusCode::kTimeout,
-               "the client has closed the connection before the request's turn came; nothing was "
-               "done")
+    return Status(StatusCode::kTimeout,
+                  "the client closed the connection while the request was queued; nothing was done")
         .WithNothingDone();
   }
 };

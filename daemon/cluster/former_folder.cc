@@ -90,9 +90,9 @@ net::Address FormerContact(const std::string& data_dir) {
 Status WithFormerWords(const std::string& data_dir, const Status& why) {
   if (why.code() != StatusCode::kExcluded || FormerContact(data_dir).empty()) return why;
   return {why.code(), StrCat("the cluster may lack the words that this node had before it joined: "
-                             "first save them by 'trifecta check --words ",
+                             "first export them with 'trifecta check --words ",
                              PathIn(data_dir, kFormerFolderName),
-                             "', for 'trifecta load'. Apart from these, ", why.message())};
+                             "' for 'trifecta load'. Apart from that, ", why.message())};
 }
 
 uint64_t FormerTime(const std::string& data_dir) {

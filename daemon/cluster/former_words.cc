@@ -47,10 +47,9 @@ void FormerWords::Run() {
 Status FormerWords::GiveAll() {
   const std::string folder = PathIn(parts_.data_dir, kFormerFolderName);
   const auto explain = [&folder](const Status& status) {
-    return Status(
-        status.code(),
-        StrCat("the words that this node had before it joined the cluster cannot be read: ",
-               status.message(), "; to go on without them, move ", folder, " away"));
+    return Status(status.code(),
+                  StrCat("cannot read the words that this node had before it joined the cluster: ",
+                         status.message(), "; to continue without them, move ", folder, " aside"));
   };
   storage::StoreOptions options;
   options.folder = folder;
@@ -62,7 +61,7 @@ Status FormerWords::GiveAll() {
   // The same at each start: what the cluster's clients have done since then counts.
   const uint64_t time = FormerTime(parts_.data_dir);
   if (time == 0) {
-    return explain({StatusCode::kDataDamaged, "the file 'contact' there does not say the time"});
+    return explain({StatusCode::kDataDamaged, "its 'contact' file has no timestamp"});
   }
   const Version version{time << 16, 0};
   size_t added = 0;
@@ -81,9 +80,9 @@ Status FormerWords::GiveAll() {
   }
   store->reset();
   TRIFECTA_RETURN_IF_ERROR(RemoveFormer(parts_.data_dir));
-  parts_.logger->Info(StrCat("the cluster has the ", words,
-                             " words that this node had before it gave way to it; ", added,
-                             " of them were missing there"));
+  parts_.logger->Info(StrCat("merge complete: the cluster has the ", words,
+                             " words that this node had before it joined; ", added,
+                             " of them were new to the cluster"));
   return Status::Ok();
 }
 
@@ -97,9 +96,9 @@ size_t FormerWords::Give(const storage::Page& page, Version version) {
     lock.Lock();
     if (stopping_ || given.ok()) return added;
     if (std::exchange(told, given.message()) != given.message()) {
-      parts_.logger->Warning(StrCat(
-          "the words that this node had before it joined the cluster cannot be stored there yet: ",
-          given.message()));
+      parts_.logger->Warning(
+          StrCat("cannot yet import the words that this node had before it joined the cluster: ",
+                 given.message()));
     }
     changed_.WaitFor(&mutex_, kGiveRetry);
   }
@@ -115,7 +114,7 @@ Status FormerWords::AddMissing(const storage::Page& page, Version version, size_
     words.push_back(page.word(i));
   }
   if (words.empty()) return Status::Ok();
-  const Status stops(StatusCode::kUnavailable, "this node stops");
+  const Status stops(StatusCode::kUnavailable, "node is shutting down");
   const auto reading = std::make_shared<replication::StatesOperation>(
       words, NowMillis() + replication::kEntryWritePatience);
   parts_.runner->RunToEnd(reading);

@@ -71,9 +71,9 @@ Result<std::unique_ptr<HybridClock>> HybridClock::Open(const std::string& folder
   const bool complete = found.size() >= kSlotBytes + kRecordBytes;
   if (complete && !first && !second) {
     return Status(StatusCode::kDataDamaged,
-                  StrCat(path, ": neither the slot at byte 0 nor that at byte ", kSlotBytes,
-                         " is whole. If this machine's clock is right and was never ahead, remove "
-                         "the file: versions then start at the present time"));
+                  StrCat(path, ": the slots at byte 0 and byte ", kSlotBytes,
+                         " are both corrupt. If this machine's clock is correct and was never "
+                         "ahead, remove the file; versions then start at the current time"));
   }
   const uint64_t ceiling = std::max(first.value_or(0), second.value_or(0));
   std::unique_ptr<HybridClock> opened(new HybridClock(std::move(*file), clock, ceiling, random));
@@ -116,10 +116,9 @@ Result<uint64_t> HybridClock::Now() {
     const uint64_t wall = clock_->WallMilliseconds() << kCounterBits | counter_start_;
     const uint64_t next = std::max(last_ + 1, wall);
     if (last_ >= kReadingMax || next > kReadingMax) {
-      return Status(
-          StatusCode::kUnavailable,
-          "this node cannot stamp writes: the machine's clock, or the file 'clock' in the "
-          "data folder, is thousands of years ahead");
+      return Status(StatusCode::kUnavailable,
+                    "cannot timestamp writes: the system clock, or the 'clock' file in the data "
+                    "directory, is thousands of years ahead");
     }
     const bool usable = next < ceiling_;
     if (usable && (raising_ || ceiling_ - next >= kRaiseBelow)) return last_ = next;

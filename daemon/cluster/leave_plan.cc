@@ -15,8 +15,8 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr std::string_view kStartOrRecover =
-    "start those that are down; where they are gone for good, 'trifecta cluster recover --dry-run' "
-    "says what is lost with them";
+    "start the nodes that are down; if they are permanently lost, 'trifecta cluster recover "
+    "--dry-run' shows what is lost with them";
 
 Status Refused(std::string text) { return {StatusCode::kAlreadyInUse, std::move(text)}; }
 
@@ -29,9 +29,9 @@ bool IsLeavingAlready(const net::Ring& ring, const net::NodeId& node) {
 Status CheckNotGivenUp(const ClusterSnapshot& cluster) {
   if (cluster.given_up.empty()) return Status::Ok();
   return Refused(
-      "this node was given up for lost, and its cluster goes on without it: ask a node there; only "
-      "where those are lost for good, 'trifecta cluster recover' has the nodes here go on in their "
-      "place");
+      "this node was evicted by 'cluster recover'; use a node of the recovered cluster. Only if "
+      "those nodes are permanently lost, run 'trifecta cluster recover' here to continue with the "
+      "evicted nodes");
 }
 
 // All others are asked for: one that is away gets no copies, so the rest would have more than their
@@ -40,14 +40,13 @@ Status CheckOthers(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
   for (const NodeSnapshot& other : cluster.nodes) {
     if (other.member.id == node.member.id || other.answers()) continue;
     if (StateOf(other) == "drained") {
-      return Refused(StrCat(
-          "node ", other.member.address,
-          " is drained, and copies may have to be made there: restart trifectad there first"));
+      return Refused(
+          StrCat("node ", other.member.address,
+                 " is drained and may need to receive replicas; restart trifectad there first"));
     }
-    return Refused(
-        StrCat("node ", other.member.address,
-               " does not answer, and copies may have to be made there: start it first, or have it "
-               "removed if it is gone for good"));
+    return Refused(StrCat("node ", other.member.address,
+                          " is not responding and may need to receive replicas; start it first, or "
+                          "remove it if it is permanently lost"));
   }
   return Status::Ok();
 }
@@ -56,9 +55,9 @@ Status CheckIdle(const ClusterSnapshot& cluster) {
   const net::Ring& ring = *cluster.ring;
   if (!ring.change || net::EvensOut(ring)) return Status::Ok();
   const net::Member* busy = ring.Find(ring.change->node);
-  return Refused(StrCat("another change of the cluster is under way, of ",
-                        busy == nullptr ? "the number of copies" : StrCat("node ", busy->address),
-                        ": wait for its end ('trifecta cluster-status' shows it)"));
+  return Refused(StrCat("another topology change is in progress, for ",
+                        busy == nullptr ? "the replication factor" : StrCat("node ", busy->address),
+                        "; wait for it to finish (see 'trifecta cluster-status')"));
 }
 
 // The ring as it is once moves that only even out, and a join of the node itself, have made way.
@@ -110,31 +109,30 @@ Status CheckDecommission(const ClusterSnapshot& cluster, const NodeSnapshot& nod
   TRIFECTA_RETURN_IF_ERROR(CheckNotGivenUp(cluster));
   if (node.member.state == net::MemberState::kJoining) {
     return Refused(StrCat("node ", node.member.address,
-                          " is joining: wait until it has joined, or stop it and have it removed"));
+                          " is joining; wait until it has joined, or stop it and remove it"));
   }
   TRIFECTA_RETURN_IF_ERROR(CheckIdle(cluster));
   if (!node.answers() && net::IsLive(node.liveness)) {
     return Refused(StrCat("node ", node.member.address,
-                          " does not answer, and is not known to be down yet: try again in some "
-                          "seconds"));
+                          " is not responding but is not yet marked down; retry in a few seconds"));
   }
   if (!node.answers()) {
     return Refused(StrCat("node ", node.member.address, " is ", StateOf(node),
-                          " and cannot hand over what it has: start it, or have its copies "
-                          "made anew from the others with 'trifecta cluster remove'"));
+                          " and cannot hand over its data; start it, or rebuild its replicas from "
+                          "the other nodes with 'trifecta cluster remove'"));
   }
   TRIFECTA_RETURN_IF_ERROR(CheckOthers(cluster, node));
   const ClusterHealth health = HealthOf(cluster);
   if (!health.reads || !health.writes) {
     return Refused(
-        "some words cannot be read or written now: 'trifecta cluster-status' says what to mend "
-        "first");
+        "some words cannot currently be read or written; 'trifecta cluster-status' shows what to "
+        "fix first");
   }
   // The leave would wait for it, and with fewer nodes so might every write.
   for (const NodeSnapshot& other : cluster.nodes) {
     if (other.member.id == node.member.id || !other.status || other.status->writes) continue;
     return Refused(StrCat("the disk of node ", other.member.address,
-                          " is full, and copies may have to be made there: make room first"));
+                          " is full, and it may need to receive replicas; free some space first"));
   }
   return Status::Ok();
 }
@@ -144,30 +142,30 @@ Status CheckRemove(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
   TRIFECTA_RETURN_IF_ERROR(CheckNotGivenUp(cluster));
   if (node.answers()) {
     return Refused(StrCat("node ", node.member.address,
-                          " is up: 'trifecta cluster decommission' has it hand over what it has"));
+                          " is up; use 'trifecta cluster decommission' to hand over its data"));
   }
   // Where another node runs in its place, this one is gone.
   if (node.fault == PeerFault::kToken || node.fault == PeerFault::kTls) {
-    return Refused(StrCat("node ", node.member.address, " is there, and ", FaultText(node.fault)));
+    return Refused(
+        StrCat("node ", node.member.address, " is running, but ", FaultText(node.fault)));
   }
   if (net::IsLive(node.liveness)) {
     return Refused(StrCat("node ", node.member.address,
-                          " does not answer, but is not known to be down yet: try again in some "
-                          "seconds"));
+                          " is not responding but is not yet marked down; retry in a few seconds"));
   }
   if (const VoteCount votes = CountVotes(cluster, &NodeSnapshot::answers); !votes.is_majority()) {
     return Refused(StrCat("only ", votes.present, " of ", votes.all,
-                          " nodes answer, and a majority has to agree: ", kStartOrRecover));
+                          " nodes are responding, and a majority must agree; ", kStartOrRecover));
   }
   const size_t unreadable = HealthOf(cluster).partitions_without_reads;
   // Last, since a change that waits for the same nodes never ends. The node's own join is given up.
   if (unreadable == 0) {
     return node.member.state == net::MemberState::kJoining ? Status::Ok() : CheckIdle(cluster);
   }
-  return Refused(StrCat(unreadable, " of ", cluster.ring->partitions.size(),
-                        " partitions have too few owners left to be read without those that are "
-                        "down, so words might be lost: ",
-                        kStartOrRecover));
+  return Refused(
+      StrCat(unreadable, " of ", cluster.ring->partitions.size(),
+             " partitions have too few live replicas for reads, so words might be lost; ",
+             kStartOrRecover));
 }
 
 bool WaitsForChange(LeaveCheck check, const ClusterSnapshot& cluster, const NodeSnapshot& node) {

@@ -44,7 +44,7 @@ Status Lexicon::Check(std::string_view word) const {
     if (!Allows(character)) {
       return {StatusCode::kInvalidWord,
               StrCat("'", character, "' at byte ", at + 1,
-                     " is not in the lexicon, the characters that this cluster allows in words")};
+                     " is not in the lexicon (the cluster's allowed character set)")};
     }
   }
   return Status::Ok();

@@ -103,8 +103,8 @@ void Maintenance::Fill() {
       while (!stopping_ && !count_again_) changed_.Wait(&mutex_);
       continue;
     }
-    parts_.logger->Warning(StrCat("digests: ", filled.message(),
-                                  "; replicas are not compared until the store can be read"));
+    parts_.logger->Warning(StrCat("cannot build digests: ", filled.message(),
+                                  "; anti-entropy is paused until the store is readable"));
     const auto retry_at = std::chrono::steady_clock::now() + kFillRetry;
     while (!stopping_ && !count_again_ && changed_.WaitUntil(&mutex_, retry_at)) {
     }
@@ -242,7 +242,7 @@ void Maintenance::PurgeForgotten() {
   const Status purged = parts_.store->Purge(
       [horizon](const Entry& entry) { return !replication::IsForgotten(entry, horizon); });
   if (purged.ok()) return;
-  parts_.logger->Warning(StrCat("cannot drop old deletions: ", purged.message()));
+  parts_.logger->Warning(StrCat("cannot garbage-collect tombstones: ", purged.message()));
 }
 
 void Maintenance::CountAgain(const WordRange& range) {
@@ -304,8 +304,8 @@ bool Maintenance::GiveUpDamage(const storage::StoreStats& stats) {
   for (const WordRange& range : stats.damaged_ranges) AddRange(&lost, range);
   parts_.lost->Set(lost);
   TellOnce(
-      "words in damaged files cannot be read: this node drops them and fetches them from other "
-      "nodes");
+      "words in corrupt files are unreadable; discarding them and fetching them from other "
+      "replicas");
   Status given_up;
   for (const WordRange& range : stats.damaged_ranges) {
     given_up = parts_.store->Discard(range);
@@ -314,7 +314,7 @@ bool Maintenance::GiveUpDamage(const storage::StoreStats& stats) {
   rebuild_.Begin();
   CountAgain({});
   if (!given_up.ok()) {
-    TellOnce(StrCat("the damage cannot be cleared yet: ", given_up.message()));
+    TellOnce(StrCat("cannot discard the corrupt data yet: ", given_up.message()));
     return false;
   }
   const storage::StoreStats after = parts_.store->Stats();
@@ -356,7 +356,7 @@ bool Maintenance::GiveForeign() {
     const Status read =
         replication::ReadRange(*parts_.store, rest, replication::kEntryWriteMax, &page, &end);
     if (!read.ok()) {
-      TellOnce(StrCat("cannot look for words that belong to other nodes: ", read.message()));
+      TellOnce(StrCat("cannot scan for words that belong to other nodes: ", read.message()));
       return false;
     }
     if (page.empty()) return true;
@@ -373,7 +373,7 @@ bool Maintenance::GiveForeign() {
     parts_.runner->RunToEnd(write);
     if (!write->done()) return false;  // the runner stops
     if (!write->status().ok()) {
-      TellOnce(StrCat("cannot give other nodes the words that belong to them yet: ",
+      TellOnce(StrCat("cannot yet hand over the words that belong to other nodes: ",
                       write->status().message()));
       return false;
     }
@@ -396,11 +396,11 @@ void Maintenance::EndRebuild(const std::vector<WordRange>& lost) {
   if (rebuild_.MayLackWords(*parts_.gate->view())) {
     *parts_.lacks_words = true;
     return parts_.logger->Warning(StrCat(
-        "words may be gone for good: every node that has copies of them had lost some, too. ",
-        rebuild_.pulled(), " came from other nodes; restore a backup, or load them again"));
+        "words may be permanently lost: all of their replicas had lost data. ", rebuild_.pulled(),
+        " were fetched from other nodes; restore a backup, or reload the words"));
   }
-  parts_.logger->Info(StrCat("the words that were missing here are recovered: ", rebuild_.pulled(),
-                             " came from other nodes"));
+  parts_.logger->Info(
+      StrCat("recovered the missing words: ", rebuild_.pulled(), " were fetched from other nodes"));
 }
 
 void Maintenance::TellOnce(std::string why) {

@@ -91,7 +91,7 @@ Status MemberChange::Recover(const std::vector<net::NodeId>& lost, Clock::time_p
 }
 
 Status MemberChange::Agree(const Proposal& proposal, Clock::time_point deadline) {
-  Status last(StatusCode::kTimeout, "another change of the members is being agreed on");
+  Status last(StatusCode::kTimeout, "the members are voting on another topology change");
   const std::unique_lock turn(turn_, deadline);
   while (turn.owns_lock() && Clock::now() < deadline) {
     std::optional<Status> result = Propose(proposal);
@@ -99,7 +99,7 @@ Status MemberChange::Agree(const Proposal& proposal, Clock::time_point deadline)
       result.emplace();
       if (!AwaitOutcome(deadline, &*result)) {
         return {StatusCode::kTimeout,
-                "the members have not agreed on it in time; it may still begin"};
+                "the members did not commit the change in time; it may still start"};
       }
       // Whether it was agreed on after all, the ring says at the next turn.
       if (result->ok()) return *result;
@@ -124,11 +124,11 @@ Status MemberChange::Drain(const net::NodeId& node, Clock::time_point deadline) 
     if (!gone) topology->AskToDrain(node, now);
   };
   while (Clock::now() < deadline) {
-    if (!protocol_->PostAndWait(ask)) return {StatusCode::kUnavailable, "the node stops"};
+    if (!protocol_->PostAndWait(ask)) return {StatusCode::kUnavailable, "node is shutting down"};
     if (gone) return Status::Ok();
     std::this_thread::sleep_for(kAskAgain);
   }
-  return {StatusCode::kTimeout, "the node was asked to drain, but has not confirmed it in time"};
+  return {StatusCode::kTimeout, "the node did not confirm the drain request in time"};
 }
 
 std::optional<Status> MemberChange::Propose(const Proposal& proposal) {
@@ -139,7 +139,7 @@ std::optional<Status> MemberChange::Propose(const Proposal& proposal) {
   std::optional<Status> result;
   const bool ran = protocol_->PostAndWait(
       [&](replication::Topology* topology, net::Millis now) { result = proposal(topology, now); });
-  if (!ran) return Status(StatusCode::kUnavailable, "the node stops");
+  if (!ran) return Status(StatusCode::kUnavailable, "node is shutting down");
   return result;
 }
 

@@ -33,9 +33,9 @@ Result<std::string> Decode(const std::string& path, std::string_view text) {
   if (IsUuid(id) && Encode(id) == text) return std::string(id);
   return Status(
       StatusCode::kDataDamaged,
-      StrCat(path, ": offset 0: the node's identity is damaged; restore this file from a ",
-             "copy of the data folder. Without it the node counts as a new one: only ",
-             "where it is alone in its cluster, remove the file and start again"));
+      StrCat(path, ": offset 0: the node identity is corrupt; restore this file from a ",
+             "backup of the data directory. Without it the node counts as a new one, so only ",
+             "if it is the only node of its cluster, remove the file and restart"));
 }
 
 }  // namespace

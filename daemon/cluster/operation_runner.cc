@@ -315,7 +315,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
   void TickLocked() TRIFECTA_REQUIRES(mutex_) {
     const auto time = steady_clock::now();
     while (const std::optional<uint32_t> id = vital_.Overdue(MillisOf(time))) {
-      TakeReply(*id, Status(StatusCode::kTimeout, "it has stopped answering"));
+      TakeReply(*id, Status(StatusCode::kTimeout, "it has stopped responding"));
     }
     if (operation_->done() || operation_->next_due() > MillisOf(time)) return;
     StepLocked(time, [](Operation* operation, Millis now, Actions* actions) {

@@ -14,16 +14,16 @@ std::string FullDisk(const std::string& data_dir) {
   const Result<uint64_t> free = PosixFileSystem()->FreeBytes(data_dir);
   return StrCat("the disk of ", data_dir,
                 " is full: ", free.ok() ? StrCat(*free >> 20, " MiB are free, ") : "", enough >> 20,
-                " MiB are enough; make room there");
+                " MiB are enough; free some space");
 }
 
 std::string ServesWithFullDisk(const std::string& data_dir) {
   return FullDisk(data_dir) +
-         ", and writes go on by themselves; until then only deletions are taken, and reads go on";
+         ", and writes resume automatically; until then only reads and deletions are accepted";
 }
 
 NodeHealth HealthOf(const storage::StoreStats& stats, const std::string& data_dir) {
-  if (stats.damaged) return {false, true, StrCat("data damaged: ", stats.damage)};
+  if (stats.damaged) return {false, true, StrCat("data corruption: ", stats.damage)};
   if (stats.disk_full) return {true, false, ServesWithFullDisk(data_dir)};
   return {};
 }

@@ -70,15 +70,15 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   const auto admits = [&](size_t index, size_t reply_bytes) {
     net::PeerAnswer& answer = (*answers)[places[index]];
     if (std::chrono::steady_clock::now() >= calls[places[index]].deadline) {
-      answer = {true, "its time was over before it was looked at"};
+      answer = {true, "the deadline passed before the request was processed"};
     } else if (reply_bytes >= net::kPeerAnswerBytesMax) {
-      answer = {true, "the answers to one request are too large together; ask again"};
+      answer = {true, "the combined responses exceed the message size limit; retry"};
     }
     return !answer.refused;
   };
   for (size_t i = 0; i < calls.size(); ++i) {
     if (calls[i].kind != net::ItemKind::kReplica) {
-      (*answers)[i] = {true, "this version does not know such a request"};
+      (*answers)[i] = {true, "unsupported request kind"};
       continue;
     }
     requests.push_back(calls[i].bytes);

@@ -39,13 +39,13 @@ constexpr size_t kRoomForLexicon = kRoomFactor * net::kLexiconBytesMax;
 
 // What to do where it is damaged; nothing else can mend it.
 constexpr std::string_view kIncarnationAdvice =
-    "where the node's clock is right, remove the file and start again";
+    "if the node's clock is correct, remove the file and restart";
 constexpr std::string_view kRingAdvice =
-    "where this node is the only one of its cluster, remove the file and start again; else remove "
-    "the node from the cluster and start it with an empty data folder";
+    "if this is the only node of its cluster, remove the file and restart; otherwise remove the "
+    "node from the cluster and start it with an empty data directory";
 
 constexpr std::string_view kMarksAdvice =
-    "remove the file and start again: this node then fetches from the others what it may lack";
+    "remove the file and restart; the node then fetches any missing words from the other nodes";
 
 // The file's bytes, checked by `check`; none where there is no such file.
 Result<std::string> ReadChecked(const std::string& folder, std::string_view name,
@@ -297,7 +297,7 @@ void ProtocolThread::Persist(Millis now) {
     }
   }
   if (!full.ok() && retry_at_ == 0) {
-    parts_.logger->Warning(StrCat(full.message(), "; the write is repeated until there is room"));
+    parts_.logger->Warning(StrCat(full.message(), "; retrying until disk space is available"));
   }
   retry_at_ = full.ok() ? 0 : now + kBeat;
   disk_full_.store(!full.ok(), std::memory_order_relaxed);

@@ -41,24 +41,25 @@ Status CheckRecover(const ClusterSnapshot& cluster) {
   for (const NodeSnapshot& node : cluster.nodes) {
     silent += !node.answers();
     if (!node.answers() && node.fault != PeerFault::kNone) {
-      return NoRecovery(StrCat("node ", node.member.address, " is not known to be lost: it ",
+      return NoRecovery(StrCat("node ", node.member.address, " cannot be considered lost: it ",
                                FaultText(node.fault),
-                               "; where its words are lost for good, stop trifectad there first"));
+                               "; if its data is permanently lost, stop trifectad there first"));
     }
     if (node.answers() || !net::IsLive(node.liveness)) continue;
-    return NoRecovery(StrCat("node ", node.member.address,
-                             " does not answer, but is not known to be down yet: try again in some "
-                             "seconds"));
+    return NoRecovery(
+        StrCat("node ", node.member.address,
+               " is not responding but is not yet marked down; retry in a few seconds"));
   }
-  if (silent == 0) return NoRecovery("every node answers: nothing is lost");
+  if (silent == 0) return NoRecovery("nothing to recover: every node is responding");
   const VoteCount votes = CountVotes(cluster, &NodeSnapshot::answers);
   if (!votes.is_majority() || !cluster.given_up.empty() ||
       HealthOf(cluster).partitions_without_reads > 0) {
     return Status::Ok();
   }
-  return NoRecovery(StrCat(votes.present, " of ", votes.all,
-                           " nodes answer, which is a majority, and every word can be read: "
-                           "'trifecta cluster remove' takes out the others, and nothing is lost"));
+  return NoRecovery(
+      StrCat(votes.present, " of ", votes.all,
+             " nodes are responding, which is a majority, and every word can be read; use "
+             "'trifecta cluster remove' to remove the others without losing data"));
 }
 
 }  // namespace trifecta::daemon

@@ -12,17 +12,17 @@ Result<RepairState> Repair::Begin(const std::string& prefix, bool dry_run) {
   const ViewPtr view = parts_.gate->view();
   if (view->ring->change) {
     return Status(StatusCode::kAlreadyInUse,
-                  "copies are on the move between nodes: repair when that has ended "
-                  "('trifecta cluster-status' shows it)");
+                  "replicas are moving between nodes; run the repair when that has finished (see "
+                  "'trifecta cluster-status')");
   }
   if (!parts_.exchange.digests->ready()) {
     return Status(StatusCode::kUnavailable,
-                  "this node still counts its words, as after every start; try again in a while");
+                  "this node is still building its digests after startup; retry later");
   }
   MutexLock lock(&mutex_);
   if (state_.running && state_.prefix != prefix) {
-    return Status(StatusCode::kAlreadyInUse, StrCat("a repair of another prefix runs, '",
-                                                    state_.prefix, "': wait for its end"));
+    return Status(StatusCode::kAlreadyInUse, StrCat("a repair of another prefix is in progress, '",
+                                                    state_.prefix, "'; wait for it to finish"));
   }
   if (state_.running) return state_;
   RepairState next;
@@ -30,7 +30,7 @@ Result<RepairState> Repair::Begin(const std::string& prefix, bool dry_run) {
   next.prefix = prefix;
   next.peers = PeersOf(*view, false).size();
   if (dry_run) return next;
-  if (stopping_) return Status(StatusCode::kUnavailable, "the node stops");
+  if (stopping_) return Status(StatusCode::kUnavailable, "node is shutting down");
   if (thread_.joinable()) thread_.join();
   next.running = true;
   state_ = next;
@@ -55,7 +55,7 @@ void Repair::Stop() {
 
 void Repair::Run(const ViewPtr& view, const std::string& prefix) {
   parts_.logger->Info(
-      StrCat("a repair begins", prefix.empty() ? "" : " of '", prefix, prefix.empty() ? "" : "'"));
+      StrCat("starting repair", prefix.empty() ? "" : " of '", prefix, prefix.empty() ? "" : "'"));
   replication::FullRepair repair(*view, parts_.exchange, prefix);
   std::map<net::NodeNumber, Status> failures;
   for (const net::NodeNumber peer : PeersOf(*view, false)) {
@@ -90,14 +90,14 @@ void Repair::End(const replication::ClusterView& view, const replication::FullRe
     state_.failures.push_back(
         StrCat("node ", node == nullptr ? StrCat(peer) : node->address, ": ", status.message()));
   }
-  if (stopping_) state_.failures.push_back("the node stopped");
+  if (stopping_) state_.failures.push_back("the node was shut down");
   if (state_.failures.empty() && !repair.result().whole) {
-    state_.failures.push_back("some words could not be read or stored on one of two owners");
+    state_.failures.push_back("some words could not be read or stored on one of the two replicas");
   }
   state_.whole = state_.failures.empty();
   std::string text =
-      StrCat("the repair has ended: compared with ", state_.peers_done, " of ", state_.peers,
-             " nodes, ", state_.fetched, " entries fetched, ", state_.sent, " sent");
+      StrCat("repair finished: compared with ", state_.peers_done, " of ", state_.peers, " nodes, ",
+             state_.fetched, " entries fetched, ", state_.sent, " sent");
   for (const std::string& failure : state_.failures) text += StrCat("; ", failure);
   parts_.logger->Info(text);
 }

@@ -172,8 +172,8 @@ replication::StatusReply RingMember::OwnReply() const {
   status.streams_left = maintenance_.streams_left();
   if (*node_.lacks_words && status.reads && status.writes) {
     status.message =
-        "words may be gone for good, since all nodes with copies of them had lost some: restore a "
-        "backup with 'trifecta restore --merge', or load them again, then restart this node";
+        "words may be permanently lost because all of their replicas had lost data; restore a "
+        "backup with 'trifecta restore --merge' or reload the words, then restart this node";
   }
   return status;
 }

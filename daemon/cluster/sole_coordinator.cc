@@ -126,8 +126,7 @@ Status SoleCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>
   }
   buffers->entries.resize(buffers->places.size());
   if (!clock_->Observe(newest)) {
-    return {StatusCode::kUnavailable,
-            "a word cannot be changed: its entry has a time that no clock can have given"};
+    return {StatusCode::kUnavailable, "cannot update a word: its stored timestamp is out of range"};
   }
   return Status::Ok();
 }

@@ -15,8 +15,9 @@ Status CheckPage(const WordRange& range, std::string_view after, const Page& pag
   for (size_t i = 0; i < page.size(); ++i) {
     const std::string_view word = page.word(i);
     if (word <= before || !range.Contains(word)) {
-      return {StatusCode::kDataDamaged, StrCat("a page of the words from '", range.low,
-                                               "' on has '", word, "' after '", before, "'")};
+      return {StatusCode::kDataDamaged,
+              StrCat("page out of order: the range starting at '", range.low, "' has '", word,
+                     "' after '", before, "'")};
     }
     before = word;
   }

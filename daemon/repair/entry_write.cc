@@ -27,7 +27,7 @@ void EntryWrite::Start(ViewPtr view, Millis now, Actions* actions) {
     }
     quorums_.emplace(index, quorum);
   }
-  last_failure_ = "too few owners are up";
+  last_failure_ = "too few replicas are up";
   for (const auto& [node, request] : requests) {
     calls_.Send(node, Encode(request), std::move(asked[node]), now + kEntryWritePatience, actions);
   }

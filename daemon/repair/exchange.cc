@@ -191,7 +191,7 @@ void Exchange::OnRefusal(Job job, const ReplyHead& head, Millis now, Actions* ac
 void Exchange::OnTick(Millis now, Actions* actions) {
   if (done_) return;
   for (auto& call : calls_.TakeOverdue(now)) {
-    TryAgain(std::move(call.task), "it did not answer in time", now, actions);
+    TryAgain(std::move(call.task), "no response in time", now, actions);
     if (done_) return;
   }
   for (size_t left = retries_.size(); left > 0; --left) {
@@ -217,7 +217,7 @@ void Exchange::OnDigests(Job job, std::string_view bytes, Millis now, Actions* a
   if (const Status status = Decode(bytes, &head, &reply); !status.ok()) return End(status);
   if (head.refusal != Refusal::kNone) return OnRefusal(std::move(job), head, now, actions);
   if (reply.digests.size() != fences_.size()) {
-    return End({StatusCode::kDataDamaged, "digests of other partitions than were asked for"});
+    return End({StatusCode::kDataDamaged, "the digests do not match the requested partitions"});
   }
   result_.partitions = fences_.size();
   for (size_t i = 0; i < fences_.size(); ++i) {

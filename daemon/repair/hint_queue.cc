@@ -55,7 +55,7 @@ void HintQueue::Recover(uint64_t number) {
   const auto header = bytes.ok() ? storage::DecodeSegmentHeader(*bytes) : std::nullopt;
   if (header && header->version != storage::kLogFormatVersion) {
     logger_->Warning(
-        StrCat(PathOf(number), ": hints of an unknown format version; they are left alone"));
+        StrCat(PathOf(number), ": unknown hint format version; leaving the file untouched"));
     return;
   }
   Segment segment;
@@ -153,8 +153,7 @@ void HintQueue::Next(size_t entries_max, size_t bytes_max, uint64_t not_before, 
   while (!segments_.empty()) {
     if (ReadFront(entries_max, bytes_max, not_before, batch)) return;
     if (batch->end < segments_.front().size) {
-      logger_->Warning(
-          StrCat(PathOf(segments_.front().number), ": hints that cannot be read are dropped"));
+      logger_->Warning(StrCat(PathOf(segments_.front().number), ": dropping unreadable hints"));
     }
     DropFront();
   }

@@ -39,7 +39,7 @@ void HintReplay::SendBatch(Millis now, Actions* actions) {
   if (!Divide(&shares)) {
     return End(
         {StatusCode::kUnavailable, StrCat("words hinted for node ", target_,
-                                          " have other owners now, and all of those are down")});
+                                          " have moved to other replicas, all of which are down")});
   }
   for (auto& [node, share] : shares) {
     WriteRequest request{std::move(share.fences), 0, std::move(share.entries)};
@@ -92,7 +92,7 @@ void HintReplay::OnReply(uint32_t id, const Result<std::string_view>& reply, Mil
         actions->pull_epoch = head.epoch;
       }
       return Retry(now + (wants_view_ ? kHintPatience : kBehindDelay),
-                   {StatusCode::kUnavailable, "the ring changes faster than hints can follow"});
+                   {StatusCode::kUnavailable, "the ring changed repeatedly during hint delivery"});
     default:
       return End({StatusCode::kUnavailable, StrCat("node ", pending->node, ": ", head.text)});
   }
@@ -122,11 +122,12 @@ void HintReplay::OnView(ViewPtr view, Millis now, Actions* actions) {
 void HintReplay::OnTick(Millis now, Actions* actions) {
   if (done_) return;
   if (!calls_.TakeOverdue(now).empty()) {
-    return End({StatusCode::kTimeout, StrCat("node ", target_, " is too slow to take hints now")});
+    return End(
+        {StatusCode::kTimeout, StrCat("node ", target_, " is currently too slow to accept hints")});
   }
   if (now < due_) return;
   if (wants_view_) {
-    return End({StatusCode::kTimeout, "a later ring document did not come in time"});
+    return End({StatusCode::kTimeout, "timed out waiting for a newer ring"});
   }
   if (batch_.entries.empty()) {
     Next(now, actions);

@@ -59,7 +59,7 @@ void HintStore::AddTo(NodeNumber node, std::span<const Entry> entries, uint64_t 
   const uint64_t more = DiskBytes(entries);
   HintQueue* queue = QueueOf(node);
   if (queue->bytes() + more > options_.node_bytes_max || bytes + more > options_.bytes_max) {
-    return NoteDropped(node, "there are too many");
+    return NoteDropped(node, "the hint store is full");
   }
   const Status status = queue->Append(entries, wall, &salts_);
   if (!status.ok()) NoteDropped(node, status.message());
@@ -67,8 +67,8 @@ void HintStore::AddTo(NodeNumber node, std::span<const Entry> entries, uint64_t 
 
 void HintStore::NoteDropped(NodeNumber node, std::string_view why) {
   if (!complained_.insert(node).second) return;
-  options_.logger->Warning(StrCat("hints for node ", node, " are dropped: ", why,
-                                  "; anti-entropy will find what it lacks"));
+  options_.logger->Warning(StrCat("hints for node ", node, " were dropped: ", why,
+                                  "; anti-entropy will repair the missed writes"));
 }
 
 HintBatch HintStore::Next(NodeNumber node, size_t entries_max, size_t bytes_max) {

@@ -50,12 +50,12 @@ bool PartitionStream::CheckSession() {
   const auto& operation = view_->ring->change;
   if (!operation || operation->session != session_) {
     End({StatusCode::kCancelled,
-         StrCat("the stream of partition ", partition_, ": the change of members has ended")});
+         StrCat("cannot stream partition ", partition_, ": the topology change has ended")});
     return false;
   }
   if (moving().step != net::MoveStep::kStreaming) {
-    End({StatusCode::kCancelled, StrCat("the stream of partition ", partition_,
-                                        ": the ring does not have it streamed now")});
+    End({StatusCode::kCancelled, StrCat("cannot stream partition ", partition_,
+                                        ": the ring no longer marks it for streaming")});
     return false;
   }
   return true;
@@ -172,7 +172,7 @@ void PartitionStream::OnReply(uint32_t id, const Result<std::string_view>& reply
     return Refused(call->task, head, now, actions);
   }
   if (status.ok() && compares && !without && digests.digests.size() != 1) {
-    status = {StatusCode::kDataDamaged, "digests of other partitions than were asked for"};
+    status = {StatusCode::kDataDamaged, "the digests do not match the requested partitions"};
   }
   if (!status.ok()) return SourceFailed(call->node, status.message(), now, actions);
   sources_.Answered(call->node);
@@ -218,12 +218,12 @@ void PartitionStream::OnTick(Millis now, Actions* actions) {
   if (now >= got_on_at_ + parts_.patience) {
     return End({StatusCode::kUnavailable,
                 StrCat("partition ", partition_, " cannot be fetched: ",
-                       last_failure_.empty() ? "its owners do not answer" : last_failure_)});
+                       last_failure_.empty() ? "its replicas do not respond" : last_failure_)});
   }
   const auto overdue = calls_.TakeOverdue(now);
   if (!overdue.empty()) {
     for (const auto& call : overdue) sources_.Failed(call.node, now);
-    return SourceFailed(overdue.front().node, "it did not answer in time", now, actions);
+    return SourceFailed(overdue.front().node, "no response in time", now, actions);
   }
   if (now < due_) return;
   if (pull_from_ != net::kNoNodeNumber) {

@@ -76,7 +76,7 @@ std::string RangeRepair::AskForDigests() {
 
 Status RangeRepair::OnDigests(const RangesReply& reply) {
   if (reply.digests.size() > own_.size()) {
-    return {StatusCode::kDataDamaged, "digests of more ranges than were asked for"};
+    return {StatusCode::kDataDamaged, "received more range digests than requested"};
   }
   for (size_t i = 0; i < reply.digests.size(); ++i) {
     const bool cut = reply.cut && i + 1 == reply.digests.size();
@@ -117,7 +117,8 @@ Status RangeRepair::OnEntries(const ScanReply& reply, storage::Page* pull, stora
   for (size_t i = 0; i < reply.page.size(); ++i) {
     const std::string_view word = reply.page.word(i);
     if (word <= before || !range_.Contains(word)) {
-      return {StatusCode::kDataDamaged, "a page that is not in order, or of another partition"};
+      return {StatusCode::kDataDamaged,
+              "received a page that is out of order or from another partition"};
     }
     before = word;
     beyond = beyond || !IsUpTo(word, run.high);

@@ -74,8 +74,8 @@ void IncrementOperation::Send(std::span<const uint32_t> words,
     const auto partition = view_->PartitionOfWord(text);
     const NodeNumber adder = AdderOf(*view_, view_->partition(partition), passed_by);
     if (adder == net::kNoNodeNumber) {
-      return Fail(passed_by.empty() ? "no replica of a word is up"
-                                    : "no replica of a word that has room is up");
+      return Fail(passed_by.empty() ? "no replica of the word is up"
+                                    : "no replica of the word is up and has free disk space");
     }
     std::vector<Request>& requests = by_node[adder];
     if (requests.empty() || requests.back().bytes >= kWriteCallBytes) requests.emplace_back();
@@ -140,8 +140,8 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
         break;
       }
       if (states.passed_ago != 0 && now - read_at_ > states.passed_ago) {
-        return Answer(
-            MayBeCounted(StrCat("node ", call.to, " has room again, and was told an old weight")));
+        return Answer(MayBeCounted(
+            StrCat("node ", call.to, " has free disk space again and was sent a stale weight")));
       }
       for (size_t i = 0; i < call.words.size(); ++i) {
         const uint32_t word = call.words[i];
@@ -161,7 +161,7 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
       [[fallthrough]];
     case Refusal::kBehind:
       if (++tries_ > kBehindTriesMax) {
-        return Fail("the owners do not agree on the ring yet");
+        return Fail("the replicas do not agree on the ring yet");
       }
       again_.insert(again_.end(), call.words.begin(), call.words.end());
       if (wanted_epoch_ <= view_->ring->epoch) again_at_ = now + kBehindDelay;
@@ -209,9 +209,9 @@ void IncrementOperation::OnTick(Millis now, Actions* actions) {
   if (answered_) return;
   if (now >= deadline_) {
     const bool pauses = pause_end_ != kNever && under_way_ == 0;
-    return Fail(
-        pauses ? "the owner that counts a word cannot be reached, and is not known to be down yet"
-               : "an owner did not answer in time");
+    return Fail(pauses ? "the replica that applies increments to the word is unreachable but not "
+                         "yet marked down"
+                       : "a replica did not respond in time");
   }
   if (now >= again_at_) {
     again_at_ = kNever;

@@ -33,8 +33,7 @@ Status Increments::Apply(std::span<const WordIncrement> words, bool existing, Mi
   bool first = true, counted = false;
   for (int rounds = 0; !left.empty(); first = false) {
     if (rounds == kRoundsMax) {
-      const Status torn(StatusCode::kUnavailable,
-                        "the owners of a word do not agree on its weight");
+      const Status torn(StatusCode::kUnavailable, "the replicas of a word disagree on its weight");
       return counted ? torn : torn.WithNothingDone();
     }
     // What a quorum holds, unless the owner that adds was told of that already.

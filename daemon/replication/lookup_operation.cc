@@ -157,7 +157,8 @@ bool LookupOperation::IsPossible() const {
 
 void LookupOperation::FailRepair() {
   Answer({StatusCode::kUnavailable,
-          "the replicas of the word differ, and too few can store its newest state"});
+          "read repair failed: the replicas of the word differ, and too few can store its latest "
+          "state"});
 }
 
 }  // namespace trifecta::replication

@@ -57,13 +57,12 @@ Status CheckNotLost(const LostRanges& lost, const WordRange& range) {
   if (lost == nullptr || IsEmpty(range)) return Status::Ok();
   for (const WordRange& one : *lost) {
     if (!Overlap(one, range)) continue;
-    const std::string why =
-        HoldsAllWords(*lost)
-            ? "this node has an older copy of its data folder"
-            : StrCat("this node has lost words from '", one.low,
-                     "' on, by a damaged file or an older copy of its data folder");
+    const std::string why = HoldsAllWords(*lost)
+                                ? "this node has a stale data directory"
+                                : StrCat("this node has lost words starting at '", one.low,
+                                         "' because of a corrupt file or a stale data directory");
     return {StatusCode::kUnavailable,
-            why + ", and is fetching what it lacks from the other owners"};
+            why + ", and is fetching the missing words from other replicas"};
   }
   return Status::Ok();
 }

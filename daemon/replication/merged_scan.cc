@@ -32,7 +32,8 @@ bool MergedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
   Cursor& cursor = cursors_[source];
   bool accepted = context_->Accept(reply, &cover_, source, now, actions, &cursor.reply);
   if (accepted && !IsAsAsked(cursor)) {
-    accepted = context_->Refused("a page with words that were not asked for", &cover_, source);
+    accepted =
+        context_->Refused("the page contains words that were not requested", &cover_, source);
   }
   if (accepted) {
     cursor.next = 0;

@@ -103,17 +103,17 @@ std::string BeginReply(const ReplyHead& head) {
 
 FieldReader ReadRequest(RequestKind kind, std::string_view bytes) {
   FieldReader from(bytes);
-  if (bytes.size() > kRequestBytesMax) from.Fail("it is too long");
-  if (from.Byte() != kMessageVersion) from.Fail("another version");
-  if (from.Byte() != static_cast<uint8_t>(kind)) from.Fail("a request of another kind");
+  if (bytes.size() > kRequestBytesMax) from.Fail("too long");
+  if (from.Byte() != kMessageVersion) from.Fail("unsupported version");
+  if (from.Byte() != static_cast<uint8_t>(kind)) from.Fail("unexpected request kind");
   return from;
 }
 
 FieldReader ReadReplyHead(std::string_view bytes, ReplyHead* head) {
   FieldReader from(bytes);
   *head = {};
-  if (bytes.size() > kReplyBytesMax) from.Fail("it is too long");
-  if (from.Byte() != kMessageVersion) from.Fail("another version");
+  if (bytes.size() > kReplyBytesMax) from.Fail("too long");
+  if (from.Byte() != kMessageVersion) from.Fail("unsupported version");
   head->refusal = RefusalOf(from.Byte());
   head->epoch = from.Number(net::kEpochMax, "an epoch is out of range");
   if (head->refusal != Refusal::kNone) head->text = from.Text(kReplyTextBytesMax);
@@ -123,11 +123,11 @@ FieldReader ReadReplyHead(std::string_view bytes, ReplyHead* head) {
 Status FieldReader::status() const {
   if (ok()) return Status::Ok();
   return {StatusCode::kDataDamaged,
-          StrCat("not a replica's message: ", wrong_ == nullptr ? "it is cut off" : wrong_)};
+          StrCat("malformed replica message: ", wrong_ == nullptr ? "truncated" : wrong_)};
 }
 
 Status FieldReader::End() {
-  if (from_.ok() && !from_.empty()) Fail("it goes on after its end");
+  if (from_.ok() && !from_.empty()) Fail("trailing bytes");
   return status();
 }
 
@@ -160,20 +160,20 @@ std::string_view FieldReader::Bytes(size_t most, const char* what) {
 }
 
 std::string_view FieldReader::Text(size_t most) {
-  const std::string_view text = Bytes(most, "a text is too long");
-  if (!ValidatePrefix(text).ok()) Fail("a text has characters that it may not have");
+  const std::string_view text = Bytes(most, "a string is too long");
+  if (!ValidatePrefix(text).ok()) Fail("a string contains invalid characters");
   return text;
 }
 
 std::string_view FieldReader::Prefix() {
   const std::string_view prefix = Bytes(kWordBytesMax, "a prefix is too long");
-  if (!ValidatePrefix(prefix).ok()) Fail("a prefix breaks the rules for words");
+  if (!ValidatePrefix(prefix).ok()) Fail("invalid prefix");
   return prefix;
 }
 
 std::string_view FieldReader::Word() {
   const std::string_view word = Bytes(kWordBytesMax, "a word is too long");
-  if (!ValidateWord(word).ok()) Fail("a word breaks the rules");
+  if (!ValidateWord(word).ok()) Fail("invalid word");
   return word;
 }
 
@@ -181,7 +181,7 @@ Lookup FieldReader::ReadLookup() {
   if (!Bool()) return Lookup();
   WordState state;
   Version none;
-  if (ReadState(&state, &none) != 0) Fail("a state that a word follows");
+  if (ReadState(&state, &none) != 0) Fail("a state is followed by an unexpected word");
   if (state.version == Version()) Fail("an entry has no version");
   return Lookup(state);
 }
@@ -202,7 +202,7 @@ PartitionFence FieldReader::Fence() {
 
 std::vector<PartitionFence> FieldReader::Fences() {
   const uint64_t count = Count(net::kPartitionsMax, kFenceBytesMin, "too many fences");
-  if (count == 0) Fail("it has no fence");
+  if (count == 0) Fail("missing fence");
   std::vector<PartitionFence> fences(count);
   for (PartitionFence& fence : fences) fence = Fence();
   return fences;

@@ -30,14 +30,14 @@ void PutEntries(std::string* to, std::span<const Entry> entries) {
 
 std::vector<Entry> ReadEntries(FieldReader* from) {
   const uint64_t count = from->Count(kWriteEntriesMax, kEntryBytesMin, "too many entries");
-  if (count == 0) from->Fail("it has no entry");
+  if (count == 0) from->Fail("no entries");
   std::vector<Entry> entries;
   entries.reserve(count);
   Version version;
   for (uint64_t i = 0; i < count && from->ok(); ++i) {
     WordState state;
     const std::string_view word = from->Raw(from->ReadState(&state, &version));
-    if (!ValidateWord(word).ok()) from->Fail("a word breaks the rules");
+    if (!ValidateWord(word).ok()) from->Fail("invalid word");
     if (version == Version()) from->Fail("an entry has no version");
     entries.emplace_back(word, state);
   }
@@ -62,19 +62,19 @@ void PutScan(std::string* to, const ScanRequest& request) {
 void ReadScan(FieldReader* from, ScanRequest* request) {
   request->fences = from->Fences();
   request->prefix = from->Prefix();
-  request->after = from->Bytes(kWordBytesMax, "the place to go on from is too long");
+  request->after = from->Bytes(kWordBytesMax, "the cursor is too long");
   request->limit = static_cast<uint32_t>(from->Number(kPageEntriesMax, "the limit is too high"));
   if (request->limit == 0) from->Fail("the limit is 0");
   const uint8_t flags = from->Flags(kDescending | kRanked);
   request->order =
       (flags & kDescending) != 0 ? storage::Order::kDescending : storage::Order::kAscending;
   if ((flags & kRanked) != 0) {
-    if (flags != kRanked) from->Fail("two orders at once");
+    if (flags != kRanked) from->Fail("conflicting sort orders");
     request->order = storage::Order::kRanked;
     request->after_weight = from->Number(kWeightMax, "a weight is too high");
     request->fold = from->Bool();
     request->typos = from->Byte();
-    if (request->typos > storage::Pattern::kErrorsMax) from->Fail("too many errors are allowed");
+    if (request->typos > storage::Pattern::kErrorsMax) from->Fail("the typo limit is too high");
   }
 }
 
@@ -82,14 +82,13 @@ void ReadScan(FieldReader* from, ScanRequest* request) {
 
 Result<RequestKind> KindOf(std::string_view request) {
   if (request.size() < 2 || request[0] == 0 || (request[1] & ~kThoughLost) == 0) {
-    return Status(StatusCode::kDataDamaged, "not a replica's message: it has no version or kind");
+    return Status(StatusCode::kDataDamaged, "malformed replica message: missing version or kind");
   }
   const auto version = static_cast<uint8_t>(request[0]);
   const auto kind = static_cast<uint8_t>(request[1] & ~kThoughLost);
   if (version != kMessageVersion || kind > static_cast<uint8_t>(kLastRequestKind)) {
     return Status(StatusCode::kInvalidArgument,
-                  StrCat("a request of version ", version, " and kind ", kind,
-                         ", which this program does not know"));
+                  StrCat("unsupported request: version ", version, " and kind ", kind));
   }
   return static_cast<RequestKind>(kind);
 }
@@ -174,7 +173,7 @@ Status Decode(std::string_view bytes, WriteRequest* request) {
 
 Status Decode(std::string_view bytes, LookupRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kLookup, bytes);
-  if (from.Varint() != 1) from.Fail("not one fence");
+  if (from.Varint() != 1) from.Fail("expected exactly one fence");
   request->fence = from.Fence();
   request->word = from.Word();
   return from.End();
@@ -198,9 +197,9 @@ Status Decode(std::string_view bytes, IncrementRequest* request) {
     one.by = from.Number(kWeightMax, "an increment is too high");
     one.known = from.ReadLookup();
   }
-  request->passed_by.resize(from.Count(net::kCopiesMax, 1, "too many owners"));
+  request->passed_by.resize(from.Count(net::kCopiesMax, 1, "too many replicas"));
   for (net::NodeNumber& node : request->passed_by) {
-    node = static_cast<net::NodeNumber>(from.Number(UINT16_MAX, "no node has this number"));
+    node = static_cast<net::NodeNumber>(from.Number(UINT16_MAX, "invalid node number"));
   }
   return from.End();
 }

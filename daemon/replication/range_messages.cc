@@ -24,7 +24,8 @@ void PutBound(std::string* to, std::string_view before, std::string_view bound) 
 }
 
 std::string ReadBound(FieldReader* from, std::string_view before) {
-  std::string bound(before.substr(0, from->Number(before.size(), "a bound shares too much")));
+  std::string bound(
+      before.substr(0, from->Number(before.size(), "a bound's shared prefix is too long")));
   bound +=
       from->Bytes(kWordBytesMax - std::min(bound.size(), kWordBytesMax), "a bound is too long");
   return bound;
@@ -33,14 +34,14 @@ std::string ReadBound(FieldReader* from, std::string_view before) {
 // Only the last may be "", the partition's end.
 std::vector<std::string> ReadEnds(FieldReader* from, std::string_view low) {
   const uint64_t count = from->Count(kRangesMax, kBoundBytesMin, "too many ranges");
-  if (count == 0) from->Fail("it has no range");
+  if (count == 0) from->Fail("no ranges");
   std::vector<std::string> ends;
   ends.reserve(count);
   std::string_view before = low;
   for (uint64_t i = 0; i < count && from->ok(); ++i) {
     ends.push_back(ReadBound(from, before));
     const bool at_end = ends.back().empty() && i + 1 == count;
-    if (!at_end && ends.back() <= before) from->Fail("ranges do not ascend");
+    if (!at_end && ends.back() <= before) from->Fail("ranges are not in ascending order");
     before = ends.back();
   }
   return ends;
@@ -63,7 +64,7 @@ std::string Encode(const RangesRequest& request) {
 
 Status Decode(std::string_view bytes, RangesRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kRanges, bytes);
-  if (from.Varint() != 1) from.Fail("not one fence");
+  if (from.Varint() != 1) from.Fail("expected exactly one fence");
   request->fence = from.Fence();
   request->low = from.Bytes(kWordBytesMax, "a bound is too long");
   request->ends = ReadEnds(&from, request->low);
@@ -83,7 +84,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, RangesReply* reply) {
   if (!from.ok() || head->refusal != Refusal::kNone) return from.End();
   reply->cut = from.Bool();
   reply->digests.resize(from.Count(kRangesMax, kDigestBytesMin, "too many ranges"));
-  if (reply->digests.empty()) from.Fail("digests of no range");
+  if (reply->digests.empty()) from.Fail("digests without a range");
   for (Digest& digest : reply->digests) digest = from.ReadDigest();
   return from.End();
 }

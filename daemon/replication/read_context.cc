@@ -60,7 +60,7 @@ Status ReadContext::TooFew(const ReadCover& cover, size_t index) const {
     if (source.silent) silent += StrCat(silent.empty() ? "" : ", ", source.node);
   }
   if (!silent.empty()) {
-    text += StrCat(" (no answer in time from node ", silent, ")");
+    text += StrCat(" (no response in time from node ", silent, ")");
   } else if (!last_loss_.empty()) {
     text += StrCat(" (", last_loss_, ")");
   }

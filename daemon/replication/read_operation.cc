@@ -31,7 +31,7 @@ void ReadOperation::OnTick(Millis now, Actions* actions) {
   if (now >= context_.options().deadline) {
     OnDeadline(now, actions);
     if (!answered_) {
-      Answer({StatusCode::kUnavailable, "too few replicas answered before the deadline"});
+      Answer({StatusCode::kUnavailable, "too few replicas responded before the deadline"});
     }
     return;
   }

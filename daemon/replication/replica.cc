@@ -37,7 +37,8 @@ ReplyHead Refused(const Status& status) {
   }
 }
 
-constexpr std::string_view kLostMeanwhile = "words were lost here, or fetched again, meanwhile";
+constexpr std::string_view kLostMeanwhile =
+    "this replica lost or refetched words during the request";
 
 // Acknowledging a write asserts that nothing newer is here. A replica that lost the word cannot
 // know that, so it refuses: otherwise a coordinator whose clock is behind would never hear of the
@@ -151,7 +152,7 @@ template <typename Request>
 void Batch::Decoded(size_t index, std::string_view bytes,
                     void (Batch::*answer)(size_t, const Request&)) {
   if (ring_ == nullptr) {
-    return Refuse(index, Refused(Refusal::kUnavailable, "this node has no ring document yet"));
+    return Refuse(index, Refused(Refusal::kUnavailable, "this node has no ring yet"));
   }
   Request request;
   if (const Status status = Decode(bytes, &request); !status.ok()) {
@@ -171,7 +172,8 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
   }
   const Result<RequestKind> kind = KindOf(request);
   if (though_lost_ && kind.ok() && !IsForComparing(*kind)) {
-    return Refuse(index, Refused(Refusal::kFailed, "a request that cannot do without lost words"));
+    return Refuse(index,
+                  Refused(Refusal::kFailed, "this kind of request cannot ignore lost words"));
   }
   if (!kind.ok()) return Refuse(index, Refused(Refusal::kFailed, kind.status().message()));
   switch (*kind) {
@@ -199,7 +201,7 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
       replies_[index] = Encode(head(), parts_.status ? parts_.status() : StatusReply());
       return;
   }
-  Refuse(index, Refused(Refusal::kFailed, "a request that this program does not know"));
+  Refuse(index, Refused(Refusal::kFailed, "unsupported request"));
 }
 
 // Fences -----------------------------------------------------------------------------------------
@@ -209,7 +211,7 @@ ReplyHead Batch::Compare(const PartitionFence& fence) const {
     // A later document has divided another one, or this one was merged since the request's.
     const bool merged = fence.changed <= ring_->epoch;
     return Refused(merged ? Refusal::kStale : Refusal::kBehind,
-                   StrCat("this node does not know partition ", fence.partition));
+                   StrCat("unknown partition ", fence.partition));
   }
   const net::Partition& own = ring_->partitions[fence.partition];
   switch (net::CompareFence(fence.changed, own.changed)) {
@@ -224,7 +226,7 @@ ReplyHead Batch::Compare(const PartitionFence& fence) const {
   }
   if (net::Holds(own, self_)) return {};
   return Refused(Refusal::kNotOwner,
-                 StrCat("partition ", fence.partition, " does not belong to this node"));
+                 StrCat("partition ", fence.partition, " has no replica on this node"));
 }
 
 bool Batch::Admits(size_t index, std::span<const PartitionFence> fences) {
@@ -269,8 +271,8 @@ bool Batch::Concern(const List& list, std::span<const PartitionFence> fences, Wo
 void Batch::Write(size_t index, const WriteRequest& request) {
   if (!Admits(index, request.fences)) return;
   if (request.session != 0 && (!ring_->change || ring_->change->session != request.session)) {
-    return Refuse(index, Refused(Refusal::kClosed, StrCat("the operation of epoch ",
-                                                          request.session, " is not under way")));
+    return Refuse(index, Refused(Refusal::kClosed, StrCat("the topology change of epoch ",
+                                                          request.session, " is not in progress")));
   }
   const auto word_of = [](const Entry& entry) { return entry.word; };
   if (!Concern(request.entries, request.fences, word_of)) return Refuse(index, NotItsPartition());
@@ -300,7 +302,8 @@ void Batch::AnswerWrite(const Pending& write, const Status& status) {
   }
   const std::span<const Entry> entries = std::span(entries_).subspan(write.first, write.count);
   if (write.lifetime != 0 && !parts_.incrementer->OnStored(write.lifetime, entries)) {
-    return Refuse(write.index, Refused(Refusal::kFailed, "it has started again since it counted"));
+    return Refuse(write.index, Refused(Refusal::kFailed,
+                                       "the replica has restarted since it applied the increment"));
   }
   WriteReply reply;
   reply.outcomes.reserve(write.count);
@@ -402,7 +405,9 @@ void Batch::Increment(size_t index, const IncrementRequest& request) {
   Result<bool> answered = std::ranges::all_of(request.fences, is_own);
   if (*answered) answered = parts_.incrementer->Answer(request, *ring_, parts_.now(), &reply);
   if (!answered.ok()) return Refuse(index, Refused(answered.status()));
-  if (!*answered) return Refuse(index, Refused(Refusal::kNotAdding, "another replica adds"));
+  if (!*answered)
+    return Refuse(index,
+                  Refused(Refusal::kNotAdding, "another replica applies increments to this word"));
   if (lost() != before) {
     return Refuse(index, Refused(Refusal::kFailed, std::string(kLostMeanwhile)));
   }
@@ -444,7 +449,8 @@ void Batch::Digests(size_t index, const DigestRequest& request) {
     const WordRange range = ring_->RangeOf(fence.partition);
     const std::optional<Digest> digest = parts_.digests->Of(range);
     if (!digest) {
-      return Refuse(index, Refused(Refusal::kUnavailable, "this node's digests are not made yet"));
+      return Refuse(index,
+                    Refused(Refusal::kUnavailable, "this node is still building its digests"));
     }
     reply.digests.push_back(*digest);
     const WordRange counted = Intersection(range, below);
@@ -470,7 +476,7 @@ void Batch::Ranges(size_t index, const RangesRequest& request) {
 
 void Batch::Shards(size_t index) {
   if (ring_ == nullptr) {
-    return Refuse(index, Refused(Refusal::kUnavailable, "this node has no ring document yet"));
+    return Refuse(index, Refused(Refusal::kUnavailable, "this node has no ring yet"));
   }
   Result<std::vector<std::string>> roots = parts_.store->ShardRoots("", ring_->k_factor, deadline_);
   if (!roots.ok()) return Refuse(index, Refused(roots.status()));

@@ -90,11 +90,11 @@ void ReadPage(FieldReader* from, storage::Page* page) {
   for (uint64_t i = 0; i < count; ++i) {
     WordState state;
     const uint64_t bytes = from->ReadState(&state, &version);
-    word.resize(from->Number(word.size(), "a word shares more than there is"));
+    word.resize(from->Number(word.size(), "a word's shared prefix is too long"));
     const std::string_view rest = from->Raw(bytes);
     if (!from->ok()) return;
     word.append(rest);
-    if (!ValidateWord(word).ok()) return from->Fail("a word breaks the rules");
+    if (!ValidateWord(word).ok()) return from->Fail("invalid word");
     page->Add({word, state});
   }
 }
@@ -110,7 +110,8 @@ std::string EncodeRefusal(const ReplyHead& head) {
 Result<Refusal> RefusalOf(std::string_view reply) {
   ReplyHead head;
   const FieldReader from = ReadReplyHead(reply, &head);
-  if (!from.ok()) return Status(StatusCode::kDataDamaged, "a replica's reply has no head");
+  if (!from.ok())
+    return Status(StatusCode::kDataDamaged, "malformed replica reply: missing header");
   return head.refusal;
 }
 
@@ -235,7 +236,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply) {
     reply->end = (flags & kScanEnd) != 0;
     reply->busy = (flags & kScanBusy) != 0;
     ReadPage(from, &reply->page);
-    if (!reply->end && reply->page.empty()) from->Fail("a scan that gets nowhere");
+    if (!reply->end && reply->page.empty()) from->Fail("the scan makes no progress");
   });
 }
 
@@ -259,7 +260,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, DigestReply* reply) {
 
 Status Decode(std::string_view bytes, ReplyHead* head, ShardsReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    reply->roots.resize(from->Count(kShardsReplyMax, 1, "too many shards"));
+    reply->roots.resize(from->Count(kShardsReplyMax, 1, "too many key prefixes"));
     for (std::string& root : reply->roots) root = from->Prefix();
   });
 }

@@ -21,7 +21,7 @@ void ShardsOperation::OnReply(uint32_t, const Result<std::string_view>& reply, M
 void ShardsOperation::OnTick(Millis now, Actions*) {
   if (answered_ || now < deadline_) return;
   answered_ = true;
-  status_ = {StatusCode::kTimeout, "the node did not list its shards in time"};
+  status_ = {StatusCode::kTimeout, "the node did not list its key prefixes in time"};
 }
 
 }  // namespace trifecta::replication

@@ -83,7 +83,8 @@ void WriteOperation::Stamp(Millis now, Actions* actions) {
   }
   if (stamper == net::kNoNodeNumber) {
     return Answer({StatusCode::kUnavailable,
-                   "this node's clock is too far off to give versions, and no other node gave one"},
+                   "cannot timestamp the write: this node's clock skew is too large and no peer "
+                   "supplied a timestamp"},
                   now);
   }
   if (stamper == view_->self) {
@@ -286,9 +287,7 @@ void WriteOperation::OnView(ViewPtr view, Millis now, Actions* actions) {
   view_ = std::move(view);
   if (view_->ring->epoch >= wanted_epoch_) wanted_epoch_ = 0;
   if (++rings_ > kRingsMax) {
-    Answer({StatusCode::kUnavailable,
-            "the cluster's ring changes faster than a write can follow; try again"},
-           now);
+    Answer({StatusCode::kUnavailable, "the ring changed repeatedly during the write; retry"}, now);
     return Judge(now, actions);
   }
   replies_end_ = kNever;  // owners that the later ring names may make the quorum yet
@@ -368,7 +367,7 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
   if (FindInRound(lacks) != nullptr) return;
   // The lease of a full owner may be over, which then adds to the weight before these sums.
   if (!holders_.empty() && now > deadline_) {
-    Answer({StatusCode::kUnavailable, "not in time: the write may still take effect"}, now);
+    Answer({StatusCode::kUnavailable, "timed out: the write may still take effect"}, now);
     return Judge(now, actions);
   }
 
@@ -453,13 +452,16 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
     code = too_slow ? StatusCode::kTimeout : StatusCode::kUnavailable;
   }
   if (tally.stored + tally.waiting >= tally.needed && group.quorum.LacksRequired()) {
-    return {code, StrCat(in_time ? "" : "not in time: ", "the replica of ", partition,
-                         " that has counted has not confirmed it; the count may still take effect",
-                         last_failure_.empty() ? "" : StrCat(" (", last_failure_, ")"))};
+    return {
+        code,
+        StrCat(
+            in_time ? "" : "timed out: ", "the replica of ", partition,
+            " that applied the increment has not confirmed it; the increment may still take effect",
+            last_failure_.empty() ? "" : StrCat(" (", last_failure_, ")"))};
   }
   // Replicas that have not answered yet may have it as well.
   const size_t may_confirm = in_time ? tally.waiting : 0;
-  return {code, StrCat(in_time ? "" : "not in time: ", "only ", tally.stored + may_confirm, " of ",
+  return {code, StrCat(in_time ? "" : "timed out: ", "only ", tally.stored + may_confirm, " of ",
                        tally.copies, " replicas of ", partition,
                        may_confirm > 0 ? " can confirm it, " : " confirmed it, ", tally.needed,
                        " are required", may_be_stored ? "; the write may still take effect" : "",

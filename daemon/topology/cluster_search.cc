@@ -56,15 +56,16 @@ void ClusterSearch::OnHello(const NodeId& from, const TopologyMessage& hello, Mi
       if (!options_.resolved.contains(hello.asked)) answers_[hello.asked] = {from, 0, now};
     } else if (is_reply && std::tuple(hello.incarnation, hello.process) >
                                std::tuple(uint64_t{0}, options_.process)) {
-      Fail(StrCat("the seed ", hello.asked, " has the id of this node, ", from.ToString(),
-                  ": one data folder is a copy of the other; start this node with an empty one"));
+      Fail(
+          StrCat("seed ", hello.asked, " has the same ID as this node, ", from.ToString(),
+                 ": one data directory is a copy of the other; start this node with an empty one"));
     }
     return;
   }
   if (is_reply && hello.cluster_name != name) {
-    return Fail(StrCat("the seed ", hello.asked, " is a node of the cluster '", hello.cluster_name,
-                       "', this node is configured for '", name,
-                       "': correct `cluster` or `seeds`"));
+    return Fail(StrCat("seed ", hello.asked, " belongs to cluster '", hello.cluster_name,
+                       "', but this node is configured for '", name,
+                       "'; correct `cluster` or `seeds`"));
   }
   if (hello.cluster_name != name) return;
   if (std::string conflict = VersionConflictWith(hello, options_); !conflict.empty()) {
@@ -97,9 +98,9 @@ void ClusterSearch::OnMember(const NodeId& from, const TopologyMessage& hello, M
     if (is_heard && std::min(standing_, hello.standing) >= Standing::kStuck) {
       if (!dispute_ || !IsFresh(dispute_->at, now)) dispute_ = {now, now};
       dispute_->at = now;
-      reason_ = StrCat("the seeds belong to two clusters, both called '",
-                       options_.constants.cluster_name, "', ", cluster_.ToString(), " and, at ",
-                       hello.address, ", ", hello.cluster.ToString(), ": remove the seeds of one");
+      reason_ = StrCat("the seeds belong to two clusters named '", options_.constants.cluster_name,
+                       "', ", cluster_.ToString(), " and, at ", hello.address, ", ",
+                       hello.cluster.ToString(), "; remove the seeds of one of them");
       if (now >= dispute_->since + kDisputedRounds * options_.interval) Fail(reason_);
       return;
     }
@@ -208,20 +209,20 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
   if (!contacts_.empty()) return Verdict::kJoin;
   if (!began_) began_ = now;
   if (IsContactAwaited(now)) {
-    reason_ = StrCat(
-        "waiting for an answer of ", options_.contact,
-        ", a node of the cluster that this node gave way to and has to give its words: "
-        "look whether it runs, or name another node of that cluster in `seeds`; after ",
-        kContactRounds * options_.interval / 60'000, " minutes this node goes on without it");
+    reason_ = StrCat("waiting for a response from ", options_.contact,
+                     ", a member of the cluster that this node is merging its words into; check "
+                     "that it is running, or add another member of that cluster to `seeds`; after ",
+                     kContactRounds * options_.interval / 60'000,
+                     " minutes this node continues without it");
     return Verdict::kGoOn;
   }
   const std::vector<Address> required = Required(now);
   for (const Address& seed : required) {
     if (FreshAnswer(seed, now) != nullptr) continue;
-    reason_ = StrCat("waiting for an answer of the seed ", seed,
-                     ", which may belong to a cluster already: look whether it runs, and whether "
-                     "it can reach this node at ",
-                     options_.address, "; remove it from seeds only if it is gone for good");
+    reason_ = StrCat("waiting for a response from seed ", seed,
+                     ", which may already belong to a cluster; check that it is running and can "
+                     "reach this node at ",
+                     options_.address, "; remove it from `seeds` only if it is permanently lost");
     return Verdict::kGoOn;
   }
   const std::set<NodeId> members = Members(now);
@@ -230,20 +231,20 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
     const Answer& answer = answers_.at(seed);
     if (answer.from == options_.self || answer.group == group) continue;
     if (answer.given_up) {
-      reason_ = StrCat("the seed ", seed, " was given up for lost when its cluster was recovered: ",
-                       "name a node of the cluster that goes on in `seeds`");
+      reason_ = StrCat("seed ", seed, " was evicted by 'cluster recover'; ",
+                       "add a member of the recovered cluster to `seeds`");
       return Verdict::kGoOn;
     }
     reason_ =
-        StrCat("waiting until one of the seeds belongs to a cluster: ", seed,
-               answer.group == 0 ? " still waits for its own seeds"
-                                 : " has other seeds than this node, and founds one with them");
+        StrCat("waiting for a seed to become a cluster member: ", seed,
+               answer.group == 0 ? " is still waiting for its own seeds"
+                                 : " has different seeds and will bootstrap a cluster with them");
     return Verdict::kGoOn;
   }
   if (*members.begin() == options_.self) return Verdict::kFound;
   for (const Address& seed : required) {
     if (answers_.at(seed).from != *members.begin()) continue;
-    reason_ = StrCat("waiting for the seed ", seed, " to found the cluster");
+    reason_ = StrCat("waiting for seed ", seed, " to bootstrap the cluster");
   }
   return Verdict::kGoOn;
 }

@@ -90,18 +90,19 @@ IdentityCheck::Verdict IdentityCheck::Judge(Millis now) const {
 
 std::string IdentityCheck::reason() const {
   if (!found_.empty()) {
-    return StrCat("node ", options_.self.ToString(), " runs at ", found_,
-                  " already, and this process has the same id: its data folder is a copy of that "
-                  "node's; to have this machine join, start it with an empty data folder");
+    return StrCat(
+        "node ", options_.self.ToString(), " is already running at ", found_,
+        ", and this process has the same ID: its data directory is a copy of that node's; to add "
+        "this machine to the cluster, start it with an empty data directory");
   }
   std::string list;
   for (const auto& [place, answered] : places_) {
     if (!answered) list += StrCat(list.empty() ? "" : ", ", place);
   }
-  if (list.empty()) list = "one that takes part in the cluster";
+  if (list.empty()) list = "any active member";
   return StrCat(
-      "asking the other members how far this node and the cluster were, and whether another "
-      "process has the id of this one; no answer yet from ",
+      "checking with peers for a stale data directory or a duplicate node ID; no response yet "
+      "from ",
       list);
 }
 

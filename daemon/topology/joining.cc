@@ -63,9 +63,9 @@ void Joining::Judge(Millis now) {
   if (!search_.cluster().is_zero() && !HasLiveMember() && !parts_.ring_register->is_learning()) {
     search_.OnNobodyAlive(now);
     if (search_.cluster().is_zero()) {
-      parts_.outbox->Log(LogLevel::kWarning,
-                         "all members of the cluster that this node was about to join are gone: it "
-                         "searches anew");
+      parts_.outbox->Log(
+          LogLevel::kWarning,
+          "all members of the cluster that this node was joining are down; restarting discovery");
       last_answer_.clear();
       join_due_ = net::FailureDetector::kNever;
     }
@@ -98,9 +98,9 @@ void Joining::FoundCluster() {
   }
   parts_.outbox->Log(
       LogLevel::kInfo,
-      StrCat("founding the cluster '", ring->cluster_name, "', id ", ring->cluster_id.ToString(),
-             ", since the data folder is of none and neither is a seed; if this node was of one "
-             "before, its disk may not be mounted"));
+      StrCat("bootstrapping cluster '", ring->cluster_name, "', ID ", ring->cluster_id.ToString(),
+             ": the data directory is new and no seed belongs to a cluster; if this node was a "
+             "cluster member before, check that its disk is mounted"));
   failure_ = parts_.ring_register->Install(*ring).message();
 }
 
@@ -173,10 +173,10 @@ Address Joining::AddressOf(const NodeId& node) const {
 }
 
 std::string Joining::Waiting() const {
-  if (founding_) return "founding the cluster";
+  if (founding_) return "bootstrapping the cluster";
   if (join_due_ == net::FailureDetector::kNever) return search_.reason();
   return StrCat("joining the cluster: ",
-                last_answer_.empty() ? "asking its members" : last_answer_);
+                last_answer_.empty() ? "contacting its members" : last_answer_);
 }
 
 }  // namespace trifecta::replication

@@ -94,11 +94,11 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
     reply.text = std::move(text);
     return reply;
   };
-  if (own_ == nullptr) return answer(JoinAnswer::kWait, StrCat(here, " is itself about to join"));
+  if (own_ == nullptr) return answer(JoinAnswer::kWait, StrCat(here, " is still joining"));
   if (join.cluster_name != ring_->cluster_name) {
     return answer(JoinAnswer::kRefused,
                   StrCat("the cluster at ", here, " is '", ring_->cluster_name, "', not '",
-                         join.cluster_name, "': correct `cluster` or `seeds`"));
+                         join.cluster_name, "'; correct `cluster` or `seeds`"));
   }
 
   // A node that the ring knows is joining already, or must not come back as it is.
@@ -112,14 +112,15 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
       case MemberState::kActive:
       case MemberState::kLeaving:
         return answer(JoinAnswer::kRefused,
-                      StrCat("node ", from.ToString(), " is a member already, but its file '",
+                      StrCat("node ", from.ToString(), " is already a member, but its file '",
                              net::RingRegister::kFileName,
-                             "' is lost, and with it what it has promised: remove the node from "
-                             "the cluster and start it with an empty data folder"));
+                             "', which holds its consensus state, is missing; remove the node from "
+                             "the cluster and start it with an empty data directory"));
       case MemberState::kLeft:
-        return answer(JoinAnswer::kRefused,
-                      StrCat("node ", from.ToString(),
-                             " has left the cluster for ever: start it with an empty data folder"));
+        return answer(
+            JoinAnswer::kRefused,
+            StrCat("node ", from.ToString(),
+                   " has permanently left the cluster; start it with an empty data directory"));
     }
   }
 
@@ -131,16 +132,15 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
   // One change at a time.
   if (net::EvensOut(*ring_)) GiveUp(now);
   if (ring_->change) {
-    return answer(JoinAnswer::kWait, StrCat("waiting for its turn: ", Describe()));
+    return answer(JoinAnswer::kWait, StrCat("queued: ", Describe()));
   }
   if (parts_.ring_register->proposing()) {
-    return answer(JoinAnswer::kWait,
-                  "waiting for its turn: the members are agreeing on another change");
+    return answer(JoinAnswer::kWait, "queued: the members are voting on another topology change");
   }
   // Writes need the node as soon as it is a target, so it has to be known as live first.
   const net::KnownNode* known = parts_.detector->members().Find(from);
   if (known == nullptr || !net::IsLive(known->record.liveness)) {
-    return answer(JoinAnswer::kWait, StrCat(here, " has not heard yet that this node is alive"));
+    return answer(JoinAnswer::kWait, StrCat(here, " does not see this node as alive yet"));
   }
   // It has found that out by itself, unless the cluster went on to another version just now.
   if (!net::Speaks(known->record.protocol, ring_->protocol)) {
@@ -151,7 +151,7 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
   }
   const Status proposed = Propose(JoinOf({from, join.address, join.zone}, now), now);
   if (proposed.ok() || proposed.code() == StatusCode::kUnavailable) {
-    return answer(JoinAnswer::kWait, "the members are agreeing on it");
+    return answer(JoinAnswer::kWait, "the members are voting on the join");
   }
   // Too many members are down.
   if (proposed.code() == StatusCode::kAlreadyInUse) {
@@ -172,13 +172,13 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
   std::string named;
   for (size_t i = 0; i < std::min(gone.size(), kNamed); ++i) {
     named += StrCat(i == 0 ? "" : ", ", gone[i],
-                    gone[i] == joiner ? " (here, with another data folder)" : "");
+                    gone[i] == joiner ? " (this address, with a different data directory)" : "");
   }
   return StrCat(gone.size(), " of ", voters.size(),
-                " members are gone, and a majority has to agree to let this node in. Where their "
-                "data folders are still there, start trifectad with them; where these are lost for "
-                "good, stop this node and run 'trifecta cluster recover --node ",
-                parts_.options->address, "'. Gone: ", named, gone.size() > kNamed ? ", ..." : "");
+                " members are down, and a majority must approve the join. If their data "
+                "directories still exist, start trifectad with them; if they are permanently lost, "
+                "stop this node and run 'trifecta cluster recover --node ",
+                parts_.options->address, "'. Down: ", named, gone.size() > kNamed ? ", ..." : "");
 }
 
 // A node that joins takes the place of the member that an operator has named for that, or of one
@@ -199,7 +199,7 @@ Result<Ring> MemberMoves::JoinOf(const net::NewMember& member, Millis now) const
     return Status(StatusCode::kAlreadyInUse,
                   StrCat("node ", former->id.ToString(),
                          was_there ? " was at this address" : " is to be replaced",
-                         ", and is not known to be gone yet"));
+                         " and is not yet marked down"));
   }
   return net::BeginJoin(*ring_, member, away);
 }
@@ -209,7 +209,7 @@ Status MemberMoves::BeginLeave(const NodeId& node, Millis now) {
   if (const Member* member = ring_->Find(node);
       member != nullptr && member->state == MemberState::kJoining) {
     GiveUp(now);
-    return {StatusCode::kUnavailable, "the join of the node has to be given up first"};
+    return {StatusCode::kUnavailable, "the node's join must be aborted first"};
   }
   return ProposeAsked(net::BeginLeave(*ring_, node, AwayFor(0, now)), now);
 }
@@ -221,7 +221,7 @@ Status MemberMoves::Set(const net::SettingChange& change, Millis now) {
     if (&member == own_ || member.state == MemberState::kLeft) continue;
     if (change.setting == net::RingSetting::kReplicationFactor && unheard &&
         parts_.is_live(member.id)) {
-      return {StatusCode::kUnavailable, StrCat("nothing is known of ", member.address, " yet")};
+      return {StatusCode::kUnavailable, StrCat("no status is known for ", member.address, " yet")};
     }
   }
   return ProposeAsked(net::ChangeSetting(*ring_, change, AwayFor(0, now)), now);
@@ -243,8 +243,8 @@ Status MemberMoves::Recover(const NodeId& cluster, std::span<const NodeId> lost,
       const bool unheard = parts_.detector->members().Find(member.id) == nullptr;
       return {unheard ? StatusCode::kUnavailable : StatusCode::kAlreadyInUse,
               StrCat("node ", member.address,
-                     " is not lost: it is alive, "
-                     "or has not been silent for long enough: try again in some seconds")};
+                     " is not lost: it is alive, or has not been down long enough; retry in a few "
+                     "seconds")};
     }
   }
   const Millis deadline = now + kProposalIntervals * parts_.options->interval;
@@ -260,7 +260,7 @@ void MemberMoves::TakeResult() {
   const bool agreed = result->outcome == net::ProposalOutcome::kAgreed;
   if (!agreed) {
     parts_.outbox->Log(LogLevel::kDebug, StrCat("the ring of epoch ", result->proposed->epoch,
-                                                " was not agreed on: ", result->reason));
+                                                " was not committed: ", result->reason));
   }
   if (!std::exchange(asked_for_, false)) return;
   const bool refused = result->outcome == net::ProposalOutcome::kRefused;
@@ -397,8 +397,8 @@ void MemberMoves::Drive(Millis now) {
     parts_.outbox->Log(
         LogLevel::kWarning,
         StrCat("node ", ring_->change->node.ToString(),
-               " went away while it joined, and has not come back for ",
-               kJoinerIntervals * parts_.options->interval / 1'000, " s: its join is given up"));
+               " went down while joining and has not returned for ",
+               kJoinerIntervals * parts_.options->interval / 1'000, " s; aborting its join"));
   }
   if (giving_up_) driver_.GiveUp(session_);
   if (parts_.ring_register->proposing()) return;
@@ -459,7 +459,7 @@ Status MemberMoves::Propose(const Result<Ring>& next, Millis now) {
 Status MemberMoves::ProposeAsked(const Result<Ring>& next, Millis now) {
   if (net::EvensOut(*ring_)) {
     GiveUp(now);
-    return {StatusCode::kUnavailable, "copies that are being spread evenly have to stop first"};
+    return {StatusCode::kUnavailable, "rebalancing must stop first"};
   }
   const Status proposed = Propose(next, now);
   if (proposed.ok()) asked_for_ = true;
@@ -470,7 +470,7 @@ void MemberMoves::TryPropose(const Result<Ring>& next, Millis now) {
   const Status proposed = Propose(next, now);
   if (!proposed.ok()) {
     parts_.outbox->Log(LogLevel::kDebug,
-                       StrCat("no change of the ring is proposed: ", proposed.message()));
+                       StrCat("cannot propose a ring change: ", proposed.message()));
   }
 }
 

@@ -58,8 +58,7 @@ void Topology::WarnOfDifferences() {
   warn("tombstone_grace", hours(mine.tombstone_grace_ms), hours(ring_->tombstone_grace_ms));
   if (mine.lexicon != ring_->lexicon) {
     outbox_->Log(LogLevel::kWarning,
-                 "the lexicon of this cluster is another one than that of the configuration, which "
-                 "has no effect");
+                 "ignoring the configured lexicon: it differs from the cluster's, which applies");
   }
   // Judged as numbers of copies: 2 of 3 is a majority, too.
   const auto quorum = [&warn, copies = ring_->replication_factor](

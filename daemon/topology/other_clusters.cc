@@ -80,35 +80,34 @@ void OtherClusters::NoteSuccessor(const NodeId& from, const TopologyMessage& hel
 std::string OtherClusters::GivenUp() const {
   if (!IsGivenUp()) return "";
   return StrCat(
-      "given up: this node was away when its cluster was recovered, which goes on without "
-      "it as ",
+      "evicted: this node was down during 'cluster recover', and the cluster continues without it "
+      "as ",
       successor_->cluster.ToString(), ", with a node at ", successor_->address,
-      ". This node takes no words any more: ask that one, and start this node with an empty data "
-      "folder once what it alone has is saved (trifecta-cluster(7), \"A lost majority\")");
+      ". This node rejects writes; send requests to that node. Save any words that only this node "
+      "has, then start it with an empty data directory (trifecta-cluster(7), \"A lost majority\")");
 }
 
 // Neither gives way by itself.
 void OtherClusters::TellOnce(const NodeId& from, const TopologyMessage& hello) {
   if (told_.size() >= kToldMax || !told_.insert(hello.cluster).second) return;
   std::string_view advice =
-      "neither gives way by itself: to make one of them, bring the words of the other one into it "
-      "(trifecta backup, trifecta restore --merge), then start the nodes of that one with empty "
-      "data folders";
+      "they do not merge automatically; to merge them, copy the words of one into the other "
+      "(trifecta backup, trifecta restore --merge), then restart the nodes of the first with empty "
+      "data directories";
   if (successor_ && successor_->cluster == hello.cluster) {
     advice =
-        "that one goes on since the nodes of this one were given up for lost, so this one takes no "
-        "words any more, and /ready says 503 here";
+        "this node was evicted by 'cluster recover', so it rejects writes and /ready returns 503";
   } else if (former_.contains(from)) {
     advice =
-        "that node was given up for lost, or removed, and is back: start it with an empty data "
-        "folder once what it alone has is saved";
+        "that node was evicted or removed and has returned; save any words that only it has, then "
+        "start it with an empty data directory";
   } else if (standing_ == Standing::kAlone) {
-    advice = "to have this node join that cluster, give it `seeds` and restart it";
+    advice = "to make this node join that cluster, set its `seeds` and restart it";
   } else if (hello.standing == Standing::kAlone) {
-    advice = "to have that node join this cluster, give it `seeds` and restart it";
+    advice = "to make that node join this cluster, set its `seeds` and restart it";
   }
   outbox_->Log(LogLevel::kWarning,
-               StrCat("there is another cluster called '", hello.cluster_name, "', ",
+               StrCat("found another cluster named '", hello.cluster_name, "', ",
                       hello.cluster.ToString(), ", with a node at ", hello.address,
                       "; this one is ", cluster_.ToString(), ": ", advice));
 }

@@ -66,8 +66,7 @@ std::string PeerMarks::Encode() const {
 Status PeerMarks::Decode(std::string_view bytes) {
   PeerMarks read;
   if (!bytes.empty()) {
-    const Status damaged(StatusCode::kDataDamaged,
-                         "the members' marks are not as they were written");
+    const Status damaged(StatusCode::kDataDamaged, "the members' high-water marks are corrupt");
     if (bytes.size() < kCrcBytes) return damaged;
     Decoder from(bytes.substr(0, bytes.size() - kCrcBytes));
     const auto version = from.Fixed<uint8_t>();

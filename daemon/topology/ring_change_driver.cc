@@ -40,9 +40,9 @@ std::string_view StepName(MoveStep step) {
     case MoveStep::kPlanned:
       return "planned";
     case MoveStep::kWriteBothReadOld:
-      return "written at both";
+      return "writing to old and new replicas";
     case MoveStep::kStreaming:
-      return "being copied";
+      return "streaming";
     case MoveStep::kWriteBothReadNew:
       return "copied";
     case MoveStep::kUseNew:
@@ -301,17 +301,17 @@ std::string RingChangeDriver::Describe() const {
       text += "leaves";
       break;
     case net::RingChangeKind::kReplace:
-      text += "replaces another";
+      text += "replaces another node";
       break;
     case net::RingChangeKind::kRemove:
-      text += "is removed";
+      text += "is being removed";
       break;
     case net::RingChangeKind::kBalance:
-      text =
-          net::EvensOut(*ring_) ? "copies are being spread evenly" : "the number of copies changes";
+      text = net::EvensOut(*ring_) ? "replicas are being rebalanced"
+                                   : "the replication factor is changing";
       break;
     case net::RingChangeKind::kRecover:
-      text = "copies are made anew after nodes were lost";
+      text = "replicas are being rebuilt after the loss of nodes";
       break;
   }
   for (const auto& [step, count] : counts) {

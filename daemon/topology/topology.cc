@@ -59,29 +59,30 @@ Status Topology::Start(const SavedState& saved, uint64_t unix_milliseconds, Mill
   if (register_.ring()) {
     const Member* own = register_.ring()->Find(options_.self);
     if (own == nullptr) {
-      return {StatusCode::kInvalidArgument,
-              StrCat("the data folder belongs to the cluster '", options_.constants.cluster_name,
-                     "', which does not know node ", options_.self.ToString(),
-                     ": the folder mixes files of two nodes, or its file 'node' was lost. Put that "
-                     "file back; where it is gone, remove the file 'ring' too if this node was "
-                     "alone, and else set the folder aside and start with an empty one")};
+      return {
+          StatusCode::kInvalidArgument,
+          StrCat(
+              "the data directory belongs to cluster '", options_.constants.cluster_name,
+              "', which has no node ", options_.self.ToString(),
+              ": the directory mixes the files of two nodes, or its 'node' file was lost. Restore "
+              "that file. If that is impossible, also remove the 'ring' file if this was the only "
+              "node; otherwise move the directory aside and start with an empty one")};
     }
     if (own->state == MemberState::kLeft) return {StatusCode::kExcluded, HasLeft()};
     BeginIdentityCheck(register_.ring(), own->address, now);
   } else if (!marks_.empty() && (saved.has_words || options_.OtherSeeds().empty())) {
     // It would found a cluster of its own, with its part of the words as they were once.
-    return {
-        StatusCode::kInvalidArgument,
-        "the data folder is of a member of a cluster, and its file 'ring' is lost: set the folder "
-        "aside, and start this node with an empty one and other members as `seeds`. Where none is "
-        "left, 'trifecta check --words DIR' prints the words of the folder, for 'trifecta load'"};
+    return {StatusCode::kInvalidArgument,
+            "the data directory belongs to a cluster member, but its 'ring' file is missing; move "
+            "the directory aside and start this node with an empty one and other members as "
+            "`seeds`. If no member is left, 'trifecta check --words DIR' prints the directory's "
+            "words for 'trifecta load'"};
   } else if (saved.has_words && !options_.OtherSeeds().empty()) {
-    return {
-        StatusCode::kInvalidArgument,
-        "the data folder has words and cannot join another cluster: where that one has the same "
-        "words, since this node was of it, empty the folder; where not, start this node without "
-        "`seeds` and have the others join it, or empty the folder and load the words again once "
-        "it has joined"};
+    return {StatusCode::kInvalidArgument,
+            "cannot join a cluster: the data directory already contains words. If this node was a "
+            "member and the cluster has these words, empty the directory. Otherwise start this "
+            "node without `seeds` and let the others join it, or empty the directory and reload "
+            "the words after joining"};
   } else {
     // Begins with the first Tick.
     joining_.emplace(Joining::Parts{&options_, &detector_.members(), &register_,
@@ -128,7 +129,7 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
   const Result<TopologyMessage> message = DecodeTopologyMessage(bytes);
   if (!message.ok()) {
     outbox_->Log(LogLevel::kWarning, StrCat("from node ", from.ToString(), ": ",
-                                            message.status().message(), "; dropped"));
+                                            message.status().message(), "; message dropped"));
     return BoundLog(from, lines, now);
   }
   const bool knocks = message->kind == TopologyKind::kHello || message->kind == TopologyKind::kJoin;
@@ -170,7 +171,7 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
     case TopologyKind::kDrain:
       if (moves_.own() == nullptr || message->cluster != ring_->cluster_id) return;
       outbox_->Log(LogLevel::kInfo,
-                   StrCat("node ", from.ToString(), " was asked to have this node drain"));
+                   StrCat("node ", from.ToString(), " forwarded a request to drain this node"));
       BoundLog(from, lines, now);
       events_.push_back({.kind = Event::Kind::kDrain});
       return;
@@ -373,8 +374,9 @@ void Topology::SayGoodbye(Millis now) {
 void Topology::Finish(Millis now) {
   if (ring_ && !identity_ && detector_.rival()) {
     outbox_->Log(LogLevel::kWarning,
-                 StrCat("a node at ", detector_.rival()->address, " has the id of this node, ",
-                        options_.self.ToString(), ", in a later life: asking whether it runs"));
+                 StrCat("a node at ", detector_.rival()->address, " has the same ID as this node, ",
+                        options_.self.ToString(),
+                        ", and a later incarnation; checking whether it is running"));
     BeginIdentityCheck(ring_, detector_.rival()->address, now);
   }
   NoteMissedMark(now);
@@ -409,20 +411,19 @@ void Topology::YieldIfAlone() {
   over_ = true;
   const OtherClusters::Other& other = *others_.stronger();
   outbox_->Log(LogLevel::kWarning,
-               StrCat("this node is alone in its cluster, ", ring_->cluster_id.ToString(),
-                      ", and gives way to another one called '", ring_->cluster_name, "', ",
+               StrCat("this node is the only member of cluster ", ring_->cluster_id.ToString(),
+                      " and is merging into another cluster named '", ring_->cluster_name, "', ",
                       other.cluster.ToString(), ", with a node at ", other.address,
-                      ": it joins that one and gives it its words"));
+                      "; it will join that cluster and import its own words there"));
   events_.push_back({.kind = Event::Kind::kYield, .address = other.address});
 }
 
 void Topology::TakeRing(Millis now) {
   const bool first = ring_ == nullptr;
   if (!first && ring_->protocol != register_.ring()->protocol) {
-    outbox_->Log(LogLevel::kInfo, StrCat("all nodes are upgraded: the cluster speaks version ",
-                                         register_.ring()->protocol,
-                                         " of the nodes' protocol from now on, and "
-                                         "takes no node that cannot"));
+    outbox_->Log(LogLevel::kInfo,
+                 StrCat("all nodes are upgraded: the cluster now uses protocol version ",
+                        register_.ring()->protocol, " and rejects nodes that do not support it"));
   }
   const net::RingPtr before = std::exchange(ring_, register_.ring());
   ring_awaited_until_ = 0;
@@ -479,7 +480,7 @@ void Topology::StartDetector(const NodeId& cluster, Millis now) {
 
 void Topology::CheckOwnMember() {
   const Member* own = ring_->Find(options_.self);
-  if (own == nullptr) return Fail("this node is not in the ring of its own data folder");
+  if (own == nullptr) return Fail("this node is not in the ring stored in its data directory");
   if (own->state == MemberState::kLeft) {
     over_ = true;
     events_.push_back(
@@ -495,10 +496,10 @@ void Topology::CheckOwnMember() {
 }
 
 std::string Topology::HasLeft() const {
-  return StrCat("node ", options_.self.ToString(), " has left the cluster '",
+  return StrCat("node ", options_.self.ToString(), " has permanently left the cluster '",
                 options_.constants.cluster_name,
-                "' for ever, and the others have all that it had: to use this machine again, start "
-                "it with an empty data folder");
+                "', and the other nodes hold all of its data; to reuse this machine, start it with "
+                "an empty data directory");
 }
 
 void Topology::Fail(std::string text) {

@@ -38,12 +38,12 @@ void Topology::CompareMark(const NodeId& from, const TopologyMessage& reply) {
   if (ring->Find(from) == nullptr) {
     if (register_.is_changing()) return;
     if (std::exchange(told_apart_, true)) return;
-    outbox_->Log(LogLevel::kWarning,
-                 StrCat("the data folder of this node is an older copy, by which it has gone on "
-                        "apart from its cluster: ",
-                        reply.address,
-                        " is a member there, and not by the ring of this node. Start this node "
-                        "with an empty data folder; the old one has what was written to it since"));
+    outbox_->Log(
+        LogLevel::kWarning,
+        StrCat("the data directory is stale, and this node has diverged from its cluster: ",
+               reply.address,
+               " is a member of the cluster but not of this node's ring. Start this node with an "
+               "empty data directory; the old one holds the writes that it has accepted since"));
     return;
   }
   NoteOlderCopy(reply.mark, reply.address);
@@ -82,9 +82,9 @@ void Topology::NoteOlderCopy(uint64_t known_mark, const Address& teller) {
   known_mark_ = std::max(known_mark_, known_mark);
   if (std::exchange(older_copy_, true)) return;
   outbox_->Log(LogLevel::kWarning,
-               StrCat("the data folder of this node is an older copy: node ", teller,
-                      " knows that this node had stored more. What it has acknowledged since is "
-                      "fetched from the other owners before it serves words again"));
+               StrCat("the data directory is stale: node ", teller,
+                      " has seen a higher high-water mark from this node. Fetching the missing "
+                      "writes from other replicas before serving words again"));
   register_.OnRolledBack();
   marks_.missed = known_mark_;
   SaveMarks(0);

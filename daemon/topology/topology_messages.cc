@@ -171,11 +171,12 @@ void SendTopologyMessage(const TopologyMessage& message, const net::NodeId& to,
 
 Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
   const auto unknown = [](const char* what, unsigned number) {
-    return Status(StatusCode::kInvalidArgument,
-                  StrCat("a topology message of ", what, " ", number,
-                         ", which this version does not know: upgrade this node"));
+    return Status(StatusCode::kInvalidArgument, StrCat("unsupported topology message ", what, " ",
+                                                       number, "; upgrade this node"));
   };
-  const auto damaged = [] { return Status(StatusCode::kDataDamaged, "not a topology message"); };
+  const auto damaged = [] {
+    return Status(StatusCode::kDataDamaged, "malformed topology message");
+  };
   if (bytes.size() > kTopologyBytesMax || bytes.size() < 2) return damaged();
   const auto version = static_cast<uint8_t>(bytes[0]);
   const auto kind = static_cast<uint8_t>(bytes[1]);

@@ -51,9 +51,9 @@ void Topology::JudgeIdentity(Millis now) {
   if (!ring_) {
     if (register_.is_disputed()) {
       return Fail(
-          "by a later ring this node has left the cluster, though not all members that its data "
-          "folder names say so: the folder is an old copy, or those of others are; start this node "
-          "with an empty one");
+          "a newer ring says that this node has left the cluster, but not all members named in its "
+          "data directory confirm it: this data directory or theirs is stale; start this node with "
+          "an empty one");
     }
     if (register_.is_saying_farewell() || register_.is_learning()) return;
     // A later ring has come: its members know more.
@@ -113,9 +113,9 @@ void Topology::CompareHistory(const NodeId& from, const TopologyMessage& reply) 
   estranged_.insert(from);
   if (estranged_.size() < net::Majority(voters.size())) return;
   Fail(
-      "most members were put back to copies from before this node joined, and have gone on without "
-      "it. Its data folder may have words that they lack: 'trifecta check --words DIR' prints "
-      "them, for 'trifecta load'. Then start this node with an empty folder");
+      "a majority was restored from snapshots taken before this node joined, so it is no longer a "
+      "member. Its data directory may hold words that the cluster lacks: 'trifecta check --words "
+      "DIR' prints them for 'trifecta load'. Then start this node with an empty directory");
 }
 
 // What a member says as this node starts may be that the cluster goes on without it. That counts
@@ -131,10 +131,10 @@ void Topology::HearOfCluster(const NodeId& from, const TopologyMessage& hello, M
     const bool is_reply = hello.kind == TopologyKind::kHelloReply;
     if (!is_reply && ring_) return others_.Ask(hello.address);
     if (is_reply && !hello.stranger) {
-      return Fail(StrCat(
-          "the data folder is an older copy, from before other nodes joined this one; the cluster "
-          "was recovered since, and goes on with a node at ",
-          hello.address, ": start this node with an empty data folder"));
+      return Fail(
+          StrCat("the data directory is stale: it predates the joining of other nodes, and the "
+                 "cluster has since been recovered and continues with a node at ",
+                 hello.address, "; start this node with an empty data directory"));
     }
   }
   if (ring_) {
@@ -167,10 +167,9 @@ void Topology::WarnOfVersion(const TopologyMessage& hello) {
 // to what it asks come here.
 void Topology::WarnOfAddress(const NodeId& from, const TopologyMessage& hello) {
   if (from == options_.self || hello.address != options_.address) return;
-  outbox_->Log(LogLevel::kWarning,
-               StrCat("node ", from.ToString(), " gives ", hello.address,
-                      " as its address, which is this node's: correct `advertise` in its "
-                      "configuration, or nobody reaches it"));
+  outbox_->Log(LogLevel::kWarning, StrCat("node ", from.ToString(), " advertises ", hello.address,
+                                          ", which is this node's address, and is therefore "
+                                          "unreachable; correct `advertise` in its configuration"));
 }
 
 // Says hello to a member that does not answer, to each in its turn. As it starts it may have the

@@ -99,8 +99,8 @@ Millis FailureDetector::Begin(Millis now) {
     last_stall_at_ = awaited;
     prober_.health()->Worsen(1);
     outbox_.Log(LogLevel::kWarning,
-                StrCat("this node did not run for ", late,
-                       " ms; it waits for answers that much longer before it suspects others"));
+                StrCat("this node was paused for ", late,
+                       " ms; extending failure detection timeouts by the same amount"));
   }
   return called_at_ = now - stalled_;
 }
@@ -141,15 +141,16 @@ bool FailureDetector::Admits(const NodeId& from, const GossipMessage& message) {
   }
   if (message.cluster.is_zero() || message.cluster == cluster()) return true;
   if (cluster().is_zero()) {
-    outbox_.Log(LogLevel::kInfo, StrCat("node ", from.ToString(), " at ", message.sender.address,
-                                        " answers for cluster ", message.cluster.ToString()));
+    outbox_.Log(LogLevel::kInfo,
+                StrCat("node ", from.ToString(), " at ", message.sender.address,
+                       " responds as a member of cluster ", message.cluster.ToString()));
     SetCluster(message.cluster);
     return true;
   }
   ++refusals_.foreign;
   outbox_.Log(LogLevel::kDebug,
               StrCat("node ", from.ToString(), " at ", message.sender.address,
-                     " is of another cluster, ", message.cluster.ToString(), "; it is ignored"));
+                     " belongs to another cluster, ", message.cluster.ToString(), "; ignoring it"));
   return false;
 }
 

@@ -13,7 +13,7 @@ namespace {
 constexpr uint8_t kFormatVersion = 1;
 
 Status Damaged(std::string_view why) {
-  return Status(StatusCode::kDataDamaged, StrCat("not a membership message: ", why));
+  return Status(StatusCode::kDataDamaged, StrCat("malformed membership message: ", why));
 }
 
 bool IsGone(Liveness liveness) { return !IsLive(liveness); }
@@ -137,19 +137,19 @@ Status ReadHead(std::string_view fields, GossipMessage* message) {
   message->to = ReadId(&from);
   message->clock = from.Varint();
   const std::string_view sender = from.LengthPrefixed();
-  if (!from.ok()) return Damaged("it is cut off");
-  if (message->clock > kClockMax) return Damaged("its clock is out of range");
+  if (!from.ok()) return Damaged("truncated");
+  if (message->clock > kClockMax) return Damaged("clock out of range");
   if (!ReadRecord(sender, &message->sender) || HasAccuser(message->sender.liveness)) {
-    return Damaged("its sender is not described as it must be");
+    return Damaged("invalid sender record");
   }
-  return ReadBody(&from, message) ? Status::Ok() : Damaged("a field is not as it must be");
+  return ReadBody(&from, message) ? Status::Ok() : Damaged("invalid field");
 }
 
 Status ReadRecords(Decoder* from, std::vector<NodeRecord>* records) {
   while (from->ok() && !from->empty()) {
     const std::string_view fields = from->LengthPrefixed();
     if (!from->ok() || !ReadRecord(fields, &records->emplace_back())) {
-      return Damaged(StrCat("record ", records->size(), " is not as it must be"));
+      return Damaged(StrCat("record ", records->size(), " is invalid"));
     }
   }
   return Status::Ok();
@@ -176,21 +176,20 @@ std::string EncodeGossipMessage(const GossipMessage& message) {
 }
 
 Result<GossipMessage> DecodeGossipMessage(std::string_view bytes) {
-  if (bytes.size() > kGossipBytesMax) return Damaged("it is too long");
+  if (bytes.size() > kGossipBytesMax) return Damaged("too long");
   Decoder from(bytes);
   const auto version = from.Fixed<uint8_t>();
   const auto kind = from.Fixed<uint8_t>();
-  if (!from.ok()) return Damaged("it is cut off");
-  if (version == 0 || kind == 0) return Damaged("it has no format or no kind");
+  if (!from.ok()) return Damaged("truncated");
+  if (version == 0 || kind == 0) return Damaged("missing format or kind");
   if (version > kFormatVersion || kind > static_cast<uint8_t>(GossipKind::kTable)) {
     return Status(StatusCode::kInvalidArgument,
-                  StrCat("a membership message of format ", version, " and kind ", kind,
-                         ", which this version does not know"));
+                  StrCat("unsupported membership message: format ", version, " and kind ", kind));
   }
   GossipMessage message;
   message.kind = static_cast<GossipKind>(kind);
   const std::string_view head = from.LengthPrefixed();
-  if (!from.ok()) return Damaged("it is cut off");
+  if (!from.ok()) return Damaged("truncated");
   TRIFECTA_RETURN_IF_ERROR(ReadHead(head, &message));
   TRIFECTA_RETURN_IF_ERROR(ReadRecords(&from, &message.records));
   return message;

@@ -37,7 +37,7 @@ Result<uint64_t> ParseIncarnation(std::string_view bytes) {
   if (FormatIncarnation(incarnation) == bytes && incarnation <= kIncarnationMax) {
     return incarnation;
   }
-  return Status(StatusCode::kDataDamaged, "the number of the node's life is not as it was written");
+  return Status(StatusCode::kDataDamaged, "the incarnation number is corrupt");
 }
 
 uint64_t FirstIncarnation(uint64_t saved, uint64_t unix_seconds) {

@@ -192,15 +192,15 @@ void MemberView::LogChange(const NodeRecord& record) {
     case Liveness::kAlive:
       return outbox_->Log(LogLevel::kInfo, StrCat(who, " is alive"));
     case Liveness::kSuspect:
-      return outbox_->Log(LogLevel::kInfo, StrCat(who, " is suspect: it did not answer ",
+      return outbox_->Log(LogLevel::kInfo, StrCat(who, " is suspect: it did not respond to ",
                                                   record.accuser.ToString()));
     case Liveness::kDead:
       return outbox_->Log(LogLevel::kWarning,
-                          StrCat(who, " is taken for dead: it did not refute the suspicion of ",
+                          StrCat(who, " is down: it did not refute the suspicion raised by ",
                                  record.accuser.ToString(), " in time"));
     case Liveness::kLeft:
       return outbox_->Log(LogLevel::kInfo,
-                          StrCat(who, " has said goodbye: it stops or is drained"));
+                          StrCat(who, " announced that it is shutting down or drained"));
   }
 }
 

@@ -24,7 +24,7 @@ class MarkFence {
  public:
   // Why an item fails at the fence.
   static constexpr std::string_view kRefusal =
-      "a node was put back to an earlier time, and lacks words that it has acknowledged";
+      "a node was rolled back to an earlier state and is missing writes that it acknowledged";
 
   // How far this node is. Call it before others are told. One thread calls this and Lift.
   void SetOwn(uint64_t mark) {

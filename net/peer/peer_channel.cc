@@ -51,14 +51,14 @@ void PeerChannel::Submit(PendingItem item, PeerCallbacks* callbacks) {
 }
 
 Status PeerChannel::Admit(const PendingItem& item) const {
-  if (closed_) return {StatusCode::kCancelled, "the node is stopping"};
+  if (closed_) return {StatusCode::kCancelled, "node is shutting down"};
   const PeerTransportOptions& options = host_->options();
   if (queue_.items() >= options.waiting_items ||
       queue_.bytes() + item.bytes.size() > options.waiting_bytes) {
-    return Failure(StatusCode::kUnavailable, "too many items wait to be sent there");
+    return Failure(StatusCode::kUnavailable, "send queue for this peer is full");
   }
   if (!host_->Hold(item.bytes.size())) {
-    return Failure(StatusCode::kUnavailable, "too many items wait to be sent to other nodes");
+    return Failure(StatusCode::kUnavailable, "send queues for all peers are full");
   }
   return Status::Ok();
 }
@@ -291,7 +291,8 @@ void PeerChannel::HandleAnswer(const ConnectionPtr& connection, PeerCallbacks* c
 void PeerChannel::Refused(const std::string& problem) {
   peer_->backoff.Failed(Failure(StatusCode::kUnavailable, problem), Clock::now());
   peer_->refusal = kNoTls;
-  WarnAbout(StrCat("no TLS connection to the node at ", peer_->address.address, ": ", problem));
+  WarnAbout(
+      StrCat("cannot establish TLS with the node at ", peer_->address.address, ": ", problem));
 }
 
 // Writes the same refusal to the log once in a while.
@@ -337,7 +338,7 @@ void PeerChannel::HandleLoss(const ConnectionPtr& connection, const Status& fail
 
 PeerChannel::TimePoint PeerChannel::Expire(TimePoint now, PeerCallbacks* callbacks) {
   std::vector<ConnectionPtr> late;
-  const Status timeout = Failure(StatusCode::kTimeout, "no answer in time");
+  const Status timeout = Failure(StatusCode::kTimeout, "request timed out");
   TimePoint next;
   {
     MutexLock lock(&mutex_);
@@ -380,13 +381,13 @@ void PeerChannel::GiveUp(const ConnectionPtr& connection, TimePoint now, PeerCal
     if (state == State::kIdle) Remove(connection.get());
   }
   if (state == State::kWaiting) {
-    return HandleLoss(connection, Failure(StatusCode::kTimeout, "no answer in time"), callbacks);
+    return HandleLoss(connection, Failure(StatusCode::kTimeout, "request timed out"), callbacks);
   }
   if (state == State::kConnecting) GiveUpAddress(connection, callbacks);
 }
 
 void PeerChannel::Close(PeerCallbacks* callbacks) {
-  const Status stopping(StatusCode::kCancelled, "the node is stopping");
+  const Status stopping(StatusCode::kCancelled, "node is shutting down");
   MutexLock lock(&mutex_);
   closed_ = true;
   FinishAll(queue_.TakeAll(), stopping, callbacks);
@@ -404,8 +405,10 @@ void PeerChannel::Deliver(std::vector<PendingItem> batch, const PeerAnswers& ans
   const auto answered = std::count_if(
       batch.begin(), batch.end(), [](const PendingItem& item) { return IsAnswered(item.kind); });
   if (answers.answers.size() != static_cast<size_t>(answered)) {
-    return FinishAll(std::move(batch),
-                     Failure(StatusCode::kUnavailable, "it did not answer each item"), callbacks);
+    return FinishAll(
+        std::move(batch),
+        Failure(StatusCode::kUnavailable, "incomplete response: some items have no reply"),
+        callbacks);
   }
   const MarkFence* const fence = host_->options().fence;
   if (answered > 0 && fence != nullptr && !fence->Admits(answers.mark)) {

@@ -75,8 +75,9 @@ void PeerChannel::TryConnect(const ConnectionPtr& connection, Status failure,
 
 void PeerChannel::GiveUpAddress(const ConnectionPtr& connection, PeerCallbacks* callbacks) {
   const std::string text =
-      connection->resolved ? StrCat("no answer within ", TimeText(host_->options().connect_timeout))
-                           : std::string("name not known (the name server does not answer)");
+      connection->resolved
+          ? StrCat("no response within ", TimeText(host_->options().connect_timeout))
+          : std::string("name not known (the name server does not answer)");
   TryConnect(connection, {StatusCode::kUnavailable, text}, callbacks);
 }
 

@@ -42,7 +42,7 @@ Result<bool> PeerConnection::FinishConnect(const TlsContext* tls, const Endpoint
   if (progress != TlsSession::Progress::kFailed) return progress == TlsSession::Progress::kDone;
   const std::string& problem = socket_.tls()->problem();
   return Status(StatusCode::kUnavailable,
-                problem.empty() ? "the connection ended within the TLS handshake" : problem);
+                problem.empty() ? "connection closed during the TLS handshake" : problem);
 }
 
 void PeerConnection::Begin(std::string head, std::string body) {
@@ -109,8 +109,7 @@ HttpReplyParser::State PeerConnection::Receive(std::span<char> scratch) {
     }
     const auto taken = reply_.Take({scratch.data(), static_cast<size_t>(count)});
     if (taken == HttpReplyParser::State::kBad) {
-      problem_ =
-          StrCat("what listens there does not answer like a node: ", reply_.problem().message());
+      problem_ = StrCat("the response is not from a Trifecta node: ", reply_.problem().message());
     }
     if (taken != HttpReplyParser::State::kMore) return taken;
   }

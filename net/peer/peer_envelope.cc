@@ -15,21 +15,21 @@ constexpr uint8_t kVersion = 1;
 constexpr uint8_t kAnswered = 0;
 constexpr uint8_t kRefused = 1;
 
-constexpr std::string_view kTooLargeAlone = "its answer is too large for a message";
+constexpr std::string_view kTooLargeAlone = "the response exceeds the message size limit";
 constexpr std::string_view kTooLargeTogether =
-    "the answers to one request are too large together; ask again";
+    "the combined responses exceed the message size limit; retry";
 // What is kept free for the refusals of all answers that no longer fit.
 constexpr size_t kRefusalBytes = 80;
 static_assert(kTooLargeTogether.size() + 2 <= kRefusalBytes);
 constexpr size_t kAnswersBytesMax = kPeerAnswerBytesMax - kPeerItemsMax * kRefusalBytes;
 
 Status Malformed(std::string_view what) {
-  return {StatusCode::kInvalidArgument, StrCat("a malformed peer message: ", what)};
+  return {StatusCode::kInvalidArgument, StrCat("malformed peer message: ", what)};
 }
 
 Status UnknownVersion(uint8_t version) {
-  return {StatusCode::kInvalidArgument,
-          StrCat("a peer message of version ", version, "; this node knows version ", kVersion)};
+  return {StatusCode::kInvalidArgument, StrCat("unsupported peer message version ", version,
+                                               "; this node supports version ", kVersion)};
 }
 
 NodeId TakeId(Decoder* decoder) {
@@ -48,11 +48,11 @@ Status TakeItem(Decoder* decoder, std::vector<PeerItem>* items) {
   const uint64_t patience = decoder->Varint();
   item.request_id = decoder->LengthPrefixed();
   item.bytes = decoder->LengthPrefixed();
-  if (!decoder->ok()) return Malformed("it is cut off");
-  if (static_cast<uint8_t>(item.kind) == 0) return Malformed("an item of kind 0");
+  if (!decoder->ok()) return Malformed("truncated");
+  if (static_cast<uint8_t>(item.kind) == 0) return Malformed("invalid item kind 0");
   // The id goes into the log as it is.
   if (!item.request_id.empty() && !IsRequestId(item.request_id)) {
-    return Malformed("the request id is not valid");
+    return Malformed("invalid request ID");
   }
   item.patience = std::min(std::chrono::milliseconds(std::min<uint64_t>(patience, INT64_MAX)),
                            kPeerPatienceMax);
@@ -63,11 +63,11 @@ Status TakeItem(Decoder* decoder, std::vector<PeerItem>* items) {
 // The number of items or answers that follow.
 Result<size_t> TakeCount(Decoder* decoder) {
   const uint64_t count = decoder->Varint();
-  if (!decoder->ok()) return Malformed("it is cut off");
+  if (!decoder->ok()) return Malformed("truncated");
   if (count > kPeerItemsMax) return Malformed(StrCat("more than ", kPeerItemsMax, " items"));
   // An item or answer takes two bytes at least, so that a count cannot ask for more memory than was
   // sent.
-  if (count > decoder->rest().size() / 2) return Malformed("it is cut off");
+  if (count > decoder->rest().size() / 2) return Malformed("truncated");
   return static_cast<size_t>(count);
 }
 
@@ -89,12 +89,12 @@ Result<PeerRequest> DecodePeerRequest(std::string_view bytes) {
   request.mark = decoder.Varint();
   const Result<size_t> count = TakeCount(&decoder);
   if (!count.ok()) return count.status();
-  if (request.from.is_zero()) return Malformed("it has no sender");
+  if (request.from.is_zero()) return Malformed("missing sender");
   request.items.reserve(*count);
   for (size_t i = 0; i < *count; ++i) {
     TRIFECTA_RETURN_IF_ERROR(TakeItem(&decoder, &request.items));
   }
-  if (!decoder.empty()) return Malformed("it goes on after its end");
+  if (!decoder.empty()) return Malformed("trailing bytes");
   return request;
 }
 
@@ -147,22 +147,23 @@ Result<PeerAnswers> DecodePeerAnswers(std::string_view bytes) {
   for (size_t i = 0; i < *count; ++i) {
     const auto outcome = decoder.Fixed<uint8_t>();
     const std::string_view answer = decoder.LengthPrefixed();
-    if (!decoder.ok()) return Malformed("it is cut off");
-    if (outcome > kRefused) return Malformed(StrCat("an outcome ", outcome));
+    if (!decoder.ok()) return Malformed("truncated");
+    if (outcome > kRefused) return Malformed(StrCat("unknown outcome ", outcome));
     answers.answers.push_back({outcome == kRefused, answer});
   }
-  if (!decoder.empty()) return Malformed("it goes on after its end");
+  if (!decoder.empty()) return Malformed("trailing bytes");
   return answers;
 }
 
 std::optional<std::string> Misdirected(const PeerRequest& request, const NodeId& self,
                                        const NodeId& cluster) {
   if (!request.cluster.is_zero() && !cluster.is_zero() && request.cluster != cluster) {
-    return StrCat("another cluster listens there: ", cluster.ToString(), ", not ",
+    return StrCat("cluster ID mismatch: found ", cluster.ToString(), ", expected ",
                   request.cluster.ToString());
   }
   if (!request.to.is_zero() && request.to != self) {
-    return StrCat("another node listens there: ", self.ToString(), ", not ", request.to.ToString());
+    return StrCat("node ID mismatch: found ", self.ToString(), ", expected ",
+                  request.to.ToString());
   }
   return std::nullopt;
 }

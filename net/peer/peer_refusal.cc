@@ -7,17 +7,18 @@ namespace trifecta::net {
 
 std::string PeerRefusal(int status, std::string_view body) {
   if (status == kTokenRefused) {
-    return "refuses our token: it is not in its peer_token_file, or else in its token_file";
+    return "rejects this node's token: it is not in that node's peer_token_file (or token_file, if "
+           "that is unset)";
   }
   if (IsOfOtherProgram(status)) {
-    return StrCat("does not answer as trifectad does",
+    return StrCat("does not respond like trifectad",
                   status == kNoNode ? "" : StrCat(" (HTTP status ", status, ")"),
-                  ": another program, or an older version, runs there; is the address right?");
+                  ": another program or an older version is listening there; check the address");
   }
   const Result<JsonValue> problem = ParseJson(body);
   const std::string_view detail = problem.ok() ? (*problem)["detail"].string() : "";
-  if (detail.empty()) return StrCat("answers with HTTP status ", status);
-  return StrCat("refuses (", status, "): ", detail);
+  if (detail.empty()) return StrCat("responds with HTTP status ", status);
+  return StrCat("rejects the request (", status, "): ", detail);
 }
 
 bool IsOfOtherProgram(int status) {

@@ -129,9 +129,9 @@ class PeerTransport::Loop final : public PeerHost {
 
 Status PeerTransport::Loop::Open() {
   epoll_ = Socket(epoll_create1(EPOLL_CLOEXEC));
-  if (!epoll_.open()) return ErrnoStatus(errno, "cannot create the loop for peers");
+  if (!epoll_.open()) return ErrnoStatus(errno, "cannot create the peer event loop");
   wake_ = Socket(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  if (!wake_.open()) return ErrnoStatus(errno, "cannot create the loop for peers");
+  if (!wake_.open()) return ErrnoStatus(errno, "cannot create the peer event loop");
   epoll_event event{.events = EPOLLIN, .data = {.ptr = nullptr}};
   if (epoll_ctl(epoll_.fd(), EPOLL_CTL_ADD, wake_.fd(), &event) != 0) {
     return ErrnoStatus(errno, "cannot watch the event descriptor");
@@ -168,11 +168,11 @@ Result<PeerTransport::Loop::PeerPtr> PeerTransport::Loop::FindOrAdd(const PeerAd
   Result<Endpoint> endpoint = ParseEndpoint(address.address);
   if (!endpoint.ok()) return endpoint.status();
   MutexLock lock(&peers_mutex_);
-  if (closed_) return Status(StatusCode::kCancelled, "the node is stopping");
+  if (closed_) return Status(StatusCode::kCancelled, "node is shutting down");
   if (PeerPtr peer = Find(address)) return peer;
   if (peers_.size() >= kPeersMax) {
     return Status(StatusCode::kUnavailable,
-                  StrCat(address.address, ": more than ", kPeersMax, " nodes are talked to"));
+                  StrCat(address.address, ": too many peers; the limit is ", kPeersMax));
   }
   auto peer = std::make_shared<Peer>(address, std::move(*endpoint), this);
   peers_[address.id].push_back(peer);
@@ -427,12 +427,13 @@ void PeerTransport::Call(ItemKind kind, ItemClass item_class, const PeerAddress&
                          std::string bytes, TimePoint deadline, PeerReply done,
                          std::string request_id, bool once) {
   if (bytes.size() > kPeerItemBytesMax) {
-    return done(Status(StatusCode::kTooLarge,
-                       StrCat("a message of ", bytes.size(), " bytes for ", to.address,
-                              "; at most ", kPeerItemBytesMax, " are possible")));
+    return done(
+        Status(StatusCode::kTooLarge, StrCat("message of ", bytes.size(), " bytes for ", to.address,
+                                             "; the limit is ", kPeerItemBytesMax, " bytes")));
   }
   if (deadline <= std::chrono::steady_clock::now()) {
-    return done(Status(StatusCode::kTimeout, StrCat(to.address, ": no time was left to ask it")));
+    return done(Status(StatusCode::kTimeout,
+                       StrCat(to.address, ": the deadline passed before the request was sent")));
   }
   PendingItem item;
   item.kind = kind;

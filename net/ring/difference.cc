@@ -41,10 +41,10 @@ std::string DifferenceOf(std::string_view from, std::string_view to) {
 Result<std::string> ApplyDifference(std::string_view from, std::string_view difference,
                                     size_t bytes_max) {
   const auto damaged = [](std::string_view why) {
-    return Status(StatusCode::kDataDamaged, StrCat("a difference from other bytes: ", why));
+    return Status(StatusCode::kDataDamaged, StrCat("malformed delta: ", why));
   };
   const unsigned long long size = ZSTD_getFrameContentSize(difference.data(), difference.size());
-  if (size == ZSTD_CONTENTSIZE_ERROR || size > bytes_max) return damaged("its size is wrong");
+  if (size == ZSTD_CONTENTSIZE_ERROR || size > bytes_max) return damaged("wrong size");
   const std::unique_ptr<ZSTD_DCtx, decltype(&ZSTD_freeDCtx)> context(ZSTD_createDCtx(),
                                                                      ZSTD_freeDCtx);
   if (context == nullptr) throw std::bad_alloc();
@@ -53,7 +53,7 @@ Result<std::string> ApplyDifference(std::string_view from, std::string_view diff
   const size_t made = ZSTD_decompressDCtx(context.get(), to.data(), to.size(), difference.data(),
                                           difference.size());
   if (ZSTD_isError(made) != 0) return damaged(ZSTD_getErrorName(made));
-  if (made != to.size()) return damaged("it is cut off");
+  if (made != to.size()) return damaged("truncated");
   return to;
 }
 

@@ -20,11 +20,12 @@ std::string Named(const Member& member) {
 Status CheckMember(const Member& member) {
   const char* wrong = nullptr;
   if (member.number == kNoNodeNumber) wrong = "has no number";
-  if (member.id.is_zero()) wrong = "has no id";
-  if (member.address.size() > kAddressBytesMax) wrong = "has too long an address";
-  if (member.zone.size() > kZoneBytesMax) wrong = "has too long a zone";
+  if (member.id.is_zero()) wrong = "has no ID";
+  if (member.address.size() > kAddressBytesMax) wrong = "has an address that is too long";
+  if (member.zone.size() > kZoneBytesMax) wrong = "has a zone name that is too long";
   const bool left = member.state == MemberState::kLeft;
-  if (left && !(member.address.empty() && member.zone.empty())) wrong = "has left but is somewhere";
+  if (left && !(member.address.empty() && member.zone.empty()))
+    wrong = "has left but still has an address or zone";
   if (!left && member.address.empty()) wrong = "has no address";
   return wrong == nullptr ? Status::Ok() : InvalidArgument(StrCat(Named(member), " ", wrong));
 }
@@ -36,18 +37,18 @@ Status CheckMembers(const std::vector<Member>& members) {
   for (size_t i = 0; i < members.size(); ++i) {
     TRIFECTA_RETURN_IF_ERROR(CheckMember(members[i]));
     if (i > 0 && members[i - 1].number >= members[i].number) {
-      return InvalidArgument(StrCat(Named(members[i]), " is not in the order of numbers"));
+      return InvalidArgument(StrCat(Named(members[i]), " is out of order"));
     }
     if (members[i].state != MemberState::kLeft) ++live;
     ids.push_back(members[i].id);
   }
   if (live > kLiveMembersMax) {
-    return InvalidArgument(StrCat(live, " live members, of ", kLiveMembersMax, " at most"));
+    return InvalidArgument(StrCat(live, " live members; the limit is ", kLiveMembersMax));
   }
   std::sort(ids.begin(), ids.end());
   const auto twice = std::adjacent_find(ids.begin(), ids.end());
   if (twice != ids.end())
-    return InvalidArgument(StrCat("id ", twice->ToString(), " is given twice"));
+    return InvalidArgument(StrCat("ID ", twice->ToString(), " appears twice"));
   return Status::Ok();
 }
 
@@ -72,11 +73,12 @@ Status CheckPartition(const Ring& ring, size_t i) {
     return InvalidArgument(StrCat("partition ", i, ": ", part, " ", text));
   };
   if (partition.begin.size() > kBorderBytesMax || !ValidatePrefix(partition.begin).ok()) {
-    return wrong("its begin", "is no place between words");
+    return wrong("its lower bound", "is not a valid boundary");
   }
-  if (const char* text = WrongOwners(ring, partition.owners)) return wrong("its owner list", text);
+  if (const char* text = WrongOwners(ring, partition.owners))
+    return wrong("its replica list", text);
   if (partition.changed < 1 || partition.changed > ring.epoch) {
-    return wrong("the epoch of its last change", "is not one of the ring's");
+    return wrong("the epoch of its last change", "is out of range");
   }
   // More copies than the quorums are made for, from before replication_factor was lowered.
   const bool recovers = ring.change && ring.change->kind == RingChangeKind::kRecover;
@@ -86,14 +88,15 @@ Status CheckPartition(const Ring& ring, size_t i) {
                                  .WithContext(StrCat("partition ", i)));
   }
   if (partition.step == MoveStep::kNone) {
-    return partition.targets.empty() ? Status::Ok() : wrong("its targets", "belong to no move");
+    return partition.targets.empty() ? Status::Ok()
+                                     : wrong("its targets", "are set without a move");
   }
-  if (!ring.change) return wrong("its move", "belongs to no change");
+  if (!ring.change) return wrong("its move", "is set without a topology change");
   if (const char* text = WrongOwners(ring, partition.targets))
     return wrong("its target list", text);
   if (!recovers && std::is_permutation(partition.owners.begin(), partition.owners.end(),
                                        partition.targets.begin(), partition.targets.end())) {
-    return wrong("its target list", "names its owners");
+    return wrong("its target list", "equals its replica list");
   }
   return Status::Ok();
 }
@@ -114,20 +117,20 @@ Status CheckChange(const Ring& ring) {
         member.state == MemberState::kJoining || member.state == MemberState::kLeaving;
     if (given ? member.state != *given : on_the_way) {
       return InvalidArgument(
-          StrCat(Named(member), " is in a state that the change does not give it"));
+          StrCat(Named(member), " is in a state that does not match the topology change"));
     }
   }
   if (!ring.change) return Status::Ok();
   const RingChange& change = *ring.change;
   if (ConcernsAll(change.kind) ? !change.node.is_zero() : ring.Find(change.node) == nullptr)
-    return InvalidArgument("the change's node is not a member");
+    return InvalidArgument("the node of the topology change is not a member");
   const bool replaces = change.kind == RingChangeKind::kReplace;
   if (replaces != !change.replaced.is_zero() ||
       (replaces && ring.Find(change.replaced) == nullptr)) {
-    return InvalidArgument("the change replaces no member, or should not");
+    return InvalidArgument("the replaced member does not match the kind of topology change");
   }
   if (change.session < 1 || change.session > ring.epoch) {
-    return InvalidArgument("the change's session is not an epoch of the ring");
+    return InvalidArgument("the session of the topology change is not a valid epoch");
   }
   return Status::Ok();
 }
@@ -135,9 +138,9 @@ Status CheckChange(const Ring& ring) {
 Status CheckConstants(const Ring& ring) {
   if (ring.cluster_name.empty() || ring.cluster_name.size() > kClusterNameBytesMax) {
     return InvalidArgument(
-        StrCat("the cluster's name must have 1 to ", kClusterNameBytesMax, " bytes"));
+        StrCat("the cluster name must have 1 to ", kClusterNameBytesMax, " bytes"));
   }
-  if (ring.cluster_id.is_zero()) return InvalidArgument("the cluster has no id");
+  if (ring.cluster_id.is_zero()) return InvalidArgument("the cluster has no ID");
   if (ring.epoch < 1 || ring.epoch > kEpochMax) return InvalidArgument("the epoch is out of range");
   if (ring.replication_factor < 1 || ring.replication_factor > kCopiesMax) {
     return InvalidArgument(StrCat("the replication factor must be 1 to ", kCopiesMax));
@@ -149,9 +152,9 @@ Status CheckConstants(const Ring& ring) {
   }
   if (ring.tombstone_grace_ms < kTombstoneGraceMsLeast ||
       ring.tombstone_grace_ms > kTombstoneGraceMsMax) {
-    return InvalidArgument("deletions must be remembered for 1s to 3650d");
+    return InvalidArgument("the tombstone grace period must be between 1s and 3650d");
   }
-  if (ring.horizon > kHorizonMax) return InvalidArgument("the horizon is beyond every clock");
+  if (ring.horizon > kHorizonMax) return InvalidArgument("the tombstone horizon is out of range");
   TRIFECTA_RETURN_IF_ERROR(CheckLexicon(ring.lexicon).WithContext("lexicon"));
   const size_t partitions = ring.partitions.size();
   if (partitions < 1 || partitions > kPartitionsMax) {
@@ -171,7 +174,7 @@ Status CheckOrder(const Ring& ring) {
                            [&ring](uint32_t i) { return i < ring.partitions.size(); }) &&
                begin(0).empty();
   for (size_t i = 1; right && i < ring.order.size(); ++i) right = begin(i - 1) < begin(i);
-  return right ? Status::Ok() : InvalidArgument("the partitions do not divide all words");
+  return right ? Status::Ok() : InvalidArgument("the partitions do not cover the key space");
 }
 
 // The place in the order of the partition that `word` is in.
@@ -227,21 +230,21 @@ std::vector<uint32_t> Ring::Within(const WordRange& range) const {
 Status CheckQuorums(unsigned copies, unsigned reads, unsigned writes) {
   for (const auto& [name, quorum] : {std::pair{"read", reads}, std::pair{"write", writes}}) {
     if (quorum <= copies) continue;
-    return InvalidArgument(StrCat("a ", name, " quorum of ", quorum,
-                                  " could never be met: there are ", copies,
-                                  copies == 1 ? " copy" : " copies", " of each word"));
+    return InvalidArgument(StrCat("a ", name, " quorum of ", quorum, " can never be met with ",
+                                  copies, copies == 1 ? " replica" : " replicas", " per word"));
   }
   const size_t to_read = QuorumOf(copies, reads);
   const size_t to_write = QuorumOf(copies, writes);
   if (2 * to_write <= copies) {
-    return InvalidArgument(StrCat("two writes of ", to_write, " out of ", copies,
-                                  " copies could miss each other, and an acknowledged one be "
-                                  "undone: a write quorum must be more than half of the copies"));
+    return InvalidArgument(
+        StrCat("two writes to ", to_write, " out of ", copies,
+               " replicas might not overlap, which could undo an acknowledged write; the write "
+               "quorum must be more than half of the replicas"));
   }
   if (to_read + to_write <= copies) {
-    return InvalidArgument(StrCat("a read of ", to_read, " out of ", copies,
-                                  " copies could miss what a write of ", to_write,
-                                  " stored: together they must exceed the number of copies"));
+    return InvalidArgument(StrCat(
+        "a read from ", to_read, " out of ", copies, " replicas could miss a write to ", to_write,
+        "; the read and write quorums together must exceed the number of replicas"));
   }
   return Status::Ok();
 }
@@ -269,7 +272,7 @@ Status CheckRing(const Ring& ring) {
   const Member* to_replace = ring.Find(ring.to_replace);
   if (ring.to_replace != kNoNodeNumber &&
       (to_replace == nullptr || to_replace->state != MemberState::kActive)) {
-    return InvalidArgument("the member to be replaced is not an active one");
+    return InvalidArgument("the member to be replaced is not active");
   }
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     TRIFECTA_RETURN_IF_ERROR(CheckPartition(ring, i));

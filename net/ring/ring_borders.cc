@@ -14,9 +14,11 @@ namespace {
 // The next document, with what each partition holds.
 Result<Ring> WithSizes(const Ring& ring, std::span<const uint64_t> bytes) {
   if (ring.change) {
-    return Status(StatusCode::kAlreadyInUse, "partitions move: borders stay until that has ended");
+    return Status(StatusCode::kAlreadyInUse,
+                  "cannot change partition boundaries while partitions are moving");
   }
-  if (bytes.size() != ring.partitions.size()) return InvalidArgument("sizes of other partitions");
+  if (bytes.size() != ring.partitions.size())
+    return InvalidArgument("the sizes do not match the ring's partitions");
   Ring next = ring;
   ++next.epoch;
   for (size_t i = 0; i < bytes.size(); ++i) next.partitions[i].bytes = bytes[i];
@@ -35,7 +37,8 @@ Result<Ring> Reshape(const Ring& ring, std::span<const uint64_t> bytes,
                         next.PartitionOf(split.at) == split.partition &&
                         next.partitions[split.partition].begin != split.at;
     if (!inside)
-      return InvalidArgument(StrCat("partition ", split.partition, " does not have this place"));
+      return InvalidArgument(
+          StrCat("partition ", split.partition, " does not contain the split point"));
     Partition& whole = next.partitions[split.partition];
     whole.bytes /= 2;
     whole.changed = next.epoch;
@@ -68,7 +71,7 @@ Result<Ring> MergePartitions(const Ring& ring, std::span<const uint64_t> bytes,
       continue;
     }
     if (!SameMembers(ring.partitions[i].owners, ring.partitions[whole].owners)) {
-      return InvalidArgument(StrCat("partitions ", whole, " and ", i, " have other owners"));
+      return InvalidArgument(StrCat("partitions ", whole, " and ", i, " have different replicas"));
     }
     next.partitions[whole].bytes += next.partitions[i].bytes;
     next.partitions[whole].changed = next.epoch;

@@ -51,11 +51,12 @@ std::string_view KindName(RingChangeKind kind) {
 
 Status CheckIdle(const Ring& ring) {
   if (!ring.change) return Status::Ok();
-  return Refused(StatusCode::kAlreadyInUse,
-                 ConcernsAll(ring.change->kind)
-                     ? "copies are being made or dropped: wait for the end of that"
-                     : StrCat("a ", KindName(ring.change->kind), " of node ",
-                              ring.change->node.ToString(), " is under way: wait for its end"));
+  return Refused(
+      StatusCode::kAlreadyInUse,
+      ConcernsAll(ring.change->kind)
+          ? "replicas are being added or removed; wait for that to finish"
+          : StrCat("a ", KindName(ring.change->kind), " of node ", ring.change->node.ToString(),
+                   " is in progress; wait for it to finish"));
 }
 
 Member* Edit(Ring* ring, const NodeId& id) {
@@ -72,17 +73,17 @@ void SetLeft(Member* member) {
 
 Status AddMember(Ring* ring, const NewMember& member, MemberState state) {
   if (const Member* known = ring->Find(member.id)) {
-    return Refused(StatusCode::kAlreadyInUse,
-                   StrCat("node ", member.id.ToString(),
-                          known->state == MemberState::kLeft
-                              ? " has left the cluster for ever: start it with an empty data folder"
-                              : " is a member already"));
+    return Refused(
+        StatusCode::kAlreadyInUse,
+        StrCat("node ", member.id.ToString(),
+               known->state == MemberState::kLeft
+                   ? " has permanently left the cluster; start it with an empty data directory"
+                   : " is already a member"));
   }
   const NodeNumber last = ring->members.empty() ? kNoNodeNumber : ring->members.back().number;
   if (last == std::numeric_limits<NodeNumber>::max()) {
-    return Refused(
-        StatusCode::kTooLarge,
-        StrCat("all ", last, " numbers for nodes were given: no node can join any more"));
+    return Refused(StatusCode::kTooLarge,
+                   StrCat("all ", last, " node numbers have been used; no more nodes can join"));
   }
   ring->members.push_back(
       {member.id, static_cast<NodeNumber>(last + 1), state, member.address, member.zone});
@@ -105,10 +106,11 @@ Result<Ring> BeginChange(Ring ring, RingChange change, const OwnerLists& basis, 
     const bool stays = SameMembers(partition.owners, claim[i]) && !merges;
     if (partition.step != MoveStep::kNone || stays) continue;
     if (!CanBeRead(ring, claim[i], away)) {
-      return Refused(StatusCode::kAlreadyInUse,
-                     StrCat("partition ", i,
-                            " would be left with too few owners that answer to be "
-                            "read: start the nodes that are down first"));
+      return Refused(
+          StatusCode::kAlreadyInUse,
+          StrCat(
+              "partition ", i,
+              " would have too few live replicas for reads; start the nodes that are down first"));
     }
     partition.targets = claim[i];
     partition.step = MoveStep::kPlanned;
@@ -130,7 +132,7 @@ Result<Member*> FindActive(Ring* ring, const NodeId& id) {
     return Refused(StatusCode::kNotFound, StrCat("node ", id.ToString(), " is not a member"));
   }
   if (member->state != MemberState::kActive) {
-    return Refused(StatusCode::kNotFound, StrCat("node ", id.ToString(), " has left already"));
+    return Refused(StatusCode::kNotFound, StrCat("node ", id.ToString(), " has already left"));
   }
   return member;
 }
@@ -149,13 +151,14 @@ bool OwnsSomething(const Ring& ring, NodeNumber number) {
 }
 
 Status CheckAbortable(const Ring& ring) {
-  if (!ring.change) return Refused(StatusCode::kNotFound, "no change is under way");
+  if (!ring.change) return Refused(StatusCode::kNotFound, "no topology change is in progress");
   bool undecided = false, moves = false;
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     const MoveStep step = ring.partitions[i].step;
     if (step == MoveStep::kWriteBothReadNew) {
-      return Refused(StatusCode::kUnavailable,
-                     StrCat("partition ", i, " is read from its new owners: step it back first"));
+      return Refused(
+          StatusCode::kUnavailable,
+          StrCat("partition ", i, " is already read from its new replicas; roll it back first"));
     }
     undecided = undecided || (step > MoveStep::kNone && step < MoveStep::kUseNew);
     moves = moves || step != MoveStep::kNone;
@@ -166,7 +169,7 @@ Status CheckAbortable(const Ring& ring) {
                         !OwnsSomething(ring, node->number);
   if (undecided || got_none) return Status::Ok();
   return Refused(StatusCode::kUnavailable,
-                 "every partition has its new owners already: finish the change");
+                 "every partition already has its new replicas; finish the change");
 }
 
 // Takes `partitions` from one step to another.
@@ -231,7 +234,7 @@ Result<Ring> BeginLeave(const Ring& ring, const NodeId& id, Away away) {
   if (!member.ok()) return member.status();
   if (!MayLeave(ring, **member)) {
     return Invalid(
-        StrCat("node ", id.ToString(), " is the last of the cluster and cannot leave it"));
+        StrCat("node ", id.ToString(), " is the last node of the cluster and cannot leave"));
   }
   (*member)->state = MemberState::kLeaving;
   const bool is_gone = Contains(away, (*member)->number);
@@ -253,10 +256,11 @@ Result<Ring> BeginReplace(const Ring& ring, const NodeId& dead, const NewMember&
     if (!Contains(owners, number) || CanBeRead(ring, owners, silent)) continue;
     return Refused(
         StatusCode::kAlreadyInUse,
-        StrCat("partition ", i, " has too few owners that answer to be read without the node at ",
+        StrCat("partition ", i, " has too few live replicas for reads without the node at ",
                (*old)->address,
-               ", so words might be on its disk alone: start trifectad there with the data folder "
-               "that it had; where that is lost for good, run 'trifecta cluster recover'"));
+               ", which may be the only one to hold some words; start trifectad there with its "
+               "original data directory or, if that is permanently lost, run 'trifecta cluster "
+               "recover'"));
   }
   (*old)->state = MemberState::kLeaving;
   TRIFECTA_RETURN_IF_ERROR(AddMember(&next, member, MemberState::kJoining));
@@ -273,7 +277,7 @@ Result<Ring> AwaitReplacement(const Ring& ring, const NodeId& id) {
   const Result<Member*> member = FindActive(&next, id);
   if (!member.ok()) return member.status();
   if (!MayLeave(ring, **member)) {
-    return Invalid(StrCat("node ", id.ToString(), " is the only one of the cluster"));
+    return Invalid(StrCat("node ", id.ToString(), " is the only node of the cluster"));
   }
   next.to_replace = (*member)->number;
   return Checked(std::move(next));
@@ -339,7 +343,7 @@ Result<Ring> Recover(const Ring& ring, std::span<const RingPtr> accepted, const 
 }
 
 Result<Ring> PlanAnew(const Ring& ring, Away away) {
-  if (!ring.change) return Refused(StatusCode::kNotFound, "no change is under way");
+  if (!ring.change) return Refused(StatusCode::kNotFound, "no topology change is in progress");
   Ring next = Next(ring);
   const Member* replaced = ring.Find(ring.change->replaced);
   OwnerLists basis;
@@ -395,21 +399,21 @@ Result<Ring> ChangeSetting(const Ring& ring, const SettingChange& change, Away a
   const bool for_quorums = change.setting == RingSetting::kReplicationFactor &&
                            (ring.read_quorum != 0 || ring.write_quorum != 0);
   if (!valid.ok() && for_quorums && copies >= 1 && copies <= kCopiesMax) {
-    return Invalid(StrCat(valid.message(), "; have the quorums follow the copies first: 'trifecta ",
-                          "cluster set write_quorum majority', the same for read_quorum"));
+    return Invalid(StrCat(valid.message(),
+                          "; first make the quorums follow the replication factor: run 'trifecta ",
+                          "cluster set write_quorum majority', and likewise for read_quorum"));
   }
   TRIFECTA_RETURN_IF_ERROR(valid);
   if (!ReadsMajority(ring)) {
-    return Invalid(StrCat(
-        "this cluster was founded to read ", ring.read_quorum, " of ", ring.replication_factor,
-        " copies, fewer than a majority: a node that goes by that could miss what "
-        "is written by other quorums, so they stay as they are"));
+    return Invalid(StrCat("cannot change the quorums: this cluster was bootstrapped to read ",
+                          ring.read_quorum, " of ", ring.replication_factor,
+                          " replicas, fewer than a majority, and a node still using that quorum "
+                          "could miss writes made with other quorums"));
   }
   if (!ReadsMajority(next)) {
-    return Invalid(
-        StrCat("a read of ", next.read_quorum, " out of ", next.replication_factor,
-               " copies could miss words that were written before: fewer than a majority "
-               "can be read only in a cluster that was founded so"));
+    return Invalid(StrCat("a read from ", next.read_quorum, " out of ", next.replication_factor,
+                          " replicas could miss earlier writes; a read quorum below a majority can "
+                          "only be set when the cluster is bootstrapped"));
   }
   if (change.setting != RingSetting::kReplicationFactor) return next;
   return BeginChange(std::move(next), {RingChangeKind::kBalance, {}, {}, 0}, OwnersOf(ring), away);
@@ -422,7 +426,7 @@ Result<Ring> BeginBalance(const Ring& ring, Away away) {
   if (!next.ok()) return next;
   const bool moves = std::any_of(next->partitions.begin(), next->partitions.end(),
                                  [](const Partition& one) { return one.step != MoveStep::kNone; });
-  if (!moves) return Refused(StatusCode::kNotFound, "copies lie as evenly as they can");
+  if (!moves) return Refused(StatusCode::kNotFound, "replicas are already balanced");
   return next;
 }
 
@@ -434,7 +438,8 @@ bool EvensOut(const Ring& ring) {
 }
 
 Result<Ring> AdvanceMoves(const Ring& ring, std::span<const uint32_t> partitions, MoveStep to) {
-  if (to == MoveStep::kPlanned) return Invalid("a move is planned with its change");
+  if (to == MoveStep::kPlanned)
+    return Invalid("a move can only be planned as part of a topology change");
   const MoveStep from = to == MoveStep::kNone ? MoveStep::kCleanUp
                                               : static_cast<MoveStep>(static_cast<uint8_t>(to) - 1);
   return SetSteps(ring, partitions, from, to);
@@ -445,10 +450,10 @@ Result<Ring> StepBack(const Ring& ring, std::span<const uint32_t> partitions) {
 }
 
 Result<Ring> FinishChange(const Ring& ring) {
-  if (!ring.change) return Refused(StatusCode::kNotFound, "no change is under way");
+  if (!ring.change) return Refused(StatusCode::kNotFound, "no topology change is in progress");
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     if (ring.partitions[i].step == MoveStep::kNone) continue;
-    return Refused(StatusCode::kUnavailable, StrCat("partition ", i, " is still on the move"));
+    return Refused(StatusCode::kUnavailable, StrCat("partition ", i, " is still moving"));
   }
   Ring next = Next(ring);
   for (Member& member : next.members) {

@@ -17,7 +17,7 @@ void RingRegister::Receive(const NodeId& from, std::string_view bytes, Millis no
   if (message.status().code() == StatusCode::kNotFound) return Pull(from);
   if (!message.ok()) {
     outbox_->Log(LogLevel::kWarning, StrCat("from node ", from.ToString(), ": ",
-                                            message.status().message(), "; dropped"));
+                                            message.status().message(), "; message dropped"));
     return;
   }
   Handle(from, *message, now);

@@ -177,24 +177,23 @@ std::string EncodeRing(const Ring& ring) {
 
 Result<Ring> DecodeRing(std::string_view bytes, ProtocolVersion speaks) {
   const auto damaged = [](std::string_view why) {
-    return Status(StatusCode::kDataDamaged, StrCat("not a ring document: ", why));
+    return Status(StatusCode::kDataDamaged, StrCat("malformed ring: ", why));
   };
-  if (bytes.size() > kRingBytesMax) return damaged("it is too long");
+  if (bytes.size() > kRingBytesMax) return damaged("too long");
   Decoder from(bytes);
   const auto protocol = from.Fixed<ProtocolVersion>();
-  if (protocol == 0) return damaged("it has no version");
+  if (protocol == 0) return damaged("missing version");
   if (!Speaks(speaks, protocol)) {
-    return Status(
-        StatusCode::kExcluded,
-        VersionConflict("this node", speaks, "the cluster of this ring document", protocol));
+    return Status(StatusCode::kExcluded,
+                  VersionConflict("this node", speaks, "the cluster of this ring", protocol));
   }
   Ring ring = ReadRing(&from);
   ring.protocol = protocol;
-  if (!from.ok()) return damaged("it is cut off");
+  if (!from.ok()) return damaged("truncated");
   if (const Status status = CheckRing(ring); !status.ok()) return damaged(status.message());
   // There is one way to write a document: this also finds numbers that were out of range, padded
   // varints and bytes after the end.
-  if (EncodeRing(ring) != bytes) return damaged("its bytes are not those of its content");
+  if (EncodeRing(ring) != bytes) return damaged("non-canonical encoding");
   return ring;
 }
 

@@ -57,7 +57,7 @@ class Reader {
 
   // The status of everything that was read; kDataDamaged also when bytes are left.
   Status End() const {
-    if (status_.ok() && !(from_.ok() && from_.empty())) return Damaged("it has the wrong length");
+    if (status_.ok() && !(from_.ok() && from_.empty())) return Damaged("wrong length");
     return status_;
   }
 
@@ -77,7 +77,7 @@ class Reader {
     net::Ballot ballot;
     ballot.counter = Number(kBallotCounterMax, "a ballot's counter");
     ballot.node = static_cast<NodeNumber>(Number(0xffff, "a ballot's node"));
-    if ((ballot.counter == 0) != (ballot.node == kNoNodeNumber)) Fail(Damaged("half a ballot"));
+    if ((ballot.counter == 0) != (ballot.node == kNoNodeNumber)) Fail(Damaged("incomplete ballot"));
     return ballot;
   }
   RingPtr Document() {
@@ -85,11 +85,11 @@ class Reader {
     return bytes.empty() ? nullptr : Document(bytes);
   }
   RingPtr DocumentOf(const RingPtr& known) {
-    const Epoch base = Number(kEpochMax, "the epoch of a difference");
+    const Epoch base = Number(kEpochMax, "the base epoch of a delta");
     const std::string_view difference = from_.LengthPrefixed();
     if (!from_.ok()) return nullptr;
     if (known == nullptr || known->epoch != base) {
-      Fail({StatusCode::kNotFound, "its document is told by its difference from another one"});
+      Fail({StatusCode::kNotFound, "its ring is delta-encoded against another ring"});
       return nullptr;
     }
     const Result<std::string> bytes =
@@ -120,26 +120,28 @@ Status CheckMessage(const RingMessage& message) {
   const RingMessageKind kind = message.kind;
   const bool may_lack = kind == RingMessageKind::kRecalled;
   if (HasBallot(kind) && !may_lack && message.ballot == Ballot()) {
-    return Damaged("it has no ballot");
+    return Damaged("missing ballot");
   }
   if (kind == RingMessageKind::kReject && message.other <= message.ballot) {
     return Damaged("it rejects a ballot for one that is not higher");
   }
   const bool tells = kind == RingMessageKind::kPromise || kind == RingMessageKind::kRecalled;
   const bool needs_document = tells ? message.other != Ballot() : HasDocument(kind);
-  if (needs_document != (message.document != nullptr)) return Damaged("document or ballot missing");
+  if (needs_document != (message.document != nullptr)) return Damaged("missing ring or ballot");
   if (message.document == nullptr) return Status::Ok();
   const bool same_cluster = message.document->cluster_id == message.cluster;
   if (message.document->epoch != message.epoch ||
       same_cluster == (kind == RingMessageKind::kRecover)) {
-    return Damaged("its document is of another epoch or cluster");
+    return Damaged("its ring belongs to another epoch or cluster");
   }
   return Status::Ok();
 }
 
 Status CheckState(const RingState& state) {
-  if ((state.accepted == Ballot()) != (state.proposed == nullptr)) return Damaged("half accepted");
-  if (state.accepted > state.promised) return Damaged("accepted more than promised");
+  if ((state.accepted == Ballot()) != (state.proposed == nullptr))
+    return Damaged("incomplete accepted proposal");
+  if (state.accepted > state.promised)
+    return Damaged("the accepted ballot exceeds the promised ballot");
   for (const RingPtr& next : {state.proposed, state.recovered}) {
     if (next && next->epoch != state.epoch() + 1) return Damaged("wrong epoch");
   }
@@ -182,16 +184,15 @@ bool IsCommitted(std::string_view bytes) {
 
 Result<RingMessage> DecodeRingMessage(std::string_view bytes, ProtocolVersion speaks,
                                       const RingPtr& known) {
-  if (bytes.size() > kRingMessageBytesMax) return Damaged("a ring message that is too long");
+  if (bytes.size() > kRingMessageBytesMax) return Damaged("ring message too long");
   Reader from(bytes, speaks);
   const uint8_t version = from.Byte();
   const uint8_t said = from.Byte();
   const uint8_t kind = said & ~kDiffers;
-  if (bytes.size() < 2) return Damaged("a ring message that is cut off");
+  if (bytes.size() < 2) return Damaged("truncated ring message");
   if (version != kMessageVersion || kind < 1 || kind > uint8_t(RingMessageKind::kGather)) {
     return Status(StatusCode::kInvalidArgument,
-                  StrCat("a ring message of version ", version, " and kind ", kind,
-                         ", which this program does not know"));
+                  StrCat("unsupported ring message: version ", version, " and kind ", kind));
   }
   RingMessage message;
   message.kind = static_cast<RingMessageKind>(kind);
@@ -201,12 +202,12 @@ Result<RingMessage> DecodeRingMessage(std::string_view bytes, ProtocolVersion sp
   if (HasOther(message.kind)) message.other = from.Ballot();
   if (HasTicket(message.kind)) message.ticket = from.Ticket();
   if (message.kind == RingMessageKind::kPull) message.checksum = from.Checksum();
-  if (kind != said && !HasDocument(message.kind)) return Damaged("a difference without a document");
+  if (kind != said && !HasDocument(message.kind)) return Damaged("delta without a ring");
   if (HasDocument(message.kind)) {
     message.document = kind == said ? from.Document() : from.DocumentOf(known);
   }
-  TRIFECTA_RETURN_IF_ERROR(from.End().WithContext("a ring message"));
-  TRIFECTA_RETURN_IF_ERROR(CheckMessage(message).WithContext("a ring message"));
+  TRIFECTA_RETURN_IF_ERROR(from.End().WithContext("ring message"));
+  TRIFECTA_RETURN_IF_ERROR(CheckMessage(message).WithContext("ring message"));
   return message;
 }
 
@@ -233,12 +234,13 @@ Result<RingState> DecodeRingState(std::string_view bytes, ProtocolVersion speaks
   constexpr size_t kCrcBytes = 4;
   if (bytes.size() < kCrcBytes || LoadFixed<uint32_t>(bytes.data() + bytes.size() - kCrcBytes) !=
                                       Crc32c(bytes.substr(0, bytes.size() - kCrcBytes))) {
-    return Damaged("the checksum of the agreed ring does not match");
+    return Damaged("checksum mismatch in the ring file");
   }
   Reader from(bytes.substr(0, bytes.size() - kCrcBytes), speaks);
   if (const uint8_t version = from.Byte(); version != kStateVersion) {
     return Status(StatusCode::kInvalidArgument,
-                  StrCat("a ring file of format ", version, ": upgrade this program"));
+                  StrCat("unsupported ring file format ", version,
+                         ": written by a newer release; upgrade this program"));
   }
   RingState state;
   state.committed = from.Document();
@@ -247,8 +249,8 @@ Result<RingState> DecodeRingState(std::string_view bytes, ProtocolVersion speaks
   state.proposed = from.Document();
   state.last_counter = from.Number(kBallotCounterMax, "the last counter");
   state.recovered = from.Document();
-  TRIFECTA_RETURN_IF_ERROR(from.End().WithContext("the agreed ring"));
-  TRIFECTA_RETURN_IF_ERROR(CheckState(state).WithContext("the agreed ring"));
+  TRIFECTA_RETURN_IF_ERROR(from.End().WithContext("ring file"));
+  TRIFECTA_RETURN_IF_ERROR(CheckState(state).WithContext("ring file"));
   return state;
 }
 

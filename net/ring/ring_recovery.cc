@@ -19,7 +19,7 @@ bool IsThere(const Member* member) {
 Status RingRegister::Recover(const NodeId& cluster, std::vector<NodeId> survivors, Millis deadline,
                              Millis now) {
   if (!ring_ || ring_ != state_.committed) {
-    return {StatusCode::kUnavailable, "a newer ring is just arriving"};
+    return {StatusCode::kUnavailable, "a newer ring is being installed"};
   }
   Result<Ring> next = net::Recover(*ring_, {}, cluster, survivors);
   if (!next.ok()) return next.status();
@@ -67,10 +67,8 @@ void RingRegister::OnHeard(const NodeId& from, const RingMessage& message) {
   const Member* teller = ring_->Find(from);
   if (heard == nullptr || teller == nullptr) return;
   Conclude(ProposalOutcome::kRefused,
-           StrCat("node ", heard->address,
-                  " is not lost, or has not been silent for long enough: "
-                  "node ",
-                  teller->address, " takes it for alive"));
+           StrCat("node ", heard->address, " is not lost, or has not been down long enough: node ",
+                  teller->address, " considers it alive"));
 }
 
 // Whoever put it in force may have ended before all others heard of it.

@@ -31,8 +31,8 @@ Status RingRegister::Restore(std::string_view bytes) {
   if (!state.ok()) return state.status();
   if (state->committed && state->committed->cluster_name != cluster_name_) {
     return {StatusCode::kInvalidArgument,
-            StrCat("the data folder belongs to the cluster '", state->committed->cluster_name,
-                   "', the configuration says '", cluster_name_, "'")};
+            StrCat("the data directory belongs to cluster '", state->committed->cluster_name,
+                   "', but the configuration says '", cluster_name_, "'")};
   }
   state_ = std::move(*state);
   ring_ = state_.committed;
@@ -45,10 +45,9 @@ Status RingRegister::Install(const Ring& ring) {
   TRIFECTA_RETURN_IF_ERROR(CheckRing(ring));
   if (ring.epoch <= state_.epoch() || ring.cluster_name != cluster_name_ ||
       (state_.committed && ring.cluster_id != state_.committed->cluster_id)) {
-    return {
-        StatusCode::kInvalidArgument,
-        StrCat("ring epoch ", ring.epoch, " of cluster '", ring.cluster_name,
-               "' cannot take the place of epoch ", state_.epoch(), " of '", cluster_name_, "'")};
+    return {StatusCode::kInvalidArgument,
+            StrCat("ring epoch ", ring.epoch, " of cluster '", ring.cluster_name,
+                   "' cannot replace epoch ", state_.epoch(), " of '", cluster_name_, "'")};
   }
   Learn(std::make_shared<const Ring>(ring));
   return Status::Ok();
@@ -56,11 +55,12 @@ Status RingRegister::Install(const Ring& ring) {
 
 Status RingRegister::Propose(const Ring& next, Millis deadline, Millis now) {
   const auto unavailable = [](const char* why) { return Status(StatusCode::kUnavailable, why); };
-  if (proposal_) return unavailable("another change of the ring is being agreed on here");
-  if (ring_ != state_.committed) return unavailable("a newer ring is just arriving");
+  if (proposal_) return unavailable("this node is already proposing another ring change");
+  if (ring_ != state_.committed) return unavailable("a newer ring is being installed");
   if (!ring_ || !IsLive(ring_->Find(self_))) return unavailable("this node is not in the ring");
   if (recall_ && !recall_->knows_ballots()) {
-    return unavailable("this node has just started and asks the others what they have agreed on");
+    return unavailable(
+        "this node has just started and is recovering the consensus state from its peers");
   }
   TRIFECTA_RETURN_IF_ERROR(CheckSuccessor(*ring_, next));
   Begin(RingProposal(ring_, std::make_shared<const Ring>(next)), deadline, now);
@@ -134,8 +134,8 @@ void RingRegister::Handle(const NodeId& from, const RingMessage& message, Millis
   if (state_.committed && message.cluster != state_.committed->cluster_id &&
       !(pulls && message.cluster.is_zero())) {
     // Nodes that were given up for lost, and are back, ask for ever.
-    outbox_->Log(LogLevel::kDebug, StrCat("node ", from.ToString(), " is of another cluster (",
-                                          message.cluster.ToString(), "); its message is dropped"));
+    outbox_->Log(LogLevel::kDebug, StrCat("node ", from.ToString(), " belongs to another cluster (",
+                                          message.cluster.ToString(), "); message dropped"));
     return;
   }
   switch (message.kind) {
@@ -213,9 +213,10 @@ void RingRegister::OnAccept(const NodeId& from, const RingMessage& message) {
   // What no learner would take must not be agreed on.
   if (!MayFollow(from, *message.document)) return;
   if (message.ballot == state_.accepted && *message.document != *state_.proposed) {
-    outbox_->Log(LogLevel::kError, StrCat("node ", from.ToString(), " proposes two rings of epoch ",
-                                          message.epoch, " with one ballot: it has lost its file '",
-                                          kFileName, "'; the second one is not accepted"));
+    outbox_->Log(LogLevel::kError,
+                 StrCat("node ", from.ToString(), " proposed two rings for epoch ", message.epoch,
+                        " with the same ballot: it has lost its file '", kFileName,
+                        "'; rejecting the second"));
     return;
   }
   if (message.ballot > state_.accepted) {
@@ -279,8 +280,8 @@ void RingRegister::JudgeFarewell(Millis now) {
   if (verdict == Farewell::Verdict::kLeft) return Learn(ring);
   disputed_ = true;
   outbox_->Log(LogLevel::kWarning,
-               "this node was told that it has left the cluster, which most other members do not "
-               "confirm");
+               "a peer reports that this node has left the cluster, but a majority of the other "
+               "members does not confirm it");
 }
 
 // A node without a document takes one of the cluster that it is configured for, in which it is
@@ -299,9 +300,8 @@ bool RingRegister::MayLearn(const NodeId& from, const RingMessage& message) cons
   if (ring.epoch <= state_.epoch() || MayDescend(*state_.committed, ring)) return true;
   outbox_->Log(LogLevel::kError,
                StrCat("node ", from.ToString(), " has a ring of epoch ", ring.epoch,
-                      " that did not come of this node's, of epoch ", state_.epoch(),
-                      ": data folders put back from old copies have gone on by themselves; it is "
-                      "not taken"));
+                      " that does not descend from this node's ring of epoch ", state_.epoch(),
+                      ": nodes restored from old snapshots have diverged; ignoring it"));
   return false;
 }
 
@@ -311,17 +311,18 @@ bool RingRegister::MayFollow(const NodeId& from, const Ring& ring) const {
   if (follows.ok()) return true;
   outbox_->Log(LogLevel::kError,
                StrCat("node ", from.ToString(), " has a ring of epoch ", ring.epoch,
-                      " that cannot follow this node's: ", follows.message(), "; it is not taken"));
+                      " that cannot follow this node's: ", follows.message(), "; ignoring it"));
   return false;
 }
 
 void RingRegister::Learn(const RingPtr& ring) {
   if (ring->epoch == state_.epoch() && *ring != *state_.committed) {
-    outbox_->Log(LogLevel::kError,
-                 StrCat("two rings of epoch ", ring->epoch,
-                        " are in force: one was forced while others were alive, or a node has ",
-                        "lost its file '", kFileName, "'; stop the nodes of one side and empty ",
-                        "their data folders"));
+    outbox_->Log(
+        LogLevel::kError,
+        StrCat("two different rings of epoch ", ring->epoch,
+               " are in effect: a recovery was forced while other nodes were alive, or a node has ",
+               "lost its file '", kFileName, "'; stop the nodes of one side and empty ",
+               "their data directories"));
   }
   if (ring->epoch <= state_.epoch()) return;
   disputed_ = false;
@@ -394,18 +395,18 @@ void RingRegister::ConcludeByRing() {
   if (!proposal_ || !ring_ || ring_->epoch < proposal_->mine()->epoch) return;
   if (ring_->epoch > proposal_->mine()->epoch) {
     return Conclude(ProposalOutcome::kUnknown,
-                    StrCat("ring epoch ", ring_->epoch, " is in force already"));
+                    StrCat("ring epoch ", ring_->epoch, " is already in effect"));
   }
   if (*ring_ == *proposal_->mine()) return Conclude(ProposalOutcome::kAgreed, "");
   Conclude(ProposalOutcome::kLost,
-           StrCat("another change of the ring came first, as epoch ", ring_->epoch));
+           StrCat("another ring change was committed first, as epoch ", ring_->epoch));
 }
 
 void RingRegister::ConcludeByDeadline() {
   std::string missing;
   for (const NodeId& node : proposal_->Unanswered()) missing += StrCat(" ", node.ToString());
   Conclude(proposal_->mine_is_out() ? ProposalOutcome::kUnknown : ProposalOutcome::kLost,
-           StrCat("no majority of the members that agree on the ring answered in time; silent:",
+           StrCat("a majority of the voting members did not respond in time; no response from:",
                   missing.empty() ? " none" : missing));
 }
 

@@ -24,11 +24,12 @@ bool SameSettings(const Ring& a, const Ring& b) {
 Status CheckSettings(const Ring& ring, const Ring& next) {
   if (SameSettings(ring, next)) return Status::Ok();
   if (!ReadsMajority(ring) || !ReadsMajority(next) || ring.change) {
-    return InvalidArgument("the quorums or the number of copies change when they must not");
+    return InvalidArgument("the quorums or the replication factor change when they must not");
   }
   const bool balances = next.change && next.change->kind == RingChangeKind::kBalance;
   if (balances == (ring.replication_factor != next.replication_factor)) return Status::Ok();
-  return InvalidArgument("the number of copies changes, and none are made, or the reverse");
+  return InvalidArgument(
+      "the replication factor changes without replicas being moved, or vice versa");
 }
 
 bool StateMayFollow(MemberState before, MemberState after) {
@@ -48,21 +49,23 @@ bool StateMayFollow(MemberState before, MemberState after) {
 
 Status CheckMembers(const Ring& ring, const Ring& next) {
   const size_t known = ring.members.size();
-  if (next.members.size() < known) return InvalidArgument("a member is gone");
+  if (next.members.size() < known) return InvalidArgument("a member is missing");
   for (size_t i = 0; i < known; ++i) {
     const Member& before = ring.members[i];
     const Member& after = next.members[i];
     if (before.id != after.id || before.number != after.number) {
-      return InvalidArgument(StrCat("member ", before.number, " is gone or has another number"));
+      return InvalidArgument(
+          StrCat("member ", before.number, " is missing or has a different number"));
     }
     const bool gone = after.state == MemberState::kLeft;
     if (!StateMayFollow(before.state, after.state) || (!gone && before.zone != after.zone)) {
-      return InvalidArgument(StrCat("member ", before.number, " changes in a way that it cannot"));
+      return InvalidArgument(
+          StrCat("member ", before.number, " makes an invalid state transition"));
     }
   }
   if (next.members.size() > known + 1 ||
       (next.members.size() == known + 1 && next.members.back().state != MemberState::kJoining)) {
-    return InvalidArgument("more is added than one member that joins");
+    return InvalidArgument("members are added other than a single joining one");
   }
   return Status::Ok();
 }
@@ -73,10 +76,11 @@ Status CheckChange(const Ring& ring, const Ring& next) {
     RingChange planned_anew = *ring.change;
     planned_anew.session = next.change->session;
     if (planned_anew != *next.change) {
-      return InvalidArgument("one change takes the place of another");
+      return InvalidArgument("one topology change replaces another");
     }
   }
-  if (next.change->session != next.epoch) return InvalidArgument("the session is not the epoch's");
+  if (next.change->session != next.epoch)
+    return InvalidArgument("the session does not match the epoch");
   return Status::Ok();
 }
 
@@ -108,13 +112,14 @@ bool MoveMayFollow(const Partition& before, const Partition& after, bool begins,
 Status CheckSplits(const Ring& ring, const Ring& next, std::vector<bool>* split) {
   const size_t known = ring.partitions.size();
   if (next.partitions.size() > known && (ring.change || next.change)) {
-    return InvalidArgument("a partition is divided while others move");
+    return InvalidArgument("a partition is split while others are moving");
   }
   for (size_t i = known; i < next.partitions.size(); ++i) {
     const Partition& part = next.partitions[i];
     const uint32_t whole = ring.PartitionOf(part.begin);
     if (part.owners != ring.partitions[whole].owners || part.changed != next.epoch) {
-      return InvalidArgument(StrCat("partition ", i, " is no part of the one that was there"));
+      return InvalidArgument(
+          StrCat("partition ", i, " is not part of the partition that was split"));
     }
     (*split)[whole] = true;
   }
@@ -124,18 +129,19 @@ Status CheckSplits(const Ring& ring, const Ring& next, std::vector<bool>* split)
 // Partitions that were merged: every word keeps its owners, and a number that stands for other
 // words than before has a new fence. Nothing else changes in such a document.
 Status CheckMerges(const Ring& ring, const Ring& next) {
-  if (ring.change || next.change) return InvalidArgument("partitions merge while others move");
+  if (ring.change || next.change)
+    return InvalidArgument("partitions merge while others are moving");
   for (uint32_t i = 0; i < next.partitions.size(); ++i) {
     const Partition& after = next.partitions[i];
     const WordRange range = next.RangeOf(i);
     for (const uint32_t part : ring.Within(range)) {
       if (SameMembers(ring.partitions[part].owners, after.owners)) continue;
-      return InvalidArgument(StrCat("partition ", i, " has words of other owners"));
+      return InvalidArgument(StrCat("partition ", i, " covers words that had different replicas"));
     }
     Partition before = ring.partitions[i];
     before.bytes = after.bytes;
     if (after.changed == next.epoch || (before == after && ring.RangeOf(i) == range)) continue;
-    return InvalidArgument(StrCat("partition ", i, " hides its change"));
+    return InvalidArgument(StrCat("partition ", i, " changes without updating its epoch"));
   }
   return Status::Ok();
 }
@@ -153,11 +159,11 @@ Status CheckPartitions(const Ring& ring, const Ring& next) {
     if (split[i]) before.changed = next.epoch;
     if (before == after) continue;
     if (before.begin != after.begin)
-      return InvalidArgument(StrCat("partition ", i, " begins elsewhere"));
+      return InvalidArgument(StrCat("partition ", i, " has a different lower bound"));
     if (after.changed != next.epoch)
-      return InvalidArgument(StrCat("partition ", i, " hides its change"));
+      return InvalidArgument(StrCat("partition ", i, " changes without updating its epoch"));
     if (!MoveMayFollow(before, after, begins, ends)) {
-      return InvalidArgument(StrCat("partition ", i, " takes a step that it cannot"));
+      return InvalidArgument(StrCat("partition ", i, " makes an invalid step"));
     }
   }
   return Status::Ok();
@@ -170,11 +176,13 @@ Status CheckSuccessor(const Ring& ring, const Ring& next) {
   if (next.epoch != ring.epoch + 1) {
     return InvalidArgument(StrCat("epoch ", next.epoch, " does not follow epoch ", ring.epoch));
   }
-  if (!SameConstants(ring, next)) return InvalidArgument("what is fixed at founding has changed");
+  if (!SameConstants(ring, next))
+    return InvalidArgument("a setting that is fixed at bootstrap has changed");
   if (next.protocol != ring.protocol && next.protocol != ring.protocol + 1)
-    return InvalidArgument("what the cluster speaks falls, or rises by more than one version");
+    return InvalidArgument("the protocol version decreases, or increases by more than one");
   if (next.horizon < ring.horizon || (next.horizon > ring.horizon && (ring.change || next.change)))
-    return InvalidArgument("the horizon falls, or rises while partitions move");
+    return InvalidArgument(
+        "the tombstone horizon decreases, or advances while partitions are moving");
   TRIFECTA_RETURN_IF_ERROR(CheckSettings(ring, next));
   TRIFECTA_RETURN_IF_ERROR(CheckMembers(ring, next));
   TRIFECTA_RETURN_IF_ERROR(CheckChange(ring, next));

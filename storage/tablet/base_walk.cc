@@ -41,7 +41,7 @@ bool BaseWalk::Visit(TrieValue value, uint32_t depth) {
   uint32_t base = value.payload();
   if (value.is_chain()) {
     BaseFile::Chain chain;
-    if (!file_->ReadChain(value, &chain)) return cursor_.Fail("a chain breaks its bounds");
+    if (!file_->ReadChain(value, &chain)) return cursor_.Fail("trie chain out of bounds");
     if (!cursor_.Append(depth, chain.bytes) || !deadline_.Spend(chain.bytes.size())) return false;
     for (const char byte : chain.bytes) {
       if (!Step(static_cast<uint8_t>(byte), depth)) return true;
@@ -49,7 +49,7 @@ bool BaseWalk::Visit(TrieValue value, uint32_t depth) {
     }
     base = chain.base;
   }
-  if (!file_->GoodBase(base)) return cursor_.Fail("a base is beyond the array");
+  if (!file_->GoodBase(base)) return cursor_.Fail("trie node out of bounds");
   return VisitChildren(base, depth);
 }
 
@@ -114,7 +114,7 @@ bool BaseWalk::ScanBucket(uint32_t offset, uint32_t depth) {
     for (size_t at = from; settled == 0; ++at) {
       while (word + at >= end && codes < codes_end) {
         end = file_->symbols_.DecodeOne(&codes, codes_end, end, word + kWordBytesMax);
-        if (end == nullptr) return cursor_.Fail("a suffix cannot be decoded");
+        if (end == nullptr) return cursor_.Fail("cannot decode a suffix");
       }
       const bool ends = word + at >= end;
       Pattern::State state = states_[at];

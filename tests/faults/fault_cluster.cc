@@ -263,7 +263,7 @@ std::string FaultCluster::AwaitWhole(std::chrono::seconds patience) {
 
 bool FaultCluster::AnyTakenForDead() {
   for (size_t node = 0; node < kNodesMax; ++node) {
-    if (Log(node).find("taken for dead") != std::string::npos) return true;
+    if (Log(node).find("is down: it did not refute") != std::string::npos) return true;
   }
   return false;
 }

@@ -64,7 +64,7 @@ TEST_CASE("a copied data folder does not take the place of the node that it is o
   test::CopyRunningFolder(cluster.data_folder(2), cluster.data_folder(3));
   cluster.Start(3);
   CHECK(cluster.AwaitEnd(3) == 77);
-  CHECK(cluster.Log(3).find("its data folder is a copy of that node's") != std::string::npos);
+  CHECK(cluster.Log(3).find("its data directory is a copy of that node's") != std::string::npos);
   CHECK(cluster.AwaitWhole().empty());
 }
 
@@ -90,18 +90,14 @@ TEST_CASE("a data folder put back from an older copy does not count as having wh
   }));
   CHECK(status == 200);
   // Where the others were too busy to answer it as it started, it hears of that a little later.
-  CHECK(Await([&] {
-    return cluster.Log(2).find("the data folder of this node is an older copy") !=
-           std::string::npos;
-  }));
+  CHECK(Await(
+      [&] { return cluster.Log(2).find("the data directory is stale") != std::string::npos; }));
 
   // Then it has the word again, whoever else does not.
   cluster.Start(0);
   CHECK(cluster.AwaitWhole().empty());
-  CHECK(Await([&] {
-    return cluster.Log(2).find("the words that were missing here are recovered") !=
-           std::string::npos;
-  }));
+  CHECK(Await(
+      [&] { return cluster.Log(2).find("recovered the missing words") != std::string::npos; }));
   cluster.Kill(1);
   CHECK(Has(cluster, 2, "late"));
 }
@@ -130,7 +126,7 @@ TEST_CASE("a machine that is resumed after its copy has run is in no quorum with
   CHECK(Ask(cluster, 2, "GET", "late") == 503);
   cluster.Start(1);
   CHECK(Has(cluster, 2, "late"));
-  CHECK(Await([&] { return cluster.Log(2).find("is an older copy") != std::string::npos; }));
+  CHECK(Await([&] { return cluster.Log(2).find("data directory is stale") != std::string::npos; }));
 }
 
 TEST_CASE("a node tells as it stops how far it is, so that an older copy is noticed at once",
@@ -141,10 +137,8 @@ TEST_CASE("a node tells as it stops how far it is, so that an older copy is noti
   REQUIRE(Ask(cluster, 1, "PUT", "late?consistency=all") == 200);
   CHECK(cluster.Stop(2) == 0);
   PutCopyBack(&cluster, 2);
-  CHECK(Await([&] {
-    return cluster.Log(2).find("the data folder of this node is an older copy") !=
-           std::string::npos;
-  }));
+  CHECK(Await(
+      [&] { return cluster.Log(2).find("the data directory is stale") != std::string::npos; }));
   CHECK(cluster.AwaitWhole().empty());
 }
 
@@ -161,7 +155,7 @@ TEST_CASE("two of three data folders put back at once get from all others what t
   for (const size_t node : {1, 2}) PutCopyBack(&cluster, node);
   CHECK(cluster.AwaitWhole().empty());
   for (const size_t node : {1, 2}) {
-    CHECK(cluster.Log(node).find("is an older copy") != std::string::npos);
+    CHECK(cluster.Log(node).find("data directory is stale") != std::string::npos);
     CHECK(Has(cluster, node, "late"));
   }
 }
@@ -195,8 +189,7 @@ TEST_CASE("a node that went on alone keeps what it has when lost nodes are back 
   REQUIRE(Await([&] { return Ask(cluster, 0, "PUT", "alone") == 200; }));
   for (const size_t node : {1, 2}) cluster.Start(node);
   for (const size_t node : {1, 2}) {
-    REQUIRE(
-        Await([&] { return cluster.Log(node).find("given up for lost") != std::string::npos; }));
+    REQUIRE(Await([&] { return cluster.Log(node).find("evicted") != std::string::npos; }));
   }
   for (const size_t node : {1, 2}) {
     cluster.Kill(node);
@@ -222,8 +215,7 @@ TEST_CASE("nodes that were given up know it when they start again without the on
   for (const size_t node : {1, 2}) cluster.Start(node);
   for (const size_t node : {1, 2}) {
     REQUIRE(Await([&] { return Ask(cluster, node, "PUT", "refused") == 503; }));
-    REQUIRE(
-        Await([&] { return cluster.Log(node).find("given up for lost") != std::string::npos; }));
+    REQUIRE(Await([&] { return cluster.Log(node).find("evicted") != std::string::npos; }));
   }
   cluster.KillAll();
   for (const size_t node : {1, 2}) cluster.Start(node);
@@ -280,7 +272,7 @@ TEST_CASE("an older copy is noticed after a power failure of all nodes", "[quick
   cluster.KillAll();
   for (const size_t node : {0, 1}) cluster.Start(node);
   PutCopyBack(&cluster, 2);
-  CHECK(Await([&] { return cluster.Log(2).find("is an older copy") != std::string::npos; }));
+  CHECK(Await([&] { return cluster.Log(2).find("data directory is stale") != std::string::npos; }));
 }
 
 TEST_CASE("a node ends whose cluster was put back to before its join, and has gone on without it",
@@ -301,13 +293,13 @@ TEST_CASE("a node ends whose cluster was put back to before its join, and has go
   join(5);
   cluster.Start(3);
   CHECK(cluster.AwaitEnd(3) == 77);
-  CHECK(cluster.Log(3).find("copies from before this node joined") != std::string::npos);
+  CHECK(cluster.Log(3).find("snapshots taken before this node joined") != std::string::npos);
 }
 
 bool TellsOfLoss(FaultCluster* cluster) {
   const net::JsonValue status = cluster->Status(0);
   return std::ranges::any_of(status["notes"].array(), [](const net::JsonValue& note) {
-    return note.string().find("words may be gone for good") != std::string_view::npos;
+    return note.string().find("words may be permanently lost") != std::string_view::npos;
   });
 }
 
@@ -399,9 +391,8 @@ TEST_CASE("a seed with a new disk that starts first founds nothing beside its cl
   cluster.KillAll();
   std::filesystem::remove_all(cluster.data_folder(0));
   cluster.Start(0);
-  Await([&] {
-    return cluster.Log(0).find("waiting for an answer of the seed") != std::string::npos;
-  });
+  Await(
+      [&] { return cluster.Log(0).find("waiting for a response from seed") != std::string::npos; });
   for (const size_t node : {1, 2}) cluster.Start(node);
   for (const size_t node : {0, 1, 2}) REQUIRE(cluster.AwaitReady(node));
   CHECK(Ask(cluster, 0, "PUT", "new") == 200);

@@ -31,7 +31,7 @@ TEST_CASE("a copy of a node that runs ends, and the cluster does not notice it")
   }
   world.Start(copy);
   REQUIRE(world.network().RunUntilHolds(10'000, 10, [&] { return !world.fatal(copy).empty(); }));
-  CHECK(world.fatal(copy).find("runs at 10.0.0.3:8000 already") != std::string::npos);
+  CHECK(world.fatal(copy).find("is already running at 10.0.0.3:8000") != std::string::npos);
   CHECK_FALSE(world.ready(copy));
   world.Crash(copy);
   world.network().RunFor(30'000);
@@ -49,7 +49,7 @@ TEST_CASE("a node that gives the address of another one as its own is warned of 
   world.topology(0).Receive(net::ItemKind::kTopology, world.id(1),
                             replication::EncodeTopologyMessage(hello), world.network().now());
   world.Pump(0);
-  CHECK(world.Warned(0, "gives " + hello.address + " as its address, which is this node's"));
+  CHECK(world.Warned(0, "advertises " + hello.address + ", which is this node's address"));
 }
 
 TEST_CASE("a data folder that was moved to a machine with another address goes on there") {
@@ -199,7 +199,7 @@ TEST_CASE("a member that has lost its ring says so, and founds no cluster of its
     world.SetHasWords(0);
   }
   world.Start(0);
-  CHECK(world.fatal(0).find("its file 'ring' is lost") != std::string::npos);
+  CHECK(world.fatal(0).find("its 'ring' file is missing") != std::string::npos);
 }
 
 TEST_CASE("folders put back while nodes join and leave make no second ring of an epoch") {

@@ -102,7 +102,7 @@ TEST_CASE("a paused node is found dead, comes back, refutes, and blames nobody f
   REQUIRE(WaitForAgreement(world, 10'000));
   CHECK(world.detector(3).self().incarnation > before);
   CHECK(world.false_deaths() == 0);
-  CHECK(world.Warnings("this node did not run for") == 1);
+  CHECK(world.Warnings("this node was paused for") == 1);
 }
 
 TEST_CASE("halves that were cut for longer than every timer join again by themselves") {
@@ -203,7 +203,7 @@ TEST_CASE("a node that leaves is seen as left by all, and nobody suspects it") {
   REQUIRE(WaitUntilAllSee(world, 5, Liveness::kLeft, 2'000));
   world.network().RunFor(60'000);
   CHECK(world.AllSee(5, Liveness::kLeft));
-  CHECK(world.Warnings("taken for dead") == 0);
+  CHECK(world.Warnings("is down: it did not refute") == 0);
   world.Start(5);
   CHECK(WaitForAgreement(world, 5'000));
 }

@@ -216,7 +216,7 @@ bool SimCluster::AllRun() {
 // so is any other node that gives up.
 void SimCluster::OnFault(SimNode* died, const Status& status) {
   const NodeIndex index = died->options().index;
-  if (status.message().find("has left the cluster") != std::string::npos) {
+  if (status.message().find("has permanently left the cluster") != std::string::npos) {
     members_.erase(index);
     return;
   }

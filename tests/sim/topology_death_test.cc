@@ -313,7 +313,8 @@ TEST_CASE("a node whose words too few others have is waited for, not replaced by
   world.Start(3);
   world.network().RunFor(120'000);
   CHECK_FALSE(world.ready(3));
-  CHECK(world.topology(3).Waiting().find("might be on its disk alone") != std::string::npos);
+  CHECK(world.topology(3).Waiting().find("may be the only one to hold some words") !=
+        std::string::npos);
 }
 
 TEST_CASE("nodes that start empty where a majority was say what leads out of that") {
@@ -329,7 +330,7 @@ TEST_CASE("nodes that start empty where a majority was say what leads out of tha
   for (const NodeIndex node : {1, 2}) {
     CHECK_FALSE(world.ready(node));
     const std::string waiting = world.topology(node).Waiting();
-    CHECK(waiting.find("2 of 3 members are gone") != std::string::npos);
+    CHECK(waiting.find("2 of 3 members are down") != std::string::npos);
     CHECK(waiting.find("cluster recover --node") != std::string::npos);
   }
 }
@@ -377,7 +378,7 @@ TEST_CASE("nodes that were given up know that before they serve, though they are
   for (const NodeIndex node : lost) world.Start(node);
   for (const NodeIndex node : lost) {
     REQUIRE(world.network().RunUntilHolds(60'000, 1, [&] { return world.ready(node); }));
-    CHECK(world.topology(node).View()->given_up.find("goes on without it") != std::string::npos);
+    CHECK(world.topology(node).View()->given_up.find("continues without it") != std::string::npos);
   }
 }
 

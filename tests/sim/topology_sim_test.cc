@@ -56,7 +56,7 @@ TEST_CASE("no seed founds while another one is silent") {
   world.network().Partition({{0}, {1}});
   world.network().RunFor(30'000);
   CHECK(world.Newest() == nullptr);
-  CHECK(world.topology(0).Waiting().find("waiting for an answer of the seed 10.0.0.2:8000") !=
+  CHECK(world.topology(0).Waiting().find("waiting for a response from seed 10.0.0.2:8000") !=
         std::string::npos);
   CHECK(world.topology(1).Waiting().find("10.0.0.1:8000") != std::string::npos);
   world.network().MendAll();
@@ -128,8 +128,9 @@ TEST_CASE("a node of another cluster name is refused with a sentence") {
   world.Start(0);
   world.Start(1);
   world.network().RunFor(3'000);
-  CHECK(world.fatal(1).find("is a node of the cluster 'sample', this node is configured for "
-                            "'other'") != std::string::npos);
+  CHECK(
+      world.fatal(1).find("belongs to cluster 'sample', but this node is configured for 'other'") !=
+      std::string::npos);
   CHECK(world.fatal(0).empty());
 }
 
@@ -143,10 +144,10 @@ TEST_CASE("a folder with words founds a cluster but does not join one") {
   world.network().RunFor(500);
   CHECK(world.ready(0));
   world.Start(1);
-  CHECK(world.fatal(1).find("has words") != std::string::npos);
+  CHECK(world.fatal(1).find("already contains words") != std::string::npos);
   world.Start(2);
   world.network().RunFor(3'000);
-  CHECK(world.fatal(2).find("has words") != std::string::npos);
+  CHECK(world.fatal(2).find("already contains words") != std::string::npos);
 }
 
 TEST_CASE("nodes that join together queue, and all get their share") {
@@ -196,7 +197,7 @@ TEST_CASE("a member that lost its ring is refused, and so is one that has left")
   world.LoseFile(2, net::RingRegister::kFileName);
   world.Start(2);
   world.network().RunFor(10'000);
-  CHECK(world.fatal(2).find("is lost") != std::string::npos);
+  CHECK(world.fatal(2).find("consensus state, is missing") != std::string::npos);
 
   world.Crash(2);
   REQUIRE(world.topology(0).BeginLeave(world.id(2), world.network().now()).ok());
@@ -206,7 +207,7 @@ TEST_CASE("a member that lost its ring is refused, and so is one that has left")
   CHECK(world.outcomes(0)[0].ok());
   world.Start(2);
   world.network().RunFor(10'000);
-  CHECK(world.fatal(2).find("has left the cluster for ever") != std::string::npos);
+  CHECK(world.fatal(2).find("has permanently left the cluster") != std::string::npos);
 }
 
 TEST_CASE("a node leaves, hands its share over, and is told when it is not needed any more") {
@@ -224,7 +225,7 @@ TEST_CASE("a node leaves, hands its share over, and is told when it is not neede
   // Its folder knows.
   world.Crash(leaver);
   world.Start(leaver);
-  CHECK(world.fatal(leaver).find("has left the cluster 'sample' for ever") != std::string::npos);
+  CHECK(world.fatal(leaver).find("has permanently left the cluster 'sample'") != std::string::npos);
 }
 
 TEST_CASE("a node that was removed while it was down is told so when it comes back") {
@@ -240,7 +241,7 @@ TEST_CASE("a node that was removed while it was down is told so when it comes ba
   world.Start(3);
   CHECK(world.network().RunUntilHolds(20'000, 100, [&] { return world.left(3); }));
   CHECK(world.left_status(3).code() == StatusCode::kExcluded);
-  CHECK(world.left_status(3).message().find("start it with an empty data folder") !=
+  CHECK(world.left_status(3).message().find("start it with an empty data directory") !=
         std::string::npos);
   CHECK_FALSE(world.Warned(3, "in zone"));
 }
@@ -260,7 +261,8 @@ TEST_CASE("a node leaves at last when it, or the one that drives, is killed at a
       INFO("victim " << victim << ", step " << step);
       REQUIRE(world.RunUntilSettled({0, 1, 2, 3}));
       CHECK(world.network().RunUntilHolds(20'000, 100, [&] {
-        return world.left(4) || world.fatal(4).find("has left the cluster") != std::string::npos;
+        return world.left(4) ||
+               world.fatal(4).find("has permanently left the cluster") != std::string::npos;
       }));
       CHECK(world.broken().empty());
     }

@@ -83,7 +83,7 @@ TEST_CASE("a node two releases ahead of a cluster is refused, and both sides say
   }
   SECTION("a member that skips a release") {
     Restart(&world, 2, kAfterNext);
-    CHECK(Says(world.fatal(2), "this node is too new for the cluster of this ring document"));
+    CHECK(Says(world.fatal(2), "this node is too new for the cluster of this ring"));
     Restart(&world, 2, kNext);
   }
   world.network().RunFor(10'000);
@@ -111,7 +111,7 @@ TEST_CASE("a node that is older than what its cluster speaks is refused, and bot
   }
   SECTION("a member that goes back") {
     Restart(&world, 2, kOld);
-    CHECK(Says(world.fatal(2), "this node is too old for the cluster of this ring document"));
+    CHECK(Says(world.fatal(2), "this node is too old for the cluster of this ring"));
   }
   SECTION("a member that goes back, data folder and all") {
     world.Crash(2);

@@ -133,7 +133,7 @@ TEST_CASE("a founder's folder from when it was alone gives nothing to its recove
   world.network().MendAll();
   world.network().RunFor(20'000);
   CHECK(world.yields(0) == 0);
-  CHECK(world.fatal(0).find("from before other nodes joined") != std::string::npos);
+  CHECK(world.fatal(0).find("predates the joining of other nodes") != std::string::npos);
 }
 
 TEST_CASE("two clusters of several nodes go on side by side, and the nodes of both say so") {
@@ -153,7 +153,7 @@ TEST_CASE("two clusters of several nodes go on side by side, and the nodes of bo
   for (const NodeIndex node : UpTo(4)) {
     CHECK(world.ready(node));
     CHECK(world.yields(node) == 0);
-    CHECK(world.Warned(node, "there is another cluster called 'sample'"));
+    CHECK(world.Warned(node, "found another cluster named 'sample'"));
   }
   CHECK(world.topology(0).cluster() == world.topology(1).cluster());
   CHECK(world.topology(0).cluster() != world.topology(2).cluster());

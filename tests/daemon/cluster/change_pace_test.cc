@@ -47,7 +47,8 @@ TEST_CASE("no time is left where nothing changes") {
 
 TEST_CASE("the note on a change says about how long it still takes") {
   ClusterSnapshot cluster = SnapshotOf(Joining(2));
-  CHECK(OperationNote(cluster) == "node 10.0.0.4:8000 joins: 2 of 16 partitions are still to move");
+  CHECK(OperationNote(cluster) ==
+        "node 10.0.0.4:8000 joins: 2 of 16 partitions remain to be moved");
   for (const auto& [left, words] : {std::pair{9'500, ", about 10 s left"},
                                     {125'000, ", about 2 min left"},
                                     {3 * 3'600'000, ", about 3 h left"}}) {
@@ -61,10 +62,9 @@ TEST_CASE("nobody can tell when a node joins that has no room for its words") {
   cluster.progress = ChangeProgress{0.5, 9'500};
   cluster.nodes[3].status->writes = false;
   CHECK_FALSE(TimeLeft(cluster).has_value());
-  CHECK(
-      OperationNote(cluster) ==
-      "node 10.0.0.4:8000 joins: 2 of 16 partitions are still to move; that waits for room on the "
-      "disk of 10.0.0.4:8000");
+  CHECK(OperationNote(cluster) ==
+        "node 10.0.0.4:8000 joins: 2 of 16 partitions remain to be moved; waiting for free disk "
+        "space on 10.0.0.4:8000");
 }
 
 }  // namespace

@@ -155,8 +155,8 @@ void MustStayAway(DaemonProcess* node) {
   node->Start();
   const ProcessResult ended = node->Wait();
   CHECK(ended.status == 77);
-  CHECK(Has(ended.error, "has left the cluster 'trifecta' for ever"));
-  CHECK(Has(ended.error, "start it with an empty data folder"));
+  CHECK(Has(ended.error, "has permanently left the cluster 'trifecta'"));
+  CHECK(Has(ended.error, "start it with an empty data directory"));
 }
 
 // Serves for `drain_wait` more when it is to stop.
@@ -190,7 +190,7 @@ TEST_CASE("a node that is decommissioned hands over what it has and ends with 0,
   CHECK(Add(*first, "alone") == 200);
   const RawAnswer last = Ask(*first, "decommission", *first);
   CHECK(last.status == 409);
-  CHECK(Has(last.body, "is the last of the cluster"));
+  CHECK(Has(last.body, "is the last node of the cluster"));
 }
 
 TEST_CASE("a node that has left serves all but /ready for drain_wait, whatever moves meanwhile") {
@@ -259,8 +259,9 @@ TEST_CASE("a node that is drained takes no more requests, and stays until it is 
   REQUIRE(GetUntil(*first, "/api/v1/cluster", R"("state":"drained")"));
   CHECK(Add(*second, "triathlon") == 200);
   // The log of the others does not take it for one that has left the cluster.
-  CHECK_FALSE(first->process().WaitForError("has said goodbye: it stops or is drained").empty());
-  CHECK_FALSE(Has(first->process().Error(), "has left"));
+  CHECK_FALSE(
+      first->process().WaitForError("announced that it is shutting down or drained").empty());
+  CHECK_FALSE(Has(first->process().Error(), "left the cluster"));
   CHECK(Has(third->process().Error(), "of cluster 'trifecta', one of 3 nodes"));
   CHECK(third->Stop().status == 0);
   third->Start();
@@ -324,7 +325,7 @@ TEST_CASE("a copy of the data folder of a node that runs ends with 77 and says w
   CHECK_FALSE(copy.running());
   const ProcessResult ended = copy.Wait();
   CHECK(ended.status == 77);
-  CHECK(Has(ended.error, "runs at " + first->address() + " already"));
+  CHECK(Has(ended.error, "is already running at " + first->address()));
   CHECK(Add(*first, "trial") == 200);
 }
 
@@ -337,8 +338,7 @@ TEST_CASE("a node of another cluster's name ends with 77 and says why") {
   CHECK_FALSE(other.running());
   const ProcessResult ended = other.Wait();
   CHECK(ended.status == 77);
-  CHECK(
-      Has(ended.error, "is a node of the cluster 'trifecta', this node is configured for 'other'"));
+  CHECK(Has(ended.error, "belongs to cluster 'trifecta', but this node is configured for 'other'"));
 }
 
 TEST_CASE("a folder with words and without a ring does not join a cluster") {
@@ -357,7 +357,7 @@ TEST_CASE("a folder with words and without a ring does not join a cluster") {
     CHECK_FALSE(again.running());
     const ProcessResult ended = again.Wait();
     CHECK(ended.status == 78);
-    CHECK(Has(ended.error, "has words and cannot join another cluster"));
+    CHECK(Has(ended.error, "cannot join a cluster: the data directory already contains words"));
   }
   SECTION("it founds one where nothing else is asked") {
     REQUIRE(std::remove(ring.c_str()) == 0);

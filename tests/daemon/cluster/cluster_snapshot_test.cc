@@ -15,9 +15,9 @@ TEST_CASE("a cluster is not healthy before copies that are being made are there"
   const ClusterHealth meanwhile = HealthOf(SnapshotOf(*more));
   CHECK_FALSE(meanwhile.healthy);
   CHECK(meanwhile.reads);
-  CHECK(
-      meanwhile.notes.front() ==
-      "some words lack copies: each word is kept once at least, not 3 times; they are being made");
+  CHECK(meanwhile.notes.front() ==
+        "some words are under-replicated: each word is stored once at least, instead of 3 times; "
+        "replicas are being created");
   CHECK(HealthOf(SnapshotOf(Finished(*more))).healthy);
 }
 
@@ -31,23 +31,23 @@ TEST_CASE("a node that lags behind a change does not call the cluster healthy") 
   const ClusterHealth behind = HealthOf(cluster);
   CHECK_FALSE(behind.healthy);
   REQUIRE(behind.notes.size() == 1);
-  CHECK(behind.notes[0].starts_with("this node has not heard of the latest change"));
+  CHECK(behind.notes[0].starts_with("this node has not received the latest topology change"));
 }
 
 // Nothing is to be waited for where there are no more nodes.
 TEST_CASE("a cluster of fewer nodes than copies is healthy, and says so") {
   const ClusterHealth health = HealthOf(SnapshotOf(RingOf(2, 3)));
   CHECK(health.healthy);
-  CHECK(
-      health.notes.front() ==
-      "2 nodes for replication_factor 3: each word is kept 2 times; more copies are made as nodes "
-      "join");
+  CHECK(health.notes.front() ==
+        "2 nodes for replication_factor 3: each word is stored 2 times; more replicas are created "
+        "as nodes join");
 }
 
 TEST_CASE("a node that is refused for its token is named by its address") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   cluster.refused_peer = "10.0.0.9";
-  CHECK(HealthOf(cluster).notes.front().starts_with("this node has refused the one at 10.0.0.9, "));
+  CHECK(
+      HealthOf(cluster).notes.front().starts_with("this node has rejected the node at 10.0.0.9, "));
 }
 
 TEST_CASE("a clock that is wrong is named, be it that of the node that answers") {
@@ -59,8 +59,8 @@ TEST_CASE("a clock that is wrong is named, be it that of the node that answers")
   };
   CHECK(notes(900, -900).empty());
   CHECK(notes(10, 3'600'010 * 3).front() ==
-        "the clock of node 10.0.0.3:8000 is 3 h ahead of the others: set it, and have NTP keep it "
-        "right");
+        "the clock of node 10.0.0.3:8000 is 3 h ahead of the others; set it and keep it "
+        "synchronized with NTP");
   CHECK(notes(90'000, 90'010)
             .front()
             .starts_with("the clock of node 10.0.0.1:8000 is 90 s behind the others"));

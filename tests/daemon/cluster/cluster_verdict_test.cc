@@ -26,15 +26,15 @@ TEST_CASE("a node that is down is to be started, or given up") {
   CHECK(VerdictOn(cluster).state ==
         "degraded: 1 of 3 nodes down; every word can be read and written");
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000; where that machine is gone for good, 'trifecta cluster "
-        "replace 10.0.0.2:8000' and start a new one, or 'trifecta cluster remove 10.0.0.2:8000' to "
-        "go on with fewer copies");
+        "start trifectad on 10.0.0.2:8000; if that machine is permanently lost, run 'trifecta "
+        "cluster replace 10.0.0.2:8000' and start a new one, or 'trifecta cluster remove "
+        "10.0.0.2:8000' to continue with fewer replicas");
   TakeDown(&cluster, 2);
   CHECK(VerdictOn(cluster).state ==
         "degraded: 2 of 3 nodes down; some words can be neither read nor written");
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; where a machine is gone for good, "
-        "'trifecta cluster recover'; where they run at other addresses by now, name these in "
+        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if a machine is permanently lost, run "
+        "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
         "`seeds`");
   CHECK(VerdictOn(cluster).spare.empty());
 }
@@ -46,8 +46,8 @@ TEST_CASE("nobody is told to start a node that runs, but has lost its data folde
   CHECK(VerdictOn(cluster).state ==
         "degraded: 1 of 3 nodes without data; every word can be read and written");
   CHECK(VerdictOn(cluster).next_step ==
-        "wait until 10.0.0.2:8000, whose data folder is empty now, has its copies from the other "
-        "nodes");
+        "wait until 10.0.0.2:8000, whose data directory is now empty, has been rebuilt from the "
+        "other nodes");
 
   // It stopped in order before.
   TakeDown(&cluster, 2, net::Liveness::kLeft);
@@ -55,16 +55,16 @@ TEST_CASE("nobody is told to start a node that runs, but has lost its data folde
   CHECK(VerdictOn(cluster).state ==
         "degraded: 2 of 3 nodes without data; some words can be neither read nor written");
   CHECK(VerdictOn(cluster).next_step ==
-        "trifectad runs on 10.0.0.2:8000, 10.0.0.3:8000, but with an empty data folder: restart it "
-        "there with the folder that it had; where such a folder is lost for good, stop "
+        "trifectad is running on 10.0.0.2:8000, 10.0.0.3:8000, but with an empty data directory: "
+        "restart it with its original directory; if that directory is permanently lost, stop "
         "trifectad there and run 'trifecta cluster recover'");
 
   TakeDown(&cluster, 2);
   cluster.newcomers.pop_back();
   CHECK(VerdictOn(cluster).next_step ==
-        "trifectad runs on 10.0.0.2:8000, but with an empty data folder: restart it there with the "
-        "folder that it had; start trifectad on 10.0.0.3:8000; where such a folder is lost for "
-        "good, stop trifectad there and run 'trifecta cluster recover'");
+        "trifectad is running on 10.0.0.2:8000, but with an empty data directory: restart it with "
+        "its original directory; start trifectad on 10.0.0.3:8000; if that directory is "
+        "permanently lost, stop trifectad there and run 'trifecta cluster recover'");
 }
 
 TEST_CASE("a node that was joining has no vote: to lose it costs no majority") {
@@ -79,15 +79,15 @@ TEST_CASE("a node that is gone is to be removed where enough others are left for
   ClusterSnapshot cluster = SnapshotOf(RingOf(5, 3));
   TakeDown(&cluster, 1);
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000; where that machine is gone for good, 'trifecta cluster "
-        "remove 10.0.0.2:8000'");
+        "start trifectad on 10.0.0.2:8000; if that machine is permanently lost, run 'trifecta "
+        "cluster remove 10.0.0.2:8000'");
   cluster = SnapshotOf(RingOf(5, 5));
   TakeDown(&cluster, 1);
   TakeDown(&cluster, 2);
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; where a machine is gone for good, "
+        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if a machine is permanently lost, run "
         "'trifecta cluster replace NODE' and start a new one, or 'trifecta cluster remove NODE' to "
-        "go on with fewer copies");
+        "continue with fewer replicas");
 }
 
 TEST_CASE("a node that is down is named by its id where another member has moved to its address") {
@@ -95,8 +95,8 @@ TEST_CASE("a node that is down is named by its id where another member has moved
   TakeDown(&cluster, 3);
   cluster.nodes[2].member.address = AddressOf(3);
   CHECK(VerdictOn(cluster).next_step ==
-        "start node a3000000 again, at another address than 10.0.0.4:8000; where that machine is "
-        "gone for good, 'trifecta cluster remove a3000000'");
+        "start node a3000000 again, at an address other than 10.0.0.4:8000; if that machine is "
+        "permanently lost, run 'trifecta cluster remove a3000000'");
 }
 
 TEST_CASE("nobody is told to start or remove a node whose place the next one takes") {
@@ -105,7 +105,7 @@ TEST_CASE("nobody is told to start or remove a node whose place the next one tak
   ClusterSnapshot cluster = SnapshotOf(*ring);
   TakeDown(&cluster, 1);
   const std::string replace =
-      "start a new node with an empty data folder: it takes the place of 10.0.0.2:8000";
+      "start a new node with an empty data directory: it will replace 10.0.0.2:8000";
   CHECK(VerdictOn(cluster).next_step == replace);
   TakeDown(&cluster, 2);
   CHECK(VerdictOn(cluster).next_step == replace + "; start trifectad on 10.0.0.3:8000");
@@ -115,10 +115,10 @@ TEST_CASE("where only a zone may fail, which had lost copies before, it is named
   ClusterHealth health;
   health.zones_may_fail = {"b"};
   CHECK(VerdictOn(SnapshotOf(RingOf(1, 1)), health).spare ==
-        "nothing but zone b may fail before reads or writes stop");
+        "only zone b may fail before reads or writes stop");
   health.zones_may_fail = {"a", "b"};
   CHECK(VerdictOn(SnapshotOf(RingOf(1, 1)), health).spare ==
-        "nothing but one whole zone of a, b may fail before reads or writes stop");
+        "only one whole zone of a, b may fail before reads or writes stop");
 }
 
 TEST_CASE("nodes that are drained, or refuse a token, need something else than a start") {
@@ -126,25 +126,24 @@ TEST_CASE("nodes that are drained, or refuse a token, need something else than a
   TakeDown(&cluster, 1, net::Liveness::kLeft);
   CHECK(VerdictOn(cluster).state.starts_with("degraded: 1 of 4 nodes drained;"));
   CHECK(VerdictOn(cluster).next_step ==
-        "when the work on 10.0.0.2:8000 is done, restart trifectad there; if nobody works on it, "
-        "its log says why it has stopped");
+        "when maintenance on 10.0.0.2:8000 is finished, restart trifectad there; if it is not "
+        "under maintenance, its log shows why it stopped");
   TakeDown(&cluster, 2, net::Liveness::kAlive);
   cluster.nodes[2].fault = PeerFault::kToken;
-  CHECK(VerdictOn(cluster).next_step ==
-        "give 10.0.0.3:8000 and the node that answered the same tokens");
+  CHECK(VerdictOn(cluster).next_step == "give 10.0.0.3:8000 and the queried node the same tokens");
   cluster.nodes[2].fault = PeerFault::kTls;
   CHECK(VerdictOn(cluster).next_step ==
-        "give 10.0.0.3:8000 and the node that answered TLS, with certificates of one CA");
+        "give 10.0.0.3:8000 and the queried node TLS certificates from the same CA");
   cluster.nodes[2].fault = PeerFault::kOtherNode;
   CHECK(VerdictOn(cluster).next_step ==
-        "another node runs in the place of 10.0.0.3:8000: start trifectad there with the data "
-        "folder that it had, and with its own address as `advertise`; where that folder is lost "
-        "for good, stop it there first, and see what 'trifecta cluster-status' says then");
+        "a different node is running at 10.0.0.3:8000: start trifectad there with its original "
+        "data directory and its own address as `advertise`; if that directory is permanently lost, "
+        "stop trifectad there and run 'trifecta cluster-status' again");
   for (const size_t other : {1, 3}) {
     TakeDown(&cluster, other, net::Liveness::kAlive);
     cluster.nodes[other].fault = PeerFault::kOtherNode;
   }
-  CHECK(VerdictOn(cluster).next_step.starts_with("if the data folder of the node that answered"));
+  CHECK(VerdictOn(cluster).next_step.starts_with("if the data directory of the queried node"));
 }
 
 TEST_CASE("before a majority is given up, nodes that were only stopped are to be started") {
@@ -152,8 +151,8 @@ TEST_CASE("before a majority is given up, nodes that were only stopped are to be
   TakeDown(&cluster, 1);
   TakeDown(&cluster, 2, net::Liveness::kLeft);
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; where a machine is gone for good, "
-        "'trifecta cluster recover'; where they run at other addresses by now, name these in "
+        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if a machine is permanently lost, run "
+        "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
         "`seeds`");
 }
 
@@ -162,8 +161,8 @@ TEST_CASE("nodes that were given up are told to be emptied, not to start those t
   TakeDown(&cluster, 1);
   cluster.given_up = "given up: the others go on";
   CHECK(VerdictOn(cluster).next_step ==
-        "ask the nodes that go on; save what only these have, and start them with empty data "
-        "folders");
+        "use the nodes of the recovered cluster; save any words that only the evicted nodes have, "
+        "then start them with empty data directories");
   CHECK(HealthOf(cluster).notes.back() == cluster.given_up);
 }
 
@@ -179,13 +178,13 @@ TEST_CASE("the verdict says what still works") {
   cluster.nodes[0].status->writes = false;
   CHECK(VerdictOn(cluster).state == "degraded; reads work, writes are refused");
   CHECK(VerdictOn(cluster).next_step ==
-        "free space on the disk of 10.0.0.1:8000; writes then go on there by themselves");
+        "free space on the disk of 10.0.0.1:8000; writes then resume automatically");
   cluster.nodes[0].status->reads = false;
   CHECK(VerdictOn(cluster).state == "degraded; some words can be neither read nor written");
   cluster.nodes[0].status->writes = true;
   CHECK(VerdictOn(cluster).state == "degraded; some words cannot be read");
   CHECK(VerdictOn(cluster).next_step ==
-        "see the log of the node; stop the node and run 'trifecta check DIR' there");
+        "check the node's log; stop the node and run 'trifecta check DIR' there");
 }
 
 }  // namespace

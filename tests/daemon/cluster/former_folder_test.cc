@@ -56,7 +56,7 @@ TEST_CASE("what a node keeps is set aside, found again, and removed") {
 
 TEST_CASE("a node that is told to empty its folder is told of the words that it has set aside") {
   const Folder folder;
-  const Status left(StatusCode::kExcluded, "start it with an empty data folder");
+  const Status left(StatusCode::kExcluded, "start it with an empty data directory");
   CHECK(WithFormerWords(folder.root, left).message() == left.message());
   REQUIRE(SetAside(folder.root, "10.0.0.1:8000", 1'700).ok());
   const Status told = WithFormerWords(folder.root, left);

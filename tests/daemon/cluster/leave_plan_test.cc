@@ -40,7 +40,7 @@ TEST_CASE("the last node cannot leave, nor a stranger") {
   CHECK(PlanLeave(RingOf(1, 3), IdOf(7)).status().code() == StatusCode::kNotFound);
 }
 
-TEST_CASE("a node is decommissioned only while all nodes answer") {
+TEST_CASE("a node is decommissioned only while all nodes are responding") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(4, 3));
   CHECK(CheckDecommission(cluster, cluster.nodes[3]).ok());
   SECTION("one that is down is removed instead") {
@@ -49,20 +49,23 @@ TEST_CASE("a node is decommissioned only while all nodes answer") {
   }
   SECTION("one that may be down is asked for again") {
     TakeDown(&cluster, 3, net::Liveness::kSuspect);
-    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "try again in some seconds"));
+    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "retry in a few seconds"));
   }
   SECTION("another one that is down would hold it up") {
     TakeDown(&cluster, 2);
-    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "node 10.0.0.3:8000 does not answer"));
+    CHECK(
+        Says(CheckDecommission(cluster, cluster.nodes[3]), "node 10.0.0.3:8000 is not responding"));
   }
   SECTION("one that is drained is named so") {
     TakeDown(&cluster, 2, net::Liveness::kLeft);
-    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "node 10.0.0.3:8000 is drained, and"));
+    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]),
+               "node 10.0.0.3:8000 is drained and may"));
     CHECK(Says(CheckDecommission(cluster, cluster.nodes[2]), "is drained and cannot hand over"));
   }
   SECTION("one whose disk is full could not take anything") {
     for (size_t node : {0, 1}) cluster.nodes[node].status->writes = false;
-    CHECK(Says(CheckDecommission(cluster, cluster.nodes[3]), "cannot be read or written now"));
+    CHECK(
+        Says(CheckDecommission(cluster, cluster.nodes[3]), "cannot currently be read or written"));
   }
   SECTION("a single full disk is named, and its own node may go") {
     cluster.nodes[1].status->writes = false;
@@ -75,11 +78,11 @@ TEST_CASE("a node is removed only when it is known to be gone, and the others ha
   ClusterSnapshot cluster = SnapshotOf(RingOf(4, 3));
   CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "'trifecta cluster decommission'"));
   TakeDown(&cluster, 3, net::Liveness::kSuspect);
-  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "not known to be down yet"));
+  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "not yet marked down"));
   TakeDown(&cluster, 3);
   CHECK(CheckRemove(cluster, cluster.nodes[3]).ok());
   TakeDown(&cluster, 2);
-  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "only 2 of 4 nodes answer"));
+  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "only 2 of 4 nodes are responding"));
 }
 
 TEST_CASE("of two nodes that are gone each is removed, where the others have everything") {
@@ -99,27 +102,27 @@ TEST_CASE("of two nodes that are gone each is removed, where the others have eve
     cluster = SnapshotOf(RingOf(6, 3));
     TakeDown(&cluster, 4);
     TakeDown(&cluster, 5);
-    CHECK(Says(CheckRemove(cluster, cluster.nodes[5]), "too few owners left"));
+    CHECK(Says(CheckRemove(cluster, cluster.nodes[5]), "too few live replicas"));
   }
 }
 
 TEST_CASE("of two nodes none is removed, since one is no majority") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(2, 3));
   TakeDown(&cluster, 1);
-  CHECK(Says(CheckRemove(cluster, cluster.nodes[1]), "only 1 of 2 nodes answer"));
+  CHECK(Says(CheckRemove(cluster, cluster.nodes[1]), "only 1 of 2 nodes are responding"));
 }
 
 TEST_CASE("with two copies a node that has one of a quorum is not removed") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(4, 2));
   TakeDown(&cluster, 3);
-  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "too few owners left"));
+  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "too few live replicas"));
 }
 
 TEST_CASE("while another change is under way nothing begins, but the same may be asked for again") {
   const net::Ring ring = RingOf(4, 3);
   ClusterSnapshot cluster = SnapshotOf(*net::BeginLeave(ring, IdOf(3)));
   CHECK(CheckDecommission(cluster, cluster.nodes[3]).ok());
-  CHECK(Says(CheckDecommission(cluster, cluster.nodes[2]), "of node 10.0.0.4:8000: wait"));
+  CHECK(Says(CheckDecommission(cluster, cluster.nodes[2]), "for node 10.0.0.4:8000; wait"));
   TakeDown(&cluster, 3);
   CHECK(CheckRemove(cluster, cluster.nodes[3]).ok());
   cluster = SnapshotOf(*net::BeginJoin(ring, {IdOf(4), AddressOf(4), "z4"}));
@@ -149,7 +152,7 @@ TEST_CASE("a removal waits for another change, but not for one that waits for th
   const net::NewMember fresh{IdOf(4), AddressOf(4), "z4"};
   ClusterSnapshot cluster = SnapshotOf(*net::BeginJoin(RingOf(4, 3), fresh));
   TakeDown(&cluster, 3);
-  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "of node 10.0.0.5:8000: wait"));
+  CHECK(Says(CheckRemove(cluster, cluster.nodes[3]), "for node 10.0.0.5:8000; wait"));
   CHECK(WaitsForChange(CheckRemove, cluster, cluster.nodes[3]));
   CHECK_FALSE(WaitsForChange(CheckRemove, cluster, cluster.nodes[2]));  // it is up
 

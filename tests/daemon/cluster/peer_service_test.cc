@@ -63,7 +63,7 @@ TEST_CASE("A small request whose answers would take gigabytes is answered only a
   CHECK(node.served() == net::kPeerAnswerBytesMax / kReplyBytes);
   CHECK(answers.front().bytes.size() == kReplyBytes);
   CHECK(answers.back().refused);
-  CHECK(answers.back().bytes == "the answers to one request are too large together; ask again");
+  CHECK(answers.back().bytes == "the combined responses exceed the message size limit; retry");
 }
 
 TEST_CASE("The time of each item is looked at before it is served, not once for all") {
@@ -74,7 +74,7 @@ TEST_CASE("The time of each item is looked at before it is served, not once for 
   CHECK(node.served() == 2);
   CHECK_FALSE(answers[0].refused);
   CHECK(answers[1].refused);
-  CHECK(answers[1].bytes == "its time was over before it was looked at");
+  CHECK(answers[1].bytes == "the deadline passed before the request was processed");
   CHECK_FALSE(answers[2].refused);
 }
 

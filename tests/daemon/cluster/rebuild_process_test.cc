@@ -81,7 +81,7 @@ TEST_CASE("a node whose file is damaged is rebuilt from the others, while the cl
   third->Start();
   REQUIRE(third->running());
   CHECK(Has(Get(*third, "/api/v1/count?q="), count));
-  CHECK_FALSE(third->process().WaitForError("are recovered").empty());
+  CHECK_FALSE(third->process().WaitForError("recovered the missing words").empty());
   CHECK(Has(Get(*third, "/metrics"), "\ntrifecta_storage_damaged 0\n"));
   CHECK(GetUntil(*third, "/api/v1/count?q=&consistency=all", count));
   CHECK(GetUntil(*first, "/api/v1/cluster", "\"health\":\"healthy\""));
@@ -119,7 +119,7 @@ TEST_CASE("a rebuild that lacks an owner waits for it, over a restart, and gives
   CHECK_FALSE(Has(Get(*third, "/metrics"), "\ntrifecta_lost_ranges 0\n"));
   second->Start();
   REQUIRE(second->running());
-  CHECK_FALSE(third->process().WaitForError("are recovered").empty());
+  CHECK_FALSE(third->process().WaitForError("recovered the missing words").empty());
   CHECK(GetUntil(*third, "/api/v1/count?q=&consistency=all", count));
   CHECK(Has(Get(*third, "/metrics"), "\ntrifecta_lost_ranges 0\n"));
 }

@@ -9,11 +9,11 @@ namespace {
 
 TEST_CASE("a cluster is recovered only where nothing else helps") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
-  CHECK(Says(CheckRecover(cluster), "nothing is lost"));
+  CHECK(Says(CheckRecover(cluster), "nothing to recover"));
   TakeDown(&cluster, 2);
   CHECK(Says(CheckRecover(cluster), "'trifecta cluster remove'"));
   TakeDown(&cluster, 1, net::Liveness::kSuspect);
-  CHECK(Says(CheckRecover(cluster), "not known to be down yet"));
+  CHECK(Says(CheckRecover(cluster), "not yet marked down"));
   TakeDown(&cluster, 1);
   CHECK(CheckRecover(cluster).ok());
   SECTION("a majority that lacks words cannot go on otherwise either") {
@@ -29,10 +29,10 @@ TEST_CASE("nodes that were given up go on only where those that went on without 
   cluster.given_up = "given up: the others go on";
   TakeDown(&cluster, 2);
   CHECK(Says(CheckRemove(cluster, cluster.nodes[2]), "'trifecta cluster recover'"));
-  CHECK(Says(CheckDecommission(cluster, cluster.nodes[1]), "ask a node there"));
+  CHECK(Says(CheckDecommission(cluster, cluster.nodes[1]), "use a node of the recovered cluster"));
   CHECK(CheckRecover(cluster).ok());
   cluster.nodes[2].fault = PeerFault::kOtherNode;
-  CHECK(Says(CheckRecover(cluster), "is not known to be lost"));
+  CHECK(Says(CheckRecover(cluster), "cannot be considered lost"));
 }
 
 TEST_CASE("nodes that refuse the token of the one that is asked are neither lost nor removed") {
@@ -41,8 +41,8 @@ TEST_CASE("nodes that refuse the token of the one that is asked are neither lost
     TakeDown(&cluster, node);
     cluster.nodes[node].fault = PeerFault::kToken;
   }
-  CHECK(Says(CheckRecover(cluster), "is not known to be lost: it refuses the token"));
-  CHECK(Says(CheckRemove(cluster, cluster.nodes[1]), "is there, and refuses the token"));
+  CHECK(Says(CheckRecover(cluster), "cannot be considered lost: it rejects this node's token"));
+  CHECK(Says(CheckRemove(cluster, cluster.nodes[1]), "is running, but rejects this node's token"));
   CHECK(StateOf(cluster.nodes[1]) == "refusing");
 }
 
@@ -52,7 +52,7 @@ TEST_CASE("nodes that run with other folders are not given up for lost before th
     TakeDown(&cluster, node);
     cluster.nodes[node].fault = PeerFault::kOtherNode;
   }
-  CHECK(Says(CheckRecover(cluster), "is not known to be lost: it runs as another node"));
+  CHECK(Says(CheckRecover(cluster), "cannot be considered lost: it has a different node ID"));
   CHECK(Says(CheckRecover(cluster), "stop trifectad there first"));
 }
 

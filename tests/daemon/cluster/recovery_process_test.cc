@@ -151,12 +151,12 @@ TEST_CASE("two of five nodes that are left go on together") {
   for (int i = 0; i < 3; ++i) nodes[i]->Start();
   for (int i = 0; i < 3; ++i) {
     REQUIRE(nodes[i]->running());
-    CHECK(GetUntil(*nodes[i], "/ready", "given up: this node was away"));
+    CHECK(GetUntil(*nodes[i], "/ready", "evicted: this node was down"));
     CHECK(RawClient(nodes[i]->port()).Get("/ready").status == 503);
     CHECK(PostTo(*nodes[i], "/api/v1/words", R"({"word":"lost"})").status == 503);
     CHECK(PostTo(*nodes[i], "/api/v1/words", R"({"word":"lost","increment":1})").status == 503);
     CHECK(PostTo(*nodes[i], "/api/v1/bulk", "lost").status == 503);
-    CHECK(Has(Get(*nodes[i], "/api/v1/cluster"), "ask the nodes that go on"));
+    CHECK(Has(Get(*nodes[i], "/api/v1/cluster"), "use the nodes of the recovered cluster"));
   }
   for (const int i : {3, 4}) CHECK(Get(*nodes[i], "/ready") == R"({"status":"ready"})");
 }
@@ -226,7 +226,7 @@ TEST_CASE("a machine with a new disk takes the place that it had, and an operato
   REQUIRE(GetUntil(*first, "/api/v1/cluster", R"("state":"down")"));
   CHECK(PostTo(*second, "/api/v1/cluster/replace", StrCat(R"({"node":")", third->address(), "\"}"))
             .status == 200);
-  REQUIRE(GetUntil(*first, "/api/v1/cluster", "the next node that joins takes the place"));
+  REQUIRE(GetUntil(*first, "/api/v1/cluster", "the next node that joins will replace"));
   const auto fifth = StartNode("c", first->address());
   CHECK(GetUntil(*first, "/api/v1/cluster", R"("health":"healthy")"));
   CHECK_FALSE(Has(Get(*first, "/api/v1/cluster"), third->address()));

@@ -110,11 +110,10 @@ TEST_CASE("nodes are upgraded one after the other while words are written and re
   const ProcessResult refused = nodes[2]->Wait();
   INFO(refused.error);
   CHECK(refused.status == 77);
-  CHECK(
-      Has(refused.error,
-          "/ring: the agreed ring: this node is too old for the cluster of this ring document: it "
-          "speaks version 1 of the nodes' protocol at most, and the cluster "
-          "version 2; install the release that the other nodes run"));
+  CHECK(Has(refused.error,
+            "/ring: ring file: this node is too old for the cluster of this ring: it speaks "
+            "version 1 of the nodes' protocol at most, and the cluster version 2; install the "
+            "release that the other nodes run"));
   nodes[2]->Start(kNext);
   CHECK(nodes[2]->running());
 }

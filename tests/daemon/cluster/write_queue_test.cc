@@ -170,7 +170,7 @@ TEST_CASE(
   CHECK(counter.groups == Texts{"1", "1", "2"});
   std::sort(counter.answers.begin(), counter.answers.end());
   CHECK(counter.answers ==
-        Texts{"1", "2", "3", "4", "the request waited too long for its turn; nothing was done"});
+        Texts{"1", "2", "3", "4", "the request timed out in the queue; nothing was done"});
 }
 
 TEST_CASE("An increment whose client has gone when its turn comes is not counted") {
@@ -185,10 +185,9 @@ TEST_CASE("An increment whose client has gone when its turn comes is not counted
   given_up.client = &gone;
   counter.Click(100, Counter::kIncrement, given_up);
   counter.Click();
-  CHECK(
-      counter.answers ==
-      Texts{"the client has closed the connection before the request's turn came; nothing was done",
-            "1"});
+  CHECK(counter.answers ==
+        Texts{"the client closed the connection while the request was queued; nothing was done",
+              "1"});
 }
 
 TEST_CASE("Each of many clients that come again and again has its answer, and is counted once") {

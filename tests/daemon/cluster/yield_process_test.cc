@@ -22,8 +22,8 @@ std::unique_ptr<DaemonProcess> JoinLater(DaemonProcess* node, const std::string&
   options.data_dir = node->data_dir();
   options.flags = {"--gossip-interval", "100ms", "--seeds", seeds};
   auto again = std::make_unique<DaemonProcess>(std::move(options));
-  CHECK_FALSE(again->process().WaitForError("and gives way to another one").empty());
-  const std::string given = "words that this node had before it gave way";
+  CHECK_FALSE(again->process().WaitForError("and is merging into another cluster").empty());
+  const std::string given = "words that this node had before it joined; ";
   REQUIRE_FALSE(again->process().WaitForError(given).empty());
   const size_t from = again->process().Error().find(given);
   REQUIRE_FALSE(again->process().WaitForError("ready on ", kPatience, from).empty());

@@ -239,9 +239,9 @@ TEST_CASE("An increment does not wait for an owner that is dead by now") {
   CHECK((cluster.now() == began) == (fate == Fate::kFail));
   // Not "only 2 of 3 replicas confirmed it, 2 are required".
   INFO(status.message());
-  CHECK(status.message().find(hangs_at == 1
-                                  ? "may have been counted"
-                                  : "that has counted has not confirmed it") != std::string::npos);
+  CHECK(status.message().find(hangs_at == 1 ? "may have been counted"
+                                            : "that applied the increment has not confirmed it") !=
+        std::string::npos);
 }
 
 TEST_CASE("Full disks are named as the reason only where no owner has counted") {

@@ -137,7 +137,7 @@ TEST_CASE("A sum that its owner has forgotten is not confirmed, though the other
                        cluster.node(1).stamper.get());
   cluster.Run(&write);
   CHECK(write.status().code() == StatusCode::kUnavailable);
-  CHECK(write.status().message().find("started again") != std::string::npos);
+  CHECK(write.status().message().find("has restarted") != std::string::npos);
   CHECK_FALSE(write.status().nothing_done());
 }
 
@@ -233,7 +233,7 @@ TEST_CASE("An owner that has room again does not add to a weight that was read b
   const WordIncrement one{"trial", 1, {}};
   std::vector<Lookup> before, after;
   const Status status = slow.Apply({&one, 1}, 1, run, &before, &after);
-  CHECK(status.message().find("was told an old weight") != std::string::npos);
+  CHECK(status.message().find("was sent a stale weight") != std::string::npos);
   CHECK_FALSE(status.nothing_done());
   CHECK(others.Increment("trial", 1) == 106);
 }

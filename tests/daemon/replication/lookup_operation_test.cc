@@ -199,7 +199,7 @@ TEST_CASE("With fewer owners than R that answer, a lookup says which failed, or 
   LookupOperation lookup = LookupOf("trial", cluster);
   cluster.Run(&lookup);
   CHECK(lookup.status().code() == StatusCode::kUnavailable);
-  const char* const why = fate == Fate::kFail ? "(node " : "(no answer in time from node ";
+  const char* const why = fate == Fate::kFail ? "(node " : "(no response in time from node ";
   CHECK(lookup.status().message().find(why) != std::string::npos);
 }
 

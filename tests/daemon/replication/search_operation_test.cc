@@ -327,7 +327,7 @@ TEST_CASE("A search whose owners are silent says so before its deadline, a long 
     SearchOperation search(options, false, Consistency::kQuorum, begin + time);
     cluster.RunUntilAnswered(&search);
     CHECK(search.status().code() == StatusCode::kUnavailable);
-    CHECK(search.status().message().find("no answer in time from node ") != std::string::npos);
+    CHECK(search.status().message().find("no response in time from node ") != std::string::npos);
     CHECK(cluster.now() - begin <= most);
     cluster.Forget(&search);
   }

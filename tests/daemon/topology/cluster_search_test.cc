@@ -113,7 +113,7 @@ TEST_CASE("of seeds that know each other and are of no cluster the lowest id fou
   CHECK(nodes.at(kB).Judge(0) == Verdict::kGoOn);
   for (Millis round = 0; round < 3; ++round) nodes.Round(round * kRound);
   CHECK(nodes.at(kA).Judge(2 * kRound) == Verdict::kGoOn);
-  CHECK(nodes.at(kA).reason().find("to found the cluster") != std::string::npos);
+  CHECK(nodes.at(kA).reason().find("to bootstrap the cluster") != std::string::npos);
   CHECK(nodes.at(kC).Judge(2 * kRound) == Verdict::kGoOn);
   CHECK(nodes.at(kB).Judge(2 * kRound) == Verdict::kFound);
 }
@@ -124,11 +124,9 @@ TEST_CASE("nothing is founded while a seed has not answered, and old answers do 
   nodes.Add(7, kB, {kA, kB, kC});
   for (Millis round = 0; round < 20; ++round) nodes.Round(round * kRound);
   CHECK(nodes.at(kA).Judge(19 * kRound) == Verdict::kGoOn);
-  CHECK(nodes.at(kA).reason().find("waiting for an answer of the seed c:8000") !=
-        std::string::npos);
+  CHECK(nodes.at(kA).reason().find("waiting for a response from seed c:8000") != std::string::npos);
   // Whoever removes a seed that merely cannot answer founds a second cluster.
-  CHECK(nodes.at(kA).reason().find("whether it can reach this node at a:8000") !=
-        std::string::npos);
+  CHECK(nodes.at(kA).reason().find("and can reach this node at a:8000") != std::string::npos);
   nodes.Add(9, kC, {kA, kB, kC});
   for (Millis round = 20; round < 23; ++round) nodes.Round(round * kRound);
   CHECK(nodes.at(kA).Judge(22 * kRound) == Verdict::kFound);
@@ -161,7 +159,7 @@ TEST_CASE("a node that its seeds do not know never founds, however low its id is
   nodes.Add(9, kB, {kA, kB});
   for (Millis round = 0; round < 3; ++round) nodes.Round(round * kRound);
   CHECK(nodes.at(kC).Judge(2 * kRound) == Verdict::kGoOn);
-  CHECK(nodes.at(kC).reason().find("has other seeds than this node") != std::string::npos);
+  CHECK(nodes.at(kC).reason().find("has different seeds") != std::string::npos);
   CHECK(nodes.at(kA).Judge(2 * kRound) == Verdict::kFound);
 }
 
@@ -217,7 +215,7 @@ TEST_CASE("a seed that was given up for lost is not joined, and nothing is found
   search.OnHello(SampleId(3), Reply(kB, SampleId(0xfffe), Standing::kGivenUp), 0);
   search.OnHello(SampleId(4), Reply(kC, SampleId(0xfffe), Standing::kGivenUp), 0);
   CHECK(search.Judge(0) == Verdict::kGoOn);
-  CHECK(search.reason().find("name a node of the cluster that goes on") != std::string::npos);
+  CHECK(search.reason().find("add a member of the recovered cluster") != std::string::npos);
   search.OnHello(SampleId(4), Reply(kC, SampleId(0xffff)), 0);
   CHECK(search.Judge(0) == Verdict::kJoin);
   CHECK(search.cluster() == SampleId(0xffff));
@@ -248,7 +246,7 @@ TEST_CASE("once no member is alive or heard the search begins anew, and founds b
   search.OnNobodyAlive(16 * kRound);
   CHECK(search.cluster().is_zero());
   CHECK(search.Judge(16 * kRound) == Verdict::kGoOn);
-  CHECK(search.reason().find("waiting for an answer of the seed b:8000") != std::string::npos);
+  CHECK(search.reason().find("waiting for a response from seed b:8000") != std::string::npos);
   nodes.Add(7, kB, {kA});
   for (Millis round = 17; round < 20; ++round) nodes.Round(round * kRound);
   CHECK(search.Judge(19 * kRound) == Verdict::kFound);

@@ -51,7 +51,7 @@ TEST_CASE("another process that says that it is this node keeps this one out") {
   CHECK(asking.check.Judge(kBegan) == Finding::kGoOn);
   asking.Answer(5, kOld, 40, 1'000);
   CHECK(asking.check.Judge(kBegan) == Finding::kCopy);
-  CHECK(asking.check.reason().find("runs at old:8000 already") != std::string::npos);
+  CHECK(asking.check.reason().find("is already running at old:8000") != std::string::npos);
 }
 
 TEST_CASE("what a member has heard from where nobody listens any more keeps nobody out") {

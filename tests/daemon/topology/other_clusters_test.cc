@@ -77,7 +77,7 @@ TEST_CASE("a node alone that was told of no others gives way to none, and says w
   CHECK(node.others.standing() == Standing::kAlone);
   CHECK_FALSE(node.YieldsTo(kOlder, Standing::kSeveral));
   REQUIRE(node.outbox.log.size() == 1);
-  CHECK(node.outbox.log[0].text.find("give it `seeds`") != std::string::npos);
+  CHECK(node.outbox.log[0].text.find("set its `seeds`") != std::string::npos);
 }
 
 TEST_CASE("a cluster of several nodes never gives way, and says once that there is another one") {
@@ -86,7 +86,7 @@ TEST_CASE("a cluster of several nodes never gives way, and says once that there 
   CHECK_FALSE(node.YieldsTo(kOlder, Standing::kSeveral));
   CHECK_FALSE(node.YieldsTo(kOlder, Standing::kSeveral));
   REQUIRE(node.outbox.log.size() == 1);
-  CHECK(node.outbox.log[0].text.find("neither gives way") != std::string::npos);
+  CHECK(node.outbox.log[0].text.find("do not merge automatically") != std::string::npos);
 }
 
 TEST_CASE("a node that finds a second member no longer gives way") {
@@ -106,7 +106,7 @@ TEST_CASE("the last of several never gives way, whoever of those that were given
     }
   }
   REQUIRE(last.outbox.log.size() == 1);
-  CHECK(last.outbox.log[0].text.find("start it with an empty data folder") != std::string::npos);
+  CHECK(last.outbox.log[0].text.find("start it with an empty data directory") != std::string::npos);
 }
 
 TEST_CASE("a node alone does not give way to one that was given up for lost") {

@@ -81,7 +81,7 @@ TEST_CASE("a request of a version not known, without sender or with an item of k
   std::string bytes = Encoded(Sample());
   bytes[0] = 2;
   CHECK(DecodePeerRequest(bytes).status().message() ==
-        "a peer message of version 2; this node knows version 1");
+        "unsupported peer message version 2; this node supports version 1");
   CHECK_FALSE(DecodePeerRequest(Encoded({Id(9), NodeId(), Id(2), {}})).ok());
   CHECK_FALSE(DecodePeerRequest(Encoded({Id(9), Id(1), Id(2), {{ItemKind{0}, {}, "x"}}})).ok());
 }
@@ -140,10 +140,10 @@ TEST_CASE("an answer too large for a message becomes a refusal, and so do those 
 TEST_CASE("a request is for its receiver and its cluster; who is in none yet may ask anybody") {
   CHECK_FALSE(Misdirected(Sample(), Id(2), Id(9)));
   CHECK(*Misdirected(Sample(), Id(2), Id(8)) ==
-        "another cluster listens there: 00000000-0000-0000-0000-000000000008, not "
+        "cluster ID mismatch: found 00000000-0000-0000-0000-000000000008, expected "
         "00000000-0000-0000-0000-000000000009");
   CHECK(*Misdirected(Sample(), Id(3), Id(9)) ==
-        "another node listens there: 00000000-0000-0000-0000-000000000003, not "
+        "node ID mismatch: found 00000000-0000-0000-0000-000000000003, expected "
         "00000000-0000-0000-0000-000000000002");
   CHECK_FALSE(Misdirected(Sample(), Id(2), NodeId()));
   CHECK_FALSE(Misdirected({NodeId(), Id(1), NodeId(), {}}, Id(3), Id(8)));
@@ -151,14 +151,15 @@ TEST_CASE("a request is for its receiver and its cluster; who is in none yet may
 
 TEST_CASE("a peer's refusal is told in words that say what to mend") {
   CHECK(PeerRefusal(401, "{}") ==
-        "refuses our token: it is not in its peer_token_file, or else in its token_file");
+        "rejects this node's token: it is not in that node's peer_token_file (or token_file, if "
+        "that is unset)");
   for (const int status : {kNoNode, 301, 404, 405, 501}) {
     CHECK(PeerRefusal(status, "<html>").find("another program") != std::string::npos);
     CHECK(IsLastingRefusal(status));
   }
   CHECK(PeerRefusal(503, R"({"detail":"too many requests are waiting"})") ==
-        "refuses (503): too many requests are waiting");
-  CHECK(PeerRefusal(500, "<html>") == "answers with HTTP status 500");
+        "rejects the request (503): too many requests are waiting");
+  CHECK(PeerRefusal(500, "<html>") == "responds with HTTP status 500");
   CHECK(IsLastingRefusal(421));
   CHECK_FALSE(IsLastingRefusal(503));
 }

@@ -122,7 +122,7 @@ TEST_CASE("an item that is not answered in time ends at its deadline, not those 
   REQUIRE(peer.gate.Arrived(1));
   transport.Call(peer.address(), "a", replies.For("a"), ItemClass::kBackground, milliseconds(50));
   transport.Call(peer.address(), "b", replies.For("b"));
-  CHECK(replies.Of("a") == "timeout: " + peer.address().address + ": no answer in time");
+  CHECK(replies.Of("a") == "timeout: " + peer.address().address + ": request timed out");
   CHECK_FALSE(replies.Has("b"));
   peer.gate.Open();
   CHECK(replies.Of("under way") == "under way");
@@ -235,26 +235,26 @@ TEST_CASE("what answers otherwise than a node fails the items") {
   SECTION("no HTTP") {
     is_other = true;
     bytes = "SSH-2.0-OpenSSH_9.2\r\n\r\n";
-    reason = "what listens there does not answer like a node: no status line";
+    reason = "the response is not from a Trifecta node: no status line";
   }
   SECTION("another body") {
     is_other = true;
     bytes = test::Answer(200, "{}").bytes;
-    reason = "a peer message of version 123; this node knows version 1";
+    reason = "unsupported peer message version 123; this node supports version 1";
   }
   SECTION("an answer too few") {
     std::string body;
     EncodePeerAnswers(kPeer, 0, {}, &body);
     bytes = test::Answer(200, body).bytes;
-    reason = "it did not answer each item";
+    reason = "incomplete response: some items have no reply";
   }
   SECTION("an error page") {
     bytes = test::Answer(500, "<html>").bytes;
-    reason = "answers with HTTP status 500";
+    reason = "responds with HTTP status 500";
   }
   SECTION("too many requests") {
     bytes = test::Answer(503, R"({"detail":"too many requests are waiting"})").bytes;
-    reason = "refuses (503): too many requests are waiting";
+    reason = "rejects the request (503): too many requests are waiting";
     code = "unreachable: ";  // it has looked at no item
   }
   CannedServer server([&](const CannedRequest&) { return CannedAnswer{bytes}; });
@@ -284,14 +284,14 @@ TEST_CASE("another cluster, or another node, at the address is told") {
   Transport transport;
   const PeerAddress other{IdOf(7), peer.address().address};
   CHECK(transport.Ask(other, "x") == "unreachable: " + peer.address().address +
-                                         ": refuses (421): another node listens there: " +
-                                         kPeer.ToString() + ", not " + IdOf(7).ToString());
+                                         ": rejects the request (421): node ID mismatch: found " +
+                                         kPeer.ToString() + ", expected " + IdOf(7).ToString());
   CHECK(transport.Ask({NodeId(), peer.address().address}, "whoever") == "whoever");
   transport->SetCluster(IdOf(8));
   CHECK(transport.Ask(peer.address(), "x") ==
         "unreachable: " + peer.address().address +
-            ": refuses (421): another cluster listens there: " + kCluster.ToString() + ", not " +
-            IdOf(8).ToString());
+            ": rejects the request (421): cluster ID mismatch: found " + kCluster.ToString() +
+            ", expected " + IdOf(8).ToString());
   CHECK(peer.Seen().size() == 1);
 }
 

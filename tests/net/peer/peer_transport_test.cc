@@ -142,7 +142,7 @@ TEST_CASE("what cannot be sent fails at once") {
   Transport transport;
   transport.Call(peer.address(), std::string(kPeerItemBytesMax + 1, 'x'), replies.For("large"));
   CHECK(replies.Has("large"));
-  CHECK(replies.Of("large").starts_with("too large: a message of 8387585 bytes"));
+  CHECK(replies.Of("large").starts_with("too large: message of 8387585 bytes"));
   transport.Call({kPeer, "no address:x"}, "", replies.For("nowhere"));
   CHECK(replies.Has("nowhere"));
   CHECK(peer.Seen().empty());
@@ -230,14 +230,14 @@ TEST_CASE("a stop calls back what is under way and what waits, each once") {
   transport.Call(peer.address(), "a", replies.For("waiting"));
   transport->Stop();
   CHECK(replies.called() == 2);
-  CHECK(replies.Of("under way") == "cancelled: the node is stopping");
-  CHECK(replies.Of("waiting") == "cancelled: the node is stopping");
+  CHECK(replies.Of("under way") == "cancelled: node is shutting down");
+  CHECK(replies.Of("waiting") == "cancelled: node is shutting down");
   transport.Call(peer.address(), "b", replies.For("late"));
   transport.Call(PeerAt(peer.port(), IdOf(3)), "c", replies.For("to another"));
   transport->Post(ItemKind::kRing, peer.address(), "nobody cares");
   transport->Stop();
   CHECK(replies.called() == 4);
-  CHECK(replies.Of("late") == "cancelled: the node is stopping");
+  CHECK(replies.Of("late") == "cancelled: node is shutting down");
 }
 
 TEST_CASE("a stop amid calls of many threads calls back each of them once") {

@@ -243,7 +243,8 @@ TEST_CASE("a node whose words too few others have is not replaced") {
   const Ring ring = SampleRing(4, 16, 2);
   const Result<Ring> begun = BeginReplace(ring, SampleId(2), SampleMember(9));
   REQUIRE(begun.status().code() == StatusCode::kAlreadyInUse);
-  CHECK(begun.status().message().find("might be on its disk alone") != std::string::npos);
+  CHECK(begun.status().message().find("may be the only one to hold some words") !=
+        std::string::npos);
 }
 
 }  // namespace

@@ -86,7 +86,7 @@ TEST_CASE("who has left owns nothing and never comes back, nor does its number")
   CHECK(CopiesOf(ring, 4) == 0);
   const auto again = BeginJoin(ring, SampleMember(4));
   REQUIRE_FALSE(again.ok());
-  CHECK(again.status().message().find("empty data folder") != std::string::npos);
+  CHECK(again.status().message().find("empty data directory") != std::string::npos);
   CHECK(BeginLeave(ring, SampleId(4)).status().code() == StatusCode::kNotFound);
   ring = *BeginJoin(ring, SampleMember(5));
   CHECK(ring.Find(SampleId(5))->number == 5);
@@ -333,7 +333,7 @@ TEST_CASE("nobody leaves where too few owners that answer would be left to read 
   const NodeNumber away[] = {3};
   const Status status = BeginLeave(SampleRing(3), SampleId(1), away).status();
   CHECK(status.code() == StatusCode::kAlreadyInUse);
-  CHECK(status.message().find("too few owners that answer") != std::string::npos);
+  CHECK(status.message().find("too few live replicas") != std::string::npos);
 }
 
 TEST_CASE("a change whose target is gone is planned anew, and what was switched goes on") {
@@ -370,12 +370,13 @@ TEST_CASE("quorums change between majorities and all, but not to ones that could
   CHECK(refusal(ring, RingSetting::kWriteQuorum, 1).find("more than half") != std::string::npos);
   CHECK(refusal(ring, RingSetting::kReadQuorum, 4).find("never be met") != std::string::npos);
   // Together with writes of all copies a read of one would do, for what is written from now on.
-  CHECK(refusal(all, RingSetting::kReadQuorum, 1).find("written before") != std::string::npos);
+  CHECK(refusal(all, RingSetting::kReadQuorum, 1).find("could miss earlier writes") !=
+        std::string::npos);
   RingConstants constants = SampleConstants();
   constants.read_quorum = 1;
   constants.write_quorum = 3;
   CHECK(refusal(*FoundRing(constants, SampleMember(1)), RingSetting::kReadQuorum, 2)
-            .find("was founded to read 1 of 3 copies") != std::string::npos);
+            .find("was bootstrapped to read 1 of 3 replicas") != std::string::npos);
   // A quorum that was set for one copy is in the way of more copies, and the refusal says so.
   const Ring single = RunOperation(*ChangeSetting(ring, {RingSetting::kReplicationFactor, 1}));
   const Ring one = *ChangeSetting(single, {RingSetting::kWriteQuorum, 1});

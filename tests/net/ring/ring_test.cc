@@ -56,11 +56,11 @@ TEST_CASE("a document of a version that a node does not speak is refused as such
   CHECK(*DecodeRing(bytes, 6) == ring);
   const auto [node, advice] = GENERATE(table<ProtocolVersion, std::string>(
       {{4,
-        "too old for the cluster of this ring document: it speaks version 4 of the nodes' "
-        "protocol at most, and the cluster version 5; install the release that the other nodes"},
+        "too old for the cluster of this ring: it speaks version 4 of the nodes' protocol at most, "
+        "and the cluster version 5; install the release that the other nodes"},
        {7,
-        "too new for the cluster of this ring document: it speaks version 6 of the nodes' "
-        "protocol at least, and the cluster version 5; first upgrade all nodes"}}));
+        "too new for the cluster of this ring: it speaks version 6 of the nodes' protocol at "
+        "least, and the cluster version 5; first upgrade all nodes"}}));
   const Status status = DecodeRing(bytes, node).status();
   CHECK(status.code() == StatusCode::kExcluded);
   CHECK(status.message().find(advice) != std::string::npos);
@@ -121,52 +121,53 @@ TEST_CASE("a document that breaks a rule is refused with a sentence that says wh
     std::function<void(Ring*)> spoil;
   };
   for (const Row& row : {
-           Row{"cluster's name", [](Ring* ring) { ring->cluster_name.clear(); }},
-           Row{"cluster's name", [](Ring* ring) { ring->cluster_name.assign(65, 'x'); }},
-           Row{"cluster has no id", [](Ring* ring) { ring->cluster_id = NodeId(); }},
+           Row{"cluster name", [](Ring* ring) { ring->cluster_name.clear(); }},
+           Row{"cluster name", [](Ring* ring) { ring->cluster_name.assign(65, 'x'); }},
+           Row{"cluster has no ID", [](Ring* ring) { ring->cluster_id = NodeId(); }},
            Row{"epoch is out of range", [](Ring* ring) { ring->epoch = 0; }},
            Row{"epoch is out of range", [](Ring* ring) { ring->epoch = kEpochMax + 1; }},
            Row{"replication factor", [](Ring* ring) { ring->replication_factor = 17; }},
-           Row{"read quorum of 4 could never be met", [](Ring* ring) { ring->read_quorum = 4; }},
-           Row{"write quorum of 9 could never", [](Ring* ring) { ring->write_quorum = 9; }},
-           Row{"a read of 1 out of 3", [](Ring* ring) { ring->read_quorum = 1; }},
-           Row{"two writes of 1 out of 3",
+           Row{"read quorum of 4 can never be met", [](Ring* ring) { ring->read_quorum = 4; }},
+           Row{"write quorum of 9 can never", [](Ring* ring) { ring->write_quorum = 9; }},
+           Row{"a read from 1 out of 3", [](Ring* ring) { ring->read_quorum = 1; }},
+           Row{"two writes to 1 out of 3",
                [](Ring* ring) {
                  ring->read_quorum = 3;
                  ring->write_quorum = 1;
                }},
            Row{"k factor", [](Ring* ring) { ring->k_factor = 0; }},
-           Row{"remembered for 1s", [](Ring* ring) { ring->tombstone_grace_ms = 0; }},
-           Row{"beyond every clock", [](Ring* ring) { ring->horizon = kHorizonMax + 1; }},
+           Row{"must be between 1s", [](Ring* ring) { ring->tombstone_grace_ms = 0; }},
+           Row{"horizon is out of range", [](Ring* ring) { ring->horizon = kHorizonMax + 1; }},
            Row{"lexicon: ", [](Ring* ring) { ring->lexicon = "\n"; }},
-           Row{"do not divide all words", [](Ring* ring) { ring->partitions.pop_back(); }},
-           Row{"do not divide all words",
+           Row{"do not cover the key space", [](Ring* ring) { ring->partitions.pop_back(); }},
+           Row{"do not cover the key space",
                [](Ring* ring) {
                  ring->partitions[3].begin = ring->partitions[2].begin;
                  ring->SetOrder();
                }},
-           Row{"no place between words",
+           Row{"not a valid boundary",
                [](Ring* ring) { ring->partitions[3].begin.assign(kBorderBytesMax + 1, 'x'); }},
-           Row{"no place between words", [](Ring* ring) { ring->partitions[3].begin = "\xff"; }},
+           Row{"not a valid boundary", [](Ring* ring) { ring->partitions[3].begin = "\xff"; }},
            Row{"has no number", [](Ring* ring) { ring->members[0].number = 0; }},
-           Row{"has no id", [](Ring* ring) { ring->members[0].id = NodeId(); }},
-           Row{"given twice", [](Ring* ring) { ring->members[4].id = SampleId(1); }},
-           Row{"order of numbers", [](Ring* ring) { ring->members[4].number = 1; }},
+           Row{"has no ID", [](Ring* ring) { ring->members[0].id = NodeId(); }},
+           Row{"appears twice", [](Ring* ring) { ring->members[4].id = SampleId(1); }},
+           Row{"out of order", [](Ring* ring) { ring->members[4].number = 1; }},
            Row{"no address", [](Ring* ring) { ring->members[0].address.clear(); }},
-           Row{"too long an address",
+           Row{"address that is too long",
                [](Ring* ring) { ring->members[0].address.assign(300, 'x'); }},
-           Row{"too long a zone", [](Ring* ring) { ring->members[0].zone.assign(300, 'x'); }},
-           Row{"is somewhere", [](Ring* ring) { ring->members[2].address = "h:1"; }},
+           Row{"zone name that is too long",
+               [](Ring* ring) { ring->members[0].zone.assign(300, 'x'); }},
+           Row{"still has an address", [](Ring* ring) { ring->members[2].address = "h:1"; }},
            Row{"member 1 (", [](Ring* ring) { ring->members[0].state = MemberState::kLeaving; }},
            Row{"member 2 (", [](Ring* ring) { ring->members[1].state = MemberState::kActive; }},
            Row{"member 6 (", [](Ring* ring) { ring->change->node = SampleId(9); }},
-           Row{"node is not a member",
+           Row{"node of the topology change is not a member",
                [](Ring* ring) {
                  ring->change->node = SampleId(9);
                  ring->members.back().state = MemberState::kActive;
                }},
            Row{"session", [](Ring* ring) { ring->change->session = ring->epoch + 1; }},
-           Row{"owner list is empty", [](Ring* ring) { ring->partitions[3].owners.clear(); }},
+           Row{"replica list is empty", [](Ring* ring) { ring->partitions[3].owners.clear(); }},
            Row{"partition 3",
                [](Ring* ring) {
                  ring->partitions[3].owners = {1, 1};
@@ -198,11 +199,11 @@ TEST_CASE("moves and targets belong together, and to a change") {
   ring = FullRing();
   ring.partitions[moving].targets = ring.partitions[moving].owners;
   std::swap(ring.partitions[moving].targets[0], ring.partitions[moving].targets[1]);
-  CHECK(CheckRing(ring).message().find("names its owners") != std::string::npos);
+  CHECK(CheckRing(ring).message().find("equals its replica list") != std::string::npos);
   ring = SampleRing(3);
   ring.partitions[0].targets = {1};
   ring.partitions[0].step = MoveStep::kPlanned;
-  CHECK(CheckRing(ring).message().find("belongs to no change") != std::string::npos);
+  CHECK(CheckRing(ring).message().find("is set without a topology change") != std::string::npos);
 }
 
 TEST_CASE("random bytes are never a document, and never break the decoder") {
