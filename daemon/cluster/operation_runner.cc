@@ -382,6 +382,11 @@ OperationRunner::RunningPtr OperationRunner::Add(const std::shared_ptr<Operation
       std::make_shared<Running>(this, operation, by_one_thread, trace, std::move(answered));
   MutexLock lock(&mutex_);
   all_.insert(running);
+  added_ = true;
+  if (std::exchange(idle_, false)) {
+    woken_ = true;
+    changed_.NotifyAll();
+  }
   return running;
 }
 
@@ -457,11 +462,13 @@ size_t OperationRunner::running() const {
 void OperationRunner::Loop() {
   MutexLock lock(&mutex_);
   while (!stop_) {
-    const milliseconds period = all_.empty() ? std::chrono::seconds(1) : kLookPeriod;
+    // It keeps polling while operations come and go, so that they need not wake it.
+    idle_ = !std::exchange(added_, false) && all_.empty();
+    const milliseconds period = idle_ ? std::chrono::seconds(1) : kLookPeriod;
     const auto look_at = steady_clock::now() + period;
     while (!woken_ && !stop_ && changed_.WaitUntil(&mutex_, look_at)) {
     }
-    woken_ = false;
+    woken_ = idle_ = false;
     const std::vector<RunningPtr> running(all_.begin(), all_.end());
     lock.Unlock();
     std::vector<RunningPtr> ended;

@@ -97,6 +97,8 @@ class OperationRunner {
   Condition changed_;
   std::unordered_set<RunningPtr> all_ TRIFECTA_GUARDED_BY(mutex_);
   bool woken_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  bool added_ TRIFECTA_GUARDED_BY(mutex_) = false;  // an operation, since the thread last ran
+  bool idle_ TRIFECTA_GUARDED_BY(mutex_) = false;   // the thread waits for the next operation
   bool stop_ TRIFECTA_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };

@@ -153,6 +153,22 @@ TEST_CASE("An operation that is left is told when the runner stops, and when it 
   CHECK(told == 2);
 }
 
+TEST_CASE("The deadline of an operation that is left is noticed on an otherwise idle node") {
+  Fixture fixture;
+  const Millis began = NowMillis();
+  for (int i = 0; i < 10; ++i) {
+    auto operation = std::make_shared<Scripted>();
+    operation->due = NowMillis() + 10;
+    operation->on_due = [self = operation.get()](Actions*) {
+      self->is_answered = self->is_done = true;
+    };
+    fixture.runner.RunOn(operation, [] {});
+    while (fixture.runner.running() > 0) std::this_thread::yield();
+    CHECK(operation->is_answered);
+  }
+  CHECK(NowMillis() - began < 5'000);  // the idle period is one second
+}
+
 TEST_CASE("A call to a node that is no member fails at once") {
   Fixture fixture;
   auto operation = std::make_shared<Scripted>();
