@@ -178,8 +178,8 @@ TEST_CASE("a node that is decommissioned hands over what it has and ends with 0,
   const ProcessResult ended = third->Wait();
   CHECK(ended.status == 0);
   CHECK(Has(ended.error, "decommissioned: this node has left the cluster 'trifecta'"));
-  CHECK(Has(ended.error, "everything else is served for 100ms more"));
-  CHECK(Has(ended.error, "stopped: everything is checkpointed"));
+  CHECK(Has(ended.error, "other requests are served for another 100ms"));
+  CHECK(Has(ended.error, "stopped: checkpoint complete"));
   CHECK(GetUntil(*first, "/api/v1/cluster", R"("copies":2)"));
   CHECK(Get(*second, "/api/v1/count?q=word") == R"({"prefix":"word","count":50})");
   MustStayAway(third.get());
@@ -200,7 +200,7 @@ TEST_CASE("a node that has left serves all but /ready for drain_wait, whatever m
   REQUIRE(third->running());
   for (int i = 0; i < 50; ++i) CHECK(Add(*third, StrCat("word", i)) == 200);
   CHECK(Ask(*first, "decommission", *third).status == 202);
-  REQUIRE(GetUntil(*third, "/ready", "draining: ask other nodes from now on"));
+  REQUIRE(GetUntil(*third, "/ready", "draining: send requests to other nodes"));
   CHECK(GetUntil(*first, "/api/v1/cluster", R"("operation":null)"));
   const auto serves = [&](const std::string& word, int count) {
     CHECK(Add(*third, word) == 200);
@@ -249,7 +249,7 @@ TEST_CASE("a node that is drained takes no more requests, and stays until it is 
   CHECK(Add(*third, "trial") == 200);
   CHECK(Ask(*first, "drain", *third).status == 202);
   REQUIRE(GetUntil(*third, "/ready", R"("drained":true)"));
-  CHECK(Has(Get(*third, "/ready"), "draining: everything is checkpointed"));
+  CHECK(Has(Get(*third, "/ready"), "draining: checkpoint complete"));
   const RawAnswer refused = RawClient(third->port()).Get("/search?q=tri");
   CHECK(refused.status == 503);
   CHECK(refused.headers.contains("retry-after"));

@@ -104,7 +104,7 @@ TEST_CASE("a rebuild that lacks an owner waits for it, over a restart, and gives
   second->Kill();
   third->Start();
   REQUIRE(third->running());
-  CHECK_FALSE(third->process().WaitForError("given up; ").empty());
+  CHECK_FALSE(third->process().WaitForError("discarded as corrupt; ").empty());
   for (int i = 0; i < 2; ++i) {
     for (DaemonProcess* node : {first.get(), third.get()}) {
       const RawAnswer counted = RawClient(node->port()).Get("/api/v1/count?q=");

@@ -111,9 +111,9 @@ TEST_CASE("nodes are upgraded one after the other while words are written and re
   INFO(refused.error);
   CHECK(refused.status == 77);
   CHECK(Has(refused.error,
-            "/ring: ring file: this node is too old for the cluster of this ring: it speaks "
-            "version 1 of the nodes' protocol at most, and the cluster version 2; install the "
-            "release that the other nodes run"));
+            "/ring: ring file: this node is too old for the cluster of this ring: it supports "
+            "protocol version 1 at most, but the cluster uses version 2; install the release that "
+            "the other nodes run"));
   nodes[2]->Start(kNext);
   CHECK(nodes[2]->running());
 }
@@ -126,9 +126,10 @@ TEST_CASE("a node that is too new or too old for a cluster ends with 77, and bot
   const auto second = StartRelease(node, first->address());
   const ProcessResult refused = second->Wait();
   CHECK(refused.status == 77);
-  CHECK(Has(refused.error,
-            StrCat("this node (Trifecta " TRIFECTA_VERSION ") is ", what, " for the cluster of ",
-                   first->address(), " (Trifecta " TRIFECTA_VERSION "): it speaks version ")));
+  CHECK(Has(
+      refused.error,
+      StrCat("this node (Trifecta " TRIFECTA_VERSION ") is ", what, " for the cluster of ",
+             first->address(), " (Trifecta " TRIFECTA_VERSION "): it supports protocol version ")));
   CHECK(Has(first->process().WaitForError(StrCat("is ", what, " for this cluster")),
             "the node at 127.0.0.1:"));
   CHECK(Has(Get(*first, "/ready"), "ready"));

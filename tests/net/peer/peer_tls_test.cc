@@ -43,8 +43,7 @@ TEST_CASE("a peer with a foreign certificate gets nothing") {
   const CertificateAuthority foreign(there.folder.path(), "foreign");
   Transport transport(there.Options(NodeContext(there.ca.Issue("other"), foreign.file())));
   CHECK(transport.Ask(there.peer.address(), "secret")
-            .find("its certificate is signed by 'ca', who is not trusted here") !=
-        std::string::npos);
+            .find("its certificate is signed by 'ca', which is not trusted") != std::string::npos);
   CHECK(there.peer.Seen().empty());
 }
 
@@ -52,7 +51,7 @@ TEST_CASE("a peer that speaks no TLS gets nothing, in the clear neither") {
   TlsPeer there;
   FakePeer plain;
   Transport transport(there.Options(there.node));
-  CHECK(transport.Ask(plain.address(), "secret").find("no TLS is spoken there") !=
+  CHECK(transport.Ask(plain.address(), "secret").find("the server does not use TLS") !=
         std::string::npos);
   CHECK(plain.Seen().empty());
 }

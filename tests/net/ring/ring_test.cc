@@ -56,11 +56,11 @@ TEST_CASE("a document of a version that a node does not speak is refused as such
   CHECK(*DecodeRing(bytes, 6) == ring);
   const auto [node, advice] = GENERATE(table<ProtocolVersion, std::string>(
       {{4,
-        "too old for the cluster of this ring: it speaks version 4 of the nodes' protocol at most, "
-        "and the cluster version 5; install the release that the other nodes"},
+        "too old for the cluster of this ring: it supports protocol version 4 at most, but the "
+        "cluster uses version 5; install the release that the other nodes"},
        {7,
-        "too new for the cluster of this ring: it speaks version 6 of the nodes' protocol at "
-        "least, and the cluster version 5; first upgrade all nodes"}}));
+        "too new for the cluster of this ring: it supports protocol version 6 at least, but the "
+        "cluster uses version 5; upgrade all nodes"}}));
   const Status status = DecodeRing(bytes, node).status();
   CHECK(status.code() == StatusCode::kExcluded);
   CHECK(status.message().find(advice) != std::string::npos);
