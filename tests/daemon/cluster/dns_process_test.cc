@@ -3,12 +3,14 @@
 #include <chrono>
 #include <csignal>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "storage/base/text.h"
 #include "tests/daemon/cluster/node_process.h"
+#include "tests/net/peer/peer_fixture.h"
 #include "tests/support/catch.h"
 #include "tests/support/mock_names.h"
 
@@ -19,6 +21,7 @@ namespace {
 class NamedNode {
  public:
   void Start(const std::vector<std::string>& flags, uint16_t port = 0) {
+    port_ = port == 0 ? held_.port() : port;
     ProcessOptions options;
     options.command = {DaemonProgram(),
                        "--config",
@@ -26,7 +29,7 @@ class NamedNode {
                        "--data-dir",
                        data_.path(),
                        "--listen",
-                       StrCat("127.0.0.1:", port),
+                       StrCat("127.0.0.1:", port_),
                        "--gossip-interval",
                        "100ms",
                        "--partitions",
@@ -34,11 +37,9 @@ class NamedNode {
     options.command.insert(options.command.end(), flags.begin(), flags.end());
     options.environment = names_.environment();
     process_ = std::make_unique<Process>(std::move(options));
-    const std::string marker = "listening on 127.0.0.1:";
-    const std::string line = process_->WaitForError(marker);
+    const bool listens = Logs("listening on ");
     INFO(process_->Error());
-    REQUIRE(Has(line, marker));
-    port_ = static_cast<uint16_t>(std::stoi(line.substr(line.find(marker) + marker.size())));
+    REQUIRE(listens);
   }
 
   bool Logs(std::string_view text) { return !process_->WaitForError(text).empty(); }
@@ -46,7 +47,7 @@ class NamedNode {
   // Repeats the request until the response contains `part`.
   bool Responds(const std::string& target, std::string_view part) const {
     const auto deadline = std::chrono::steady_clock::now() + kPatience;
-    while (!Has(RawClient(port_).Get(target).body, part)) {
+    while (!Has(Fetch(target), part)) {
       if (std::chrono::steady_clock::now() > deadline) return false;
     }
     return true;
@@ -57,6 +58,15 @@ class NamedNode {
   Process& process() { return *process_; }
 
  private:
+  std::string Fetch(const std::string& target) const {
+    try {
+      return RawClient(port_).Get(target).body;
+    } catch (const std::runtime_error&) {
+      return "";  // a node restarts when it merges into another cluster
+    }
+  }
+
+  net::HeldPort held_;
   MockNames names_;
   TempDir data_;
   std::unique_ptr<Process> process_;
