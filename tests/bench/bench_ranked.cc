@@ -24,22 +24,18 @@ namespace {
 
 constexpr char kUsage[] = R"(usage: bench_ranked [FLAGS]
 
-  --phrases FILE  sorted phrases and their counts, with a TAB between (the data set phrases)
-  --count N       at most so many of them
-  --rounds N      runs of which the medians are shown; engines take turns (5)
-  --queries N     searches for each number of bytes typed, in a round (10k)
+  --phrases FILE  sorted phrases and their counts, separated by a tab (the data set phrases)
+  --count N       use at most N phrases
+  --rounds N      report the median of N rounds; the engines alternate (5)
+  --queries N     searches per prefix length and round (10k)
   --peers NAMES   sqlite, lucene or none (sqlite,lucene)
-  --dir DIR       a folder on the disk to measure (the cache folder of the data sets)
-  --daemons       only what real daemons do: searches, adds and increments over HTTP
-  --beside FILE   only what three daemons do, in turns with three of this other trifectad
-  --quick         one round, 20,000 phrases: shows that it works, not how fast
+  --dir DIR       a directory on the disk to measure (the data set cache)
+  --store         only the in-process measurements
+  --daemons       only the HTTP measurements: bulk load, searches, adds and increments
+  --beside FILE   only compare three nodes of this build with three nodes of another trifectad
+  --quick         one round, 20,000 phrases: a smoke test, not a measurement
 
-What is typed are the first bytes of phrases that are drawn by their counts. Answers are held against
-the list before anything is timed. "NO" stands behind a figure that misses the wanted one.
-SQLite sorts what begins as typed by weight, or has the first ten of every prefix in a second table.
-Lucene's are WFSTCompletionLookup and FuzzySuggester, in memory. Percentiles are of the medians of
-single searches, so that what else the machine does is left out. At the end real daemons are asked
-over HTTP, which share the cores with their clients.
+docs/benchmarks.md, "HTTP API" and "Ranked search", explains the method. "NO" marks a missed target.
 )";
 
 constexpr size_t kQuickPhrases = 20'000;
@@ -53,6 +49,10 @@ constexpr double kWantedMoreBytes = 1.25, kWantedLoadShare = 0.8;
 
 double PerPhrase(double bytes, const PhraseList& list) {
   return bytes / static_cast<double>(list.size());
+}
+
+std::vector<std::string> SizeRow(const std::string& name, double bytes, const PhraseList& list) {
+  return {name, Figure(PerPhrase(bytes, list), 1)};
 }
 
 struct LoadFigures {
@@ -152,11 +152,10 @@ void CheckMistyped(const storage::Store& store, const PhraseList& list,
 }
 
 Searcher MakeSqliteSearcher(const std::string& name, const std::string& path,
-                            const PhraseList& list, const TypedByLength& typed, bool with_tops) {
+                            const PhraseList& list, const TypedByLength& typed, bool with_tops,
+                            Table* sizes) {
   const auto sqlite = std::make_shared<RankedSqlite>(path, list, with_tops);
-  std::printf(
-      "%s: %s bytes/phrase\n", name.c_str(),
-      Figure(PerPhrase(static_cast<double>(std::filesystem::file_size(path)), list), 1).c_str());
+  sizes->Add(SizeRow(name, static_cast<double>(std::filesystem::file_size(path)), list));
   for (const auto& [length, group] : typed) {
     const std::string_view prefix = group.prefixes[0];
     const std::vector<size_t> best = list.Top(prefix, kTop, false);
@@ -199,8 +198,6 @@ LuceneRun AskLucene(const WorkFolder& folder, const std::string& phrases, const 
       Die("lucene: wrong answers to " + TypedGroup(length));
     }
   }
-  std::printf("lucene: %s bytes/phrase, in memory\n",
-              Figure(PerPhrase(run.bytes[0], list), 1).c_str());
   return run;
 }
 
@@ -229,6 +226,8 @@ void Run(const Flags& flags) {
   const auto mistyped = DrawMistyped(list, queries);
 
   const std::string loaded = MeasureLoads(folder, list, rounds);
+  Table sizes({"Index", "Bytes per phrase"});
+  sizes.Add(SizeRow("Trifecta", static_cast<double>(SizeOfFolder(loaded).bytes), list));
   const std::string copy = folder.path() + "/changed";
   std::filesystem::copy(loaded, copy, std::filesystem::copy_options::recursive);
   storage::StoreOptions options;
@@ -237,7 +236,6 @@ void Run(const Flags& flags) {
   const auto changed = OpenStore(copy, options);
   PhraseList changed_list = list;
   ChangeWeights(changed.get(), &changed_list);
-  std::printf("\n");
   CheckSearches(*store, list, typed);
   CheckSearches(*changed, changed_list, typed);
   CheckMistyped(*store, list, mistyped);
@@ -246,25 +244,25 @@ void Run(const Flags& flags) {
   LuceneRun lucene;
   std::vector<Searcher> searchers = StoreSearchers(store.get(), changed.get());
   if (asked("sqlite")) {
-    searchers.push_back(
-        MakeSqliteSearcher("sqlite, sorted", folder.path() + "/sorted.db", list, typed, false));
-    searchers.push_back(MakeSqliteSearcher("sqlite, first ten of each prefix",
-                                           folder.path() + "/tops.db", list, typed, true));
+    searchers.push_back(MakeSqliteSearcher(
+        "SQLite, range scan and sort", folder.path() + "/sorted.db", list, typed, false, &sizes));
+    searchers.push_back(MakeSqliteSearcher("SQLite, precomputed top 10", folder.path() + "/tops.db",
+                                           list, typed, true, &sizes));
   }
   MeasureSearches(typed, rounds, &searchers);
   if (asked("lucene")) {
     lucene = AskLucene(folder, phrases, list, typed, mistyped, rounds);
-    Searcher& searcher = searchers.emplace_back(Searcher{"lucene", {}});
+    sizes.Add(SizeRow("Lucene WFST, in memory", lucene.bytes[0], list));
+    Searcher& searcher = searchers.emplace_back(Searcher{"Lucene WFST", {}});
     for (const auto& [length, group] : typed) {
       searcher.rounds[length] = {lucene.groups[TypedGroup(length)].mean_ns / 1e3};
     }
   }
   std::printf("\n");
+  sizes.Print();
   PrintSearches(typed, searchers);
-  std::printf("\n");
   CompareMistyped(*store, mistyped, rounds, lucene);
-  std::printf("\n");
-  MeasureDaemons(folder, phrases, list, typed, rounds);
+  if (!flags.Has("store")) MeasureDaemons(folder, phrases, list, typed, rounds);
 }
 
 }  // namespace

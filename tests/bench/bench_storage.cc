@@ -15,19 +15,15 @@ namespace {
 constexpr char kUsage[] = R"(usage: bench_storage [FLAGS]
 
   --set NAMES      words, paths, urls, codes or files of sorted words (words,codes,paths,urls)
-  --keys N         at most so many words of each set
+  --keys N         use at most N words of each data set
   --engines NAMES  trifecta, lmdb, leveldb, rocksdb, sqlite, marisa, redis (all)
-  --rounds N       runs of which the medians are shown; the order of engines rotates (3)
-  --queries N      lookups and completions a run (1m)
-  --dir DIR        a folder on the disk to measure (the cache folder of the data sets)
-  --quick          one round, 20,000 words and queries: shows that it works, not how fast
+  --rounds N       report the median of N rounds; the order of the engines rotates (3)
+  --queries N      lookups and completions per pass (1m)
+  --seconds N      end a pass after N seconds (3)
+  --dir DIR        a directory on the disk to measure (the data set cache)
+  --quick          one round, 20,000 words and queries: a smoke test, not a measurement
 
-In the table: bytes a key on disk, closed and compacted; a lookup of a word that is there and of one
-that is not; the first 10 words that begin with half a word; keys a second added to an empty store in
-durable batches of 10,000, in order and shuffled; added again, shuffled, to the full store, and
-deleted from it, shuffled, which find the same words there; read in order; opening with files
-cached; anonymous memory after the reads. Peers store no versions; those with a cache get 512 MiB.
-redis-server: appendfsync=always, one round trip on a unix socket for each lookup.
+docs/benchmarks.md, "Storage engine", explains the columns.
 )";
 
 constexpr uint64_t kSeed = 1;
@@ -41,17 +37,17 @@ struct Column {
 };
 
 constexpr Column kColumns[] = {
-    {"bytes/key", &EngineFigures::bytes_per_key, 1, 2},
-    {"hit ns", &EngineFigures::hit_ns, 1, 0},
-    {"miss ns", &EngineFigures::miss_ns, 1, 0},
-    {"prefix-10 us", &EngineFigures::prefix_us, 1, 2},
-    {"load M/s", &EngineFigures::load_sorted, 1e6, 3},
-    {"shuffled M/s", &EngineFigures::load_shuffled, 1e6, 3},
-    {"again M/s", &EngineFigures::add_again, 1e6, 3},
-    {"delete M/s", &EngineFigures::delete_shuffled, 1e6, 3},
-    {"scan M/s", &EngineFigures::scan, 1e6, 1},
-    {"open ms", &EngineFigures::open_ms, 1, 2},
-    {"memory MiB", &EngineFigures::memory_mib, 1, 1},
+    {"Bytes per word", &EngineFigures::bytes_per_key, 1, 2},
+    {"Hit, ns", &EngineFigures::hit_ns, 1, 0},
+    {"Miss, ns", &EngineFigures::miss_ns, 1, 0},
+    {"Completion, µs", &EngineFigures::prefix_us, 1, 2},
+    {"Sorted load, M/s", &EngineFigures::load_sorted, 1e6, 2},
+    {"Random load, M/s", &EngineFigures::load_shuffled, 1e6, 2},
+    {"Overwrite, M/s", &EngineFigures::add_again, 1e6, 2},
+    {"Delete, M/s", &EngineFigures::delete_shuffled, 1e6, 2},
+    {"Scan, M/s", &EngineFigures::scan, 1e6, 1},
+    {"Open, ms", &EngineFigures::open_ms, 1, 2},
+    {"Memory, MiB", &EngineFigures::memory_mib, 1, 1},
 };
 
 using Rounds = std::map<std::string, std::vector<EngineFigures>>;
@@ -81,19 +77,19 @@ std::vector<std::string> Row(const std::string& name, const std::vector<EngineFi
 }
 
 void PrintTable(const std::vector<NamedEngine>& engines, const Rounds& rounds) {
-  std::vector<std::string> header{"engine"};
+  std::vector<std::string> header{"Engine"};
   for (const Column& column : kColumns) header.push_back(column.title);
   Table table(header);
   for (const NamedEngine& engine : engines) {
     const auto found = rounds.find(engine.name);
     table.Add(
-        Row(engine.name, found == rounds.end() ? std::vector<EngineFigures>() : found->second));
+        Row(engine.title, found == rounds.end() ? std::vector<EngineFigures>() : found->second));
   }
   table.Print();
 }
 
-Workload MakeWorkload(const WordList& list, size_t queries) {
-  Workload work{&list, {}, Shuffled(list, kSeed), DrawQueries(list, queries, kSeed)};
+Workload MakeWorkload(const WordList& list, size_t queries, double seconds_max) {
+  Workload work{&list, {}, Shuffled(list, kSeed), DrawQueries(list, queries, kSeed), seconds_max};
   for (const std::string_view word : list.words()) work.sorted.Add(word);
   return work;
 }
@@ -102,8 +98,8 @@ bool RunSet(const std::string& set, const Flags& flags) {
   const bool quick = flags.Has("quick");
   const WordList list(DataSetFile(set), flags.Number("keys", quick ? kQuickWords : 0));
   const size_t count = flags.Number("rounds", quick ? 1 : 3);
-  const Workload work =
-      MakeWorkload(list, flags.Number("queries", quick ? kQuickWords : 1'000'000));
+  const Workload work = MakeWorkload(list, flags.Number("queries", quick ? kQuickWords : 1'000'000),
+                                     static_cast<double>(flags.Number("seconds", 3)));
   const std::vector<NamedEngine> engines = ChosenEngines(flags);
   const WorkFolder folder(flags.Text("dir", ""), "run-storage");
   std::printf(

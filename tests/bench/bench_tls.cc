@@ -22,14 +22,12 @@ namespace {
 
 constexpr char kUsage[] = R"(usage: bench_tls [FLAGS]
 
-  --keys N     at most so many words (100,000)
-  --rounds N   pairs of runs; the median of their ratios counts (9)
-  --seconds N  of each run (1)
-  --dir DIR    a folder to work in (the cache folder of the data sets)
+  --keys N     use at most N words (100,000)
+  --rounds N   pairs of runs; the median of their ratios is reported (9)
+  --seconds N  duration of each run (1)
+  --dir DIR    a working directory (the data set cache)
 
-Clients have half of the enciphering to do. So a run where they share all cores with the node tells
-what both pay, and one where the node has a core of its own what TLS costs where clients have
-machines of their own. The node's processor time for a search is there too.
+docs/benchmarks.md, "TLS", explains the setups.
 )";
 
 struct Node {
@@ -94,8 +92,9 @@ int Main(int argc, char** argv) {
 
   std::printf("\nsearches, 10 results, %zu words; medians of %zu pairs; %u cores\n", list.size(),
               rounds, std::thread::hardware_concurrency());
-  Table table({"kept connections", "the node's cores", "http, /s", "https, /s", "ratio",
-               "node's us a search, http", "https", "ratio"});
+  Table table({"Searches/s", "HTTP", "HTTPS"});
+  Table cost({"Cost of TLS", "HTTPS throughput / HTTP throughput", "Node CPU per HTTP search, µs",
+              "Node CPU per HTTPS search, µs"});
   struct Setup {
     size_t connections;
     bool apart;
@@ -103,7 +102,7 @@ int Main(int argc, char** argv) {
   for (const auto& [connections, apart] : {Setup{64, false}, Setup{64, true}, Setup{1, false}}) {
     plain.Measure(connections, apart, seconds / 4, targets);
     secure.Measure(connections, apart, seconds / 4, targets);
-    std::vector<double> rates[3], costs[3];  // http, https, and the one by the other
+    std::vector<double> rates[3], costs[2];  // http, https, and the one by the other
     for (size_t round = 0; round < rounds; ++round) {
       const Node::Figures without = plain.Measure(connections, apart, seconds, targets);
       const Node::Figures with = secure.Measure(connections, apart, seconds, targets);
@@ -112,14 +111,16 @@ int Main(int argc, char** argv) {
       rates[2].push_back(with.rate / without.rate);
       costs[0].push_back(without.node_us);
       costs[1].push_back(with.node_us);
-      costs[2].push_back(without.node_us / with.node_us);
     }
-    table.Add({std::to_string(connections), apart ? "one of its own" : "all, with the clients",
-               Figure(Median(rates[0])), Figure(Median(rates[1])), Figure(Median(rates[2]), 2),
-               Figure(Median(costs[0]), 1), Figure(Median(costs[1]), 1),
-               Figure(Median(costs[2]), 2)});
+    const std::string setup = std::to_string(connections) +
+                              (connections == 1 ? " client, " : " clients, ") +
+                              (apart ? "dedicated core" : "shared cores");
+    table.Add({setup, Figure(Median(rates[0])), Figure(Median(rates[1]))});
+    cost.Add({setup, Figure(Median(rates[2]), 2), Figure(Median(costs[0]), 1),
+              Figure(Median(costs[1]), 1)});
   }
   table.Print();
+  cost.Print();
   return 0;
 }
 

@@ -21,14 +21,12 @@ namespace {
 
 constexpr char kUsage[] = R"(usage: bench_typos [FLAGS]
 
-  --counts FILE    words and their weights, with a TAB between (the data set counts)
-  --misspelt FILE  misspelt words and what was meant, with a TAB between (the data set misspelt)
-  --every N        only every Nth of them (1)
-  --dir DIR        where the store is made (the cache folder of the data sets)
+  --counts FILE    words and their weights, separated by a tab (the data set counts)
+  --misspelt FILE  misspellings and their corrections, separated by a tab (the data set misspelt)
+  --every N        use only every Nth misspelling (1)
+  --dir DIR        where the store is created (the data set cache)
 
-A misspelling counts when what was meant is in the list and the misspelling is not. With some of them
-a word begins all the same: there typos=auto corrects nothing, which is as it should be while
-somebody types. The second row is without these.
+docs/benchmarks.md, "Typo correction", explains the rows. "NO" marks a missed target.
 )";
 
 constexpr double kFirstWanted = 80, kAmongTenWanted = 92;  // per cent
@@ -60,17 +58,22 @@ struct Tally {
       first += i == 0;
     }
   }
+  double Percent(size_t part) const {
+    return 100.0 * static_cast<double>(part) / static_cast<double>(searches);
+  }
   std::vector<std::string> Row(const std::string& name) const {
-    const auto per_cent = [this](size_t part, double wanted) {
-      const double share = 100.0 * static_cast<double>(part) / static_cast<double>(searches);
-      return Figure(share, 1) + (share < wanted ? " NO" : "");
-    };
     return {name,
             Figure(static_cast<double>(searches)),
-            per_cent(first, kFirstWanted),
-            per_cent(among_ten, kAmongTenWanted),
+            Figure(Percent(first), 1),
+            Figure(Percent(among_ten), 1),
             Figure(latencies.Percentile(0.5) / 1e3, 1),
             Figure(latencies.Percentile(0.99) / 1e3, 1)};
+  }
+  std::vector<std::string> TargetRow(const std::string& name) const {
+    const auto reached = [this](size_t part, double wanted) {
+      return Percent(part) < wanted ? "NO" : "yes";
+    };
+    return {name, reached(first, kFirstWanted), reached(among_ten, kAmongTenWanted)};
   }
 };
 
@@ -109,11 +112,17 @@ void Run(const Flags& flags) {
     all.Add(page, meant, duration);
     if (search.typos > 0) corrected.Add(page, meant, duration);
   }
-  Table table({"misspelt words", "searches", "first % (wanted 80)", "among ten % (wanted 92)", "us",
-               "us p99"});
-  table.Add(all.Row("all"));
-  table.Add(corrected.Row("that no word begins with"));
+  Table table({"Misspellings", "Searches", "Intended word first, %", "In the top 10, %", "p50, µs",
+               "p99, µs"});
+  Table targets({"Targets", "First >= " + Figure(kFirstWanted) + "%",
+                 "In the top 10 >= " + Figure(kAmongTenWanted) + "%"});
+  for (const auto& [name, tally] :
+       {std::pair{"All", &all}, {"Not a prefix of any word", &corrected}}) {
+    table.Add(tally->Row(name));
+    targets.Add(tally->TargetRow(name));
+  }
   table.Print();
+  targets.Print();
 }
 
 }  // namespace

@@ -13,8 +13,6 @@ namespace {
 
 // Completions asked for.
 constexpr size_t kCompletions = 10;
-// A slow engine is not asked all queries: this long is enough for a mean.
-constexpr double kSecondsMax = 3;
 // Queries between two looks at the clock.
 constexpr size_t kQueriesPerLook = 256;
 // Answers that are compared with the list before anything is timed.
@@ -46,11 +44,11 @@ double DeleteAll(Engine* engine, const PackedWords& words) {
 
 // Nanoseconds a query, of all of them or as many as the time allows.
 template <typename Ask>
-double MeanNanoseconds(const PackedWords& queries, Ask ask) {
+double MeanNanoseconds(const PackedWords& queries, double seconds_max, Ask ask) {
   const Timer timer;
   uint64_t sum = 0;
   size_t done = 0;
-  while (done < queries.size() && timer.Seconds() < kSecondsMax) {
+  while (done < queries.size() && timer.Seconds() < seconds_max) {
     const size_t end = std::min(done + kQueriesPerLook, queries.size());
     for (; done < end; ++done) sum += ask(queries[done]);
   }
@@ -105,10 +103,10 @@ double OpenMilliseconds(Engine* engine, const std::string& folder) {
 void Read(Engine* engine, const Workload& work, EngineFigures* figures) {
   CheckAnswers(engine, work);
   const auto get = [&](std::string_view word) { return engine->Contains(word) ? 1u : 0u; };
-  MeanNanoseconds(work.queries.hits, get);  // warms caches
-  figures->hit_ns = MeanNanoseconds(work.queries.hits, get);
-  figures->miss_ns = MeanNanoseconds(work.queries.misses, get);
-  figures->prefix_us = MeanNanoseconds(work.queries.prefixes,
+  MeanNanoseconds(work.queries.hits, work.seconds_max, get);  // warms caches
+  figures->hit_ns = MeanNanoseconds(work.queries.hits, work.seconds_max, get);
+  figures->miss_ns = MeanNanoseconds(work.queries.misses, work.seconds_max, get);
+  figures->prefix_us = MeanNanoseconds(work.queries.prefixes, work.seconds_max,
                                        [&](std::string_view prefix) {
                                          return engine->Complete(prefix, kCompletions);
                                        }) /

@@ -15,6 +15,7 @@ struct Workload {
   const WordList* list;
   PackedWords sorted, shuffled;
   Queries queries;
+  double seconds_max;  // of one pass over the queries: a slow engine does not get all of them
 };
 
 // Negative: not measured, since the engine cannot do it.

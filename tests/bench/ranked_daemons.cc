@@ -1,7 +1,6 @@
 #include "tests/bench/ranked_daemons.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <filesystem>
 #include <map>
 #include <memory>
@@ -18,10 +17,11 @@
 namespace trifecta::bench {
 namespace {
 
-constexpr size_t kClients = 64;
+constexpr size_t kClients = 64, kFewClients = 4;
 constexpr double kSeconds = 1;
 constexpr int kTurns = 5;        // of searches, within these
 constexpr size_t kChecks = 100;  // of each length
+constexpr size_t kMistypedBytesMin = 3;
 // Best first as quick as alphabetically, and increments a second on three nodes.
 constexpr double kWantedShare = 0.95, kWantedIncrements = 50'000;
 
@@ -39,6 +39,8 @@ std::string Answer(const PhraseList& list, std::string_view prefix) {
 
 class Nodes {
  public:
+  using Request = std::function<void(std::string*)>;
+
   Nodes(const WorkFolder& folder, const std::string& phrases, size_t count,
         const std::string& program = "trifectad") {
     for (size_t i = 0; i < count; ++i) {
@@ -51,8 +53,12 @@ class Nodes {
       nodes_.push_back(std::make_unique<test::DaemonProcess>(options));
       if (!nodes_.back()->running()) Die("a node did not start: " + nodes_.back()->Wait().error);
     }
+    const Timer timer;
     LoadByTool(nodes_[0]->address(), phrases);
+    load_seconds_ = timer.Seconds();
   }
+
+  double load_seconds() const { return load_seconds_; }
 
   // Dies unless each node answers what the list says.
   void Check(const PhraseList& list, const TypedByLength& typed) {
@@ -73,20 +79,17 @@ class Nodes {
   }
 
   // Requests a second from all clients.
-  double Rate(const std::function<void(std::string*)>& request, double seconds = kSeconds) {
-    const LoadResult result = GenerateLoad({nodes_[0]->port(), kClients, seconds, {}, request});
-    if (result.failures > 0) Die("an answer was not 2xx: " + result.first_failure);
-    answers_ += result.answers;
-    return result.rate();
+  double Rate(const Request& request, double seconds = kSeconds) {
+    return Generate(request, kClients, seconds).rate();
   }
 
   double Searches(const std::vector<std::string>& targets, const std::string& parameters,
                   double seconds = kSeconds / kTurns) {
-    return Rate(
-        [&, next = size_t{0}](std::string* text) mutable {
-          AppendGet(targets[next++ % targets.size()] + parameters, text);
-        },
-        seconds);
+    return Rate(SearchRequest(targets, parameters), seconds);
+  }
+
+  Latencies SearchLatencies(const std::vector<std::string>& targets) {
+    return Generate(SearchRequest(targets, ""), kFewClients, kSeconds).latencies;
   }
 
   // New words, one a request: what a durable write costs at all.
@@ -118,62 +121,126 @@ class Nodes {
   }
 
  private:
+  LoadResult Generate(const Request& request, size_t clients, double seconds) {
+    LoadResult result = GenerateLoad({nodes_[0]->port(), clients, seconds, {}, request});
+    if (result.failures > 0) Die("a response was not 2xx: " + result.first_failure);
+    answers_ += result.answers;
+    return result;
+  }
+
+  // Continues where the previous turn stopped, so that short turns do not repeat the same searches.
+  Request SearchRequest(const std::vector<std::string>& targets, const std::string& parameters) {
+    return [this, &targets, parameters](std::string* text) {
+      AppendGet(targets[searched_++ % targets.size()] + parameters, text);
+    };
+  }
+
   std::vector<std::unique_ptr<test::DaemonProcess>> nodes_;
-  uint64_t answers_ = 0, clicks_ = 0, added_ = 0;
+  uint64_t answers_ = 0, clicks_ = 0, added_ = 0, searched_ = 0;
+  double load_seconds_ = 0;
 };
 
-std::vector<std::string> SearchTargets(const TypedByLength& typed) {
+std::vector<std::string> SearchTargets(const TypedByLength& typed, unsigned typos = 0) {
   std::vector<std::string> targets;
   for (size_t i = 0; i < typed.begin()->second.prefixes.size(); ++i) {
     for (const auto& [length, group] : typed) {
-      targets.push_back("/search?q=" + net::PercentEncode(group.prefixes[i]));
+      if (typos > 0 && length < kMistypedBytesMin) continue;
+      targets.push_back("/search?q=" + net::PercentEncode(Mistyped(group.prefixes[i], typos, i)));
     }
   }
   return targets;
+}
+
+// The results of one round. Rates are per second.
+struct HttpRound {
+  double load = 0;
+  double ranked = 0, ascending = 0, at_one = 0, search_box = 0, mistyped = 0;
+  double ranked_share = 0;  // ranked / ascending
+  double p50_ms = 0, p99_ms = 0;
+  double adds = 0, increments = 0;
+  double steal_percent = 0;  // during the increments
+};
+
+HttpRound MeasureRound(Nodes* nodes, size_t phrases, const std::vector<std::string>& targets,
+                       const std::vector<std::string>& mistyped) {
+  HttpRound round;
+  round.load = static_cast<double>(phrases) / nodes->load_seconds();
+  nodes->Searches(targets, "");  // warm-up
+  // The machine's speed drifts within a round, so these three kinds of search alternate.
+  for (int turn = 0; turn < kTurns; ++turn) {
+    round.ranked += nodes->Searches(targets, "") / kTurns;
+    round.ascending += nodes->Searches(targets, "&order=asc") / kTurns;
+    round.at_one += nodes->Searches(targets, "&consistency=one") / kTurns;
+  }
+  round.ranked_share = round.ranked / round.ascending;
+  const Latencies latencies = nodes->SearchLatencies(targets);
+  round.p50_ms = latencies.Percentile(0.5) / 1e6;
+  round.p99_ms = latencies.Percentile(0.99) / 1e6;
+  // Not in the turns above: slow searches still in flight would delay the next short turn.
+  round.search_box = nodes->Searches(targets, "&fold=true&typos=auto", kSeconds);
+  round.mistyped = nodes->Searches(mistyped, "&fold=true&typos=auto", kSeconds);
+  round.adds = nodes->Adds();
+  const double stolen = StolenSeconds();
+  round.increments = nodes->Increments();
+  round.steal_percent = 100 * (StolenSeconds() - stolen) / kSeconds;
+  return round;
+}
+
+double MedianOf(const std::vector<HttpRound>& rounds, double HttpRound::*figure) {
+  std::vector<double> values;
+  for (const HttpRound& round : rounds) values.push_back(round.*figure);
+  return Median(values);
+}
+
+void PrintRounds(const std::vector<HttpRound>& one, const std::vector<HttpRound>& three) {
+  Table table({"Workload", "1 node", "3 nodes"});
+  const auto row = [&](const std::string& name, double HttpRound::*figure, int decimals = 0) {
+    table.Add(
+        {name, Figure(MedianOf(one, figure), decimals), Figure(MedianOf(three, figure), decimals)});
+  };
+  row("Bulk load, phrases/s", &HttpRound::load);
+  row("Top-10 searches/s", &HttpRound::ranked);
+  row("Searches/s with `order=asc`", &HttpRound::ascending);
+  row("Searches/s with `consistency=one`", &HttpRound::at_one);
+  row("Searches/s with `fold=true&typos=auto`", &HttpRound::search_box);
+  row("Searches/s with `fold=true&typos=auto`, one typo", &HttpRound::mistyped);
+  row("Top-10 search latency, 4 clients, p50, ms", &HttpRound::p50_ms, 3);
+  row("Top-10 search latency, 4 clients, p99, ms", &HttpRound::p99_ms, 3);
+  row("Durable adds/s", &HttpRound::adds);
+  row("Durable increments/s of one phrase", &HttpRound::increments);
+  table.Print();
+
+  Table targets({"Targets", "1 node", "3 nodes"});
+  targets.Add({"Top 10 / byte order (>= " + Figure(kWantedShare, 2) + ")",
+               AtLeast(MedianOf(one, &HttpRound::ranked_share), kWantedShare),
+               AtLeast(MedianOf(three, &HttpRound::ranked_share), kWantedShare)});
+  targets.Add({"Increments/s (>= " + Figure(kWantedIncrements) + ")", "",
+               AtLeast(MedianOf(three, &HttpRound::increments), kWantedIncrements, 0)});
+  targets.Print();
+
+  // Increments on three nodes wake a sleeping processor several times a millisecond: a host that is
+  // slow to give it back costs them far more than the time that it takes.
+  Table each({"Increments/s on 3 nodes, by round", "CPU steal"});
+  for (const HttpRound& round : three) {
+    each.Add({Figure(round.increments), Figure(round.steal_percent, 1) + "%"});
+  }
+  each.Print();
 }
 
 }  // namespace
 
 void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const PhraseList& list,
                     const TypedByLength& typed, size_t rounds) {
-  const std::vector<std::string> targets = SearchTargets(typed);
-  // Increments on three nodes wake a sleeping processor several times a millisecond: a host that is
-  // slow to give it back costs them far more than the time that it takes.
-  Table each({"increments/s on three nodes", "taken by the host"});
-  Table table(
-      {"requests/s, 64 clients", "best first", "alphabetical", "share", "adds", "increments"});
-  for (const size_t count : {1, 3}) {
-    Nodes nodes(folder, phrases, count);
-    nodes.Check(list, typed);
-    std::vector<double> best, alphabetical, shares, adds, increments;
-    for (size_t round = 0; round < rounds; ++round) {
-      // The machine changes its speed by more than 5% from round to round, and within one: the two
-      // take turns, and are compared round by round.
-      double ranked = 0, ascending = 0;
-      for (int turn = 0; turn < kTurns; ++turn) {
-        ranked += nodes.Searches(targets, "") / kTurns;
-        ascending += nodes.Searches(targets, "&order=asc") / kTurns;
-      }
-      best.push_back(ranked);
-      alphabetical.push_back(ascending);
-      shares.push_back(ranked / ascending);
-      adds.push_back(nodes.Adds());
-      const double stolen = StolenSeconds();
-      increments.push_back(nodes.Increments());
-      const double percent = 100 * (StolenSeconds() - stolen) / kSeconds;
-      if (count > 1) each.Add({Figure(increments.back()), Figure(percent, 1) + "%"});
+  const std::vector<std::string> targets = SearchTargets(typed), mistyped = SearchTargets(typed, 1);
+  std::map<size_t, std::vector<HttpRound>> by_nodes;
+  for (size_t round = 0; round < rounds; ++round) {
+    for (const size_t count : {1, 3}) {
+      Nodes nodes(folder, phrases, count);
+      nodes.Check(list, typed);
+      by_nodes[count].push_back(MeasureRound(&nodes, list.size(), targets, mistyped));
     }
-    table.Add({count == 1 ? "one node" : "three nodes", Figure(Median(best)),
-               Figure(Median(alphabetical)), AtLeast(Median(shares), kWantedShare),
-               Figure(Median(adds)),
-               count == 1 ? Figure(Median(increments))
-                          : AtLeast(Median(increments), kWantedIncrements, 0)});
   }
-  table.Add({"  wanted", "", "", ">= " + Figure(kWantedShare, 2), "",
-             ">= " + Figure(kWantedIncrements) + " on three"});
-  table.Print();
-  std::puts("");
-  each.Print();
+  PrintRounds(by_nodes[1], by_nodes[3]);
 }
 
 void CompareDaemons(const WorkFolder& folder, const std::string& phrases,

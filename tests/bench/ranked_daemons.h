@@ -9,10 +9,9 @@
 
 namespace trifecta::bench {
 
-// Loads the phrases, a file of "phrase TAB weight" lines with the same as the list, into one real
-// daemon, then into three; holds their answers against the list; asks them what is typed, best
-// first and alphabetically; has 64 clients choose one phrase again and again; and prints the
-// figures.
+// Measures and prints bulk load, searches, adds and increments on one node and on three. `phrases`
+// is the list as a file of "phrase TAB weight" lines. Each round starts new nodes and verifies
+// their results against the list.
 void MeasureDaemons(const WorkFolder& folder, const std::string& phrases, const PhraseList& list,
                     const TypedByLength& typed, size_t rounds);
 

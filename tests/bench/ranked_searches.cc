@@ -1,7 +1,6 @@
 #include "tests/bench/ranked_searches.h"
 
 #include <algorithm>
-#include <limits>
 #include <memory>
 
 #include "tests/bench/common/die.h"
@@ -14,7 +13,6 @@ namespace {
 constexpr size_t kLengths[] = {0, 1, 2, 3, 4, 6, 8, 12, 16};
 
 // The wanted figures of a search, in microseconds at most.
-constexpr double kAny = std::numeric_limits<double>::infinity();
 double WantedOfBest(size_t length) { return length <= 3 ? 0.35 : 1.5; }
 constexpr double kWantedFolded = 10, kWantedHundred = 45, kWantedThousand = 600;
 // Times as long as another search, at most, and as quick as the quickest peer, at least.
@@ -89,13 +87,13 @@ std::vector<Searcher> StoreSearchers(const storage::Store* store, const storage:
   folded.fold = true;
   hundred.limit = 100;
   thousand.limit = 1000;
-  return {StoreSearcher("best first", store, best),
-          StoreSearcher("alphabetical", store, alphabetical),
-          StoreSearcher("best first, changed weights", changed, best),
-          StoreSearcher("alphabetical, changed weights", changed, alphabetical),
-          StoreSearcher("folded", store, folded),
-          StoreSearcher("best 100", store, hundred),
-          StoreSearcher("best 1,000", store, thousand)};
+  return {StoreSearcher("Top 10", store, best),
+          StoreSearcher("First 10 in byte order", store, alphabetical),
+          StoreSearcher("Top 10, after updates", changed, best),
+          StoreSearcher("First 10 in byte order, after updates", changed, alphabetical),
+          StoreSearcher("Top 10 with `fold`", store, folded),
+          StoreSearcher("Top 100", store, hundred),
+          StoreSearcher("Top 1,000", store, thousand)};
 }
 
 void MeasureSearches(const TypedByLength& typed, size_t rounds, std::vector<Searcher>* searchers) {
@@ -107,9 +105,11 @@ void MeasureSearches(const TypedByLength& typed, size_t rounds, std::vector<Sear
         // The first pass does not count: who comes behind one that has read the same words would
         // find them in the processor's caches, which made the alphabetical search up to a third
         // quicker.
+        const Timer warm_up;
         MeanMicroseconds(searcher, queries);
-        std::vector<double> passes;
-        for (int pass = 0; pass < 3; ++pass) passes.push_back(MeanMicroseconds(searcher, queries));
+        // A pass that reaches the time limit is long enough to need no repetition.
+        std::vector<double> passes(warm_up.Seconds() < kRoundSeconds ? 3 : 1);
+        for (double& pass : passes) pass = MeanMicroseconds(searcher, queries);
         searcher.rounds[length].push_back(Median(passes));
       }
     }
@@ -117,52 +117,56 @@ void MeasureSearches(const TypedByLength& typed, size_t rounds, std::vector<Sear
 }
 
 void PrintSearches(const TypedByLength& typed, const std::vector<Searcher>& searchers) {
-  std::vector<std::string> header{"us, by bytes typed"};
-  for (const auto& [length, group] : typed) header.push_back(std::to_string(length));
-  Table table(header);
+  const auto cells = [&](const std::string& name, const auto& figure) {
+    std::vector<std::string> row{name};
+    for (const auto& [length, group] : typed) row.push_back(figure(length));
+    return row;
+  };
+  const auto heading = [](size_t length) { return std::to_string(length); };
+  Table table(cells("Mean µs, by prefix length in bytes", heading));
+  for (const Searcher& searcher : searchers) {
+    table.Add(cells(searcher.name, [&](size_t length) {
+      const double us = searcher.us(length);
+      return Figure(us, us < 10 ? 2 : 0);
+    }));
+  }
+  table.Print();
+
+  Table targets(cells("Targets, by prefix length in bytes", heading));
   const auto row = [&](const std::string& name, const auto& figure) {
-    std::vector<std::string> cells{name};
-    for (const auto& [length, group] : typed) cells.push_back(figure(length));
-    table.Add(cells);
+    targets.Add(cells(name, figure));
   };
   const auto times = [&](RankedSearch search, double wanted) {
-    const Searcher& searcher = searchers[search];
-    const std::string most = wanted == kAny ? "" : " (wanted <= " + Figure(wanted) + ")";
-    row(searcher.name + most, [&](size_t length) { return AtMost(searcher.us(length), wanted); });
+    row(searchers[search].name + " (<= " + Figure(wanted) + " µs)",
+        [&](size_t length) { return AtMost(searchers[search].us(length), wanted); });
   };
-  const auto ratio = [&](const std::string& name, RankedSearch a, RankedSearch b, double wanted) {
-    const std::string most = wanted == kAny ? "" : " (wanted <= " + Figure(wanted, 1) + ")";
-    row("  " + name + most,
-        [&](size_t length) { return AtMost(RatioOf(searchers[a], searchers[b], length), wanted); });
+  const auto top_ten = [&](RankedSearch search, RankedSearch alphabetical, double factor) {
+    const double ratio = factor * kWantedToAlphabetical;
+    row(searchers[search].name + ", µs", [&](size_t length) {
+      return AtMost(searchers[search].us(length), factor * WantedOfBest(length));
+    });
+    row("  at most", [&](size_t length) { return Figure(factor * WantedOfBest(length), 2); });
+    row("  / byte order (<= " + Figure(ratio, 1) + ")", [&](size_t length) {
+      return AtMost(RatioOf(searchers[search], searchers[alphabetical], length), ratio);
+    });
   };
-  row("best first",
-      [&](size_t length) { return AtMost(searchers[kBest].us(length), WantedOfBest(length)); });
-  row("  wanted at most", [&](size_t length) { return Figure(WantedOfBest(length), 2); });
-  times(kAlphabetical, kAny);
-  ratio("best first / alphabetical", kBest, kAlphabetical, kWantedToAlphabetical);
-  row("best first, changed weights", [&](size_t length) {
-    return AtMost(searchers[kChanged].us(length), kWantedWithChanges * WantedOfBest(length));
+  top_ten(kBest, kAlphabetical, 1);
+  top_ten(kChanged, kChangedAlphabetical, kWantedWithChanges);
+  row("  / before updates", [&](size_t length) {
+    return Figure(RatioOf(searchers[kChanged], searchers[kBest], length), 2);
   });
-  row("  wanted at most",
-      [&](size_t length) { return Figure(kWantedWithChanges * WantedOfBest(length), 2); });
-  times(kChangedAlphabetical, kAny);
-  ratio("best first / alphabetical", kChanged, kChangedAlphabetical,
-        kWantedWithChanges * kWantedToAlphabetical);
-  ratio("changed / unchanged", kChanged, kBest, kAny);
   times(kFolded, kWantedFolded);
   times(kHundred, kWantedHundred);
   times(kThousand, kWantedThousand);
-  if (searchers.size() > kPeers) {
-    for (size_t i = kPeers; i < searchers.size(); ++i) {
-      const Searcher& peer = searchers[i];
-      row(peer.name, [&](size_t length) { return Figure(peer.us(length), 2); });
-      row("  / best first", [&](size_t length) {
-        return AtLeast(RatioOf(peer, searchers[kBest], length), WantedToPeers(length), 1);
-      });
-    }
-    row("  wanted at least", [&](size_t length) { return Figure(WantedToPeers(length)); });
+  for (size_t i = kPeers; i < searchers.size(); ++i) {
+    row(searchers[i].name + " / top 10", [&](size_t length) {
+      return AtLeast(RatioOf(searchers[i], searchers[kBest], length), WantedToPeers(length), 1);
+    });
   }
-  table.Print();
+  if (searchers.size() > kPeers) {
+    row("  at least", [&](size_t length) { return Figure(WantedToPeers(length)); });
+  }
+  targets.Print();
 }
 
 }  // namespace trifecta::bench

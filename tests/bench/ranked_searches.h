@@ -49,7 +49,7 @@ std::vector<Searcher> StoreSearchers(const storage::Store* store, const storage:
 // Asks all of them everything that is typed, in turns, in each round.
 void MeasureSearches(const TypedByLength& typed, size_t rounds, std::vector<Searcher>* searchers);
 
-// With the wanted figures, and "NO" behind each that misses its own.
+// Prints the latencies, then a table of the targets in which "NO" marks each miss.
 void PrintSearches(const TypedByLength& typed, const std::vector<Searcher>& searchers);
 
 // "12.3", with " NO" behind it when it is not as wanted.

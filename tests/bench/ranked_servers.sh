@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Completion best first from two servers, for the table in DESIGN.md: PostgreSQL, and Redis with a sorted
+# Completion best first from two servers, to compare with bench_ranked: PostgreSQL, and Redis with a sorted
 # set of the best ten for each prefix of up to 16 bytes. Needs postgresql, redis-server and some 4 GB of
 # memory; takes about five minutes. Both are measured inside, without the way to a client and back.
 set -euo pipefail

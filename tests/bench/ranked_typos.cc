@@ -50,7 +50,7 @@ std::map<std::string, LuceneQueries> DrawMistyped(const PhraseList& list, size_t
   for (const unsigned errors : {1u, 2u}) {
     for (const size_t length : kLengths) {
       const std::string number = (length < 10 ? " " : "") + std::to_string(length);
-      LuceneQueries& group = groups[std::to_string(errors) + " wrong, " + number + " bytes"];
+      LuceneQueries& group = groups[(errors == 1 ? "1 typo, " : "2 typos, ") + number + " bytes"];
       group.errors = errors;
       const PackedWords prefixes = list.DrawPrefixes(length, queries);
       for (size_t i = 0; i < queries; ++i) group.typed.Add(Mistyped(prefixes[i], errors, i));
@@ -66,18 +66,22 @@ void CompareMistyped(const storage::Store& store,
   for (size_t round = 0; round < rounds; ++round) {
     for (const auto& [name, group] : groups) TimeEach(store, group, &times[name]);
   }
-  Table table({"us, mistyped", "p50", "p99", "wanted p99", "lucene p50", "lucene p99"});
+  Table table({"Mistyped prefix", "Trifecta p50, µs", "Trifecta p99, µs", "Lucene p50, µs",
+               "Lucene p99, µs"});
+  Table targets({"Targets, mistyped prefix", "p99, µs", "at most"});
   for (const auto& [name, group] : groups) {
     const auto peer = lucene.groups.find(name);
     const bool measured = peer != lucene.groups.end();
     const double wanted = kWantedP99[group.errors];
     const std::vector<double> ours = Medians(times[name]);
-    table.Add({name, Figure(ours[ours.size() / 2], 1),
-               AtMost(ours[ours.size() * 99 / 100], wanted, 1), Figure(wanted),
+    const double p99 = ours[ours.size() * 99 / 100];
+    targets.Add({name, AtMost(p99, wanted, 1), Figure(wanted)});
+    table.Add({name, Figure(ours[ours.size() / 2], 1), Figure(p99, 1),
                Figure(measured ? peer->second.p50_ns / 1e3 : -1),
                Figure(measured ? peer->second.p99_ns / 1e3 : -1)});
   }
   table.Print();
+  targets.Print();
 }
 
 }  // namespace trifecta::bench

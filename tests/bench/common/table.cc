@@ -4,22 +4,42 @@
 #include <cstdio>
 
 namespace trifecta::bench {
+namespace {
+
+// The number of characters in UTF-8 text.
+size_t CellWidth(const std::string& text) {
+  return static_cast<size_t>(std::count_if(text.begin(), text.end(), [](char byte) {
+    return (static_cast<unsigned char>(byte) & 0xC0) != 0x80;
+  }));
+}
+
+void PrintRow(std::vector<std::string> row, const std::vector<size_t>& widths) {
+  row.resize(widths.size());
+  std::string line = "|";
+  for (size_t i = 0; i < row.size(); ++i) {
+    const std::string space(widths[i] - CellWidth(row[i]), ' ');
+    line += " " + (i == 0 ? row[i] + space : space + row[i]) + " |";
+  }
+  std::puts(line.c_str());
+}
+
+}  // namespace
 
 void Table::Print() const {
+  constexpr size_t kWidthMin = 3;  // of a cell in the delimiter row
   std::vector<size_t> widths;
   for (const auto& row : rows_) {
-    widths.resize(std::max(widths.size(), row.size()));
-    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+    widths.resize(std::max(widths.size(), row.size()), kWidthMin);
+    for (size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], CellWidth(row[i]));
   }
-  for (const auto& row : rows_) {
-    std::string line;
-    for (size_t i = 0; i < row.size(); ++i) {
-      const std::string space(widths[i] - row[i].size(), ' ');
-      line += i == 0 ? row[i] + space : "  " + space + row[i];
-    }
-    line.erase(line.find_last_not_of(' ') + 1);
-    std::printf("%s\n", line.c_str());
+  std::vector<std::string> delimiters;
+  for (const size_t width : widths) {
+    delimiters.push_back(std::string(width - 1, '-') + (delimiters.empty() ? '-' : ':'));
   }
+  PrintRow(rows_.front(), widths);
+  PrintRow(delimiters, widths);
+  for (size_t i = 1; i < rows_.size(); ++i) PrintRow(rows_[i], widths);
+  std::puts("");
   std::fflush(stdout);
 }
 

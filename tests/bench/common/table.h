@@ -1,4 +1,6 @@
-// A plain table on standard output: the first column to the left, the others to the right.
+// A Markdown table on standard output, padded so that it also reads well on a terminal. The first
+// column is left-aligned, the others right-aligned. report.py selects tables by their first
+// heading.
 #pragma once
 
 #include <string>

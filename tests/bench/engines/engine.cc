@@ -8,9 +8,10 @@ pid_t Engine::process() const { return getpid(); }
 
 const std::vector<NamedEngine>& Engines() {
   static const std::vector<NamedEngine> engines = {
-      {"trifecta", MakeTrifecta}, {"lmdb", MakeLmdb},     {"leveldb", MakeLevelDb},
-      {"rocksdb", MakeRocksDb},   {"sqlite", MakeSqlite}, {"marisa", MakeMarisa},
-      {"redis", MakeRedis}};
+      {"trifecta", "Trifecta", MakeTrifecta}, {"lmdb", "LMDB", MakeLmdb},
+      {"leveldb", "LevelDB", MakeLevelDb},    {"rocksdb", "RocksDB", MakeRocksDb},
+      {"sqlite", "SQLite", MakeSqlite},       {"marisa", "marisa-trie", MakeMarisa},
+      {"redis", "Redis", MakeRedis}};
   return engines;
 }
 

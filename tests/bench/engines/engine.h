@@ -72,6 +72,7 @@ std::unique_ptr<Engine> MakeRedis();
 
 struct NamedEngine {
   std::string name;
+  std::string title;  // in tables
   std::unique_ptr<Engine> (*make)();
 };
 // All of them, ours first.
