@@ -76,7 +76,7 @@ void Serve(const ApiContext& context, PeerHandler* handler, const Request& reque
       live.calls.push_back({item.kind, item.bytes, deadline});
       live.places.push_back(answers->size());
     }
-    answers->push_back({true, "the request timed out before it was processed"});
+    answers->push_back({true, "the deadline passed before the request was processed"});
   }
   if (live.calls.empty()) return;
   std::vector<net::PeerAnswer> given(live.calls.size());

@@ -7,7 +7,7 @@
 //   Remove       they are there: `former` goes
 //
 // Each step can be cut short at any point; the next start finishes it. Bytes:
-// docs/internals/disk-format.md, "A node that gave way".
+// docs/internals/disk-format.md, "Cluster merge files".
 #pragma once
 
 #include <cstdint>

@@ -14,7 +14,7 @@
 // once a second, and as a node stops. That the cluster goes on without this node is written at
 // once.
 //
-// The file `marks` is described in docs/internals/wire-protocol.md, "Topology". Pure; one caller at
+// The file `marks` is described in docs/internals/wire-protocol.md. Pure; one caller at
 // a time.
 #pragma once
 

@@ -1,5 +1,5 @@
 // A node's part in its cluster: founding or joining it, knowing who is alive and who owns what, and
-// taking changes of members through their steps. README.md tells a join in order.
+// taking changes of members through their steps. A join: docs/internals/topology.md.
 //
 //   FailureDetector   who is alive (net/membership/failure_detector.h)
 //   RingRegister      which ring document is in force (net/ring/ring_register.h)

@@ -1,5 +1,5 @@
 // The names of the files in a data folder, built and parsed in this one place, so that recovery and
-// `trifecta check` share one view of it. docs/internals/disk-format.md, "The folder".
+// `trifecta check` share one view of it. docs/internals/disk-format.md, "Data directory".
 #pragma once
 
 #include <cstdint>

@@ -38,11 +38,11 @@ TEST_CASE("a token for reading that may do more is warned of, and not shown") {
   config.read_token_file = file("all_too", "reader\ns3cret\n");
   REQUIRE(credentials.Read(config));
   REQUIRE(log.lines.size() == 1);
-  CHECK(log.lines[0].find("is in token_file, too") != std::string::npos);
+  CHECK(log.lines[0].find("is also in token_file") != std::string::npos);
   config.read_token_file = file("peer_too", "n0des\n");
   REQUIRE(credentials.Read(config));
   REQUIRE(log.lines.size() == 2);
-  CHECK(log.lines[1].find("is in peer_token_file, too") != std::string::npos);
+  CHECK(log.lines[1].find("is also in peer_token_file") != std::string::npos);
   for (const std::string& line : log.lines) {
     CHECK(line.find("s3cret") == std::string::npos);
     CHECK(line.find("n0des") == std::string::npos);

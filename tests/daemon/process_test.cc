@@ -255,7 +255,7 @@ TEST_CASE("a wrong configuration ends it with 78, every fault with file and line
     CHECK(ended.status == 78);
     CHECK(ended.output.empty());
     CHECK(ended.error == file + ":2: unknown key 'segmnt'\n" + file +
-                             ":3: k_factor: '99' is out of range; 1 to 16 are allowed\n");
+                             ":3: k_factor: '99' is out of range; expected 1 to 16\n");
   }
   CHECK(RunDaemon({"--config", folder.File("none")}).status == 78);
   CHECK(RunDaemon({"--check-config", "--config", "/dev/null"}, {{"TRIFECTAD_K_FACTOR", "x"}})
@@ -285,7 +285,9 @@ TEST_CASE("a name that is a loopback address here is named as such, and warned o
   const ProcessResult checked = RunDaemon({"--config", "/dev/null", "--check-config", "--listen",
                                            "localhost:8000", "--seeds", "db2.invalid:8000"});
   CHECK(checked.status == 0);
-  CHECK(Has(checked.error, "warning: localhost is 127.0.0.1 here: other machines, such as the "));
+  CHECK(Has(
+      checked.error,
+      "warning: localhost resolves to 127.0.0.1 on this machine: other machines, such as the "));
   DaemonProcessOptions options;
   options.flags = {"--listen", "localhost:0"};
   DaemonProcess daemon(options);

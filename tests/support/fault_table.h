@@ -1,5 +1,5 @@
 // How many faults the tests of storage try, counted where they try them, for the table in
-// DESIGN.md:
+// docs/internals/storage.md:
 //
 //   TRIFECTA_FAULTS=all build/dev/bin/storage_tests '[faults]'
 //

@@ -139,7 +139,7 @@ TEST_CASE("what the cluster cannot do now is a conflict with a sentence, and beg
   ChangeApi api;
   auto answer = api.Ask("remove", "{\"node\":\"" + kOther + "\"}");
   CHECK(ProblemOf(answer) == "409 conflict");
-  CHECK(answer.body.find("is up: 'trifecta cluster decommission'") != std::string::npos);
+  CHECK(answer.body.find("is up; use 'trifecta cluster decommission'") != std::string::npos);
   api.nodes.snapshot.nodes[1].status.reset();
   api.nodes.snapshot.nodes[1].liveness = net::Liveness::kDead;
   answer = api.Ask("decommission", "{\"node\":\"" + kOther + "\"}");
@@ -349,7 +349,7 @@ TEST_CASE("the cluster's document names the change under way and how much of it 
   CHECK(operation["address"].string() == "127.0.0.1:8000");
   CHECK(operation["partitions_left"].number() == 16);
   CHECK(operation["detail"].string() ==
-        "node 127.0.0.1:8000 leaves: 16 of 16 partitions are still to move");
+        "node 127.0.0.1:8000 leaves: 16 of 16 partitions remain to be moved");
   CHECK(operation["seconds_left"].is_null());
 }
 

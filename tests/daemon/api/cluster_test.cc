@@ -44,7 +44,7 @@ TEST_CASE("Damage and a full disk degrade a node, and say what still works") {
   stats.damaged = true;
   stats.damage = "base-7 at byte 4096";
   CHECK_FALSE(daemon::HealthOf(stats, "/data").reads);
-  CHECK(daemon::HealthOf(stats, "/data").message == "data damaged: base-7 at byte 4096");
+  CHECK(daemon::HealthOf(stats, "/data").message == "data corruption: base-7 at byte 4096");
 }
 
 TEST_CASE("The list of nodes gives id, host, zone and status of each") {

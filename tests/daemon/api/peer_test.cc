@@ -192,7 +192,8 @@ TEST_CASE("A node that cannot talk to peers yet says so") {
   JoiningServer server(&node);
   net::Transport transport;
   CHECK(transport.Ask(server.address(), "hello") ==
-        "unreachable: " + server.address().address + ": refuses (503): the node is starting");
+        "unreachable: " + server.address().address +
+            ": rejects the request (503): the node is starting");
 }
 
 TEST_CASE("A slow request of a peer is known by the clients' requests that it is for") {
@@ -220,7 +221,8 @@ TEST_CASE("Peers need the token") {
     net::Transport transport(options);
     CHECK(transport.Ask(server.address(), "hello") ==
           "unreachable: " + server.address().address +
-              ": refuses our token: it is not in its peer_token_file, or else in its token_file");
+              ": rejects this node's token: it is not in that node's peer_token_file (or "
+              "token_file, if that is unset)");
     CHECK(node.handler.answered().empty());
     CHECK(node.token.RefusedPeer() == "127.0.0.1");
   }
@@ -245,7 +247,7 @@ TEST_CASE("The answered items of a request come together, the one-way ones apart
 
 TEST_CASE("An item whose time is over is not looked at") {
   Joining node;
-  const std::string over = "x the request timed out before it was processed";
+  const std::string over = "x the deadline passed before the request was processed";
   const std::string message =
       Message({Call("a"), Call("b", milliseconds(500)), Call("c"), Call("d", milliseconds(0))});
   CHECK(AnswersOf(node.Post(message, milliseconds(500))) ==

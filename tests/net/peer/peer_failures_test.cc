@@ -166,7 +166,7 @@ TEST_CASE("a peer that takes connections and reads nothing delays nobody else") 
 
 TEST_CASE("a peer that dies within its answer fails what was under way") {
   bool reset = false;
-  std::string reason = "connection closed in the middle of the answer";
+  std::string reason = "connection closed in the middle of the response";
   SECTION("in order") {}
   SECTION("with a reset") { reset = true; }
   CannedServer server([&](const CannedRequest&) {
@@ -201,7 +201,7 @@ TEST_CASE("an item that must not be carried out twice is sent once") {
   transport->Call(ItemKind::kReplica, ItemClass::kBackground, PeerAt(server.port()), "b",
                   std::chrono::steady_clock::now() + kPatience, replies.For("b"), "", true);
   CHECK(replies.Of("b") ==
-        "unavailable: " + Where(server.port()) + "connection closed before an answer came");
+        "unavailable: " + Where(server.port()) + "connection closed before a response arrived");
   CHECK(requests == 2);
 }
 
@@ -211,7 +211,7 @@ TEST_CASE("an item is sent no more than twice") {
   Transport transport;
   CHECK(transport.Ask(PeerAt(server.port()), "a") == "a");
   CHECK(transport.Ask(PeerAt(server.port()), "b") ==
-        "unavailable: " + Where(server.port()) + "connection closed before an answer came");
+        "unavailable: " + Where(server.port()) + "connection closed before a response arrived");
   CHECK(requests == 3);
 }
 
