@@ -273,6 +273,8 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
                                     "; more replicas are created as nodes join"));
     }
   }
+  // During a recovery, reads need every replica, so no node may be stopped.
+  if (ring.change && ring.change->kind == net::RingChangeKind::kRecover) health.healthy = false;
   if (ring.change) health.notes.push_back(OperationNote(cluster));
   if (!cluster.newcomers.empty()) {
     std::string waiting;
@@ -305,7 +307,7 @@ std::string OperationNote(const ClusterSnapshot& cluster) {
   const net::Member* member = ring.Find(ring.change->node);
   const bool recovers = ring.change->kind == net::RingChangeKind::kRecover;
   std::string note =
-      StrCat(recovers              ? "replicas are being rebuilt after the loss of nodes"
+      StrCat(recovers              ? "replicas are being rebuilt after a recovery or an upgrade"
              : net::EvensOut(ring) ? "replicas are being rebalanced"
              : member == nullptr   ? "the replication factor is changing"
                                  : StrCat("node ", member->address, " ", Doing(ring.change->kind)),

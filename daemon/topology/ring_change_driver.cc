@@ -311,7 +311,7 @@ std::string RingChangeDriver::Describe() const {
                                    : "the replication factor is changing";
       break;
     case net::RingChangeKind::kRecover:
-      text = "replicas are being rebuilt after the loss of nodes";
+      text = "replicas are being rebuilt after a recovery or an upgrade";
       break;
   }
   for (const auto& [step, count] : counts) {

@@ -39,6 +39,15 @@ TEST_CASE("a node that is down is to be started, or given up") {
   CHECK(VerdictOn(cluster).spare.empty());
 }
 
+TEST_CASE("a cluster is degraded until its recovery ends, since reads need every node") {
+  net::Ring ring = *SnapshotOf(RingOf(3, 3)).ring;
+  ring.change = {net::RingChangeKind::kRecover, {}, {}, ring.epoch};
+  ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
+  cluster.ring = std::make_shared<const net::Ring>(ring);
+  CHECK(VerdictOn(cluster).state == "degraded; every word can be read and written");
+  CHECK(VerdictOn(cluster).spare == "no node may fail: reads or writes would stop");
+}
+
 TEST_CASE("nobody is told to start a node that runs, but has lost its data folder") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   TakeDown(&cluster, 1);

@@ -95,8 +95,9 @@ TEST_CASE("five nodes of 7ed675a serve their exact dump while and after they mov
   CHECK(RawClient(nodes[0]->port()).Get("/api/v1/count").status >= 500);
   StartNext(fixture, &nodes);
   for (const auto& node : nodes) CHECK(FirstDump(*node) == fixture.dump());
+  CHECK(Has(Get(*nodes[0], "/api/v1/count"), "\"count\":1999"));
   for (const auto& node : nodes) {
-    REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"operation\":null"));
+    REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"health\":\"healthy\""));
     CHECK(Has(Get(*node, "/api/v1/cluster"), "\"copies\":3"));
     CHECK(FirstDump(*node) == fixture.dump());
   }
