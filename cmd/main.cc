@@ -42,6 +42,7 @@ void Interrupt(int number) {
 
 void HandleSignals() {
   signal(SIGPIPE, SIG_IGN);
+  signal(SIGXFSZ, SIG_IGN);  // a write beyond `ulimit -f` fails with EFBIG, and is reported
   if (pipe2(cancel_pipe, O_CLOEXEC | O_NONBLOCK) != 0) return;
   struct sigaction action = {};
   action.sa_handler = Interrupt;

@@ -233,6 +233,19 @@ TEST_CASE("output that cannot be written is told and never taken for done") {
   CHECK(result.error == "trifecta: standard output: No space left on device\n");
 }
 
+TEST_CASE("output beyond the file size limit is an error, not a fatal signal") {
+  DaemonProcess daemon;
+  REQUIRE(daemon.running());
+  const TempDir directory;
+  ProcessOptions options = Program(daemon.address(), {});
+  options.folder = directory.path();
+  options.command = {"/bin/sh", "-c", "ulimit -f 0 && exec " TRIFECTA_BIN "/trifecta count > out"};
+  const ProcessResult result = test::Run(options);
+  CHECK(result.status == 6);
+  CHECK_THAT(result.error,
+             Catch::Matchers::StartsWith("trifecta: standard output: File too large"));
+}
+
 TEST_CASE("on a narrow terminal the cluster still fits, and colours are used") {
   DaemonProcess daemon;
   REQUIRE(daemon.running());
