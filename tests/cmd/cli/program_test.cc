@@ -236,7 +236,7 @@ TEST_CASE("output that cannot be written is told and never taken for done") {
 TEST_CASE("output beyond the file size limit is an error, not a fatal signal") {
   DaemonProcess daemon;
   REQUIRE(daemon.running());
-  const TempDir directory;
+  const test::TempDir directory;
   ProcessOptions options = Program(daemon.address(), {});
   options.folder = directory.path();
   options.command = {"/bin/sh", "-c", "ulimit -f 0 && exec " TRIFECTA_BIN "/trifecta count > out"};
