@@ -89,7 +89,7 @@ std::string ConnectionFailure(int error) {
     case EPIPE:
       return "connection reset by the node";
     case ETIMEDOUT:
-      return "no answer";
+      return "no response";
     default:
       return std::system_category().message(error);
   }

@@ -229,7 +229,7 @@ class OperationRunner::Running : public std::enable_shared_from_this<Running> {
       const bool ended = !asked.result.empty();
       trace_->Add({node == nullptr ? "a node that left" : node->address,
                    ended ? asked.duration : now - asked.at,
-                   ended ? asked.result : "no answer yet"});
+                   ended ? asked.result : "no response yet"});
     }
     trace_ = nullptr;
   }

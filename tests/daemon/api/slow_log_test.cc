@@ -53,14 +53,14 @@ TEST_CASE("The line of a slow request says whose it was and where its time went"
   slow.trace.queue = milliseconds(1);
   slow.trace.store = milliseconds(3);
   slow.trace.Add({"10.0.0.2:8000", milliseconds(805), "ok"});
-  slow.trace.Add({"10.0.0.3:8000", milliseconds(811), "no answer yet"});
+  slow.trace.Add({"10.0.0.3:8000", milliseconds(811), "no response yet"});
   slow.Observe(milliseconds(499));
   CHECK(slow.logger.lines.empty());
   slow.Observe(milliseconds(812));
   REQUIRE(slow.logger.lines.size() == 1);
   CHECK(slow.logger.lines[0] ==
         "slow request web-17: GET /search?q=tri, 200 after 812 ms for 10.0.0.9:51034; queue 1 ms, "
-        "local store 3 ms, 10.0.0.2:8000 805 ms (ok), 10.0.0.3:8000 811 ms (no answer yet)");
+        "local store 3 ms, 10.0.0.2:8000 805 ms (ok), 10.0.0.3:8000 811 ms (no response yet)");
 }
 
 TEST_CASE("A threshold of 0 makes nothing slow") {

@@ -116,7 +116,7 @@ TEST_CASE("A request's trace gets what its answer waited for, and nothing that c
   REQUIRE(trace.calls.size() == 2);
   CHECK(trace.calls[0].peer == "a node that left");
   CHECK(trace.calls[0].result == "failed");
-  CHECK(trace.calls[1].result == "no answer yet");
+  CHECK(trace.calls[1].result == "no response yet");
 }
 
 TEST_CASE("An operation that is left is answered by whoever does the last of it") {
