@@ -157,13 +157,13 @@ Result<PeerAnswers> DecodePeerAnswers(std::string_view bytes) {
 
 std::optional<std::string> Misdirected(const PeerRequest& request, const NodeId& self,
                                        const NodeId& cluster) {
-  if (!request.cluster.is_zero() && !cluster.is_zero() && request.cluster != cluster) {
-    return StrCat("cluster ID mismatch: found ", cluster.ToString(), ", expected ",
-                  request.cluster.ToString());
-  }
   if (!request.to.is_zero() && request.to != self) {
     return StrCat("node ID mismatch: found ", self.ToString(), ", expected ",
                   request.to.ToString());
+  }
+  if (!request.cluster.is_zero() && !cluster.is_zero() && request.cluster != cluster) {
+    return StrCat(kClusterMismatch, ": found ", cluster.ToString(), ", expected ",
+                  request.cluster.ToString());
   }
   return std::nullopt;
 }

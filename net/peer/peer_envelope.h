@@ -75,6 +75,9 @@ struct PeerAnswers {
 // kInvalidArgument with a sentence.
 Result<PeerAnswers> DecodePeerAnswers(std::string_view bytes);
 
+// Starts the refusal of a node that is the intended receiver, but has another cluster ID.
+inline constexpr std::string_view kClusterMismatch = "cluster ID mismatch";
+
 // Why a request is not for this node: nothing when it is. A cluster that is zero on either side
 // matches, and so does a zero receiver.
 std::optional<std::string> Misdirected(const PeerRequest& request, const NodeId& self,

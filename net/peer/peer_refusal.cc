@@ -1,6 +1,7 @@
 #include "net/peer/peer_refusal.h"
 
 #include "net/json.h"
+#include "net/peer/peer_envelope.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -32,13 +33,13 @@ bool IsLastingRefusal(int status) {
 
 bool SuggestsWrongAddress(int status, std::string_view body) {
   constexpr int kForbidden = 403;
-  if (status == kMisdirected || status == kTokenRefused || status == kForbidden ||
-      IsOfOtherProgram(status)) {
-    return true;
-  }
-  // A node explains each of its errors in a problem document.
+  if (status == kTokenRefused || status == kForbidden || IsOfOtherProgram(status)) return true;
   const Result<JsonValue> problem = ParseJson(body);
-  return !problem.ok() || (*problem)["detail"].string().empty();
+  const std::string_view detail = problem.ok() ? (*problem)["detail"].string() : "";
+  // The survivors of a recovery do not all adopt the new cluster ID at the same moment.
+  if (status == kMisdirected) return !detail.starts_with(kClusterMismatch);
+  // A node explains each of its errors in a problem document.
+  return detail.empty();
 }
 
 }  // namespace trifecta::net

@@ -26,7 +26,7 @@ bool IsOfOtherProgram(int status);
 bool IsLastingRefusal(int status);
 
 // Whether such a response, which is not 200, suggests that the peer's address now belongs to
-// another node, another cluster or another program.
+// another node or another program.
 bool SuggestsWrongAddress(int status, std::string_view body);
 
 }  // namespace trifecta::net

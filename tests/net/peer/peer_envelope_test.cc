@@ -145,6 +145,7 @@ TEST_CASE("a request is for its receiver and its cluster; who is in none yet may
   CHECK(*Misdirected(Sample(), Id(3), Id(9)) ==
         "node ID mismatch: found 00000000-0000-0000-0000-000000000003, expected "
         "00000000-0000-0000-0000-000000000002");
+  CHECK(Misdirected(Sample(), Id(3), Id(8)) == Misdirected(Sample(), Id(3), Id(9)));
   CHECK_FALSE(Misdirected(Sample(), Id(2), NodeId()));
   CHECK_FALSE(Misdirected({NodeId(), Id(1), NodeId(), {}}, Id(3), Id(8)));
 }

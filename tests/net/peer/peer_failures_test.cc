@@ -293,6 +293,9 @@ TEST_CASE("another cluster, or another node, at the address is told") {
             ": rejects the request (421): cluster ID mismatch: found " + kCluster.ToString() +
             ", expected " + IdOf(8).ToString());
   CHECK(peer.Seen().size() == 1);
+  // The address is right, so there is no backoff: the cluster IDs differ briefly in a recovery.
+  transport->SetCluster(kCluster);
+  CHECK(transport.Ask(peer.address(), "again") == "again");
 }
 
 TEST_CASE("a refusal is forgotten once nobody listens at its address, whoever was meant there") {
