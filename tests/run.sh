@@ -40,7 +40,8 @@ stage() {
 # Runs the CTest tests of a preset, and counts each of them.
 ctest_stage() {
   local preset=$1 log=build/test/$1-tests.log started=$SECONDS total bad
-  ctest --test-dir "build/$preset" -j "$(($(nproc) + 1))" --output-on-failure >"$log" 2>&1 </dev/null || true
+  local jobs=$(($(nproc) + 2))  # many tests wait for a deadline, a peer or the disk
+  ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure >"$log" 2>&1 </dev/null || true
   read -r bad total < <(sed -nE 's/.*tests passed, ([0-9]+) tests failed out of ([0-9]+)/\1 \2/p' \
     "$log") || { bad=1 total=1; }
   count $((total - bad)) "$bad"

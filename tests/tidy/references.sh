@@ -7,8 +7,8 @@ while IFS=: read -r file name; do
   [[ -e $name || -e $(dirname "$file")/$name ]] && continue
   echo "$file names $name, which is not there"
   found=1
-done < <(grep -roE --include='*.h' --include='*.cc' --include='*.md' --include='*.sh' \
-  '\b((storage|net|daemon|cmd|tests|man|docs)/[A-Za-z0-9_/-]+(\.[a-z0-9]+)+|[A-Z]+\.md)\b' \
+done < <(grep -roP --include='*.h' --include='*.cc' --include='*.md' --include='*.sh' \
+  'https?://\S+(*SKIP)(*FAIL)|\b((storage|net|daemon|cmd|tests|man|docs)/[A-Za-z0-9_/-]+(\.[a-z0-9]+)+|[A-Z]+\.md)\b' \
   storage net daemon cmd tests man docs ./*.md | sort -u)
 
 # kName and Class::Member, each part by itself.
