@@ -27,6 +27,13 @@ lint_cpp() {
     --header-filter='^$' 2> >(grep -vE '^[0-9]+ warnings? generated' >&2)
 }
 
+# The build compiles no C, so there is no command to look up.
+lint_c() {
+  local sources
+  select_files sources '\.c$'
+  ((${#sources[@]} == 0)) || clang-tidy --quiet "${sources[@]}" --
+}
+
 lint_python() {
   local all typed status=0
   select_files all '\.py$'
@@ -66,6 +73,7 @@ if ((${#files[@]} == 0)); then
   mapfile -t files < <(new_files)
 fi
 lint_cpp || failed=1
+lint_c || failed=1
 lint_python || failed=1
 lint_javascript || failed=1
 exit $failed
