@@ -10,6 +10,7 @@ BaseSalvage::BaseSalvage(const BaseFile* file, Take take, Gap gap)
 
 void BaseSalvage::Run() {
   if (!file_->UseIndex().ok()) return gap_();
+  steps_left_ = file_->array_.units();
   Walk(TrieValue(file_->header_.root), 0);
 }
 
@@ -30,6 +31,8 @@ void BaseSalvage::Walk(TrieValue value, uint32_t depth) {
   const DoubleArray& array = file_->array_;
   for (int label = array.FirstChild(base); label != DoubleArray::kNone;
        label = array.ChildAbove(base, static_cast<uint8_t>(label))) {
+    if (steps_left_ == 0) return gap_();
+    --steps_left_;
     const TrieValue child = array.Child(base, static_cast<uint8_t>(label));
     if (child.is_leaf()) {
       ReadBucket(child.payload(), depth);
