@@ -30,10 +30,15 @@ function(trifecta_add_tests layer folders library timeout)
   endif()
   target_link_libraries(${layer}_tests PRIVATE ${library} trifecta_support Catch2::Catch2WithMain)
   set(list ${CMAKE_CURRENT_BINARY_DIR}/${layer}_tests.cmake)
+  set(tsan_options suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp)
+  if(layer STREQUAL "daemon")
+    # The lock order checker aborts at 64 locks, and a batch of increments holds more.
+    string(APPEND tsan_options :detect_deadlocks=0)
+  endif()
   add_custom_command(TARGET ${layer}_tests POST_BUILD BYPRODUCTS ${list}
     COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:${layer}_tests> -D LAYER=${layer}
             -D TIMEOUT=${timeout} -D FILE=${list} -D TAG=${ARGV4}
-            -D ENVIRONMENT=TSAN_OPTIONS=suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp
+            -D ENVIRONMENT=TSAN_OPTIONS=${tsan_options}
             -P ${CMAKE_CURRENT_SOURCE_DIR}/discover_tests.cmake
     VERBATIM)
   # A preset of which only some programs were built has no list of the others.
