@@ -34,8 +34,8 @@ struct Names {
 };
 
 Names NamesOf(net::BulkOp op) {
-  if (op == net::BulkOp::kAdd) return {"added", "existing", "added", "already there"};
-  return {"deleted", "missing", "deleted", "not there"};
+  if (op == net::BulkOp::kAdd) return {"added", "existing", "added", "already present"};
+  return {"deleted", "missing", "deleted", "not found"};
 }
 
 // The words that may be sent; the others are refused here, with the reason that the server gives.

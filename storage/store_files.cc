@@ -17,6 +17,10 @@ Result<std::unique_ptr<StoreFiles>> StoreFiles::Open(FileSystem* file_system, Lo
   MutexLock lock(files->mutex());
   std::vector<std::string> skipped;
   Result<std::optional<Manifest>> manifest = ReadManifest(file_system, files->folder_, &skipped);
+  if (manifest.status().code() == StatusCode::kDataDamaged) {
+    return Status(StatusCode::kDataDamaged,
+                  StrCat(manifest.status().message(), "; ", kLostLogAdvice));
+  }
   if (!manifest.ok()) return manifest.status();
   for (const std::string& name : skipped) {
     logger->Warning(

@@ -53,7 +53,7 @@ show "trifecta add --weight 500 'South Atlantic Ocean'"
 wait_until is_down 1 2
 show "trifecta cluster nodes"
 
-say "Restart it. It returns the write that it missed."
+say "Restart it. Its results include the word that was added while it was down."
 start_node 1 2
 trifecta health --wait 2m >/dev/null
 search "'south a' --fold --weights -n 3 --node ${addresses[1]}"

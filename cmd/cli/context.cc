@@ -91,7 +91,8 @@ Error ExplainProblem(const net::Problem& problem, bool nodes_named) {
   Error error = ExplainLastAttempt(problem, nodes_named);
   // The last answer may say "this attempt stored nothing".
   if (problem.earlier_unsure && error.exit_status != kExitInterrupted) {
-    error.message += "; an earlier attempt may have taken effect, in whole or in part";
+    error.message +=
+        "; but an earlier automatic attempt may have taken effect, so the outcome is unknown";
   }
   return error;
 }

@@ -19,7 +19,7 @@ constexpr OptionSpec kGlobalOptions[] = {
     {"--json", "", "print results and errors as JSON", ""},
     {"-q,--quiet", "", "print only errors to standard error", ""},
     {"-v,--verbose", "", "show where settings come from and which nodes are tried", ""},
-    {"--no-color", "", "disable colours, like NO_COLOR", ""},
+    {"--no-color", "", "disable colors, like NO_COLOR", ""},
     {"-h", "", "print a summary of the help", ""},
     {"--help", "", "print the full help", ""},
     {"-V,--version", "", "print the version", ""},
@@ -46,7 +46,7 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--after", "NEXT",
      "continue from the cursor of the previous page; a bare word implies --order asc", ""},
     {"-i,--fold", "", "ignore case and accents", ""},
-    {"--typos", "N", "typos to allow: 0, 1, 2, or auto if nothing matches exactly (default: 0)",
+    {"--typos", "N", "typos to allow: 0 (default), 1, 2, or auto: only if nothing else matches",
      "auto|0|1|2"},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
@@ -194,7 +194,8 @@ constexpr CommandSpec kCommands[] = {
      1, 1, ArgumentKind::kFile, kBackupOptions, RunBackup},
     {"restore", "FILE | -", "restore words from a backup",
      "The cluster may differ in size from the one that was backed up. It must be empty unless "
-     "--merge is given. The whole file is verified before anything is sent.",
+     "--merge is given. A file is verified before anything is sent; piped input is stored as it is "
+     "read.",
      "trifecta restore words.zst\n"
      "trifecta restore --dry-run words.zst",
      1, 1, ArgumentKind::kFile, kRestoreOptions, RunRestore},

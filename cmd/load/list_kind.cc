@@ -350,9 +350,9 @@ ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_n
   }
   if (lines.control > 1 && lines.control * 2 > lines.all) {
     const bool colours = lines.first[0].find("\x1b[") != std::string_view::npos;
-    return colours ? NotAList("text with terminal colour codes",
-                              R"(sed 's/\x1b\[[0-9;]*[A-Za-z]//g' %)")
-                   : NotAList("binary data", "");
+    return colours
+               ? NotAList("text with terminal color codes", R"(sed 's/\x1b\[[0-9;]*[A-Za-z]//g' %)")
+               : NotAList("binary data", "");
   }
   ListKind kind;
   if (counts) {

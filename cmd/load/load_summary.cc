@@ -25,9 +25,9 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
                             : StrCat(", ", rest);
   } else if (totals.unchanged > 0) {
     text +=
-        StrCat(", ", most, Thousands(totals.unchanged), adding ? " already there" : " not there");
+        StrCat(", ", most, Thousands(totals.unchanged), adding ? " already present" : " not found");
   }
-  if (totals.missing > 0) text += StrCat(", ", Thousands(totals.missing), " not there");
+  if (totals.missing > 0) text += StrCat(", ", Thousands(totals.missing), " not found");
   if (totals.rejected > 0) text += StrCat(", ", Thousands(totals.rejected), " rejected");
   if (totals.empty > 0) text += StrCat(", ", Plural(totals.empty, "empty line", "empty lines"));
   return text;

@@ -38,7 +38,7 @@ struct LoadTotals {
   uint64_t kept() const { return replaced->both - std::min(replaced->both, changed); }
 };
 
-// "loaded 676,000 words in 1.21 s (558 k words/s): 675,000 added, 1,000 already there"; "added 3"
+// "loaded 676,000 words in 1.21 s (558 k words/s): 675,000 added, 1,000 already present"; "added 3"
 // and the like when terse.
 std::string SummaryText(const LoadTotals& totals, const LoadOptions& options);
 

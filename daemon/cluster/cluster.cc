@@ -313,8 +313,8 @@ std::string Cluster::Summary() {
       StrCat("node ", parts_.self.ToString(), " of cluster '", view->ring->cluster_name, "', ",
              nodes == 1 ? "its only node" : StrCat("one of ", nodes, " nodes"));
   if (nodes < view->ring->replication_factor) {
-    text += StrCat(": fewer than replication_factor ", view->ring->replication_factor,
-                   ", so each word has one replica per node");
+    text += StrCat("; each word has ", nodes, " of its ", view->ring->replication_factor,
+                   " replicas until more nodes join");
   }
   return text;
 }

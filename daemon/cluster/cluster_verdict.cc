@@ -104,8 +104,11 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
     node = there[there[0]->answers() ? 1 : 0]->member.id.ToString().substr(0, kShortIdBytes);
     start = StrCat("start node ", node, " again, at an address other than ", down[0]);
   }
-  const std::string step =
-      StrCat(start, "; if ", one ? "that" : "a", " machine is permanently lost, run ");
+  // A recovery evicts every node that is down.
+  const std::string_view lost = one        ? "that machine is"
+                                : minority ? "all of them are"
+                                           : "a machine is";
+  const std::string step = StrCat(start, "; if ", lost, " permanently lost, run ");
   if (minority) {
     return step +
            "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
@@ -181,14 +184,12 @@ std::string SpareSentence(const ClusterHealth& health) {
   if (!health.reads || !health.writes) return "";
   const size_t nodes = health.nodes_may_fail;
   const std::string zones = Enumerated(health.zones_may_fail);
-  const std::string_view end = " may fail before reads or writes stop";
-  if (nodes == 0 && zones.empty()) return "no node may fail: reads or writes would stop";
-  if (nodes == 0) {
-    return StrCat("only ", health.zones_may_fail.size() == 1 ? "zone " : "one whole zone of ",
-                  zones, end);
-  }
-  return StrCat(nodes, nodes == 1 ? " node" : " nodes", end,
-                zones.empty() ? "" : "; or one whole zone of ", zones);
+  if (nodes == 0 && zones.empty()) return "tolerates no node failure";
+  const std::string zone =
+      health.zones_may_fail.size() == 1 ? StrCat("zone ", zones) : StrCat("one zone (", zones, ")");
+  if (nodes == 0) return StrCat("tolerates failures only within ", zone);
+  return StrCat("tolerates the failure of ", nodes, nodes == 1 ? " node" : " nodes",
+                zones.empty() ? "" : StrCat(", or of ", zone));
 }
 
 }  // namespace

@@ -52,9 +52,8 @@ bool ReadContext::AwaitView(NodeNumber node, net::Epoch epoch, Actions* actions)
 Status ReadContext::TooFew(const ReadCover& cover, size_t index) const {
   const uint32_t partition = cover.partitions()[index];
   const size_t owners = net::OwnersFor(view_->partition(partition)).read.size();
-  std::string text =
-      StrCat("too few of the ", owners, " replicas of partition ", partition,
-             " can be read: ", cover.needed(index), owners == 1 ? " is" : " are", " required");
+  std::string text = StrCat("no read quorum: too few replicas of partition ", partition,
+                            " can be read (", cover.needed(index), " of ", owners, " required)");
   std::string silent;
   for (const Source& source : cover.sources()) {
     if (source.silent) silent += StrCat(silent.empty() ? "" : ", ", source.node);

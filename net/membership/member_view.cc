@@ -197,7 +197,7 @@ void MemberView::LogChange(const NodeRecord& record) {
     case Liveness::kDead:
       return outbox_->Log(LogLevel::kWarning,
                           StrCat(who, " is down: it did not refute the suspicion raised by ",
-                                 record.accuser.ToString(), " in time"));
+                                 record.accuser.ToString()));
     case Liveness::kLeft:
       return outbox_->Log(LogLevel::kInfo,
                           StrCat(who, " announced that it is shutting down or drained"));

@@ -80,7 +80,7 @@ TEST_CASE("a cluster that has words is not mixed with a backup unless that is as
   // What is there is newer than the backup, and keeps its weight.
   const ToolResult merged = RunWith(node, {"restore", "--merge", path});
   CHECK(merged.status == 0);
-  CHECK(merged.error.ends_with(": 2 added, 2 already there\n"));
+  CHECK(merged.error.ends_with(": 2 added, 2 already present\n"));
   CHECK(DumpOf(node) == "a\t1\nb\t70\nc\t0\ncc\t0\nd\t4\n");
 }
 
@@ -96,7 +96,7 @@ TEST_CASE("words of a backup are told from those of the cluster across pages") {
   REQUIRE(RunWith(node, {"load", "--format", "lines"}, {.input = odd}).status == 0);
   const ToolResult merged =
       RunWith(node, {"restore", "--merge", files.Write("words.zst", PackedBackup(words))});
-  CHECK(merged.error.ends_with(": 2,500 added, 2,500 already there\n"));
+  CHECK(merged.error.ends_with(": 2,500 added, 2,500 already present\n"));
   CHECK(RunWith(node, {"count", "w"}).output == "5000\n");
   CHECK(RunWith(node, {"get", "-w", "w10000", "w10001"}).output == "w10000\t1\nw10001\t2\n");
 }

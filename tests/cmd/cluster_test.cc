@@ -14,7 +14,7 @@ using test::CannedServer;
 constexpr const char* kHealthy =
     R"({"cluster":"words","health":"healthy",)"
     R"("verdict":"healthy: every word can be read and written","next_step":null,)"
-    R"("may_fail":{"detail":"no node may fail: reads or writes would stop"},)"
+    R"("may_fail":{"detail":"tolerates no node failure"},)"
     R"("replication_factor":3,"read_quorum":1,"write_quorum":1,"ring_epoch":1,"words":12406113,)"
     R"("notes":["1 node for replication_factor 3"],"nodes":[{"id":"46a7c62a-ca8e","address":)"
     R"("10.0.0.1:8000","zone":"a","state":"up","self":true,"version":"1.0.0","words":12406113,)"
@@ -53,7 +53,7 @@ TEST_CASE("cluster-status shows the nodes, and a verdict") {
         "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
         "since the node's last message\n"
         "replication 3, read quorum 1, write quorum 1, ring epoch 1, 12,406,113 words\n"
-        "no node may fail: reads or writes would stop\n"
+        "tolerates no node failure\n"
         "note: 1 node for replication_factor 3\n"
         "healthy: every word can be read and written\n");
   CHECK(RunAt(server, {"cluster", "status"}).output == result.output);

@@ -200,7 +200,8 @@ TEST_CASE("what the server refuses ends with 4, what it cannot do with 5") {
 }
 
 TEST_CASE("a write says that an earlier attempt of it may have taken effect") {
-  const std::string unsure = "; an earlier attempt may have taken effect, in whole or in part\n";
+  const std::string unsure =
+      "; but an earlier automatic attempt may have taken effect, so the outcome is unknown\n";
   const auto error_after = [](const CannedAnswer& first, const char* command) {
     int calls = 0;
     CannedServer server([&](const CannedRequest& request) {

@@ -31,7 +31,7 @@ TEST_CASE("files of any compression and standard input are loaded, whatever the 
   CHECK(node.words.size() == 60);
   CHECK(result.output.empty());
   CHECK(result.error.find("\nloaded 70 words in ") != std::string::npos);
-  CHECK(result.error.ends_with(" words/s): 60 added, 10 already there\n"));
+  CHECK(result.error.ends_with(" words/s): 60 added, 10 already present\n"));
 }
 
 TEST_CASE("carriage returns are stripped, empty lines counted, a last line may lack its end") {
@@ -135,7 +135,7 @@ TEST_CASE("words are deleted with --delete") {
   const ToolResult result = node.Run({"load", "--delete"}, {.input = "a\nb\nx\n"});
   CHECK(result.status == 0);
   CHECK(node.words == std::set<std::string>{"c"});
-  CHECK(result.error.ends_with(": 2 deleted, 1 not there\n"));
+  CHECK(result.error.ends_with(": 2 deleted, 1 not found\n"));
 }
 
 TEST_CASE("a load begins at its start line, of the first file alone") {

@@ -30,8 +30,9 @@ TEST_CASE("a few words are added one by one, and the outcome is a note") {
 
 TEST_CASE("a weight for words that are there already is told") {
   CannedServer server(Always(200, R"({"message":"","word":"w","created":false})"));
-  CHECK(RunAt(server, {"add", "w", "--weight", "9"}).error == "1 already there, weight set to 9\n");
-  CHECK(RunAt(server, {"add", "w"}).error == "0 added, 1 already there\n");
+  CHECK(RunAt(server, {"add", "w", "--weight", "9"}).error ==
+        "1 already present, weight set to 9\n");
+  CHECK(RunAt(server, {"add", "w"}).error == "0 added, 1 already present\n");
 }
 
 TEST_CASE("many words are one bulk request") {
@@ -39,7 +40,7 @@ TEST_CASE("many words are one bulk request") {
       Always(200, R"({"lines":5,"added":4,"existing":1,"rejected":0,"errors":[]})"));
   const ToolResult result = RunAt(server, {"add", "a", "b", "c", "d", "e"});
   CHECK(result.status == 0);
-  CHECK(result.error == "4 added, 1 already there\n");
+  CHECK(result.error == "4 added, 1 already present\n");
   REQUIRE(server.requests().size() == 1);
   CHECK(server.requests()[0].target == "/api/v1/bulk?op=add&on_error=skip");
   CHECK(server.requests()[0].body == "a\nb\nc\nd\ne\n");
@@ -100,7 +101,7 @@ TEST_CASE("del says no when none of its words was there") {
   CannedServer gone(Always(404, R"({"code":"word_not_found"})"));
   ToolResult result = RunAt(gone, {"del", "nosuch"});
   CHECK(result.status == 1);
-  CHECK(result.error == "0 deleted, 1 not there\n");
+  CHECK(result.error == "0 deleted, 1 not found\n");
   CannedServer there(kCreated);
   CHECK(RunAt(there, {"del", "trial"}).status == 0);
   CHECK(there.requests()[0].method == "DELETE");

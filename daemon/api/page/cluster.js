@@ -276,8 +276,8 @@ function showRanges(cluster) {
   point(...pointed);
 }
 
-const HINT = 'Full bars are partitions that a node stores, half bars are moving to it, and low bars are ' +
-  'on an unavailable node. Point at the top bar, or search, to see one partition.';
+const HINT = 'Full bar: stored on this node. Half bar: moving to it. Low bar: the node is unavailable. ' +
+  'Point at the top bar, or search, to see one partition.';
 const quoted = text => `\u201c${text}\u201d`;
 
 function textOf(range) {

@@ -52,7 +52,7 @@ TEST_CASE("words go in and come back, over the real daemon") {
   REQUIRE(daemon.running());
   CHECK(RunAt(daemon, {"add", "trial", "triathlon", "[tri]", "/..", ".", "tri \xc3\xa9"}).error ==
         "6 added\n");
-  CHECK(RunAt(daemon, {"add", "trial"}).error == "0 added, 1 already there\n");
+  CHECK(RunAt(daemon, {"add", "trial"}).error == "0 added, 1 already present\n");
   CHECK(RunAt(daemon, {"search", "tria"}).output == "trial\ntriathlon\n");
   CHECK(RunAt(daemon, {"search", "", "--all", "--order", "desc"}).output ==
         "triathlon\ntrial\ntri \xc3\xa9\n[tri]\n/..\n.\n");

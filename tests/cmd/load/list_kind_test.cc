@@ -113,7 +113,7 @@ TEST_CASE("what is not a list of words is refused, with the command that makes o
       {"PK\x03\x04\x14", "a zip archive or an office document", "unzip -p %"},
       {"<!DOCTYPE html>\n<html>\n", "an HTML page", ""},
       {"trial\rzebra\r", "lines that end with CR alone", "tr '\\r' '\\n' < %"},
-      {"\x1b[0mtrial\x1b[0m\n\x1b[0mzebra\x1b[0m\n", "text with terminal colour codes",
+      {"\x1b[0mtrial\x1b[0m\n\x1b[0mzebra\x1b[0m\n", "text with terminal color codes",
        "sed 's/\\x1b\\[[0-9;]*[A-Za-z]//g' %"},
   };
   for (const auto& row : rows) {

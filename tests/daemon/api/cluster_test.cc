@@ -11,7 +11,7 @@ TEST_CASE("A cluster of one node is healthy and says that it keeps one copy") {
   CHECK(json["health"].string() == "healthy");
   CHECK(json["verdict"].string() == "healthy: every word can be read and written");
   CHECK(json["next_step"].is_null());
-  CHECK(json["may_fail"]["detail"].string() == "no node may fail: reads or writes would stop");
+  CHECK(json["may_fail"]["detail"].string() == "tolerates no node failure");
   CHECK(json["can_read"].boolean());
   CHECK(json["can_write"].boolean());
   CHECK(json["replication_factor"].number() == 3);

@@ -14,10 +14,8 @@ TEST_CASE("a healthy cluster asks nobody to do anything, and says what may fail"
   const ClusterVerdict verdict = VerdictOn(SnapshotOf(RingOf(3, 3)));
   CHECK(verdict.state == "healthy: every word can be read and written");
   CHECK(verdict.next_step.empty());
-  CHECK(verdict.spare ==
-        "1 node may fail before reads or writes stop; or one whole zone of z0, z1, z2");
-  CHECK(VerdictOn(SnapshotOf(RingOf(1, 3))).spare ==
-        "no node may fail: reads or writes would stop");
+  CHECK(verdict.spare == "tolerates the failure of 1 node, or of one zone (z0, z1, z2)");
+  CHECK(VerdictOn(SnapshotOf(RingOf(1, 3))).spare == "tolerates no node failure");
 }
 
 TEST_CASE("a node that is down is to be started, or given up") {
@@ -33,7 +31,7 @@ TEST_CASE("a node that is down is to be started, or given up") {
   CHECK(VerdictOn(cluster).state ==
         "degraded: 2 of 3 nodes down; some words can be neither read nor written");
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if a machine is permanently lost, run "
+        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if all of them are permanently lost, run "
         "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
         "`seeds`");
   CHECK(VerdictOn(cluster).spare.empty());
@@ -45,7 +43,7 @@ TEST_CASE("a cluster is degraded until its recovery ends, since reads need every
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   cluster.ring = std::make_shared<const net::Ring>(ring);
   CHECK(VerdictOn(cluster).state == "degraded; every word can be read and written");
-  CHECK(VerdictOn(cluster).spare == "no node may fail: reads or writes would stop");
+  CHECK(VerdictOn(cluster).spare == "tolerates no node failure");
 }
 
 TEST_CASE("nobody is told to start a node that runs, but has lost its data folder") {
@@ -124,10 +122,10 @@ TEST_CASE("where only a zone may fail, which had lost copies before, it is named
   ClusterHealth health;
   health.zones_may_fail = {"b"};
   CHECK(VerdictOn(SnapshotOf(RingOf(1, 1)), health).spare ==
-        "only zone b may fail before reads or writes stop");
+        "tolerates failures only within zone b");
   health.zones_may_fail = {"a", "b"};
   CHECK(VerdictOn(SnapshotOf(RingOf(1, 1)), health).spare ==
-        "only one whole zone of a, b may fail before reads or writes stop");
+        "tolerates failures only within one zone (a, b)");
 }
 
 TEST_CASE("nodes that are drained, or refuse a token, need something else than a start") {
@@ -160,7 +158,7 @@ TEST_CASE("before a majority is given up, nodes that were only stopped are to be
   TakeDown(&cluster, 1);
   TakeDown(&cluster, 2, net::Liveness::kLeft);
   CHECK(VerdictOn(cluster).next_step ==
-        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if a machine is permanently lost, run "
+        "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if all of them are permanently lost, run "
         "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
         "`seeds`");
 }
