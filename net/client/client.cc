@@ -59,6 +59,8 @@ StatusCode CodeFor(int http_status) {
 }
 
 constexpr std::string_view kClusterHeader = "Trifecta-Cluster";
+// The status that nginx and Traefik use for a request that was abandoned while in progress.
+constexpr int kClosedByProxy = 499;
 
 // Whether a proxy may answer so in place of the node behind it.
 bool IsOfProxy(int http_status) {
@@ -213,6 +215,7 @@ Status Client::CheckLive(HttpClient* http, milliseconds timeout, bool once) {
   }
   if (!answered.ok()) return answered.status();
   if (once ? IsProxyFailure(*answered) : IsBadGateway(*answered)) return ProxyFailure(*answered);
+  if (once && !IsOfNode(*answered)) return OtherServer(*answered);
   const std::string_view shown = answered->Header("trifecta-cluster");
   const bool learned = current_ + options_.learned >= options_.nodes.size();
   // A node that was named may still be on its way into the cluster, and shows none then.
@@ -270,6 +273,10 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
     return false;
   }
   if (!(call->download && reply->status < 300) && !IsOfNode(*reply)) {
+    // A proxy may have forwarded the request before it responded so: it must not be sent again.
+    const bool would_resend = options_.nodes.size() > 1 || attempts.patience > milliseconds(0);
+    const bool forwarded = reply->status == kClosedByProxy || (reply->status < 300 && would_resend);
+    if (attempts.once && forwarded) arrived_ = unsure_ = true;
     RecordFailure(OtherServer(*reply));
     http_.reset();
     return false;

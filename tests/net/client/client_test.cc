@@ -436,6 +436,26 @@ TEST_CASE("a proxy's 5xx for an increment is an unknown outcome, and is not retr
   CHECK(next.requests().empty());
 }
 
+TEST_CASE("an increment is not resent after a proxy's own 200 page or 499") {
+  const bool bulk = GENERATE(false, true);
+  CannedServer proxy(LosingProxy(ProxyError(GENERATE(200, 499))));
+  CannedServer next([](const CannedRequest&) { return AnswerOf("c1", R"({"weight":2})"); });
+  Client client(Options({proxy.port(), next.port()}));
+  CHECK_FALSE((bulk
+                   ? client.Bulk(BulkOp::kIncrement, "a\n", false, false, milliseconds(30'000)).ok()
+                   : client.Increment("a", 1, false).ok()));
+  CHECK(client.problem().code == "unknown");
+  CHECK(proxy.requests().size() == 2);  // /live, and the increment
+  CHECK(next.requests().empty());
+}
+
+TEST_CASE("an increment passes over another web server without being sent to it") {
+  CannedServer other([](const CannedRequest&) { return ProxyError(200); });
+  CannedServer next([](const CannedRequest&) { return AnswerOf("c1", R"({"weight":2})"); });
+  CHECK(*Client(Options({other.port(), next.port()})).Increment("a", 1, false) == 2);
+  CHECK(other.requests().size() == 1);  // /live
+}
+
 TEST_CASE("an increment that a node itself turns away is retried") {
   const CannedAnswer refusal =
       GENERATE(Answer(503, R"({"type":"urn:trifecta:problem:unavailable","code":"unavailable"})"),
