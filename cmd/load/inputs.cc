@@ -31,6 +31,12 @@ std::string FileArgument(const std::string& file) {
   return ShellWord(file.starts_with('-') ? "./" + file : file);
 }
 
+// Whether a suggested converter removes a header row.
+bool DropsFirstLine(std::string_view command) {
+  return command.find("tail -n +2") != std::string_view::npos ||
+         command.find("next(sys.stdin)") != std::string_view::npos;
+}
+
 // A name in the working directory that a suggested command may write without overwriting a file.
 std::string UnusedFileName() {
   std::string name = "converted.txt";
@@ -165,8 +171,11 @@ Status Inputs::CheckNoTable(const BegunInput& begun, std::string_view sample) co
 
 std::string Inputs::Suggest(size_t index, const std::string& producer, std::string load) const {
   const std::string command = StrCat(options_.files[index] == "-" ? "... | " : "", producer);
-  if (!options_.replace) {
-    if (options_.continues && index == 0) load += StrCat(" --start-line ", options_.start_line);
+  if (options_.continues) {
+    const bool drops_header = index == 0 && DropsFirstLine(producer) && options_.start_line > 1;
+    load += StrCat(" --start-line ", options_.start_line - (drops_header ? 1 : 0));
+  }
+  if (!options_.replace && options_.files.size() == 1) {
     return StrCat(" To load its words, run:\n  ", command, " | ", load, " -");
   }
   // In a pipe, a converter that fails looks like the end of the list.
@@ -178,10 +187,11 @@ std::string Inputs::Suggest(size_t index, const std::string& producer, std::stri
                     : file == "-" ? file
                                   : FileArgument(IsUrl(file) ? WithoutCredentials(file) : file));
   }
-  return StrCat(" Write its words to a file first:\n  ", command, " > ", converted,
-                "\nCheck that file, because --replace deletes every word that is not listed. Then "
-                "run:\n  ",
-                load);
+  return StrCat(" Write its words to a file first:\n  ", command, " > ", converted, "\n",
+                options_.replace
+                    ? "Check that file, because --replace deletes every word that is not listed. "
+                    : "",
+                "Then run:\n  ", load);
 }
 
 Error Inputs::FailToBegin(size_t index, const Status& status) const {
@@ -215,8 +225,12 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
       unpack = !path.empty() ? StrCat("tar -xOf ", path, " ", member)
                              : StrCat(unpack, unpack.empty() ? "" : " | ", "tar -xO ", member);
     }
-    const std::string command = unpack.empty() ? WithFile(kind.command, path)
-                                               : StrCat(unpack, " | ", WithFile(kind.command, ""));
+    const bool increments =
+        options_.op == net::BulkOp::kIncrement || options_.op == net::BulkOp::kIncrementExisting;
+    const std::string& convert =
+        increments && !kind.command_with_counts.empty() ? kind.command_with_counts : kind.command;
+    const std::string command =
+        unpack.empty() ? WithFile(convert, path) : StrCat(unpack, " | ", WithFile(convert, ""));
     if (options_.replace && !inner.empty()) {
       // Replacing with this member alone would delete the words of the others.
       hint += StrCat(

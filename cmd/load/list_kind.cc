@@ -257,14 +257,18 @@ ListKind JudgeTable(const Lines& lines) {
   if (lines.tabs * 2 > lines.all && lines.odd_tabs * 2 <= lines.all) return {};
   if (lines.EachOfFirst([](std::string_view line) { return HasCount(line, false); }) &&
       std::any_of(lines.first.begin(), lines.first.end(), HasCountBefore)) {
-    return NotAList("a number and a word per line, as from uniq -c",
-                    R"(sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %)",
-                    "To load the numbers as weights: --format counts");
+    ListKind kind = NotAList("a number and a word per line, as from uniq -c",
+                             R"(sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %)",
+                             "To load the numbers as weights: --format counts");
+    kind.command_with_counts = R"(sed -E 's/^ *([^[:blank:]]+)[[:blank:]](.*)/\2\t\1/' %)";
+    return kind;
   }
   if (lines.EachOfFirst(HasCountBehind)) {
-    return NotAList(
-        "a word and a number per line", R"(sed -E 's/ +[^ ]+ *$//' %)",
-        lines.blank_behind > 0 ? "" : "To load the numbers as weights: --format counts");
+    ListKind kind =
+        NotAList("a word and a number per line", R"(sed -E 's/ +[^ ]+ *$//' %)",
+                 lines.blank_behind > 0 ? "" : "To load the numbers as weights: --format counts");
+    kind.command_with_counts = R"(sed -E 's/ +([^ ]+) *$/\t\1/' %)";
+    return kind;
   }
   if (lines.tabs * 2 > lines.all) {
     const std::string cut = StrCat("cut -f", WordColumnOf(first, '\t'));

@@ -28,6 +28,8 @@ struct ListKind {
   // With a refusal: the shell command that makes a list of it, "cut -f1 %", where % is the file;
   // may be empty.
   std::string command;
+  // The same for --increment, where `command` would drop the counts; empty if it keeps them.
+  std::string command_with_counts;
   std::string advice;  // another way, as a sentence; may be empty
   std::string note;    // on a list that may not be what the user wants; may be empty
 };

@@ -71,6 +71,26 @@ TEST_CASE("the suggested command of an increment adds to the weights") {
   CHECK(fixture.Follow(R"(--increment --existing "it's.csv")") == "lamp\t902\nold\t1\n");
 }
 
+TEST_CASE("the suggested command of an increment keeps counts that spaces separate") {
+  SuggestionFixture fixture;
+  fixture.files().Write("counts", GENERATE("      9 lamp\n      3 desk\n", "lamp 9\ndesk 3\n"));
+  CHECK(fixture.Follow("--increment counts") == "desk\t3\nlamp\t909\nold\t1\n");
+}
+
+TEST_CASE("a suggested command loads the other inputs too") {
+  SuggestionFixture fixture;
+  fixture.files().Write("more", "sofa\n");
+  CHECK(fixture.Follow(R"(--increment "it's.csv" more)") ==
+        "desk\t70\nlamp\t902\nold\t1\nsofa\t1\n");
+}
+
+TEST_CASE("a suggested command starts at the same row after it removes a header") {
+  SuggestionFixture fixture;
+  fixture.files().Write(
+      "table", GENERATE("query\tcount\nlamp\t9\ndesk\t3\n", "query,count\nlamp,9\ndesk,3\n"));
+  CHECK(fixture.Follow("--increment --start-line 3 table") == "desk\t3\nlamp\t900\nold\t1\n");
+}
+
 TEST_CASE("the suggestion for --replace converts to a new file, and keeps the other inputs") {
   SuggestionFixture fixture;
   fixture.files().Write("converted.txt", "sofa\n");
