@@ -111,6 +111,25 @@ bool IsFigure(std::string_view text) {
          text.find_first_of("0123456789") != std::string_view::npos;
 }
 
+// A figure, perhaps at the end of a tuple: "900)".
+bool IsCell(std::string_view field) {
+  return IsFigure(field.substr(0, field.find_last_not_of(")] ") + 1));
+}
+
+// Whether a figure stands between other columns: "lamp   900  up", "lamp 900 n", "lamp，900".
+bool HasInnerFigure(std::string_view line) {
+  for (const std::string_view gap : {"  ", "\uff0c"}) {
+    for (size_t at = line.find(gap); at != std::string_view::npos; at = line.find(gap, at + 1)) {
+      const std::string_view rest = net::Trim(line.substr(at + gap.size()));
+      if (IsFigure(rest.substr(0, std::min(rest.find(' '), rest.find(gap))))) return true;
+    }
+  }
+  // A word, its count and a short tag, as in frequency dictionaries.
+  constexpr size_t kTagBytesMax = 2;
+  const std::vector<std::string_view> fields = FieldsOf(line, ' ');
+  return fields.size() == 3 && IsCount(fields[1]) && fields[2].size() <= kTagBytesMax;
+}
+
 std::vector<std::string_view> FilledLinesOf(std::string_view text) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
@@ -155,7 +174,7 @@ bool HasRows(std::span<const std::string_view> lines, char separator, bool one_i
     if (fields.size() < 2) continue;
     separated.push_back(record);
     // A word and its count, unlike "10,000".
-    const bool figure = IsFigure(fields.back()) && !IsFigure(record);
+    const bool figure = std::any_of(fields.begin() + 1, fields.end(), IsCell) && !IsFigure(record);
     // Prose has a space after its commas: "Paris, TX".
     const bool tight = std::any_of(fields.begin() + 1, fields.end(),
                                    [](std::string_view field) { return !field.starts_with(' '); });
@@ -180,6 +199,7 @@ bool HasSuffix(std::string_view name, std::string_view suffix) {
 std::string TableNameOf(std::span<const std::string_view> lines, std::string_view file_name) {
   const bool csv = HasSuffix(file_name, ".csv"), tsv = HasSuffix(file_name, ".tsv");
   size_t weighted = 0, other_tabs = 0, quoted = 0, number_first = 0, number_last = 0;
+  size_t number_inside = 0;
   for (std::string_view line : lines) {
     const size_t tab = line.find('\t');
     const std::string_view word = line.substr(0, tab);
@@ -189,6 +209,7 @@ std::string TableNameOf(std::span<const std::string_view> lines, std::string_vie
       continue;
     }
     line = net::Trim(line);
+    number_inside += HasInnerFigure(line);
     if (line.find(' ') == std::string_view::npos) continue;
     number_first += IsFigure(line.substr(0, line.find(' ')));
     number_last += IsFigure(line.substr(line.rfind(' ')));
@@ -200,10 +221,34 @@ std::string TableNameOf(std::span<const std::string_view> lines, std::string_vie
   for (const char separator : {',', ';', '|'}) {
     if (HasRows(lines, separator, csv)) return StrCat("columns separated by '", separator, "'");
   }
-  return most(number_first) || most(number_last) ? "a word and a number per line" : "";
+  // Keys such as "user:123" are words, unless a header or the file name says otherwise.
+  for (const char separator : {':', '='}) {
+    const size_t counted = std::ranges::count_if(lines, [separator](std::string_view line) {
+      const size_t at = line.rfind(separator);
+      return at != std::string_view::npos && IsFigure(line.substr(at + 1));
+    });
+    const auto first = lines.first(std::min(lines.size(), kJudgedLines));
+    if (most(counted) && (csv || tsv || HasColumnNames(first, separator))) {
+      return StrCat("columns separated by '", separator, "'");
+    }
+  }
+  const bool counts = most(number_first) || most(number_last) || most(number_inside);
+  return counts ? "a word and a number per line" : "";
 }
 
 }  // namespace
+
+bool IsDumpOfStoredWords(std::string_view sample,
+                         const std::function<bool(std::string_view word)>& is_stored) {
+  constexpr size_t kLookups = 16;
+  std::vector<std::string_view> words = FilledLinesOf(sample.substr(0, sample.rfind('\n') + 1));
+  for (std::string_view& word : words) word = word.substr(0, word.find('\t'));
+  if (words.empty() || !std::ranges::is_sorted(words)) return false;
+  const size_t lookups = std::min(words.size(), kLookups);
+  size_t stored = 0;
+  for (size_t i = 0; i < lookups; ++i) stored += is_stored(words[i * words.size() / lookups]);
+  return stored * 2 > lookups;
+}
 
 std::optional<ListKind> RecogniseIrregularTable(std::string_view sample,
                                                 std::string_view file_name) {

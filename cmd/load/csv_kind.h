@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -36,5 +37,10 @@ std::optional<ListKind> RecogniseCsv(std::span<const std::string_view> lines);
 // table. In a file named .csv or .tsv, one row is enough. Nothing for a list of words.
 std::optional<ListKind> RecogniseIrregularTable(std::string_view sample,
                                                 std::string_view file_name);
+
+// Whether the sample is sorted, as `trifecta dump` prints it, and most of its lines are stored
+// words. Such lines are words, however much they look like rows.
+bool IsDumpOfStoredWords(std::string_view sample,
+                         const std::function<bool(std::string_view word)>& is_stored);
 
 }  // namespace trifecta::cmd

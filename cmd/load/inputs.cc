@@ -158,8 +158,9 @@ std::optional<ListKind> Inputs::TableOf(const BegunInput& begun, std::string_vie
                              !begun.kind.refused && begun.kind.format == LoadFormat::kLines;
   if (!options_.replace || !guessed_lines) return std::nullopt;
   const std::string member = begun.input->FileName();
-  return RecogniseIrregularTable(sample,
-                                 WithoutPacking(member.empty() ? begun.input->name() : member));
+  std::optional<ListKind> table = RecogniseIrregularTable(
+      sample, WithoutPacking(member.empty() ? begun.input->name() : member));
+  return table && IsDumpOfStoredWords(sample, is_stored_) ? std::nullopt : table;
 }
 
 Status Inputs::CheckNoTable(const BegunInput& begun, std::string_view sample) const {

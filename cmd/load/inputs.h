@@ -3,6 +3,7 @@
 // pipes, which cannot be read twice, stay open and keep their beginning.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -25,9 +26,11 @@ struct BegunInput {
 
 class Inputs {
  public:
-  // Both outlive this.
-  Inputs(const LoadOptions* options, const Process* process)
-      : options_(*options), process_(*process) {}
+  using IsStored = std::function<bool(std::string_view word)>;
+
+  // The first two outlive this. `is_stored` is called only with --replace.
+  Inputs(const LoadOptions* options, const Process* process, IsStored is_stored)
+      : options_(*options), process_(*process), is_stored_(std::move(is_stored)) {}
 
   enum class Which { kFiles, kPipes };
 
@@ -63,6 +66,7 @@ class Inputs {
 
   const LoadOptions& options_;
   const Process& process_;
+  const IsStored is_stored_;
   std::map<size_t, BegunInput> kept_;
   uint64_t size_ = 0;
   bool pipes_ = false;

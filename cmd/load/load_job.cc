@@ -45,7 +45,11 @@ class LoadJob {
       : context_(*context),
         out_(context->out()),
         options_(options),
-        inputs_(&options_, &context->process()),
+        inputs_(&options_, &context->process(),
+                [context](std::string_view word) {
+                  const auto weight = context->client().Find(word);
+                  return weight.ok() && weight->has_value();
+                }),
         position_{0, options.start_line},
         rejects_([this](std::string_view line) {
           if (!out_.json()) progress_->Print(StrCat("trifecta: ", line));

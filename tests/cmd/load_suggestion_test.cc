@@ -44,6 +44,11 @@ class SuggestionFixture {
     return Shell("trifecta dump -w" + Node()).output;
   }
 
+  // Runs a script in which `t` is the CLI, connected to the node.
+  test::ProcessResult Run(const std::string& script) {
+    return Shell("t() { trifecta" + Node() + " \"$@\"; }\n" + script);
+  }
+
  private:
   std::string Node() { return " --node " + daemon_.address(); }
 
@@ -97,6 +102,18 @@ TEST_CASE("the suggestion for --replace converts to a new file, and keeps the ot
   CHECK(fixture.Follow(R"(--replace converted.txt "it's.csv")") == "desk\t70\nlamp\t2\nsofa\t0\n");
   CHECK(fixture.files().Read("converted.txt") == "sofa\n");
   CHECK(fixture.files().Read("converted-2.txt") == "lamp\t2\ndesk\t70\n");
+}
+
+TEST_CASE("a dump replaces even if its words look like rows, but a sorted table does not") {
+  SuggestionFixture fixture;
+  fixture.files().Write("list", "iphone 15\nps 5\nwindows 11\nxbox 360\n");
+  fixture.files().Write("table", "Report\ndesk 70\nlamp 900\n");
+  const test::ProcessResult result = fixture.Run(
+      "t load --format lines list; t dump > dump; t add extra; t load --replace dump\n"
+      "t load --replace table || echo $?; t dump | cmp - dump");
+  INFO(result.error);
+  CHECK(result.status == 0);
+  CHECK(result.output == "2\n");
 }
 
 TEST_CASE("a suggested command copes with % comments and a file named like an option") {
