@@ -2,6 +2,8 @@
 
 #include <sys/stat.h>
 
+#include <algorithm>
+
 #include "cmd/load/csv_kind.h"
 #include "cmd/load/load_summary.h"
 #include "storage/base/text.h"
@@ -176,11 +178,11 @@ std::string Inputs::Suggest(size_t index, const std::string& producer, std::stri
     const bool drops_header = index == 0 && DropsFirstLine(producer) && options_.start_line > 1;
     load += StrCat(" --start-line ", options_.start_line - (drops_header ? 1 : 0));
   }
-  if (!options_.replace && options_.files.size() == 1) {
-    return StrCat(" To load its words, run:\n  ", command, " | ", load, " -");
-  }
   // In a pipe, a converter that fails looks like the end of the list.
-  const std::string converted = UnusedFileName();
+  const bool stdin_is_free =
+      options_.files[index] == "-" || std::ranges::count(options_.files, "-") == 0;
+  const bool piped = !options_.replace && stdin_is_free;
+  const std::string converted = piped ? "-" : UnusedFileName();
   for (size_t i = 0; i < options_.files.size(); ++i) {
     const std::string& file = options_.files[i];
     load +=
@@ -188,6 +190,7 @@ std::string Inputs::Suggest(size_t index, const std::string& producer, std::stri
                     : file == "-" ? file
                                   : FileArgument(IsUrl(file) ? WithoutCredentials(file) : file));
   }
+  if (piped) return StrCat(" To load its words, run:\n  ", command, " | ", load);
   return StrCat(" Write its words to a file first:\n  ", command, " > ", converted, "\n",
                 options_.replace
                     ? "Check that file, because --replace deletes every word that is not listed. "

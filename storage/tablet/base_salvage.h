@@ -36,7 +36,7 @@ class BaseSalvage {
   const Gap gap_;
   BaseCursor cursor_;
   uint64_t steps_left_ = 0;  // a tree has one per unit; more mean that units point at each other
-  std::string path_;  // the bytes that lead to where the walk is
+  std::string path_;         // the bytes that lead to where the walk is
 };
 
 }  // namespace trifecta::storage

@@ -39,7 +39,8 @@ TEST_CASE("what is not a list of words is refused before anything is sent, with 
   CHECK(result.status == 2);
   CHECK(result.error.starts_with("trifecta: " + counts + ": a number and a word per line"));
   CHECK(result.error.find("\n  sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' '" + files.dir.File("it") +
-                          "'\\''s' | trifecta load --delete -\n") != std::string::npos);
+                          "'\\''s' | trifecta load --delete " + good + " -\n") !=
+        std::string::npos);
   CHECK(result.error.ends_with("--format lines\n"));
   CHECK(node.server().requests().empty());
   result = node.Run({"load"}, {.input = "a\rb\r"});
