@@ -120,7 +120,7 @@ test('case and a typing error do not matter', async () => {
     await until(`library for ${typed}`,
       async () => (await textsOf('[role=option]'))[0]?.startsWith('library'));
   }
-  await says('#found', /nearest/);
+  await says('#found', /closest matches/);
 });
 
 test('the range that has the words is pointed out, and each can be reached by keyboard', async () => {
@@ -129,7 +129,7 @@ test('the range that has the words is pointed out, and each can be reached by ke
   const owners = trifecta(nodes[0], 'cluster', 'owners', 'web server').trim().split('\t')[1].split(' ');
   await until('the range', async () => (await textOf('#range')).startsWith('Partition '));
   for (const owner of owners) assert.ok((await textOf('#range')).includes(owner));
-  const range = async () => Number((await attribute('#copies', 'aria-valuetext')).match(/^Range (\d+), /)[1]);
+  const range = async () => Number((await attribute('#copies', 'aria-valuetext')).match(/^Partition (\d+), /)[1]);
   const found = await range();
   await browser.type('#copies', LEFT);
   assert.equal(await range(), found - 1);
@@ -170,7 +170,7 @@ test('a cluster of 300 nodes and 8,192 ranges is folded, those that are down fir
     assert.equal(rows.length, 12);
     assert.ok(rows.some(row => row.includes(address(250)) && row.includes('down')));
     assert.ok(rows.every(row => row.includes('<i>a</i>')), 'a name is text, whatever it is');
-    await says('#ranges', /^8,192 ranges: 8,111 with 3 of 3 .*, 81 with 2 of 3 /);
+    await says('#ranges', /^8,192 partitions: 8,111 with 3 of 3 .*, 81 with 2 of 3 /);
     const begun = performance.now();
     await browser.click('#all-nodes');
     rows = await textsOf('#rows tr');
