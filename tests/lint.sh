@@ -5,12 +5,11 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-baseline=bcc00388
 failed=0
 
+# lint_exempt.txt lists the sources of bcc00388. Edit a line when its file moves; never add one.
 new_files() {
-  git diff --name-only --find-renames --diff-filter=A "$baseline" --
-  git ls-files --others --exclude-standard
+  git ls-files --cached --others --exclude-standard | grep -vxFf tests/lint_exempt.txt
 }
 
 # Sets the array NAME to the files that match PATTERN and do not match EXCEPT.
@@ -65,13 +64,7 @@ END
 
 test_files='(^|/)test_[^/]*$|_test\.[a-z]+$'
 files=("$@")
-if ((${#files[@]} == 0)); then
-  if ! git cat-file -e "$baseline^{commit}" 2>/dev/null; then
-    echo "cannot list the new files: commit $baseline is missing; run 'git fetch --unshallow'" >&2
-    exit 1
-  fi
-  mapfile -t files < <(new_files)
-fi
+((${#files[@]})) || mapfile -t files < <(new_files)
 lint_cpp || failed=1
 lint_c || failed=1
 lint_python || failed=1
