@@ -212,7 +212,7 @@ TEST_CASE("A zstd body is loaded, and where it is cut or damaged the answer says
   CHECK(api.Words() == "a bc d");
 
   std::string text;
-  for (int i = 0; i < 300'000; ++i) text += std::to_string(i * 7919LL) + "\n";
+  for (int i = 0; i < 300'000; ++i) text += std::to_string(static_cast<int>(i * 7919U)) + "\n";
   const std::string packed = Zstd(text);
   std::string damaged = packed;
   damaged[packed.size() * 3 / 4] ^= 0x55;

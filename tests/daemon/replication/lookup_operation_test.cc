@@ -189,7 +189,7 @@ TEST_CASE("With fewer live owners than R a lookup is refused at once, without a 
   CHECK(lookup.done());
   CHECK(cluster.flights().empty());
   CHECK(lookup.status().code() == StatusCode::kUnavailable);
-  CHECK(lookup.status().message().find("2 are required") != std::string::npos);
+  CHECK(lookup.status().message().find("(2 of 3 required)") != std::string::npos);
 }
 
 TEST_CASE("With fewer owners than R that answer, a lookup says which failed, or are silent") {

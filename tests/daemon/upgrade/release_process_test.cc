@@ -24,7 +24,7 @@ ProcessResult RunCli(std::vector<std::string> arguments) {
   options.command = std::move(arguments);
   options.command.insert(options.command.begin(), DaemonProgram("trifecta"));
   options.environment = {{"TRIFECTA_CONFIG", "/dev/null"}};
-  return Run(options);
+  return Run(options, std::chrono::minutes(4));
 }
 
 // On new ports, so the nodes find each other through the first one.
@@ -97,7 +97,7 @@ TEST_CASE("five nodes of 7ed675a serve their exact dump while and after they mov
   for (const auto& node : nodes) CHECK(FirstDump(*node) == fixture.dump());
   CHECK(Has(Get(*nodes[0], "/api/v1/count"), "\"count\":1999"));
   for (const auto& node : nodes) {
-    REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"health\":\"healthy\""));
+    REQUIRE(RunCli({"--node", node->address(), "health", "--wait", "3m"}).status == 0);
     CHECK(Has(Get(*node, "/api/v1/cluster"), "\"copies\":3"));
     CHECK(FirstDump(*node) == fixture.dump());
   }
