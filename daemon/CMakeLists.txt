@@ -16,7 +16,8 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 find_package(CLI11 REQUIRED)
 find_package(tomlplusplus REQUIRED)
-file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc cluster/*.cc api/*.cc)
+file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc admin/*.cc cluster/*.cc
+     api/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
 foreach(file status_page.html status_page.css cluster.js search_box.js)

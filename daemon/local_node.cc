@@ -5,7 +5,7 @@
 #include <thread>
 #include <utility>
 
-#include "daemon/cluster/cluster_setting.h"
+#include "daemon/admin/cluster_setting.h"
 #include "daemon/cluster/former_folder.h"
 #include "daemon/cluster/node_identity.h"
 #include "daemon/cluster/saved_ring.h"

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
-#include "daemon/cluster/hybrid_clock.h"
 #include "daemon/config/config.h"
+#include "daemon/coordinator/hybrid_clock.h"
 #include "net/protocol_version.h"
 #include "storage/store.h"
 

@@ -50,13 +50,14 @@ if(TRIFECTA_TESTS)
   set(storage_folders "storage;storage/*")
   set(storage_tag)
   set(net_folders "net;net/*")
-  set(daemon_folders "daemon;daemon/config;daemon/cluster;daemon/api;daemon/upgrade")
+  set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
+      daemon/api daemon/upgrade)
   if(TRIFECTA_SANITIZE)
     # The write and search paths, from the API to the store. The other tests of the daemon depend
     # on resource limits or on timing that a sanitizer changes.
     set(daemon_folders api/bulk api/search api/words cluster/background_writer
-        cluster/comparison_queue cluster/concurrent_load cluster/operation_runner cluster/ring_gate
-        cluster/sole_coordinator cluster/write_queue)
+        cluster/concurrent_load coordinator/comparison_queue coordinator/operation_runner
+        coordinator/ring_gate coordinator/sole_coordinator coordinator/write_queue)
     list(TRANSFORM daemon_folders REPLACE ".+" "daemon/\\0_test.cc")
   endif()
   if(TRIFECTA_SANITIZE STREQUAL "thread")
@@ -73,7 +74,7 @@ if(TRIFECTA_TESTS)
                      trifecta_replication ${test_timeout_seconds})
   trifecta_add_tests(sim sim trifecta_replication ${test_timeout_seconds})
   # Simulated nodes have the daemon's clock; nothing else of it that is not replication.
-  target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/cluster/hybrid_clock.cc)
+  target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/coordinator/hybrid_clock.cc)
   trifecta_add_tests(daemon "${daemon_folders}" trifecta_daemon ${test_timeout_seconds})
   trifecta_add_tests(cmd "cmd;cmd/*" trifecta_cmd ${test_timeout_seconds})
   trifecta_add_tests(crash crash trifecta_storage ${crash_timeout_seconds})

@@ -3,12 +3,12 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/bulk_reader.h"
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/cluster/cluster_snapshot.h"
 #include "net/json.h"
 #include "net/limits.h"
 #include "storage/base/limits.h"

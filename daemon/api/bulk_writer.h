@@ -10,7 +10,7 @@
 #include <thread>
 #include <vector>
 
-#include "daemon/cluster/coordinator.h"
+#include "daemon/coordinator/coordinator.h"
 #include "net/limits.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"

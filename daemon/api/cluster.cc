@@ -2,11 +2,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/admin/cluster_setting.h"
+#include "daemon/admin/cluster_snapshot.h"
+#include "daemon/admin/cluster_verdict.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/cluster/cluster_setting.h"
-#include "daemon/cluster/cluster_snapshot.h"
-#include "daemon/cluster/cluster_verdict.h"
 #include "net/json.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"

@@ -9,15 +9,15 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/admin/cluster_admin.h"
+#include "daemon/admin/cluster_setting.h"
+#include "daemon/admin/cluster_snapshot.h"
+#include "daemon/admin/leave_plan.h"
+#include "daemon/admin/recover_plan.h"
+#include "daemon/admin/repair_control.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "daemon/cluster/cluster_admin.h"
-#include "daemon/cluster/cluster_setting.h"
-#include "daemon/cluster/cluster_snapshot.h"
-#include "daemon/cluster/leave_plan.h"
-#include "daemon/cluster/recover_plan.h"
-#include "daemon/cluster/repair_control.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

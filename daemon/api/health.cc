@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "daemon/cluster/cluster_snapshot.h"
 #include "net/json.h"
 #include "storage/base/file_system.h"
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/admin/cluster_stats.h"
 #include "daemon/api/costly_page.h"
 #include "daemon/api/slow_log.h"
-#include "daemon/cluster/cluster_stats.h"
 #include "net/http/http_server.h"
 #include "storage/store.h"
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/api.h"
-#include "daemon/cluster/cluster_snapshot.h"
-#include "daemon/cluster/coordinator.h"
+#include "daemon/coordinator/coordinator.h"
 #include "net/http/http.h"
 #include "storage/base/status.h"
 

@@ -7,11 +7,11 @@
 #include <random>
 #include <utility>
 
+#include "daemon/admin/cluster_snapshot.h"
+#include "daemon/admin/cluster_verdict.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/status_page_files.h"
-#include "daemon/cluster/cluster_snapshot.h"
-#include "daemon/cluster/cluster_verdict.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

@@ -3,10 +3,10 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/cluster/cluster_snapshot.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

@@ -4,7 +4,7 @@
 #include <thread>
 #include <utility>
 
-#include "daemon/cluster/cluster_setting.h"
+#include "daemon/admin/cluster_setting.h"
 #include "daemon/cluster/former_folder.h"
 #include "net/peer/peer_refusal.h"
 #include "storage/base/check.h"

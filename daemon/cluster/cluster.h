@@ -15,11 +15,11 @@
 
 #include "daemon/cluster/cluster_parts.h"
 #include "daemon/cluster/former_words.h"
-#include "daemon/cluster/operation_runner.h"
 #include "daemon/cluster/peer_service.h"
 #include "daemon/cluster/protocol_thread.h"
-#include "daemon/cluster/ring_gate.h"
 #include "daemon/cluster/ring_member.h"
+#include "daemon/coordinator/operation_runner.h"
+#include "daemon/coordinator/ring_gate.h"
 #include "daemon/repair/hint_store.h"
 #include "net/peer/peer_transport.h"
 

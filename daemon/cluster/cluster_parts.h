@@ -6,8 +6,8 @@
 #include <string>
 
 #include "daemon/cluster/access_token.h"
-#include "daemon/cluster/hybrid_clock.h"
 #include "daemon/config/config.h"
+#include "daemon/coordinator/hybrid_clock.h"
 #include "net/node.h"
 #include "net/protocol_version.h"
 #include "net/tls/tls_context.h"

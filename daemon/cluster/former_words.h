@@ -15,7 +15,7 @@
 #include <string>
 #include <thread>
 
-#include "daemon/cluster/operation_runner.h"
+#include "daemon/coordinator/operation_runner.h"
 #include "storage/base/logger.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"

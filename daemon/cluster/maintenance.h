@@ -13,9 +13,9 @@
 #include <thread>
 #include <vector>
 
-#include "daemon/cluster/operation_runner.h"
 #include "daemon/cluster/protocol_thread.h"
-#include "daemon/cluster/ring_gate.h"
+#include "daemon/coordinator/operation_runner.h"
+#include "daemon/coordinator/ring_gate.h"
 #include "daemon/repair/anti_entropy.h"
 #include "daemon/repair/hint_store.h"
 #include "daemon/repair/partition_streams.h"

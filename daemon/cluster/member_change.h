@@ -9,7 +9,7 @@
 #include <optional>
 #include <vector>
 
-#include "daemon/cluster/cluster_admin.h"
+#include "daemon/admin/cluster_admin.h"
 #include "daemon/cluster/protocol_thread.h"
 #include "net/node.h"
 #include "storage/base/mutex.h"

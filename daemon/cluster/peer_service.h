@@ -11,7 +11,7 @@
 
 #include "daemon/cluster/peer_handler.h"
 #include "daemon/cluster/protocol_thread.h"
-#include "daemon/cluster/ring_gate.h"
+#include "daemon/coordinator/ring_gate.h"
 #include "daemon/replication/replica.h"
 
 namespace trifecta::daemon {

@@ -5,8 +5,8 @@
 #include <future>
 #include <utility>
 
-#include "daemon/cluster/operation_runner.h"
 #include "daemon/cluster/saved_ring.h"
+#include "daemon/coordinator/operation_runner.h"
 #include "net/membership/incarnation.h"
 #include "net/ring/ring_register.h"
 #include "storage/base/clock.h"

@@ -11,9 +11,9 @@
 #include <thread>
 #include <vector>
 
-#include "daemon/cluster/operation_runner.h"
-#include "daemon/cluster/repair_control.h"
-#include "daemon/cluster/ring_gate.h"
+#include "daemon/admin/repair_control.h"
+#include "daemon/coordinator/operation_runner.h"
+#include "daemon/coordinator/ring_gate.h"
 #include "daemon/repair/full_repair.h"
 #include "storage/base/logger.h"
 #include "storage/base/mutex.h"

@@ -1,7 +1,7 @@
 // A piece of work that asks replicas: a client's write or search, a repair, the stream of a
 // partition that moves. A state machine: answers and time go in, calls to nodes come out. It has no
-// socket, clock or thread; a runner (daemon/cluster/operation_runner.h, or the simulator) carries
-// out what it wants. One caller at a time.
+// socket, clock or thread; a runner (daemon/coordinator/operation_runner.h, or the simulator)
+// carries out what it wants. One caller at a time.
 //
 // An operation is answered once its result is known, which may be before the last of its calls has
 // come back; it is done when nothing more can come of it, and then it leaves hints for the nodes

@@ -55,9 +55,9 @@ class Replica {
 
   // Answers requests that came together: one reply each, in order. Their writes go to the store as
   // one, so that they share a sync. `ring` is the document in force, null before there is one;
-  // the caller holds it in force until this returns (daemon/cluster/ring_gate.h). A request with a
-  // later fence than the ring's is refused as kBehind: the caller fetches the document and calls
-  // again. Without `admits` all requests are answered.
+  // the caller holds it in force until this returns (daemon/coordinator/ring_gate.h). A request
+  // with a later fence than the ring's is refused as kBehind: the caller fetches the document and
+  // calls again. Without `admits` all requests are answered.
   void Answer(const net::RingPtr& ring, net::NodeNumber self,
               std::span<const std::string_view> requests, std::vector<std::string>* replies,
               const Admission& admits = {}, Deadlines deadlines = {});

@@ -52,7 +52,7 @@ inline constexpr uint64_t kTombstoneGraceMsMin = kHourMs;
 inline constexpr uint64_t kTombstoneGraceMsMax = 3650 * 24 * kHourMs;
 // What a document may have: simulated clusters live for minutes.
 inline constexpr uint64_t kTombstoneGraceMsLeast = 1'000;
-// No clock gives a time from here on (daemon/cluster/hybrid_clock.h).
+// No clock gives a time from here on (daemon/coordinator/hybrid_clock.h).
 inline constexpr uint64_t kHorizonMax = (uint64_t{1} << 63) - 1;
 
 // DO NOT CHANGE the numbers of this header: they are in messages and on disk.

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string>
 
-#include "daemon/cluster/hybrid_clock.h"
+#include "daemon/coordinator/hybrid_clock.h"
 #include "net/membership/incarnation.h"
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"

@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/cluster/hybrid_clock.h"
+#include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/repair/hint_store.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/lost_words.h"

@@ -1,5 +1,5 @@
 // Runs operations (daemon/replication/operation.h) of one simulated node in virtual time, as
-// daemon/cluster/operation_runner.h does for a daemon.
+// daemon/coordinator/operation_runner.h does for a daemon.
 #pragma once
 
 #include <cstdint>

@@ -8,13 +8,13 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/api.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
-#include "daemon/cluster/cluster_snapshot.h"
-#include "daemon/cluster/hybrid_clock.h"
 #include "daemon/cluster/own_status.h"
-#include "daemon/cluster/sole_coordinator.h"
+#include "daemon/coordinator/hybrid_clock.h"
+#include "daemon/coordinator/sole_coordinator.h"
 #include "net/http/router.h"
 #include "net/json.h"
 #include "net/ring/ring_change.h"

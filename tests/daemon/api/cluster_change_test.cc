@@ -1,5 +1,5 @@
-#include "daemon/cluster/cluster_admin.h"
-#include "daemon/cluster/repair_control.h"
+#include "daemon/admin/cluster_admin.h"
+#include "daemon/admin/repair_control.h"
 #include "net/ring/ring_change.h"
 #include "tests/daemon/api/api_fixture.h"
 

@@ -1,0 +1,210 @@
+#include "daemon/coordinator/sole_coordinator.h"
+
+#include <algorithm>
+#include <cassert>
+
+#include "daemon/coordinator/increment_sums.h"
+#include "storage/base/limits.h"
+#include "storage/base/word.h"
+#include "storage/match/deadline.h"
+#include "storage/match/query.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// One use of the store by a request, which tells the request's trace how long it took.
+class StoreUse {
+ public:
+  explicit StoreUse(const CallOptions& options)
+      : options_(options), began_(std::chrono::steady_clock::now()) {}
+  ~StoreUse() {
+    if (options_.trace == nullptr) return;
+    options_.trace->store += std::chrono::steady_clock::now() - began_;
+  }
+  StoreUse(const StoreUse&) = delete;
+  StoreUse& operator=(const StoreUse&) = delete;
+
+  // Whether the request still has time.
+  Status InTime() const { return options_.CheckTime(began_); }
+
+ private:
+  const CallOptions& options_;
+  const std::chrono::steady_clock::time_point began_;
+};
+
+// The version of an entry that has none yet; one that is not zero, since that says of a weight that
+// there is none.
+constexpr Version kUnstamped{1, 0};
+
+// Puts a page of several shards in order, and cuts it to the limit.
+void KeepBest(const storage::SearchOptions& search, storage::Page* page) {
+  std::vector<Entry> entries;
+  for (size_t i = 0; i < page->size(); ++i) entries.push_back(page->entry(i));
+  const storage::Query query(search.prefix, search.fold, search.typos);
+  std::sort(entries.begin(), entries.end(), [&](const Entry& a, const Entry& b) {
+    return storage::ComesFirst({query.ClosenessOf(a.word), a.weight, a.word},
+                               {query.ClosenessOf(b.word), b.weight, b.word});
+  });
+  if (entries.size() > search.limit) entries.resize(search.limit);
+  storage::Page best;
+  for (const Entry& entry : entries) best.Add(entry);
+  *page = std::move(best);
+}
+
+// Whether a search may go on without a shard that failed with this status.
+bool IsUnreadable(const Status& status) {
+  return status.code() == StatusCode::kUnavailable || status.code() == StatusCode::kDataDamaged;
+}
+
+}  // namespace
+
+SoleCoordinator::SoleCoordinator(storage::Store* store, HybridClock* clock, uint16_t node,
+                                 unsigned k_factor)
+    : store_(store),
+      clock_(clock),
+      node_(node),
+      k_factor_(k_factor),
+      stamper_(clock, node, NullLogger()),
+      incrementer_(store, &stamper_) {}
+
+Status SoleCoordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
+                              std::vector<Written>* done) {
+  assert(list.words.size() <= kWriteEntriesMax);
+  const StoreUse use(options);
+  TRIFECTA_RETURN_IF_ERROR(use.InTime());
+  TRIFECTA_RETURN_IF_ERROR(options.CheckClient());
+  if (IsIncrement(kind)) {
+    return Increment(list, kind == WriteKind::kIncrementExisting, done);
+  }
+  static thread_local WriteBuffers buffers;
+  buffers.entries.clear();
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    const uint64_t weight = list.weights.empty() ? kNoWeight : list.weights[i];
+    buffers.entries.emplace_back(list.words[i], kind == WriteKind::kDelete
+                                                    ? WordState(kUnstamped, true)
+                                                    : WordState::Added(kUnstamped, weight));
+  }
+  done->assign(list.words.size(), {});
+  TRIFECTA_RETURN_IF_ERROR(StampAndWrite(&buffers));
+  TRIFECTA_RETURN_IF_ERROR(TakeOutcomes(&buffers, done));
+  if (buffers.entries.empty()) return Status::Ok();
+  TRIFECTA_RETURN_IF_ERROR(AfterPartStored(StampAndWrite(&buffers)));
+  for (size_t i = 0; i < buffers.entries.size(); ++i) {
+    (*done)[buffers.places[i]].existed = buffers.outcomes[i].existed;
+  }
+  return Status::Ok();
+}
+
+Status SoleCoordinator::StampAndWrite(WriteBuffers* buffers) {
+  const Result<uint64_t> time = clock_->Now();
+  if (!time.ok()) return time.status();
+  for (Entry& entry : buffers->entries) {
+    entry.version = {*time, node_};
+    if (entry.weight_version != Version()) entry.weight_version = entry.version;
+  }
+  buffers->outcomes.assign(buffers->entries.size(), {});
+  return store_->Write(buffers->entries, buffers->outcomes);
+}
+
+Status SoleCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done) {
+  const uint64_t given = clock_->Latest();
+  uint64_t newest = 0;
+  buffers->places.clear();
+  for (size_t i = 0; i < buffers->entries.size(); ++i) {
+    const storage::WriteOutcome& outcome = buffers->outcomes[i];
+    // No weight is newer than its word, so the word's version tells of both.
+    const bool stands = outcome.newest.version <= buffers->entries[i].version;
+    const bool concurrent =
+        outcome.newest.version.node == node_ && outcome.newest.version.time <= given;
+    if (stands || concurrent) {
+      (*done)[i].existed = outcome.existed;
+    } else {
+      newest = std::max(newest, outcome.newest.version.time);
+      buffers->entries[buffers->places.size()] = buffers->entries[i];
+      buffers->places.push_back(static_cast<uint32_t>(i));
+    }
+  }
+  buffers->entries.resize(buffers->places.size());
+  if (!clock_->Observe(newest)) {
+    return {StatusCode::kUnavailable, "cannot update a word: its stored timestamp is out of range"};
+  }
+  return Status::Ok();
+}
+
+Status SoleCoordinator::Increment(const WordList& list, bool existing, std::vector<Written>* done) {
+  const IncrementSums sums(list);
+  std::vector<Lookup> before, after;
+  TRIFECTA_RETURN_IF_ERROR(incrementer_.Apply(sums.words(), existing, &before, &after));
+  sums.Answer(before, after, done);
+  return Status::Ok();
+}
+
+Result<Lookup> SoleCoordinator::Find(std::string_view word, const CallOptions& options) {
+  const StoreUse use(options);
+  TRIFECTA_RETURN_IF_ERROR(use.InTime());
+  return store_->Get(word);
+}
+
+Status SoleCoordinator::Search(const storage::SearchOptions& search, bool partial,
+                               const CallOptions& options, SearchAnswer* answer) {
+  answer->missing.clear();
+  const StoreUse use(options);
+  TRIFECTA_RETURN_IF_ERROR(use.InTime());
+  storage::SearchOptions bounded = search;
+  bounded.deadline = options.deadline;
+  const Status searched = store_->Search(bounded, &answer->page);
+  if (!partial || !IsUnreadable(searched)) return searched;
+  return SearchByShard(bounded, answer);
+}
+
+Status SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
+                                      SearchAnswer* answer) const {
+  answer->page.Clear();
+  const std::string_view root = ShardRoot(search.prefix, k_factor_);
+  Result<std::vector<std::string>> roots =
+      store_->ShardRoots(search.prefix, k_factor_, search.deadline);
+  if (roots.status().code() == StatusCode::kTimeout) return roots.status();
+  if (!root.empty() || !roots.ok()) {
+    answer->missing.emplace_back(root.empty() ? search.prefix : root);
+    return Status::Ok();
+  }
+  // The words of the shard "", shorter than a root, lie between the others and cannot be read apart
+  // from them.
+  answer->missing.emplace_back();
+  if (search.order == storage::Order::kDescending) std::reverse(roots->begin(), roots->end());
+  const bool ranked = search.order == storage::Order::kRanked;
+  storage::Page found;
+  for (const std::string& shard : *roots) {
+    if (shard.empty()) continue;
+    storage::SearchOptions one = search;
+    one.prefix = shard;
+    if (!ranked) one.limit = search.limit - answer->page.size();
+    if (std::chrono::steady_clock::now() >= search.deadline) return storage::Deadline::Exceeded();
+    const Status searched = store_->Search(one, &found);
+    if (searched.code() == StatusCode::kTimeout) return searched;
+    if (!searched.ok()) {
+      answer->missing.push_back(shard);
+      continue;
+    }
+    for (size_t i = 0; i < found.size(); ++i) answer->page.Add(found.entry(i));
+    if (ranked) {
+      KeepBest(search, &answer->page);
+    } else if (answer->page.size() == search.limit) {
+      break;
+    }
+  }
+  return Status::Ok();
+}
+
+Result<uint64_t> SoleCoordinator::Count(std::string_view prefix, const CallOptions& options) {
+  const StoreUse use(options);
+  TRIFECTA_RETURN_IF_ERROR(use.InTime());
+  return store_->Count(prefix);
+}
+
+Result<std::vector<std::string>> SoleCoordinator::ShardRootsOf(net::NodeNumber,
+                                                               const CallOptions& options) {
+  return store_->ShardRoots("", k_factor_, options.deadline);
+}
+
+}  // namespace trifecta::daemon

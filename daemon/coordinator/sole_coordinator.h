@@ -1,0 +1,66 @@
+// The coordinator of a node that owns every word alone: each word has one replica, the local store,
+// which is a majority of one and all of one, so every consistency is met when the store has
+// answered.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/coordinator/clock_stamper.h"
+#include "daemon/coordinator/coordinator.h"
+#include "daemon/coordinator/hybrid_clock.h"
+#include "daemon/replication/incrementer.h"
+
+namespace trifecta::daemon {
+
+class SoleCoordinator : public Coordinator {
+ public:
+  // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
+  SoleCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
+
+  Status Write(WriteKind kind, const WordList& list, const CallOptions& options,
+               std::vector<Written>* done) override;
+  Result<Lookup> Find(std::string_view word, const CallOptions& options) override;
+  Status Search(const storage::SearchOptions& search, bool partial, const CallOptions& options,
+                SearchAnswer* answer) override;
+  Result<uint64_t> Count(std::string_view prefix, const CallOptions& options) override;
+  // Gives those of this node, whichever is named.
+  Result<std::vector<std::string>> ShardRootsOf(net::NodeNumber node,
+                                                const CallOptions& options) override;
+  storage::StoreStats LocalStats() override { return store_->Stats(); }
+
+  // Adds to weights in this node's store; the replica uses it too.
+  replication::Incrementer* incrementer() { return &incrementer_; }
+  const replication::Incrementer* incrementer() const { return &incrementer_; }
+
+ private:
+  // What a write works in, kept by its thread from one to the next.
+  struct WriteBuffers {
+    std::vector<Entry> entries;
+    std::vector<uint32_t> places;  // in the list, of entries that are to be stamped again
+    std::vector<storage::WriteOutcome> outcomes;
+  };
+
+  // Gives the entries one new version and stores them.
+  Status StampAndWrite(WriteBuffers* buffers);
+  // Notes which words were live before, and leaves in buffers->entries those that must be stamped
+  // again: they lost to a version that this clock never gave, so perhaps to one from before the
+  // request. (One that it gave since belongs to a write under way at the same time.) The clock is
+  // past them then, so that once more is enough; kUnavailable where it cannot be.
+  Status TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done);
+  Status Increment(const WordList& list, bool existing, std::vector<Written>* done);
+  // Reads what can be read, a shard at a time, and names the rest.
+  Status SearchByShard(const storage::SearchOptions& search, SearchAnswer* answer) const;
+
+  storage::Store* const store_;
+  HybridClock* const clock_;
+  const uint16_t node_;
+  const unsigned k_factor_;
+  ClockStamper stamper_;
+  replication::Incrementer incrementer_;
+};
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,300 @@
+#include "daemon/coordinator/write_queue.h"
+
+#include <algorithm>
+#include <atomic>
+#include <memory>
+#include <semaphore>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "tests/support/catch.h"
+
+namespace trifecta::daemon {
+namespace {
+
+using Key = WriteQueue::Key;
+
+// Carries out increments of one word, and lets others arrive while it does.
+class Counter {
+ public:
+  WriteQueue queue{[this](WriteKind kind, const WordList& list, const CallOptions& options,
+                          const WriteQueue::OnGroup& done) {
+    deadline = options.deadline;
+    std::vector<Written> written;
+    const Status ended = Run(kind, list, &written);
+    done(ended, written);
+  }};
+
+  void Click(uint64_t by = 1, const Key& key = kIncrement, const CallOptions& options = {}) {
+    CHECK(queue.Add(key, One(by, options)));
+  }
+  WriteQueue::One One(uint64_t by = 1, const CallOptions& options = {}) {
+    return {"trial", by, options,
+            [this](std::string_view, const Status& ended, const Written& done) {
+              answers.push_back(ended.ok() ? std::to_string(done.weight) : ended.message());
+            }};
+  }
+
+  static inline const Key kIncrement{WriteKind::kIncrement, {}, {1, 2, 3}};
+
+  std::vector<std::string> groups;   // "3", "2 existing": how many increments each had
+  std::vector<std::string> answers;  // the weights, in the order in which they came
+  std::function<void()> meanwhile;
+  Status status;
+  std::chrono::steady_clock::time_point deadline;  // of the last group
+  // Groups of which one increment adds this much fail: its word is damaged.
+  uint64_t damaged = 0;
+
+ private:
+  Status Run(WriteKind kind, const WordList& list, std::vector<Written>* done) {
+    groups.push_back(std::to_string(list.words.size()) +
+                     (kind == WriteKind::kIncrementExisting ? " existing" : ""));
+    if (const auto now = std::exchange(meanwhile, nullptr)) now();
+    for (const uint64_t by : list.weights) {
+      if (by == damaged) return {StatusCode::kDataDamaged, "damaged"};
+    }
+    for (const uint64_t by : list.weights) done->push_back({true, weight_ += by});
+    return status;
+  }
+
+  uint64_t weight_ = 0;
+};
+
+using Texts = std::vector<std::string>;
+
+TEST_CASE("An increment that comes alone is carried out at once") {
+  Counter counter;
+  counter.Click(5);
+  counter.Click(2);
+  CHECK(counter.groups == Texts{"1", "1"});
+  CHECK(counter.answers == Texts{"5", "7"});
+}
+
+TEST_CASE("Increments that arrive while others are under way go together, and do not wait") {
+  Counter counter;
+  // The first group has a second one beside it; what comes during both gathers.
+  counter.meanwhile = [&] {
+    counter.meanwhile = [&] {
+      for (int i = 0; i < 10; ++i) counter.Click();
+      CHECK(counter.answers.empty());
+    };
+    counter.Click();
+  };
+  counter.Click();
+  CHECK(counter.groups == Texts{"1", "1", "10"});
+  CHECK(counter.answers.size() == 12);
+}
+
+TEST_CASE("Who may not wait leaves an increment to others, or keeps it") {
+  Counter counter;
+  const auto try_one = [&] { return counter.queue.Add(Counter::kIncrement, counter.One(), false); };
+  CHECK_FALSE(try_one());
+  counter.meanwhile = [&] {
+    CHECK_FALSE(try_one());  // a second group may begin beside this one
+    counter.meanwhile = [&] { CHECK(try_one()); };
+    counter.Click();
+  };
+  counter.Click();
+  CHECK(counter.groups == Texts{"1", "1", "1"});
+  CHECK(counter.answers.size() == 3);
+}
+
+TEST_CASE(
+    "Who gives the answers carries out what their clients ask next, and no other thread has to") {
+  std::vector<size_t> groups;
+  WriteQueue queue(
+      [&](WriteKind, const WordList& list, const CallOptions&, const WriteQueue::OnGroup& done) {
+        groups.push_back(list.words.size());
+        done(Status::Ok(), std::vector<Written>(list.words.size()));
+      });
+  const WriteQueue::Key key = Counter::kIncrement;
+  const auto ignore = [](std::string_view, const Status&, const Written&) {};
+  CHECK(queue.Add(key, {"trial", 1, {}, [&](std::string_view, const Status&, const Written&) {
+                          for (int i = 0; i < 3; ++i) {
+                            CHECK(queue.Add(key, {"trial", 1, {}, ignore}, false));
+                          }
+                          CHECK(groups == std::vector<size_t>{1});
+                        }}));
+  CHECK(groups == std::vector<size_t>{1, 3});
+  CHECK_FALSE(queue.Add(key, {"trial", 1, {}, ignore}, false));
+}
+
+TEST_CASE("What another kind of write does, or other nodes store, waits for nothing of these") {
+  Counter counter;
+  const Key others[] = {{WriteKind::kIncrementExisting, {}, {1, 2, 3}},
+                        {WriteKind::kIncrement, Consistency::kAll, {1, 2, 3}},
+                        {WriteKind::kIncrement, {}, {1, 2, 4}}};
+  counter.meanwhile = [&] {
+    counter.meanwhile = [&] {
+      for (int i = 0; i < 3; ++i) counter.Click();
+      CHECK(counter.answers.empty());
+      for (const Key& other : others) counter.Click(1, other);
+      CHECK(counter.answers.size() == 3);
+    };
+    counter.Click();
+  };
+  counter.Click();
+  CHECK(counter.groups == Texts{"1", "1", "1 existing", "1", "1", "3"});
+}
+
+TEST_CASE("A damaged word fails alone, and not those that came with it") {
+  Counter counter;
+  counter.damaged = 100;
+  counter.meanwhile = [&] {
+    counter.meanwhile = [&] {
+      for (const uint64_t by : {1, 100, 1}) counter.Click(by);
+    };
+    counter.Click();
+  };
+  counter.Click();
+  CHECK(counter.groups == Texts{"1", "1", "3", "1", "2", "1", "1"});  // by halves
+  std::sort(counter.answers.begin(), counter.answers.end());
+  CHECK(counter.answers == Texts{"1", "2", "3", "4", "damaged"});
+}
+
+TEST_CASE(
+    "An increment whose time is over when its turn comes is not counted, and the others are") {
+  Counter counter;
+  counter.meanwhile = [&] {
+    counter.meanwhile = [&] {
+      CallOptions late;
+      late.deadline = std::chrono::steady_clock::now();
+      counter.Click();
+      counter.Click(100, Counter::kIncrement, late);
+      counter.Click();
+    };
+    counter.Click();
+  };
+  counter.Click();
+  CHECK(counter.groups == Texts{"1", "1", "2"});
+  std::sort(counter.answers.begin(), counter.answers.end());
+  CHECK(counter.answers ==
+        Texts{"1", "2", "3", "4", "the request timed out in the queue; nothing was done"});
+}
+
+TEST_CASE("An increment whose client has gone when its turn comes is not counted") {
+  struct Gone final : net::ClientLink {
+    bool HasGone(std::chrono::steady_clock::time_point,
+                 std::chrono::steady_clock::time_point) const override {
+      return true;
+    }
+  } gone;
+  Counter counter;
+  CallOptions given_up;
+  given_up.client = &gone;
+  counter.Click(100, Counter::kIncrement, given_up);
+  counter.Click();
+  CHECK(counter.answers ==
+        Texts{"the client closed the connection while the request was queued; nothing was done",
+              "1"});
+}
+
+TEST_CASE("Each of many clients that come again and again has its answer, and is counted once") {
+  constexpr uint64_t kClients = 40, kClicks = 200;
+  std::atomic<uint64_t> weight = 0;
+  WriteQueue queue(
+      [&](WriteKind, const WordList& list, const CallOptions&, const WriteQueue::OnGroup& done) {
+        std::vector<Written> written;
+        for (const uint64_t by : list.weights) written.push_back({true, weight += by});
+        done(Status::Ok(), written);
+      });
+  std::vector<std::thread> clients;
+  std::atomic<uint64_t> answers = 0;
+  for (uint64_t client = 0; client < kClients; ++client) {
+    clients.emplace_back([&, client] {
+      for (uint64_t i = 0; i < kClicks; ++i) {
+        // Shared: who releases it may still touch it when the client goes on.
+        const auto answered = std::make_shared<std::binary_semaphore>(0);
+        // More keys than are kept for those that come again.
+        const auto owner = static_cast<net::NodeNumber>(client % 8 == 0 ? client * kClicks + i : 0);
+        queue.Add({WriteKind::kIncrement, {}, {owner}},
+                  {"trial",
+                   1,
+                   {},
+                   [&answers, answered](std::string_view, const Status& status, const Written&) {
+                     answers += status.ok();
+                     answered->release();
+                   }});
+        answered->acquire();
+      }
+    });
+  }
+  for (std::thread& client : clients) client.join();
+  CHECK(answers == kClients * kClicks);
+  CHECK(weight == kClients * kClicks);
+}
+
+TEST_CASE("Writes go together only with those that have about as much time left") {
+  const auto together = [](int64_t a, int64_t b) {
+    return WriteQueue::TimeClass(std::chrono::milliseconds(a)) ==
+           WriteQueue::TimeClass(std::chrono::milliseconds(b));
+  };
+  CHECK(together(10'000, 9'900));
+  CHECK_FALSE(together(10'000, 8'000));
+  CHECK_FALSE(together(10'000, 200));
+  CHECK_FALSE(together(200, 100));
+  CHECK(together(-5, 0));
+  int64_t first = 1;  // of a class
+  for (int64_t time = 1; time < 100'000; ++time) {
+    if (!together(first, time)) first = time;
+    CHECK(time - first <= first / 8);
+  }
+}
+
+TEST_CASE("All writes of a group have the time of the one that has least") {
+  const auto start = std::chrono::steady_clock::now();
+  const auto in = [start](int time) {
+    CallOptions options;
+    options.deadline = start + std::chrono::seconds(time);
+    return options;
+  };
+  Counter counter;
+  counter.meanwhile = [&] {
+    counter.meanwhile = [&] {
+      for (const int time : {1'000, 990, 1'005}) {
+        counter.Click(1, Counter::kIncrement, in(time));
+      }
+    };
+    counter.Click(1, Counter::kIncrement, in(1'000));
+  };
+  counter.Click(1, Counter::kIncrement, in(1'000));
+  CHECK(counter.groups == Texts{"1", "1", "3"});
+  CHECK(counter.deadline == start + std::chrono::seconds(990));
+}
+
+TEST_CASE("Writes that wait for silent nodes hold up no later ones") {
+  std::vector<WriteQueue::OnGroup> silent;
+  WriteQueue queue(
+      [&](WriteKind, const WordList& list, const CallOptions&, const WriteQueue::OnGroup& done) {
+        if (list.words.front() == "refused")
+          return done({StatusCode::kUnavailable, "no quorum"}, {});
+        silent.push_back(done);
+      });
+  std::vector<std::string> answers;
+  const auto add = [&](const std::string& word) {
+    CHECK(
+        queue.Add({}, {word,
+                       kNoWeight,
+                       {},
+                       [&answers](std::string_view written, const Status& status, const Written&) {
+                         answers.push_back(std::string(written) +
+                                           (status.ok() ? "" : ": " + status.message()));
+                       }}));
+  };
+  for (const char* word : {"a", "b", "c", "d", "e", "refused"}) add(word);
+  CHECK(answers == Texts{"refused: no quorum"});
+  CHECK(silent.size() == 5);
+  for (const WriteQueue::OnGroup& done : silent) done(Status::Ok(), {Written()});
+  CHECK(answers.size() == 6);
+}
+
+TEST_CASE("All increments of a group hear that it failed") {
+  Counter counter;
+  counter.status = {StatusCode::kUnavailable, "no quorum"};
+  counter.Click();
+  CHECK(counter.answers == Texts{"no quorum"});
+}
+
+}  // namespace
+}  // namespace trifecta::daemon
