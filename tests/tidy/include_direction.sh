@@ -26,7 +26,7 @@ daemon/repair: $store storage/log net net/ring daemon/topology daemon/replicatio
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
 daemon/coordinator: $store net net/ring net/peer $protocols
-daemon/admin: $store net net/ring net/membership daemon/config daemon/coordinator $protocols
+daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
 daemon/api: $store net net/http net/ring daemon/coordinator daemon/admin daemon/cluster
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/upgrade
