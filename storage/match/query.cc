@@ -16,6 +16,14 @@ bool IsConsonant(char32_t folded) {
   return folded < 0x80 && kConsonants.find(static_cast<char>(folded)) != std::string_view::npos;
 }
 
+// Unicode's White_Space property.
+bool IsWhiteSpace(char32_t character) {
+  constexpr std::u32string_view kOthers =
+      U"\t\n\v\f\r \x85\u00a0\u1680\u2028\u2029\u202f\u205f\u3000";
+  return (character >= 0x2000 && character <= 0x200a) ||
+         kOthers.find(character) != std::u32string_view::npos;
+}
+
 // An input method for Japanese leaves Latin consonants behind the kana until their vowel comes: かm
 // on the way to かめ. Without them the text is the beginning of what is meant.
 std::string_view WithoutOpenSyllable(std::string_view query) {
@@ -82,6 +90,13 @@ unsigned TyposWorthTrying(std::string_view query) {
   constexpr size_t kCharactersForOne = 3, kCharactersForTwo = 5;
   const size_t characters = CountCharacters(query);
   return (characters >= kCharactersForOne ? 1 : 0) + (characters >= kCharactersForTwo ? 1 : 0);
+}
+
+std::string_view WithoutLeadingBlanks(std::string_view query) {
+  for (std::string_view rest = query; !rest.empty() && IsWhiteSpace(TakeCharacter(&rest));) {
+    query = rest;
+  }
+  return query;
 }
 
 }  // namespace trifecta::storage

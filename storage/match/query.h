@@ -65,4 +65,7 @@ class Query {
 // from 5. In shorter queries nearly every word would be near enough.
 unsigned TyposWorthTrying(std::string_view query);
 
+// The suffix of `query`, which is valid UTF-8, that follows its leading Unicode white space.
+std::string_view WithoutLeadingBlanks(std::string_view query);
+
 }  // namespace trifecta::storage

@@ -71,6 +71,13 @@ TEST_CASE("one error is worth trying from 3 characters, two from 5") {
   CHECK(TyposWorthTrying("öäüßé") == 2);
 }
 
+TEST_CASE("leading white space of any script is dropped, and no other") {
+  CHECK(WithoutLeadingBlanks(" \t\u00a0\u2003\u202f\u3000oat milk ") == "oat milk ");
+  CHECK(WithoutLeadingBlanks("\u00e0 la") == "\u00e0 la");
+  CHECK(WithoutLeadingBlanks("\u3000 ").empty());
+  CHECK(WithoutLeadingBlanks("").empty());
+}
+
 // The words and what people type for them in 50 languages. Columns: language, word, what is typed
 // (several between |), whether fold finds the word, why.
 TEST_CASE("fold finds what people type for words of their language, and nothing more") {
