@@ -1,6 +1,6 @@
 # HTTP, JSON and the client. Knows nothing of the store but storage/base.
 find_package(PkgConfig REQUIRED)
-pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib)
+pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib>=0.11.4)
 pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
@@ -8,6 +8,8 @@ pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl>=3.0)
 file(GLOB net_sources CONFIGURE_DEPENDS *.cc */*.cc)
 add_library(trifecta_net STATIC ${net_sources})
 trifecta_compile_by_folder(trifecta_net)
+# An object of its own, which `./dev httplib` replaces with one built against another version.
+set_source_files_properties(http/peer_server.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(trifecta_net PUBLIC trifecta_storage
                       PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZLIB
                               PkgConfig::ZSTD PkgConfig::OPENSSL)

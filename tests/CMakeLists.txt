@@ -96,6 +96,22 @@ if(TRIFECTA_TESTS)
     endforeach()
   endif()
 
+  # LAYER_tests_httplib_VERSION: the same tests with each cpp-httplib that `./dev httplib` fetched.
+  # Its object precedes trifecta_net on the link line, and so replaces the one in there.
+  file(GLOB httplib_prefixes CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/build/httplib/*)
+  foreach(prefix ${httplib_prefixes})
+    cmake_path(GET prefix FILENAME version)
+    add_library(httplib_${version} OBJECT EXCLUDE_FROM_ALL ../net/http/peer_server.cc)
+    target_include_directories(httplib_${version} SYSTEM PRIVATE ${prefix}/include)
+    target_link_libraries(httplib_${version} PRIVATE trifecta_storage)
+    foreach(layer net daemon)
+      set(program ${layer}_tests_httplib_${version})
+      add_executable(${program} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${layer}_tests>)
+      target_link_libraries(${program} PRIVATE httplib_${version} trifecta_${layer}
+                                               trifecta_support Catch2::Catch2WithMain)
+    endforeach()
+  endforeach()
+
   file(GLOB tidy_scripts CONFIGURE_DEPENDS tidy/*.sh)
   if(TRIFECTA_SANITIZE)
     set(tidy_scripts)  # they would say the same again

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <charconv>
 #include <utility>
 
 #include "daemon/api/routes.h"
@@ -13,29 +12,6 @@ namespace {
 using net::Request;
 using net::Response;
 using Clock = std::chrono::steady_clock;
-
-// What the length says, so that the body is read in one piece.
-size_t AnnouncedBytes(const Request& request) {
-  const std::string_view text = request.Header("content-length");
-  size_t length = 0;
-  std::from_chars(text.data(), text.data() + text.size(), length);
-  return std::min(length, net::kPeerBytesMax);
-}
-
-// The server has all of it already, and has bounded it.
-Result<std::string> ReadBody(const Request& request) {
-  std::string body(AnnouncedBytes(request) + 1, '\0');
-  size_t size = 0;
-  while (true) {
-    const Result<size_t> read = request.body->Read(std::span(body).subspan(size));
-    if (!read.ok()) return read.status();
-    size += *read;
-    if (*read == 0) break;
-    if (size == body.size()) body.resize(2 * size);
-  }
-  body.resize(size);
-  return body;
-}
 
 // The answered items whose time is not over yet, and where their answers belong.
 struct LiveCalls {
@@ -99,12 +75,8 @@ void Messages(const ApiContext& context, const Request& request, Response& respo
     response = net::ProblemResponse(503, "unavailable", "the node is starting");
     return;
   }
-  const Result<std::string> body = ReadBody(request);
-  if (!body.ok()) {
-    response = BodyProblem(body.status());
-    return;
-  }
-  const Result<net::PeerRequest> message = net::DecodePeerRequest(*body);
+  // A peer route's body is always buffered.
+  const Result<net::PeerRequest> message = net::DecodePeerRequest(request.body->Whole().value());
   if (!message.ok()) {
     response = net::ResponseFor(message.status());
     return;

@@ -7,31 +7,37 @@ namespace {
 
 struct StatusTitle {
   int status;
-  std::string_view title;
+  std::string_view reason;  // in the status line
+  std::string_view title;   // in a problem
 };
 constexpr StatusTitle kTitles[] = {
-    {400, "Bad request"},
-    {401, "Unauthorized"},
-    {403, "Forbidden"},
-    {404, "Not found"},
-    {405, "Method not allowed"},
-    {406, "Not acceptable"},
-    {408, "Request timeout"},
-    {409, "Conflict"},
-    {411, "Length required"},
-    {413, "Content too large"},
-    {414, "URI too long"},
-    {415, "Unsupported media type"},
-    {417, "Expectation failed"},
-    {421, "Misdirected request"},
-    {422, "Unprocessable content"},
-    {429, "Too many requests"},
-    {431, "Request header fields too large"},
-    {501, "Not implemented"},
-    {503, "Service unavailable"},
-    {504, "Timeout"},
-    {505, "HTTP version not supported"},
-    {507, "Insufficient storage"},
+    {200, "OK", ""},
+    {201, "Created", ""},
+    {202, "Accepted", ""},
+    {204, "No Content", ""},
+    {400, "Bad Request", "Bad request"},
+    {401, "Unauthorized", "Unauthorized"},
+    {403, "Forbidden", "Forbidden"},
+    {404, "Not Found", "Not found"},
+    {405, "Method Not Allowed", "Method not allowed"},
+    {406, "Not Acceptable", "Not acceptable"},
+    {408, "Request Timeout", "Request timeout"},
+    {409, "Conflict", "Conflict"},
+    {411, "Length Required", "Length required"},
+    {413, "Payload Too Large", "Content too large"},
+    {414, "URI Too Long", "URI too long"},
+    {415, "Unsupported Media Type", "Unsupported media type"},
+    {417, "Expectation Failed", "Expectation failed"},
+    {421, "Misdirected Request", "Misdirected request"},
+    {422, "Unprocessable Entity", "Unprocessable content"},
+    {429, "Too Many Requests", "Too many requests"},
+    {431, "Request Header Fields Too Large", "Request header fields too large"},
+    {500, "Internal Server Error", "Internal server error"},
+    {501, "Not Implemented", "Not implemented"},
+    {503, "Service Unavailable", "Service unavailable"},
+    {504, "Gateway Timeout", "Timeout"},
+    {505, "HTTP Version Not Supported", "HTTP version not supported"},
+    {507, "Insufficient Storage", "Insufficient storage"},
 };
 
 std::string_view Title(int status) {
@@ -47,6 +53,13 @@ bool Retryable(int status) {
 }
 
 }  // namespace
+
+std::string_view ReasonPhrase(int status) {
+  for (const StatusTitle& known : kTitles) {
+    if (known.status == status) return known.reason;
+  }
+  return {};
+}
 
 std::optional<std::string_view> Request::Query(std::string_view name) const {
   for (const auto& [key, value] : query) {

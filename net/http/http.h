@@ -129,7 +129,14 @@ struct Route {
   // connection ends: else a stranger sends a million in a second, and answering takes half a
   // minute.
   bool for_anybody = false;
+
+  // Whether cpp-httplib serves it (net/http/peer_server.h). Such a route is a POST to a literal
+  // path, with a buffered body; its handler neither streams nor defers the response.
+  bool for_peers() const { return lane == Lane::kPeer || lane == Lane::kProtocol; }
 };
+
+// For the status line: "Not Found" for 404. Empty for a status that the server never sends.
+std::string_view ReasonPhrase(int status);
 
 // An RFC 9457 problem (trifecta-api(7)): Content-Type application/problem+json, `type`
 // urn:trifecta:problem:CODE, title, status, code, detail, retryable. Every error of the server goes

@@ -47,7 +47,7 @@ class HttpAcceptor {
   };
 
   // All calls come with the connection owned by the caller, and do not block. They come from the
-  // loop's thread; OnInput from others, too (net/answer_round.h, AnswerAndWait).
+  // loop's thread; OnInput from others, too (net/answer_round.h).
   class Delegate {
    public:
     virtual ~Delegate() = default;
@@ -91,9 +91,6 @@ class HttpAcceptor {
   // does not take, the loop sends. The caller owned the connection and must not touch it
   // afterwards.
   void Answer(ServerConnection* connection, std::string bytes, ServerConnection::After after);
-  // As Answer with After::kKeep; then waits up to `patience` for the next request, and gives it to
-  // the delegate in this thread.
-  void AnswerAndWait(ServerConnection* connection, std::string bytes, Clock::duration patience);
   // Does a step of a TLS handshake with a connection that the caller owns, and then parks it.
   void Handshake(ServerConnection* connection);
   // Closes it now. With `reset`, the client sees an error instead of an end.

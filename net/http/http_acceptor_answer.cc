@@ -29,15 +29,6 @@ void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After
   }
 }
 
-void HttpAcceptor::AnswerAndWait(ServerConnection* connection, std::string bytes,
-                                 Clock::duration patience) {
-  connection->after = After::kKeep;
-  if (!Send(connection, std::move(bytes))) return;
-  PrepareForRequest(connection);
-  const bool received = connection->input.empty() && Await(connection, patience);
-  TakeStep(connection, received ? AnswerRound::Step::kServe : AnswerRound::Step::kLeave);
-}
-
 // As AnswerRound::Step::kReceive, once there is something to receive or `patience` has passed.
 bool HttpAcceptor::Await(ServerConnection* connection, Clock::duration patience) {
   return connection->socket.Wait(Socket::Direction::kIn, patience) &&

@@ -8,9 +8,10 @@
 #include <thread>
 #include <utility>
 
-#include "net/http/answer_writer.h"
 #include "net/http/http_acceptor.h"
+#include "net/http/peer_server.h"
 #include "net/http/request_intake.h"
+#include "net/http/response_writer.h"
 #include "net/http/router.h"
 #include "net/http/served_body.h"
 #include "net/http/worker_lane.h"
@@ -42,7 +43,7 @@ After AfterAnswer(bool unread, bool close) {
 
 class HttpServer::Impl : private HttpAcceptor::Delegate {
  public:
-  Impl(HttpServerOptions options, Router router);
+  Impl(HttpServerOptions options, Router router, std::vector<Route> routes);
 
   Status Listen();
   void Serve();
@@ -72,11 +73,16 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
                      const std::function<bool(const LateAnswer&, bool)>& later, bool may_wait);
   void EndLateAnswer();
   // `unread`: the handler has left a part of the body.
-  // `stays`: the calling worker may wait for the connection's next request.
-  void Finish(ServerConnection* connection, bool unread, Response&& response, bool stays = false);
-  void CallHandler(ServerConnection* connection, BodyReader* body, Response* response);
+  void Finish(ServerConnection* connection, bool unread, Response&& response);
+  void ServePeer(WorkerLane* lane, ServerConnection* connection);
+  // Ends the request's accounting. `status` is recorded for it.
+  void EndRequest(WorkerLane* lane, ServerConnection* connection, int status);
+  Response CallHandler(const Route& route, ServerConnection* connection, BodyReader* body);
+  bool MustClose(const ServerConnection& connection) const {
+    return connection.request.head.close || acceptor_->stopping();
+  }
   Response Threw(const Route& route, std::string_view what) const;
-  AnswerWriter::Form FormOf(const PendingRequest& request) const;
+  ResponseWriter WriterFor(const PendingRequest& request) const;
   RateGuard UploadGuard() const { return {options_.least_rate, options_.rate_window}; }
   // An upload may pause while its client makes more of it; a reader that takes nothing is stuck.
   RateGuard ReaderGuard() const {
@@ -90,7 +96,7 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   const HttpServerOptions options_;
   const Router router_;
   const RequestIntake intake_;
-  AnswerWriter answers_;
+  PeerServer peer_server_;
   uint16_t port_ = 0;
   std::atomic<bool> uploads_ended_ = false;
   std::unique_ptr<HttpAcceptor> acceptor_;
@@ -106,13 +112,14 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   size_t late_ TRIFECTA_GUARDED_BY(late_mutex_) = 0;
 };
 
-HttpServer::Impl::Impl(HttpServerOptions options, Router router)
+HttpServer::Impl::Impl(HttpServerOptions options, Router router, std::vector<Route> routes)
     : options_(std::move(options)),
       router_(std::move(router)),
       intake_(&router_,
               {options_.head_timeout, options_.body_timeout, options_.request_deadline,
                options_.admit_unrouted},
               [this](const Route& route) { return LaneFor(route)->Full(); }),
+      peer_server_(std::move(routes)),
       health_(NewLane("health", options_.health)),
       peer_(NewLane("peer", options_.peer)),
       protocol_(NewLane("protocol", options_.protocol)),
@@ -273,17 +280,14 @@ void HttpServer::Impl::Dispatch(ServerConnection* connection) {
   Refuse(connection, std::move(refusal));
 }
 
-AnswerWriter::Form HttpServer::Impl::FormOf(const PendingRequest& request) const {
-  const HttpHead& head = request.head;
-  AnswerWriter::Form form{head.method == "HEAD", head.http10, {}};
-  if (options_.more_headers) form.more_headers = options_.more_headers(head);
+ResponseWriter HttpServer::Impl::WriterFor(const PendingRequest& request) const {
+  std::string lines = options_.more_headers ? options_.more_headers(request.head) : std::string();
   const RequestTrace& trace = request.trace;
-  if (!trace.id.empty()) StrAppend(&form.more_headers, "\r\nX-Request-Id: ", trace.id);
+  if (!trace.id.empty()) StrAppend(&lines, "\r\nX-Request-Id: ", trace.id);
   if (trace.wanted) {
-    form.more_headers +=
-        StrCat("\r\nServer-Timing: ", ServerTiming(trace, Clock::now() - request.arrived));
+    StrAppend(&lines, "\r\nServer-Timing: ", ServerTiming(trace, Clock::now() - request.arrived));
   }
-  return form;
+  return {request.head, std::move(lines)};
 }
 
 void HttpServer::Impl::Refuse(ServerConnection* connection, Response refusal) {
@@ -291,14 +295,12 @@ void HttpServer::Impl::Refuse(ServerConnection* connection, Response refusal) {
   if (request.route == nullptr && request.trace.id.empty()) MakeRequestId(&request.trace.id);
   refusal.close |= HasMoreOfStranger(*connection);
   const bool unread = refusal.close;
-  refusal.close |= request.head.close || acceptor_->stopping();
-  const int status = refusal.status;
-  const After after = AfterAnswer(unread, refusal.close);
+  refusal.close |= MustClose(*connection);
   std::string bytes;
-  answers_.Write(FormOf(request), std::move(refusal), nullptr, &bytes);
-  Record(*connection, status);
+  WriterFor(request).Write(refusal, nullptr, &bytes);
+  Record(*connection, refusal.status);
   request.Clear();
-  acceptor_->Answer(connection, std::move(bytes), after);
+  acceptor_->Answer(connection, std::move(bytes), AfterAnswer(unread, refusal.close));
 }
 
 // --- on a worker, or on the event loop for a request that is quick
@@ -306,6 +308,8 @@ void HttpServer::Impl::Refuse(ServerConnection* connection, Response refusal) {
 void HttpServer::Impl::Work(WorkerLane* lane, ServerConnection* connection) {
   if (const auto later = std::exchange(connection->request.later, nullptr)) {
     WaitForAnswer(connection, later, true);
+  } else if (connection->request.route->for_peers()) {
+    ServePeer(lane, connection);
   } else {
     Respond(lane, connection, true);
   }
@@ -313,14 +317,9 @@ void HttpServer::Impl::Work(WorkerLane* lane, ServerConnection* connection) {
 
 void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection, bool may_wait) {
   ServedBody body(connection, UploadGuard(), lane, &uploads_ended_);
-  Response response;
-  CallHandler(connection, &body, &response);
+  Response response = CallHandler(*connection->request.route, connection, &body);
   connection->request.held = std::move(response.held);
-  if (!response.later) {
-    const bool stays =
-        may_wait && lane == peer_.get() && connection->request.since_last < options_.peer_stay;
-    return Finish(connection, !body.complete(), std::move(response), stays);
-  }
+  if (!response.later) return Finish(connection, !body.complete(), std::move(response));
   if (WaitForAnswer(connection, response.later, may_wait)) return;
   connection->request.later = std::move(response.later);
   lane->Queue(connection);
@@ -358,60 +357,77 @@ void HttpServer::Impl::EndLateAnswer() {
   if (--late_ == 0) none_late_.NotifyAll();
 }
 
-void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response,
-                              bool stays) {
+void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response) {
   WorkerLane* const lane = LaneFor(*connection->request.route);
-  SocketWriter writer(&connection->socket, ReaderGuard(), lane, response.stream_deadline);
-  const AnswerWriter::Form form = FormOf(connection->request);
-  // HTTP/1.0 knows no chunks: there a stream ends with its connection.
-  const bool to_end = response.stream && form.http10;
+  SocketWriter sink(&connection->socket, ReaderGuard(), lane, response.stream_deadline);
+  const bool http10 = connection->request.head.http10;
   unread |= HasMoreOfStranger(*connection);
-  response.close |= connection->request.head.close || acceptor_->stopping() || unread || to_end;
-  const int status = response.status;
-  const bool close = response.close;
+  // HTTP/1.0 knows no chunks: there a stream ends with its connection.
+  response.close |= MustClose(*connection) || unread || (response.stream && http10);
   std::string bytes = std::move(connection->output);  // empty, with the room of the last answer
-  const bool whole = answers_.Write(form, std::move(response), &writer, &bytes);
-  Record(*connection, whole ? status : kStatusClientGone);
-  const After after = AfterAnswer(unread, close);
-  connection->request.Clear();
-  lane->Done();
+  const bool whole = WriterFor(connection->request).Write(response, &sink, &bytes);
+  EndRequest(lane, connection, whole ? response.status : kStatusClientGone);
   if (!whole) {
-    (void)writer.Write(bytes);  // the answer's beginning, where nothing of it has gone out yet
-    return acceptor_->Close(connection, form.http10);
+    (void)sink.Write(bytes);  // the answer's beginning, where nothing of it has gone out yet
+    return acceptor_->Close(connection, http10);
   }
-  const auto wait = [&] {
-    acceptor_->AnswerAndWait(connection, std::move(bytes), options_.peer_stay);
-  };
-  if (stays && after == After::kKeep && lane->Stay(wait)) return;
-  acceptor_->Answer(connection, std::move(bytes), after);
+  acceptor_->Answer(connection, std::move(bytes), AfterAnswer(unread, response.close));
 }
 
-void HttpServer::Impl::CallHandler(ServerConnection* connection, BodyReader* body,
-                                   Response* response) {
+void HttpServer::Impl::ServePeer(WorkerLane* lane, ServerConnection* connection) {
+  PendingRequest& request = connection->request;
+  int status = 0;
+  bool close = false;
+  const auto respond = [&](const Route& route, std::string body, Response* response) {
+    request.body = std::move(body);
+    ServedBody reader(connection, UploadGuard(), lane, &uploads_ended_);
+    *response = CallHandler(route, connection, &reader);
+    status = response->status;
+    close = response->close |= MustClose(*connection);
+    std::string headers;
+    WriterFor(request).AppendHeaders(*response, &headers);
+    return headers;
+  };
+  std::string bytes = std::move(connection->output);
+  if (!peer_server_.Serve(request.head_bytes, request.body, std::cref(respond), &bytes)) {
+    return Finish(connection, false,
+                  status == 0 ? ProblemResponse(400, "bad_request", "malformed internode request")
+                              : Threw(*request.route, "cannot write the response"));
+  }
+  EndRequest(lane, connection, status);
+  acceptor_->Answer(connection, std::move(bytes), AfterAnswer(false, close));
+}
+
+void HttpServer::Impl::EndRequest(WorkerLane* lane, ServerConnection* connection, int status) {
+  Record(*connection, status);
+  connection->request.Clear();
+  lane->Done();
+}
+
+Response HttpServer::Impl::CallHandler(const Route& route, ServerConnection* connection,
+                                       BodyReader* body) {
   PendingRequest& pending = connection->request;
   const Clock::time_point now = Clock::now();
   pending.trace.queue = now - pending.arrived;
   if (acceptor_->cut() || now > pending.deadline) {
-    *response =
-        ProblemResponse(503, "unavailable",
-                        acceptor_->cut() ? "node is shutting down; retry on another node"
-                                         : "the request timed out in the queue; retry later");
-    return;
+    return ProblemResponse(503, "unavailable",
+                           acceptor_->cut() ? "node is shutting down; retry on another node"
+                                            : "the request timed out in the queue; retry later");
   }
-  const Route& route = *pending.route;
   try {
     Request request;
     if (const Status status = FillRequest(*connection, body, &request); !status.ok()) {
-      *response = ProblemResponse(400, "bad_request", status.message());
-      return;
+      return ProblemResponse(400, "bad_request", status.message());
     }
     request.client = connection;
     request.trace = &pending.trace;
-    route.handler(request, *response);
+    Response response;
+    route.handler(request, response);
+    return response;
   } catch (const std::exception& error) {
-    *response = Threw(route, error.what());
+    return Threw(route, error.what());
   } catch (...) {
-    *response = Threw(route, "an unknown exception");
+    return Threw(route, "an unknown exception");
   }
 }
 
@@ -450,9 +466,9 @@ HttpServer::~HttpServer() { Stop(std::chrono::milliseconds(0)); }
 
 Result<std::unique_ptr<HttpServer>> HttpServer::Listen(HttpServerOptions options,
                                                        std::vector<Route> routes) {
-  Result<Router> router = Router::Build(std::move(routes));
+  Result<Router> router = Router::Build(routes);
   if (!router.ok()) return router.status();
-  auto impl = std::make_unique<Impl>(std::move(options), std::move(*router));
+  auto impl = std::make_unique<Impl>(std::move(options), std::move(*router), std::move(routes));
   if (Status status = impl->Listen(); !status.ok()) return status;
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(impl)));
 }

@@ -70,9 +70,6 @@ struct HttpServerOptions {
   // Peers are other machines, or share this one's cores with us: looking would cost a round trip 60
   // us of processor time, and not shorten it (2 cores, loopback).
   LaneOptions peer{16, 1024, std::chrono::microseconds(0)};
-  // A node whose requests follow each other within this time keeps its worker, which waits so long
-  // for the next one: the event loop would have to be woken, and to wake a worker. 0: none does.
-  std::chrono::milliseconds peer_stay{3};
   // What it carries is queued for another thread at once; one more than the one that may be busy.
   LaneOptions protocol{2, 1024, std::chrono::microseconds(0)};
   // A request that waits for the log or for other nodes keeps a worker, unless it is answered later

@@ -48,7 +48,7 @@ void SkipEmptyLines(std::string* input) {
 // those that they are sent for (net/peer/peer_envelope.h).
 void TakeRequestId(PendingRequest* request) {
   const Route* const route = request->route;
-  if (route != nullptr && (route->lane == Lane::kPeer || route->lane == Lane::kProtocol)) return;
+  if (route != nullptr && route->for_peers()) return;
   const std::string_view given = request->head.Header("x-request-id");
   if (IsRequestId(given)) {
     request->trace.id.assign(given);
@@ -61,6 +61,19 @@ Response TooLarge(const Route& route) {
   return ProblemResponse(413, "too_large",
                          StrCat("the request body exceeds ", route.body_bytes_max,
                                 " bytes; use /api/v1/bulk for many words"));
+}
+
+// The name of a header that cpp-httplib would act on, and that nodes never send; "" if the request
+// has none, or is not for the library.
+std::string_view ForbiddenPeerHeader(const Route& route, const HttpHead& head) {
+  if (!route.for_peers()) return {};
+  for (const auto& header : head.headers) {
+    for (const std::string_view name :
+         {"Transfer-Encoding", "Content-Encoding", "Expect", "Range"}) {
+      if (EqualsIgnoringCase(header.first, name)) return name;
+    }
+  }
+  return {};
 }
 
 Status DecodeSegments(const Route& route, std::string_view path, Request* request) {
@@ -107,6 +120,10 @@ bool RefuseHead(const Router& router, const HttpHead& head, const Route** route,
     refusal->headers.emplace_back("Allow", match.allow);
   } else if (match.route->admit && !match.route->admit(head, *refusal)) {
     // The route has said why.
+  } else if (const auto name = ForbiddenPeerHeader(*match.route, head); !name.empty()) {
+    *refusal =
+        ProblemResponse(400, "bad_request",
+                        StrCat(name, ": not supported in internode requests; remove the header"));
   } else if (!head.chunked && !head.content_length &&
              (head.method == "POST" || match.route->streams_body)) {
     *refusal = ProblemResponse(411, "length_required",

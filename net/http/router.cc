@@ -70,6 +70,11 @@ Status Router::Add(Route route) {
   if (!route.pattern.starts_with('/')) {
     return {StatusCode::kInvalidArgument, StrCat("route ", name, ": must begin with \"/\"")};
   }
+  if (route.for_peers() &&
+      (route.method != "POST" || route.streams_body || HasWildcard(route.pattern))) {
+    return {StatusCode::kInvalidArgument,
+            StrCat("route ", name, ": a peer route must be a buffered POST to a literal path")};
+  }
   Node* node = FindOrAddNode(route.pattern);
   if (node->Find(route.method) != nullptr) {
     return {StatusCode::kInvalidArgument, StrCat("route ", name, ": given twice")};
@@ -98,7 +103,7 @@ RouteMatch Router::Find(std::string_view method, std::string_view path) const {
     match.route = node.Find(method);
     if (match.route != nullptr) return true;
     for (const Route& route : node.routes) {
-      if (route.lane == Lane::kPeer || route.lane == Lane::kProtocol) continue;
+      if (route.for_peers()) continue;
       AppendMethod(route.method, &match.allow);
       if (route.method == "GET") AppendMethod("HEAD", &match.allow);
     }

@@ -21,8 +21,8 @@ struct RouteMatch {
 
 class Router {
  public:
-  // kInvalidArgument for two routes of one method and pattern, or a pattern that does not begin
-  // with "/".
+  // kInvalidArgument for two routes of one method and pattern, a pattern that does not begin
+  // with "/", or a route that breaks the rules of Route::for_peers.
   static Result<Router> Build(std::vector<Route> routes);
 
   // The path as sent, without the query: what `*` stands for is not empty and stays encoded.

@@ -11,9 +11,6 @@
 namespace trifecta::net {
 namespace {
 
-// The lane of which this thread is a worker in Stay.
-thread_local const WorkerLane* staying_in = nullptr;
-
 // Leaves the core's other thread more room while this one spins.
 void Pause() {
 #if defined(__x86_64__)
@@ -82,7 +79,7 @@ void WorkerLane::Queue(ServerConnection* connection) {
 WorkerLane::Worker* WorkerLane::Add(ServerConnection* connection, bool gives_way) {
   (gives_way ? giving_way_ : queue_).push_back(connection);
   has_work_.store(true, std::memory_order_relaxed);
-  return looking_ || staying_in == this ? nullptr : ChooseIdle();
+  return looking_ ? nullptr : ChooseIdle();
 }
 
 bool WorkerLane::Full() {
@@ -111,20 +108,6 @@ WorkerLane::Load WorkerLane::load() {
 void WorkerLane::Done() {
   MutexLock lock(&mutex_);
   --load_;
-}
-
-bool WorkerLane::Stay(const std::function<void()>& wait) {
-  {
-    MutexLock lock(&mutex_);
-    if (load_ + staying_ >= workers_.size() / 2) return false;
-    ++staying_;
-  }
-  staying_in = this;
-  wait();
-  staying_in = nullptr;
-  MutexLock lock(&mutex_);
-  --staying_;
-  return true;
 }
 
 void WorkerLane::Stop() {

@@ -73,12 +73,6 @@ class WorkerLane {
   // a client that sends its next request at once then finds the place free.
   void Done();
 
-  // Has the calling worker, whose request is done, run `wait`, which waits some milliseconds at
-  // most for another request and pushes it: no thread is woken for that one, since this worker
-  // takes it. False, and `wait` is not run, unless half of the workers are left for everybody else.
-  // `wait` must not throw.
-  bool Stay(const std::function<void()>& wait);
-
   // Answers the requests that are queued, then ends the threads. Call it once nobody pushes any
   // more.
   void Stop();
@@ -121,7 +115,6 @@ class WorkerLane {
   std::vector<Worker*> idle_ TRIFECTA_GUARDED_BY(mutex_);
   // Requests under way and waiting.
   size_t load_ TRIFECTA_GUARDED_BY(mutex_) = 0;
-  size_t staying_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // workers in Stay
   // When Push or Full last said that there is no place; zero: somebody has made one since.
   std::chrono::steady_clock::time_point turned_away_ TRIFECTA_GUARDED_BY(mutex_){};
   // A woken thread has not looked yet.

@@ -56,6 +56,15 @@ class FakeHandler : public daemon::PeerHandler {
   std::string delivered_ TRIFECTA_GUARDED_BY(mutex_), answered_ TRIFECTA_GUARDED_BY(mutex_);
 };
 
+class WholeBody : public PiecewiseBody {
+ public:
+  explicit WholeBody(std::string_view bytes) : PiecewiseBody(bytes), bytes_(bytes) {}
+  std::optional<std::string_view> Whole() const override { return bytes_; }
+
+ private:
+  std::string_view bytes_;
+};
+
 // The API of a node that is not ready yet, but can talk to peers.
 class Joining {
  public:
@@ -69,9 +78,9 @@ class Joining {
     router_ = std::make_unique<net::Router>(std::move(*built));
   }
 
-  // Calls the route's handler with a body that arrived so long ago, in small pieces.
+  // Calls the route's handler with a body that arrived so long ago.
   net::Response Post(std::string_view body, milliseconds ago = milliseconds(0)) {
-    PiecewiseBody reader(body, 7);
+    WholeBody reader(body);
     net::Request request;
     request.method = "POST";
     request.path = net::kPeerPath;
@@ -214,7 +223,7 @@ TEST_CASE("A slow request of a peer is known by the clients' requests that it is
 
 TEST_CASE("Peers need the token") {
   Joining node;
-  node.token.Set({{"s3cret"}, {}, {}});
+  node.token.Set({{"s3%63ret"}, {}, {}});  // cpp-httplib would decode it to "s3cret"
   JoiningServer server(&node);
   net::PeerTransportOptions options = net::PatientOptions();
   SECTION("without it they are refused, and told what to mend") {
@@ -227,7 +236,7 @@ TEST_CASE("Peers need the token") {
     CHECK(node.token.RefusedPeer() == "127.0.0.1");
   }
   SECTION("with it they are answered") {
-    options.token = [] { return std::string("s3cret"); };
+    options.token = [] { return std::string("s3%63ret"); };
     net::Transport transport(options);
     CHECK(transport.Ask(server.address(), "hello") == "re:hello");
     CHECK(node.token.RefusedPeer().empty());

@@ -127,7 +127,7 @@ TEST_CASE("an ordinary body above the limit is 413, whichever way it is framed")
 }
 
 TEST_CASE("a route may have a bound of its own for its bodies") {
-  Route route = NewRoute("POST", "/large", Lane::kPeer, Echo);
+  Route route = NewRoute("POST", "/large", Lane::kClient, Echo);
   route.body_bytes_max = 4 * kBufferedBodyBytes;
   RunningServer server(QuietOptions(), {route});
   const std::string body(route.body_bytes_max, 'x');

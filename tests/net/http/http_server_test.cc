@@ -76,7 +76,7 @@ TEST_CASE("a handler gets a body that is all there without a copy, until it read
 
 TEST_CASE("a handler sees the request of the compressed data") {
   std::vector<Route> routes;
-  routes.push_back(NewRoute("DELETE", "/see/*", Lane::kPeer, [](const Request& r, Response& out) {
+  routes.push_back(NewRoute("DELETE", "/see/*", Lane::kClient, [](const Request& r, Response& out) {
     out.body = StrCat(r.method, " ", r.path, " ", r.Header("x-test"), " ",
                       r.remote.starts_with("127.0.0.1:") ? "local" : r.remote,
                       r.deadline > std::chrono::steady_clock::now() ? "" : " late");
