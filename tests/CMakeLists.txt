@@ -57,7 +57,8 @@ if(TRIFECTA_TESTS)
     # on resource limits or on timing that a sanitizer changes.
     set(daemon_folders api/bulk api/search api/words cluster/background_writer
         cluster/concurrent_load coordinator/comparison_queue coordinator/operation_runner
-        coordinator/ring_gate coordinator/sole_coordinator coordinator/write_queue)
+        coordinator/ring_gate coordinator/local_coordinator coordinator/task_pool
+        coordinator/write_queue)
     list(TRANSFORM daemon_folders REPLACE ".+" "daemon/\\0_test.cc")
   endif()
   if(TRIFECTA_SANITIZE STREQUAL "thread")

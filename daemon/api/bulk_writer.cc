@@ -37,9 +37,9 @@ Result<uint64_t> BulkWriter::Write(const BulkBatch& batch) {
     batch.AppendWords(&words_);
     const WordList list{words_, batch.weights()};
     const CallOptions options = options_.ForPart(batch_time_);
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->Write(kind_, list, options, &written_));
-    return static_cast<uint64_t>(std::count_if(written_.begin(), written_.end(),
-                                               [](const Written& one) { return one.existed; }));
+    const auto written = coordinator_->WriteAndWait(kind_, list, options);
+    if (!written.ok()) return written.status();
+    return static_cast<uint64_t>(std::ranges::count(*written, true, &Written::existed));
   } catch (const std::exception& exception) {
     return Status(StatusCode::kInternal, exception.what());
   }

@@ -91,7 +91,6 @@ class BulkWriter {
   const CallOptions options_;
   const std::chrono::milliseconds batch_time_;
   std::vector<std::string_view> words_;  // of the thread that stores
-  std::vector<Written> written_;         // of the same
   std::thread thread_;
 
   mutable Mutex mutex_;

@@ -72,22 +72,24 @@ class Export {
         after_(after) {}
 
   Status ReadPage() {
-    const storage::SearchOptions search{.prefix = prefix_, .after = after_, .limit = kPageWords};
-    TRIFECTA_RETURN_IF_ERROR(
-        context_.coordinator->Search(search, false, options_.ForPart(kPageTime), &answer_));
-    if (!answer_.page.empty()) after_ = answer_.page.word(answer_.page.size() - 1);
+    Result<SearchResult> found = context_.coordinator->SearchAndWait(
+        {.prefix = std::string(prefix_), .after = after_, .limit = kPageWords},
+        options_.ForPart(kPageTime));
+    if (!found.ok()) return found.status();
+    page_ = std::move(found->page);
+    if (!page_.empty()) after_ = page_.word(page_.size() - 1);
     return Status::Ok();
   }
 
   // Writes the page that was read, then the rest.
   bool Stream(net::BodyWriter& out) {
     std::string chunk;
-    while (!answer_.page.empty()) {
+    while (!page_.empty()) {
       chunk.clear();
-      for (size_t i = 0; i < answer_.page.size(); ++i) AppendLine(answer_.page.entry(i), &chunk);
+      for (size_t i = 0; i < page_.size(); ++i) AppendLine(page_.entry(i), &chunk);
       if (!out.Write(chunk)) return false;
-      count_ += answer_.page.size();
-      if (answer_.page.size() < kPageWords) break;
+      count_ += page_.size();
+      if (page_.size() < kPageWords) break;
       if (const Status read = ReadPage(); !read.ok()) {
         context_.logger->Warning(
             StrCat("export aborted after ", Shown(after_), ": ", read.message()));
@@ -120,7 +122,7 @@ class Export {
   const ExportFormat format_;
   std::string after_;
   uint64_t count_ = 0;  // words written
-  SearchAnswer answer_;
+  storage::Page page_;
 };
 
 void RunExport(const ApiContext& context, const Request& request, Response& response) {

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "daemon/api/decompressing_reader.h"
-#include "daemon/coordinator/coordinator.h"
+#include "daemon/coordinator/requests.h"
 #include "net/http/http.h"
 #include "storage/base/status.h"
 

@@ -7,7 +7,6 @@
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
-#include "storage/match/query.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -17,20 +16,20 @@ using net::Response;
 
 constexpr uint64_t kLimitDefault = 10;
 constexpr uint64_t kLimitMax = 1000;
-// A worker keeps its buffers from search to search up to this size; larger answers are rare.
-constexpr size_t kKeptBytesMax = 256 * 1024;
-// Answers with more words are written by a worker that has waited for them: the thread that brings
-// the replies of other nodes brings them for everybody.
-constexpr uint64_t kLeftPageMax = 100;
+
+// How the result of a search is presented.
+struct ResultFormat {
+  size_t limit = 0;
+  storage::Order order = storage::Order::kRanked;
+  bool weights = false;
+  bool paged = false;  // the response says where the next page begins
+  bool auto_typos = false;
+};
 
 struct SearchCall {
-  storage::SearchOptions search;
+  SearchRequest search;
   CallOptions options;
-  bool partial = false;
-  // typos=auto: errors are allowed only where nothing is found without.
-  bool typos_if_none = false;
-  bool weights = false;
-  bool paged = false;  // the answer says where the next page begins
+  ResultFormat format;
 };
 
 // Where the next page begins, as an answer names it and `after` brings it back: in the order of
@@ -40,7 +39,7 @@ std::string PlaceOf(const Entry& last, storage::Order order) {
   return StrCat(last.weight, ":", last.word);
 }
 
-Status ParsePlace(std::string_view place, storage::SearchOptions* search) {
+Status ParsePlace(std::string_view place, SearchRequest* search) {
   const bool ranked = search->order == storage::Order::kRanked && !place.empty();
   const size_t colon = ranked ? place.find(':') : std::string_view::npos;
   search->after = place.substr(colon == std::string_view::npos ? 0 : colon + 1);
@@ -60,12 +59,12 @@ Status ParsePlace(std::string_view place, storage::SearchOptions* search) {
 // A word such as "12:30" has the form of a cursor; if the prefix allows both readings, it counts as
 // a word only if it is stored and the entry that the cursor would name is not.
 bool IsPlainWord(const ApiContext& context, const SearchCall& call, std::string_view after) {
-  storage::SearchOptions cursor = call.search;
+  SearchRequest cursor = call.search;
   if (!ParsePlace(after, &cursor).ok()) return true;
   if (!after.starts_with(cursor.prefix) || !ValidateWord(after).ok()) return false;
   if (!cursor.after.starts_with(cursor.prefix)) return true;
   // A lookup could spend the whole timeout on a replica that a partial search would skip.
-  if (call.partial) return false;
+  if (call.search.partial) return false;
   const Result<Lookup> word = context.coordinator->Find(after, call.options);
   if (!word.ok() || !word->live()) return false;
   if (cursor.after.empty()) return true;
@@ -97,21 +96,24 @@ Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request
 
   constexpr storage::Order kOrders[] = {storage::Order::kRanked, storage::Order::kAscending,
                                         storage::Order::kDescending};
-  call.search = {.prefix = *prefix, .after = "", .limit = *limit, .order = kOrders[*order]};
-  call.search.fold = *fold == 1;
-  call.typos_if_none = *typos == 3;
-  call.search.typos = call.typos_if_none ? 0 : static_cast<unsigned>(*typos);
-  call.search.weights_alone = true;
-  call.weights = *weights == 1;
+  const bool paged = request.Query("limit") || request.Query("after");
+  const bool auto_typos = *typos == 3;
+  // One word beyond the limit shows whether there is a next page.
+  call.search = {.prefix = std::string(*prefix),
+                 .limit = *limit + (paged ? 1 : 0),
+                 .order = kOrders[*order],
+                 .fold = *fold == 1,
+                 .typos = auto_typos ? 0 : static_cast<unsigned>(*typos),
+                 .auto_typos = auto_typos,
+                 .partial = *partial == 1};
   call.options = *options;
-  call.partial = *partial == 1;
-  call.paged = request.Query("limit") || request.Query("after");
   const std::string_view after = request.Query("after").value_or(std::string_view());
   const bool implies_order = !after.empty() && !request.Query("order") && *fold == 0 && *typos == 0;
   if (implies_order && IsPlainWord(context, call, after)) {
     call.search.order = storage::Order::kAscending;
   }
   TRIFECTA_RETURN_IF_ERROR(ParsePlace(after, &call.search));
+  call.format = {*limit, call.search.order, *weights == 1, paged, auto_typos};
   return call;
 }
 
@@ -131,10 +133,9 @@ void AppendWords(const storage::Page& page, size_t count, std::string* to) {
   }
 }
 
-// `limit` words at most are shown; that there is one more makes a next page.
-void WriteAnswer(const SearchCall& call, const storage::Page& page,
-                 const std::vector<std::string>& missing, size_t limit, std::string* body) {
-  const size_t shown = std::min(limit, page.size());
+void WriteResult(const ResultFormat& format, const SearchResult& result, std::string* body) {
+  const storage::Page& page = result.page;
+  const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
   for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + 4;
   body->reserve(bytes);
@@ -142,56 +143,26 @@ void WriteAnswer(const SearchCall& call, const storage::Page& page,
   body->append(R"({"results":[)");
   AppendWords(page, shown, body);
   body->push_back(']');
-  if (call.weights) {
+  if (format.weights) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {
       body->append(StrCat(i > 0 ? "," : "", page.entry(i).weight));
     }
     body->push_back(']');
   }
-  if (call.paged && shown < page.size()) {
+  // A prefix that was corrected automatically has only one page.
+  const bool corrected = format.auto_typos && result.typos > 0;
+  if (format.paged && shown < page.size() && !corrected) {
     body->append(R"(,"next":)");
-    net::AppendJsonString(body, PlaceOf(page.entry(shown - 1), call.search.order));
-  } else if (call.paged) {
+    net::AppendJsonString(body, PlaceOf(page.entry(shown - 1), format.order));
+  } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
-  if (!missing.empty()) {
+  if (!result.missing.empty()) {
     body->append(R"(,"complete":false,"missing":)");
-    AppendStrings(missing, body);
+    AppendStrings(result.missing, body);
   }
   body->push_back('}');
-}
-
-// Answers when other nodes have: no worker waits for them.
-void SearchOthers(const ApiContext& context, const SearchCall& call, Response& response) {
-  // The request's strings are gone by then. Shared, since what takes an answer is copied on its way
-  // there.
-  struct Left {
-    SearchCall call;
-    std::string prefix, after;
-    net::LateAnswer answer;
-  };
-  const auto left = std::make_shared<Left>(
-      Left{call, std::string(call.search.prefix), std::string(call.search.after), nullptr});
-  left->call.search.prefix = left->prefix;
-  left->call.search.after = left->after;
-  response.later = [&context, left](const net::LateAnswer& answer, bool) {
-    left->answer = answer;
-    storage::SearchOptions search = left->call.search;
-    if (left->call.paged) ++search.limit;
-    const auto write = [left](const Status& searched, const storage::Page& page,
-                              const std::vector<std::string>& missing) {
-      Response late;
-      if (searched.ok()) {
-        WriteAnswer(left->call, page, missing, left->call.search.limit, &late.body);
-      } else {
-        late = net::ResponseFor(searched);
-      }
-      left->answer(std::move(late));
-    };
-    context.coordinator->SearchOn(search, left->call.partial, left->call.options, write);
-    return true;
-  };
 }
 
 void Search(const ApiContext& context, const Request& request, Response& response) {
@@ -200,30 +171,18 @@ void Search(const ApiContext& context, const Request& request, Response& respons
     response = net::ResponseFor(call.status());
     return;
   }
-  if (!call->typos_if_none && call->search.limit <= kLeftPageMax &&
-      context.coordinator->AsksOthers()) {
-    return SearchOthers(context, *call, response);
-  }
-  static thread_local SearchAnswer answer;
-  const size_t limit = call->search.limit;
-  if (call->paged) ++call->search.limit;
-  Status searched =
-      context.coordinator->Search(call->search, call->partial, call->options, &answer);
-  // Fewer errors first, and one page: what was misspelt is told apart by the words that come.
-  const unsigned errors_max = call->typos_if_none && call->search.after.empty()
-                                  ? storage::TyposWorthTrying(call->search.prefix)
-                                  : 0;
-  while (searched.ok() && answer.page.empty() && call->search.typos < errors_max) {
-    ++call->search.typos;
-    call->search.limit = limit;
-    searched = context.coordinator->Search(call->search, call->partial, call->options, &answer);
-  }
-  if (searched.ok()) {
-    WriteAnswer(*call, answer.page, answer.missing, limit, &response.body);
-  } else {
-    response = net::ResponseFor(searched);
-  }
-  if (response.body.size() > kKeptBytesMax) answer = SearchAnswer();
+  response.later = [&context, call = std::move(*call)](const net::LateAnswer& respond,
+                                                       bool) mutable {
+    context.coordinator->Search(
+        std::move(call.search), call.options,
+        [format = call.format, respond](const Status& status, SearchResult&& result) {
+          if (!status.ok()) return respond(net::ResponseFor(status));
+          Response found;
+          WriteResult(format, result, &found.body);
+          respond(std::move(found));
+        });
+    return true;
+  };
 }
 
 void Count(const ApiContext& context, const Request& request, Response& response) {

@@ -57,18 +57,23 @@ Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view wo
   return response;
 }
 
-// No worker waits for it: writes that arrive together are carried out as one. So the handler is
-// quick.
+// Responds when the coordinator reports. Nothing here blocks, so the event loop may run it.
 void Write(const ApiContext& context, WriteKind kind, const CallOptions& options,
            std::string&& word, uint64_t weight, Response& response) {
-  response.later = [&context, kind, options, word = std::move(word), weight](
-                       const net::LateAnswer& answer, bool may_wait) {
-    return context.coordinator->WriteOne(
-        kind, word, weight, options, may_wait,
-        [&context, kind, answer](std::string_view written, const Status& status,
-                                 const Written& done) {
-          answer(AnswerTo(context, kind, written, status, done));
+  struct PendingWrite {
+    std::string word;
+    uint64_t weight;
+    std::string_view view{};
+  };
+  const auto write = std::make_shared<PendingWrite>(PendingWrite{std::move(word), weight});
+  write->view = write->word;
+  response.later = [&context, kind, options, write](const net::LateAnswer& respond, bool) {
+    context.coordinator->Write(
+        kind, {{&write->view, 1}, {&write->weight, 1}}, options,
+        [&context, kind, write, respond](const Status& status, std::span<const Written> done) {
+          respond(AnswerTo(context, kind, write->word, status, status.ok() ? done[0] : Written()));
         });
+    return true;
   };
 }
 

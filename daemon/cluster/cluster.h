@@ -3,7 +3,7 @@
 //
 //   peers ─▶ HTTP (daemon/api/peer.cc) ─▶ PeerService ─┬▶ ProtocolThread (Topology) ─▶ ring
 //                                                      └▶ RingGate ─▶ Replica ─▶ store
-//   clients ─▶ API ─▶ ClusterCoordinator ─▶ OperationRunner ─▶ PeerTransport, own Replica
+//   clients ─▶ API ─▶ Coordinator ─▶ OperationRunner ─▶ PeerTransport, own Replica
 //
 // A node that founds its cluster is a member within milliseconds; one that joins waits until the
 // ring has it and its share has been fetched.

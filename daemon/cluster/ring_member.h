@@ -14,10 +14,10 @@
 #include "daemon/cluster/protocol_thread.h"
 #include "daemon/cluster/repair.h"
 #include "daemon/coordinator/clock_stamper.h"
-#include "daemon/coordinator/cluster_coordinator.h"
+#include "daemon/coordinator/coordinator.h"
+#include "daemon/coordinator/local_coordinator.h"
 #include "daemon/coordinator/operation_runner.h"
 #include "daemon/coordinator/ring_gate.h"
-#include "daemon/coordinator/sole_coordinator.h"
 #include "daemon/repair/hint_store.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/lost_words.h"
@@ -87,9 +87,9 @@ class RingMember : public ClusterSource {
   replication::DigestTable digests_;
   replication::LostWords lost_;
   mutable RequestRate rate_;  // of what Answer has had
-  SoleCoordinator sole_;
+  LocalCoordinator sole_;
   replication::Replica replica_;
-  ClusterCoordinator coordinator_;
+  Coordinator coordinator_;
   Maintenance maintenance_;
   Repair repair_;
   MemberChange change_;

@@ -12,8 +12,10 @@ namespace {
 using replication::PartitionComparison;
 using replication::PartitionFence;
 
-// Owners differ for the moment in which a write reaches one after the other. Where words are
-// written all the time, one search in so long pays for a question in vain.
+// Digests differ briefly whenever a write has reached one replica before the other, which affects
+// few searches. If this many searches in a row see a difference, the replicas differ widely, as
+// during a bulk load, and comparing only adds a round trip.
+constexpr size_t kDifferencesBeforePause = 16;
 constexpr std::chrono::milliseconds kPauseAfterDifference{50};
 // An owner that is silent or refuses mostly stays so for longer than kHedgeDefault.
 constexpr std::chrono::milliseconds kPauseAfterSilence{200};
@@ -74,30 +76,31 @@ void ComparisonQueue::Send(net::NodeNumber with, std::vector<Question> group) no
       const bool shares = question.trace != nullptr && first.trace != nullptr;
       if (shares && question.trace != first.trace) question.trace->calls = first.trace->calls;
     }
-    bool all_same = true;
-    const auto answer = [&](Question* question) {
-      const bool same = IsSame(*comparison, *question);
-      all_same = all_same && same;
-      question->done(same);
+    size_t differences = 0;
+    const auto is_same = [&](const Question& question) {
+      const bool same = IsSame(*comparison, question);
+      differences += !same;
+      return same;
     };
     // The next question goes out when these searches are answered, so that it serves more of those
     // that arrive meanwhile; and before the last one is, since the queue may go away with that.
-    for (size_t i = 0; i + 1 < group->size(); ++i) answer(&(*group)[i]);
-    const bool last_is_same = IsSame(*comparison, group->back());
-    Continue(with, comparison->compared(), all_same && last_is_same);
+    for (size_t i = 0; i + 1 < group->size(); ++i) (*group)[i].done(is_same((*group)[i]));
+    const bool last_is_same = is_same(group->back());
+    Continue(with, comparison->compared(), differences == group->size() ? differences : 0);
     group->back().done(last_is_same);
   };
   run_(comparison, answered, trace);
 }
 
-void ComparisonQueue::Continue(net::NodeNumber with, bool compared, bool same) noexcept {
+void ComparisonQueue::Continue(net::NodeNumber with, bool compared, size_t all_differed) noexcept {
   std::vector<Question> next;
   {
     MutexLock lock(&mutex_);
     Owner& owner = owners_[with];
+    owner.differences = all_differed == 0 ? 0 : owner.differences + all_differed;
     if (!compared) {
       owner.not_before = Clock::now() + kPauseAfterSilence;
-    } else if (!same) {
+    } else if (owner.differences >= kDifferencesBeforePause) {
       owner.not_before = Clock::now() + kPauseAfterDifference;
     }
     next.swap(owner.waiting);

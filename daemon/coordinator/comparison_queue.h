@@ -36,13 +36,14 @@ class ComparisonQueue {
     std::function<void(bool same)> done;
   };
 
-  // As OperationRunner::RunOn.
+  // As OperationRunner::RunAsync.
   using Run = std::function<void(const std::shared_ptr<replication::PartitionComparison>&,
                                  std::function<void()> answered, net::RequestTrace* trace)>;
   explicit ComparisonQueue(Run run) : run_(std::move(run)) {}
 
-  // False shortly after the owner held something else, or did not answer: it would mostly be asked
-  // in vain, and each search would wait for one round trip more. Any thread, as Ask.
+  // False shortly after the owner differed for many searches in a row, or did not answer: it would
+  // mostly be asked in vain, and each search would wait for one round trip more. Any thread, as
+  // Ask.
   bool IsWorthAsking(net::NodeNumber with);
   void Ask(net::NodeNumber with, Question question);
 
@@ -52,6 +53,7 @@ class ComparisonQueue {
   struct Owner {
     bool asked = false;  // a question is under way
     std::vector<Question> waiting;
+    size_t differences = 0;  // consecutive searches whose digests did not match
     Clock::time_point not_before{};
   };
 
@@ -59,8 +61,8 @@ class ComparisonQueue {
   // short: some searches would never be answered.
   void Send(net::NodeNumber with, std::vector<Question> group) noexcept;
   // After an answer: sends the next question if there is one. `compared`: the owner has told its
-  // digests; `same`: as all questions had them.
-  void Continue(net::NodeNumber with, bool compared, bool same) noexcept;
+  // digests; `all_differed`: the number of searches if none of them matched, else 0.
+  void Continue(net::NodeNumber with, bool compared, size_t all_differed) noexcept;
 
   const Run run_;
   Mutex mutex_;

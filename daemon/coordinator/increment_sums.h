@@ -6,7 +6,7 @@
 #include <span>
 #include <vector>
 
-#include "daemon/coordinator/coordinator.h"
+#include "daemon/coordinator/requests.h"
 #include "daemon/replication/incrementer.h"
 
 namespace trifecta::daemon {

@@ -422,8 +422,8 @@ void OperationRunner::Run(const std::shared_ptr<Operation>& operation, net::Requ
   }
 }
 
-void OperationRunner::RunOn(const std::shared_ptr<Operation>& operation,
-                            std::function<void()> answered, net::RequestTrace* trace) {
+void OperationRunner::RunAsync(const std::shared_ptr<Operation>& operation,
+                               std::function<void()> answered, net::RequestTrace* trace) {
   const RunningPtr running = Add(operation, false, trace, std::move(answered));
   try {
     running->Start();

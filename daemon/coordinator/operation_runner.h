@@ -6,9 +6,9 @@
 // and what is left after the answer (an owner that is slow, repairs, hints), keep no client
 // waiting: they go on in the transport's thread and in one thread of the runner.
 //
-// Where other nodes are all that is waited for, no thread has to: RunOn leaves an operation when it
-// has done this node's part, and the thread that brings the last reply goes on with the answer. A
-// search by quorum then costs no thread a sleep.
+// Where other nodes are all that is waited for, no thread has to: RunAsync leaves an operation when
+// it has done this node's part, and the thread that brings the last reply goes on with the answer.
+// A search by quorum then costs no thread a sleep.
 //
 // Any thread may call any method.
 #pragma once
@@ -33,6 +33,17 @@ namespace trifecta::daemon {
 // Monotonic milliseconds, as operations count them.
 replication::Millis NowMillis();
 std::chrono::steady_clock::time_point TimePointOf(replication::Millis millis);
+
+// Fails if the runner was stopped before the operation was answered.
+inline Status CheckAnswered(const replication::Operation& operation) {
+  if (operation.answered()) return Status::Ok();
+  return {StatusCode::kUnavailable, "node is shutting down; retry on another node"};
+}
+// The same, or else the operation's own status.
+template <typename SomeOperation>
+Status OutcomeOf(const SomeOperation& operation) {
+  return operation.answered() ? operation.status() : CheckAnswered(operation);
+}
 
 // What a runner works with. All of it outlives the runner.
 struct RunnerParts {
@@ -64,8 +75,8 @@ class OperationRunner {
   // Returns when this node's part in the answer is done. `answered` is called once, by this thread
   // or another one: when the operation is answered, or the runner stops. It must not block or
   // throw. `trace` as for Run, until `answered` is called.
-  void RunOn(const std::shared_ptr<replication::Operation>& operation,
-             std::function<void()> answered, net::RequestTrace* trace = nullptr);
+  void RunAsync(const std::shared_ptr<replication::Operation>& operation,
+                std::function<void()> answered, net::RequestTrace* trace = nullptr);
   // Returns once it is done, or the runner stops. Replies wait for this thread: for operations that
   // read and write the local store as they come in, which must not hold the transport up.
   void RunToEnd(const std::shared_ptr<replication::Operation>& operation);

@@ -2,13 +2,10 @@
 
 #include <algorithm>
 #include <bit>
-#include <exception>
 #include <iterator>
-#include <optional>
 #include <string_view>
 #include <utility>
 
-#include "net/answer_round.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::daemon {
@@ -20,7 +17,7 @@ uint32_t WriteQueue::TimeClass(std::chrono::milliseconds time) {
   return static_cast<uint32_t>(digits) << 4 | static_cast<uint32_t>(number >> (digits - 4));
 }
 
-bool WriteQueue::Add(Key key, One one, bool may_wait) {
+void WriteQueue::Add(Key key, One one) noexcept {
   one.added = Clock::now();
   key.time = TimeClass(
       std::chrono::duration_cast<std::chrono::milliseconds>(one.options.deadline - one.added));
@@ -33,17 +30,13 @@ bool WriteQueue::Add(Key key, One one, bool may_wait) {
       });
     }
     line = &lines_[key];
-    const bool left_to_others = line->threads == kThreadsMax || line->answering > 0;
-    if (!left_to_others && !may_wait) return false;
     line->waiting.push_back(std::move(one));
-    if (left_to_others) {
-      if (line->waiting.size() == line->pace.expected()) line->changed.NotifyOne();
-      return true;
-    }
+    if (line->waiting.size() == line->pace.expected()) line->changed.NotifyOne();
+    // A thread that is about to look, or that is waiting for more writes, will take this one too.
+    if (line->threads == kThreadsMax || line->threads > line->storing) return;
     ++line->threads;
   }
-  RunAll(key.kind, line);
-  return true;
+  post_([this, kind = key.kind, line] { RunAll(kind, line); });
 }
 
 void WriteQueue::RunAll(WriteKind kind, Line* line) noexcept {
@@ -63,10 +56,12 @@ void WriteQueue::RunAll(WriteKind kind, Line* line) noexcept {
       writes.assign(std::make_move_iterator(line->waiting.begin()), std::make_move_iterator(end));
       line->waiting.erase(line->waiting.begin(), end);
     }
+    ++line->storing;
     lock.Unlock();
     RefuseLate(&writes);
     if (!writes.empty()) RunGroup(kind, line, std::move(writes));
     lock.Lock();
+    --line->storing;
   }
   --line->threads;
 }
@@ -75,9 +70,8 @@ void WriteQueue::RunAll(WriteKind kind, Line* line) noexcept {
 void WriteQueue::RefuseLate(std::vector<One>* writes) {
   const Clock::time_point now = Clock::now();
   std::erase_if(*writes, [now](const One& one) {
-    Status wanted = one.options.CheckTime(now);
-    if (wanted.ok()) wanted = one.options.CheckClient(now);
-    if (!wanted.ok()) one.done(one.word, wanted, {});
+    const Status wanted = one.options.CheckWanted(now);
+    if (!wanted.ok()) one.done(wanted, {});
     return !wanted.ok();
   });
 }
@@ -88,7 +82,6 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
   group->line = line;
   group->writes = std::move(writes);
   group->began = Clock::now();
-  group->thread = std::this_thread::get_id();
   // All have the same parts of time, and go to other nodes under the id of the first. The earliest
   // deadline counts: the others are not much later.
   CallOptions options = group->writes.front().options;
@@ -107,30 +100,20 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
     ++line->under_way;
     line->pace.Began(group->writes.size(), group->began);
   }
-  try {
-    run_(kind, {group->words, group->weights}, options,
-         [this, group](const Status& status, const std::vector<Written>& done) {
-           EndGroup(group, status, done);
-         });
-  } catch (const std::exception& exception) {
-    EndGroup(group, {StatusCode::kInternal, exception.what()}, {});
-  }
-  group->begins = false;
+  run_(kind, {group->words, group->weights}, options,
+       std::bind_front(&WriteQueue::EndGroup, this, group));
 }
 
 void WriteQueue::EndGroup(const std::shared_ptr<Group>& group, const Status& status,
-                          const std::vector<Written>& done) {
+                          std::span<const Written> done) {
   Line* const line = group->line;
   std::vector<One>& writes = group->writes;
   const size_t count = writes.size();
   // The damage may concern one word alone, and nothing was stored: the halves are tried apart.
   const bool apart = status.code() == StatusCode::kDataDamaged && count > 1;
-  // Else another thread has brought the last reply, and has other things to do.
-  const bool goes_on = !apart && group->thread == std::this_thread::get_id() && group->begins;
   {
     MutexLock lock(&mutex_);
     line->pace.Stored(count, line->waiting.size());
-    line->answering += goes_on;
   }
   if (apart) {
     const auto half = writes.begin() + static_cast<ptrdiff_t>(count / 2);
@@ -139,19 +122,15 @@ void WriteQueue::EndGroup(const std::shared_ptr<Group>& group, const Status& sta
     RunGroup(group->kind, line, std::move(writes));
     RunGroup(group->kind, line, std::move(others));
   } else {
-    // Few clients are answered before the first of them can have asked again.
-    std::optional<net::AnswerRound> round;
-    if (goes_on && count >= WritePace::kLargeGroup) round.emplace();
     Answer(group.get(), status, done);
   }
   MutexLock lock(&mutex_);
-  line->answering -= goes_on;
   --line->under_way;
   line->pace.Ended(count, Clock::now());
   line->changed.NotifyAll();
 }
 
-void WriteQueue::Answer(Group* group, const Status& status, const std::vector<Written>& done) {
+void WriteQueue::Answer(Group* group, const Status& status, std::span<const Written> done) {
   for (size_t i = 0; i < group->writes.size(); ++i) {
     const One& one = group->writes[i];
     if (net::RequestTrace* const own = one.options.trace) {
@@ -159,7 +138,7 @@ void WriteQueue::Answer(Group* group, const Status& status, const std::vector<Wr
       own->store += group->trace.store;
       own->calls = group->trace.calls;
     }
-    one.done(one.word, status, status.ok() ? done[i] : Written());
+    one.done(status, status.ok() ? done.subspan(i, 1) : std::span<const Written>());
   }
 }
 

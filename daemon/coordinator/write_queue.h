@@ -1,16 +1,12 @@
-// Writes of one word each that arrive together are carried out together: while some are under way,
-// the others add up. Where 64 clients add words, three nodes so have a few large writes to do and
-// not one for each word, and a word that everybody chooses costs a few increments and not one for
-// each click.
+// Batches concurrent single-word writes. While one batch is being stored the next one accumulates,
+// so 64 clients cost a cluster a few large writes instead of 64 small ones.
 //
-// Only what fails together goes together: writes of one kind that the same nodes store, and that
-// have about as much time left. None waits for a node that does not store its word, nor for longer
-// than its client does.
+// Writes share a batch only if they would fail together: they have the same kind, consistency level
+// and replicas, and about the same time left. So no write waits for a node that does not store its
+// word, or for longer than its client does.
 //
-// Any thread. Two are kept at most for what goes together: who brings a write while these are at it
-// leaves it to them, and goes back to its work. A group that waits for other nodes keeps none, but
-// for one of increments; so writes whose nodes are silent hold up no later ones, which may be
-// refused at once.
+// Each such queue uses at most two threads. An add or delete that waits for other nodes holds none,
+// so unresponsive replicas do not delay later writes, which may be rejected at once.
 #pragma once
 
 #include <chrono>
@@ -19,11 +15,10 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <string>
-#include <thread>
+#include <string_view>
 #include <vector>
 
-#include "daemon/coordinator/coordinator.h"
+#include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/write_pace.h"
 #include "net/request_trace.h"
 #include "storage/base/mutex.h"
@@ -41,26 +36,23 @@ class WriteQueue {
     auto operator<=>(const Key&) const = default;
   };
   struct One {
-    std::string word;
+    std::string_view word;  // valid until `done` is called
     uint64_t weight = kNoWeight;
     CallOptions options;
     OnWritten done;
     std::chrono::steady_clock::time_point added{};  // the queue's
   };
 
-  // Takes the end of a group's writes, with an answer for each where it is ok. Must not throw.
-  using OnGroup = std::function<void(const Status& status, const std::vector<Written>& done)>;
-  // Carries out writes of words that may come twice. The list and what the options point to live
-  // until it calls `done`, which it does once, by any thread, perhaps before it returns. Throws
-  // only where it will not.
+  // Runs a task on another thread.
+  using Post = std::function<void(std::function<void()> task)>;
+  // Stores a batch, in which a word may occur twice. Calls `done` once, on any thread, possibly
+  // before returning; the list and the options' trace stay valid until then. Must not throw.
   using Run = std::function<void(WriteKind kind, const WordList& list, const CallOptions& options,
-                                 OnGroup done)>;
-  explicit WriteQueue(Run run) : run_(std::move(run)) {}
+                                 const OnWritten& done)>;
+  WriteQueue(Post post, Run run) : post_(std::move(post)), run_(std::move(run)) {}
 
-  // Has `one` carried out. Where its deadline has passed when its turn comes it is refused, and
-  // nothing was done. False: it was not taken, since this thread would have to carry it out, and
-  // may not wait.
-  bool Add(Key key, One one, bool may_wait = true);
+  // Never blocks; thread-safe. A write whose deadline passes in the queue is rejected unexecuted.
+  void Add(Key key, One one) noexcept;
 
   // The same number for times that differ by an eighth at most.
   static uint32_t TimeClass(std::chrono::milliseconds time);
@@ -80,7 +72,7 @@ class WriteQueue {
     std::vector<One> waiting;
     WritePace pace;
     size_t threads = 0;    // in RunAll
-    size_t answering = 0;  // of these: they give answers, and take what has come then
+    size_t storing = 0;    // of those threads, busy with a batch
     size_t under_way = 0;  // groups
     Condition changed;
   };
@@ -92,8 +84,6 @@ class WriteQueue {
     std::vector<std::string_view> words;
     std::vector<uint64_t> weights;
     Clock::time_point began;
-    std::thread::id thread;  // that begins it, in RunAll
-    bool begins = true;      // that thread's own: it is still at that
     net::RequestTrace trace;
   };
 
@@ -103,9 +93,10 @@ class WriteQueue {
   static void RefuseLate(std::vector<One>* writes);
   void RunGroup(WriteKind kind, Line* line, std::vector<One> writes);
   void EndGroup(const std::shared_ptr<Group>& group, const Status& status,
-                const std::vector<Written>& done);
-  static void Answer(Group* group, const Status& status, const std::vector<Written>& done);
+                std::span<const Written> done);
+  static void Answer(Group* group, const Status& status, std::span<const Written> done);
 
+  const Post post_;
   const Run run_;
   Mutex mutex_;
   std::map<Key, Line> lines_ TRIFECTA_GUARDED_BY(mutex_);

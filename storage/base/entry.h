@@ -24,7 +24,7 @@
 //   base_file_builder.cc, base_cursor.cc, and bucket_weights.h and version_dictionary.h, which make
 //   weights and versions small), messages (PutState and ReadState in
 //   daemon/replication/message_fields.cc) and digests (EntryHash in digest_table.cc beside it);
-// - to what makes entries: daemon/coordinator/sole_coordinator.cc, and in daemon/replication
+// - to what makes entries: daemon/coordinator/local_coordinator.cc, and in daemon/replication
 //   write_groups.cc for writes of clients, incrementer.cc, and write_operation.cc for hints;
 // - to what people see and give: daemon/api (words, search, export, bulk_reader, openapi),
 //   net/client, cmd (get, search, dump, load/) and backups (cmd/backup).

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <algorithm>
+#include <future>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -13,8 +14,8 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/cluster/own_status.h"
+#include "daemon/coordinator/coordinator.h"
 #include "daemon/coordinator/hybrid_clock.h"
-#include "daemon/coordinator/sole_coordinator.h"
 #include "net/http/router.h"
 #include "net/json.h"
 #include "net/ring/ring_change.h"
@@ -75,9 +76,11 @@ inline void Serve(const net::Route& route, const net::Request& request, net::Res
   for (const auto& [name, value] : request.headers) head.headers.emplace_back(name, value);
   if (!route.admit(head, *response)) return;
   route.handler(request, *response);
-  // The coordinator of one node has the answer before it returns.
   if (const auto later = std::move(response->later)) {
-    later([response](net::Response answer) { *response = std::move(answer); }, true);
+    const auto late = std::make_shared<std::promise<net::Response>>();
+    auto future = late->get_future();
+    later([late](net::Response answer) { late->set_value(std::move(answer)); }, true);
+    *response = future.get();
   }
 }
 
@@ -133,13 +136,30 @@ class TokenSetter : public daemon::AccessToken {
   }
 };
 
+inline replication::ViewPtr ViewOfLoneNode() {
+  net::Ring ring;
+  ring.epoch = 1;
+  ring.partitions.resize(1, {{1}, {}, net::MoveStep::kNone, 1});
+  ring.SetOrder();
+  replication::ClusterView view;
+  view.ring = std::make_shared<const net::Ring>(ring);
+  view.self = 1;
+  view.nodes = {{1, {}, "a:1", "", true, 0}};
+  view.Finish();
+  REQUIRE(view.IsSole());
+  return std::make_shared<const replication::ClusterView>(view);
+}
+
 class Api {
  public:
   Api() {
     auto opened = daemon::HybridClock::Open(folder.path(), PosixFileSystem(), &wall);
     REQUIRE(opened.ok());
     clock = std::move(*opened);
-    coordinator = std::make_unique<daemon::SoleCoordinator>(&store, clock.get(), uint16_t{1}, 2);
+    local = std::make_unique<daemon::LocalCoordinator>(&store, clock.get(), uint16_t{1}, 2);
+    gate.Install(ViewOfLoneNode());
+    coordinator =
+        std::make_unique<daemon::Coordinator>(daemon::CoordinatorParts{&store, local.get(), &gate});
     readiness.Set(daemon::Phase::kReady, "ready");
     context.readiness = &readiness;
     context.metrics = &metrics;
@@ -207,6 +227,8 @@ class Api {
   ManualClock wall;
   FakeStore store;
   std::unique_ptr<daemon::HybridClock> clock;
+  std::unique_ptr<daemon::LocalCoordinator> local;
+  daemon::RingGate gate{[] {}};
   std::unique_ptr<daemon::Coordinator> coordinator;
   daemon::Readiness readiness;
   daemon::Metrics metrics{"1.2.3"};

@@ -223,6 +223,24 @@ TEST_CASE("With fold=true case and accents do not matter, and what begins as typ
   CHECK(ProblemOf(api.Call("GET", "/search?q=a&fold=true&order=asc")) == "400 bad_request");
 }
 
+TEST_CASE("A folded search drops leading blanks if nothing is found with them") {
+  Api api;
+  api.Call("POST", "/api/v1/bulk", "milk\t9\nmild\t5\nmile\t1\n tea\t1\ntea\t9\n",
+           {{"content-type", "text/plain"}});
+  const auto search = [&](std::string_view query) {
+    return api.Call("GET", StrCat("/search?", query)).body;
+  };
+  for (const std::string_view blank : {"%20", "%20%20", "%C2%A0", "%E3%80%80"}) {
+    CHECK(search(StrCat("fold=true&q=", blank, "milk")) == R"({"results":["milk"]})");
+    CHECK(search(StrCat("fold=true&typos=auto&q=", blank, "mlik")) == R"({"results":["milk"]})");
+  }
+  CHECK(search("fold=true&q=%20te") == R"({"results":[" tea"]})");
+  CHECK(search("q=%20milk") == R"({"results":[]})");
+  CHECK(search("fold=true&q=%20mil&limit=2") == R"({"results":["milk","mild"],"next":"5:mild"})");
+  CHECK(search("fold=true&q=%20mil&limit=2&after=5:mild") == R"({"results":["mile"],"next":null})");
+  CHECK(search("fold=true&q=%20te&limit=2&after=1:%20tea") == R"({"results":[],"next":null})");
+}
+
 TEST_CASE("typos=auto allows errors only where no word begins as typed, fewer first") {
   Api api;
   api.Call("POST", "/api/v1/bulk", "triathlon\t3\ntrial\t9\ntriangle\t1\n",

@@ -83,6 +83,22 @@ TEST_CASE("Each search is told whether its own digests are the same") {
   owner.AnswerNext();
   owner.AnswerNext();
   CHECK(owner.told == std::vector<bool>{true, true, false});
+}
+
+TEST_CASE("Comparing pauses when many searches in a row differ, but not for occasional ones") {
+  Asked owner;
+  const auto search = [&](int times, const Digest& own) {
+    for (int i = 0; i < times; ++i) {
+      owner.Search(1, own);
+      owner.AnswerNext();
+    }
+  };
+  const Digest other{4, 3, 78};
+  search(15, other);
+  search(1, owner.held);
+  search(15, other);
+  CHECK(owner.queue.IsWorthAsking(2));
+  search(1, other);
   CHECK_FALSE(owner.queue.IsWorthAsking(2));
   CHECK(owner.queue.IsWorthAsking(3));
 }

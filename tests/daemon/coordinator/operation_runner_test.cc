@@ -137,7 +137,7 @@ TEST_CASE("An operation that is left is answered by whoever does the last of it"
     if (here) end(actions);
   };
   operation->on_due = end;
-  fixture.runner.RunOn(operation, tell);
+  fixture.runner.RunAsync(operation, tell);
   CHECK(operation->replies.size() == 1);  // this node's part is done
   CHECK((answered.get_future().get() == std::this_thread::get_id()) == here);
 }
@@ -145,11 +145,11 @@ TEST_CASE("An operation that is left is answered by whoever does the last of it"
 TEST_CASE("An operation that is left is told when the runner stops, and when it has") {
   Fixture fixture;
   int told = 0;
-  fixture.runner.RunOn(std::make_shared<Scripted>(), [&] { ++told; });
+  fixture.runner.RunAsync(std::make_shared<Scripted>(), [&] { ++told; });
   CHECK(told == 0);
   fixture.runner.Stop();
   CHECK(told == 1);
-  fixture.runner.RunOn(std::make_shared<Scripted>(), [&] { ++told; });
+  fixture.runner.RunAsync(std::make_shared<Scripted>(), [&] { ++told; });
   CHECK(told == 2);
 }
 
@@ -162,7 +162,7 @@ TEST_CASE("The deadline of an operation that is left is noticed on an otherwise 
     operation->on_due = [self = operation.get()](Actions*) {
       self->is_answered = self->is_done = true;
     };
-    fixture.runner.RunOn(operation, [] {});
+    fixture.runner.RunAsync(operation, [] {});
     while (fixture.runner.running() > 0) std::this_thread::yield();
     CHECK(operation->is_answered);
   }

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <atomic>
 #include <memory>
+#include <optional>
 #include <semaphore>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "daemon/coordinator/task_pool.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::daemon {
@@ -15,24 +17,26 @@ namespace {
 
 using Key = WriteQueue::Key;
 
+// Stands in for the thread pool, so that a test controls the order of events.
+void RunAtOnce(const std::function<void()>& task) { task(); }
+
 // Carries out increments of one word, and lets others arrive while it does.
 class Counter {
  public:
-  WriteQueue queue{[this](WriteKind kind, const WordList& list, const CallOptions& options,
-                          const WriteQueue::OnGroup& done) {
-    deadline = options.deadline;
-    std::vector<Written> written;
-    const Status ended = Run(kind, list, &written);
-    done(ended, written);
-  }};
+  WriteQueue queue{RunAtOnce, [this](WriteKind kind, const WordList& list,
+                                     const CallOptions& options, const OnWritten& done) {
+                     deadline = options.deadline;
+                     std::vector<Written> written;
+                     const Status ended = Run(kind, list, &written);
+                     done(ended, written);
+                   }};
 
   void Click(uint64_t by = 1, const Key& key = kIncrement, const CallOptions& options = {}) {
-    CHECK(queue.Add(key, One(by, options)));
+    queue.Add(key, One(by, options));
   }
   WriteQueue::One One(uint64_t by = 1, const CallOptions& options = {}) {
-    return {"trial", by, options,
-            [this](std::string_view, const Status& ended, const Written& done) {
-              answers.push_back(ended.ok() ? std::to_string(done.weight) : ended.message());
+    return {"trial", by, options, [this](const Status& ended, std::span<const Written> done) {
+              answers.push_back(ended.ok() ? std::to_string(done[0].weight) : ended.message());
             }};
   }
 
@@ -86,38 +90,22 @@ TEST_CASE("Increments that arrive while others are under way go together, and do
   CHECK(counter.answers.size() == 12);
 }
 
-TEST_CASE("Who may not wait leaves an increment to others, or keeps it") {
-  Counter counter;
-  const auto try_one = [&] { return counter.queue.Add(Counter::kIncrement, counter.One(), false); };
-  CHECK_FALSE(try_one());
-  counter.meanwhile = [&] {
-    CHECK_FALSE(try_one());  // a second group may begin beside this one
-    counter.meanwhile = [&] { CHECK(try_one()); };
-    counter.Click();
-  };
-  counter.Click();
-  CHECK(counter.groups == Texts{"1", "1", "1"});
-  CHECK(counter.answers.size() == 3);
-}
-
-TEST_CASE(
-    "Who gives the answers carries out what their clients ask next, and no other thread has to") {
+TEST_CASE("Adding a write stores nothing on the calling thread, and one task takes all that wait") {
+  std::vector<std::function<void()>> tasks;
   std::vector<size_t> groups;
-  WriteQueue queue(
-      [&](WriteKind, const WordList& list, const CallOptions&, const WriteQueue::OnGroup& done) {
-        groups.push_back(list.words.size());
-        done(Status::Ok(), std::vector<Written>(list.words.size()));
-      });
-  const WriteQueue::Key key = Counter::kIncrement;
-  const auto ignore = [](std::string_view, const Status&, const Written&) {};
-  CHECK(queue.Add(key, {"trial", 1, {}, [&](std::string_view, const Status&, const Written&) {
-                          for (int i = 0; i < 3; ++i) {
-                            CHECK(queue.Add(key, {"trial", 1, {}, ignore}, false));
-                          }
-                          CHECK(groups == std::vector<size_t>{1});
-                        }}));
-  CHECK(groups == std::vector<size_t>{1, 3});
-  CHECK_FALSE(queue.Add(key, {"trial", 1, {}, ignore}, false));
+  WriteQueue queue([&](std::function<void()> task) { tasks.push_back(std::move(task)); },
+                   [&](WriteKind, const WordList& list, const CallOptions&, const OnWritten& done) {
+                     groups.push_back(list.words.size());
+                     done(Status::Ok(), std::vector<Written>(list.words.size()));
+                   });
+  int responses = 0;
+  const auto count = [&](const Status&, std::span<const Written>) { ++responses; };
+  for (int i = 0; i < 3; ++i) queue.Add(Counter::kIncrement, {"trial", 1, {}, count});
+  CHECK(groups.empty());
+  REQUIRE(tasks.size() == 1);
+  tasks[0]();
+  CHECK(groups == std::vector<size_t>{3});
+  CHECK(responses == 3);
 }
 
 TEST_CASE("What another kind of write does, or other nodes store, waits for nothing of these") {
@@ -193,12 +181,13 @@ TEST_CASE("An increment whose client has gone when its turn comes is not counted
 TEST_CASE("Each of many clients that come again and again has its answer, and is counted once") {
   constexpr uint64_t kClients = 40, kClicks = 200;
   std::atomic<uint64_t> weight = 0;
-  WriteQueue queue(
-      [&](WriteKind, const WordList& list, const CallOptions&, const WriteQueue::OnGroup& done) {
-        std::vector<Written> written;
-        for (const uint64_t by : list.weights) written.push_back({true, weight += by});
-        done(Status::Ok(), written);
-      });
+  std::optional<TaskPool> pool(std::in_place, "test", 8);
+  WriteQueue queue(std::bind_front(&TaskPool::Post, &*pool),
+                   [&](WriteKind, const WordList& list, const CallOptions&, const OnWritten& done) {
+                     std::vector<Written> written;
+                     for (const uint64_t by : list.weights) written.push_back({true, weight += by});
+                     done(Status::Ok(), written);
+                   });
   std::vector<std::thread> clients;
   std::atomic<uint64_t> answers = 0;
   for (uint64_t client = 0; client < kClients; ++client) {
@@ -208,19 +197,18 @@ TEST_CASE("Each of many clients that come again and again has its answer, and is
         const auto answered = std::make_shared<std::binary_semaphore>(0);
         // More keys than are kept for those that come again.
         const auto owner = static_cast<net::NodeNumber>(client % 8 == 0 ? client * kClicks + i : 0);
-        queue.Add({WriteKind::kIncrement, {}, {owner}},
-                  {"trial",
-                   1,
-                   {},
-                   [&answers, answered](std::string_view, const Status& status, const Written&) {
-                     answers += status.ok();
-                     answered->release();
-                   }});
+        queue.Add(
+            {WriteKind::kIncrement, {}, {owner}},
+            {"trial", 1, {}, [&answers, answered](const Status& status, std::span<const Written>) {
+               answers += status.ok();
+               answered->release();
+             }});
         answered->acquire();
       }
     });
   }
   for (std::thread& client : clients) client.join();
+  pool.reset();
   CHECK(answers == kClients * kClicks);
   CHECK(weight == kClients * kClicks);
 }
@@ -264,28 +252,23 @@ TEST_CASE("All writes of a group have the time of the one that has least") {
 }
 
 TEST_CASE("Writes that wait for silent nodes hold up no later ones") {
-  std::vector<WriteQueue::OnGroup> silent;
-  WriteQueue queue(
-      [&](WriteKind, const WordList& list, const CallOptions&, const WriteQueue::OnGroup& done) {
-        if (list.words.front() == "refused")
-          return done({StatusCode::kUnavailable, "no quorum"}, {});
-        silent.push_back(done);
-      });
+  std::vector<OnWritten> silent;
+  WriteQueue queue(RunAtOnce,
+                   [&](WriteKind, const WordList& list, const CallOptions&, const OnWritten& done) {
+                     if (list.words.front() == "refused")
+                       return done({StatusCode::kUnavailable, "no quorum"}, {});
+                     silent.push_back(done);
+                   });
   std::vector<std::string> answers;
-  const auto add = [&](const std::string& word) {
-    CHECK(
-        queue.Add({}, {word,
-                       kNoWeight,
-                       {},
-                       [&answers](std::string_view written, const Status& status, const Written&) {
-                         answers.push_back(std::string(written) +
-                                           (status.ok() ? "" : ": " + status.message()));
-                       }}));
+  const auto add = [&](const char* word) {
+    queue.Add({}, {word, kNoWeight, {}, [&answers, word](const Status& status, auto) {
+                     answers.push_back(word + (status.ok() ? "" : ": " + status.message()));
+                   }});
   };
   for (const char* word : {"a", "b", "c", "d", "e", "refused"}) add(word);
   CHECK(answers == Texts{"refused: no quorum"});
   CHECK(silent.size() == 5);
-  for (const WriteQueue::OnGroup& done : silent) done(Status::Ok(), {Written()});
+  for (const OnWritten& done : silent) done(Status::Ok(), std::vector<Written>(1));
   CHECK(answers.size() == 6);
 }
 

@@ -13,7 +13,7 @@
 
 namespace trifecta::replication {
 
-// Each node, as daemon/coordinator/cluster_coordinator.cc does.
+// Each node, as daemon/coordinator/coordinator.cc does.
 class Counters {
  public:
   explicit Counters(MiniCluster* cluster) : cluster_(*cluster) {

@@ -10,27 +10,25 @@
 #include <vector>
 
 #include "daemon/coordinator/clock_stamper.h"
-#include "daemon/coordinator/coordinator.h"
 #include "daemon/coordinator/hybrid_clock.h"
+#include "daemon/coordinator/requests.h"
 #include "daemon/replication/incrementer.h"
 
 namespace trifecta::daemon {
 
-class SoleCoordinator : public Coordinator {
+// The methods block, and otherwise behave like those of Coordinator.
+class LocalCoordinator {
  public:
   // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
-  SoleCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
+  LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
   Status Write(WriteKind kind, const WordList& list, const CallOptions& options,
-               std::vector<Written>* done) override;
-  Result<Lookup> Find(std::string_view word, const CallOptions& options) override;
+               std::vector<Written>* done);
+  Result<Lookup> Find(std::string_view word, const CallOptions& options);
   Status Search(const storage::SearchOptions& search, bool partial, const CallOptions& options,
-                SearchAnswer* answer) override;
-  Result<uint64_t> Count(std::string_view prefix, const CallOptions& options) override;
-  // Gives those of this node, whichever is named.
-  Result<std::vector<std::string>> ShardRootsOf(net::NodeNumber node,
-                                                const CallOptions& options) override;
-  storage::StoreStats LocalStats() override { return store_->Stats(); }
+                SearchResult* answer);
+  Result<uint64_t> Count(std::string_view prefix, const CallOptions& options);
+  Result<std::vector<std::string>> ShardRoots(const CallOptions& options);
 
   // Adds to weights in this node's store; the replica uses it too.
   replication::Incrementer* incrementer() { return &incrementer_; }
@@ -53,7 +51,7 @@ class SoleCoordinator : public Coordinator {
   Status TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done);
   Status Increment(const WordList& list, bool existing, std::vector<Written>* done);
   // Reads what can be read, a shard at a time, and names the rest.
-  Status SearchByShard(const storage::SearchOptions& search, SearchAnswer* answer) const;
+  Status SearchByShard(const storage::SearchOptions& search, SearchResult* answer) const;
 
   storage::Store* const store_;
   HybridClock* const clock_;

@@ -1,4 +1,4 @@
-#include "daemon/coordinator/sole_coordinator.h"
+#include "daemon/coordinator/local_coordinator.h"
 
 #include <algorithm>
 #include <atomic>
@@ -14,8 +14,8 @@ namespace trifecta::test {
 namespace {
 
 using daemon::HybridClock;
-using daemon::SearchAnswer;
-using daemon::SoleCoordinator;
+using daemon::LocalCoordinator;
+using daemon::SearchResult;
 using daemon::WriteKind;
 using daemon::Written;
 
@@ -26,7 +26,7 @@ struct LoneNode {
   ManualClock wall;
   FakeStore store;
   std::unique_ptr<HybridClock> clock = Open();
-  SoleCoordinator coordinator{&store, clock.get(), kNode, 2};
+  LocalCoordinator coordinator{&store, clock.get(), kNode, 2};
 
   std::unique_ptr<HybridClock> Open() {
     auto opened = HybridClock::Open(folder.path(), PosixFileSystem(), &wall);
@@ -141,7 +141,7 @@ TEST_CASE("A request whose deadline has passed does nothing") {
   CHECK(setup.TryAdd({"a"}, late) == StatusCode::kTimeout);
   CHECK(setup.coordinator.Find("a", late).status().code() == StatusCode::kTimeout);
   CHECK(setup.coordinator.Count("a", late).status().code() == StatusCode::kTimeout);
-  SearchAnswer answer;
+  SearchResult answer;
   CHECK(setup.coordinator.Search({}, false, late, &answer).code() == StatusCode::kTimeout);
   CHECK_FALSE(setup.Contains("a"));
 }
@@ -154,7 +154,7 @@ TEST_CASE("A failure of the store comes through, damage too") {
   const Status failed = setup.coordinator.Find("a", {}).status();
   CHECK(failed.code() == StatusCode::kDataDamaged);
   CHECK(failed.message() == "base-1 at byte 4096");
-  CHECK(setup.coordinator.ShardRootsOf(1, {}).status().code() == StatusCode::kDataDamaged);
+  CHECK(setup.coordinator.ShardRoots({}).status().code() == StatusCode::kDataDamaged);
 }
 
 TEST_CASE("A partial search reads what can be read, shard by shard, and names the rest") {
@@ -172,8 +172,8 @@ TEST_CASE("A partial search reads what can be read, shard by shard, and names th
   LoneNode setup;
   DamagedStore store;
   store.Put({"tap", "tea", "ten", "trial", "tub", "t", "u"});
-  SoleCoordinator coordinator(&store, setup.clock.get(), kNode, 2);
-  SearchAnswer answer;
+  LocalCoordinator coordinator(&store, setup.clock.get(), kNode, 2);
+  SearchResult answer;
   const auto search = [&](storage::SearchOptions options) {
     REQUIRE(coordinator.Search(options, true, {}, &answer).ok());
     std::string text;

@@ -1,4 +1,4 @@
-#include "daemon/coordinator/sole_coordinator.h"
+#include "daemon/coordinator/local_coordinator.h"
 
 #include <algorithm>
 #include <cassert>
@@ -11,26 +11,6 @@
 
 namespace trifecta::daemon {
 namespace {
-
-// One use of the store by a request, which tells the request's trace how long it took.
-class StoreUse {
- public:
-  explicit StoreUse(const CallOptions& options)
-      : options_(options), began_(std::chrono::steady_clock::now()) {}
-  ~StoreUse() {
-    if (options_.trace == nullptr) return;
-    options_.trace->store += std::chrono::steady_clock::now() - began_;
-  }
-  StoreUse(const StoreUse&) = delete;
-  StoreUse& operator=(const StoreUse&) = delete;
-
-  // Whether the request still has time.
-  Status InTime() const { return options_.CheckTime(began_); }
-
- private:
-  const CallOptions& options_;
-  const std::chrono::steady_clock::time_point began_;
-};
 
 // The version of an entry that has none yet; one that is not zero, since that says of a weight that
 // there is none.
@@ -58,8 +38,8 @@ bool IsUnreadable(const Status& status) {
 
 }  // namespace
 
-SoleCoordinator::SoleCoordinator(storage::Store* store, HybridClock* clock, uint16_t node,
-                                 unsigned k_factor)
+LocalCoordinator::LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node,
+                                   unsigned k_factor)
     : store_(store),
       clock_(clock),
       node_(node),
@@ -67,12 +47,11 @@ SoleCoordinator::SoleCoordinator(storage::Store* store, HybridClock* clock, uint
       stamper_(clock, node, NullLogger()),
       incrementer_(store, &stamper_) {}
 
-Status SoleCoordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
-                              std::vector<Written>* done) {
+Status LocalCoordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
+                               std::vector<Written>* done) {
   assert(list.words.size() <= kWriteEntriesMax);
-  const StoreUse use(options);
-  TRIFECTA_RETURN_IF_ERROR(use.InTime());
-  TRIFECTA_RETURN_IF_ERROR(options.CheckClient());
+  const StoreTimer timer(options);
+  TRIFECTA_RETURN_IF_ERROR(options.CheckWanted(timer.began()));
   if (IsIncrement(kind)) {
     return Increment(list, kind == WriteKind::kIncrementExisting, done);
   }
@@ -95,7 +74,7 @@ Status SoleCoordinator::Write(WriteKind kind, const WordList& list, const CallOp
   return Status::Ok();
 }
 
-Status SoleCoordinator::StampAndWrite(WriteBuffers* buffers) {
+Status LocalCoordinator::StampAndWrite(WriteBuffers* buffers) {
   const Result<uint64_t> time = clock_->Now();
   if (!time.ok()) return time.status();
   for (Entry& entry : buffers->entries) {
@@ -106,7 +85,7 @@ Status SoleCoordinator::StampAndWrite(WriteBuffers* buffers) {
   return store_->Write(buffers->entries, buffers->outcomes);
 }
 
-Status SoleCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done) {
+Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done) {
   const uint64_t given = clock_->Latest();
   uint64_t newest = 0;
   buffers->places.clear();
@@ -131,7 +110,8 @@ Status SoleCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>
   return Status::Ok();
 }
 
-Status SoleCoordinator::Increment(const WordList& list, bool existing, std::vector<Written>* done) {
+Status LocalCoordinator::Increment(const WordList& list, bool existing,
+                                   std::vector<Written>* done) {
   const IncrementSums sums(list);
   std::vector<Lookup> before, after;
   TRIFECTA_RETURN_IF_ERROR(incrementer_.Apply(sums.words(), existing, &before, &after));
@@ -139,26 +119,24 @@ Status SoleCoordinator::Increment(const WordList& list, bool existing, std::vect
   return Status::Ok();
 }
 
-Result<Lookup> SoleCoordinator::Find(std::string_view word, const CallOptions& options) {
-  const StoreUse use(options);
-  TRIFECTA_RETURN_IF_ERROR(use.InTime());
+Result<Lookup> LocalCoordinator::Find(std::string_view word, const CallOptions& options) {
+  const StoreTimer timer(options);
+  TRIFECTA_RETURN_IF_ERROR(options.CheckTime(timer.began()));
   return store_->Get(word);
 }
 
-Status SoleCoordinator::Search(const storage::SearchOptions& search, bool partial,
-                               const CallOptions& options, SearchAnswer* answer) {
+Status LocalCoordinator::Search(const storage::SearchOptions& search, bool partial,
+                                const CallOptions& options, SearchResult* answer) {
   answer->missing.clear();
-  const StoreUse use(options);
-  TRIFECTA_RETURN_IF_ERROR(use.InTime());
-  storage::SearchOptions bounded = search;
-  bounded.deadline = options.deadline;
-  const Status searched = store_->Search(bounded, &answer->page);
+  const StoreTimer timer(options);
+  TRIFECTA_RETURN_IF_ERROR(options.CheckTime(timer.began()));
+  const Status searched = store_->Search(search, &answer->page);
   if (!partial || !IsUnreadable(searched)) return searched;
-  return SearchByShard(bounded, answer);
+  return SearchByShard(search, answer);
 }
 
-Status SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
-                                      SearchAnswer* answer) const {
+Status LocalCoordinator::SearchByShard(const storage::SearchOptions& search,
+                                       SearchResult* answer) const {
   answer->page.Clear();
   const std::string_view root = ShardRoot(search.prefix, k_factor_);
   Result<std::vector<std::string>> roots =
@@ -196,14 +174,13 @@ Status SoleCoordinator::SearchByShard(const storage::SearchOptions& search,
   return Status::Ok();
 }
 
-Result<uint64_t> SoleCoordinator::Count(std::string_view prefix, const CallOptions& options) {
-  const StoreUse use(options);
-  TRIFECTA_RETURN_IF_ERROR(use.InTime());
+Result<uint64_t> LocalCoordinator::Count(std::string_view prefix, const CallOptions& options) {
+  const StoreTimer timer(options);
+  TRIFECTA_RETURN_IF_ERROR(options.CheckTime(timer.began()));
   return store_->Count(prefix);
 }
 
-Result<std::vector<std::string>> SoleCoordinator::ShardRootsOf(net::NodeNumber,
-                                                               const CallOptions& options) {
+Result<std::vector<std::string>> LocalCoordinator::ShardRoots(const CallOptions& options) {
   return store_->ShardRoots("", k_factor_, options.deadline);
 }
 

@@ -1,0 +1,150 @@
+#include "daemon/coordinator/coordinator.h"
+
+#include <algorithm>
+#include <exception>
+#include <future>
+#include <utility>
+
+#include "daemon/coordinator/increment_sums.h"
+#include "daemon/replication/count_operation.h"
+#include "daemon/replication/lookup_operation.h"
+#include "daemon/replication/shards_operation.h"
+#include "daemon/replication/write_operation.h"
+#include "net/ring/preference.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// A thread waits for a log sync or, during an increment, for other nodes. The limit matters only
+// when many replica sets have an unresponsive member.
+constexpr size_t kWriteThreadsMax = 64;
+
+}  // namespace
+
+Coordinator::Coordinator(const CoordinatorParts& parts)
+    : parts_(parts),
+      searches_(parts),
+      increments_([gate = parts.gate] { return gate->view(); }, parts.stamper),
+      queue_(std::bind_front(&TaskPool::Post, &write_threads_),
+             std::bind_front(&Coordinator::Execute, this)),
+      write_threads_("write", kWriteThreadsMax) {}
+
+void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
+                        OnWritten done) {
+  if (list.words.size() != 1) {
+    write_threads_.Post([this, kind, list, options, done = std::move(done)] {
+      Execute(kind, list, options, done);
+    });
+    return;
+  }
+  const replication::ViewPtr view = parts_.gate->view();
+  std::vector<net::NodeNumber> replicas =
+      net::PreferenceList(view->partition(view->PartitionOfWord(list.words[0])));
+  std::sort(replicas.begin(), replicas.end());
+  const uint64_t weight = list.weights.empty() ? kNoWeight : list.weights[0];
+  queue_.Add({kind, options.consistency, std::move(replicas)},
+             {list.words[0], weight, options, std::move(done)});
+}
+
+void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOptions& options,
+                          const OnWritten& done) {
+  std::vector<Written> written;
+  Status status;
+  try {
+    if (const auto alone = parts_.EnterIfAlone()) {
+      status = parts_.local->Write(kind, list, options, &written);
+    } else if (status = options.CheckWanted(); status.ok() && IsIncrement(kind)) {
+      status = Increment(list, kind == WriteKind::kIncrementExisting, options, &written);
+    } else if (status.ok()) {
+      const auto write = std::make_shared<replication::WriteOperation>(
+          list.words, kind == WriteKind::kDelete, options.consistency, options.DeadlineMillis(),
+          parts_.stamper, list.weights);
+      // The runner keeps the operation alive until it has called this.
+      const auto report = [write = write.get(), done] {
+        const Status outcome = OutcomeOf(*write);
+        if (!outcome.ok()) return done(outcome, {});
+        std::vector<Written> each;
+        each.reserve(write->existed().size());
+        for (const bool existed : write->existed()) each.push_back({existed});
+        done(outcome, each);
+      };
+      return parts_.runner->RunAsync(write, report, options.trace);
+    }
+  } catch (const std::exception& exception) {
+    status = {StatusCode::kInternal, exception.what()};
+  }
+  done(status, written);
+}
+
+Status Coordinator::Increment(const WordList& list, bool existing, const CallOptions& options,
+                              std::vector<Written>* written) {
+  const IncrementSums sums(list);
+  std::vector<Lookup> before, after;
+  TRIFECTA_RETURN_IF_ERROR(increments_.Apply(
+      sums.words(), existing, NowMillis(), options.DeadlineMillis(),
+      [&](const auto& operation) { return Run(operation, options); }, &before, &after));
+  sums.Answer(before, after, written);
+  return Status::Ok();
+}
+
+// The promises are shared because set_value may still be running when the waiting thread returns.
+
+Result<SearchResult> Coordinator::SearchAndWait(SearchRequest request, const CallOptions& options) {
+  const auto result = std::make_shared<std::promise<Result<SearchResult>>>();
+  auto future = result->get_future();
+  Search(std::move(request), options, [result](const Status& status, SearchResult&& found) {
+    result->set_value(status.ok() ? Result<SearchResult>(std::move(found)) : status);
+  });
+  return future.get();
+}
+
+Result<std::vector<Written>> Coordinator::WriteAndWait(WriteKind kind, const WordList& list,
+                                                       const CallOptions& options) {
+  std::vector<Written> all(list.words.size());
+  const auto result = std::make_shared<std::promise<Status>>();
+  auto future = result->get_future();
+  Write(kind, list, options,
+        [result, &all](const Status& status, std::span<const Written> written) {
+          if (status.ok()) std::copy(written.begin(), written.end(), all.begin());
+          result->set_value(status);
+        });
+  TRIFECTA_RETURN_IF_ERROR(future.get());
+  return all;
+}
+
+Status Coordinator::Run(const std::shared_ptr<replication::Operation>& operation,
+                        const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(options.CheckTime());
+  parts_.runner->Run(operation, options.trace);
+  return CheckAnswered(*operation);
+}
+
+Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& options) {
+  if (const auto alone = parts_.EnterIfAlone()) return parts_.local->Find(word, options);
+  const auto lookup = std::make_shared<replication::LookupOperation>(word, options.consistency,
+                                                                     options.DeadlineMillis());
+  TRIFECTA_RETURN_IF_ERROR(Run(lookup, options));
+  TRIFECTA_RETURN_IF_ERROR(lookup->status());
+  return lookup->lookup();
+}
+
+Result<uint64_t> Coordinator::Count(std::string_view prefix, const CallOptions& options) {
+  if (const auto alone = parts_.EnterIfAlone()) return parts_.local->Count(prefix, options);
+  const auto count = std::make_shared<replication::CountOperation>(prefix, options.consistency,
+                                                                   options.DeadlineMillis());
+  TRIFECTA_RETURN_IF_ERROR(Run(count, options));
+  TRIFECTA_RETURN_IF_ERROR(count->status());
+  return count->count();
+}
+
+Result<std::vector<std::string>> Coordinator::ShardRootsOf(net::NodeNumber node,
+                                                           const CallOptions& options) {
+  if (const auto alone = parts_.EnterIfAlone()) return parts_.local->ShardRoots(options);
+  const auto shards =
+      std::make_shared<replication::ShardsOperation>(node, options.DeadlineMillis());
+  TRIFECTA_RETURN_IF_ERROR(Run(shards, options));
+  TRIFECTA_RETURN_IF_ERROR(shards->status());
+  return shards->roots();
+}
+
+}  // namespace trifecta::daemon

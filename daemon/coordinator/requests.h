@@ -1,0 +1,145 @@
+// The arguments and results of a coordinator's requests.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "daemon/topology/cluster_view.h"
+#include "net/client_link.h"
+#include "net/request_trace.h"
+#include "storage/base/status.h"
+#include "storage/store.h"
+
+namespace trifecta::daemon {
+
+using replication::Consistency;
+
+// How a request is carried out. The API makes them in one place (CallOptionsOf in
+// daemon/api/parameters.h), so that a new field reaches every call.
+struct CallOptions {
+  Consistency consistency = Consistency::kQuorum;
+  std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
+  // Gets where the time goes, and gives other nodes the request's id; may be null. It is not
+  // touched once the call has returned, or what takes its answer is called.
+  net::RequestTrace* trace = nullptr;
+  // Who waits for it, since its request was read at `read_at`; null: nobody gives it up. Not
+  // touched after that either.
+  const net::ClientLink* client = nullptr;
+  std::chrono::steady_clock::time_point read_at{};
+
+  // For a part of the request, such as a batch of a load, which may take `time` and no longer than
+  // the whole. Without the trace: that belongs to one thread, and a part may run in another.
+  CallOptions ForPart(std::chrono::steady_clock::duration time) const {
+    CallOptions part = *this;
+    part.read_at = std::chrono::steady_clock::now();
+    part.deadline = std::min(deadline, part.read_at + time);
+    part.trace = nullptr;
+    return part;
+  }
+
+  // Whether the request may still begin at `now`.
+  Status CheckTime(
+      std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const {
+    if (now < deadline) return Status::Ok();
+    return Status(StatusCode::kTimeout, "the request timed out in the queue; nothing was done")
+        .WithNothingDone();
+  }
+
+  // Whether a write may begin: it has time left, and its client still waits (net/client_link.h).
+  Status CheckWanted(
+      std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const {
+    TRIFECTA_RETURN_IF_ERROR(CheckTime(now));
+    if (client == nullptr || !client->HasGone(read_at, now)) return Status::Ok();
+    return Status(StatusCode::kTimeout,
+                  "the client closed the connection while the request was queued; nothing was done")
+        .WithNothingDone();
+  }
+
+  // The deadline on the clock of operations. A request without one gets the default timeout.
+  replication::Millis DeadlineMillis() const {
+    const bool has_none = deadline == std::chrono::steady_clock::time_point::max();
+    const auto end =
+        has_none ? std::chrono::steady_clock::now() + std::chrono::seconds(10) : deadline;
+    return std::chrono::duration_cast<std::chrono::milliseconds>(end.time_since_epoch()).count();
+  }
+};
+
+// Adds its lifetime to the store time in a request's trace.
+class StoreTimer {
+ public:
+  explicit StoreTimer(const CallOptions& options) : trace_(options.trace) {}
+  ~StoreTimer() {
+    if (trace_ != nullptr) trace_->store += std::chrono::steady_clock::now() - began_;
+  }
+  StoreTimer(const StoreTimer&) = delete;
+  StoreTimer& operator=(const StoreTimer&) = delete;
+
+  std::chrono::steady_clock::time_point began() const { return began_; }
+
+ private:
+  net::RequestTrace* const trace_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+};
+
+enum class WriteKind {
+  kAdd,
+  kDelete,
+  kIncrement,          // adds to the weights of the words, and adds words that are absent
+  kIncrementExisting,  // leaves those out
+};
+constexpr bool IsIncrement(WriteKind kind) {
+  return kind == WriteKind::kIncrement || kind == WriteKind::kIncrementExisting;
+}
+
+// The words of a write, not owned. `weights` is empty where none is given one, else has one for
+// each word, kNoWeight for those without; increments add them, 1 for kNoWeight. Deletes have none.
+struct WordList {
+  std::span<const std::string_view> words;
+  std::span<const uint64_t> weights = {};
+};
+
+// What a write has met at a word, and made of it.
+struct Written {
+  bool existed = false;  // a live word was there
+  uint64_t weight = 0;   // after an increment; else 0
+};
+
+// Receives the outcome of a write and, if that is ok, one result per word. A word that is given
+// twice existed the second time if the first time created it. Must not block or throw.
+using OnWritten = std::function<void(const Status& status, std::span<const Written> written)>;
+
+// The members up to `typos` are those of storage::SearchOptions.
+struct SearchRequest {
+  std::string prefix;
+  std::string after{};
+  uint64_t after_weight = 0;
+  size_t limit = 10;
+  storage::Order order = storage::Order::kAscending;
+  // Also drops leading blanks from the prefix if nothing is found with them.
+  bool fold = false;
+  unsigned typos = 0;
+  // Allows one and then two typos while the first page is empty.
+  bool auto_typos = false;
+  // Skips what cannot be read instead of failing.
+  bool partial = false;
+};
+
+struct SearchResult {
+  storage::Page page;  // words and weights; versions may be absent
+  unsigned typos = 0;  // how many were allowed
+  // The lower bounds of what a partial search skipped: partitions or, on a single node, key
+  // prefixes.
+  std::vector<std::string> missing;
+};
+
+// Receives the outcome of a search. Must not block or throw.
+using OnFound = std::function<void(const Status& status, SearchResult&& result)>;
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,169 @@
+#include "daemon/coordinator/search_router.h"
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "daemon/replication/agreed_search.h"
+#include "daemon/replication/search_operation.h"
+#include "storage/match/deadline.h"
+#include "storage/match/query.h"
+
+namespace trifecta::daemon {
+
+// A search in progress. One step at a time uses it.
+struct SearchRouter::Pending {
+  // The store's view of the current attempt.
+  storage::SearchOptions Attempt() const {
+    return {.prefix = request.prefix,
+            .after = request.after,
+            .limit = request.limit,
+            .order = request.order,
+            .after_weight = request.after_weight,
+            .fold = request.fold,
+            .typos = result.typos,
+            .weights_alone = true,
+            .deadline = options.deadline};
+  }
+
+  // With auto_typos, an empty result is retried with one more typo, as far as the prefix is long
+  // enough. Returns whether there is such an attempt.
+  bool AllowAnotherTypo() {
+    if (!result.page.empty() || !request.auto_typos || !request.after.empty()) return false;
+    if (result.typos >= storage::TyposWorthTrying(request.prefix)) return false;
+    ++result.typos;
+    return true;
+  }
+
+  bool HasBlanksToDrop() const {
+    return request.fold && storage::WithoutLeadingBlanks(request.prefix) != request.prefix;
+  }
+
+  void DropBlanks() { request.prefix = std::string(storage::WithoutLeadingBlanks(request.prefix)); }
+
+  SearchRequest request;
+  CallOptions options;
+  OnFound done;
+  SearchResult result;
+  std::optional<replication::Agreement> agreement;  // who must confirm a local result
+};
+
+SearchRouter::SearchRouter(const CoordinatorParts& parts)
+    : parts_(parts),
+      comparisons_(std::bind_front(&OperationRunner::RunAsync, parts.runner)),
+      threads_("search", std::max(4U, std::thread::hardware_concurrency())) {}
+
+void SearchRouter::Search(SearchRequest request, const CallOptions& options, OnFound done) {
+  const auto search = std::make_shared<Pending>();
+  search->request = std::move(request);
+  search->options = options;
+  search->done = std::move(done);
+  const SearchRequest& asked = search->request;
+  // A cursor that does not match the prefix as typed comes from a page for which they were dropped.
+  if (!asked.after.empty() && search->HasBlanksToDrop() &&
+      storage::Query(asked.prefix, asked.fold, asked.typos).ClosenessOf(asked.after) ==
+          storage::Closeness::kNone) {
+    search->DropBlanks();
+  }
+  // The store needs room for the longest possible word to decode each one.
+  constexpr size_t kUsualWordBytes = 24;
+  search->result.page.Reserve(asked.limit + 1, asked.limit * kUsualWordBytes + kWordBytesMax);
+  ReadLocally(search);
+}
+
+void SearchRouter::ReadLocally(const PendingPtr& search) {
+  const CallOptions& options = search->options;
+  SearchResult& result = search->result;
+  result.typos = search->request.typos;
+  Status status;
+  if (const auto alone = parts_.EnterIfAlone()) {
+    do {
+      status = parts_.local->Search(search->Attempt(), search->request.partial, options, &result);
+    } while (status.ok() && search->AllowAnotherTypo());
+    search->agreement.emplace();
+  } else if (status = options.CheckTime(); status.ok()) {
+    // Only the last attempt needs confirming. Results with fewer typos rank first, so a replica
+    // that agrees with it would have found nothing in the earlier attempts either.
+    const RingGate::Guard guard = parts_.gate->Enter();
+    const StoreTimer timer(options);
+    do {
+      search->agreement =
+          replication::SearchOwnStore(*guard.view(), *parts_.store, *parts_.lost, parts_.digests,
+                                      search->Attempt(), options.consistency, &result.page);
+    } while (search->agreement && search->AllowAnotherTypo());
+    if (!search->agreement && !options.CheckTime().ok()) status = storage::Deadline::Exceeded();
+  }
+  if (!status.ok()) return Finish(search, status);
+  if (!search->agreement) {
+    result.typos = search->request.typos;
+    return Merge(search);
+  }
+  if (search->agreement->with.empty()) return Finish(search, status);
+  CompareDigests(search);
+}
+
+void SearchRouter::CompareDigests(const PendingPtr& search) {
+  const replication::Agreement& agreement = *search->agreement;
+  const net::NodeNumber replica = agreement.with.front();
+  if (agreement.digests.empty() || !comparisons_.IsWorthAsking(replica)) {
+    return CompareResults(search);
+  }
+  comparisons_.Ask(replica, {agreement.request.scan.fences, agreement.digests,
+                             search->options.trace, [this, search](bool same) {
+                               same ? Finish(search, Status::Ok()) : CompareResults(search);
+                             }});
+}
+
+void SearchRouter::CompareResults(const PendingPtr& search) {
+  const auto comparison = std::make_shared<replication::AgreedSearch>(
+      *search->agreement, search->options.DeadlineMillis());
+  // The runner keeps the operation alive until it has called this.
+  const auto compared = [this, search, comparison = comparison.get()] {
+    const Status status = CheckAnswered(*comparison);
+    if (!status.ok() || comparison->agreed()) return Finish(search, status);
+    search->result.typos = search->request.typos;
+    Resume(search, &SearchRouter::Merge);
+  };
+  parts_.runner->RunAsync(comparison, compared, search->options.trace);
+}
+
+void SearchRouter::Merge(const PendingPtr& search) {
+  const CallOptions& options = search->options;
+  const auto merge = std::make_shared<replication::SearchOperation>(
+      search->Attempt(), search->request.partial, options.consistency, options.DeadlineMillis());
+  const auto merged = [this, search, merge = merge.get()] {
+    const Status status = OutcomeOf(*merge);
+    if (status.ok()) {
+      search->result.page = merge->page();
+      search->result.missing = merge->missing();
+      if (search->AllowAnotherTypo()) return Resume(search, &SearchRouter::Merge);
+    }
+    Finish(search, status);
+  };
+  parts_.runner->RunAsync(merge, merged, options.trace);
+}
+
+void SearchRouter::Finish(const PendingPtr& search, const Status& status) {
+  const bool found_nothing =
+      status.ok() && search->result.page.empty() && search->request.after.empty();
+  if (found_nothing && search->HasBlanksToDrop()) {
+    search->DropBlanks();
+    search->result.missing.clear();
+    return Resume(search, &SearchRouter::ReadLocally);
+  }
+  search->done(status, std::move(search->result));
+}
+
+void SearchRouter::Resume(const PendingPtr& search, void (SearchRouter::*step)(const PendingPtr&)) {
+  threads_.Post([this, search, step] {
+    try {
+      (this->*step)(search);
+    } catch (const std::exception& exception) {
+      search->done({StatusCode::kInternal, exception.what()}, {});
+    }
+  });
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,84 @@
+// The routes of a search, observed on three real nodes.
+#include <cstdint>
+#include <memory>
+#include <sstream>
+#include <string>
+
+#include "storage/base/text.h"
+#include "tests/daemon/cluster/node_process.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::test {
+namespace {
+
+struct ThreeNodes {
+  ThreeNodes() {
+    REQUIRE(third->running());
+    REQUIRE(GetUntil(*first, "/api/v1/cluster", R"("operation":null)"));
+  }
+
+  void Load(std::string_view parameters, std::string_view lines) const {
+    const std::string headers =
+        StrCat("Content-Type: text/plain\r\nContent-Length: ", lines.size(), "\r\n");
+    RawClient client(first->port());
+    REQUIRE(client.Ask("POST", StrCat("/api/v1/bulk?", parameters), headers, lines).status == 200);
+  }
+
+  std::unique_ptr<DaemonProcess> first = StartNode("a");
+  std::unique_ptr<DaemonProcess> second = StartNode("b", first->address());
+  std::unique_ptr<DaemonProcess> third = StartNode("c", first->address());
+};
+
+double BytesFromPeers(DaemonProcess& node) {
+  std::istringstream metrics(Get(node, "/metrics"));
+  double bytes = 0;
+  for (std::string line; std::getline(metrics, line);) {
+    if (line.starts_with("trifecta_peer_received_bytes_total{")) {
+      bytes += std::stod(line.substr(line.rfind(' ')));
+    }
+  }
+  return bytes;
+}
+
+}  // namespace
+
+TEST_CASE("Replicas that agree send no words, whatever a search asks for") {
+  ThreeNodes nodes;
+  // Long words that share little, so that a page of them dwarfs the gossip.
+  std::string lines;
+  uint64_t random = 1;
+  for (int i = 0; i < 200; ++i) {
+    lines += "triathlon ";
+    for (int part = 0; part < 45; ++part) StrAppend(&lines, random *= 6364136223846793005U);
+    lines += '\n';
+  }
+  nodes.Load("consistency=all", lines);
+  for (const std::string query : {"q=tri", "q=tri&order=asc", "q=TRI&fold=true&typos=auto",
+                                  "q=traitlon&fold=true&typos=auto", "q=%20tri&fold=true"}) {
+    INFO(query);
+    const double before = BytesFromPeers(*nodes.first);
+    CHECK(Get(*nodes.first, "/search?limit=1000&" + query).size() > lines.size());
+    CHECK(BytesFromPeers(*nodes.first) - before < static_cast<double>(lines.size()) / 4);
+  }
+}
+
+TEST_CASE("A stale replica corrects typos by what the quorum holds, not by its own words") {
+  ThreeNodes nodes;
+  nodes.Load("consistency=all", "triatlon\ntriathlon\nbicycle\n");
+  nodes.third->Kill();
+  nodes.Load("op=delete", "triatlon\n");
+  nodes.Load("op=add", "bicyle shop\n");
+  nodes.third->Start();
+  REQUIRE(nodes.third->running());
+  for (const char* consistency : {"quorum", "all"}) {
+    const auto search = [&](std::string_view typed) {
+      return Get(*nodes.third,
+                 StrCat("/search?fold=true&typos=auto&consistency=", consistency, "&q=", typed));
+    };
+    CHECK(search("triatlon") == R"({"results":["triathlon"]})");
+    CHECK(search("bicyle") == R"({"results":["bicyle shop"]})");
+    CHECK(search("%20traitlon") == R"({"results":["triathlon"]})");
+  }
+}
+
+}  // namespace trifecta::test
