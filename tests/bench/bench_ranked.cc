@@ -4,7 +4,6 @@
 #include <cstdio>
 #include <exception>
 #include <filesystem>
-#include <fstream>
 #include <thread>
 
 #include "tests/bench/common/die.h"
@@ -12,10 +11,10 @@
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/store_writer.h"
 #include "tests/bench/common/table.h"
+#include "tests/bench/common/tool_load.h"
 #include "tests/bench/common/work_folder.h"
 #include "tests/bench/engines/ranked_sqlite.h"
 #include "tests/bench/ranked_checks.h"
-#include "tests/bench/ranked_daemons.h"
 #include "tests/bench/ranked_searches.h"
 #include "tests/bench/ranked_typos.h"
 
@@ -30,12 +29,9 @@ constexpr char kUsage[] = R"(usage: bench_ranked [FLAGS]
   --queries N     searches per prefix length and round (10k)
   --peers NAMES   sqlite, lucene or none (sqlite,lucene)
   --dir DIR       a directory on the disk to measure (the data set cache)
-  --store         only the in-process measurements
-  --daemons       only the HTTP measurements: bulk load, searches, adds and increments
-  --beside FILE   only compare three nodes of this build with three nodes of another trifectad
   --quick         one round, 20,000 phrases: a smoke test, not a measurement
 
-docs/benchmarks.md, "HTTP API" and "Ranked search", explains the method. "NO" marks a missed target.
+docs/benchmarks.md, "Ranked search", explains the method. "NO" marks a missed target.
 )";
 
 constexpr size_t kQuickPhrases = 20'000;
@@ -170,17 +166,6 @@ Searcher MakeSqliteSearcher(const std::string& name, const std::string& path,
 
 std::string TypedGroup(size_t length) { return std::to_string(length) + " typed"; }
 
-// The phrases with their weights in a file, as Lucene and the daemon read them.
-std::string WritePhrases(const WorkFolder& folder, const PhraseList& list) {
-  std::string path = folder.path() + "/phrases.tsv";
-  std::ofstream file(path);
-  for (size_t i = 0; i < list.size(); ++i) {
-    file << list.phrases()[i] << '\t' << list.weight(i) << '\n';
-  }
-  if (!file.flush()) Die("cannot write " + path);
-  return path;
-}
-
 // All that Lucene is asked, in one run of its own.
 LuceneRun AskLucene(const WorkFolder& folder, const std::string& phrases, const PhraseList& list,
                     const TypedByLength& typed, std::map<std::string, LuceneQueries> groups,
@@ -216,13 +201,6 @@ void Run(const Flags& flags) {
               std::thread::hardware_concurrency());
   const TypedByLength typed = DrawTyped(list, queries);
   const WorkFolder folder(flags.Text("dir", ""), "ranked");
-  if (flags.Has("beside")) {
-    return CompareDaemons(folder, WritePhrases(folder, list), typed, flags.Text("beside", ""),
-                          rounds);
-  }
-  if (flags.Has("daemons")) {
-    return MeasureDaemons(folder, WritePhrases(folder, list), list, typed, rounds);
-  }
   const auto mistyped = DrawMistyped(list, queries);
 
   const std::string loaded = MeasureLoads(folder, list, rounds);
@@ -240,7 +218,7 @@ void Run(const Flags& flags) {
   CheckSearches(*changed, changed_list, typed);
   CheckMistyped(*store, list, mistyped);
 
-  const std::string phrases = WritePhrases(folder, list);
+  const std::string phrases = PhrasesFile(list, folder);
   LuceneRun lucene;
   std::vector<Searcher> searchers = StoreSearchers(store.get(), changed.get());
   if (asked("sqlite")) {
@@ -262,7 +240,6 @@ void Run(const Flags& flags) {
   sizes.Print();
   PrintSearches(typed, searchers);
   CompareMistyped(*store, mistyped, rounds, lucene);
-  if (!flags.Has("store")) MeasureDaemons(folder, phrases, list, typed, rounds);
 }
 
 }  // namespace

@@ -43,20 +43,21 @@ class Section:
     """One run of a benchmark program, and the region of the page that it fills."""
 
     name: str
-    program: str  # bench_PROGRAM
+    program: str  # as ./dev bench names it
     data: dict[str, str]  # the arguments of datasets.sh, by the flag that takes the file
     flags: str
     quick_flags: str
     tables: tuple[str, ...]  # the first heading of each table to keep
     seconds: int  # the part of the time limit that earlier sections must leave for this one
+    baseline: str = ""  # the release whose daemon is passed with --beside
 
 
 SECTIONS = (
-    Section("http", "ranked", {"--phrases": "phrases 1000000"}, "--daemons --rounds 5",
-            "--daemons --quick", ("Workload",), 110),
-    Section("ranked", "ranked", {"--phrases": "phrases 1000000"}, "--store --rounds 3",
-            "--store --quick", ("Mean µs, by prefix length in bytes", "Mistyped prefix", "Index"),
-            190),
+    Section("search-box", "search-box", {"--phrases": "phrases 3000000"},
+            "--workloads all --rounds 7", "--workloads all --quick", ("Workload", "Ratio"), 330,
+            baseline="bcc00388"),
+    Section("ranked", "ranked", {"--phrases": "phrases 1000000"}, "--rounds 3", "--quick",
+            ("Mean µs, by prefix length in bytes", "Mistyped prefix", "Index"), 190),
     Section("typos", "typos", {"--counts": "counts", "--misspelt": "misspelt"}, "", "--every 50",
             ("Misspellings",), 10),
     Section("tls", "tls", {}, "--keys 100k --rounds 5", "--keys 20k --rounds 1",
@@ -123,13 +124,21 @@ def describe_setup(programs: Path) -> str:
     return "\n".join(["| Item | Value |", "|---|---|", *lines])
 
 
-def data_file(data_set: str) -> Path:
-    """Returns the file of a data set, generating it on first use."""
-    made = subprocess.run([str(ROOT / "tests/bench/datasets.sh"), *data_set.split()],
+def generated_file(script: str, arguments: str) -> Path:
+    """Returns the file that a script of tests/bench generates on first use."""
+    made = subprocess.run([str(ROOT / "tests/bench" / script), *arguments.split()],
                           stdout=subprocess.PIPE, text=True, check=False)
     if made.returncode != 0:
-        raise ReportError(f"cannot generate the data set '{data_set}': see the message above")
+        raise ReportError(f"'{script} {arguments}' failed: see the message above")
     return Path(made.stdout.strip())
+
+
+def data_file(data_set: str) -> Path:
+    return generated_file("datasets.sh", data_set)
+
+
+def release_daemon(release: str) -> Path:
+    return generated_file("release_daemon.sh", release)
 
 
 def describe_data(data_set: str) -> str:
@@ -181,11 +190,14 @@ def find_table(output: str, heading: str) -> str:
 def measure(section: Section, programs: Path, quick: bool, timeout: float) -> str:
     """Runs a section, and returns its tables followed by how they were measured."""
     flags = (section.quick_flags if quick else section.flags).split()
-    command = [str(programs / f"bench_{section.program}"), *flags]
+    command = [str(programs / f"bench_{section.program.replace('-', '_')}"), *flags]
     shown = ["./dev bench", section.program, *flags]
     for flag, data_set in section.data.items():
         command += [flag, str(data_file(data_set))]
         shown += [flag, f'"$(tests/bench/datasets.sh {data_set})"' if " " in data_set else data_set]
+    if section.baseline:
+        command += ["--beside", str(release_daemon(section.baseline))]
+        shown += ["--beside", f'"$(tests/bench/release_daemon.sh {section.baseline})"']
     begin, stolen = time.monotonic(), stolen_seconds()
     output = run(command, timeout)
     steal = (stolen_seconds() - stolen) / (time.monotonic() - begin)
@@ -222,7 +234,7 @@ def parse_arguments() -> argparse.Namespace:
                         help="the page that --update rewrites (default: docs/benchmarks.md)")
     parser.add_argument("--time-limit", type=int, default=1800, metavar="SECONDS",
                         help="for all sections together, excluding the generation of data sets "
-                             "(default: %(default)s)")
+                             "and the build of the baseline (default: %(default)s)")
     arguments = parser.parse_args()
     if arguments.quick and arguments.update and arguments.page.resolve() == PAGE:
         parser.error("cannot update docs/benchmarks.md: --quick is not a measurement; "
@@ -257,6 +269,8 @@ def report(arguments: argparse.Namespace) -> list[str]:
         try:
             for data_set in section.data.values():
                 data_file(data_set)
+            if section.baseline:
+                release_daemon(section.baseline)
             pending.append(section)
         except ReportError as error:
             fail(section.name, error)

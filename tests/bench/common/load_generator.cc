@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstring>
+#include <deque>
 #include <vector>
 
 #include "net/socket.h"
@@ -62,7 +63,9 @@ size_t BodyLength(std::string_view head) {
 }
 
 struct Connection {
+  uint16_t port = 0;
   net::Socket socket;
+  std::string sampled_target;  // empty unless the request in flight is sampled
   Clock::time_point sent;
   std::string answer;
 
@@ -79,16 +82,25 @@ class Generator {
  public:
   explicit Generator(const LoadPlan& plan) : plan_(plan), connections_(plan.connections) {
     epoll_ = epoll_create1(EPOLL_CLOEXEC);
-    for (Connection& connection : connections_) Start(&connection);
+    std::vector<uint16_t> ports = plan.more_ports;
+    ports.insert(ports.begin(), plan.port);
+    for (size_t i = 0; i < connections_.size(); ++i) {
+      connections_[i].port = ports[i % ports.size()];
+      Start(&connections_[i]);
+    }
   }
   ~Generator() { close(epoll_); }
 
   LoadResult Run() {
     const double used = plan_.server == 0 ? 0 : ProcessorSeconds(plan_.server);
     const Timer timer;
-    for (Connection& connection : connections_) Send(&connection);
+    for (Connection& connection : connections_) Continue(&connection);
     Clock::time_point look = Clock::now() + kLookInterval;
     while (timer.Seconds() < plan_.seconds) {
+      while (!idle_.empty() && static_cast<double>(sent_) < timer.Seconds() * plan_.rate) {
+        Send(idle_.front());
+        idle_.pop_front();
+      }
       Turn();
       if (!plan_.done || Clock::now() < look) continue;
       if (plan_.done()) break;
@@ -101,16 +113,27 @@ class Generator {
 
  private:
   void Start(Connection* connection) {
-    connection->socket = Connect(plan_.port, plan_.tls);
+    connection->socket = Connect(connection->port, plan_.tls);
     epoll_event event{};
     event.events = EPOLLIN;
     event.data.ptr = connection;
     epoll_ctl(epoll_, EPOLL_CTL_ADD, connection->socket.fd(), &event);
   }
 
+  void Continue(Connection* connection) {
+    if (plan_.rate > 0) return idle_.push_back(connection);
+    Send(connection);
+  }
+
   void Send(Connection* connection) {
     request_.clear();
     plan_.request(&request_);
+    ++sent_;
+    connection->sampled_target.clear();
+    if (plan_.sample_interval != 0 && sent_ % plan_.sample_interval == 0) {
+      const size_t begin = request_.find(' ') + 1;
+      connection->sampled_target = request_.substr(begin, request_.find(' ', begin) - begin);
+    }
     connection->answer.clear();
     connection->sent = Clock::now();
     // Requests are far smaller than a socket's empty buffer: they go out whole.
@@ -122,13 +145,14 @@ class Generator {
     Fail("the connection was closed");
     connection->socket.Close();
     Start(connection);
-    Send(connection);
+    std::erase(idle_, connection);
+    Continue(connection);
   }
 
   void Turn() {
     std::array<epoll_event, 64> events;
-    const int count =
-        epoll_wait(epoll_, events.data(), events.size(), static_cast<int>(kLookInterval.count()));
+    const int timeout_ms = plan_.rate > 0 ? 1 : static_cast<int>(kLookInterval.count());
+    const int count = epoll_wait(epoll_, events.data(), events.size(), timeout_ms);
     for (int i = 0; i < count; ++i) Receive(static_cast<Connection*>(events[i].data.ptr));
   }
 
@@ -141,10 +165,13 @@ class Generator {
     if (!connection->Whole()) return;
     ++result_.answers;
     result_.latencies.Add(Clock::now() - connection->sent);
-    if (!connection->answer.starts_with("HTTP/1.1 2")) {
+    if (!connection->answer.starts_with(plan_.success)) {
       Fail(connection->answer.substr(0, connection->answer.find('\r')));
+    } else if (!connection->sampled_target.empty()) {
+      const size_t body = connection->answer.find(kHeadEnd) + kHeadEnd.size();
+      result_.samples.push_back({connection->sampled_target, connection->answer.substr(body)});
     }
-    Send(connection);
+    Continue(connection);
   }
 
   void Fail(const std::string& what) {
@@ -155,6 +182,8 @@ class Generator {
   const LoadPlan& plan_;
   int epoll_ = -1;
   std::vector<Connection> connections_;
+  std::deque<Connection*> idle_;  // waiting for plan.rate
+  uint64_t sent_ = 0;
   std::string request_;
   LoadResult result_;
 };

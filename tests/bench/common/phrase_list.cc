@@ -7,13 +7,10 @@
 #include "tests/bench/common/die.h"
 
 namespace trifecta::bench {
-namespace {
 
 bool IsWithinCharacter(std::string_view text, size_t at) {
   return at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0) == 0x80;
 }
-
-}  // namespace
 
 // A TAB sorts before every character of a phrase, so that lines and phrases have the same order.
 PhraseList::PhraseList(const std::string& path, size_t phrases_max)
@@ -55,15 +52,10 @@ std::vector<size_t> PhraseList::Top(std::string_view prefix, size_t limit, bool 
 }
 
 std::vector<size_t> PhraseList::Draw(size_t count, uint64_t seed) const {
-  std::vector<uint64_t> sums;
-  uint64_t sum = 0;
-  for (const uint64_t weight : weights_) sums.push_back(sum += weight);
+  const PhraseSampler sampler(*this);
   std::mt19937_64 random(seed);
   std::vector<size_t> drawn;
-  while (drawn.size() < count) {
-    const auto at = std::upper_bound(sums.begin(), sums.end(), random() % sum);
-    drawn.push_back(static_cast<size_t>(at - sums.begin()));
-  }
+  while (drawn.size() < count) drawn.push_back(sampler.Draw(&random));
   return drawn;
 }
 
@@ -79,6 +71,17 @@ PackedWords PhraseList::DrawPrefixes(size_t length, size_t count) const {
     }
   }
   return prefixes;
+}
+
+PhraseSampler::PhraseSampler(const PhraseList& list) {
+  uint64_t sum = 0;
+  for (const uint64_t weight : list.weights()) sums_.push_back(sum += weight);
+  if (sum == 0) Die("cannot draw phrases: none has a weight");
+}
+
+size_t PhraseSampler::Draw(std::mt19937_64* random) const {
+  const auto at = std::upper_bound(sums_.begin(), sums_.end(), (*random)() % sums_.back());
+  return static_cast<size_t>(at - sums_.begin());
 }
 
 std::string Mistyped(std::string_view text, unsigned errors, uint64_t seed) {

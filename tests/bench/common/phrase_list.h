@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <random>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,20 @@ class PhraseList {
   std::vector<std::string_view> phrases_;
   std::vector<uint64_t> weights_;
 };
+
+// Draws phrases with a probability proportional to their weight.
+class PhraseSampler {
+ public:
+  explicit PhraseSampler(const PhraseList& list);
+  // Returns a position in the list.
+  size_t Draw(std::mt19937_64* random) const;
+
+ private:
+  std::vector<uint64_t> sums_;  // cumulative weights
+};
+
+// True if the byte at `at` continues a UTF-8 character.
+bool IsWithinCharacter(std::string_view text, size_t at);
 
 // What people type who hit a wrong key, a neighbour too early, one too many or one too few: that
 // often. The first character stays right.

@@ -22,6 +22,16 @@ std::string WordsFile(const WordList& list, const WorkFolder& folder) {
   return path;
 }
 
+std::string PhrasesFile(const PhraseList& list, const WorkFolder& folder) {
+  std::string path = folder.path() + "/phrases.tsv";
+  std::ofstream file(path);
+  for (size_t i = 0; i < list.size(); ++i) {
+    file << list.phrases()[i] << '\t' << list.weight(i) << '\n';
+  }
+  if (!file.flush()) Die("cannot write " + path);
+  return path;
+}
+
 void LoadByTool(const std::string& address, const std::string& file) {
   test::ProcessOptions load;
   load.command = {std::string(TRIFECTA_BIN) + "/trifecta",

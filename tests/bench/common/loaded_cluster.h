@@ -1,0 +1,45 @@
+// One or more real daemons on this machine that hold a data set.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tests/bench/common/work_folder.h"
+#include "tests/support/daemon_process.h"
+
+namespace trifecta::bench {
+
+// Metrics, summed over the nodes.
+struct ClusterMetrics {
+  double cpu_seconds = 0;
+  double peer_requests = 0;
+  double memtable_entries = 0;
+};
+
+class LoadedCluster {
+ public:
+  // Starts `nodes` daemons, each in its own zone and in a directory NAME-N of `work`, and loads
+  // `file` with the CLI. Returns when the background work after the load has finished.
+  LoadedCluster(const std::string& program, size_t nodes, const std::string& file,
+                const WorkFolder& work, const std::string& name);
+  // Uses nodes that are already running and loaded.
+  explicit LoadedCluster(std::vector<uint16_t> ports) : ports_(std::move(ports)) {}
+
+  const std::vector<uint16_t>& ports() const { return ports_; }
+  double load_seconds() const { return load_seconds_; }
+  ClusterMetrics ReadMetrics() const;
+  // The ports, process IDs and memtable size, as one line.
+  std::string Describe() const;
+  // Waits until the nodes use almost no CPU, for 30 s at most.
+  void WaitUntilIdle() const;
+
+ private:
+  std::vector<std::unique_ptr<test::DaemonProcess>> daemons_;
+  std::vector<uint16_t> ports_;
+  double load_seconds_ = 0;
+};
+
+}  // namespace trifecta::bench
