@@ -171,8 +171,8 @@ void Search(const ApiContext& context, const Request& request, Response& respons
     response = net::ResponseFor(call.status());
     return;
   }
-  response.later = [&context, call = std::move(*call)](const net::LateAnswer& respond,
-                                                       bool) mutable {
+  response.later = [&context,
+                    call = std::move(*call)](const net::ResponseCallback& respond) mutable {
     context.coordinator->Search(
         std::move(call.search), call.options,
         [format = call.format, respond](const Status& status, SearchResult&& result) {
@@ -181,7 +181,6 @@ void Search(const ApiContext& context, const Request& request, Response& respons
           WriteResult(format, result, &found.body);
           respond(std::move(found));
         });
-    return true;
   };
 }
 

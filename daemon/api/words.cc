@@ -67,13 +67,12 @@ void Write(const ApiContext& context, WriteKind kind, const CallOptions& options
   };
   const auto write = std::make_shared<PendingWrite>(PendingWrite{std::move(word), weight});
   write->view = write->word;
-  response.later = [&context, kind, options, write](const net::LateAnswer& respond, bool) {
+  response.later = [&context, kind, options, write](const net::ResponseCallback& respond) {
     context.coordinator->Write(
         kind, {{&write->view, 1}, {&write->weight, 1}}, options,
         [&context, kind, write, respond](const Status& status, std::span<const Written> done) {
           respond(AnswerTo(context, kind, write->word, status, status.ok() ? done[0] : Written()));
         });
-    return true;
   };
 }
 

@@ -69,8 +69,8 @@ class BodyWriter {
 
 struct Response;
 
-// Takes an answer that comes later, once, from any thread.
-using LateAnswer = std::function<void(Response&&)>;
+// Takes a deferred response. Call it exactly once, from any thread; it does not block.
+using ResponseCallback = std::function<void(Response&&)>;
 
 struct Response {
   int status = 200;
@@ -83,13 +83,11 @@ struct Response {
   // After this time a stream is cut instead of waiting for the client to read.
   std::chrono::steady_clock::time_point stream_deadline =
       std::chrono::steady_clock::time_point::max();
-  // Instead of all of this: called after the handler with what takes the answer. Meanwhile no
-  // worker is kept, so that many requests can wait for one thing without a thread each. Whoever
-  // takes `answer` calls it, whatever happens: the server's stop waits for that. May throw as long
-  // as nobody has. Not for routes that stream their bodies.
-  // `may_wait` is false in the event loop (Route::is_quick). There it may give false instead of
-  // taking `answer`: it is called again by a worker.
-  std::function<bool(const LateAnswer& answer, bool may_wait)> later;
+  // Defers the response: called right after the handler, on its thread, to start the work. No
+  // worker is held while the response is pending. `respond` may be called before this returns, and
+  // must be called whatever happens, because the server's Stop waits for it. May throw until
+  // `respond` has been called or passed on. Not for routes that stream a request or a response.
+  std::function<void(const ResponseCallback& respond)> later;
   // What a handler puts here lives until the answer is made, be that streamed or late.
   std::shared_ptr<const void> held;
   bool close = false;  // close the connection after this answer
@@ -121,9 +119,9 @@ struct Route {
   // Asked by the event loop as soon as the head is there, so that nothing of a stranger's body is
   // kept: must not block. Empty: whoever asks is let in.
   Admission admit = nullptr;
-  // Whether the handler waits for nothing where the request has this body, which is whole. Then the
-  // event loop calls it, which saves some 2 us of processor time a request. Empty: a worker always
-  // does. Asked by the event loop; not for routes that stream their bodies.
+  // Whether neither the handler nor its Response::later blocks for this complete body. Then the
+  // event loop calls them, which saves some 2 us of processor time a request. Empty: a worker
+  // always does. Asked by the event loop; not for routes that stream their bodies.
   std::function<bool(std::string_view body)> is_quick = nullptr;
   // Anybody may ask it. Requests that are sent behind one before its answer are not served, and the
   // connection ends: else a stranger sends a million in a second, and answering takes half a

@@ -31,6 +31,8 @@ constexpr size_t kEvictionShare = 100;
 // After a search in vain the next one waits so long for each connection: some 20 times its cost.
 constexpr std::chrono::microseconds kVainSearchPause{2};
 constexpr std::chrono::seconds kComplaintInterval{10};
+// The next answer finds the buffer of one up to this size: ten words or one write take some 400.
+constexpr size_t kKeptAnswerBytes = 2048;
 
 Socket OpenReserve() { return Socket(open("/dev/null", O_RDONLY | O_CLOEXEC)); }
 
@@ -312,6 +314,53 @@ void HttpAcceptor::Complain(std::string_view text) {
 }
 
 // --- handing over
+
+void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After after) {
+  connection->after = after;
+  std::string_view rest = bytes;
+  while (!rest.empty()) {
+    const Socket::Transfer transfer = connection->socket.Send(rest);
+    if (transfer.outcome == Socket::Outcome::kEnd) return Close(connection);
+    if (transfer.outcome == Socket::Outcome::kWouldBlock) break;
+    rest.remove_prefix(transfer.count);
+  }
+  if (rest.empty()) {
+    bytes.clear();
+    if (bytes.capacity() <= kKeptAnswerBytes) connection->output = std::move(bytes);
+    return FinishAnswer(connection);
+  }
+  // A slow reader: the loop waits for it, not a worker.
+  const std::chrono::milliseconds needed(rest.size() * 1'000 /
+                                         std::max<size_t>(options_.least_rate, 1));
+  const auto give_up = Clock::now() + options_.rate_window + needed;
+  connection->sent = bytes.size() - rest.size();
+  if (connection->idle()) connection->ReleaseBuffers();
+  connection->output = std::move(bytes);
+  if (Account(connection, connection->held())) {
+    Park(connection, State::kWriting, give_up);
+  } else {
+    Close(connection, true);
+  }
+}
+
+void HttpAcceptor::FinishAnswer(ServerConnection* connection) {
+  switch (connection->after) {
+    case After::kClose:
+      return Close(connection);
+    case After::kLinger:
+      return Linger(connection);
+    case After::kKeep:
+      break;
+  }
+  connection->input_pending = !connection->input.empty();
+  connection->request.gives_way = connection->input_pending;
+  // The next request finds the buffers of this one, unless memory is short.
+  if (!Account(connection, connection->held()) && connection->idle()) {
+    connection->ReleaseBuffers();
+    Account(connection, connection->held());
+  }
+  ParkForInput(connection);
+}
 
 void HttpAcceptor::Linger(ServerConnection* connection) {
   connection->socket.ShutdownOutput();

@@ -20,7 +20,6 @@
 #include <unordered_set>
 #include <vector>
 
-#include "net/answer_round.h"
 #include "net/http/eviction.h"
 #include "net/http/server_connection.h"
 #include "net/http/stall_watch.h"
@@ -47,7 +46,7 @@ class HttpAcceptor {
   };
 
   // All calls come with the connection owned by the caller, and do not block. They come from the
-  // loop's thread; OnInput from others, too (net/answer_round.h).
+  // loop's thread.
   class Delegate {
    public:
     virtual ~Delegate() = default;
@@ -124,11 +123,7 @@ class HttpAcceptor {
   void Evict(const std::vector<WaitingConnection>& chosen, std::string_view why);
   void WatchListener(bool on);
 
-  bool Send(ServerConnection* connection, std::string bytes);
   void FinishAnswer(ServerConnection* connection);
-  void PrepareForRequest(ServerConnection* connection);
-  bool Await(ServerConnection* connection, Clock::duration patience);
-  bool TakeStep(ServerConnection* connection, AnswerRound::Step step);
   void Linger(ServerConnection* connection);
   void ParkForInput(ServerConnection* connection);
   void Park(ServerConnection* connection, State state, Clock::time_point wake_at);

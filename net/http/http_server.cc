@@ -39,6 +39,18 @@ After AfterAnswer(bool unread, bool close) {
   return close ? After::kClose : After::kKeep;
 }
 
+// Counts a thread for as long as it is in a scope, even one that it leaves by an exception.
+class ScopedCount {
+ public:
+  explicit ScopedCount(std::atomic<size_t>* count) : count_(count) { ++*count_; }
+  ~ScopedCount() { --*count_; }
+  ScopedCount(const ScopedCount&) = delete;
+  ScopedCount& operator=(const ScopedCount&) = delete;
+
+ private:
+  std::atomic<size_t>* const count_;
+};
+
 }  // namespace
 
 class HttpServer::Impl : private HttpAcceptor::Delegate {
@@ -64,14 +76,8 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   void Dispatch(ServerConnection* connection);
   void Refuse(ServerConnection* connection, Response refusal);
 
-  void Work(WorkerLane* lane, ServerConnection* connection);
-  // Calls the handler. `may_wait`: this is a worker; else the event loop, and a worker may have to
-  // go on.
-  void Respond(WorkerLane* lane, ServerConnection* connection, bool may_wait);
-  // False: `later` has to be called again, by a thread that may wait.
-  bool WaitForAnswer(ServerConnection* connection,
-                     const std::function<bool(const LateAnswer&, bool)>& later, bool may_wait);
-  void EndLateAnswer();
+  void Respond(WorkerLane* lane, ServerConnection* connection);
+  void Defer(ServerConnection* connection, const Response& response);
   // `unread`: the handler has left a part of the body.
   void Finish(ServerConnection* connection, bool unread, Response&& response);
   void ServePeer(WorkerLane* lane, ServerConnection* connection);
@@ -106,10 +112,7 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   Mutex run_mutex_;                        // held while the server starts or stops
   std::thread loop_ TRIFECTA_GUARDED_BY(run_mutex_);
 
-  // Requests whose handlers have returned without an answer.
-  Mutex late_mutex_;
-  Condition none_late_;
-  size_t late_ TRIFECTA_GUARDED_BY(late_mutex_) = 0;
+  std::atomic<size_t> responding_ = 0;  // threads that are in a ResponseCallback
 };
 
 HttpServer::Impl::Impl(HttpServerOptions options, Router router, std::vector<Route> routes)
@@ -139,7 +142,7 @@ std::unique_ptr<WorkerLane> HttpServer::Impl::NewLane(const char* name,
                                                       const LaneOptions& options) {
   return std::make_unique<WorkerLane>(
       StrCat("http-", name), options.workers, options.queue, options.look,
-      [this](WorkerLane* lane, ServerConnection* connection) { Work(lane, connection); });
+      [this](WorkerLane* lane, ServerConnection* connection) { Respond(lane, connection); });
 }
 
 Status HttpServer::Impl::Listen() {
@@ -200,9 +203,8 @@ void HttpServer::Impl::Stop(std::chrono::milliseconds grace) {
     lane->Stop();
   }
   if (handshake_) handshake_->Stop();
-  // The loop has ended, so these have been answered; their threads may still be on their way out.
-  MutexLock late(&late_mutex_);
-  while (late_ > 0) none_late_.Wait(&late_mutex_);
+  // The loop has ended, so every response is sent; its thread may still be returning from that.
+  while (responding_ > 0) std::this_thread::yield();
 }
 
 // --- on the event loop
@@ -270,7 +272,7 @@ void HttpServer::Impl::Dispatch(ServerConnection* connection) {
   const PendingRequest& request = connection->request;
   WorkerLane* const lane = LaneFor(*request.route);
   if (request.route->is_quick && request.route->is_quick(request.body)) {
-    if (lane->Enter()) return Respond(lane, connection, false);
+    if (lane->Enter()) return Respond(lane, connection);
   } else if (lane == health_.get() ? lane->PushInTurn(connection, request.gives_way)
                                    : lane->Push(connection, request.gives_way)) {
     return;
@@ -305,56 +307,30 @@ void HttpServer::Impl::Refuse(ServerConnection* connection, Response refusal) {
 
 // --- on a worker, or on the event loop for a request that is quick
 
-void HttpServer::Impl::Work(WorkerLane* lane, ServerConnection* connection) {
-  if (const auto later = std::exchange(connection->request.later, nullptr)) {
-    WaitForAnswer(connection, later, true);
-  } else if (connection->request.route->for_peers()) {
-    ServePeer(lane, connection);
-  } else {
-    Respond(lane, connection, true);
-  }
-}
-
-void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection, bool may_wait) {
-  ServedBody body(connection, UploadGuard(), lane, &uploads_ended_);
-  Response response = CallHandler(*connection->request.route, connection, &body);
-  connection->request.held = std::move(response.held);
-  if (!response.later) return Finish(connection, !body.complete(), std::move(response));
-  if (WaitForAnswer(connection, response.later, may_wait)) return;
-  connection->request.later = std::move(response.later);
-  lane->Queue(connection);
-}
-
-bool HttpServer::Impl::WaitForAnswer(ServerConnection* connection,
-                                     const std::function<bool(const LateAnswer&, bool)>& later,
-                                     bool may_wait) {
-  {
-    MutexLock lock(&late_mutex_);
-    ++late_;
-  }
+void HttpServer::Impl::Respond(WorkerLane* lane, ServerConnection* connection) {
   const Route& route = *connection->request.route;
-  const LateAnswer answer = [this, connection](Response&& response) {
-    Finish(connection, false, std::move(response));
-    EndLateAnswer();
-  };
-  std::string thrown;
-  try {
-    const bool taken = later(answer, may_wait);
-    if (!taken) EndLateAnswer();
-    return taken;
-  } catch (const std::exception& error) {
-    thrown = error.what();
-  } catch (...) {
-    thrown = "an unknown exception";
-  }
-  answer(Threw(route, thrown));
-  return true;
+  if (route.for_peers()) return ServePeer(lane, connection);
+  ServedBody body(connection, UploadGuard(), lane, &uploads_ended_);
+  Response response = CallHandler(route, connection, &body);
+  connection->request.held = std::move(response.held);
+  if (response.later) return Defer(connection, response);
+  Finish(connection, !body.complete(), std::move(response));
 }
 
-void HttpServer::Impl::EndLateAnswer() {
-  // The lock is held to the end: the server may be gone as soon as it is given back.
-  MutexLock lock(&late_mutex_);
-  if (--late_ == 0) none_late_.NotifyAll();
+void HttpServer::Impl::Defer(ServerConnection* connection, const Response& response) {
+  const Route& route = *connection->request.route;
+  // Two pointers, which std::function stores without allocating.
+  const ResponseCallback respond = [this, connection](Response&& deferred) {
+    const ScopedCount count(&responding_);
+    Finish(connection, false, std::move(deferred));
+  };
+  try {
+    response.later(respond);
+  } catch (const std::exception& error) {
+    respond(Threw(route, error.what()));
+  } catch (...) {
+    respond(Threw(route, "an unknown exception"));
+  }
 }
 
 void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Response&& response) {

@@ -156,7 +156,7 @@ Verdict RequestIntake::TakeHead(ServerConnection* connection, Clock::time_point 
   }
   if (!request.begun) {
     request.begun = true;
-    request.since_last = now - std::exchange(request.began, now);
+    request.began = now;
     connection->input_deadline = request.began + options_.head_timeout;
   }
   if (std::string_view(input) == "\r")

@@ -36,13 +36,9 @@ struct PendingRequest {
   BodyDecoder decoder;
   std::string body;  // what was decoded so far
   std::chrono::steady_clock::time_point began;
-  // From the beginning of the connection's request before to that; Clear keeps both.
-  std::chrono::steady_clock::duration since_last{};
   std::chrono::steady_clock::time_point arrived;  // once it is there as far as it is buffered
   std::chrono::steady_clock::time_point deadline;
   RequestTrace trace;  // without an id: a request of another node, or none that could be read
-  // Response::later, where the event loop has called the handler and a worker has to go on.
-  std::function<bool(const LateAnswer&, bool)> later;
   std::shared_ptr<const void> held;  // Response::held
 
   bool head_complete() const { return !head_bytes.empty(); }
@@ -57,7 +53,6 @@ struct PendingRequest {
     decoder = {};
     body.clear();
     trace.Clear();
-    later = nullptr;
     held = nullptr;
   }
 };

@@ -45,7 +45,9 @@ bool WorkerLane::Push(ServerConnection* connection, bool gives_way) {
     MutexLock lock(&mutex_);
     if (IsFull(gives_way)) return false;
     ++load_;
-    wanted = Add(connection, gives_way);
+    (gives_way ? giving_way_ : queue_).push_back(connection);
+    has_work_.store(true, std::memory_order_relaxed);
+    if (!looking_) wanted = ChooseIdle();
   }
   Wake(wanted);
   return true;
@@ -65,21 +67,6 @@ bool WorkerLane::Enter() {
   if (IsFull()) return false;
   ++load_;
   return true;
-}
-
-void WorkerLane::Queue(ServerConnection* connection) {
-  Worker* wanted = nullptr;
-  {
-    MutexLock lock(&mutex_);
-    wanted = Add(connection, false);
-  }
-  Wake(wanted);
-}
-
-WorkerLane::Worker* WorkerLane::Add(ServerConnection* connection, bool gives_way) {
-  (gives_way ? giving_way_ : queue_).push_back(connection);
-  has_work_.store(true, std::memory_order_relaxed);
-  return looking_ ? nullptr : ChooseIdle();
 }
 
 bool WorkerLane::Full() {

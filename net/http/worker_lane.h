@@ -54,10 +54,9 @@ class WorkerLane {
   bool Push(ServerConnection* connection, bool gives_way = false);
   // The same where anybody may ask: it gives way where kTurnsOfClient of its address wait.
   bool PushInTurn(ServerConnection* connection, bool gives_way = false);
-  // Counts a request that the calling thread answers itself, or hands to Queue. False, and nothing
-  // done, when the lane is full.
+  // Counts a request that the calling thread answers itself. False, and nothing done, when the lane
+  // is full.
   bool Enter();
-  void Queue(ServerConnection* connection);
   // Whether Push would fail now; then the request is turned away.
   bool Full();
   // Whether a request was turned away just now, since the lane is full: one worker that waits for a
@@ -91,8 +90,6 @@ class WorkerLane {
   ServerConnection* TakeFirst(Worker* self, Worker** next);
   // Gives the lock back while it looks.
   void LookForWork() TRIFECTA_REQUIRES(mutex_);
-  // Gives the thread that is to be woken.
-  Worker* Add(ServerConnection* connection, bool gives_way) TRIFECTA_REQUIRES(mutex_);
   size_t queued() const TRIFECTA_REQUIRES(mutex_) { return queue_.size() + giving_way_.size(); }
   // The thread that is to be woken; null: none is needed.
   Worker* ChooseIdle() TRIFECTA_REQUIRES(mutex_);

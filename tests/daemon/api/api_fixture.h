@@ -79,7 +79,7 @@ inline void Serve(const net::Route& route, const net::Request& request, net::Res
   if (const auto later = std::move(response->later)) {
     const auto late = std::make_shared<std::promise<net::Response>>();
     auto future = late->get_future();
-    later([late](net::Response answer) { late->set_value(std::move(answer)); }, true);
+    later([late](net::Response answer) { late->set_value(std::move(answer)); });
     *response = future.get();
   }
 }

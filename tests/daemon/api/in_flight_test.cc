@@ -50,7 +50,7 @@ TEST_CASE("a late answer counts as long as the server keeps what the response ho
   InFlight all;
   const auto routes =
       all.Count({Answering(net::Lane::kClient, [](const net::Request&, net::Response& response) {
-        response.later = [](const net::LateAnswer&, bool) { return true; };
+        response.later = [](const net::ResponseCallback&) {};
       })});
   std::shared_ptr<const void> held;
   {
@@ -67,7 +67,7 @@ TEST_CASE("requests that overlap count until the last of them is answered, which
   InFlight all;
   const auto routes =
       all.Count({Answering(net::Lane::kClient, [](const net::Request&, net::Response& response) {
-        response.later = [](const net::LateAnswer&, bool) { return true; };
+        response.later = [](const net::ResponseCallback&) {};
       })});
   for (const size_t first : {0, 1}) {
     net::Response responses[2];

@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "net/answer_round.h"
 #include "tests/net/http/http_server_fixture.h"
 
 namespace trifecta::net {
@@ -22,11 +21,10 @@ class Late {
  public:
   std::vector<Route> Routes() {
     return {NewRoute("GET", "/late", Lane::kClient, [this](const Request&, Response& response) {
-      response.later = [this](const LateAnswer& answer, bool) {
+      response.later = [this](const ResponseCallback& answer) {
         std::lock_guard lock(mutex_);
         waiting_.push_back(answer);
         changed_.notify_all();
-        return true;
       };
     })};
   }
@@ -35,7 +33,7 @@ class Late {
     return changed_.wait_for(lock, kPatience, [&] { return waiting_.size() >= count; });
   }
   void Answer(const std::string& body = "late") {
-    std::vector<LateAnswer> waiting;
+    std::vector<ResponseCallback> waiting;
     {
       std::lock_guard lock(mutex_);
       waiting.swap(waiting_);
@@ -50,7 +48,7 @@ class Late {
  private:
   std::mutex mutex_;
   std::condition_variable changed_;
-  std::vector<LateAnswer> waiting_;
+  std::vector<ResponseCallback> waiting_;
 };
 
 constexpr char kAsk[] = "GET /late HTTP/1.1\r\nHost: a\r\n\r\n";
@@ -106,9 +104,7 @@ TEST_CASE("stopping waits for late answers") {
 TEST_CASE("a handler that throws instead of keeping its late answer gives a 500") {
   std::vector<Route> routes = {
       NewRoute("GET", "/late", Lane::kClient, [](const Request&, Response& response) {
-        response.later = [](const LateAnswer&, bool) -> bool {
-          throw std::runtime_error("the secret");
-        };
+        response.later = [](const ResponseCallback&) { throw std::runtime_error("the secret"); };
       })};
   RunningServer server(QuietOptions(), std::move(routes));
   CHECK(ProblemOf(server.Connect().Get("/late")) == "500 internal");
@@ -144,35 +140,28 @@ TEST_CASE("a quick request is answered while all workers are busy, others wait f
   CHECK(slow.Read().body == "answered");
 }
 
-TEST_CASE("a quick request whose answer has to be waited for after all goes on at a worker") {
-  std::vector<bool> may_wait;
-  std::vector<Route> routes = {QuickRoute([&may_wait](const Request&, Response& response) {
-    response.later = [&may_wait](const LateAnswer& answer, bool may) {
-      may_wait.push_back(may);
-      if (!may) return false;
-      Response late;
-      late.body = "late";
-      answer(std::move(late));
-      return true;
+TEST_CASE("a deferred response may be given at once, on the event loop or on a worker") {
+  std::vector<Route> routes = {QuickRoute([](const Request& request, Response& response) {
+    response.later = [body = *ReadAll(request.body)](const ResponseCallback& respond) {
+      Response deferred;
+      deferred.body = body;
+      respond(std::move(deferred));
     };
   })};
   RunningServer server(QuietOptions(), std::move(routes));
   RawClient client = server.Connect();
-  for (int i = 0; i < 2; ++i) {
-    client.Send("POST /quick HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nquick");
-    CHECK(client.Read().body == "late");
-  }
-  CHECK(may_wait == std::vector<bool>{false, true, false, true});
+  const std::string start = "POST /quick HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\n";
+  client.Send(start + "quick" + start + "other" + start + "quick");
+  for (const char* body : {"quick", "other", "quick"}) CHECK(client.Read().body == body);
 }
 
 TEST_CASE("quick requests count as load until they are answered") {
   std::mutex mutex;
-  std::vector<LateAnswer> waiting;
+  std::vector<ResponseCallback> waiting;
   std::vector<Route> routes = {QuickRoute([&](const Request&, Response& response) {
-    response.later = [&](const LateAnswer& answer, bool) {
+    response.later = [&](const ResponseCallback& answer) {
       std::lock_guard lock(mutex);
       waiting.push_back(answer);
-      return true;
     };
   })};
   HttpServerOptions options = QuietOptions();
@@ -189,12 +178,12 @@ TEST_CASE("quick requests count as load until they are answered") {
   third.Send(kQuick);
   CHECK(ProblemOf(third.Read()) == "503 unavailable");
   std::unique_lock lock(mutex);
-  for (const LateAnswer& answer : std::exchange(waiting, {})) answer({});
+  for (const ResponseCallback& answer : std::exchange(waiting, {})) answer({});
   lock.unlock();
   for (RawClient& client : clients) CHECK(client.Read().status == 200);
 }
 
-TEST_CASE("who answers many clients in a round reads what they ask next, whatever that is") {
+TEST_CASE("a thread that responds to many clients never serves their next requests") {
   constexpr char kQuick[] = "POST /quick HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nquick";
   std::mutex mutex;
   std::vector<std::thread::id> threads;
@@ -219,20 +208,15 @@ TEST_CASE("who answers many clients in a round reads what they ask next, whateve
   const std::string long_request =
       "POST /words HTTP/1.1\r\nHost: a\r\nContent-Length: " + std::to_string(rest.size()) +
       "\r\n\r\n" + rest;
-  {
-    AnswerRound round;
-    late.Answer();
-    round.Flush();
-    for (RawClient& client : clients) CHECK(client.Read().body == "late");
-    clients[0].Send(kQuick);
-    clients[1].Send("GET /search?q=worker HTTP/1.1\r\nHost: a\r\n\r\n");
-    clients[2].Send("POST /quick HTTP/1.1\r\nHost: a\r\nConte");
-    clients[3].Send(long_request);
-    clients[4].Send("nonsense\r\n\r\n");
-    clients[5].EndOutput();
-    // Four that are silent: the last one is not looked at, nor are those behind it.
-    clients[10].Send(kQuick);
-  }
+  clients[0].Send(kQuick);
+  clients[1].Send("GET /search?q=worker HTTP/1.1\r\nHost: a\r\n\r\n");
+  clients[2].Send("POST /quick HTTP/1.1\r\nHost: a\r\nConte");
+  clients[3].Send(long_request);
+  clients[4].Send("nonsense\r\n\r\n");
+  clients[5].EndOutput();
+  clients[10].Send(kQuick);
+  late.Answer();
+  for (RawClient& client : clients) CHECK(client.Read().body == "late");
   CHECK(clients[0].Read().body == "answered");
   CHECK(clients[1].Read().body == "worker");
   clients[2].Send("nt-Length: 5\r\n\r\nquick");
@@ -245,21 +229,18 @@ TEST_CASE("who answers many clients in a round reads what they ask next, whateve
     CHECK(clients[silent].Get("/search?q=later").body == "later");
   }
   std::lock_guard lock(mutex);
-  CHECK(std::count(threads.begin(), threads.end(), std::this_thread::get_id()) == 1);
+  CHECK(std::count(threads.begin(), threads.end(), std::this_thread::get_id()) == 0);
   CHECK(threads.size() == 3);
 }
 
-TEST_CASE("an answer of a round that the socket does not take at once is sent by the event loop") {
+TEST_CASE("a late answer that the socket does not take at once is sent by the event loop") {
   Late late;
   RunningServer server(QuietOptions(), late.Routes());
   RawClient client = server.Connect();
   client.Send(kAsk);
   REQUIRE(late.Arrived(1));
   const std::string body(16 << 20, 'b');  // more than the buffers of both ends hold
-  {
-    AnswerRound round;
-    late.Answer(body);
-  }
+  late.Answer(body);
   CHECK((client.Read().body == body));
   CHECK(client.Get("/search?q=later").body == "later");
 }
@@ -276,10 +257,9 @@ TEST_CASE(
           response.stream = [&](BodyWriter&) { return lived = !held.expired(); };
           return;
         }
-        response.later = [&](const LateAnswer& answer, bool) {
+        response.later = [&](const ResponseCallback& answer) {
           lived = !held.expired();
           answer({});
-          return true;
         };
       })};
   RunningServer server(QuietOptions(), std::move(routes));
