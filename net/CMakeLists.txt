@@ -5,7 +5,10 @@ pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl>=3.0)
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.87)
 file(GLOB net_sources CONFIGURE_DEPENDS *.cc */*.cc)
+file(GLOB client_sources CONFIGURE_DEPENDS client/*.cc)
+list(REMOVE_ITEM net_sources ${client_sources})
 add_library(trifecta_net STATIC ${net_sources})
 trifecta_compile_by_folder(trifecta_net)
 # An object of its own, which `./dev httplib` replaces with one built against another version.
@@ -13,3 +16,8 @@ set_source_files_properties(http/peer_server.cc PROPERTIES SKIP_UNITY_BUILD_INCL
 target_link_libraries(trifecta_net PUBLIC trifecta_storage
                       PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZLIB
                               PkgConfig::ZSTD PkgConfig::OPENSSL)
+
+# Separate, so that the daemon does not link libcurl. It must be libcurl's OpenSSL build.
+add_library(trifecta_client STATIC ${client_sources})
+trifecta_compile_by_folder(trifecta_client)
+target_link_libraries(trifecta_client PUBLIC trifecta_net PRIVATE PkgConfig::CURL)

@@ -1,5 +1,5 @@
-// One HTTP answer, from the bytes as they come: for the tool's client and for the transport between
-// nodes. Pure: it neither receives nor waits.
+// An incremental parser for a peer's HTTP response. Nodes respond to each other in HTTP/1.1 with a
+// Content-Length; anything else is an error. Pure: it neither receives nor waits.
 #pragma once
 
 #include <cstddef>
@@ -10,7 +10,6 @@
 #include <utility>
 #include <vector>
 
-#include "net/body_decoder.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -26,25 +25,21 @@ class HttpReplyParser {
     kBad,  // problem() says why; nothing on the connection can be trusted any more
   };
 
-  enum class Server {
-    kNode,  // HTTP/1.1 with a Content-Length, as nodes answer each other: all else is bad
-    kAny,   // interim answers, chunks, and bodies that end with the connection too
-  };
+  enum class Server { kNode };
 
-  // `body_bytes_max`: how much of a body is held at a time; an answer with more is bad.
-  HttpReplyParser(Server server, size_t body_bytes_max)
-      : server_(server), body_bytes_max_(body_bytes_max) {}
+  // A response with a body of more than `body_bytes_max` is bad.
+  HttpReplyParser(Server /*server*/, size_t body_bytes_max) : body_bytes_max_(body_bytes_max) {}
 
   // Takes what came. Bytes after the answer are bad: nothing was asked for yet.
   State Take(std::string_view bytes);
-  // The connection has ended: kDone where the body ends with it, else kBad.
+  // The connection has ended before the response: kBad.
   State TakeEnd();
   // For the next answer. Keeps the head's memory.
   void Clear();
 
   // Whether any byte came.
   bool began() const { return began_; }
-  // kTooLarge, kUnavailable for a connection that ended too early, else kInternal.
+  // kUnavailable for a connection that ended too early, else kInternal.
   const Status& problem() const { return problem_; }
 
   // 0 before the head is complete.
@@ -53,7 +48,7 @@ class HttpReplyParser {
   const std::vector<std::pair<std::string_view, std::string_view>>& headers() const {
     return headers_;
   }
-  // What is there of the body. Whoever uses it piece by piece clears it after each Take.
+  // What is there of the body.
   std::string& body() { return body_; }
   // Once done: whether the connection may carry another request.
   bool keep_alive() const { return keep_alive_; }
@@ -68,7 +63,6 @@ class HttpReplyParser {
   State Bad(StatusCode code, std::string text);
   bool Refuse(std::string text);
 
-  const Server server_;
   const size_t body_bytes_max_;
   bool began_ = false;
   bool head_complete_ = false;
@@ -77,10 +71,8 @@ class HttpReplyParser {
   int status_ = 0;
   std::vector<std::pair<std::string_view, std::string_view>> headers_;
   std::optional<uint64_t> length_;
-  bool chunked_ = false;
-  bool to_end_ = false;  // the body ends with the connection
+  size_t body_bytes_ = 0;  // expected, once the head is complete
   bool keep_alive_ = true;
-  BodyDecoder decoder_;
   std::string body_;
   Status problem_;
 };

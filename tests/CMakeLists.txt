@@ -70,17 +70,19 @@ if(TRIFECTA_TESTS)
   endif()
   trifecta_add_tests(storage "${storage_folders}" trifecta_storage ${test_timeout_seconds}
                      ${storage_tag})
-  trifecta_add_tests(net "${net_folders}" trifecta_net ${test_timeout_seconds})
+  trifecta_add_tests(net "${net_folders}" trifecta_client ${test_timeout_seconds})
   trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair"
                      trifecta_replication ${test_timeout_seconds})
   trifecta_add_tests(sim sim trifecta_replication ${test_timeout_seconds})
   # Simulated nodes have the daemon's clock; nothing else of it that is not replication.
   target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/coordinator/hybrid_clock.cc)
-  trifecta_add_tests(daemon "${daemon_folders}" trifecta_daemon ${test_timeout_seconds})
+  trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"
+                     ${test_timeout_seconds})
   trifecta_add_tests(cmd "cmd;cmd/*" trifecta_cmd ${test_timeout_seconds})
   trifecta_add_tests(crash crash trifecta_storage ${crash_timeout_seconds})
   # All of them with ./dev faults.
-  trifecta_add_tests(faults faults trifecta_replication ${test_timeout_seconds} [quick])
+  trifecta_add_tests(faults faults "trifecta_replication;trifecta_client"
+                     ${test_timeout_seconds} [quick])
   target_sources(faults_tests PRIVATE sim/checker.cc sim/history.cc sim/word_timeline.cc)
   foreach(layer cmd crash faults)  # they start the real programs
     add_dependencies(${layer}_tests trifecta trifectad)

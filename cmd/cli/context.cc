@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include "cmd/cli/command.h"
+#include "net/time_text.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -22,10 +23,26 @@ std::string UnreachableHint(bool nodes_named) {
          "Or specify a node with --node HOST[:PORT] or TRIFECTA_NODES.";
 }
 
+// States which port a URL without one stands for.
+std::string PortHint(net::Endpoint node) {
+  if (!node.path.empty()) {
+    return StrCat("A URL with a path uses port ", node.port, " unless it specifies another.");
+  }
+  node.port = node.tls ? 443 : 80;
+  return StrCat("A URL without a port or a path uses port ", net::kDefaultPort, "; for port ",
+                node.port, ", specify ", node.tls ? "https://" : "http://", node.HostAndPort(),
+                ".");
+}
+
 Error ExplainUnreachable(const net::Problem& problem, bool nodes_named) {
   Error error{kExitUnreachable, problem.code, "", UnreachableHint(nodes_named)};
   const auto& nodes = problem.unreachable;
   if (problem.code == "tls") error.hint.clear();  // the reason says what to do
+  for (const auto& [endpoint, reason] : nodes) {
+    if (!endpoint.port_omitted) continue;
+    error.hint += StrCat(error.hint.empty() ? "" : "\n", PortHint(endpoint));
+    break;
+  }
   if (nodes.size() == 1) {
     error.message =
         StrCat("cannot reach ", nodes[0].first.ToString(), ": ", Escaped(nodes[0].second));
@@ -53,6 +70,10 @@ std::string AnswerHint(const net::Problem& problem) {
       return "Supply an access token for that node with --token-file or TRIFECTA_TOKEN_FILE.";
     case 429:
     case 503:
+      if (problem.retry_after > std::chrono::seconds(1)) {
+        return StrCat("Try again in ", net::TimeText(problem.retry_after),
+                      ", as the server requested.");
+      }
       return "Try again later; 'trifecta health' shows the state of the node.";
     case 507:
       return "Reads still work, as do deletes for a limited time; free disk space on that node.";
@@ -126,7 +147,7 @@ std::unique_ptr<net::Client> Context::MakeClient() {
 
 std::unique_ptr<net::Client> Context::MakeClientOf(std::string_view address, bool self) {
   net::ClientOptions options = MakeOptions();
-  auto endpoint = net::ParseEndpoint(self ? client().node() : address);
+  auto endpoint = self ? net::ParseNodeUrl(client().node()) : net::ParseEndpoint(address);
   if (endpoint.ok()) {
     endpoint->tls |= settings_.tls != nullptr;  // never in the clear: the token goes there
     options.nodes = {*endpoint};
@@ -138,9 +159,7 @@ std::unique_ptr<net::Client> Context::MakeClientOf(std::string_view address, boo
 bool Context::interrupted() const { return !Pause(std::chrono::milliseconds(0)); }
 
 bool Context::Pause(std::chrono::milliseconds time) const {
-  // poll ignores a negative descriptor.
-  pollfd readable{process_.cancel_fd, POLLIN, 0};
-  return poll(&readable, 1, static_cast<int>(time.count())) != 1;
+  return !net::WaitForInterrupt(process_.cancel_fd, time);
 }
 
 std::optional<int> Context::Confirm(std::string_view act) {

@@ -10,7 +10,9 @@ namespace {
 
 constexpr OptionSpec kGlobalOptions[] = {
     {"--node", "HOST[:PORT]",
-     "node to contact, or https://HOST[:PORT]; repeat the option or use commas for several", ""},
+     "node to contact, or http[s]://HOST[:PORT][/PATH]; repeat the option or use commas for "
+     "several",
+     ""},
     {"--consistency", "LEVEL", "replicas that must respond: one, quorum or all", "one|quorum|all"},
     {"--timeout", "TIME", "request timeout, such as 500ms, 5s or 1m (default: 5s)", ""},
     {"--token-file", "FILE", "read the access token from this file", ""},

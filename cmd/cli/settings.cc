@@ -111,7 +111,7 @@ Status SetNodes(const Value& value, Settings* settings) {
     while (item.starts_with(' ')) item.remove_prefix(1);
     while (item.ends_with(' ')) item.remove_suffix(1);
     if (item.empty()) continue;
-    auto endpoint = net::ParseEndpoint(item);
+    auto endpoint = net::ParseNodeUrl(item);
     if (!endpoint.ok()) return Wrong(value, endpoint.status().message());
     settings->nodes.push_back(std::move(*endpoint));
   }
@@ -159,7 +159,7 @@ Status SetTls(const std::optional<Value>& ca_file, Settings* settings) {
         *ca_file,
         StrCat(
             "no node uses TLS, so words and token would be sent unencrypted; use --node https://",
-            settings->nodes.front().HostAndPort()));
+            settings->nodes.front().HostAndPort(), settings->nodes.front().path));
   }
   if (!wanted) return Status::Ok();
   auto tls = net::TlsContext::ForClient(ca_file ? ca_file->text : "");

@@ -158,7 +158,8 @@ BatchSender::Sent BatchSender::Send(net::Client* client, bool alone, Batch* batc
   if (!answer.ok()) {
     batch->begun |= client->unsure();
     const bool others_stored = stored_ != stored_before;
-    const bool again = MayComeRight(client->problem()) && (!alone || others_stored);
+    const bool again = MayComeRight(client->problem()) && (!alone || others_stored) &&
+                       client->AwaitRetryAfter(options_.patience);
     return again ? Sent::kTurnedAway : Sent::kFailed;
   }
   ++stored_;
@@ -204,7 +205,10 @@ Result<net::BulkSummary> BatchSender::SendPart(net::Client* client, std::string_
   for (;;) {
     const uint64_t stored_before = stored_;
     auto answer = client->Bulk(options_.op, part, ndjson, false, options_.patience);
-    if (answer.ok() || !MayComeRight(client->problem()) || stored_ == stored_before) return answer;
+    if (answer.ok() || !MayComeRight(client->problem()) || stored_ == stored_before ||
+        !client->AwaitRetryAfter(options_.patience)) {
+      return answer;
+    }
   }
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 
 #include "net/json.h"
 #include "net/name_lookup.h"
@@ -21,13 +20,8 @@ constexpr int kRoundsMax = 4;
 constexpr milliseconds kPauseFirst{100};
 constexpr milliseconds kPauseMax{2000};
 
-milliseconds PauseAfter(int round, milliseconds asked_for) {
-  const milliseconds doubled = kPauseFirst * (1 << std::min(round, 5));
-  return std::min(std::max(doubled, asked_for), kPauseMax);
-}
-
-milliseconds Left(steady_clock::time_point end) {
-  return std::max(milliseconds(1), std::chrono::ceil<milliseconds>(end - steady_clock::now()));
+milliseconds PauseAfter(int round, milliseconds retry_after) {
+  return std::max(std::min(kPauseFirst * (1 << std::min(round, 5)), kPauseMax), retry_after);
 }
 
 bool MayComeRight(const Problem& problem) {
@@ -187,10 +181,6 @@ void Client::RecordAnswer(const HttpReply& reply) {
   problem_.code = StrCat("http_", reply.status);
   problem_.detail = StrCat("the node responded with HTTP status ", reply.status);
   problem_.retryable = reply.status == 503;  // unless a problem document says otherwise
-  const std::string_view after = reply.Header("retry-after");
-  int64_t seconds = 0;
-  std::from_chars(after.data(), after.data() + after.size(), seconds);
-  problem_.retry_after = std::chrono::seconds(std::clamp<int64_t>(seconds, 0, 3600));
   auto json = ParseJson(reply.body);
   if (!json.ok()) return;
   problem_.body = reply.body;
@@ -204,15 +194,12 @@ void Client::RecordAnswer(const HttpReply& reply) {
 // Whether a node of this cluster answers at the current address. The request has no token, since it
 // may go to a stranger, and does not name the cluster, which the node itself has to show.
 // A request that is sent `once` is not risked on a proxy that already fails.
-Status Client::CheckLive(HttpClient* http, milliseconds timeout, bool once) {
+Status Client::CheckLive(HttpClient* http, bool once) {
   HttpCall live;
   live.target = "/live";
-  live.timeout = timeout;
+  live.timeout = options_.connect_timeout;
+  live.timeout_includes_connect = true;
   const Result<HttpReply> answered = http->Send(live);
-  if (answered.status().code() == StatusCode::kTimeout) {
-    return {StatusCode::kTimeout,
-            StrCat("connected, but no response within ", TimeText(options_.connect_timeout))};
-  }
   if (!answered.ok()) return answered.status();
   if (once ? IsProxyFailure(*answered) : IsBadGateway(*answered)) return ProxyFailure(*answered);
   if (once && !IsOfNode(*answered)) return OtherServer(*answered);
@@ -233,10 +220,8 @@ Status Client::Reach(bool once) {
   if (options_.trace) options_.trace(StrCat("trying ", endpoint.ToString()));
   auto http = std::make_unique<HttpClient>(
       endpoint, HttpClientOptions{options_.connect_timeout, options_.cancel_fd, options_.tls});
-  const auto end = steady_clock::now() + options_.connect_timeout;
-  TRIFECTA_RETURN_IF_ERROR(http->Connect());
   if (options_.nodes.size() > 1 || options_.learned > 0) {
-    TRIFECTA_RETURN_IF_ERROR(CheckLive(http.get(), Left(end), once));
+    TRIFECTA_RETURN_IF_ERROR(CheckLive(http.get(), once));
   }
   http_ = std::move(http);
   return Status::Ok();
@@ -264,6 +249,8 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
     return false;
   }
   *reply = std::move(*answer);
+  // The next round contacts every node again, so the longest delay of this round applies.
+  problem_.retry_after = std::max<milliseconds>(problem_.retry_after, reply->RetryAfter());
   // Equivalent to a lost response.
   if (attempts.once ? IsProxyFailure(*reply) : IsBadGateway(*reply)) {
     arrived_ = repeated_ = true;
@@ -347,12 +334,18 @@ Result<HttpReply> Client::Call(HttpCall call, const Attempts& attempts) {
     if (!patient && (problem_.http_status == 0 || round + 1 == kRoundsMax)) return Fail();
     const milliseconds pause = PauseAfter(round, problem_.retry_after);
     if (steady_clock::now() + pause >= end_) return Fail();
-    auto waited = WaitFor(-1, 0, options_.cancel_fd, steady_clock::now() + pause);
-    if (waited.status().code() == StatusCode::kCancelled) {
-      RecordFailure(waited.status());
-      return Fail();
-    }
+    if (!Pause(pause)) return Fail();
   }
+}
+
+bool Client::Pause(milliseconds time) {
+  if (!WaitForInterrupt(options_.cancel_fd, time)) return true;
+  RecordFailure({StatusCode::kCancelled, "interrupted"});
+  return false;
+}
+
+bool Client::AwaitRetryAfter(milliseconds limit) {
+  return problem_.retry_after <= limit && Pause(problem_.retry_after);
 }
 
 }  // namespace trifecta::net

@@ -171,6 +171,10 @@ class Client {
   // Starts with another node than the first: spreads several clients over the nodes.
   void PreferNode(size_t index);
 
+  // For a caller that repeats a failed call: waits for as long as its Retry-After requested. False
+  // if that exceeds `limit`, or on an interrupt.
+  bool AwaitRetryAfter(std::chrono::milliseconds limit);
+
   // Why the last call failed.
   const Problem& problem() const { return problem_; }
   // Whether an attempt of the last call, which was a write, may have taken effect without an answer
@@ -193,7 +197,8 @@ class Client {
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   bool TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   Status Reach(bool once);
-  Status CheckLive(HttpClient* http, std::chrono::milliseconds timeout, bool once);
+  Status CheckLive(HttpClient* http, bool once);
+  bool Pause(std::chrono::milliseconds time);  // false if interrupted
   Result<std::string> Document(std::string_view path);
   Status Fail() const;
   bool AllRefused() const;

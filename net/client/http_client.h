@@ -1,8 +1,6 @@
-// A blocking HTTP/1.1 client for one node: one kept-alive connection, deadlines on every wait,
-// and reasons that tell an operator what is wrong.
-//
-// Not cpp-httplib's client: that one says "Connection" for a refused connection and an unknown name
-// alike, cannot be interrupted, and brings further libraries, with which `trifecta` starts slowly.
+// A blocking HTTP/1.1 client for one node, built on libcurl. It keeps one connection alive, bounds
+// every wait, and reports failures in an operator's terms. It uses no proxy and follows no
+// redirect. README.md explains the choice of library.
 #pragma once
 
 #include <chrono>
@@ -13,40 +11,40 @@
 #include <utility>
 #include <vector>
 
-#include "net/client/http_connection.h"
 #include "net/endpoint.h"
+#include "net/tls/tls_context.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
 
-// An answer that is kept whole: far above a page of 1,000 words of 1,024 bytes, escaped.
+// The largest buffered response: far above a page of 1,000 words of 1,024 bytes, escaped.
 inline constexpr size_t kReplyBytesMax = size_t{64} * 1024 * 1024;
 
-// For how long an interrupted request that must not be repeated still waits for its answer. A node
-// stores a full batch of a load in some 0.1 s; nobody wants to wait for long after Ctrl-C.
+// How long an interrupted request that must not be repeated still waits for its response. A node
+// stores a full batch of a load in about 0.1 s, and nobody wants to wait long after Ctrl-C.
 inline constexpr std::chrono::milliseconds kInterruptedGrace{2000};
 
 struct HttpClientOptions {
+  // Covers the name lookup, all addresses of the name, and the TLS handshake.
   std::chrono::milliseconds connect_timeout{1000};
-  // When this descriptor is readable, what is under way ends with kCancelled; -1: none.
+  // When this descriptor becomes readable, the request fails with kCancelled. It is never read.
   int cancel_fd = -1;
-  // For a node that was named with https://; without it that one cannot be reached, since nothing
-  // is ever sent in the clear instead.
+  // Required for an https:// node, which is never contacted without TLS.
   TlsContextPtr tls = nullptr;
 };
 
 struct HttpCall {
   std::string method = "GET";
-  std::string target = "/";                                  // path and query, percent-encoded
-  std::vector<std::pair<std::string, std::string>> headers;  // extra ones
-  std::string_view body;                                     // sent with its length
-  // Instead of HttpReply::body: takes the body of a 2xx answer piece by piece. A failure of it ends
-  // the call.
+  std::string target = "/";  // percent-encoded path and query, appended to the endpoint's path
+  std::vector<std::pair<std::string, std::string>> headers;
+  std::string_view body;
+  // If set, receives the body of a 2xx response as it arrives. If it fails, so does the call.
   std::function<Status(std::string_view)> download;
-  // For the whole call without connecting; with `download`, for each silence in it.
+  // Runs from sending the request to the end of the response; with `download`, to the next data.
   std::chrono::milliseconds timeout{5000};
-  // Never sent again: over a connection of its own. Once it is under way, an interruption waits for
-  // the answer for up to kInterruptedGrace.
+  bool timeout_includes_connect = false;
+  // The request is sent at most once, on a new connection. After it has been sent, an interrupt
+  // waits up to kInterruptedGrace for the response.
   bool once = false;
 };
 
@@ -57,9 +55,10 @@ struct HttpReply {
 
   // The value of a header (name in lower case), "" when absent.
   std::string_view Header(std::string_view name) const;
+  // The delay that Retry-After requests, in seconds or as a date (RFC 9110, 10.2.3), up to a year.
+  // Zero if the header is absent, invalid or in the past.
+  std::chrono::seconds RetryAfter() const;
 };
-
-class HttpReplyParser;
 
 // One thread at a time.
 class HttpClient {
@@ -67,30 +66,28 @@ class HttpClient {
   HttpClient(Endpoint endpoint, HttpClientOptions options);
   ~HttpClient();
 
-  // Sends a request and waits for its answer, whatever its status. A kept-alive connection that the
-  // node had closed meanwhile is replaced unseen (every request of our API may be repeated).
-  // kUnavailable: not reached, or lost before the answer was whole; kTimeout; kCancelled;
-  // kTooLarge: an answer above kReplyBytesMax without `download`; kInternal: no HTTP.
+  // Sends a request and returns its response, whatever the status. Unless `call.once` is set, the
+  // request is resent if a reused connection closes before the response begins.
+  // kUnavailable: no connection, or an incomplete response; kPermissionDenied: TLS failed;
+  // kTooLarge: more than kReplyBytesMax to buffer; kInternal: not HTTP; kTimeout; kCancelled.
   Result<HttpReply> Send(const HttpCall& call);
 
-  // Connects now instead of at the first Send.
-  Status Connect();
-
-  // False when the last Send failed before anything was sent: the request cannot have taken effect.
+  // False if the last Send failed before it sent anything, so the request had no effect.
   bool may_have_arrived() const { return may_have_arrived_; }
 
   const Endpoint& endpoint() const { return endpoint_; }
 
  private:
-  // Sends the request on connection_ and receives its answer; resets connection_ where that cannot
-  // carry another request.
-  Result<HttpReply> Exchange(const HttpCall& call, HttpReplyParser* parser);
+  struct Handles;
+  class Transfer;
 
   const Endpoint endpoint_;
   const HttpClientOptions options_;
-  std::unique_ptr<HttpConnection> connection_;  // null until connected and after a failure
-  std::vector<char> buffer_;                    // for what is received
+  const std::unique_ptr<Handles> handles_;
   bool may_have_arrived_ = false;
 };
+
+// Waits for `time`. Returns true as soon as `cancel_fd` (-1: none) is readable.
+bool WaitForInterrupt(int cancel_fd, std::chrono::milliseconds time = {});
 
 }  // namespace trifecta::net

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstdlib>
 #include <utility>
 
@@ -120,6 +121,12 @@ bool IsAddress(const std::string& host) {
 // Certificates and SNI name a host without the trailing dot of an absolute name (RFC 6066, 3).
 std::string WithoutTrailingDot(const std::string& host) {
   return host.size() > 1 && host.ends_with('.') ? host.substr(0, host.size() - 1) : host;
+}
+
+bool RequireHost(X509_VERIFY_PARAM* parameters, const std::string& host) {
+  if (IsAddress(host)) return X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str()) == 1;
+  X509_VERIFY_PARAM_set_hostflags(parameters, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
+  return X509_VERIFY_PARAM_set1_host(parameters, WithoutTrailingDot(host).c_str(), 0) == 1;
 }
 
 }  // namespace
@@ -238,19 +245,44 @@ std::unique_ptr<TlsSession> TlsContext::Connect(int fd, const std::string& host,
   if (!session) return nullptr;
   SSL* const ssl = session->ssl_.get();
   SSL_set_connect_state(ssl);
-  if (IsAddress(host)) {
-    X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(ssl), host.c_str());
-  } else {
-    const std::string name = WithoutTrailingDot(host);
-    SSL_set_tlsext_host_name(ssl, name.c_str());
-    SSL_set_hostflags(ssl, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-    SSL_set1_host(ssl, name.c_str());
-  }
+  if (!RequireHost(SSL_get0_param(ssl), host)) return nullptr;
+  if (!IsAddress(host)) SSL_set_tlsext_host_name(ssl, WithoutTrailingDot(host).c_str());
   MutexLock lock(&sessions_mutex_);
   if (const auto last = sessions_.find(server); last != sessions_.end()) {
     SSL_set_session(ssl, last->second.get());
   }
   return session;
+}
+
+bool TlsVerification::Apply(ssl_ctx_st* target) {
+  SSL_CTX* const model = context->client_.get();
+  SSL_CTX_set_min_proto_version(target, SSL_CTX_get_min_proto_version(model));
+  SSL_CTX_set_options(target, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
+  SSL_CTX_set_keylog_callback(target, nullptr);  // libcurl would honor SSLKEYLOGFILE
+  SSL_CTX_set_verify(target, SSL_VERIFY_PEER, nullptr);
+  const auto verify = [](X509_STORE_CTX* store, void* data) {
+    if (X509_verify_cert(store) == 1) return 1;
+    auto& self = *static_cast<TlsVerification*>(data);
+    self.rejection =
+        WhyRefused(X509_STORE_CTX_get_error(store), X509_STORE_CTX_get_current_cert(store),
+                   self.host, self.context->ca_setting_);
+    return 0;
+  };
+  SSL_CTX_set_cert_verify_callback(target, verify, this);
+  // The verify store overrides whatever CAs the library loads.
+  return SSL_CTX_set1_verify_cert_store(target, SSL_CTX_get_cert_store(model)) == 1 &&
+         RequireHost(SSL_CTX_get0_param(target), host);
+}
+
+std::string TlsVerification::Explain(std::string_view message) const {
+  if (!rejection.empty()) return StrCat("its certificate ", rejection);
+  // ERR_error_string(3): "error:0A00010B:SSL routines::wrong version number"
+  constexpr std::string_view kMarker = "error:";
+  const size_t at = message.find(kMarker);
+  if (at == std::string_view::npos) return "";
+  unsigned long error = 0;
+  std::from_chars(message.data() + at + kMarker.size(), message.data() + message.size(), error, 16);
+  return error == 0 ? "" : TlsFailureText(error, false, context->ca_setting_);
 }
 
 // --- the node's own certificate

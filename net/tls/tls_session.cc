@@ -48,8 +48,20 @@ std::string AlertText(int alert, bool server, std::string_view ca_setting) {
   }
 }
 
-// Why OpenSSL gave up; "" where the connection just broke.
-std::string ReasonText(unsigned long error, bool server, std::string_view ca_setting) {
+// Whether the last call has to be repeated, once the socket is ready, and nothing else is wrong.
+// SSL_get_error says the same, but only if the thread's queue of errors was emptied before that
+// call: a tenth of what TLS costs.
+bool Waits(const SSL* ssl) {
+  return (SSL_want_read(ssl) && BIO_should_read(SSL_get_rbio(ssl))) ||
+         (SSL_want_write(ssl) && BIO_should_write(SSL_get_wbio(ssl)));
+}
+
+// Whether the other side has said that it sends no more. Errors are never left in the queue here.
+bool HasEnded(const SSL* ssl) { return SSL_get_error(ssl, 0) == SSL_ERROR_ZERO_RETURN; }
+
+}  // namespace
+
+std::string TlsFailureText(unsigned long error, bool server, std::string_view ca_setting) {
   if (ERR_GET_LIB(error) != ERR_LIB_SSL) return StrCat("TLS failed: ", ErrorText(error));
   const int reason = ERR_GET_REASON(error);
   if (reason > SSL_AD_REASON_OFFSET) {
@@ -72,19 +84,6 @@ std::string ReasonText(unsigned long error, bool server, std::string_view ca_set
       return StrCat("TLS failed: ", ErrorText(error));
   }
 }
-
-// Whether the last call has to be repeated, once the socket is ready, and nothing else is wrong.
-// SSL_get_error says the same, but only if the thread's queue of errors was emptied before that
-// call: a tenth of what TLS costs.
-bool Waits(const SSL* ssl) {
-  return (SSL_want_read(ssl) && BIO_should_read(SSL_get_rbio(ssl))) ||
-         (SSL_want_write(ssl) && BIO_should_write(SSL_get_wbio(ssl)));
-}
-
-// Whether the other side has said that it sends no more. Errors are never left in the queue here.
-bool HasEnded(const SSL* ssl) { return SSL_get_error(ssl, 0) == SSL_ERROR_ZERO_RETURN; }
-
-}  // namespace
 
 void TlsSessionFree::operator()(ssl_session_st* session) const { SSL_SESSION_free(session); }
 void TlsSession::Free::operator()(ssl_st* ssl) const { SSL_free(ssl); }
@@ -113,7 +112,7 @@ void TlsSession::Fail() {
   // Without an error there the connection broke.
   const unsigned long reason = ERR_peek_last_error();
   if (problem_.empty() && reason != 0) {
-    problem_ = ReasonText(reason, SSL_is_server(ssl_.get()) == 1, context_->ca_setting_);
+    problem_ = TlsFailureText(reason, SSL_is_server(ssl_.get()) == 1, context_->ca_setting_);
   }
   ERR_clear_error();
   failure_ = ECONNRESET;

@@ -11,7 +11,7 @@ file(GLOB bench_programs CONFIGURE_DEPENDS bench_*.cc)
 list(REMOVE_ITEM bench_sources ${bench_programs})
 
 add_library(bench_support STATIC ${bench_sources} ${engine_sources})
-target_link_libraries(bench_support PUBLIC trifecta_support trifecta_net trifecta_storage
+target_link_libraries(bench_support PUBLIC trifecta_support trifecta_client trifecta_storage
                       PRIVATE PkgConfig::PEERS ${LEVELDB_LIBRARY})
 foreach(source ${bench_programs})
   get_filename_component(name ${source} NAME_WE)

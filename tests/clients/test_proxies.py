@@ -79,6 +79,27 @@ class Proxies(World):
         self.assertEqual(urllib.parse.urljoin(f"{site}/openapi.json", server + "/api/v1/search"),
                          f"{site}/api/v1/search")
 
+    def test_the_cli_through_nginx_below_a_path(self):
+        self.write("site.conf", literals(section("trifecta-clients.7", "nginx"))[1])
+        self.write("nginx.conf", "events {}\nhttp { access_log off; server { listen 80; include site.conf; } }\n")
+        self.start(["nginx", "-p", self.folder, "-c", "nginx.conf", "-e", "stderr",
+                    "-g", "daemon off; pid nginx.pid;"], 80)
+        self.write("urls", "\n".join(f"https://www.example.com/{i:0>190}" for i in range(URLS)))
+        for url in (f"http://{SITE}/words", f"http://{SITE}:80/words/"):
+            self.environment["TRIFECTA_NODES"] = url
+            for command in ("ping", "add trial", "increment trial", "get trial", "search tri", "load urls",
+                            "dump", "backup - >backup", "del trial", "restore --merge backup", "get trial",
+                            "status", "health", "cluster-status", "cluster nodes", "cluster ring",
+                            "cluster owners trial", "cluster repair"):
+                with self.subTest(url=url, command=command):
+                    self.run_ok("trifecta " + command)
+            self.assertEqual(self.run_ok("trifecta count"), f"{URLS + 1}\n")
+            self.empty()
+        status, _, error = self.run_line(f"trifecta --node http://{SITE}/other count")
+        self.assertEqual(status, 3)
+        self.assertIn(f"http://{SITE}:80/other: the server is not trifectad (HTTP status 404", error)
+        self.run_ok("trifecta cluster drain")
+
     def test_haproxy(self):
         self.write("haproxy.cfg", example("HAProxy"))
         self.start(["haproxy", "-db", "-f", "haproxy.cfg"], 80)

@@ -1,12 +1,13 @@
-// Answers as nodes and the tool read them: whatever a server sends, parsing ends, and the pieces in
+// Answers as nodes read them: whatever a server sends, parsing ends, and the pieces in
 // which it arrives make no difference. Nor does what the tool then reads as the cluster's document
-// end it.
+// or as a node's URL end it.
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 #include <string_view>
 
 #include "cmd/cluster_document.h"
+#include "net/endpoint.h"
 #include "net/http_reply_parser.h"
 
 namespace {
@@ -20,8 +21,8 @@ struct Outcome {
   bool operator==(const Outcome&) const = default;
 };
 
-Outcome Parse(HttpReplyParser::Server server, std::string_view bytes, size_t piece) {
-  HttpReplyParser parser(server, 10'000);
+Outcome Parse(std::string_view bytes, size_t piece) {
+  HttpReplyParser parser(HttpReplyParser::Server::kNode, 10'000);
   HttpReplyParser::State state = HttpReplyParser::State::kMore;
   while (state == HttpReplyParser::State::kMore && !bytes.empty()) {
     state = parser.Take(bytes.substr(0, piece));
@@ -39,9 +40,11 @@ Outcome Parse(HttpReplyParser::Server server, std::string_view bytes, size_t pie
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  for (const auto server : {HttpReplyParser::Server::kNode, HttpReplyParser::Server::kAny}) {
-    const Outcome whole = Parse(server, bytes, size + 1);
-    if (Parse(server, bytes, 1) != whole || Parse(server, bytes, 7) != whole) std::abort();
+  const Outcome whole = Parse(bytes, size + 1);
+  if (Parse(bytes, 1) != whole || Parse(bytes, 7) != whole) std::abort();
+  if (const auto node = trifecta::net::ParseNodeUrl(bytes); node.ok()) {
+    const auto again = trifecta::net::ParseNodeUrl(node->ToString());
+    if (!again.ok() || *again != *node) std::abort();
   }
   if (const auto cluster = trifecta::cmd::ParseCluster(bytes); cluster.ok()) {
     static_cast<void>(cluster->self());

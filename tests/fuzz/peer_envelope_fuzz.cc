@@ -69,6 +69,5 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   ReadRequest(bytes);
   ReadAnswers(bytes);
   ReadReply(HttpReplyParser::Server::kNode, bytes);
-  ReadReply(HttpReplyParser::Server::kAny, bytes);
   return 0;
 }

@@ -31,6 +31,39 @@ TEST_CASE("what is no address is refused with the reason") {
   }
 }
 
+std::string ParsedUrl(std::string_view text) {
+  auto endpoint = ParseNodeUrl(text);
+  return endpoint.ok() ? endpoint->ToString() : endpoint.status().message();
+}
+
+TEST_CASE("a URL with a path defaults to the scheme's port, and one without to 8000") {
+  CHECK(ParsedUrl("http://site:81/words/") == "http://site:81/words");
+  CHECK(ParsedUrl("http://site/words") == "http://site:80/words");
+  CHECK(ParsedUrl("https://site/a/b:c@d//") == "https://site:443/a/b:c@d");
+  CHECK(ParsedUrl("http://[::1]/w%20x/wörter") == "http://[::1]:80/w%20x/w%C3%B6rter");
+  CHECK(ParsedUrl("http://site") == "site:8000");
+  CHECK(ParsedUrl("https://site/") == "https://site:8000");
+  CHECK(*ParseNodeUrl("http://site") == *ParseNodeUrl("site:8000"));
+  CHECK(*ParseNodeUrl("http://site/a") != *ParseNodeUrl("http://site/b"));
+}
+
+TEST_CASE("an unusable URL is rejected with the reason") {
+  const auto [text, reason] = GENERATE(table<std::string, std::string>({
+      {"site:80/words", "a path requires a scheme"},
+      {"ftp://site/words", "the scheme must be http or https"},
+      {"http:///words", "the host is missing"},
+      {"http://user@site/words", "the host contains invalid characters"},
+      {"http://site:x/words", "the port must be a number"},
+      {"http://site/words?a=b", "a query or fragment"},
+      {"http://site/words/#top", "a query or fragment"},
+      {"http://site/50%", "two hexadecimal digits"},
+      {"http://site/a b", "must be percent-encoded"},
+      {"http://site/a\r\nX:y", "must be percent-encoded"},
+  }));
+  CHECK(ParsedUrl(text).find(reason) != std::string::npos);
+  CHECK(Parsed("http://site:80/words").find("a path is not allowed here") != std::string::npos);
+}
+
 TEST_CASE("an address to listen on may leave the port to the system") {
   CHECK(ParseEndpoint("db1:0", 0)->port == 0);
   CHECK(ParseEndpoint("db1:65536", 0).status().message() ==

@@ -39,41 +39,13 @@ TEST_CASE("an answer is taken whatever pieces it comes in") {
   }
 }
 
-TEST_CASE("of any server, bodies also come in chunks and up to the end, whatever the pieces") {
-  const std::string head = "HTTP/1.1 200 OK\r\n";
-  const auto [bytes, ends] = GENERATE_COPY(table<std::string, bool>(
-      {{head + "Transfer-Encoding: chunked\r\n\r\n2\r\nhe\r\n3;x=1\r\nllo\r\n0\r\nT: 1\r\n\r\n",
-        false},
-       {"HTTP/1.1 100 Continue\r\n\r\n" + head + "Content-Length: 5\r\n\r\nhello", false},
-       {"HTTP/1.0 200 OK\r\n\r\nhello", true}}));
-  for (size_t piece = 1; piece <= bytes.size(); ++piece) {
-    HttpReplyParser parser(Server::kAny, kBodyMax);
-    REQUIRE(TakeAll(&parser, bytes, piece) == (ends ? ReplyState::kMore : ReplyState::kDone));
-    if (ends) REQUIRE(parser.TakeEnd() == ReplyState::kDone);
-    CHECK(parser.status() == 200);
-    CHECK(parser.keep_alive() == !ends);
-    CHECK(parser.body() == "hello");
-  }
-}
-
 TEST_CASE("an answer whose connection ends too early is never taken for a whole one") {
-  HttpReplyParser parser(Server::kAny, kBodyMax);
+  HttpReplyParser parser(Server::kNode, kBodyMax);
   CHECK(parser.TakeEnd() == ReplyState::kBad);
   CHECK(parser.problem().message() == "connection closed before a response arrived");
   REQUIRE(parser.Take("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhell") == ReplyState::kMore);
   CHECK(parser.TakeEnd() == ReplyState::kBad);
   CHECK(parser.problem().message() == "connection closed in the middle of the response");
-}
-
-TEST_CASE("a body is bounded, but for what was taken out of it on the way") {
-  HttpReplyParser parser(Server::kAny, kBodyMax);
-  REQUIRE(parser.Take("HTTP/1.1 200 OK\r\n\r\n") == ReplyState::kMore);
-  for (int i = 0; i < 10; ++i) {
-    REQUIRE(parser.Take(std::string(kBodyMax, 'x')) == ReplyState::kMore);
-    parser.body().clear();
-  }
-  CHECK(parser.Take(std::string(kBodyMax + 1, 'x')) == ReplyState::kBad);
-  CHECK(parser.problem().code() == StatusCode::kTooLarge);
 }
 
 TEST_CASE("one answer follows the other on a connection") {
@@ -90,12 +62,14 @@ TEST_CASE("one answer follows the other on a connection") {
 }
 
 TEST_CASE("what no node answers is bad") {
-  const std::string bytes = GENERATE(as<std::string>(),                                         //
-                                     "SSH-2.0-OpenSSH_9.2\r\n\r\n",                             //
-                                     "HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n",            //
-                                     "HTTP/1.1 100 Continue\r\nContent-Length: 0\r\n\r\n",      //
-                                     "HTTP/1.1 2x0 OK\r\nContent-Length: 0\r\n\r\n",            //
-                                     "HTTP/1.1 200 OK\r\n\r\n",                                 //
+  const std::string bytes = GENERATE(as<std::string>(),                                     //
+                                     "SSH-2.0-OpenSSH_9.2\r\n\r\n",                         //
+                                     "HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n",        //
+                                     "HTTP/1.1 100 Continue\r\nContent-Length: 0\r\n\r\n",  //
+                                     "HTTP/1.1 2x0 OK\r\nContent-Length: 0\r\n\r\n",        //
+                                     "HTTP/1.1 200 OK\r\n\r\n",                             //
+                                     "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n"
+                                     "Content-Length: 5\r\n\r\n0\r\n\r\n",
                                      "HTTP/1.1 200 OK\r\nno colon\r\n\r\n",                     //
                                      "HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n",           //
                                      "HTTP/1.1 200 OK\r\nContent-Length: 101\r\n\r\n",          //

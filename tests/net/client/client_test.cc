@@ -509,5 +509,29 @@ TEST_CASE("a node's own 504 is reported as its response") {
   CHECK(pair.client.problem().code == "timeout");
 }
 
+TEST_CASE("a request is not retried before its Retry-After has passed") {
+  const std::string headers = GENERATE(
+      "Retry-After: 3\r\n",
+      "Date: Sun, 06 Nov 1994 08:49:37 GMT\r\nRetry-After: Sun, 06 Nov 1994 08:49:40 GMT\r\n");
+  std::atomic<int> calls = 0;
+  CannedServer server([&](const CannedRequest&) {
+    return calls++ == 0 ? Answer(429, "", headers) : AnswerOf("c1", R"({"count":7})");
+  });
+  ClientOptions options = Options({server.port()});
+  SECTION("it fails at once if the delay exceeds the timeout") {
+    options.timeout = milliseconds(2900);
+    Client client(options);
+    CHECK_FALSE(client.Count("").ok());
+    CHECK(client.problem().retry_after == std::chrono::seconds(3));
+    CHECK_FALSE(client.AwaitRetryAfter(options.timeout));
+    CHECK(calls == 1);
+  }
+  SECTION("it waits otherwise") {
+    const auto begin = std::chrono::steady_clock::now();
+    CHECK(*Client(options).Count("") == 7);
+    CHECK(std::chrono::steady_clock::now() - begin >= std::chrono::seconds(3));
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::net

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <thread>
 
+#include "net/socket.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/catch.h"
 
@@ -231,6 +232,108 @@ TEST_CASE("a readable cancel descriptor interrupts a wait") {
   CHECK(client.Send(Get("/")).status().code() == StatusCode::kCancelled);
   close(fds[0]);
   close(fds[1]);
+}
+
+TEST_CASE("a target is sent unchanged after the endpoint's path") {
+  CannedServer server([](const CannedRequest&) { return Answer(200, ""); });
+  HttpClient client(*ParseNodeUrl("http://" + server.address() + "/words/"), {});
+  REQUIRE(client.Send(Get("/a/../%2F?q=%20")).ok());
+  CHECK(server.requests().at(0).target == "/words/a/../%2F?q=%20");
+}
+
+TEST_CASE("a folded header line is unfolded") {
+  ServerAndHttpClient pair(Answer(200, "x", "X-One: a\r\n  b\r\nX-Two:\r\n\t2\r\nX-Empty: \r\n"));
+  auto reply = pair.client.Send(Get("/"));
+  REQUIRE(reply.ok());
+  CHECK(reply->Header("x-one") == "a b");
+  CHECK(reply->Header("x-two") == "2");
+  CHECK(reply->Header("x-empty").empty());
+  CHECK(reply->body == "x");
+}
+
+TEST_CASE("a malformed response is reported as invalid") {
+  const std::string rest = GENERATE("no colon\r\n\r\n", "Content-Length: -1\r\n\r\n",
+                                    "Transfer-Encoding: chunked\r\n\r\nzz\r\n");
+  ServerAndHttpClient pair({"HTTP/1.1 200 OK\r\n" + rest, true});
+  CHECK(pair.client.Send(Get("/")).status().message().starts_with("invalid HTTP response: "));
+}
+
+TEST_CASE("a buffered body is bounded, but a download is not") {
+  ServerAndHttpClient pair(
+      {"HTTP/1.1 200 OK\r\n\r\n" + std::string(kReplyBytesMax + 1, 'x'), true});
+  HttpCall call = Get("/");
+  CHECK(pair.client.Send(call).status().code() == StatusCode::kTooLarge);
+  size_t received = 0;
+  call.download = [&](std::string_view piece) {
+    received += piece.size();
+    return Status::Ok();
+  };
+  CHECK(pair.client.Send(call).ok());
+  CHECK(received == kReplyBytesMax + 1);
+}
+
+TEST_CASE("a slow sink does not use up a download's timeout") {
+  ServerAndHttpClient pair(Answer(200, std::string(100'000, 'x')));
+  HttpCall call = Get("/");
+  call.timeout = std::chrono::milliseconds(500);
+  bool first = true;
+  call.download = [&](std::string_view) {
+    if (std::exchange(first, false)) WaitForInterrupt(-1, std::chrono::milliseconds(510));
+    return Status::Ok();
+  };
+  CHECK(pair.client.Send(call).ok());
+}
+
+TEST_CASE("a lost request on a kept connection is resent, unless it must be sent once") {
+  CannedServer server([](const CannedRequest& request) {
+    return request.target == "/lost" ? CannedAnswer{"", true} : Answer(200, "");
+  });
+  HttpClient client(At(server.port()), {std::chrono::seconds(30)});
+  REQUIRE(client.Send(Get("/")).ok());
+  HttpCall call = Get("/lost");
+  call.method = "POST";
+  call.body = "word";
+  call.once = GENERATE(false, true);
+  CHECK(client.Send(call).status().message() == "connection closed before a response arrived");
+  CHECK(client.may_have_arrived());
+  CHECK(server.requests().size() == (call.once ? 2 : 3));
+}
+
+TEST_CASE("a response that arrives during an upload is returned") {
+  const std::string bytes = Answer(413, "too large", GENERATE("", "Connection: close\r\n")).bytes;
+  const Result<Socket> listener = ListenOn("127.0.0.1", 0);
+  REQUIRE(listener.ok());
+  Socket peer;  // stays open, and never reads
+  std::thread server([&] {
+    WaitForInterrupt(listener->fd(), std::chrono::seconds(30));
+    std::string remote;
+    peer = AcceptFrom(*listener, &remote);
+    peer.Wait(Socket::Direction::kIn, std::chrono::seconds(30));
+    peer.Send(bytes);
+  });
+  const std::string body(32 << 20, 'x');
+  HttpCall call = Get("/");
+  call.method = "POST";
+  call.body = body;
+  const auto reply = HttpClient(At(BoundPort(*listener)), {std::chrono::seconds(30)}).Send(call);
+  server.join();
+  REQUIRE(reply.ok());
+  CHECK(reply->status == 413);
+  CHECK(reply->body == "too large");
+}
+
+TEST_CASE("Retry-After is a number of seconds or a date") {
+  const auto delay = [](std::string value, std::string date = "Sun, 06 Nov 1994 08:49:37 GMT") {
+    return HttpReply{503, {{"retry-after", value}, {"date", date}}, ""}.RetryAfter().count();
+  };
+  CHECK(delay("3") == 3);
+  CHECK(delay("99999999999999999999") == 365 * 24 * 3600);
+  CHECK(delay("Sun, 06 Nov 1994 08:49:47 GMT") == 10);
+  CHECK(delay("Sunday, 06-Nov-94 08:49:47 GMT") == 10);
+  CHECK(delay("Sun Nov  6 08:49:47 1994") == 10);
+  CHECK(delay("Fri, 31 Dec 2100 23:59:59 GMT", "") == 365 * 24 * 3600);
+  CHECK(delay("Sun, 06 Nov 1994 08:49:47 GMT", "") == 0);
+  for (const char* invalid : {"", "-3", "soon"}) CHECK(delay(invalid) == 0);
 }
 
 }  // namespace
