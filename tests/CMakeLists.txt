@@ -111,7 +111,8 @@ if(TRIFECTA_TESTS)
       set(program ${layer}_tests_httplib_${version})
       add_executable(${program} EXCLUDE_FROM_ALL $<TARGET_OBJECTS:${layer}_tests>)
       target_link_libraries(${program} PRIVATE httplib_${version} trifecta_${layer}
-                                               trifecta_support Catch2::Catch2WithMain)
+                                               trifecta_client trifecta_support
+                                               Catch2::Catch2WithMain)
     endforeach()
   endforeach()
 
