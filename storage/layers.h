@@ -11,9 +11,9 @@
 #include <cstdint>
 #include <memory>
 
-#include "storage/answer_cache.h"
 #include "storage/base/mutex.h"
 #include "storage/memtable/epoch.h"
+#include "storage/result_cache.h"
 #include "storage/view.h"
 
 namespace trifecta::storage {
@@ -36,8 +36,8 @@ class Layers {
   // StoreFiles::mutex().
   Mutex* mutex() const TRIFECTA_RETURN_CAPABILITY(mutex_) { return &mutex_; }
 
-  // Answers to searches of these layers. Who applies a group of writes tells it.
-  AnswerCache* answers() const { return &answers_; }
+  // Must be told of every group of writes.
+  ResultCache* cache() const { return &cache_; }
 
   // The number of the last log frame whose entries are in the memtables. The log itself may be
   // ahead: the next group can be durable before it is applied.
@@ -50,7 +50,7 @@ class Layers {
   void CheckInvariant() const TRIFECTA_REQUIRES(mutex_);
 
   mutable Epoch epoch_;
-  mutable AnswerCache answers_;
+  mutable ResultCache cache_;
   std::atomic<const View*> view_{nullptr};
   mutable Mutex mutex_;
   uint64_t applied_sequence_ TRIFECTA_GUARDED_BY(mutex_) = 0;

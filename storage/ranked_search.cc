@@ -16,6 +16,8 @@
 namespace trifecta::storage {
 namespace {
 
+const std::string kEverywhere[1];  // the empty prefix
+
 struct Found {
   std::string word;
   WordState state;
@@ -66,10 +68,10 @@ FirstPage& FirstPageOfThread() {
 
 }  // namespace
 
-RankedSearch::RankedSearch(const View& view, AnswerCache* answers, const SearchOptions& options,
+RankedSearch::RankedSearch(const View& view, ResultCache* cache, const SearchOptions& options,
                            bool counts_hold)
     : view_(view),
-      answers_(answers),
+      cache_(cache),
       options_(options),
       counts_hold_(counts_hold),
       walk_(WalkOfThread()),
@@ -86,29 +88,30 @@ bool RankedSearch::IsByBytes(const View& view, const SearchOptions& options) {
 Status RankedSearch::Fill(size_t limit, Page* page) {
   // All words begin with nothing, folded or not.
   const bool is_plain = options_.prefix.empty() || (!options_.fold && options_.typos == 0);
-  return is_plain ? FillAsTyped(limit, page) : FillByQuery(limit, page);
-}
-
-// Words that begin with the prefix byte by byte, and before them the prefix itself.
-Status RankedSearch::FillAsTyped(size_t limit, Page* page) {
-  if (!options_.after.empty() || !options_.weights_alone || limit == 0) {
-    return WalkAsTyped(limit, page);
+  if (!options_.after.empty() || !options_.weights_alone || options_.legacy_fold || limit == 0) {
+    return is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page);
   }
-  // What everybody types first is worth keeping, and what takes long because of newer entries.
-  constexpr size_t kFirstBytes = 3;
+  // A plain search is worth caching only if it is short, and so frequent, or slow because of newer
+  // entries.
+  constexpr size_t kShortBytes = 3;
   const std::string_view typed = options_.prefix;
-  const bool is_short = typed.size() <= kFirstBytes;
-  AnswerCache::Ticket ticket;
-  if (is_short || view_.frozen != nullptr || !view_.active.For(typed)->empty()) {
-    if (answers_->Find(typed, limit, view_.freezes, page, &ticket)) return Status::Ok();
+  bool keep = !is_plain || typed.size() <= kShortBytes;
+  const ResultCache::Key key{typed, options_.fold, options_.typos, view_.freezes};
+  ResultCache::Ticket ticket;
+  if (keep || view_.frozen != nullptr || !view_.active.For(typed)->empty()) {
+    if (cache_->Find(key, limit, page, &ticket)) return Status::Ok();
   }
-  FirstPage& first = FirstPageOfThread();
-  const bool is_simple = first.Fill(view_, typed, limit, page);
-  if (!is_simple) TRIFECTA_RETURN_IF_ERROR(WalkAsTyped(limit, page));
-  if (is_short || !is_simple || first.took_long()) answers_->Keep(typed, limit, ticket, *page);
+  if (FirstPage& first = FirstPageOfThread(); is_plain && first.Fill(view_, typed, limit, page)) {
+    keep = keep || first.took_long();
+  } else {
+    TRIFECTA_RETURN_IF_ERROR(is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page));
+    keep = true;
+  }
+  if (keep) cache_->Keep(key, limit, ticket, *page, beginnings_ ? &*beginnings_ : nullptr);
   return Status::Ok();
 }
 
+// Words that begin with the prefix byte by byte, and before them the prefix itself.
 Status RankedSearch::WalkAsTyped(size_t limit, Page* page) {
   const std::string_view typed = options_.prefix;
   // Behind the typed word come all others, whatever they weigh.
@@ -192,7 +195,7 @@ Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
 }
 
 Status RankedSearch::FillByQuery(size_t limit, Page* page) {
-  const Query query(options_.prefix, options_.fold, options_.typos);
+  const Query query(options_.prefix, options_.fold, options_.typos, options_.legacy_fold);
   const Closeness from =
       options_.after.empty() ? Closeness::kTyped : query.ClosenessOf(options_.after);
   const RankedWalk::Place after{options_.after_weight, options_.after};
@@ -225,6 +228,7 @@ Status RankedSearch::FillByQuery(size_t limit, Page* page) {
         PutInOrder(first, page);
       }
     }
+    if (&level == &query.levels().back()) break;
     closer.insert(closer.end(), std::make_move_iterator(beginnings.begin()),
                   std::make_move_iterator(beginnings.end()));
     KeepShortest(&closer);
@@ -308,12 +312,12 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
       matches->beginnings = *std::exchange(passed_, std::nullopt);
       return Status::Ok();
     }
-    TRIFECTA_RETURN_IF_ERROR(FindMatches(level.pattern, matches));
+    TRIFECTA_RETURN_IF_ERROR(FindMatchesWithCache(level.pattern, matches));
     if (level.has_whole_words()) passed_ = std::move(matches->beginnings);
     return Status::Ok();
   }
-  if (query.folded() == nullptr) return FindMatches(level.pattern, matches);
-  if (!has_folded_) TRIFECTA_RETURN_IF_ERROR(FindMatches(*query.folded(), &folded_));
+  if (query.folded() == nullptr) return FindMatches(level.pattern, kEverywhere, matches);
+  if (!has_folded_) TRIFECTA_RETURN_IF_ERROR(FindMatchesWithCache(*query.folded(), &folded_));
   has_folded_ = true;
   if (level.closeness == Closeness::kFolded) {
     matches->beginnings = folded_.beginnings;
@@ -324,7 +328,7 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
       // An accent behind the last letter was typed, and some of the words have it.
       if (share == Pattern::Share::kSome) {
         matches->beginnings.clear();
-        return FindMatches(level.pattern, matches);
+        return FindMatches(level.pattern, folded_.beginnings, matches);
       }
       if (share == Pattern::Share::kAll) matches->beginnings.push_back(beginning);
     }
@@ -334,29 +338,56 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
   return Status::Ok();
 }
 
-// What matches in all layers, in order. Of the beginnings none begins with another one.
-Status RankedSearch::FindMatches(const Pattern& pattern, PatternMatches* matches) {
+// Every match of a query also matches each prefix of the query. So the walk starts where that of an
+// earlier keystroke ended, if the cache has it.
+Status RankedSearch::FindMatchesWithCache(const Pattern& pattern, PatternMatches* matches) {
+  std::vector<std::string> within;
+  const ResultCache::Key key{options_.prefix, options_.fold, pattern.errors(), view_.freezes};
+  if (options_.legacy_fold || !cache_->FindBeginnings(key, &within)) within.assign(1, "");
+  TRIFECTA_RETURN_IF_ERROR(FindMatches(pattern, within, matches));
+  if (pattern.errors() == options_.typos) beginnings_ = matches->beginnings;
+  return Status::Ok();
+}
+
+// What matches in all layers, in order, given that it begins with one of `within`. Of the
+// beginnings none begins with another one.
+Status RankedSearch::FindMatches(const Pattern& pattern, std::span<const std::string> within,
+                                 PatternMatches* matches) {
   if (pattern.IsLiteral()) {
     matches->beginnings.emplace_back(options_.prefix);
     matches->words.emplace_back(options_.prefix);
     return Status::Ok();
   }
-  for (const MemtableSet::Part& part : view_.active.parts()) {
-    if (!storage::FindMatches(*part.memtable, pattern, matches, &deadline_)) {
-      return Deadline::Exceeded();
-    }
-  }
-  if (view_.frozen != nullptr &&
-      !storage::FindMatches(*view_.frozen, pattern, matches, &deadline_)) {
-    return Deadline::Exceeded();
-  }
-  for (size_t i = 0; i < view_.tablets.size(); ++i) {
-    const Tablet& tablet = *view_.tablets[i];
-    if (!pattern.MayMatchBetween(tablet.record.low, view_.tablets.EndOf(i))) continue;
-    TRIFECTA_RETURN_IF_ERROR(BaseWalk(tablet.file.get(), &pattern, matches).Run(&deadline_));
+  for (const std::string& prefix : within) {
+    TRIFECTA_RETURN_IF_ERROR(FindMatchesWithin(pattern, prefix, matches));
   }
   KeepDistinct(&matches->words);
   KeepShortest(&matches->beginnings);
+  return Status::Ok();
+}
+
+Status RankedSearch::FindMatchesWithin(const Pattern& pattern, std::string_view within,
+                                       PatternMatches* matches) {
+  const auto walk = [&](const Memtable* memtable) {
+    return memtable == nullptr ||
+           storage::FindMatches(*memtable, pattern, matches, &deadline_, within);
+  };
+  const MemtableSet& active = view_.active;
+  for (size_t i = active.IndexFor(within); i < active.size(); ++i) {
+    if (!walk(active[i].memtable)) return Deadline::Exceeded();
+    if (!active.EndOf(i).starts_with(within)) break;
+  }
+  if (!walk(view_.frozen)) return Deadline::Exceeded();
+  const TabletMap& tablets = view_.tablets;
+  for (size_t i = tablets.empty() ? 0 : tablets.IndexFor(within); i < tablets.size(); ++i) {
+    const Tablet& tablet = *tablets[i];
+    const bool is_last = !tablets.EndOf(i).starts_with(within);
+    if (is_last || pattern.MayMatchBetween(tablet.record.low, tablets.EndOf(i))) {
+      TRIFECTA_RETURN_IF_ERROR(
+          BaseWalk(tablet.file.get(), &pattern, matches).Run(&deadline_, within));
+    }
+    if (is_last) break;
+  }
   return Status::Ok();
 }
 

@@ -17,11 +17,11 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/answer_cache.h"
 #include "storage/base/status.h"
 #include "storage/match/deadline.h"
 #include "storage/match/query.h"
 #include "storage/ranked_walk.h"
+#include "storage/result_cache.h"
 #include "storage/store.h"
 #include "storage/view.h"
 
@@ -30,9 +30,9 @@ namespace trifecta::storage {
 // One search; one thread, inside one guard of the epoch. The view and the options must outlive it.
 class RankedSearch {
  public:
-  // `answers` is of the view's layers. `counts_hold`: as LiveCounts needs it
+  // `cache` is of the view's layers. `counts_hold`: as LiveCounts needs it
   // (storage/live_counts.h).
-  RankedSearch(const View& view, AnswerCache* answers, const SearchOptions& options,
+  RankedSearch(const View& view, ResultCache* cache, const SearchOptions& options,
                bool counts_hold);
 
   // Whether best first is the order of bytes, since nothing has a weight: then the search for that
@@ -43,7 +43,6 @@ class RankedSearch {
   Status Fill(size_t limit, Page* page);
 
  private:
-  Status FillAsTyped(size_t limit, Page* page);
   Status WalkAsTyped(size_t limit, Page* page);
   Status FillByQuery(size_t limit, Page* page);
   bool FillSimply(std::span<const std::string_view> beginnings, size_t limit, Page* page) const;
@@ -58,17 +57,23 @@ class RankedSearch {
   Status FillWithEqual(const Query& query, const Query::Level& level,
                        std::span<const std::string> words, size_t limit, Page* page);
   Status FindLevel(const Query& query, const Query::Level& level, PatternMatches* matches);
-  Status FindMatches(const Pattern& pattern, PatternMatches* matches);
+  Status FindMatchesWithCache(const Pattern& pattern, PatternMatches* matches);
+  Status FindMatches(const Pattern& pattern, std::span<const std::string> within,
+                     PatternMatches* matches);
+  Status FindMatchesWithin(const Pattern& pattern, std::string_view within,
+                           PatternMatches* matches);
   Status Find(std::string_view word, Lookup* found) const;
   Status Add(Page* page) const;
   void PutInOrder(size_t first, Page* page) const;
 
   const View& view_;
-  AnswerCache* const answers_;
+  ResultCache* const cache_;
   const SearchOptions& options_;
   const bool counts_hold_;
   RankedWalk& walk_;
   Deadline deadline_;
+  // For the cache: the beginnings of all matches with as many typos as the options allow.
+  std::optional<std::vector<std::string>> beginnings_;
   // What Query::folded has found, once it was looked for.
   bool has_folded_ = false;
   PatternMatches folded_;

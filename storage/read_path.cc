@@ -137,7 +137,7 @@ Status ReadPath::Search(const SearchOptions& options, Page* page) const {
   const bool counts_hold = CountsHold(now);
   if (options.order == Order::kRanked && !RankedSearch::IsByBytes(now, options)) {
     return health_->Note(
-        RankedSearch(now, layers_->answers(), options, counts_hold).Fill(limit, page));
+        RankedSearch(now, layers_->cache(), options, counts_hold).Fill(limit, page));
   }
   return health_->Note((options.order == Order::kDescending ? SearchDown : SearchUp)(
       now, counts_hold, options, limit, page));

@@ -111,6 +111,9 @@ struct SearchOptions {
   bool weights_alone = false;  // the page's states may lack their versions: saves a look-up a word
   // Only words from `low` on and below `end` (empty: no bound); not with kRanked.
   std::string_view low{}, end{};
+  // With `fold`, match and rank as release 0.1.0 does: marks count like letters, and words with
+  // accents that were not typed rank last. For requests from a coordinator of that release.
+  bool legacy_fold = false;
   // A search that is still running at this time fails with kTimeout.
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
 };

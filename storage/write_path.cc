@@ -123,7 +123,7 @@ void WritePath::Apply(Queue::Group group) {
     active = layers_->view().active;
     freezes = layers_->view().freezes;
   }
-  layers_->answers()->BeginGroup();
+  layers_->cache()->BeginGroup();
   for (StoreWrite* write : group) {
     if (write->freezes != freezes) {
       // What was active at the look-up is below now. The entries are durable, so damage met here
@@ -134,9 +134,9 @@ void WritePath::Apply(Queue::Group group) {
     }
     ApplyEntries(active, write->entries, write->older, write->outcomes,
                  observer_ == nullptr ? nullptr : &applied_);
-    layers_->answers()->Touch(write->entries);
+    layers_->cache()->Touch(write->entries);
   }
-  layers_->answers()->EndGroup();
+  layers_->cache()->EndGroup();
   if (!applied_.empty()) observer_->OnApplied(applied_);
   applied_.clear();
   if (applied_.capacity() > kAppliedKept) std::vector<AppliedEntry>().swap(applied_);

@@ -22,6 +22,7 @@ RankedScan::RankedScan(ScanSpec spec, ReadContext* context, QuorumScanSink* sink
   settled_.last = spec_.after;
   settled_.last_weight = spec_.after_weight;
   settled_.last_closeness = query_.ClosenessOf(spec_.after);
+  asked_after_ = settled_;
 }
 
 void RankedScan::Begin(Millis now, Actions* actions) {
@@ -76,9 +77,21 @@ bool RankedScan::TakeSame() {
     if (told_[i].end != first->end || !AreSame(told_[i].page, first->page)) return false;
   }
   if (first == nullptr || (!first->end && first->page.size() < sink_->wanted())) return false;
+  if (spec_.fold && !IsInOrder(first->page)) return false;
   for (size_t i = 0; i < first->page.size() && sink_->Take(first->page.entry(i)); ++i) {
   }
   running_ = false;
+  return true;
+}
+
+bool RankedScan::IsInOrder(const storage::Page& page) const {
+  storage::RankedWord last = settled_.place();
+  for (size_t i = 0; i < page.size(); ++i) {
+    const storage::RankedWord next{query_.ClosenessOf(page.word(i)), page.state(i).weight,
+                                   page.word(i)};
+    if (!last.word.empty() && !storage::ComesFirst(last, next)) return false;
+    last = next;
+  }
   return true;
 }
 
@@ -168,8 +181,8 @@ void RankedScan::Go(Millis now, Actions* actions) {
 void RankedScan::AskForMore(Millis now, Actions* actions) {
   ScanRequest request;
   request.prefix = spec_.prefix;
-  request.after = settled_.last;
-  request.after_weight = settled_.last_weight;
+  request.after = asked_after_.last;
+  request.after_weight = asked_after_.last_weight;
   request.fold = spec_.fold;
   request.typos = spec_.typos;
   request.order = storage::Order::kRanked;
@@ -243,11 +256,12 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
     return false;
   }
   // All is given out up to the bound: the lists that have stopped there go on.
-  settled_ = *bound;
+  asked_after_ = *bound;
+  if (settled_.last.empty() || ComesFirst(settled_.place(), bound->place())) settled_ = *bound;
   ++rounds_;
   for (size_t i = 0; i < told_.size(); ++i) {
     if (cover_.source(i).state == SourceState::kAnswered && !told_[i].end &&
-        !ComesFirst(settled_.place(), told_[i].place())) {
+        !ComesFirst(asked_after_.place(), told_[i].place())) {
       cover_.UsedUp(i);
     }
   }

@@ -83,6 +83,9 @@ class RankedScan : public QuorumScan {
   // Whether all sources that have answered say the same, and as much as is wanted: then that is
   // given out, and the scan has ended.
   bool TakeSame();
+  // Whether the page is in ranked order and follows the cursor. A replica of release 0.1.0 ranks
+  // folded matches differently.
+  bool IsInOrder(const storage::Page& page) const;
   // Makes candidates of the words that were named.
   void TakeNamed();
   // Gives out what is certain. False: answers are awaited, or the scan has ended.
@@ -99,6 +102,7 @@ class RankedScan : public QuorumScan {
 
   const storage::Query query_;
   Told settled_;            // everything up to this place is given out; an empty word: nothing
+  Told asked_after_;        // the same, unless such a replica has stopped at an earlier place
   std::vector<Told> told_;  // by source
   Candidates candidates_;
   std::map<uint32_t, Question> questions_;  // under way, by call

@@ -25,10 +25,11 @@ bool CutPage(Page* page) {
 }  // namespace
 
 Status Scan(const storage::Store& store, const WordRange& within, const ScanRequest& request,
-            ScanReply* reply, storage::Deadline::TimePoint deadline) {
+            ScanReply* reply, storage::Deadline::TimePoint deadline, bool legacy_fold) {
   const bool ranked = request.order == storage::Order::kRanked;
   storage::SearchOptions search = LiveWordsOf(request);
   search.deadline = deadline;
+  search.legacy_fold = legacy_fold && request.fold;
   search.tombstones = !ranked;
   if (!ranked) {
     search.low = within.low;

@@ -16,8 +16,10 @@ namespace trifecta::replication {
 inline constexpr size_t kScanBytesMax = size_t{4} * 1024 * 1024;
 
 // Fills the reply to a request whose fences have been compared. `within`: from the first to the
-// last of the partitions that it names.
+// last of the partitions that it names. `legacy_fold`: the coordinator runs release 0.1.0
+// (storage::SearchOptions).
 Status Scan(const storage::Store& store, const WordRange& within, const ScanRequest& request,
-            ScanReply* reply, storage::Deadline::TimePoint deadline = storage::Deadline::kNone);
+            ScanReply* reply, storage::Deadline::TimePoint deadline = storage::Deadline::kNone,
+            bool legacy_fold = false);
 
 }  // namespace trifecta::replication

@@ -55,6 +55,18 @@ const FoldTable& FoldTable::Case() {
   return table;
 }
 
+const FoldTable& FoldTable::CaseAndMarks() {
+  static const FoldTable table = [] {
+    FoldTable with_marks(kCaseRuns, false);
+    for (char32_t character = 0x80; character <= 0xffff; ++character) {
+      const std::span<const char32_t> letters = Full().LettersOf(&character);
+      if (letters.size() == 1 && IsMark(letters[0])) with_marks.Put(character, letters);
+    }
+    return with_marks;
+  }();
+  return table;
+}
+
 const FoldTable& FoldTable::Full() {
   static const FoldTable table(kFullRuns, true);
   return table;

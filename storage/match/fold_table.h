@@ -39,13 +39,15 @@ class FoldTable {
  public:
   // Capitals become small letters; nothing else changes.
   static const FoldTable& Case();
+  // The same, and Unicode's spaces, dashes and apostrophes become those of ASCII.
+  static const FoldTable& CaseAndMarks();
   // Accents go, too, and what people type alike becomes alike.
   static const FoldTable& Full();
 
   Letters Fold(char32_t character) const {
     return character < 0x80 ? Letters(FoldAscii(character)) : FoldBeyondAscii(character);
   }
-  // Both tables change only the capitals of these.
+  // All tables change only the capitals of these.
   static char32_t FoldAscii(char32_t character) {
     const bool capital = character >= 'A' && character <= 'Z';
     return capital ? character + ('a' - 'A') : character;
@@ -91,6 +93,9 @@ class FoldTable {
   std::vector<char32_t> letters_;
   uint64_t first_bytes_[0x80] = {}, first_of_nothing_ = 0;
 };
+
+// Whether a folded letter is a space, a hyphen or an apostrophe.
+inline bool IsMark(char32_t letter) { return letter == ' ' || letter == '-' || letter == '\''; }
 
 // The next character of valid UTF-8; takes it away from `text`, which is not empty.
 char32_t TakeCharacter(std::string_view* text);

@@ -1,36 +1,36 @@
 #include "storage/match/pattern.h"
 
+#include <algorithm>
 #include <cassert>
 
 namespace trifecta::storage {
 namespace {
 
-constexpr unsigned kPlaces = 0x1f;  // the five bits of a set of places
-constexpr unsigned kMiddle = 2;     // of them: as many letters matched as read
+// The positions at which an error is allowed: all but that of the first letter.
+unsigned Fallible(const Pattern::State& state) { return state.base == 0 ? ~1u : ~0u; }
 
 }  // namespace
 
-Pattern::Pattern(std::string_view query, const FoldTable* table, Extent extent, unsigned errors)
-    : table_(table), extent_(extent), errors_(errors), letters_(kMargin, kNoLetter) {
-  assert(errors <= kErrorsMax);
-  letters_.reserve(2 * kMargin + query.size() + 1);  // mostly enough
+Pattern::Pattern(std::string_view query, const FoldTable* table, Extent extent, unsigned errors,
+                 Marks marks)
+    : table_(table), extent_(extent), errors_(errors), lenient_(marks == Marks::kLenient) {
+  assert(errors <= kErrorsMax && (table != nullptr || !lenient_));
+  letters_.reserve(query.size() + 2);  // mostly enough
   while (!query.empty()) {
     const char32_t character = storage::TakeCharacter(&query);
-    if (table == nullptr) {
-      letters_.push_back(character);
-    } else {
-      const Letters folded = table->Fold(character);
-      letters_.insert(letters_.end(), folded.begin(), folded.end());
+    for (const char32_t letter : table == nullptr ? Letters(character) : table->Fold(character)) {
+      letters_.push_back(lenient_ && letter == '-' ? U' ' : letter);
     }
   }
-  if (extent == Extent::kWhole) letters_.push_back(0);
-  size_ = letters_.size() - kMargin;
-  letters_.insert(letters_.end(), kMargin, kNoLetter);
+  size_ = letters_.size();
+  letters_.resize(size_ + 2);
 }
 
 Pattern::State Pattern::Start() const {
   State state{};
-  state.matches = size_ == 0;
+  std::ranges::fill(state.reached, 1);
+  state.has_begun = size_ == 0;
+  state.matches = state.has_begun && extent_ == Extent::kBeginning;
   return state;
 }
 
@@ -58,7 +58,10 @@ bool Pattern::Step(uint8_t byte, State* state) const {
 }
 
 bool Pattern::TakeCharacter(char32_t character, State* state) const {
-  if (character == 0 && extent_ != Extent::kWhole) return false;  // the word ends too early
+  if (character == 0) {  // the end of the word
+    state->matches = IsAtEnd(*state);
+    return state->matches;
+  }
   if (table_ == nullptr) return TakeLetter(character, state);
   if (character < 0x80) return TakeLetter(FoldTable::FoldAscii(character), state);
   for (const char32_t letter : table_->Fold(character)) {
@@ -69,80 +72,68 @@ bool Pattern::TakeCharacter(char32_t character, State* state) const {
 }
 
 bool Pattern::TakeLetter(char32_t letter, State* state) const {
-  const size_t read = state->letters;
-  if (errors_ == 0) {
-    if (letter != Letter(read)) return false;
-    ++state->letters;
-    state->matches = read + 1 == size_;
-    return true;
+  bool optional = false;
+  if (lenient_) {
+    optional = letter == ' ' ? state->after_gap : IsMark(letter);
+    if (letter == '-') letter = ' ';
+    state->after_gap = letter == ' ';
   }
-  ++state->letters;
-  if (read == 0) {
-    if (letter != Letter(0)) return false;
-    for (unsigned e = 0; e <= errors_; ++e) {  // e letters behind it may have been left out
-      state->reached[e] = static_cast<uint8_t>(1u << (kMiddle + e));
-    }
-  } else {
-    unsigned same = 0;
-    for (unsigned k = 0; k <= 2 * kMiddle; ++k) {
-      same |= static_cast<unsigned>(letter == Letter(read + k - kMiddle)) << k;
-    }
-    // Where the last two letters are the query's next two the wrong way round.
-    const unsigned swapped = same << 1 & state->same >> 1;
-    unsigned before = 0, fewer = 0, alive = 0;  // reached with an error less: before, and now
-    for (unsigned e = 0; e <= errors_; ++e) {
-      const unsigned now = state->reached[e];
-      unsigned next = now & same;
-      if (e > 0) {
-        next |= before | before >> 1 | fewer << 1;  // replaced, put in, left out
-        next |= state->reached_before[e - 1] & swapped;
-        state->reached_before[e - 1] = static_cast<uint8_t>(before);
-      }
-      before = now;
-      fewer = next &= kPlaces;
-      state->reached[e] = static_cast<uint8_t>(next);
-      alive |= next;
-    }
-    state->same = static_cast<uint8_t>(same);
-    if (alive == 0) return false;
+  if (errors_ == 0 && state->reached[0] == 1 && !optional) {
+    if (letter != letters_[state->base]) return false;
+    ++state->base;
+  } else if (!Advance(letter, optional, state)) {
+    return false;
   }
-  // The end of a whole word is a letter of it and of the query, which adds no error.
-  if (extent_ == Extent::kBeginning || letter == 0) {
-    state->matches = HasMatched(size_, *state);
-  } else {
-    state->has_begun = state->has_begun || HasMatched(size_ - 1, *state);
+  state->has_begun = state->has_begun || IsAtEnd(*state);
+  state->matches = state->has_begun && extent_ == Extent::kBeginning;
+  return true;
+}
+
+// Moves every position past a letter of the word. An `optional` letter may also be skipped for
+// free. False: no position is left.
+bool Pattern::Advance(char32_t letter, bool optional, State* state) const {
+  const unsigned live = state->reached[errors_];
+  unsigned same = 0;
+  for (unsigned k = 0; live << 1 >> k != 0; ++k) {
+    same |= static_cast<unsigned>(letter == letters_[state->base + k]) << k;
+  }
+  const unsigned within = (2u << std::min<size_t>(size_ - state->base, 2 * kWindow - 2)) - 1;
+  const unsigned fallible = Fallible(*state);
+  const unsigned skipped = optional ? ~0u : 0;
+  unsigned reached[kErrorsMax + 1], swapping[kErrorsMax];
+  for (unsigned e = 0; e <= errors_; ++e) {
+    unsigned next = (state->reached[e] & same) << 1 | (state->reached[e] & skipped);
+    if (e > 0) {
+      const unsigned before = state->reached[e - 1] & fallible;
+      next |= before | before << 1 | (reached[e - 1] & fallible) << 1;  // extra, replaced, missing
+      next |= (state->swapping[e - 1] & same) << 2;
+      swapping[e - 1] = (before & same >> 1) | (state->swapping[e - 1] & skipped);
+    }
+    reached[e] = next & within;
+  }
+  if (reached[errors_] == 0) return false;
+  const int shift = std::max(std::countr_zero(reached[errors_]),
+                             int{kWindow} - std::countl_zero(reached[errors_]));
+  state->base = static_cast<uint16_t>(state->base + shift);
+  for (unsigned e = 0; e <= errors_; ++e) {
+    state->reached[e] = static_cast<uint16_t>(reached[e] >> shift);
+    if (e > 0) state->swapping[e - 1] = static_cast<uint16_t>(swapping[e - 1] >> shift);
   }
   return true;
 }
 
-// Whether the query's first `letters` letters are matched by what was read, with errors or without.
-bool Pattern::HasMatched(size_t letters, const State& state) const {
-  const size_t place = letters + kMiddle - state.letters;
-  bool has_matched = false;
-  for (unsigned e = 0; e <= errors_ && place <= 2 * kMiddle; ++e) {
-    has_matched |= (state.reached[e] >> place & 1) != 0;
-  }
-  return has_matched;
-}
-
 Pattern::Expected Pattern::ExpectedOf(const State& state) const {
   Expected expected;
-  const size_t read = state.letters;
-  if (errors_ == 0 || read == 0) {
-    expected.letters[expected.count++] = Letter(read);
-    return expected;
-  }
-  for (unsigned e = 0; e < errors_; ++e) expected.any |= state.reached[e] != 0;
+  expected.any = errors_ > 0 && (state.reached[errors_ - 1] & Fallible(state)) != 0;
   if (expected.any) return expected;
-  // No error is left: a letter of the query, or the first of two that were swapped.
-  const unsigned swapped = state.reached_before[errors_ - 1] & state.same >> 1;
-  for (unsigned k = 0; k <= 2 * kMiddle; ++k) {
-    if ((state.reached[errors_] >> k & 1) != 0) {
-      expected.letters[expected.count++] = Letter(read + k - kMiddle);
-    }
-    if ((swapped >> k & 1) != 0) {
-      expected.letters[expected.count++] = Letter(read + k - kMiddle - 1);
-    }
+  for (unsigned live = state.reached[errors_]; live != 0; live &= live - 1) {
+    expected.letters[expected.count++] =
+        letters_[state.base + static_cast<size_t>(std::countr_zero(live))];
+  }
+  if (lenient_) {
+    expected.letters[expected.count++] = '-';
+    expected.letters[expected.count++] = '\'';
+    if (state.after_gap) expected.letters[expected.count++] = ' ';
   }
   return expected;
 }

@@ -7,10 +7,11 @@
 // on disk is made for it.
 //
 // Errors are counted as Damerau and Levenshtein do: a letter left out, put in or replaced, or two
-// neighbours swapped. The first letter must be right. With n letters of the word read and e errors,
-// the query's letters that were matched end at n - e to n + e: five places are enough for two
-// errors, a bit each, however long the query is (Wu and Manber, "Fast text searching allowing
-// errors", 1992, in the window that Ukkonen's cutoff leaves).
+// neighbours swapped. The first letter must be right. The automaton is nondeterministic: for each
+// number of errors, a bit set holds the query positions that the word has reached (Wu and Manber,
+// "Fast text searching allowing errors", 1992). These positions are close together, so a sliding
+// window of 16 serves a query of any length. Only a run of more than ten marks in both the query
+// and the word can overflow it, and then the lowest positions are dropped.
 #pragma once
 
 #include <bit>
@@ -68,23 +69,29 @@ class Pattern {
     kBeginning,  // words that begin with the query
     kWhole,      // words that are the query
   };
+  // How spaces, hyphens and apostrophes are compared.
+  enum class Marks : uint8_t {
+    kExact,  // like any letter
+    // A space equals a hyphen. The query may omit a word's hyphens and apostrophes, and any space
+    // that follows a space or a hyphen. Requires a table.
+    kLenient,
+  };
   // Compares what `table` makes of the letters; null: the letters as they are. `errors` is at most
   // kErrorsMax. An empty query is the beginning of every word.
-  Pattern(std::string_view query, const FoldTable* table, Extent extent, unsigned errors);
+  Pattern(std::string_view query, const FoldTable* table, Extent extent, unsigned errors,
+          Marks marks = Marks::kExact);
 
   // How far a word's beginning has been read. Start gives the first one; the members have no values
   // by themselves, since a walk keeps a thousand of them, of which it uses a few.
   struct State {
     bool matches;        // every word with this beginning does
     uint8_t bytes_left;  // of a character of which `character` has the bits so far
-    uint16_t letters;    // of the word, folded
+    bool has_begun;      // the query's last letter was read, here or before
+    bool after_gap;      // with kLenient: the last letter was a space or a hyphen
     uint32_t character;
-    // One set of bits for each number of errors, up to `errors`: bit k stands for the query's
-    // first letters - 2 + k letters having been matched.
-    uint8_t reached[kErrorsMax + 1];
-    uint8_t reached_before[kErrorsMax];  // a letter ago
-    uint8_t same;    // bit k: the last letter was the query's at letters - 3 + k
-    bool has_begun;  // with errors: the query's last letter was read, here or before
+    uint16_t base;  // bit k of a set stands for the query's first base + k letters
+    uint16_t reached[kErrorsMax + 1];  // with at most that many errors
+    uint16_t swapping[kErrorsMax];     // from where the last letter came one position early
   };
 
   State Start() const;
@@ -93,10 +100,7 @@ class Pattern {
   bool Step(uint8_t byte, State* state) const;
   // Whether the query's last letter was read. Of a beginning that is to say that it matches; behind
   // that of a whole word its end is still to come.
-  bool HasBegun(const State& state) const {
-    if (extent_ == Extent::kBeginning) return state.matches;
-    return errors_ == 0 ? state.letters + size_t{1} >= size_ : state.has_begun;
-  }
+  static bool HasBegun(const State& state) { return state.has_begun; }
   // The bytes with which a word may go on that still can match; perhaps some more.
   ByteSet NextBytes(const State& state) const;
   // The least byte from `from` on and below `end` with which a word may go on, or with which it has
@@ -116,31 +120,35 @@ class Pattern {
   // All that matches begins with the query as it was given: no walk is needed to find where it is.
   bool IsLiteral() const { return table_ == nullptr && errors_ == 0; }
   Extent extent() const { return extent_; }
+  unsigned errors() const { return errors_; }
 
  private:
-  // Letters before and behind the query that no letter equals: for the places beside it.
-  static constexpr size_t kMargin = 5;
-  static constexpr char32_t kNoLetter = UINT32_MAX;
+  static constexpr unsigned kWindow = 16;
 
   // The letters of which one must come next; those beyond `count` mean nothing.
   struct Expected {
     bool any = false;  // every letter will do
     unsigned count = 0;
-    char32_t letters[10];
+    char32_t letters[kWindow + 3];
   };
 
-  char32_t Letter(size_t index) const { return letters_[index + kMargin]; }
+  // Whether what was read matches the whole query.
+  bool IsAtEnd(const State& state) const {
+    const size_t left = size_ - state.base;
+    return left < kWindow && state.reached[errors_] >> left != 0;
+  }
   bool Leads(uint8_t byte, State* state) const;
   bool TakeCharacter(char32_t character, State* state) const;
   bool TakeLetter(char32_t letter, State* state) const;
-  bool HasMatched(size_t letters, const State& state) const;
+  bool Advance(char32_t letter, bool optional, State* state) const;
   Expected ExpectedOf(const State& state) const;
 
   const FoldTable* table_;
   const Extent extent_;
   const unsigned errors_;
-  size_t size_ = 0;                // letters of the query; of whole words with one for their end
-  std::vector<char32_t> letters_;  // with margins
+  const bool lenient_;
+  size_t size_ = 0;                // letters of the query
+  std::vector<char32_t> letters_;  // followed by two zeros
 };
 
 }  // namespace trifecta::storage

@@ -7,6 +7,10 @@
 namespace trifecta::storage {
 namespace {
 
+bool IsAscii(std::string_view text) {
+  return std::ranges::all_of(text, [](char byte) { return static_cast<uint8_t>(byte) < 0x80; });
+}
+
 bool IsKana(char32_t folded) {
   return (folded >= 0x3041 && folded <= 0x309a) || folded == 0x30fc;  // the long mark
 }
@@ -27,6 +31,7 @@ bool IsWhiteSpace(char32_t character) {
 // An input method for Japanese leaves Latin consonants behind the kana until their vowel comes: かm
 // on the way to かめ. Without them the text is the beginning of what is meant.
 std::string_view WithoutOpenSyllable(std::string_view query) {
+  if (IsAscii(query)) return query;
   size_t kana_end = 0;
   bool is_open = false;
   for (std::string_view rest = query; !rest.empty();) {
@@ -50,6 +55,20 @@ bool IsNothing(std::string_view text) {
   return true;
 }
 
+// Whether folding changes more than case and marks.
+bool HasAccents(std::string_view text) {
+  while (!text.empty()) {
+    const char32_t character = TakeCharacter(&text);
+    if (character >= 0x80 && !std::ranges::equal(FoldTable::Full().Fold(character),
+                                                 FoldTable::CaseAndMarks().Fold(character))) {
+      return true;
+    }
+  }
+  return false;
+}
+
+uint64_t SkeletonByte(char32_t letter) { return letter < 0x80 ? letter : 0x80 | (letter & 0x7f); }
+
 }  // namespace
 
 bool ComesFirst(const RankedWord& a, const RankedWord& b) {
@@ -58,24 +77,29 @@ bool ComesFirst(const RankedWord& a, const RankedWord& b) {
   return a.word < b.word;
 }
 
-Query::Query(std::string_view text, bool fold, unsigned typos) {
+Query::Query(std::string_view text, bool fold, unsigned typos, bool legacy) {
   using enum Closeness;
   using enum Pattern::Extent;
   fold = fold && !IsNothing(text);
   const FoldTable* const table = fold ? &FoldTable::Full() : nullptr;
+  const auto marks = fold && !legacy ? Pattern::Marks::kLenient : Pattern::Marks::kExact;
   const std::string_view beginning = fold ? WithoutOpenSyllable(text) : text;
   has_folded_ = fold && beginning.size() == text.size();
   levels_.reserve(4 + 2 * typos);
   if (!text.empty()) levels_.push_back({kTyped, Pattern(text, nullptr, kWhole, 0)});
-  if (fold) levels_.push_back({kEqual, Pattern(text, table, kWhole, 0)});
-  levels_.push_back({kBegins, Pattern(text, fold ? &FoldTable::Case() : nullptr, kBeginning, 0)});
-  if (fold) levels_.push_back({kFolded, Pattern(beginning, table, kBeginning, 0)});
-  if (text.empty()) return;
-  for (unsigned errors = 1; errors <= typos; ++errors) {
-    levels_.push_back(
-        {errors == 1 ? kOneErrorOff : kTwoErrorsOff, Pattern(beginning, table, kWhole, errors)});
-    levels_.push_back(
-        {errors == 1 ? kOneError : kTwoErrors, Pattern(beginning, table, kBeginning, errors)});
+  if (fold) {
+    levels_.push_back({kEqual, Pattern(text, table, kWhole, 0, marks)});
+    if (legacy || !has_folded_ || HasAccents(text)) {
+      const FoldTable& as_typed = legacy ? FoldTable::Case() : FoldTable::CaseAndMarks();
+      levels_.push_back({kBegins, Pattern(text, &as_typed, kBeginning, 0, marks)});
+    }
+  }
+  levels_.push_back({fold ? kFolded : kBegins, Pattern(beginning, table, kBeginning, 0, marks)});
+  for (unsigned errors = 1; errors <= typos && !text.empty(); ++errors) {
+    levels_.push_back({errors == 1 ? kOneErrorOff : kTwoErrorsOff,
+                       Pattern(beginning, table, kWhole, errors, marks)});
+    levels_.push_back({errors == 1 ? kOneError : kTwoErrors,
+                       Pattern(beginning, table, kBeginning, errors, marks)});
   }
 }
 
@@ -84,6 +108,32 @@ Closeness Query::ClosenessOf(std::string_view word) const {
     if (level.pattern.Matches(word)) return level.closeness;
   }
   return Closeness::kNone;
+}
+
+uint64_t SkeletonOf(std::string_view word) {
+  uint64_t skeleton = 0;
+  unsigned bits = 0;
+  const auto add = [&](char32_t letter) {
+    if (IsMark(letter) || bits == 64) return;
+    skeleton |= SkeletonByte(letter) << bits;
+    bits += 8;
+  };
+  while (!word.empty() && bits < 64) {
+    if (const auto byte = static_cast<uint8_t>(word.front()); byte < 0x80) {
+      add(FoldTable::FoldAscii(byte));
+      word.remove_prefix(1);
+    } else {
+      std::ranges::for_each(FoldTable::Full().Fold(TakeCharacter(&word)), add);
+    }
+  }
+  return skeleton;
+}
+
+uint64_t SkeletonOfMatches(std::string_view query, unsigned typos) {
+  if (typos == 0 || query.empty()) return SkeletonOf(WithoutOpenSyllable(query));
+  // Any letter but the first may be a typo.
+  const Letters first = FoldTable::Full().Fold(TakeCharacter(&query));
+  return first.empty() || IsMark(*first.begin()) ? 0 : SkeletonByte(*first.begin());
 }
 
 unsigned TyposWorthTrying(std::string_view query) {

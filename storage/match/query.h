@@ -17,9 +17,9 @@ namespace trifecta::storage {
 // The closest first.
 enum class Closeness : uint8_t {
   kTyped,         // the word is just what was typed
-  kEqual,         // with fold: it is, but for case and accents
-  kBegins,        // it begins with what was typed; with fold case aside
-  kFolded,        // with fold: it begins so, but for case and accents
+  kEqual,         // with fold: it is, but for case, accents and marks (Pattern::Marks)
+  kBegins,        // it begins with what was typed; with fold: has the accents that were typed
+  kFolded,        // with fold: it begins so, but for case, accents and marks
   kOneErrorOff,   // with typos: the word is one error from what was typed
   kOneError,      // its beginning is
   kTwoErrorsOff,  // the word is two errors from what was typed
@@ -47,7 +47,8 @@ class Query {
   };
 
   // `typos`: how many errors are allowed, Pattern::kErrorsMax at most. `text` is copied.
-  Query(std::string_view text, bool fold, unsigned typos);
+  // `legacy`: see SearchOptions::legacy_fold.
+  Query(std::string_view text, bool fold, unsigned typos, bool legacy = false);
 
   // The closest first.
   const std::vector<Level>& levels() const { return levels_; }
@@ -60,6 +61,12 @@ class Query {
   std::vector<Level> levels_;
   bool has_folded_ = false;
 };
+
+// The skeleton of a word: its first eight folded letters other than marks, each reduced to a
+// nonzero byte, the first one lowest.
+uint64_t SkeletonOf(std::string_view word);
+// A prefix of the skeleton of every word that matches the query, with or without folding.
+uint64_t SkeletonOfMatches(std::string_view query, unsigned typos);
 
 // How many errors `typos=auto` allows at most, where fewer find nothing: one from 3 characters, two
 // from 5. In shorter queries nearly every word would be near enough.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "storage/base/limits.h"
 #include "storage/base/word_head.h"
 
 namespace trifecta::storage {
@@ -10,17 +11,18 @@ namespace trifecta::storage {
 // Reads a word until it is clear whether it matches, then seeks the next word that may be another
 // case: one that has a greater byte there, of those that the pattern lets through.
 bool FindMatches(const Memtable& memtable, const Pattern& pattern, PatternMatches* matches,
-                 Deadline* deadline) {
+                 Deadline* deadline, std::string_view within) {
   if (memtable.empty()) return true;
-  std::vector<Pattern::State> states = {pattern.Start()};  // after so many bytes of `path`
+  Pattern::State states[kWordBytesMax + 1];  // after so many bytes of `path`, up to `at`
+  states[0] = pattern.Start();
+  size_t at = 0;
   if (pattern.HasBegun(states[0])) matches->beginnings.emplace_back();
   if (states[0].matches) return true;
-  std::string path;
+  std::string path(within);
   MemtableCursor cursor(&memtable);
-  for (cursor.Seek(path); cursor.valid(); cursor.Seek(path)) {
+  for (cursor.Seek(path); cursor.valid() && cursor.word().starts_with(within);) {
     const std::string_view word = cursor.word();
-    size_t at = std::min(SharedLength(path, word), states.size() - 1);
-    states.resize(at + 1);
+    at = std::min(SharedLength(path, word), at);
     const size_t from = at;
     for (;; ++at) {
       Pattern::State state = states[at];
@@ -31,20 +33,23 @@ bool FindMatches(const Memtable& memtable, const Pattern& pattern, PatternMatche
       }
       if (goes_on && state.matches && at == word.size()) matches->words.emplace_back(word);
       if (!goes_on || state.matches || at == word.size()) break;
-      states.push_back(state);
+      states[at + 1] = state;
     }
     if (deadline != nullptr && !deadline->Spend(Deadline::kEntrySteps + at - from)) return false;
     // The greater byte is at this place, or, where there is none, before it.
     int next = ByteSet::kEnd;
     for (;; --at) {
+      if (at < within.size()) return true;
       const int byte = at < word.size() ? static_cast<uint8_t>(word[at]) : 0;
       next = pattern.NextByte(states[at], byte + 1, ByteSet::kEnd);
       if (next != ByteSet::kEnd) break;
       if (at == 0) return true;
     }
-    states.resize(at + 1);
     path.assign(word.substr(0, at));
     path.push_back(static_cast<char>(next));
+    // Deep in the tree, the next entry is usually the one sought.
+    cursor.Next();
+    if (cursor.valid() && cursor.word() < path) cursor.Seek(path);
   }
   return true;
 }

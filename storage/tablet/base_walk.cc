@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/tablet/base_ranking.h"
 #include "storage/tablet/bucket_entry.h"
 
 namespace trifecta::storage {
@@ -11,12 +12,12 @@ constexpr int kFewBytes = 16;
 
 }  // namespace
 
-Status BaseWalk::Run(Deadline* deadline) {
+Status BaseWalk::Run(Deadline* deadline, std::string_view within) {
   if (deadline != nullptr) deadline_ = *deadline;
   TRIFECTA_RETURN_IF_ERROR(file_->UseIndex());
   states_[0] = pattern_.Start();
   if (pattern_.HasBegun(states_[0])) matches_.beginnings.emplace_back();
-  const bool finished = states_[0].matches || Visit(TrieValue(file_->header_.root), 0);
+  const bool finished = states_[0].matches || VisitWithin(within);
   if (deadline != nullptr) *deadline = deadline_;
   if (!finished && cursor_.status_.ok()) return Deadline::Exceeded();
   return cursor_.status_;
@@ -31,6 +32,18 @@ bool BaseWalk::Step(uint8_t byte, uint32_t depth) {
     matches_.beginnings.emplace_back(cursor_.word_, depth + 1);
   }
   return goes_on && !state.matches;
+}
+
+bool BaseWalk::VisitWithin(std::string_view prefix) {
+  using enum BaseRanking::Locus::Kind;
+  const BaseRanking::Locus locus = BaseRanking(file_).Locate(prefix);
+  if (locus.kind == kNowhere) return true;
+  if (locus.kind == kDamaged) return cursor_.Fail("trie reference out of bounds");
+  if (locus.depth > 0 && !cursor_.Append(0, prefix.substr(0, locus.depth))) return false;
+  for (uint32_t depth = 0; depth < locus.depth; ++depth) {
+    if (!Step(static_cast<uint8_t>(prefix[depth]), depth)) return true;
+  }
+  return Visit(locus.value, locus.depth);
 }
 
 // The subtrie at `value`, whose path of `depth` bytes is in the cursor's word. This and the others:

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 #include "storage/base/limits.h"
 #include "storage/base/status.h"
@@ -26,9 +27,11 @@ class BaseWalk {
 
   // Appends what matches of all words in the file, deleted ones included. kDataDamaged: a part of
   // the file that may hold some cannot be read. kTimeout: `deadline` (null: none) has passed.
-  Status Run(Deadline* deadline = nullptr);
+  // Matches that do not begin with `within` may be omitted.
+  Status Run(Deadline* deadline = nullptr, std::string_view within = {});
 
  private:
+  bool VisitWithin(std::string_view prefix);
   bool Visit(TrieValue value, uint32_t depth);
   bool VisitChildren(uint32_t base, uint32_t depth);
   bool ScanBucket(uint32_t offset, uint32_t depth);

@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Protocol
+from urllib.parse import urlencode
 
 from cluster import (CONNECTION_ERRORS, Cluster, Failure, Node, Programs, main, output_of, require,
                      require_same_lines, temporary_cluster, wait_until)
@@ -19,6 +20,10 @@ from cluster import (CONNECTION_ERRORS, Cluster, Failure, Node, Programs, main, 
 ROUNDS_PER_PHASE = 3
 # Words that never change, with distinct weights, for the readers.
 CATALOG = {f"item{i:04}": i * 37 % 1009 for i in range(1000)}
+# Words that release 0.1.0 matches and ranks differently in folded searches, heaviest first.
+FOLDED = {f"{stem}{i:02}": (9 - rank) * 100 - i
+          for rank, stem in enumerate(["zür", "z-ur", "zur's ", "zur", "zurs ", "Zur-s", "zxr"])
+          for i in range(25)}
 
 # A word's weight, or None if the word does not exist.
 State = int | None
@@ -224,6 +229,55 @@ class Reader:
                 self.searches += 1
 
 
+class FoldedSearches:
+    """Runs folded searches through nodes whose replicas may run either release."""
+
+    QUERIES = [("zur", "0"), ("zür", "0"), ("zurs", "0"), ("zur s", "0"), ("zur", "1")]
+
+    def __init__(self) -> None:
+        self.words = dict(FOLDED)
+        self._new: list[tuple[tuple[str, str], list[str]]] = []
+
+    def delete_heaviest(self, node: Node, programs: Programs) -> None:
+        word = max(self.words, key=self.words.__getitem__)
+        output_of(node.command(programs, "del", word))
+        del self.words[word]
+
+    def check(self, node: Node, upgraded: bool) -> None:
+        for query in self.QUERIES:
+            found = self._all_pages(node, *query, 10, pages_max=None if upgraded else 1)
+            if upgraded:
+                self._new.append((query, found))
+            else:
+                require(found != [], f"{query} on {node.name} returned nothing")
+
+    def check_upgraded_cluster(self, node: Node) -> None:
+        """Requires that upgraded nodes gave today's results while the cluster was mixed."""
+        expected = [word for word in self.words if not word.startswith("zxr")]
+        found = self._all_pages(node, "zur", "0", 10)
+        require(found == expected, f"'zur' returned {found}, not {expected}")
+        for query, earlier in self._new:
+            found = self._all_pages(node, *query, 1000)
+            require(found == [word for word in earlier if word in self.words],
+                    f"{query} returned {earlier} in the mixed cluster, and {found} after it")
+
+    def _all_pages(self, node: Node, text: str, typos: str, limit: int,
+                   pages_max: int | None = None) -> list[str]:
+        parameters = {"q": text, "fold": "true", "typos": typos, "limit": str(limit)}
+        found: list[str] = []
+        while True:
+            response = node.request("GET", f"/search?{urlencode(parameters)}")
+            what = f"{parameters} on {node.name}"
+            require(response.status == 200, f"{what}: {response.body}")
+            page = json.loads(response.body)
+            found += page["results"]
+            require(len(set(found)) == len(found), f"{what} repeats a word: {found}")
+            require(set(found) <= self.words.keys(), f"{what} has a deleted word: {found}")
+            if page["next"] is None or pages_max == 1:
+                return found
+            parameters["after"] = page["next"]
+
+
 class Workload:
     """Repeats each of the given rounds on a thread of its own."""
 
@@ -289,9 +343,11 @@ def rolling_upgrade(old: Programs, new: Programs) -> None:
     with temporary_cluster(3) as cluster:
         cluster.start(old)
         cluster.wait_until_healthy()
-        catalog = "".join(f"{word}\t{weight}\n" for word, weight in CATALOG.items())
+        catalog = "".join(f"{word}\t{weight}\n" for word, weight in (CATALOG | FOLDED).items())
         output_of(cluster.nodes[0].command(old, "add", "-", stdin=catalog))
 
+        folded = FoldedSearches()
+        upgraded: list[Node] = []
         balancer = Balancer(cluster.nodes)
         clients: list[Client] = [HttpClient(), CliClient(old), CliClient(new)]
         writers = [Writer(client, balancer) for client in clients]
@@ -302,13 +358,19 @@ def rolling_upgrade(old: Programs, new: Programs) -> None:
             for node in cluster.nodes:
                 balancer.stop(node)
                 workload.run_phase(f"{node.name} is down")
+                folded.delete_heaviest(balancer.serving()[0], new)
                 node.start(new)
                 node.wait_until_ready()
                 balancer.readmit()
                 cluster.wait_until_healthy()
+                upgraded.append(node)
+                for coordinator in cluster.nodes:
+                    folded.check(coordinator, coordinator in upgraded)
                 workload.run_phase(f"{node.name} is upgraded")
 
-        states: dict[str, set[State]] = {word: {weight} for word, weight in CATALOG.items()}
+        folded.check_upgraded_cluster(cluster.nodes[0])
+        states: dict[str, set[State]] = {
+            word: {weight} for word, weight in (CATALOG | folded.words).items()}
         acknowledged: Counter[str] = Counter()
         for writer in writers:
             states.update(writer.states)

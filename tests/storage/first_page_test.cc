@@ -1,4 +1,4 @@
-// The quick ways of a search best first (storage/first_page.h, storage/answer_cache.h), which
+// The quick ways of a search best first (storage/first_page.h, storage/result_cache.h), which
 // searches without versions take: each answer is held against a sort of all words.
 #include "storage/first_page.h"
 
@@ -6,8 +6,8 @@
 #include <string>
 #include <thread>
 
-#include "storage/answer_cache.h"
 #include "storage/base/text.h"
+#include "storage/result_cache.h"
 #include "storage/store.h"
 #include "tests/support/catch.h"
 #include "tests/support/entry_sets.h"
@@ -222,32 +222,33 @@ TEST_CASE("first pages have the heaviest words while others change") {
 }
 
 TEST_CASE("an answer is kept until a word behind its prefix is written") {
-  AnswerCache cache;
-  AnswerCache::Ticket ticket;
+  ResultCache cache;
+  ResultCache::Ticket ticket;
   Page page, found;
-  REQUIRE_FALSE(cache.Find("tr", 10, 1, &found, &ticket));
+  REQUIRE_FALSE(cache.Find({"tr", false, 0, 1}, 10, &found, &ticket));
   page.Add({"trial", WordState({1, 1}, false, 7, {1, 1})});
-  cache.Keep("tr", 10, ticket, page);
-  REQUIRE(cache.Find("tr", 10, 1, &found, &ticket));
+  cache.Keep({"tr", false, 0, 1}, 10, ticket, page);
+  REQUIRE(cache.Find({"tr", false, 0, 1}, 10, &found, &ticket));
   CHECK(found.word(0) == "trial");
   CHECK(found.state(0).weight == 7);
   found.Clear();
-  CHECK_FALSE(cache.Find("t", 10, 1, &found, &ticket));
-  CHECK_FALSE(cache.Find("tr", 10, 2, &found, &ticket));  // entries were moved meanwhile
+  CHECK_FALSE(cache.Find({"t", false, 0, 1}, 10, &found, &ticket));
+  CHECK_FALSE(
+      cache.Find({"tr", false, 0, 2}, 10, &found, &ticket));  // entries were moved meanwhile
 
   const std::vector<Entry> triathlon = {{"triathlon", {2, 1}, false}};
   cache.BeginGroup();
-  CHECK_FALSE(cache.Find("tr", 10, 1, &found, &ticket));
+  CHECK_FALSE(cache.Find({"tr", false, 0, 1}, 10, &found, &ticket));
   cache.Touch(triathlon);
   cache.EndGroup();
-  CHECK_FALSE(cache.Find("tr", 10, 1, &found, &ticket));
+  CHECK_FALSE(cache.Find({"tr", false, 0, 1}, 10, &found, &ticket));
 
   // What was written during the search may be missing in its answer.
   cache.BeginGroup();
   cache.Touch(triathlon);
   cache.EndGroup();
-  cache.Keep("tr", 10, ticket, page);
-  CHECK_FALSE(cache.Find("tr", 10, 1, &found, &ticket));
+  cache.Keep({"tr", false, 0, 1}, 10, ticket, page);
+  CHECK_FALSE(cache.Find({"tr", false, 0, 1}, 10, &found, &ticket));
 }
 
 TEST_CASE("no answer is kept that a word written with its neighbours has changed") {
@@ -260,34 +261,61 @@ TEST_CASE("no answer is kept that a word written with its neighbours has changed
     for (size_t bytes = 0; bytes <= word.size(); ++bytes) {
       const std::string_view prefix = std::string_view(word).substr(0, bytes);
       INFO(prefix);
-      AnswerCache cache;
-      AnswerCache::Ticket ticket;
+      ResultCache cache;
+      ResultCache::Ticket ticket;
       Page page, found;
-      CHECK_FALSE(cache.Find(prefix, 10, 1, &found, &ticket));
+      CHECK_FALSE(cache.Find({prefix, false, 0, 1}, 10, &found, &ticket));
       page.Add({word, WordState()});
-      cache.Keep(prefix, 10, ticket, page);
-      REQUIRE(cache.Find(prefix, 10, 1, &found, &ticket));
+      cache.Keep({prefix, false, 0, 1}, 10, ticket, page);
+      REQUIRE(cache.Find({prefix, false, 0, 1}, 10, &found, &ticket));
       cache.BeginGroup();
       cache.Touch(entries);
       cache.EndGroup();
-      CHECK_FALSE(cache.Find(prefix, 10, 1, &found, &ticket));
+      CHECK_FALSE(cache.Find({prefix, false, 0, 1}, 10, &found, &ticket));
     }
   }
 }
 
+TEST_CASE("a folded result and its beginnings are cached until a word that may match is written") {
+  const auto [word, typos, invalidates] =
+      GENERATE(table<std::string, unsigned, bool>({{"Wï-Fi router", 0, true},
+                                                   {"’wi fi", 0, true},
+                                                   {"wife", 0, false},
+                                                   {"wife", 1, true},
+                                                   {"hifi", 1, false}}));
+  ResultCache cache;
+  ResultCache::Ticket ticket;
+  const ResultCache::Key key{"wi fi", true, typos, 1};
+  const std::vector<std::string> beginnings = {"Wi Fi", "wi-fi"};
+  Page page, found;
+  page.Add({"wi-fi", WordState()});
+  REQUIRE_FALSE(cache.Find(key, 10, &found, &ticket));
+  cache.Keep(key, 10, ticket, page, &beginnings);
+  CHECK_FALSE(cache.Find({"wi fi", false, typos, 1}, 10, &found, &ticket));
+
+  const Entry entry(word, Version{2, 1}, false);
+  cache.BeginGroup();
+  cache.Touch({&entry, 1});
+  cache.EndGroup();
+  std::vector<std::string> cached;
+  CHECK(cache.Find(key, 10, &found, &ticket) == !invalidates);
+  CHECK(cache.FindBeginnings({"wi fi ro", true, typos, 1}, &cached) == !invalidates);
+  CHECK(cached == (invalidates ? std::vector<std::string>() : beginnings));
+}
+
 TEST_CASE("a kept answer serves smaller limits, and larger ones where there is no more") {
-  AnswerCache cache;
-  AnswerCache::Ticket ticket;
+  ResultCache cache;
+  ResultCache::Ticket ticket;
   Page page, found;
   for (const char* const word : {"tree", "trial", "tribe"}) page.Add({word, WordState()});
-  CHECK_FALSE(cache.Find("tr", 3, 1, &found, &ticket));
-  cache.Keep("tr", 3, ticket, page);
-  CHECK(cache.Find("tr", 2, 1, &found, &ticket));
+  CHECK_FALSE(cache.Find({"tr", false, 0, 1}, 3, &found, &ticket));
+  cache.Keep({"tr", false, 0, 1}, 3, ticket, page);
+  CHECK(cache.Find({"tr", false, 0, 1}, 2, &found, &ticket));
   CHECK(found.size() == 2);
   found.Clear();
-  CHECK_FALSE(cache.Find("tr", 4, 1, &found, &ticket));
-  cache.Keep("tr", 4, ticket, page);
-  CHECK(cache.Find("tr", 1'000, 1, &found, &ticket));
+  CHECK_FALSE(cache.Find({"tr", false, 0, 1}, 4, &found, &ticket));
+  cache.Keep({"tr", false, 0, 1}, 4, ticket, page);
+  CHECK(cache.Find({"tr", false, 0, 1}, 1'000, &found, &ticket));
   CHECK(found.size() == 3);
 }
 

@@ -86,8 +86,8 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
   Twister random(seed);
   // Among few words no other one leads a search to the place of a word that it overlooks.
   const size_t words = GENERATE(8, 60, 1'500);
-  constexpr const char* kParts[] = {"s",      "S",  "ß",  "e", "E",  "é",
-                                    "\u0301", "か", "カ", "m", "한", "Ñ"};
+  constexpr const char* kParts[] = {"s",  "S", "ß",  "e", "E", "é", "\u0301", "か",
+                                    "カ", "m", "한", "Ñ", " ", "-", "'",      "’"};
   const auto make = [&](size_t parts_max) {
     std::string text;
     for (size_t parts = 1 + Below(&random, parts_max); parts > 0; --parts) {
@@ -121,6 +121,55 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
     search.weights_alone = Below(&random, 2) == 0;
     INFO(typed << ", " << search.typos << " errors, " << search.limit << " words");
     CHECK(Difference(Answers(*store, search), Answers(sorted, search)) == "");
+  }
+}
+
+// Each keystroke continues from the cached one before it, unless a write has come between.
+TEST_CASE("keystrokes between writes find what a sort of all words gives") {
+  const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(4)));
+  Twister random(seed);
+  constexpr const char* kParts[] = {"s", "s", "s", "e", "e", "e", "S",      "ß",      "é",  "m",
+                                    " ", "-", "'", "’", "–", "ŉ", "\u00a0", "\u0301", "か", "-s"};
+  const auto part = [&] { return kParts[Below(&random, std::size(kParts))]; };
+  test::TempDir dir;
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
+  test::FakeStore sorted;
+  Version version = {1, 1};
+  const auto write = [&](const std::string& prefix, size_t count) {
+    EntryMap entries;
+    ++version.time;
+    for (size_t i = 0; i < count; ++i) {
+      std::string word = Below(&random, 2) == 0 ? prefix : part() + prefix;
+      for (size_t parts = 1 + Below(&random, 5); parts > 0; --parts) word += part();
+      entries[word] = WordState(version, false, Below(&random, 50), version);
+      if (Below(&random, 8) == 0) entries[word] = WordState(version, true);
+    }
+    REQUIRE(test::WriteAll(store.get(), entries).ok());
+    REQUIRE(test::WriteAll(&sorted, entries).ok());
+  };
+  const size_t words = GENERATE(30, 800);
+  write("", words);
+  REQUIRE(store->Checkpoint().ok());
+  write("", words / 3);
+  for (int round = 0; round < 30; ++round) {
+    SearchOptions search;
+    search.order = Order::kRanked;
+    search.weights_alone = true;
+    search.fold = Below(&random, 5) != 0;
+    search.typos = static_cast<unsigned>(Below(&random, 4) % 3);
+    std::string typed;
+    for (int keystroke = 0; keystroke < 10; ++keystroke) {
+      if (keystroke % 2 == 0) typed += part();
+      if (Below(&random, 4) == 0) write(typed, 1);
+      search.prefix = typed;
+      search.limit = 9 + Below(&random, 3);
+      Page found, wanted;
+      REQUIRE(store->Search(search, &found).ok());
+      REQUIRE(sorted.Search(search, &wanted).ok());
+      INFO("[" << typed << "], fold " << search.fold << ", " << search.typos << " typos");
+      REQUIRE(found.size() == wanted.size());
+      for (size_t i = 0; i < found.size(); ++i) REQUIRE(found.word(i) == wanted.word(i));
+    }
   }
 }
 

@@ -142,7 +142,7 @@ Status FakeStore::Search(const SearchOptions& options, Page* page) const {
     return true;
   };
   if (options.order == Order::kRanked) {
-    const storage::Query query(options.prefix, options.fold, options.typos);
+    const storage::Query query(options.prefix, options.fold, options.typos, options.legacy_fold);
     const auto place = [&query](std::string_view word, uint64_t weight) {
       return storage::RankedWord{query.ClosenessOf(word), weight, word};
     };

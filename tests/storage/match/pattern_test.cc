@@ -135,6 +135,31 @@ TEST_CASE("a range of words may match where one of its words does, and hardly an
   CHECK_FALSE(iph.MayMatchBetween("J", "hz"));
 }
 
+TEST_CASE("a range may match where one of its words does with marks omitted") {
+  std::mt19937_64 random(3);
+  const auto make = [&] {
+    constexpr const char* kParts[] = {"a", "b", "B", "à", " ", "-", "'", "’", "–", "\u3000"};
+    std::string text;
+    for (size_t parts = 1 + random() % 4; parts > 0; --parts) text += kParts[random() % 10];
+    return text;
+  };
+  size_t matches = 0;
+  for (int round = 0; round < 30'000; ++round) {
+    const std::string query = make();
+    const Pattern pattern(query, &FoldTable::Full(), kBeginning, random() % 3,
+                          Pattern::Marks::kLenient);
+    std::string words[] = {make(), make(), make()};
+    std::ranges::sort(words);
+    if (words[1] == words[2] || !pattern.Matches(words[1])) continue;
+    ++matches;
+    if (!pattern.MayMatchBetween(words[0], words[2]) ||
+        !pattern.MayMatchBetween(words[1], words[1] + " ")) {
+      FAIL(query << " matches " << words[1] << " between " << words[0] << " and " << words[2]);
+    }
+  }
+  CHECK(matches > 1'000);
+}
+
 TEST_CASE("a pattern for whole words leads to ranges whose words only begin with the query") {
   const Pattern alt("alt", &FoldTable::Full(), Pattern::Extent::kWhole, 0);
   CHECK(alt.MayMatchBetween("altx", "alty"));

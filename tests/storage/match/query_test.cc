@@ -1,11 +1,14 @@
 #include "storage/match/query.h"
 
 #include <algorithm>
+#include <bit>
 #include <fstream>
+#include <random>
 #include <sstream>
 #include <string>
 #include <vector>
 
+#include "storage/base/suggest.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::storage {
@@ -33,13 +36,95 @@ TEST_CASE("the word that was typed comes first, then the greater weight, then th
   CHECK(Sorted(Query("tria", false, 0), words) == Found{"tria", "triad", "trials"});
 }
 
-TEST_CASE("with fold equal words come before those that begin as typed, and these before others") {
+TEST_CASE("with fold equal words come first, then those with the typed accents, then by weight") {
   const Words words = {{"hår", 5},    {"HAR", 1},  {"har", 0},  {"hares", 2},
                        {"hårig", 90}, {"Hare", 3}, {"hat", 99}, {"häradet", 91}};
   CHECK(Sorted(Query("har", true, 0), words) ==
-        Found{"har", "hår", "HAR", "Hare", "hares", "häradet", "hårig"});
+        Found{"har", "hår", "HAR", "häradet", "hårig", "Hare", "hares"});
   CHECK(Sorted(Query("hår", true, 0), words) ==
         Found{"hår", "HAR", "har", "hårig", "häradet", "Hare", "hares"});
+}
+
+TEST_CASE("with fold marks cost no typo and do not affect the rank") {
+  const Words words = {{"men's shoes", 9'000}, {"mens shed", 2},     {"Men’s hats", 5},
+                       {"t-shirts", 900},      {"t shirt dress", 2}, {"t–shirt sale", 1'000},
+                       {"côte-d’or", 1},       {"cote d'or", 7}};
+  CHECK(Sorted(Query("mens", true, 0), words) == Found{"men's shoes", "Men’s hats", "mens shed"});
+  CHECK(Sorted(Query("men’s", true, 0), words) == Found{"men's shoes", "Men’s hats"});
+  for (const char* const typed : {"t shirt", "t-shirt", "T\u00a0shirt", "t\u2011shirt"}) {
+    CHECK(Sorted(Query(typed, true, 0), words) ==
+          Found{"t–shirt sale", "t-shirts", "t shirt dress"});
+  }
+  CHECK(Sorted(Query("côte do", true, 0), words) == Found{"côte-d’or", "cote d'or"});
+  CHECK(Query("saint jaen de luz", true, 1).ClosenessOf("Saint-Jean-de-Luz") ==
+        Closeness::kOneErrorOff);
+  CHECK(Sorted(Query("mens", false, 0), words) == Found{"mens shed"});
+}
+
+TEST_CASE("legacy folding keeps marks, and ranks accents that were not typed last") {
+  const Words words = {{"Zürich", 400'000}, {"zurna", 1}, {"zu-r", 5}};
+  CHECK(Sorted(Query("zur", true, 0), words) == Found{"zu-r", "Zürich", "zurna"});
+  CHECK(Sorted(Query("zur", true, 0, true), words) == Found{"zurna", "Zürich"});
+}
+
+// Every way to type an ASCII word, with hyphens as spaces.
+std::vector<std::string> WaysToType(std::string_view word) {
+  std::vector<std::string> ways = {""};
+  char last = 0;
+  for (const char letter : word) {
+    const size_t count = ways.size();
+    const bool optional =
+        letter == '-' || letter == '\'' || (letter == ' ' && (last == ' ' || last == '-'));
+    for (size_t i = 0; i < count; ++i) {
+      if (optional) ways.push_back(ways[i]);
+      ways[i] += letter == '-' ? ' ' : letter;
+    }
+    last = letter;
+  }
+  return ways;
+}
+
+Closeness ClosenessByEnumeration(std::string query, std::string_view word) {
+  using enum Closeness;
+  if (query == word) return kTyped;
+  std::ranges::replace(query, '-', ' ');
+  constexpr Closeness kOfWhole[] = {kEqual, kOneErrorOff, kTwoErrorsOff};
+  constexpr Closeness kOfPrefix[] = {kFolded, kOneError, kTwoErrors};
+  Closeness best = kNone;
+  for (const std::string& way : WaysToType(word)) {
+    for (size_t length = 1; length <= way.size() && way[0] == query[0]; ++length) {
+      const size_t errors = EditDistance(query, way.substr(0, length));
+      if (errors <= 2) best = std::min(best, (length == way.size() ? kOfWhole : kOfPrefix)[errors]);
+    }
+  }
+  return best;
+}
+
+TEST_CASE("a folded query matches as the closest of all ways to type the word does") {
+  std::mt19937_64 random(5);
+  const auto make = [&](size_t length_max) {
+    std::string text(1 + random() % length_max, ' ');
+    for (char& letter : text) letter = "aabbc -'"[random() % 8];
+    return text;
+  };
+  for (int round = 0; round < 20'000; ++round) {
+    const std::string query = make(7), word = make(9);
+    INFO("[" << query << "] and [" << word << "]");
+    const Closeness closeness = Query(query, true, 2).ClosenessOf(word);
+    if (closeness != ClosenessByEnumeration(query, word)) FAIL("closeness");
+    // The result cache relies on this.
+    const uint64_t prefix = SkeletonOfMatches(query, closeness <= Closeness::kFolded ? 0 : 2);
+    const uint64_t mask = (uint64_t{1} << (std::bit_width(prefix) + 7) / 8 * 8) - 1;
+    if (closeness != Closeness::kNone && (SkeletonOf(word) & mask) != prefix) FAIL("skeleton");
+  }
+}
+
+TEST_CASE("a long run of marks matches itself and a longer run") {
+  const std::string query = "a" + std::string(500, '-') + "b";
+  CHECK(Query(query, true, 0).ClosenessOf(query + "c") == Closeness::kFolded);
+  CHECK(Query(query, true, 2).ClosenessOf("a" + std::string(900, '-') + "b") == Closeness::kEqual);
+  CHECK(Query(query, true, 1).ClosenessOf("a" + std::string(900, '-') + "c") ==
+        Closeness::kOneErrorOff);
 }
 
 TEST_CASE("fewer errors come before a greater weight") {
@@ -102,7 +187,7 @@ TEST_CASE("fold finds what people type for words of their language, and nothing 
     }
     ++cases;
   }
-  CHECK(cases == 106);
+  CHECK(cases == 115);
 }
 
 }  // namespace
