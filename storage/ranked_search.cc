@@ -101,6 +101,7 @@ Status RankedSearch::Fill(size_t limit, Page* page) {
   if (keep || view_.frozen != nullptr || !view_.active.For(typed)->empty()) {
     if (cache_->Find(key, limit, page, &ticket)) return Status::Ok();
   }
+  if (!is_plain && FillFromEarlierKeystroke(key, limit, page)) return Status::Ok();
   if (FirstPage& first = FirstPageOfThread(); is_plain && first.Fill(view_, typed, limit, page)) {
     keep = keep || first.took_long();
   } else {
@@ -109,6 +110,28 @@ Status RankedSearch::Fill(size_t limit, Page* page) {
   }
   if (keep) cache_->Keep(key, limit, ticket, *page, beginnings_ ? &*beginnings_ : nullptr);
   return Status::Ok();
+}
+
+// Filters and ranks the matches of a prefix of the query, if the cache has all of them.
+bool RankedSearch::FillFromEarlierKeystroke(const ResultCache::Key& key, size_t limit,
+                                            Page* page) const {
+  static thread_local Page candidates;
+  candidates.Clear();
+  if (!cache_->FindCandidates(key, &candidates)) return false;
+  if (candidates.empty()) return true;
+  const Query query(options_.prefix, options_.fold, options_.typos);
+  std::vector<RankedWord> words;
+  words.reserve(candidates.size());
+  for (size_t i = 0; i < candidates.size(); ++i) {
+    const Entry entry = candidates.entry(i);
+    const Closeness closeness = query.ClosenessOf(entry.word);
+    if (closeness != Closeness::kNone) words.push_back({closeness, entry.weight, entry.word});
+  }
+  std::ranges::sort(words, ComesFirst);
+  for (size_t i = 0; i < std::min(limit, words.size()); ++i) {
+    page->Add({words[i].word, WordState::Weighing(words[i].weight)});
+  }
+  return true;
 }
 
 // Words that begin with the prefix byte by byte, and before them the prefix itself.

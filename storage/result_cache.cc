@@ -32,7 +32,19 @@ void PutSized(std::string* to, std::string_view text) {
 // limit of the search (0: no page), then the weight and word of each result.
 struct ResultCache::Record {
   std::array<uint64_t, kRecordBytesMax / 8> buffer;
-  Decoder rest{{}};  // from the number of beginnings on
+  uint64_t beginnings = 0;  // as encoded
+  Decoder rest{{}};         // from the first beginning on
+
+  // Fills an empty page. False: the record has neither `limit` results nor all matches.
+  bool TakeResults(size_t limit, Page* page) {
+    for (; beginnings > 1; --beginnings) rest.LengthPrefixed();
+    const uint64_t searched = rest.Varint();
+    while (!rest.empty() && page->size() < limit) {
+      const uint64_t weight = rest.Varint();
+      page->Add({rest.LengthPrefixed(), WordState::Weighing(weight)});
+    }
+    return page->size() == limit || page->size() < searched;
+  }
 };
 
 // The slot that has the tag of this hash, or kSlots.
@@ -74,7 +86,18 @@ bool ResultCache::Read(size_t index, const Key& key, Record* record) const {
     return false;
   }
   const uint64_t changes = changes_[from.Varint()].load(kAcquire);
-  return from.Varint() == changes;
+  if (from.Varint() != changes) return false;
+  record->beginnings = from.Varint();
+  return true;
+}
+
+bool ResultCache::ReadLongestPrefix(Key key, Record* record) const {
+  if (groups_.load(kAcquire) % 2 != 0) return false;
+  for (key.query = key.query.substr(0, kRecordBytesMax); !key.query.empty();
+       key.query.remove_suffix(1)) {
+    if (Read(SlotWith(HashOfKey(key)), key, record) && record->beginnings > 0) return true;
+  }
+  return false;
 }
 
 bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket) {
@@ -82,15 +105,7 @@ bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket)
   const size_t index = SlotWith(HashOfKey(key));
   Record record;
   if (ticket->groups % 2 != 0 || !Read(index, key, &record)) return false;
-  Decoder& from = record.rest;
-  for (uint64_t beginnings = from.Varint(); beginnings > 1; --beginnings) from.LengthPrefixed();
-  const uint64_t searched = from.Varint();
-  while (!from.empty() && page->size() < limit) {
-    const uint64_t weight = from.Varint();
-    page->Add({from.LengthPrefixed(), WordState::Weighing(weight)});
-  }
-  // A page that is shorter than its limit has all matches.
-  if (page->size() < limit && page->size() == searched) {
+  if (!record.TakeResults(limit, page)) {
     page->Clear();
     return false;
   }
@@ -101,18 +116,16 @@ bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket)
   return true;
 }
 
-bool ResultCache::FindBeginnings(Key key, std::vector<std::string>* beginnings) const {
-  if (groups_.load(kAcquire) % 2 != 0) return false;
+bool ResultCache::FindBeginnings(const Key& key, std::vector<std::string>* beginnings) const {
   Record record;
-  for (key.query = key.query.substr(0, kRecordBytesMax); !key.query.empty();
-       key.query.remove_suffix(1)) {
-    if (!Read(SlotWith(HashOfKey(key)), key, &record)) continue;
-    uint64_t count = record.rest.Varint();
-    if (count == 0) continue;
-    while (--count > 0) beginnings->emplace_back(record.rest.LengthPrefixed());
-    return true;
-  }
-  return false;
+  if (!ReadLongestPrefix(key, &record)) return false;
+  while (--record.beginnings > 0) beginnings->emplace_back(record.rest.LengthPrefixed());
+  return true;
+}
+
+bool ResultCache::FindCandidates(const Key& key, Page* page) const {
+  Record record;
+  return ReadLongestPrefix(key, &record) && record.TakeResults(SIZE_MAX, page);
 }
 
 void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,

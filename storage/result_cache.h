@@ -46,7 +46,10 @@ class ResultCache {
   bool Find(const Key& key, size_t limit, Page* page, Ticket* ticket);
   // Appends the beginnings of the longest prefix of the query, or the query itself, that has them
   // cached. False: there is no such prefix.
-  bool FindBeginnings(Key key, std::vector<std::string>* beginnings) const;
+  bool FindBeginnings(const Key& key, std::vector<std::string>* beginnings) const;
+  // Fills an empty page with all matches of that prefix, which include those of the query. False:
+  // they are not all cached, and the page is of no use.
+  bool FindCandidates(const Key& key, Page* page) const;
   // Caches the result of a search for `limit` words, and `beginnings` unless null, as far as they
   // fit. `ticket` is from the Find that preceded the search.
   void Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,
@@ -77,6 +80,7 @@ class ResultCache {
   size_t SlotWith(uint64_t hash) const;
   size_t Evict(uint64_t hash);
   bool Read(size_t index, const Key& key, Record* record) const;
+  bool ReadLongestPrefix(Key key, Record* record) const;
 
   std::atomic<uint64_t> groups_{0};  // twice the number applied; odd while one is being applied
   std::array<std::atomic<uint64_t>, kSlots> changes_{};

@@ -17,6 +17,11 @@ Pattern::Pattern(std::string_view query, const FoldTable* table, Extent extent, 
   assert(errors <= kErrorsMax && (table != nullptr || !lenient_));
   letters_.reserve(query.size() + 2);  // mostly enough
   while (!query.empty()) {
+    if (const auto byte = static_cast<uint8_t>(query.front()); byte < 0x80 && byte != '-') {
+      letters_.push_back(table == nullptr ? byte : FoldTable::FoldAscii(byte));
+      query.remove_prefix(1);
+      continue;
+    }
     const char32_t character = storage::TakeCharacter(&query);
     for (const char32_t letter : table == nullptr ? Letters(character) : table->Fold(character)) {
       letters_.push_back(lenient_ && letter == '-' ? U' ' : letter);
@@ -217,7 +222,14 @@ Pattern::Share Pattern::ShareOf(std::string_view beginning) const {
 
 bool Pattern::Matches(std::string_view word) const {
   State state = Start();
-  for (size_t i = 0; i <= word.size() && !state.matches; ++i) {
+  // Most words start with the query's own ASCII letters, which need no automaton.
+  for (; errors_ == 0 && state.base + size_t{1} < std::min(size_, word.size()); ++state.base) {
+    const char32_t letter = static_cast<uint8_t>(word[state.base]);
+    if (letter != letters_[state.base] || letter >= 0x80 || letter == '\'') break;
+    if (letter == ' ' && state.after_gap) break;
+    state.after_gap = lenient_ && letter == ' ';
+  }
+  for (size_t i = state.base; i <= word.size() && !state.matches; ++i) {
     const char byte = i < word.size() ? word[i] : '\0';
     if (!Step(static_cast<uint8_t>(byte), &state)) return false;
   }
