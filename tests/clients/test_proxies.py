@@ -98,7 +98,7 @@ class Proxies(World):
         status, _, error = self.run_line(f"trifecta --node http://{SITE}/other count")
         self.assertEqual(status, 3)
         self.assertIn(f"http://{SITE}:80/other: the server is not trifectad (HTTP status 404", error)
-        self.run_ok("trifecta cluster drain")
+        self.run_ok("trifecta cluster drain --yes")
 
     def test_haproxy(self):
         self.write("haproxy.cfg", example("HAProxy"))
