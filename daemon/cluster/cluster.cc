@@ -229,7 +229,7 @@ void Cluster::OnOlderCopy(const net::Ring& ring) {
   }
   const Status noted = parts_.store->Lose({});
   if (!noted.ok()) return parts_.on_failure(noted);
-  if (member_ != nullptr) member_->OnWordsLost();
+  if (member_ != nullptr) member_->maintenance()->rebuilder().OnLoss();
   fence_.Lift();
 }
 

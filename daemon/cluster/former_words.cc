@@ -37,11 +37,7 @@ void FormerWords::Stop() {
 
 void FormerWords::Run() {
   const Status given = GiveAll();
-  {
-    MutexLock lock(&mutex_);
-    if (stopping_) return;
-  }
-  parts_.on_end(given);
+  if (!stopping_) parts_.on_end(given);
 }
 
 Status FormerWords::GiveAll() {
@@ -73,10 +69,7 @@ Status FormerWords::GiveAll() {
     if (!read.ok()) return explain(read);
     if (page.empty()) break;
     added += Give(page, version);
-    {
-      MutexLock lock(&mutex_);
-      if (stopping_) return Status::Ok();
-    }
+    if (stopping_) return Status::Ok();
   }
   store->reset();
   TRIFECTA_RETURN_IF_ERROR(RemoveFormer(parts_.data_dir));

@@ -10,6 +10,7 @@
 // What cannot be stored now, since owners are down, is tried again until it can.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <string>
@@ -55,7 +56,7 @@ class FormerWords {
   const Parts parts_;
   Mutex mutex_;
   Condition changed_;
-  bool stopping_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  std::atomic<bool> stopping_ = false;  // set under mutex_
   std::thread thread_;
 };
 

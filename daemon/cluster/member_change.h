@@ -19,31 +19,33 @@ namespace trifecta::daemon {
 
 class MemberChange : public ClusterAdmin {
  public:
+  using Clock = std::chrono::steady_clock;
+
   // The thread outlives it. `drain_self` has this node drain, and returns at once.
   MemberChange(ProtocolThread* protocol, const net::NodeId& self, std::function<void()> drain_self)
       : protocol_(protocol), self_(self), drain_self_(std::move(drain_self)) {}
 
-  Status BeginLeave(const net::NodeId& node,
-                    std::chrono::steady_clock::time_point deadline) override;
-  Status Set(const net::SettingChange& change,
-             std::chrono::steady_clock::time_point deadline) override;
-  Status AwaitReplacement(const net::NodeId& node,
-                          std::chrono::steady_clock::time_point deadline) override;
-  Status Recover(const std::vector<net::NodeId>& lost,
-                 std::chrono::steady_clock::time_point deadline) override;
-  Status Drain(const net::NodeId& node, std::chrono::steady_clock::time_point deadline) override;
+  Status BeginLeave(const net::NodeId& node, Clock::time_point deadline) override {
+    return Agree(replication::LeaveRequest{node}, deadline);
+  }
+  Status Set(const net::SettingChange& change, Clock::time_point deadline) override {
+    return Agree(change, deadline);
+  }
+  Status AwaitReplacement(const net::NodeId& node, Clock::time_point deadline) override {
+    return Agree(replication::ReplaceRequest{node}, deadline);
+  }
+  Status Recover(const std::vector<net::NodeId>& lost, Clock::time_point deadline) override;
+  Status Drain(const net::NodeId& node, Clock::time_point deadline) override;
 
   // What came of a proposal (TopologyEvent::kOutcome). The protocol thread calls it.
   void OnOutcome(const Status& status);
 
  private:
-  // Runs on the protocol thread. Nothing: it is proposed, and OnOutcome comes.
-  using Proposal = std::function<std::optional<Status>(replication::Topology*, net::Millis now)>;
-
   // Proposes again until the members have agreed on it, or it cannot be.
-  Status Agree(const Proposal& proposal, std::chrono::steady_clock::time_point deadline);
-  std::optional<Status> Propose(const Proposal& proposal);
-  bool AwaitOutcome(std::chrono::steady_clock::time_point until, Status* outcome);
+  Status Agree(const replication::OperatorRequest& request, Clock::time_point deadline);
+  // Returns nothing if the request was proposed; then OnOutcome follows.
+  std::optional<Status> Propose(const replication::OperatorRequest& request);
+  std::optional<Status> AwaitOutcome(Clock::time_point until);
 
   ProtocolThread* const protocol_;
   const net::NodeId self_;

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "net/node.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/file_names.h"
 #include "storage/base/small_file.h"
@@ -15,7 +16,6 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr std::string_view kHeader = "trifecta-node 1\n";
-constexpr size_t kUuidLength = 36;
 // The file is 78 bytes long.
 constexpr size_t kFileBytesMax = 4096;
 
@@ -27,8 +27,9 @@ std::string Encode(std::string_view id) {
 }
 
 Result<std::string> Decode(const std::string& path, std::string_view text) {
-  const std::string_view id =
-      text.size() < kHeader.size() + 3 ? "" : text.substr(kHeader.size() + 3, kUuidLength);
+  const std::string_view id = text.size() < kHeader.size() + 3
+                                  ? ""
+                                  : text.substr(kHeader.size() + 3, net::NodeId::kTextBytes);
   // There is one right file for each id, so writing it again checks every byte of it.
   if (IsUuid(id) && Encode(id) == text) return std::string(id);
   return Status(
@@ -52,30 +53,14 @@ Result<std::string> LoadOrMakeNodeId(const std::string& folder) {
 }
 
 std::string MakeUuid() {
-  std::array<unsigned char, 16> bytes{};
+  std::array<uint8_t, net::NodeId::kBytes> bytes{};
   // For up to 256 bytes it neither fails nor gives less, once the system has booted.
   if (getrandom(bytes.data(), bytes.size(), 0) != static_cast<ssize_t>(bytes.size())) std::abort();
   bytes[6] = static_cast<unsigned char>((bytes[6] & 0x0F) | 0x40);  // version 4: random
   bytes[8] = static_cast<unsigned char>((bytes[8] & 0x3F) | 0x80);  // the variant of RFC 9562
-  std::string text;
-  for (size_t i = 0; i < bytes.size(); ++i) {
-    if (i == 4 || i == 6 || i == 8 || i == 10) text.push_back('-');
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    text.push_back(kDigits[bytes[i] >> 4]);
-    text.push_back(kDigits[bytes[i] & 0x0F]);
-  }
-  return text;
+  return net::NodeId(bytes).ToString();
 }
 
-bool IsUuid(std::string_view text) {
-  if (text.size() != kUuidLength) return false;
-  for (size_t i = 0; i < text.size(); ++i) {
-    const char c = text[i];
-    const bool dash = i == 8 || i == 13 || i == 18 || i == 23;
-    const bool digit = (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f');
-    if (dash ? c != '-' : !digit) return false;
-  }
-  return true;
-}
+bool IsUuid(std::string_view text) { return net::NodeId::Parse(text).ok(); }
 
 }  // namespace trifecta::daemon

@@ -112,7 +112,7 @@ Result<std::unique_ptr<ProtocolThread>> ProtocolThread::Make(ProtocolParts parts
       made->topology_.Start(*saved, SystemClock()->WallMilliseconds(), NowMillis()));
   if (net::MarkFence* const fence = made->parts_.fence) {
     fence->SetOwn(made->topology_.Mark());
-    fence->SetOthers(made->topology_.marks());
+    fence->SetOthers(made->topology_.marks().all());
   }
   return made;
 }
@@ -262,7 +262,9 @@ void ProtocolThread::TellFence() {
   const auto has_marks = [](const net::PersistRequest& request) {
     return request.name == replication::PeerMarks::kFileName;
   };
-  if (std::ranges::any_of(outbox_.persists, has_marks)) parts_.fence->SetOthers(topology_.marks());
+  if (std::ranges::any_of(outbox_.persists, has_marks)) {
+    parts_.fence->SetOthers(topology_.marks().all());
+  }
 }
 
 // Only the last of several requests for one file is written: it replaces the others. Where the disk
@@ -317,10 +319,7 @@ void ProtocolThread::PersistInBackground(net::PersistRequest request) {
 // Whether the old file or the new one is on the disk is unknown: only a start can tell.
 void ProtocolThread::Fail(const Status& status) {
   if (std::exchange(failed_, true)) return;
-  TopologyEvent event;
-  event.kind = TopologyEvent::Kind::kFatal;
-  event.status = status;
-  parts_.on_event(event, &topology_);
+  parts_.on_event({.kind = TopologyEvent::Kind::kFatal, .status = status}, &topology_);
 }
 
 void ProtocolThread::Send(net::OutgoingMessage message) {

@@ -1,7 +1,5 @@
 #include "daemon/cluster/repair.h"
 
-#include <utility>
-
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -15,7 +13,7 @@ Result<RepairState> Repair::Begin(const std::string& prefix, bool dry_run) {
                   "replicas are moving between nodes; run the repair when that has finished (see "
                   "'trifecta cluster-status')");
   }
-  if (!parts_.exchange.digests->ready()) {
+  if (!parts_.digests->ready()) {
     return Status(StatusCode::kUnavailable,
                   "this node is still building its digests after startup; retry later");
   }
@@ -56,7 +54,7 @@ void Repair::Stop() {
 void Repair::Run(const ViewPtr& view, const std::string& prefix) {
   parts_.logger->Info(
       StrCat("starting repair", prefix.empty() ? "" : " of '", prefix, prefix.empty() ? "" : "'"));
-  replication::FullRepair repair(*view, parts_.exchange, prefix);
+  replication::FullRepair repair(*view, {parts_.store, parts_.digests}, prefix);
   std::map<net::NodeNumber, Status> failures;
   for (const net::NodeNumber peer : PeersOf(*view, false)) {
     if (!view->IsLive(peer)) failures[peer] = Status(StatusCode::kUnavailable, "it is down");

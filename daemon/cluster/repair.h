@@ -4,35 +4,22 @@
 #pragma once
 
 #include <atomic>
-#include <cstddef>
-#include <cstdint>
 #include <map>
 #include <string>
 #include <thread>
-#include <vector>
 
 #include "daemon/admin/repair_control.h"
-#include "daemon/coordinator/operation_runner.h"
-#include "daemon/coordinator/ring_gate.h"
+#include "daemon/cluster/maintenance_parts.h"
 #include "daemon/repair/full_repair.h"
-#include "storage/base/logger.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {
 
-// All of it outlives the repair.
-struct RepairParts {
-  replication::ExchangeParts exchange;
-  OperationRunner* runner = nullptr;
-  RingGate* gate = nullptr;
-  Logger* logger = NullLogger();
-};
-
 // Any thread may call any method but Stop and the destructor.
 class Repair : public RepairControl {
  public:
-  explicit Repair(const RepairParts& parts) : parts_(parts) {}
+  explicit Repair(const MaintenanceParts& parts) : parts_(parts) {}
   // Stop().
   ~Repair() override { Stop(); }
   Repair(const Repair&) = delete;
@@ -50,7 +37,7 @@ class Repair : public RepairControl {
   void End(const replication::ClusterView& view, const replication::FullRepair& repair,
            const std::map<net::NodeNumber, Status>& failures);
 
-  const RepairParts parts_;
+  const MaintenanceParts parts_;
   std::atomic<bool> stopping_ = false;
   mutable Mutex mutex_;
   RepairState state_ TRIFECTA_GUARDED_BY(mutex_);

@@ -1,7 +1,6 @@
 #include "daemon/cluster/ring_member.h"
 
 #include <algorithm>
-#include <random>
 
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/processor_wait.h"
@@ -80,20 +79,9 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .adds = std::bind_front(&RingMember::Adds, this),
                 .now = [this] { return Uptime(); }}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_}),
-      maintenance_({.store = cluster.store,
-                    .digests = &digests_,
-                    .hints = node.hints,
-                    .lost = &lost_,
-                    .runner = node.runner,
-                    .gate = node.gate,
-                    .protocol = node.protocol,
-                    .logger = cluster.logger,
-                    .hint_window = static_cast<Millis>(cluster.config->hint_window.count()),
-                    .interval = static_cast<Millis>(cluster.config->gossip_interval.count()),
-                    .lacks_words = node.lacks_words,
-                    .seed = std::random_device()(),
-                    .shape = {.words_max = cluster.config->max_shard_words}}),
-      repair_({{cluster.store, &digests_}, node.runner, node.gate, cluster.logger}),
+      maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger},
+                   *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
+      repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
   cluster.store->Observe(&digests_);
   lost_.Set(cluster.store->Stats().lost_ranges);  // from before the last stop
@@ -106,7 +94,7 @@ void RingMember::OnView(const ViewPtr& view) {
     MutexLock lock(&pace_mutex_);
     pace_.OnRing(*view->ring, Uptime());
   }
-  maintenance_.started() ? maintenance_.OnView(view) : maintenance_.Start();
+  maintenance_.OnView(view);
 }
 
 void RingMember::Answer(const replication::ClusterView& view,
@@ -143,11 +131,6 @@ bool RingMember::Adds(uint32_t partition, std::span<const net::NodeNumber> passe
          replication::AdderOf(*view, view->partition(partition), passed_by) == view->self;
 }
 
-void RingMember::OnWordsLost() {
-  maintenance_.FetchAnew();  // first: see Maintenance::FetchLost
-  lost_.Set(cluster_.store->Stats().lost_ranges);
-}
-
 void RingMember::Stop() {
   maintenance_.Stop();
   repair_.Stop();
@@ -169,7 +152,7 @@ replication::StatusReply RingMember::OwnReply() const {
   status.requests_per_second = rate_.PerSecond(Uptime());
   status.hints = node_.hints->hints();
   status.ring_epoch = node_.gate->view()->ring->epoch;
-  status.streams_left = maintenance_.streams_left();
+  status.streams_left = maintenance_.streamer().left();
   if (*node_.lacks_words && status.reads && status.writes) {
     status.message =
         "words may be permanently lost because all of their replicas had lost data; restore a "
@@ -263,7 +246,7 @@ ClusterSnapshot RingMember::Snapshot(std::chrono::steady_clock::time_point deadl
 
 ClusterStats RingMember::LocalStats() const {
   const ViewPtr view = node_.gate->view();
-  const replication::AntiEntropyStats compared = maintenance_.anti_entropy();
+  const replication::AntiEntropyStats compared = maintenance_.anti_entropy().stats();
   const replication::LostRanges lost = lost_.ranges();
   ClusterStats stats;
   stats.name = view->ring->cluster_name;
@@ -285,7 +268,7 @@ ClusterStats RingMember::LocalStats() const {
   stats.operations = node_.runner->running();
   stats.disk_full = node_.protocol->disk_full();
   stats.hints = node_.hints->hints();
-  stats.streams_left = maintenance_.streams_left();
+  stats.streams_left = maintenance_.streamer().left();
   stats.lost_ranges = lost == nullptr ? 0 : lost->size();
   stats.exchanges = compared.exchanges;
   stats.exchange_failures = compared.failures;

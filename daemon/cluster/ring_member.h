@@ -50,9 +50,6 @@ class RingMember : public ClusterSource {
 
   // A view is in force, the first or a later one. The protocol thread calls it.
   void OnView(const replication::ViewPtr& view);
-  // The store has noted that words are missing (storage::Store::Lose). The protocol thread calls
-  // it.
-  void OnWordsLost();
   // Ends the work in the background; the runner has been stopped.
   void Stop();
 

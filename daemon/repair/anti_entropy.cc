@@ -9,19 +9,15 @@ std::shared_ptr<Exchange> AntiEntropy::Next(const ViewPtr& view, uint64_t unix_m
   if (running_ != nullptr || now < due_) return nullptr;
   due_ = now + kExchangePeriod;
   if (!parts_.digests->ready()) return nullptr;
-  KeepOnly(PeersOf(*view, false));
+  const std::vector<NodeNumber> all = PeersOf(*view, false);
+  std::erase_if(peers_, [&](const auto& peer) { return !net::Contains(all, peer.first); });
   const std::vector<NodeNumber> live = PeersOf(*view, true);
   if (live.empty()) return nullptr;
   const NodeNumber peer = ChoosePeer(live);
   Peer& chosen = peers_[peer];
-  chosen.comparison.peer = peer;
   chosen.divergence->SetClock(unix_milliseconds);
   running_ = std::make_shared<Exchange>(peer, parts_, chosen.divergence, ExchangeOptions());
   return running_;
-}
-
-void AntiEntropy::KeepOnly(const std::vector<NodeNumber>& peers) {
-  std::erase_if(peers_, [&](const auto& peer) { return !net::Contains(peers, peer.first); });
 }
 
 NodeNumber AntiEntropy::ChoosePeer(const std::vector<NodeNumber>& live) {
@@ -55,28 +51,13 @@ void AntiEntropy::OnEnded(const Exchange& exchange) {
   const ExchangeResult& result = exchange.result();
   ++stats_.exchanges;
   if (!exchange.status().ok()) ++stats_.failures;
-  stats_.differing += result.differing;
-  stats_.repaired += result.repaired;
   stats_.pulled += result.pulled;
   stats_.pushed += result.pushed;
-  if (const auto at = peers_.find(exchange.peer()); at != peers_.end()) {
-    Note(exchange, &at->second);
-  }
+  Peer& peer = peers_.at(exchange.peer());
+  peer.equal_at = peer.divergence->EqualAt();
+  peer.asked_at = exchange.started();
+  peer.differs = exchange.status().ok() && !result.settled;
   running_ = nullptr;
-}
-
-void AntiEntropy::Note(const Exchange& exchange, Peer* peer) {
-  const ExchangeResult& result = exchange.result();
-  PeerComparison& comparison = peer->comparison;
-  ++comparison.exchanges;
-  if (!exchange.status().ok()) ++comparison.failures;
-  if (result.whole) comparison.compared_at = exchange.started();
-  if (result.settled) comparison.equal_at = exchange.started();
-  comparison.differing = result.differing;
-  comparison.last = exchange.status();
-  peer->equal_at = peer->divergence->EqualAt();
-  peer->asked_at = exchange.started();
-  peer->differs = exchange.status().ok() && !result.settled;
 }
 
 std::optional<uint64_t> AntiEntropy::EqualAt(const ClusterView& view,
@@ -87,12 +68,6 @@ std::optional<uint64_t> AntiEntropy::EqualAt(const ClusterView& view,
     at = std::min(at, peer == peers_.end() ? std::nullopt : peer->second.equal_at);
   }
   return at;
-}
-
-AntiEntropyStats AntiEntropy::stats() const {
-  AntiEntropyStats stats = stats_;
-  for (const auto& [node, peer] : peers_) stats.peers.push_back(peer.comparison);
-  return stats;
 }
 
 }  // namespace trifecta::replication

@@ -25,27 +25,11 @@ namespace trifecta::replication {
 // From the start of an exchange to the next one's, at least.
 inline constexpr Millis kExchangePeriod = 1'000;
 
-// How this node and one peer compare.
-struct PeerComparison {
-  NodeNumber peer = net::kNoNodeNumber;
-  uint64_t exchanges = 0;
-  uint64_t failures = 0;
-  // When the last exchange began that compared everything; and the last after which nothing is
-  // known to differ. 0: none yet.
-  Millis compared_at = 0;
-  Millis equal_at = 0;
-  size_t differing = 0;  // in the last exchange
-  Status last;           // how that ended
-};
-
 struct AntiEntropyStats {
   uint64_t exchanges = 0;  // that have ended
   uint64_t failures = 0;   // of them: the peer did not answer, or was not ready
-  uint64_t differing = 0;
-  uint64_t repaired = 0;
-  uint64_t pulled = 0;                // entries written here
-  uint64_t pushed = 0;                // entries stored by peers
-  std::vector<PeerComparison> peers;  // by ascending number: those of the last view
+  uint64_t pulled = 0;     // entries written here
+  uint64_t pushed = 0;     // entries stored by peers
 };
 
 class AntiEntropy {
@@ -65,21 +49,18 @@ class AntiEntropy {
   // this, both have; nothing where that is not known of one of them, alive or not.
   std::optional<uint64_t> EqualAt(const ClusterView& view, uint64_t unix_milliseconds) const;
 
-  AntiEntropyStats stats() const;
+  AntiEntropyStats stats() const { return stats_; }
 
  private:
   struct Peer {
     std::shared_ptr<Divergence> divergence = std::make_shared<Divergence>();
     std::optional<uint64_t> equal_at;  // Divergence::EqualAt after the last exchange
-    PeerComparison comparison;
     Millis asked_at = 0;
     bool differs = false;  // it is to be asked again soon
   };
 
-  void KeepOnly(const std::vector<NodeNumber>& peers);
   NodeNumber ChoosePeer(const std::vector<NodeNumber>& live);
   NodeNumber DifferingPeer(const std::vector<NodeNumber>& live) const;
-  static void Note(const Exchange& exchange, Peer* peer);
 
   const ExchangeParts parts_;
   Random random_;
@@ -88,7 +69,7 @@ class AntiEntropy {
   std::map<NodeNumber, Peer> peers_;
   std::vector<NodeNumber> round_;  // whose turn is still to come, the next at the end
   bool out_of_turn_ = false;       // the last exchange was
-  AntiEntropyStats stats_;         // without peers
+  AntiEntropyStats stats_;
 };
 
 }  // namespace trifecta::replication

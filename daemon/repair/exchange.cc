@@ -27,17 +27,13 @@ std::span<const NodeNumber> Comparable(const net::Partition& partition, bool mov
   return net::OwnersFor(partition).read;
 }
 
-bool Contains(std::span<const NodeNumber> nodes, NodeNumber node) {
-  return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
 }  // namespace
 
 std::vector<NodeNumber> PeersOf(const ClusterView& view, bool live, bool moving) {
   std::set<NodeNumber> peers;
   for (const net::Partition& partition : view.ring->partitions) {
     const std::span<const NodeNumber> nodes = Comparable(partition, moving);
-    if (Contains(nodes, view.self)) peers.insert(nodes.begin(), nodes.end());
+    if (net::Contains(nodes, view.self)) peers.insert(nodes.begin(), nodes.end());
   }
   peers.erase(view.self);
   std::vector<NodeNumber> found(peers.begin(), peers.end());
@@ -68,7 +64,7 @@ void Exchange::ChooseFences() {
   for (const uint32_t index : partitions) {
     const net::Partition& partition = view_->partition(index);
     const std::span<const NodeNumber> nodes = Comparable(partition, options_.moving);
-    if (Contains(nodes, view_->self) && Contains(nodes, peer_)) {
+    if (net::Contains(nodes, view_->self) && net::Contains(nodes, peer_)) {
       fences_.push_back({index, partition.changed});
     }
   }

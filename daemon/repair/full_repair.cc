@@ -1,6 +1,5 @@
 #include "daemon/repair/full_repair.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -38,9 +37,6 @@ std::shared_ptr<Exchange> FullRepair::Next() {
 void FullRepair::OnEnded(const Exchange& exchange) {
   if (running_.get() != &exchange) return;
   const ExchangeResult& one = exchange.result();
-  result_.partitions += one.partitions;
-  result_.differing += one.differing;
-  result_.repaired += one.repaired;
   result_.pulled += one.pulled;
   result_.pushed += one.pushed;
   const bool failed = !exchange.status().ok();

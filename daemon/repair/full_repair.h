@@ -6,7 +6,6 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
@@ -29,7 +28,7 @@ class FullRepair {
   bool done() const { return left_.empty() && running_ == nullptr; }
   size_t peers() const { return peers_; }
   size_t peers_done() const { return peers_done_; }
-  // The exchanges' results together; `whole` when every peer was compared wholly.
+  // The entries pulled and pushed in all exchanges; `whole` when every peer was compared wholly.
   const ExchangeResult& result() const { return result_; }
   // Once done: ok, or why the last peer that failed did.
   const Status& status() const { return status_; }

@@ -10,7 +10,6 @@
 namespace trifecta::replication {
 
 using storage::Frame;
-using storage::SegmentHeader;
 using storage::SegmentReader;
 
 namespace {

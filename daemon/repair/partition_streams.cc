@@ -1,7 +1,6 @@
 #include "daemon/repair/partition_streams.h"
 
 #include <algorithm>
-#include <utility>
 
 namespace trifecta::replication {
 namespace {

@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <iterator>
 #include <map>
-#include <utility>
 
 #include "storage/base/text.h"
 

@@ -30,8 +30,8 @@ constexpr Millis kReports = 2;
 
 }  // namespace
 
-MemberMoves::MemberMoves(Parts parts)
-    : parts_(std::move(parts)),
+MemberMoves::MemberMoves(const Parts& parts)
+    : parts_(parts),
       driver_(kPatienceIntervals * parts_.options->interval),
       shaper_(parts_.options->shape) {}
 
@@ -79,9 +79,6 @@ void MemberMoves::FindPurges() {
   }
   purged_ = std::move(gone);
 }
-
-// Joining and leaving
-// ------------------------------------------------------------------------------
 
 TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessage& join,
                                         Millis now) {
@@ -149,7 +146,7 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
                                        known->record.protocol, StrCat("the cluster of ", here),
                                        ring_->protocol));
   }
-  const Status proposed = Propose(JoinOf({from, join.address, join.zone}, now), now);
+  const Status proposed = Propose(JoinOf({from, join.address, join.zone}), now);
   if (proposed.ok() || proposed.code() == StatusCode::kUnavailable) {
     return answer(JoinAnswer::kWait, "the members are voting on the join");
   }
@@ -166,7 +163,7 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
   const std::vector<NodeId> voters = net::VotersOf(*ring_);
   std::vector<Address> gone;
   for (const NodeId& voter : voters) {
-    if (!parts_.is_live(voter)) gone.push_back(ring_->Find(voter)->address);
+    if (!parts_.directory->IsLive(voter)) gone.push_back(ring_->Find(voter)->address);
   }
   if (voters.size() - gone.size() >= net::Majority(voters.size())) return "";
   std::string named;
@@ -184,8 +181,8 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
 // A node that joins takes the place of the member that an operator has named for that, or of one
 // that was at its address: such a one has lost its folder, or its disk is not mounted. So that
 // loses no word it waits where too few others have what that one had.
-Result<Ring> MemberMoves::JoinOf(const net::NewMember& member, Millis now) const {
-  const std::vector<net::NodeNumber> away = AwayFor(0, now);
+Result<Ring> MemberMoves::JoinOf(const net::NewMember& member) const {
+  const std::vector<net::NodeNumber> away = parts_.directory->Down();
   const auto there = std::ranges::find_if(ring_->members, [&member](const Member& other) {
     return other.state == MemberState::kActive && other.address == member.address;
   });
@@ -202,71 +199,6 @@ Result<Ring> MemberMoves::JoinOf(const net::NewMember& member, Millis now) const
                          " and is not yet marked down"));
   }
   return net::BeginJoin(*ring_, member, away);
-}
-
-Status MemberMoves::BeginLeave(const NodeId& node, Millis now) {
-  // What a node that is just joining has got already is known once its join is given up.
-  if (const Member* member = ring_->Find(node);
-      member != nullptr && member->state == MemberState::kJoining) {
-    GiveUp(now);
-    return {StatusCode::kUnavailable, "the node's join must be aborted first"};
-  }
-  return ProposeAsked(net::BeginLeave(*ring_, node, AwayFor(0, now)), now);
-}
-
-Status MemberMoves::Set(const net::SettingChange& change, Millis now) {
-  // Copies must not be left to a member that only counts as live since this node has just started.
-  for (const Member& member : ring_->members) {
-    const bool unheard = parts_.detector->members().Find(member.id) == nullptr;
-    if (&member == own_ || member.state == MemberState::kLeft) continue;
-    if (change.setting == net::RingSetting::kReplicationFactor && unheard &&
-        parts_.is_live(member.id)) {
-      return {StatusCode::kUnavailable, StrCat("no status is known for ", member.address, " yet")};
-    }
-  }
-  return ProposeAsked(net::ChangeSetting(*ring_, change, AwayFor(0, now)), now);
-}
-
-Status MemberMoves::AwaitReplacement(const NodeId& node, Millis now) {
-  return ProposeAsked(net::AwaitReplacement(*ring_, node), now);
-}
-
-Status MemberMoves::Recover(const NodeId& cluster, std::span<const NodeId> lost, Millis now) {
-  std::vector<NodeId> survivors;
-  for (const Member& member : ring_->members) {
-    if (member.state == MemberState::kLeft) continue;
-    if (std::find(lost.begin(), lost.end(), member.id) == lost.end()) {
-      survivors.push_back(member.id);
-    } else if (parts_.is_live(member.id)) {
-      // A member counts as live for some seconds after this node's start: the caller waits for
-      // that.
-      const bool unheard = parts_.detector->members().Find(member.id) == nullptr;
-      return {unheard ? StatusCode::kUnavailable : StatusCode::kAlreadyInUse,
-              StrCat("node ", member.address,
-                     " is not lost: it is alive, or has not been down long enough; retry in a few "
-                     "seconds")};
-    }
-  }
-  const Millis deadline = now + kProposalIntervals * parts_.options->interval;
-  const Status proposed =
-      parts_.ring_register->Recover(cluster, std::move(survivors), deadline, now);
-  if (proposed.ok()) asked_for_ = true;
-  return proposed;
-}
-
-void MemberMoves::TakeResult() {
-  const std::optional<net::ProposalResult> result = parts_.ring_register->TakeResult();
-  if (!result) return;
-  const bool agreed = result->outcome == net::ProposalOutcome::kAgreed;
-  if (!agreed) {
-    parts_.outbox->Log(LogLevel::kDebug, StrCat("the ring of epoch ", result->proposed->epoch,
-                                                " was not committed: ", result->reason));
-  }
-  if (!std::exchange(asked_for_, false)) return;
-  const bool refused = result->outcome == net::ProposalOutcome::kRefused;
-  const StatusCode code = refused ? StatusCode::kAlreadyInUse : StatusCode::kUnavailable;
-  parts_.events->push_back({.kind = TopologyEvent::Kind::kOutcome,
-                            .status = agreed ? Status::Ok() : Status(code, result->reason)});
 }
 
 // The change under way ----------------------------------------------------------------------------
@@ -375,7 +307,7 @@ void MemberMoves::Drive(Millis now) {
   if (session_ == 0) {
     if (driving != own_ || parts_.ring_register->proposing()) return;
     if (AllSpeak(ring_->protocol + 1)) return TryPropose(net::RaiseProtocol(*ring_), now);
-    std::optional<Ring> next = shaper_.Next(AwayFor(0, now).empty(), now);
+    std::optional<Ring> next = shaper_.Next(parts_.directory->Down().empty(), now);
     if (next) return TryPropose(std::move(*next), now);
     const std::optional<uint64_t> horizon = horizon_.Next(*ring_, now);
     if (horizon) TryPropose(net::RaiseHorizon(*ring_, *horizon), now);
@@ -431,39 +363,29 @@ bool MemberMoves::IsJoinerGone(Millis now) {
 }
 
 std::vector<net::NodeNumber> MemberMoves::AwayFor(Millis time, Millis now) const {
-  std::vector<net::NodeNumber> away;
+  std::vector<net::NodeNumber> away = parts_.directory->Down();
   const Millis corrected = parts_.detector->CorrectedTime(now);
-  for (const Member& member : ring_->members) {
-    if (member.state == MemberState::kLeft || parts_.is_live(member.id)) continue;
-    // A member of which nobody has heard since this node started is gone for as long as anyone
-    // knows.
-    const net::KnownNode* known = parts_.detector->members().Find(member.id);
-    if (known == nullptr || known->GoneFor(corrected) >= time) away.push_back(member.number);
-  }
+  // A member that has not been heard of since this node started counts as down for any time.
+  std::erase_if(away, [&](net::NodeNumber number) {
+    const net::KnownNode* known = parts_.detector->members().Find(ring_->Find(number)->id);
+    return known != nullptr && known->GoneFor(corrected) < time;
+  });
   return away;
 }
 
 const Member* MemberMoves::DrivingMember() const {
   for (const Member& member : ring_->members) {
-    if (net::Votes(member) && parts_.is_live(member.id)) return &member;
+    if (net::Votes(member) && parts_.directory->IsLive(member.id)) return &member;
   }
   return nullptr;
 }
 
-Status MemberMoves::Propose(const Result<Ring>& next, Millis now) {
-  if (!next.ok()) return next.status();
-  const Millis deadline = now + kProposalIntervals * parts_.options->interval;
-  return parts_.ring_register->Propose(*next, deadline, now);
+Millis MemberMoves::VoteDeadline(Millis now) const {
+  return now + kProposalIntervals * parts_.options->interval;
 }
 
-Status MemberMoves::ProposeAsked(const Result<Ring>& next, Millis now) {
-  if (net::EvensOut(*ring_)) {
-    GiveUp(now);
-    return {StatusCode::kUnavailable, "rebalancing must stop first"};
-  }
-  const Status proposed = Propose(next, now);
-  if (proposed.ok()) asked_for_ = true;
-  return proposed;
+Status MemberMoves::Propose(const Result<Ring>& next, Millis now) {
+  return next.ok() ? parts_.ring_register->Propose(*next, VoteDeadline(now), now) : next.status();
 }
 
 void MemberMoves::TryPropose(const Result<Ring>& next, Millis now) {

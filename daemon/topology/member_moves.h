@@ -1,5 +1,5 @@
-// What a member does for changes of the members. It lets nodes join and leave by proposing the
-// first document of a change, takes the change under way through its steps if it is the one that
+// What a member does for changes of the members. It admits nodes by proposing the first
+// document of a join, takes the change under way through its steps if it is the one that
 // drives, and else reports to that one how far it has come. While no change is under way the one
 // that drives keeps the load even (ring_shaper.h).
 //
@@ -12,14 +12,13 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
-#include <string_view>
 #include <vector>
 
+#include "daemon/topology/member_directory.h"
 #include "daemon/topology/ring_change_driver.h"
 #include "daemon/topology/ring_shaper.h"
 #include "daemon/topology/tombstone_horizon.h"
@@ -47,12 +46,12 @@ class MemberMoves {
   struct Parts {
     const TopologyOptions* options = nullptr;
     const net::FailureDetector* detector = nullptr;
+    const MemberDirectory* directory = nullptr;
     net::RingRegister* ring_register = nullptr;
     net::Outbox* outbox = nullptr;
-    std::vector<TopologyEvent>* events = nullptr;       // gets kPurge and kOutcome
-    std::function<bool(const NodeId& member)> is_live;  // as far as this node can tell
+    std::vector<TopologyEvent>* events = nullptr;  // gets kPurge
   };
-  explicit MemberMoves(Parts parts);
+  explicit MemberMoves(const Parts& parts);
 
   // A later ring is in force.
   void OnRing(net::RingPtr ring);
@@ -64,11 +63,7 @@ class MemberMoves {
 
   // What to tell a node that asks to join; proposes its join where nothing else is under way.
   TopologyMessage AnswerJoin(const NodeId& from, const TopologyMessage& join, Millis now);
-  // As the methods of Topology.
-  Status BeginLeave(const NodeId& node, Millis now);
-  Status Set(const net::SettingChange& change, Millis now);
-  Status AwaitReplacement(const NodeId& node, Millis now);
-  Status Recover(const NodeId& cluster, std::span<const NodeId> lost, Millis now);
+  // As Topology::SetLoads.
   void SetLoads(std::vector<PartitionLoad> loads, uint64_t equal_at, Millis now);
   void OnLoad(const NodeId& from, const TopologyMessage& message);
   void OnProgress(const NodeId& from, const TopologyMessage& progress, Millis now);
@@ -76,8 +71,11 @@ class MemberMoves {
 
   // What goes on by itself: call once an interval, ten times as often while a change is under way.
   void Beat(Millis now);
-  // Takes the result of the last proposal from the register, if there is one.
-  void TakeResult();
+  // Aborts the change in progress.
+  void GiveUp(Millis now);
+  // Proposes `next`, or returns its error.
+  Status Propose(const Result<net::Ring>& next, Millis now);
+  Millis VoteDeadline(Millis now) const;
 
   // This node in the ring; null before there is one, and once the node has left.
   const net::Member* own() const { return own_; }
@@ -89,19 +87,14 @@ class MemberMoves {
  private:
   void Report(Millis now);
   void Drive(Millis now);
-  void GiveUp(Millis now);
   void FindPurges();
-  Status Propose(const Result<net::Ring>& next, Millis now);
-  // The same for an operator. Moves that only even out are given up before; kUnavailable until they
-  // have ended.
-  Status ProposeAsked(const Result<net::Ring>& next, Millis now);
   // For proposals that are made again as long as they are needed.
   void TryPropose(const Result<net::Ring>& next, Millis now);
   const net::Member* DrivingMember() const;  // null when no member is live
   // Whether all members are alive and can speak this version.
   bool AllSpeak(net::ProtocolVersion version) const;
   // The document by which the node joins.
-  Result<net::Ring> JoinOf(const net::NewMember& member, Millis now) const;
+  Result<net::Ring> JoinOf(const net::NewMember& member) const;
   bool TakesPart() const;
   // Whether the node that joins has been away for kJoinerIntervals.
   bool IsJoinerGone(Millis now);
@@ -125,7 +118,6 @@ class MemberMoves {
   bool giving_up_ = false;       // session_, as this node was told
   // Since when this node drives without having heard of who joins in session_.
   std::optional<Millis> unheard_since_;
-  bool asked_for_ = false;  // what is proposed, by an operator; not decided yet
   // What this node had no part in when it was last told to drop that; nothing: it was not told yet.
   std::optional<std::vector<WordRange>> purged_;
   Millis report_due_ = 0;

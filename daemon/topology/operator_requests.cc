@@ -1,77 +1,115 @@
-// What operators ask of a topology: changes of the members and of the cluster's settings, and what
-// they have configured otherwise.
+#include "daemon/topology/operator_requests.h"
+
+#include <algorithm>
 #include <utility>
 
-#include "daemon/topology/topology.h"
-#include "net/ring/preference.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
+namespace {
 
-Status Topology::BeginLeave(const NodeId& node, Millis now) {
-  if (!ring_) return {StatusCode::kUnavailable, Waiting()};
-  const Status begun = moves_.BeginLeave(node, now);
-  Finish(now);
-  return begun;
+bool Reflects(const net::Ring& ring, const LeaveRequest& leave) {
+  const net::Member* member = ring.Find(leave.node);
+  if (member == nullptr) return false;
+  return member->state == net::MemberState::kLeft ||
+         (ring.change && net::TakesOut(ring.change->kind) && ring.change->node == leave.node);
 }
 
-Status Topology::Set(const net::SettingChange& change, Millis now) {
-  if (!ring_) return {StatusCode::kUnavailable, Waiting()};
-  const Status proposed = moves_.Set(change, now);
-  Finish(now);
-  return proposed;
+bool Reflects(const net::Ring& ring, const ReplaceRequest& replace) {
+  const net::Member* member = ring.Find(replace.node);
+  return member != nullptr && ring.to_replace == member->number;
 }
 
-Status Topology::AwaitReplacement(const NodeId& node, Millis now) {
-  if (!ring_) return {StatusCode::kUnavailable, Waiting()};
-  const Status proposed = moves_.AwaitReplacement(node, now);
-  Finish(now);
-  return proposed;
+bool Reflects(const net::Ring& ring, const RecoverRequest& recover) {
+  return ring.cluster_id == recover.cluster;
 }
 
-Status Topology::Recover(const NodeId& cluster, std::span<const NodeId> lost, Millis now) {
-  if (!ring_) return {StatusCode::kUnavailable, Waiting()};
-  const Status proposed = moves_.Recover(cluster, lost, now);
-  Finish(now);
-  return proposed;
-}
-
-void Topology::AskToDrain(const NodeId& node, Millis now) {
-  TopologyMessage message;
-  message.kind = TopologyKind::kDrain;
-  Send(node, "", std::move(message));
-  Finish(now);
-}
-
-void Topology::WarnOfDifferences() {
-  const net::Member* own = ring_->Find(options_.self);
-  if (own == nullptr || own->state == net::MemberState::kLeft) return;
-  const net::RingConstants& mine = options_.constants;
-  const auto warn = [this](std::string_view key, auto configured, auto actual) {
-    if (configured == actual) return;
-    outbox_->Log(LogLevel::kWarning, StrCat(key, " is ", actual, " in this cluster; ", configured,
-                                            " in the configuration has no effect"));
-  };
-  warn("replication_factor", mine.replication_factor, ring_->replication_factor);
-  warn("k_factor", mine.k_factor, ring_->k_factor);
-  const auto hours = [](uint64_t milliseconds) { return StrCat(milliseconds / net::kHourMs, "h"); };
-  warn("tombstone_grace", hours(mine.tombstone_grace_ms), hours(ring_->tombstone_grace_ms));
-  if (mine.lexicon != ring_->lexicon) {
-    outbox_->Log(LogLevel::kWarning,
-                 "ignoring the configured lexicon: it differs from the cluster's, which applies");
+bool Reflects(const net::Ring& ring, const net::SettingChange& change) {
+  switch (change.setting) {
+    case net::RingSetting::kReplicationFactor:
+      // Only while replicas are being made: a later request creates any that are missing.
+      return ring.replication_factor == change.number && ring.change &&
+             ring.change->kind == net::RingChangeKind::kBalance && !net::EvensOut(ring);
+    case net::RingSetting::kReadQuorum:
+      return ring.read_quorum == change.number;
+    case net::RingSetting::kWriteQuorum:
+      return ring.write_quorum == change.number;
+    case net::RingSetting::kTombstoneGrace:
+      return ring.tombstone_grace_ms == change.number;
+    case net::RingSetting::kLexicon:
+      return ring.lexicon == change.text;
   }
-  // Judged as numbers of copies: 2 of 3 is a majority, too.
-  const auto quorum = [&warn, copies = ring_->replication_factor](
-                          std::string_view key, unsigned configured, unsigned actual) {
-    warn(key, net::QuorumOf(copies, configured), net::QuorumOf(copies, actual));
-  };
-  quorum("read_quorum", mine.read_quorum, ring_->read_quorum);
-  quorum("write_quorum", mine.write_quorum, ring_->write_quorum);
-  if (own->zone != options_.zone) {
-    outbox_->Log(LogLevel::kWarning,
-                 StrCat("this node joined in zone '", own->zone, "' and stays in it; '",
-                        options_.zone, "' in the configuration has no effect"));
+  return false;
+}
+
+}  // namespace
+
+bool IsInEffect(const OperatorRequest& request, const net::Ring& ring) {
+  return std::visit([&ring](const auto& one) { return Reflects(ring, one); }, request);
+}
+
+Status OperatorRequests::Propose(const OperatorRequest& request, const net::Ring& ring,
+                                 Millis now) {
+  const Status status = std::visit([&](const auto& one) { return Begin(one, ring, now); }, request);
+  pending_ |= status.ok();
+  return status;
+}
+
+std::optional<Status> OperatorRequests::OnResult(const net::ProposalResult& result) {
+  if (!std::exchange(pending_, false)) return std::nullopt;
+  if (result.outcome == net::ProposalOutcome::kAgreed) return Status::Ok();
+  const bool refused = result.outcome == net::ProposalOutcome::kRefused;
+  return Status(refused ? StatusCode::kAlreadyInUse : StatusCode::kUnavailable, result.reason);
+}
+
+Status OperatorRequests::Begin(const LeaveRequest& leave, const net::Ring& ring, Millis now) {
+  // What a joining node has received is known only once its join is aborted.
+  const net::Member* member = ring.Find(leave.node);
+  if (member != nullptr && member->state == net::MemberState::kJoining) {
+    moves_.GiveUp(now);
+    return {StatusCode::kUnavailable, "the node's join must be aborted first"};
   }
+  return ProposeNext(ring, net::BeginLeave(ring, leave.node, directory_.Down()), now);
+}
+
+Status OperatorRequests::Begin(const ReplaceRequest& replace, const net::Ring& ring, Millis now) {
+  return ProposeNext(ring, net::AwaitReplacement(ring, replace.node), now);
+}
+
+Status OperatorRequests::Begin(const RecoverRequest& recover, const net::Ring& ring, Millis now) {
+  std::vector<NodeId> survivors;
+  for (const net::Member& member : ring.members) {
+    if (member.state == net::MemberState::kLeft) continue;
+    if (std::ranges::count(recover.lost, member.id) == 0) {
+      survivors.push_back(member.id);
+    } else if (directory_.IsLive(member.id)) {
+      return {directory_.IsPresumedLive(member.id) ? StatusCode::kUnavailable
+                                                   : StatusCode::kAlreadyInUse,
+              StrCat("node ", member.address,
+                     " is not lost: it is alive, or has not been down long enough; retry in a few "
+                     "seconds")};
+    }
+  }
+  return register_.Recover(recover.cluster, std::move(survivors), moves_.VoteDeadline(now), now);
+}
+
+Status OperatorRequests::Begin(const net::SettingChange& change, const net::Ring& ring,
+                               Millis now) {
+  // Replicas must not be assigned to a member that may be down.
+  for (const net::Member& member : ring.members) {
+    if (change.setting == net::RingSetting::kReplicationFactor && &member != moves_.own() &&
+        member.state != net::MemberState::kLeft && directory_.IsPresumedLive(member.id)) {
+      return {StatusCode::kUnavailable, StrCat("no status is known for ", member.address, " yet")};
+    }
+  }
+  return ProposeNext(ring, net::ChangeSetting(ring, change, directory_.Down()), now);
+}
+
+Status OperatorRequests::ProposeNext(const net::Ring& ring, const Result<net::Ring>& next,
+                                     Millis now) {
+  if (!net::EvensOut(ring)) return moves_.Propose(next, now);
+  moves_.GiveUp(now);
+  return {StatusCode::kUnavailable, "rebalancing must stop first"};
 }
 
 }  // namespace trifecta::replication

@@ -37,12 +37,43 @@ void OtherClusters::OnRing(const net::Ring& ring) {
               : options_.seeds.empty() ? Standing::kAlone
                                        : Standing::kYields;
   if (standing_ != Standing::kYields) stronger_.reset();
+  for (const auto& [member, hello] : std::exchange(early_hellos_, {})) OnHello(member, hello);
 }
 
 void OtherClusters::Tick(Millis now) {
   if (now < ask_due_) return;
   ask_due_ = now + options_.interval * (standing_ == Standing::kSeveral ? kRareQuestions : 1);
   for (const Address& seed : options_.SomeSeedPlaces(turn_++)) Ask(seed);
+}
+
+Status OtherClusters::OnPeer(const net::RingPtr& saved, const NodeId& from,
+                             const TopologyMessage& hello) {
+  const bool in_force = epoch_ != 0;
+  // A snapshot of the bootstrap node would merge into its own cluster, which has a new ID since a
+  // recovery, and resurrect deleted words. Only a reply says whether that cluster knows this node.
+  if (saved && saved->members.size() == 1 && from != options_.self &&
+      hello.cluster != saved->cluster_id && hello.epoch > saved->epoch &&
+      standing() != Standing::kAlone) {
+    const bool is_reply = hello.kind == TopologyKind::kHelloReply;
+    if (!is_reply && in_force) {
+      Ask(hello.address);
+      return Status::Ok();
+    }
+    if (is_reply && !hello.stranger) {
+      return {StatusCode::kExcluded,
+              StrCat("the data directory is stale: it predates the joining of other nodes, and the "
+                     "cluster has since been recovered and continues with a node at ",
+                     hello.address, "; start this node with an empty data directory")};
+    }
+  }
+  if (in_force) {
+    OnHello(from, hello);
+  } else if (saved && saved->Find(from) != nullptr) {
+    // An eviction must apply from the first request on, or this node would accept writes that no
+    // reader finds.
+    early_hellos_[from] = hello;
+  }
+  return Status::Ok();
 }
 
 void OtherClusters::Ask(const Address& place) const {

@@ -23,6 +23,7 @@
 // Pure; one caller at a time.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -62,6 +63,9 @@ class OtherClusters {
   void Ask(const Address& place) const;
   // A hello of `from`, or the reply to one.
   void OnHello(const NodeId& from, const TopologyMessage& hello);
+  // The same for a node whose ring on disk, `saved`, may be null or not in force yet. Fails with
+  // kExcluded if the data directory predates a recovery of its cluster.
+  Status OnPeer(const net::RingPtr& saved, const NodeId& from, const TopologyMessage& hello);
 
   // A node of the cluster that this one gives way to; nothing while there is none.
   struct Other {
@@ -96,7 +100,8 @@ class OtherClusters {
   Millis ask_due_ = 0;
   size_t turn_ = 0;
   std::optional<Other> stronger_;
-  std::set<NodeId> told_;  // clusters that the log names
+  std::map<NodeId, TopologyMessage> early_hellos_;  // of members, before the first ring
+  std::set<NodeId> told_;                           // clusters that the log names
 };
 
 }  // namespace trifecta::replication

@@ -1,9 +1,8 @@
 #include "daemon/topology/peer_marks.h"
 
-#include <algorithm>
 #include <utility>
 
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/crc32c.h"
 
 namespace trifecta::replication {
@@ -56,8 +55,7 @@ std::string PeerMarks::Encode() const {
   if (successor) {
     bytes.append(successor->cluster.bytes());
     bytes.append(successor->member.bytes());
-    PutVarint(&bytes, successor->address.size());
-    bytes.append(successor->address);
+    net::PutLengthPrefixed(&bytes, successor->address);
   }
   PutFixed(&bytes, Crc32c(bytes));
   return bytes;
@@ -73,17 +71,14 @@ Status PeerMarks::Decode(std::string_view bytes) {
     read.base = from.Varint();
     read.missed = from.Varint();
     for (uint64_t left = from.Varint(); left > 0 && from.ok(); --left) {
-      const std::string_view id = from.Bytes(net::NodeId::kBytes);
-      const uint64_t mark = from.Varint();
-      if (from.ok()) read.marks_[net::NodeId::FromBytes(id)] = mark;
+      const net::NodeId node = net::ReadNodeId(&from);
+      read.marks_[node] = from.Varint();
     }
     if (version == kMarksFormatOfGivenUp) {
-      const std::string_view cluster = from.Bytes(net::NodeId::kBytes);
-      const std::string_view member = from.Bytes(net::NodeId::kBytes);
-      const std::string_view address = from.LengthPrefixed();
-      if (!from.ok() || address.size() > net::kAddressBytesMax) return damaged;
-      read.successor = {net::NodeId::FromBytes(cluster), net::NodeId::FromBytes(member),
-                        std::string(address)};
+      Successor given = {net::ReadNodeId(&from), net::ReadNodeId(&from),
+                         std::string(from.LengthPrefixed())};
+      if (given.address.size() > net::kAddressBytesMax) return damaged;
+      read.successor = std::move(given);
     }
     // There is one way to write them, so this checks everything else.
     if (!from.ok() || read.Encode() != bytes) return damaged;

@@ -19,7 +19,6 @@
 // Pure.
 #pragma once
 
-#include <limits>
 #include <map>
 #include <optional>
 #include <set>

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "net/membership/gossip_message.h"
+#include "daemon/topology/config_checks.h"
 #include "net/membership/incarnation.h"
 #include "storage/base/text.h"
 
@@ -13,25 +13,18 @@ namespace trifecta::replication {
 using net::ItemKind;
 using net::Member;
 using net::MemberState;
-using net::NodeNumber;
 
 namespace {
 
-// All of these count intervals. Round trips in views, which only order replicas, are as old as this
-// at most.
-constexpr Millis kViewIntervals = 10;
-// How long members that nothing is known of count as live: those that a node that starts has not
-// heard of yet, and one that joins. A comparison of tables takes one interval.
-constexpr Millis kHopefulIntervals = 5;
 // Beats in an interval: while a change is agreed on, while a change is under way.
 constexpr Millis kBeatsAgreeing = 20;
 constexpr Millis kBeatsMoving = 10;
 // A gossiped epoch is pulled once in this part of an interval: the document is on its way.
 constexpr Millis kPulls = 10;
-
-net::LocalMember LocalMemberOf(const TopologyOptions& options) {
-  return {options.self, options.address, options.zone, options.version, options.protocol, NodeId()};
-}
+// Hellos per interval to nodes that have reported a newer ring.
+constexpr Millis kAsksOfRing = 10;
+// Hellos per interval that the whole cluster sends to unresponsive members.
+constexpr size_t kAbsentAskers = 10;
 
 }  // namespace
 
@@ -39,50 +32,31 @@ Topology::Topology(TopologyOptions options, uint64_t seed, net::Outbox* outbox)
     : options_(std::move(options)),
       outbox_(outbox),
       random_(seed),
-      detector_(LocalMemberOf(options_), options_.detector, random_.Next(), outbox_),
+      detector_({options_.self, options_.address, options_.zone, options_.version,
+                 options_.protocol, NodeId()},
+                options_.detector, random_.Next(), outbox_),
+      directory_(&options_, &detector_.members()),
       register_(options_.self, options_.constants.cluster_name, random_.Next(), outbox_,
                 {.protocol = options_.protocol,
-                 .is_live = [this](const NodeId& node) { return IsLive(node); }}),
+                 .is_live = [this](const NodeId& node) { return directory_.IsLive(node); }}),
+      startup_(&options_, &register_, outbox_),
+      rollback_({&options_, &register_, outbox_, &events_}, seed),
       others_(&options_, outbox_),
-      moves_({&options_, &detector_, &register_, outbox_, &events_,
-              [this](const NodeId& node) { return IsLive(node); }}),
-      life_(1 + seed % PeerMarks::kLifeMax),
+      moves_({&options_, &detector_, &directory_, &register_, outbox_, &events_}),
+      requests_(&directory_, &register_, &moves_),
       absent_asked_(random_.Next() % net::kLiveMembersMax) {}
 
 Status Topology::Start(const SavedState& saved, uint64_t unix_milliseconds, Millis now) {
   incarnation_ = saved.incarnation;
   SetClock(unix_milliseconds, now);
-  const Result<uint64_t> incarnation = net::ParseIncarnation(saved.incarnation);
-  if (!incarnation.ok()) return incarnation.status();
+  TRIFECTA_RETURN_IF_ERROR(net::ParseIncarnation(saved.incarnation).status());
   if (!saved.ring.empty()) TRIFECTA_RETURN_IF_ERROR(register_.Restore(saved.ring));
-  TRIFECTA_RETURN_IF_ERROR(RestoreMarks(saved));
-  if (register_.ring()) {
-    const Member* own = register_.ring()->Find(options_.self);
-    if (own == nullptr) {
-      return {
-          StatusCode::kInvalidArgument,
-          StrCat(
-              "the data directory belongs to cluster '", options_.constants.cluster_name,
-              "', which has no node ", options_.self.ToString(),
-              ": the directory mixes the files of two nodes, or its 'node' file was lost. Restore "
-              "that file. If that is impossible, also remove the 'ring' file if this was the only "
-              "node; otherwise move the directory aside and start with an empty one")};
-    }
-    if (own->state == MemberState::kLeft) return {StatusCode::kExcluded, HasLeft()};
-    BeginIdentityCheck(register_.ring(), own->address, now);
-  } else if (!marks_.empty() && (saved.has_words || options_.OtherSeeds().empty())) {
-    // It would found a cluster of its own, with its part of the words as they were once.
-    return {StatusCode::kInvalidArgument,
-            "the data directory belongs to a cluster member, but its 'ring' file is missing; move "
-            "the directory aside and start this node with an empty one and other members as "
-            "`seeds`. If no member is left, 'trifecta check --words DIR' prints the directory's "
-            "words for 'trifecta load'"};
-  } else if (saved.has_words && !options_.OtherSeeds().empty()) {
-    return {StatusCode::kInvalidArgument,
-            "cannot join a cluster: the data directory already contains words. If this node was a "
-            "member and the cluster has these words, empty the directory. Otherwise start this "
-            "node without `seeds` and let the others join it, or empty the directory and reload "
-            "the words after joining"};
+  TRIFECTA_RETURN_IF_ERROR(rollback_.Restore(saved.marks, saved.log_frames));
+  others_.Restore(marks().successor);
+  const net::RingPtr& ring = register_.ring();
+  TRIFECTA_RETURN_IF_ERROR(CheckDataDirectory(options_, ring, !marks().empty(), saved.has_words));
+  if (ring) {
+    startup_.Begin(ring, ring->Find(options_.self)->address, now);
   } else {
     // Begins with the first Tick.
     joining_.emplace(Joining::Parts{&options_, &detector_.members(), &register_,
@@ -107,7 +81,7 @@ void Topology::Receive(ItemKind kind, const NodeId& from, std::string_view bytes
       if (ring_ && ring_->Find(from) == nullptr) BoundLog(from, lines, now);
       if (const net::KnownNode* node = members().Find(from)) {
         PullIfLater(from, node->record.vitals.ring_epoch, now);
-        if (ring_ && ring_->Find(from) != nullptr) HearOfMark(node->record, now);
+        if (IsInRing(from) && rollback_.OnGossip(node->record)) TellOfRollback(node->record, now);
       }
       break;
     case ItemKind::kRing:
@@ -136,22 +110,22 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
   if (knocks && !MayKnock(from, message->address, now)) return;
   switch (message->kind) {
     case TopologyKind::kHello:
-      NoteFormerMember(from, *message);
-      WarnOfVersion(*message);
-      WarnOfAddress(from, *message);
+      // Without an address, a former member could not be sent the ring that ends it.
+      if (const Member* member = register_.ring() ? register_.ring()->Find(from) : nullptr;
+          member != nullptr && member->state == MemberState::kLeft) {
+        directory_.NoteFormerMember(from, message->address);
+      }
+      WarnOfPeer(options_, ring_, from, *message, outbox_);
       BoundLog(from, lines, now);
       AnswerHello(from, *message, now);
-      if (joining_) joining_->OnHello(from, *message, now);
-      HearOfCluster(from, *message, now);
-      HearOfRing(from, *message, now);
-      return;
+      return HearOfPeer(from, *message, now);
     case TopologyKind::kHelloReply:
-      if (joining_) joining_->OnHello(from, *message, now);
-      HearOfCluster(from, *message, now);
-      HearOfRing(from, *message, now);
-      CompareMark(from, *message);
-      CompareHistory(from, *message);
-      if (identity_) identity_->OnReply(from, *message, detector_.self().incarnation, now);
+      HearOfPeer(from, *message, now);
+      if (!over_) rollback_.OnHelloReply(from, *message);
+      Require(startup_.CheckHistory(from, *message));
+      if (IdentityCheck* check = startup_.identity()) {
+        check->OnReply(from, *message, detector_.self().incarnation, now);
+      }
       return;
     case TopologyKind::kJoin:
       if (from == options_.self) return;
@@ -181,7 +155,7 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
 // Whoever can connect can say hello, or ask to join, and is answered at the address that he names.
 // So a node answers a bounded number of strangers; members may always ask.
 bool Topology::MayKnock(const NodeId& from, const Address& address, Millis now) {
-  if (ring_ && ring_->Find(from) != nullptr) return true;
+  if (IsInRing(from)) return true;
   if (knocks_.Note(StrCat(from.ToString(), " ", address), now) ==
       net::RecentCallers::Seen::kTooMany) {
     return false;
@@ -211,8 +185,8 @@ void Topology::AnswerHello(const NodeId& from, const TopologyMessage& hello, Mil
   reply.ring_protocol = register_.ring() ? register_.ring()->protocol : 0;
   reply.incarnation = detector_.self().incarnation;
   reply.stops = detector_.self().liveness == net::Liveness::kLeft;
-  reply.mark = marks_.Of(from);
-  reply.life = marks_.LifeOf(from);
+  reply.mark = marks().Of(from);
+  reply.life = marks().LifeOf(from);
   reply.stranger = register_.ring() && register_.ring()->Find(from) == nullptr;
   const net::KnownNode* known = members().Find(from);
   if (known != nullptr && from != options_.self && net::IsLive(known->record.liveness) &&
@@ -225,20 +199,47 @@ void Topology::AnswerHello(const NodeId& from, const TopologyMessage& hello, Mil
   Send(foreign ? NodeId() : from, hello.address, std::move(reply));
 }
 
+// Sends an unsolicited hello reply to a member that no peer could inform when it started.
+void Topology::TellOfRollback(const net::NodeRecord& member, Millis now) {
+  TopologyMessage hello;
+  hello.cluster = cluster();
+  hello.address = hello.asked = member.address;
+  AnswerHello(member.id, hello, now);
+}
+
+// Takes a hello, or the reply to one.
+void Topology::HearOfPeer(const NodeId& from, const TopologyMessage& hello, Millis now) {
+  if (joining_) joining_->OnHello(from, hello, now);
+  Require(others_.OnPeer(register_.ring(), from, hello));
+  rollback_.SetSuccessor(others_.successor(), now);
+
+  // The peer may have joined after this node's ring, so it need not be a member.
+  const net::RingPtr& ring = register_.ring();
+  if (!ring || hello.cluster != ring->cluster_id || hello.epoch <= ring->epoch) return;
+  if (from == options_.self || !Require(startup_.OnNewerRing(hello, now))) return;
+  // Only a reply carries this node's mark, which must be checked before that ring is in force.
+  if (hello.kind == TopologyKind::kHelloReply) {
+    if (MayPull(now)) register_.Pull(from, hello.address);
+  } else if (now >= ask_of_ring_at_) {
+    ask_of_ring_at_ = now + options_.interval / kAsksOfRing;
+    others_.Ask(hello.address);
+  }
+}
+
 void Topology::Send(const NodeId& to, const Address& address, TopologyMessage message) {
   message.cluster = cluster();
   SendTopologyMessage(message, to, address, outbox_);
 }
 
 void Topology::OnRefused(const Address& address, Millis now) {
-  if (identity_) identity_->OnRefused(address);
+  if (IdentityCheck* check = startup_.identity()) check->OnRefused(address);
   if (detector_started_) detector_.OnRefused(address, now);
   Finish(now);
 }
 
 void Topology::OnUnknownName(const Address& address, Millis now) {
   if (joining_) joining_->OnUnknownName(address, now);
-  if (identity_) identity_->OnRefused(address);
+  if (IdentityCheck* check = startup_.identity()) check->OnRefused(address);
   Finish(now);
 }
 
@@ -259,7 +260,7 @@ void Topology::OnPersisted(std::string_view name, uint64_t token, Millis now) {
   if (name == net::RingRegister::kFileName) {
     register_.OnPersisted(token, now);
   } else if (name == PeerMarks::kFileName) {
-    OnMarksSaved(token, now);
+    if (rollback_.OnSaved(token)) AnnounceMark(now);
   } else {
     detector_.OnPersisted(token, now);
   }
@@ -269,7 +270,7 @@ void Topology::OnPersisted(std::string_view name, uint64_t token, Millis now) {
 // Time --------------------------------------------------------------------------------------------
 
 void Topology::Tick(Millis now) {
-  if (now >= hopeful_until_) hoped_for_.clear();
+  directory_.Tick(now);
   if (detector_started_) detector_.Tick(now);
   if (ring_ || joining_) {
     register_.Tick(now);
@@ -277,20 +278,21 @@ void Topology::Tick(Millis now) {
     register_.TickFarewell(now);
   }
   if (joining_ && !over_) joining_->Tick(now);
-  if (identity_ && !over_) identity_->Tick(now);
+  if (startup_.running() && !over_) startup_.identity()->Tick(now);
   if (ring_ && !over_) others_.Tick(now);
   if (ring_ && now >= beat_due_) Beat(now);
-  if (now >= MarksDue()) SaveMarks(now, true);
+  if (!over_ && now >= rollback_.save_due()) rollback_.Save(now, true);
   Finish(now);
 }
 
 Millis Topology::next_due() const {
   Millis due = detector_started_ ? detector_.next_due() : net::FailureDetector::kNever;
-  if (joining_ && !over_) due = std::min(due, joining_->next_due());
-  if (identity_ && !over_) due = std::min(due, identity_->next_due());
   if (ring_) due = std::min(due, beat_due_);
-  if (ring_ && !over_) due = std::min(due, others_.next_due());
-  return std::min(due, MarksDue());
+  if (over_) return due;
+  if (joining_) due = std::min(due, joining_->next_due());
+  if (startup_.running()) due = std::min(due, startup_.identity()->next_due());
+  if (ring_) due = std::min(due, others_.next_due());
+  return std::min(due, rollback_.save_due());
 }
 
 void Topology::Beat(Millis now) {
@@ -310,24 +312,25 @@ void Topology::Beat(Millis now) {
   if (latest != nullptr) PullIfLater(latest->record.id, latest->record.vitals.ring_epoch, now);
 
   if (now >= ask_absent_at_) AskAbsent(now);
-  others_.SetMajority(HasMajority());
+  others_.SetMajority(directory_.HasMajority());
   moves_.Beat(now);
-  HearOfAllMarks();
-  RaiseMark();
-  warned_.clear();
-
-  const NodeNumber stamper = Stamper();
-  if (std::exchange(seen_stamper_, stamper) != stamper || now >= view_due_) {
-    view_due_ = now + kViewIntervals * options_.interval;
-    if (now < hopeful_until_) view_due_ = std::min(view_due_, hopeful_until_);
-    events_.push_back({.kind = Event::Kind::kView});
-  }
+  rollback_.Beat(*ring_, members());
+  if (directory_.TakeRefresh(now)) events_.push_back({.kind = Event::Kind::kView});
 }
 
+// Says hello to unresponsive members in turn. One that restarts with an old ring may know none of
+// today's members. A refused connection also shows that a suspect is dead, seconds before its time
+// to refute is up.
+void Topology::AskAbsent(Millis now) {
+  ask_absent_at_ = now + options_.interval * (1 + members().live_count() / kAbsentAskers);
+  const std::vector<NodeId> absent = directory_.Unresponsive();
+  if (absent.empty()) return;
+  others_.Ask(directory_.AddressOf(absent[absent_asked_++ % absent.size()], ring_));
+}
+
+// Only members are believed about the ring.
 void Topology::PullIfLater(const NodeId& node, net::Epoch epoch, Millis now) {
-  if (!ring_ || epoch <= register_.epoch()) return;
-  if (ring_->Find(node) == nullptr) return;  // its word about the ring does not count
-  if (MayPull(now)) register_.Pull(node);
+  if (epoch > register_.epoch() && IsInRing(node) && MayPull(now)) register_.Pull(node);
 }
 
 bool Topology::MayPull(Millis now) {
@@ -363,8 +366,51 @@ void Topology::PullFrom(const NodeId& node, net::Epoch epoch, Millis now) {
   Finish(now);
 }
 
+void Topology::SetLogFrames(uint64_t frames, Millis now) {
+  rollback_.SetLogFrames(frames);
+  AnnounceMark(now);
+}
+
+void Topology::AnnounceMark(Millis now) {
+  if (ring_ && !startup_.running()) rollback_.Announce(&detector_, now);
+}
+
+Status Topology::Propose(const OperatorRequest& request, Millis now) {
+  if (!ring_) return {StatusCode::kUnavailable, Waiting()};
+  const Status proposed = requests_.Propose(request, *ring_, now);
+  Finish(now);
+  return proposed;
+}
+
+void Topology::AskToDrain(const NodeId& node, Millis now) {
+  TopologyMessage message;
+  message.kind = TopologyKind::kDrain;
+  Send(node, "", std::move(message));
+  Finish(now);
+}
+
+bool Topology::wants_knocks() const {
+  if (startup_.running() || (joining_ && !joining_->founding())) return true;
+  return std::ranges::any_of(members().nodes(), [](const net::KnownNode& node) {
+    return node.record.liveness == net::Liveness::kSuspect;
+  });
+}
+
+NodeId Topology::cluster() const {
+  if (register_.ring()) return register_.ring()->cluster_id;
+  return joining_ ? joining_->cluster() : NodeId();
+}
+
+std::string Topology::Waiting() const {
+  if (ready_) return "";
+  if (!ring_ && startup_.running()) return startup_.identity()->reason();
+  if (!ring_) return joining_ ? joining_->Waiting() : "the node has not started yet";
+  return StrCat("joining the cluster: ",
+                moves_.session() != 0 ? moves_.Describe() : "this node is not a voting member yet");
+}
+
 void Topology::SayGoodbye(Millis now) {
-  if (marks_changed_) SaveMarks(now);
+  if (rollback_.changed()) rollback_.Save(now);
   if (detector_started_) detector_.Leave(now);
   Finish(now);
 }
@@ -372,18 +418,28 @@ void Topology::SayGoodbye(Millis now) {
 // What the parts have found -----------------------------------------------------------------------
 
 void Topology::Finish(Millis now) {
-  if (ring_ && !identity_ && detector_.rival()) {
+  if (ring_ && !startup_.running() && detector_.rival()) {
     outbox_->Log(LogLevel::kWarning,
                  StrCat("a node at ", detector_.rival()->address, " has the same ID as this node, ",
                         options_.self.ToString(),
                         ", and a later incarnation; checking whether it is running"));
-    BeginIdentityCheck(ring_, detector_.rival()->address, now);
+    startup_.Begin(ring_, detector_.rival()->address, now);
   }
-  NoteMissedMark(now);
-  JudgeIdentity(now);
-  const bool takes_part = ring_ || !identity_;
-  if (register_.ring() != ring_ && takes_part) TakeRing(now);
-  moves_.TakeResult();
+  rollback_.JudgeDeferred(startup_.awaits_ring(now));
+  if (startup_.running() && !over_) {
+    Require(startup_.Judge(now));
+    if (ring_ && !startup_.running()) detector_.OutliveRival(now);
+  }
+  if (register_.ring() != ring_ && (ring_ || !startup_.running())) TakeRing(now);
+  if (const std::optional<net::ProposalResult> result = register_.TakeResult()) {
+    if (result->outcome != net::ProposalOutcome::kAgreed) {
+      outbox_->Log(LogLevel::kDebug, StrCat("the ring of epoch ", result->proposed->epoch,
+                                            " was not committed: ", result->reason));
+    }
+    if (const std::optional<Status> outcome = requests_.OnResult(*result)) {
+      events_.push_back({.kind = Event::Kind::kOutcome, .status = *outcome});
+    }
+  }
   YieldIfAlone();
   if (joining_ && !joining_->failure().empty()) {
     Fail(joining_->failure());
@@ -400,14 +456,16 @@ void Topology::Finish(Millis now) {
   }
   // The register and the moves name nodes; the caller needs an address for each message.
   for (net::OutgoingMessage& message : outbox_->messages) {
-    if (message.address.empty()) message.address = AddressOf(message.to);
+    if (message.address.empty())
+      message.address = directory_.AddressOf(message.to, register_.ring());
+    if (message.address.empty() && joining_) message.address = joining_->AddressOf(message.to);
   }
   std::erase_if(outbox_->messages, [](const auto& message) { return message.address.empty(); });
 }
 
 // A node that is just being let in is a member once that is agreed on.
 void Topology::YieldIfAlone() {
-  if (!ring_ || identity_ || !others_.stronger() || register_.proposing() || over_) return;
+  if (!ring_ || startup_.running() || !others_.stronger() || register_.proposing() || over_) return;
   over_ = true;
   const OtherClusters::Other& other = *others_.stronger();
   outbox_->Log(LogLevel::kWarning,
@@ -426,16 +484,14 @@ void Topology::TakeRing(Millis now) {
                         register_.ring()->protocol, " and rejects nodes that do not support it"));
   }
   const net::RingPtr before = std::exchange(ring_, register_.ring());
-  ring_awaited_until_ = 0;
   joining_.reset();
+  startup_.OnRing();
+  directory_.OnRing(ring_, now);
   moves_.OnRing(ring_);
   others_.OnRing(*ring_);
-  for (const auto& [member, hello] : std::exchange(early_hellos_, {})) {
-    others_.OnHello(member, hello);
-  }
-  KeepSuccessor(now);
-  marks_changed_ |= marks_.Keep(*ring_);
-  TellMark(now);
+  rollback_.SetSuccessor(others_.successor(), now);
+  rollback_.OnRing(*ring_);
+  AnnounceMark(now);
 
   // The detector watches the members, and finds them again by their addresses.
   StartDetector(ring_->cluster_id, now);
@@ -454,18 +510,13 @@ void Topology::TakeRing(Millis now) {
   detector_.SetAdmitted(std::move(admitted));
   detector_.SetSeeds(std::move(addresses));
 
-  // Not for all with each change: one that has been silent since this node started would be given
-  // copies, and left out again, without end.
+  // This node has missed these joins. Others may have too, and only the new member has their marks.
   for (const Member& member : ring_->members) {
-    if (!first && before->Find(member.number) != nullptr) continue;
-    // This node has missed the join. So may others, and only that member knows how far they were.
-    if (!first && member.state == MemberState::kActive) others_.Ask(member.address);
-    hoped_for_.insert(member.id);
-    hopeful_until_ = now + kHopefulIntervals * options_.interval;
-    view_due_ = std::min(view_due_, hopeful_until_);
+    const bool is_new = !first && before->Find(member.number) == nullptr;
+    if (is_new && member.state == MemberState::kActive) others_.Ask(member.address);
   }
   beat_due_ = now;
-  if (first) WarnOfDifferences();
+  if (first) WarnOfOverrides(options_, *ring_, outbox_);
   events_.push_back({.kind = Event::Kind::kRing, .ring = ring_});
   CheckOwnMember();
 }
@@ -474,8 +525,7 @@ void Topology::StartDetector(const NodeId& cluster, Millis now) {
   detector_.SetCluster(cluster);
   if (std::exchange(detector_started_, true)) return;
   detector_.SetSeeds(options_.Places());
-  const Status started = detector_.Start(incarnation_, unix_milliseconds_ / 1'000, now);
-  if (!started.ok()) Fail(started.message());
+  Require(detector_.Start(incarnation_, unix_milliseconds_ / 1'000, now));
 }
 
 void Topology::CheckOwnMember() {
@@ -484,8 +534,7 @@ void Topology::CheckOwnMember() {
   if (own->state == MemberState::kLeft) {
     over_ = true;
     events_.push_back(
-        {.kind = Event::Kind::kLeft,
-         .status = was_leaving_ ? Status::Ok() : Status(StatusCode::kExcluded, HasLeft())});
+        {.kind = Event::Kind::kLeft, .status = was_leaving_ ? Status::Ok() : HasLeft(options_)});
     return;
   }
   // One that was removed or replaced while it was frozen hears of each step as it wakes up.
@@ -495,11 +544,9 @@ void Topology::CheckOwnMember() {
   events_.push_back({.kind = Event::Kind::kReady, .ring = ring_});
 }
 
-std::string Topology::HasLeft() const {
-  return StrCat("node ", options_.self.ToString(), " has permanently left the cluster '",
-                options_.constants.cluster_name,
-                "', and the other nodes hold all of its data; to reuse this machine, start it with "
-                "an empty data directory");
+bool Topology::Require(const Status& status) {
+  if (!status.ok()) Fail(status.message());
+  return status.ok();
 }
 
 void Topology::Fail(std::string text) {

@@ -1,16 +1,16 @@
-// A node's part in its cluster: founding or joining it, knowing who is alive and who owns what, and
-// taking changes of members through their steps. A join: docs/internals/topology.md.
+// A node's membership protocols behind one interface. Topology dispatches messages and time to the
+// parts below, passes each one's findings to the others, and reports to its caller through
+// TopologyEvent. docs/internals/topology.md has the design.
 //
-//   FailureDetector   who is alive (net/membership/failure_detector.h)
-//   RingRegister      which ring document is in force (net/ring/ring_register.h)
-//   IdentityCheck     finds out whether another process has the id of this node
-//   PeerMarks         how far the others were on their disks: finds folders that are older copies
-//   Joining           gets the first ring of a node that has none
-//   OtherClusters     finds other clusters of the same name, to which a node alone gives way
-//   MemberMoves       lets nodes join and leave, and drives the change under way
-//
-// Topology hands messages and time to these seven, tells each what the others have found, and tells
-// its caller (TopologyEvent).
+//   FailureDetector   which nodes are alive
+//   RingRegister      which ring is in force
+//   MemberDirectory   each member's liveness and address; the view for requests
+//   StartupCheck      whether a node with a saved ring may take part
+//   Joining           gets the first ring for a node that has none
+//   RollbackDetector  detects data directories restored from a snapshot
+//   OtherClusters     detects other clusters with the same name
+//   MemberMoves       admits nodes and drives the change in progress
+//   OperatorRequests  proposes the changes that operators request
 //
 // Pure: it has no clock, socket, disk or thread; the daemon's protocol thread
 // (daemon/cluster/protocol_thread.h) and the simulator run the same code. One thread calls it.
@@ -20,21 +20,20 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
-#include "daemon/topology/cluster_view.h"
-#include "daemon/topology/identity_check.h"
 #include "daemon/topology/joining.h"
+#include "daemon/topology/member_directory.h"
 #include "daemon/topology/member_moves.h"
+#include "daemon/topology/operator_requests.h"
 #include "daemon/topology/other_clusters.h"
-#include "daemon/topology/peer_marks.h"
+#include "daemon/topology/rollback_detector.h"
+#include "daemon/topology/startup_check.h"
 #include "daemon/topology/topology_event.h"
 #include "daemon/topology/topology_messages.h"
 #include "daemon/topology/topology_options.h"
@@ -86,7 +85,7 @@ class Topology {
   // The request for the file `name` with this token is on disk, or a later one for that file.
   void OnPersisted(std::string_view name, uint64_t token, Millis now);
   // A request that was `in_background` has failed. Another one follows, which is not.
-  void OnNotPersisted(Millis now);
+  void OnNotPersisted(Millis now) { rollback_.Save(now); }
 
   // No request that began under an older ring than that of `epoch` runs here any more.
   void RingInUse(net::Epoch epoch, Millis now);
@@ -99,25 +98,8 @@ class Topology {
   // Another node has a ring of at least `epoch`: fetch it from there.
   void PullFrom(const NodeId& node, net::Epoch epoch, Millis now);
 
-  // A member, alive or dead, is to hand over its words and leave. Ok: proposed; kOutcome tells the
-  // result. kAlreadyInUse while another change is under way, kUnavailable while one is being agreed
-  // on, or the node's own join has to be given up first: try again. kNotFound: it is no member, or
-  // has left, as one has by then that was joining and had got nothing yet.
-  Status BeginLeave(const NodeId& node, Millis now);
-
-  // Changes a setting of the cluster (net::ChangeSetting). The answer is as for BeginLeave;
-  // kInvalidArgument: the value cannot be had.
-  Status Set(const net::SettingChange& change, Millis now);
-
-  // Has the next node that joins take the place of `node`, which is down. The answer is as for
-  // BeginLeave.
-  Status AwaitReplacement(const NodeId& node, Millis now);
-
-  // The members `lost` are gone for good, and all others are to go on without them, as the cluster
-  // `cluster` (net::RingRegister::Recover). The answer is as for BeginLeave; kAlreadyInUse also
-  // where one of `lost` is alive, kUnavailable while one has not had the time to be heard.
-  Status Recover(const NodeId& cluster, std::span<const NodeId> lost, Millis now);
-
+  // As OperatorRequests::Propose. If it succeeds, a kOutcome event follows.
+  Status Propose(const OperatorRequest& request, Millis now);
   // Asks another member to take no more requests. Its goodbye tells that it does; ask again until
   // then.
   void AskToDrain(const NodeId& node, Millis now);
@@ -132,15 +114,13 @@ class Topology {
 
   // The cluster as this node knows it now, also once it has left. Null before there is a ring with
   // this node in it.
-  ViewPtr View() const;
+  ViewPtr View() const { return directory_.View(others_.GivenUp()); }
   const net::RingPtr& ring() const { return ring_; }
   NodeId cluster() const;  // zero before it is known
   const net::Membership& members() const { return detector_.members(); }
-  // How far the member was on its disk, as far as this node knows.
-  uint64_t MarkOf(const NodeId& node) const { return marks_.Of(node); }
-  const std::map<NodeId, uint64_t>& marks() const { return marks_.all(); }
-  // How far this node is.
-  uint64_t Mark() const { return base_ + log_frames_ + register_.epoch(); }
+  // The durable high-water marks of the peers, and of this node.
+  const PeerMarks& marks() const { return rollback_.marks(); }
+  uint64_t Mark() const { return rollback_.own_mark(); }
   // False while it may have forgotten votes on ring documents.
   bool votes() const { return register_.votes(); }
   // A sentence: why this node is not ready. Empty when it is.
@@ -153,45 +133,24 @@ class Topology {
   bool MayKnock(const NodeId& from, const Address& address, Millis now);
   void BoundLog(const NodeId& from, size_t lines, Millis now);
   void AnswerHello(const NodeId& from, const TopologyMessage& hello, Millis now);
-  void BeginIdentityCheck(const net::RingPtr& ring, const Address& place, Millis now);
-  void JudgeIdentity(Millis now);
-  void NoteFormerMember(const NodeId& from, const TopologyMessage& hello);
-  void WarnOfVersion(const TopologyMessage& hello);
-  void WarnOfAddress(const NodeId& from, const TopologyMessage& hello);
-  void HearOfRing(const NodeId& from, const TopologyMessage& hello, Millis now);
-  void HearOfCluster(const NodeId& from, const TopologyMessage& hello, Millis now);
-  void CompareHistory(const NodeId& from, const TopologyMessage& reply);
+  void TellOfRollback(const net::NodeRecord& member, Millis now);
+  void HearOfPeer(const NodeId& from, const TopologyMessage& hello, Millis now);
   void AskAbsent(Millis now);
-  void CompareMark(const NodeId& from, const TopologyMessage& reply);
-  void HearOfMark(const net::NodeRecord& node, Millis now);
-  void HearOfAllMarks();
-  void NoteMissedMark(Millis now);
-  void NoteOlderCopy(uint64_t known_mark, const Address& teller);
-  Status RestoreMarks(const SavedState& saved);
-  void TellMark(Millis now);
-  void RaiseMark();
-  void KeepSuccessor(Millis now);
-  void SaveMarks(Millis now, bool in_background = false);
-  Millis MarksDue() const;
-  void OnMarksSaved(uint64_t token, Millis now);
+  void AnnounceMark(Millis now);
   void YieldIfAlone();
   void Beat(Millis now);
   // Ends every call after which the parts may have found something: acts on that.
   void Finish(Millis now);
   void TakeRing(Millis now);
   void CheckOwnMember();
-  void WarnOfDifferences();
   void StartDetector(const NodeId& cluster, Millis now);
   void PullIfLater(const NodeId& node, net::Epoch epoch, Millis now);
   bool MayPull(Millis now);
   void Send(const NodeId& to, const Address& address, TopologyMessage message);
   void Fail(std::string text);
-
-  Address AddressOf(const NodeId& node) const;
-  bool IsLive(const NodeId& node) const;
-  bool HasMajority() const;
-  net::NodeNumber Stamper() const;
-  std::string HasLeft() const;
+  // Fails the node unless `status` is ok, and returns whether it is.
+  bool Require(const Status& status);
+  bool IsInRing(const NodeId& node) const { return ring_ && ring_->Find(node) != nullptr; }
 
   TopologyOptions options_;
   net::Outbox* const outbox_;
@@ -200,39 +159,14 @@ class Topology {
   Random random_;
   std::vector<Event> events_;
   net::FailureDetector detector_;
+  MemberDirectory directory_;
   net::RingRegister register_;
   std::optional<Joining> joining_;  // while there is no ring
-  // While this is there and ring_ is not, the node has a ring on disk and takes no part yet.
-  std::optional<IdentityCheck> identity_;
-  net::RingPtr checked_ring_;      // whose members identity_ asks
-  Millis ring_awaited_until_ = 0;  // not 0: somebody has a later one than checked_ring_
-  // The last hello of each member before this node took part: it may tell of another cluster.
-  std::map<NodeId, TopologyMessage> early_hellos_;
-  std::set<NodeId> estranged_;  // members whose rings, as late as this node's, never had it
-  std::map<NodeId, Address> former_at_;  // members that have left, as they have said hello
+  StartupCheck startup_;            // holds the saved ring back from ring_ while it runs
+  RollbackDetector rollback_;
   OtherClusters others_;
   MemberMoves moves_;
-
-  PeerMarks marks_;
-  uint64_t marks_token_ = 0;    // of the last request to save them
-  uint64_t saved_token_ = 0;    // of the last one that is on disk
-  Millis marks_due_ = 0;        // news are not saved earlier
-  bool marks_changed_ = false;  // since the last request
-  std::set<NodeId> warned_;     // of their older copies, in this beat
-  bool told_apart_ = false;     // its log says that it has gone on apart from its cluster
-  const uint64_t life_;
-  uint64_t first_mark_ = 0;  // with which this life began, or to which it was raised
-  uint64_t log_frames_ = 0;
-  uint64_t base_ = 0;        // of marks_, on disk
-  uint64_t told_mark_ = 0;   // the highest that the others were told of this node in this life
-  bool older_copy_ = false;  // the caller was told so, in this life
-  uint64_t known_mark_ = 0;  // not 0: they knew this one before, which is higher
-  // The same, as a node says that has a later ring, of this epoch.
-  uint64_t missed_mark_ = 0;
-  net::Epoch missed_epoch_ = 0;
-  NodeId missed_by_;
-  Address missed_at_;
-  uint64_t raised_token_ = 0;  // not 0: a base that makes up for that is on disk once this is
+  OperatorRequests requests_;
 
   std::string incarnation_;         // as the data folder had it
   uint64_t unix_milliseconds_ = 0;  // as last told
@@ -242,18 +176,13 @@ class Topology {
   bool was_leaving_ = false;  // as one that hands over, by a ring that was in force here
   bool over_ = false;         // fatal, left, or yielding: nothing is done any more
 
-  // Members that are new to this node count as live until then, while nothing is known of them.
-  std::set<NodeId> hoped_for_;
-  Millis hopeful_until_ = 0;
   Millis beat_due_ = 0;
-  Millis view_due_ = 0;
   Millis pull_allowed_at_ = 0;
   Millis ask_of_ring_at_ = 0;
   Millis ask_absent_at_ = 0;
   size_t absent_asked_;        // by turns, from a random one on
   uint64_t seen_changes_ = 0;  // of members()
   bool seen_given_up_ = false;
-  net::NodeNumber seen_stamper_ = net::kNoNodeNumber;
 };
 
 }  // namespace trifecta::replication

@@ -31,7 +31,7 @@ struct TopologyEvent {
     // at `address`. The caller sets aside what the data folder holds, starts with an empty one,
     // joins that cluster, and gives it what was set aside. Nothing more comes of this topology.
     kYield,
-    // The result of Topology::BeginLeave, Set, AwaitReplacement or Recover: `status`.
+    // The result of Topology::Propose: `status`.
     kOutcome,
     // Another member was asked to have this node take no more requests.
     kDrain,

@@ -1,10 +1,8 @@
 #include "daemon/topology/topology_messages.h"
 
-#include <algorithm>
-
 #include "daemon/topology/peer_marks.h"
 #include "net/membership/gossip_message.h"
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/entry.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -15,9 +13,7 @@ namespace {
 constexpr uint8_t kFormatVersion = 1;
 
 void PutText(std::string* to, std::string_view text, size_t most) {
-  text = text.substr(0, most);
-  PutVarint(to, text.size());
-  to->append(text);
+  net::PutLengthPrefixed(to, text.substr(0, most));
 }
 
 // A field that is not what it must be makes ok() false for good.
@@ -32,10 +28,7 @@ class Reader {
     const auto value = from_.Fixed<uint8_t>();
     return Check(value >= least && value <= most) ? value : least;
   }
-  net::NodeId Id() {
-    const std::string_view bytes = from_.Bytes(net::NodeId::kBytes);
-    return from_.ok() ? net::NodeId::FromBytes(bytes) : net::NodeId();
-  }
+  net::NodeId Id() { return net::ReadNodeId(&from_); }
   uint64_t Fixed64() { return from_.Fixed<uint64_t>(); }
   uint64_t Number(uint64_t most) {
     const uint64_t value = from_.Varint();

@@ -10,7 +10,7 @@
 
 #include "daemon/upgrade/file_headers.h"
 #include "net/ring/first_borders.h"
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::upgrade {
@@ -30,11 +30,6 @@ T ReadNumber(Decoder* from) {
   return number <= std::numeric_limits<T>::max() ? static_cast<T>(number) : T{0};
 }
 
-net::NodeId ReadNodeId(Decoder* from) {
-  const std::string_view bytes = from->Bytes(net::NodeId::kBytes);
-  return from->ok() ? net::NodeId::FromBytes(bytes) : net::NodeId();
-}
-
 // Returns the length of the list.
 size_t SkipNodeList(Decoder* from) {
   const uint64_t count = from->Varint();
@@ -46,7 +41,7 @@ size_t SkipNodeList(Decoder* from) {
 net::Member ReadMember1a(Decoder* from) {
   net::Member member;
   member.number = ReadNumber<net::NodeNumber>(from);
-  member.id = ReadNodeId(from);
+  member.id = net::ReadNodeId(from);
   if (from->Fixed<uint8_t>() == static_cast<uint8_t>(net::MemberState::kLeft)) {
     member.state = net::MemberState::kLeft;
   } else {
@@ -62,7 +57,7 @@ std::optional<Ring1a> DecodeDocument1a(std::string_view bytes) {
   Ring1a old;
   net::Ring& ring = old.cluster;
   ring.cluster_name = from.LengthPrefixed();
-  ring.cluster_id = ReadNodeId(&from);
+  ring.cluster_id = net::ReadNodeId(&from);
   ring.epoch = from.Varint();
   ring.replication_factor = ReadNumber<uint8_t>(&from);
   ring.k_factor = ReadNumber<uint8_t>(&from);
@@ -78,8 +73,8 @@ std::optional<Ring1a> DecodeDocument1a(std::string_view bytes) {
   }
   if (const auto operation = from.Fixed<uint8_t>(); operation != 0) {
     old.changing = true;
-    ReadNodeId(&from);
-    if (operation == kReplaceOperation) ReadNodeId(&from);
+    net::ReadNodeId(&from);
+    if (operation == kReplaceOperation) net::ReadNodeId(&from);
     from.Varint();  // its session
   }
   const bool has_epoch = ring.epoch > 0 && ring.epoch < net::kEpochMax / kEpochSpacing;

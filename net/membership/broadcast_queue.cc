@@ -1,6 +1,5 @@
 #include "net/membership/broadcast_queue.h"
 
-#include <algorithm>
 #include <utility>
 #include <vector>
 

@@ -3,7 +3,7 @@
 #include <bit>
 
 #include "net/ring/ring.h"
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -22,11 +22,6 @@ bool HasAccuser(Liveness liveness) {
 }
 bool HasNumber(GossipKind kind) { return kind <= GossipKind::kPingRequest; }
 
-void PutText(std::string* to, std::string_view text) {
-  PutVarint(to, text.size());
-  to->append(text);
-}
-
 std::string EncodeFields(const NodeRecord& record) {
   std::string fields;
   fields.append(record.id.bytes());
@@ -34,9 +29,9 @@ std::string EncodeFields(const NodeRecord& record) {
   PutVarint(&fields, record.incarnation);
   if (HasAccuser(record.liveness)) fields.append(record.accuser.bytes());
   if (IsGone(record.liveness)) PutVarint(&fields, record.gone);
-  PutText(&fields, record.address);
-  PutText(&fields, record.zone);
-  PutText(&fields, record.version);
+  PutLengthPrefixed(&fields, record.address);
+  PutLengthPrefixed(&fields, record.zone);
+  PutLengthPrefixed(&fields, record.version);
   PutFixed(&fields, record.protocol);
   PutVarint(&fields, record.vitals.sequence);
   PutVarint(&fields, record.vitals.ring_epoch);
@@ -44,11 +39,6 @@ std::string EncodeFields(const NodeRecord& record) {
   PutVarint(&fields, record.vitals.first_mark);
   PutVarint(&fields, record.vitals.life);
   return fields;
-}
-
-NodeId ReadId(Decoder* from) {
-  const std::string_view bytes = from->Bytes(NodeId::kBytes);
-  return from->ok() ? NodeId::FromBytes(bytes) : NodeId();
 }
 
 // The texts end up in logs, metrics and JSON.
@@ -68,10 +58,10 @@ bool IsSound(const NodeRecord& record) {
 
 bool ReadRecord(std::string_view fields, NodeRecord* record) {
   Decoder from(fields);
-  record->id = ReadId(&from);
+  record->id = ReadNodeId(&from);
   record->liveness = static_cast<Liveness>(from.Fixed<uint8_t>());
   record->incarnation = from.Varint();
-  if (HasAccuser(record->liveness)) record->accuser = ReadId(&from);
+  if (HasAccuser(record->liveness)) record->accuser = ReadNodeId(&from);
   if (IsGone(record->liveness)) record->gone = from.Varint();
   record->address = from.LengthPrefixed();
   record->zone = from.LengthPrefixed();
@@ -94,7 +84,7 @@ void PutBody(const GossipMessage& message, std::string* to) {
   if (HasNumber(message.kind)) PutVarint(to, message.number);
   if (message.kind == GossipKind::kPingRequest) {
     to->append(message.target.bytes());
-    PutText(to, message.target_address);
+    PutLengthPrefixed(to, message.target_address);
   }
   if (message.kind == GossipKind::kSync) PutDigests(to, message.digests);
   if (message.kind == GossipKind::kTable) {
@@ -115,14 +105,14 @@ bool ReadBody(Decoder* from, GossipMessage* message) {
   if (HasNumber(message->kind)) message->number = from->Varint();
   switch (message->kind) {
     case GossipKind::kPingRequest:
-      message->target = ReadId(from);
+      message->target = ReadNodeId(from);
       message->target_address = from->LengthPrefixed();
       return from->ok() && !message->target.is_zero() && IsAddress(message->target_address);
     case GossipKind::kSync:
       return ReadDigests(from, &message->digests) && from->ok();
     case GossipKind::kTable:
-      message->range.first = ReadId(from);
-      message->range.last = ReadId(from);
+      message->range.first = ReadNodeId(from);
+      message->range.last = ReadNodeId(from);
       message->answer = from->Fixed<uint8_t>() != 0;
       return from->ok() && message->range.first <= message->range.last;
     default:
@@ -133,8 +123,8 @@ bool ReadBody(Decoder* from, GossipMessage* message) {
 // What all kinds begin with, and the kind's own fields.
 Status ReadHead(std::string_view fields, GossipMessage* message) {
   Decoder from(fields);
-  message->cluster = ReadId(&from);
-  message->to = ReadId(&from);
+  message->cluster = ReadNodeId(&from);
+  message->to = ReadNodeId(&from);
   message->clock = from.Varint();
   const std::string_view sender = from.LengthPrefixed();
   if (!from.ok()) return Damaged("truncated");
@@ -157,7 +147,9 @@ Status ReadRecords(Decoder* from, std::vector<NodeRecord>* records) {
 
 }  // namespace
 
-void AppendRecord(const NodeRecord& record, std::string* to) { PutText(to, EncodeFields(record)); }
+void AppendRecord(const NodeRecord& record, std::string* to) {
+  PutLengthPrefixed(to, EncodeFields(record));
+}
 
 std::string EncodeGossipMessage(const GossipMessage& message) {
   std::string head;
@@ -170,7 +162,7 @@ std::string EncodeGossipMessage(const GossipMessage& message) {
   std::string bytes;
   PutFixed(&bytes, kFormatVersion);
   PutFixed(&bytes, static_cast<uint8_t>(message.kind));
-  PutText(&bytes, head);
+  PutLengthPrefixed(&bytes, head);
   for (const NodeRecord& record : message.records) AppendRecord(record, &bytes);
   return bytes;
 }

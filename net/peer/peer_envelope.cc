@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "net/request_trace.h"
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -30,16 +30,6 @@ Status Malformed(std::string_view what) {
 Status UnknownVersion(uint8_t version) {
   return {StatusCode::kInvalidArgument, StrCat("unsupported peer message version ", version,
                                                "; this node supports version ", kVersion)};
-}
-
-NodeId TakeId(Decoder* decoder) {
-  const std::string_view bytes = decoder->Bytes(NodeId::kBytes);
-  return bytes.empty() ? NodeId() : NodeId::FromBytes(bytes);
-}
-
-void PutBytes(std::string_view bytes, std::string* to) {
-  PutVarint(to, bytes.size());
-  to->append(bytes);
 }
 
 Status TakeItem(Decoder* decoder, std::vector<PeerItem>* items) {
@@ -73,7 +63,7 @@ Result<size_t> TakeCount(Decoder* decoder) {
 
 void PutAnswer(bool refused, std::string_view bytes, std::string* to) {
   to->push_back(static_cast<char>(refused ? kRefused : kAnswered));
-  PutBytes(bytes, to);
+  PutLengthPrefixed(to, bytes);
 }
 
 }  // namespace
@@ -83,9 +73,9 @@ Result<PeerRequest> DecodePeerRequest(std::string_view bytes) {
   const auto version = decoder.Fixed<uint8_t>();
   if (decoder.ok() && version != kVersion) return UnknownVersion(version);
   PeerRequest request;
-  request.cluster = TakeId(&decoder);
-  request.from = TakeId(&decoder);
-  request.to = TakeId(&decoder);
+  request.cluster = ReadNodeId(&decoder);
+  request.from = ReadNodeId(&decoder);
+  request.to = ReadNodeId(&decoder);
   request.mark = decoder.Varint();
   const Result<size_t> count = TakeCount(&decoder);
   if (!count.ok()) return count.status();
@@ -111,8 +101,8 @@ void EncodePeerRequest(const PeerRequest& request, std::string* to) {
   for (const PeerItem& item : request.items) {
     to->push_back(static_cast<char>(item.kind));
     PutVarint(to, static_cast<uint64_t>(std::clamp(item.patience, {}, kPeerPatienceMax).count()));
-    PutBytes(item.request_id, to);
-    PutBytes(item.bytes, to);
+    PutLengthPrefixed(to, item.request_id);
+    PutLengthPrefixed(to, item.bytes);
   }
 }
 
@@ -139,7 +129,7 @@ Result<PeerAnswers> DecodePeerAnswers(std::string_view bytes) {
   const auto version = decoder.Fixed<uint8_t>();
   if (decoder.ok() && version != kVersion) return UnknownVersion(version);
   PeerAnswers answers;
-  answers.from = TakeId(&decoder);
+  answers.from = ReadNodeId(&decoder);
   answers.mark = decoder.Varint();
   const Result<size_t> count = TakeCount(&decoder);
   if (!count.ok()) return count.status();

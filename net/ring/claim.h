@@ -21,7 +21,6 @@
 // makes loads more alike, so it ends, and what it gives is left as it is the next time.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <span>
 #include <vector>

@@ -3,7 +3,6 @@
 // away. Pure, as all that makes documents.
 #pragma once
 
-#include <span>
 #include <vector>
 
 #include "net/ring/claim.h"

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <limits>
+#include <utility>
 #include <vector>
 
 #include "net/ring/first_borders.h"
@@ -11,9 +12,6 @@
 
 namespace trifecta::net {
 namespace {
-
-Status Refused(StatusCode code, std::string text) { return {code, std::move(text)}; }
-Status Invalid(std::string text) { return Refused(StatusCode::kInvalidArgument, std::move(text)); }
 
 // The beginning of every change: the same document, one epoch later.
 Ring Next(const Ring& ring) {
@@ -51,7 +49,7 @@ std::string_view KindName(RingChangeKind kind) {
 
 Status CheckIdle(const Ring& ring) {
   if (!ring.change) return Status::Ok();
-  return Refused(
+  return Status(
       StatusCode::kAlreadyInUse,
       ConcernsAll(ring.change->kind)
           ? "replicas are being added or removed; wait for that to finish"
@@ -73,7 +71,7 @@ void SetLeft(Member* member) {
 
 Status AddMember(Ring* ring, const NewMember& member, MemberState state) {
   if (const Member* known = ring->Find(member.id)) {
-    return Refused(
+    return Status(
         StatusCode::kAlreadyInUse,
         StrCat("node ", member.id.ToString(),
                known->state == MemberState::kLeft
@@ -82,8 +80,8 @@ Status AddMember(Ring* ring, const NewMember& member, MemberState state) {
   }
   const NodeNumber last = ring->members.empty() ? kNoNodeNumber : ring->members.back().number;
   if (last == std::numeric_limits<NodeNumber>::max()) {
-    return Refused(StatusCode::kTooLarge,
-                   StrCat("all ", last, " node numbers have been used; no more nodes can join"));
+    return Status(StatusCode::kTooLarge,
+                  StrCat("all ", last, " node numbers have been used; no more nodes can join"));
   }
   ring->members.push_back(
       {member.id, static_cast<NodeNumber>(last + 1), state, member.address, member.zone});
@@ -106,7 +104,7 @@ Result<Ring> BeginChange(Ring ring, RingChange change, const OwnerLists& basis, 
     const bool stays = SameMembers(partition.owners, claim[i]) && !merges;
     if (partition.step != MoveStep::kNone || stays) continue;
     if (!CanBeRead(ring, claim[i], away)) {
-      return Refused(
+      return Status(
           StatusCode::kAlreadyInUse,
           StrCat(
               "partition ", i,
@@ -129,10 +127,10 @@ bool MayLeave(const Ring& ring, const Member& leaving) {
 Result<Member*> FindActive(Ring* ring, const NodeId& id) {
   Member* member = Edit(ring, id);
   if (member == nullptr) {
-    return Refused(StatusCode::kNotFound, StrCat("node ", id.ToString(), " is not a member"));
+    return Status(StatusCode::kNotFound, StrCat("node ", id.ToString(), " is not a member"));
   }
   if (member->state != MemberState::kActive) {
-    return Refused(StatusCode::kNotFound, StrCat("node ", id.ToString(), " has already left"));
+    return Status(StatusCode::kNotFound, StrCat("node ", id.ToString(), " has already left"));
   }
   return member;
 }
@@ -151,12 +149,12 @@ bool OwnsSomething(const Ring& ring, NodeNumber number) {
 }
 
 Status CheckAbortable(const Ring& ring) {
-  if (!ring.change) return Refused(StatusCode::kNotFound, "no topology change is in progress");
+  if (!ring.change) return Status(StatusCode::kNotFound, "no topology change is in progress");
   bool undecided = false, moves = false;
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     const MoveStep step = ring.partitions[i].step;
     if (step == MoveStep::kWriteBothReadNew) {
-      return Refused(
+      return Status(
           StatusCode::kUnavailable,
           StrCat("partition ", i, " is already read from its new replicas; roll it back first"));
     }
@@ -168,8 +166,8 @@ Status CheckAbortable(const Ring& ring) {
   const bool got_none = !moves && node != nullptr && node->state == MemberState::kJoining &&
                         !OwnsSomething(ring, node->number);
   if (undecided || got_none) return Status::Ok();
-  return Refused(StatusCode::kUnavailable,
-                 "every partition already has its new replicas; finish the change");
+  return Status(StatusCode::kUnavailable,
+                "every partition already has its new replicas; finish the change");
 }
 
 // Takes `partitions` from one step to another.
@@ -177,11 +175,12 @@ Result<Ring> SetSteps(const Ring& ring, std::span<const uint32_t> partitions, Mo
                       MoveStep to) {
   Ring next = Next(ring);
   for (const uint32_t i : partitions) {
-    if (i >= next.partitions.size()) return Invalid(StrCat("there is no partition ", i));
+    if (i >= next.partitions.size()) return InvalidArgument(StrCat("there is no partition ", i));
     Partition& partition = next.partitions[i];
     if (partition.step != from) {
-      return Invalid(StrCat("partition ", i, " is at step ", static_cast<unsigned>(partition.step),
-                            ", not ", static_cast<unsigned>(from)));
+      return InvalidArgument(StrCat("partition ", i, " is at step ",
+                                    static_cast<unsigned>(partition.step), ", not ",
+                                    static_cast<unsigned>(from)));
     }
     if (to == MoveStep::kNone) {
       EndMove(&partition, next.epoch, true);
@@ -191,6 +190,19 @@ Result<Ring> SetSteps(const Ring& ring, std::span<const uint32_t> partitions, Mo
     }
   }
   return Checked(std::move(next));
+}
+
+// The next document, with what each partition holds.
+Result<Ring> WithSizes(const Ring& ring, std::span<const uint64_t> bytes) {
+  if (ring.change) {
+    return Status(StatusCode::kAlreadyInUse,
+                  "cannot change partition boundaries while partitions are moving");
+  }
+  if (bytes.size() != ring.partitions.size())
+    return InvalidArgument("the sizes do not match the ring's partitions");
+  Ring next = Next(ring);
+  for (size_t i = 0; i < bytes.size(); ++i) next.partitions[i].bytes = bytes[i];
+  return next;
 }
 
 }  // namespace
@@ -233,7 +245,7 @@ Result<Ring> BeginLeave(const Ring& ring, const NodeId& id, Away away) {
   const Result<Member*> member = FindActive(&next, id);
   if (!member.ok()) return member.status();
   if (!MayLeave(ring, **member)) {
-    return Invalid(
+    return InvalidArgument(
         StrCat("node ", id.ToString(), " is the last node of the cluster and cannot leave"));
   }
   (*member)->state = MemberState::kLeaving;
@@ -254,7 +266,7 @@ Result<Ring> BeginReplace(const Ring& ring, const NodeId& dead, const NewMember&
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     const std::vector<NodeNumber>& owners = ring.partitions[i].owners;
     if (!Contains(owners, number) || CanBeRead(ring, owners, silent)) continue;
-    return Refused(
+    return Status(
         StatusCode::kAlreadyInUse,
         StrCat("partition ", i, " has too few live replicas for reads without the node at ",
                (*old)->address,
@@ -277,7 +289,7 @@ Result<Ring> AwaitReplacement(const Ring& ring, const NodeId& id) {
   const Result<Member*> member = FindActive(&next, id);
   if (!member.ok()) return member.status();
   if (!MayLeave(ring, **member)) {
-    return Invalid(StrCat("node ", id.ToString(), " is the only node of the cluster"));
+    return InvalidArgument(StrCat("node ", id.ToString(), " is the only node of the cluster"));
   }
   next.to_replace = (*member)->number;
   return Checked(std::move(next));
@@ -343,7 +355,7 @@ Result<Ring> Recover(const Ring& ring, std::span<const RingPtr> accepted, const 
 }
 
 Result<Ring> PlanAnew(const Ring& ring, Away away) {
-  if (!ring.change) return Refused(StatusCode::kNotFound, "no topology change is in progress");
+  if (!ring.change) return Status(StatusCode::kNotFound, "no topology change is in progress");
   Ring next = Next(ring);
   const Member* replaced = ring.Find(ring.change->replaced);
   OwnerLists basis;
@@ -399,21 +411,23 @@ Result<Ring> ChangeSetting(const Ring& ring, const SettingChange& change, Away a
   const bool for_quorums = change.setting == RingSetting::kReplicationFactor &&
                            (ring.read_quorum != 0 || ring.write_quorum != 0);
   if (!valid.ok() && for_quorums && copies >= 1 && copies <= kCopiesMax) {
-    return Invalid(StrCat(valid.message(),
-                          "; first make the quorums follow the replication factor: run 'trifecta ",
-                          "cluster set write_quorum majority', and likewise for read_quorum"));
+    return InvalidArgument(StrCat(
+        valid.message(), "; first make the quorums follow the replication factor: run 'trifecta ",
+        "cluster set write_quorum majority', and likewise for read_quorum"));
   }
   TRIFECTA_RETURN_IF_ERROR(valid);
   if (!ReadsMajority(ring)) {
-    return Invalid(StrCat("cannot change the quorums: this cluster was bootstrapped to read ",
-                          ring.read_quorum, " of ", ring.replication_factor,
-                          " replicas, fewer than a majority, and a node still using that quorum "
-                          "could miss writes made with other quorums"));
+    return InvalidArgument(
+        StrCat("cannot change the quorums: this cluster was bootstrapped to read ",
+               ring.read_quorum, " of ", ring.replication_factor,
+               " replicas, fewer than a majority, and a node still using that quorum "
+               "could miss writes made with other quorums"));
   }
   if (!ReadsMajority(next)) {
-    return Invalid(StrCat("a read from ", next.read_quorum, " out of ", next.replication_factor,
-                          " replicas could miss earlier writes; a read quorum below a majority can "
-                          "only be set when the cluster is bootstrapped"));
+    return InvalidArgument(
+        StrCat("a read from ", next.read_quorum, " out of ", next.replication_factor,
+               " replicas could miss earlier writes; a read quorum below a majority can "
+               "only be set when the cluster is bootstrapped"));
   }
   if (change.setting != RingSetting::kReplicationFactor) return next;
   return BeginChange(std::move(next), {RingChangeKind::kBalance, {}, {}, 0}, OwnersOf(ring), away);
@@ -426,7 +440,7 @@ Result<Ring> BeginBalance(const Ring& ring, Away away) {
   if (!next.ok()) return next;
   const bool moves = std::any_of(next->partitions.begin(), next->partitions.end(),
                                  [](const Partition& one) { return one.step != MoveStep::kNone; });
-  if (!moves) return Refused(StatusCode::kNotFound, "replicas are already balanced");
+  if (!moves) return Status(StatusCode::kNotFound, "replicas are already balanced");
   return next;
 }
 
@@ -439,7 +453,7 @@ bool EvensOut(const Ring& ring) {
 
 Result<Ring> AdvanceMoves(const Ring& ring, std::span<const uint32_t> partitions, MoveStep to) {
   if (to == MoveStep::kPlanned)
-    return Invalid("a move can only be planned as part of a topology change");
+    return InvalidArgument("a move can only be planned as part of a topology change");
   const MoveStep from = to == MoveStep::kNone ? MoveStep::kCleanUp
                                               : static_cast<MoveStep>(static_cast<uint8_t>(to) - 1);
   return SetSteps(ring, partitions, from, to);
@@ -450,10 +464,10 @@ Result<Ring> StepBack(const Ring& ring, std::span<const uint32_t> partitions) {
 }
 
 Result<Ring> FinishChange(const Ring& ring) {
-  if (!ring.change) return Refused(StatusCode::kNotFound, "no topology change is in progress");
+  if (!ring.change) return Status(StatusCode::kNotFound, "no topology change is in progress");
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     if (ring.partitions[i].step == MoveStep::kNone) continue;
-    return Refused(StatusCode::kUnavailable, StrCat("partition ", i, " is still moving"));
+    return Status(StatusCode::kUnavailable, StrCat("partition ", i, " is still moving"));
   }
   Ring next = Next(ring);
   for (Member& member : next.members) {
@@ -490,10 +504,74 @@ Result<Ring> ChangeAddress(const Ring& ring, const NodeId& id, const Address& ad
   Ring next = Next(ring);
   Member* member = Edit(&next, id);
   if (member == nullptr || member->state == MemberState::kLeft) {
-    return Refused(StatusCode::kNotFound, StrCat("node ", id.ToString(), " is not a member"));
+    return Status(StatusCode::kNotFound, StrCat("node ", id.ToString(), " is not a member"));
   }
   member->address = address;
   return Checked(std::move(next));
+}
+
+Result<Ring> Reshape(const Ring& ring, std::span<const uint64_t> bytes,
+                     std::span<const Split> splits) {
+  Result<Ring> sized = WithSizes(ring, bytes);
+  if (!sized.ok()) return sized;
+  Ring& next = *sized;
+  for (const Split& split : splits) {
+    const bool inside = split.partition < next.partitions.size() &&
+                        next.PartitionOf(split.at) == split.partition &&
+                        next.partitions[split.partition].begin != split.at;
+    if (!inside)
+      return InvalidArgument(
+          StrCat("partition ", split.partition, " does not contain the split point"));
+    Partition& whole = next.partitions[split.partition];
+    whole.bytes /= 2;
+    whole.changed = next.epoch;
+    Partition half = whole;
+    half.begin = split.at;
+    next.partitions.push_back(std::move(half));
+    const auto at = std::find(next.order.begin(), next.order.end(), split.partition);
+    next.order.insert(at + 1, static_cast<uint32_t>(next.partitions.size() - 1));
+  }
+  TRIFECTA_RETURN_IF_ERROR(CheckRing(next));
+  return sized;
+}
+
+Result<Ring> MergePartitions(const Ring& ring, std::span<const uint64_t> bytes,
+                             std::span<const uint32_t> merged) {
+  Result<Ring> sized = WithSizes(ring, bytes);
+  if (!sized.ok()) return sized;
+  Ring& next = *sized;
+  std::vector<bool> gone(bytes.size());
+  for (const uint32_t i : merged) {
+    if (i >= gone.size() || i == ring.order.front()) {
+      return InvalidArgument(StrCat("there is no partition before partition ", i));
+    }
+    gone[i] = true;
+  }
+  uint32_t whole = ring.order.front();
+  for (const uint32_t i : ring.order) {
+    if (!gone[i]) {
+      whole = i;
+      continue;
+    }
+    if (!SameMembers(ring.partitions[i].owners, ring.partitions[whole].owners)) {
+      return InvalidArgument(StrCat("partitions ", whole, " and ", i, " have different replicas"));
+    }
+    next.partitions[whole].bytes += next.partitions[i].bytes;
+    next.partitions[whole].changed = next.epoch;
+  }
+  // A number stands for another partition from now on, so its fence is new.
+  size_t left = gone.size();
+  for (size_t i = 0; i < left; ++i) {
+    if (!gone[i]) continue;
+    while (left > i + 1 && gone[left - 1]) --left;
+    if (--left == i) break;
+    next.partitions[i] = std::move(next.partitions[left]);
+    next.partitions[i].changed = next.epoch;
+  }
+  next.partitions.resize(left);
+  next.SetOrder();
+  TRIFECTA_RETURN_IF_ERROR(CheckRing(next));
+  return sized;
 }
 
 }  // namespace trifecta::net

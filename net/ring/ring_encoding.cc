@@ -4,7 +4,7 @@
 #include <span>
 
 #include "net/ring/ring.h"
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/text.h"
 #include "storage/base/word_head.h"
 
@@ -12,11 +12,6 @@ namespace trifecta::net {
 namespace {
 
 constexpr uint8_t kNoChange = 0;
-
-void PutText(std::string* to, std::string_view text) {
-  PutVarint(to, text.size());
-  to->append(text);
-}
 
 void PutNumbers(std::string* to, std::span<const NodeNumber> numbers) {
   PutVarint(to, numbers.size());
@@ -28,15 +23,15 @@ void PutMember(std::string* to, const Member& member) {
   to->append(member.id.bytes());
   PutFixed(to, static_cast<uint8_t>(member.state));
   if (member.state == MemberState::kLeft) return;
-  PutText(to, member.address);
-  PutText(to, member.zone);
+  PutLengthPrefixed(to, member.address);
+  PutLengthPrefixed(to, member.zone);
 }
 
 // `before`: where the partition begins that was put last.
 void PutPartition(std::string* to, std::string_view before, const Partition& partition) {
   const size_t shared = SharedLength(before, partition.begin);
   PutVarint(to, shared);
-  PutText(to, std::string_view(partition.begin).substr(shared));
+  PutLengthPrefixed(to, std::string_view(partition.begin).substr(shared));
   PutVarint(to, partition.bytes);
   PutVarint(to, partition.changed);
   PutFixed(to, static_cast<uint8_t>(partition.step));
@@ -57,11 +52,6 @@ void PutChange(std::string* to, const std::optional<RingChange>& change) {
 template <typename T>
 T Narrow(uint64_t value) {
   return value > std::numeric_limits<T>::max() ? T{0} : static_cast<T>(value);
-}
-
-NodeId ReadId(Decoder* from) {
-  const std::string_view bytes = from->Bytes(NodeId::kBytes);
-  return from->ok() ? NodeId::FromBytes(bytes) : NodeId();
 }
 
 // An enum of one byte whose values are `least` to `most`; `least` for any other.
@@ -85,7 +75,7 @@ std::vector<NodeNumber> ReadNumbers(Decoder* from) {
 Member ReadMember(Decoder* from) {
   Member member;
   member.number = Narrow<NodeNumber>(from->Varint());
-  member.id = ReadId(from);
+  member.id = ReadNodeId(from);
   member.state = ReadEnum(from, MemberState::kJoining, MemberState::kLeft);
   if (member.state == MemberState::kLeft) return member;
   member.address = from->LengthPrefixed();
@@ -110,8 +100,8 @@ std::optional<RingChange> ReadOperation(Decoder* from) {
   if (kind == kNoChange || kind > static_cast<uint8_t>(RingChangeKind::kRemove)) return {};
   RingChange change;
   change.kind = static_cast<RingChangeKind>(kind);
-  if (!ConcernsAll(change.kind)) change.node = ReadId(from);
-  if (change.kind == RingChangeKind::kReplace) change.replaced = ReadId(from);
+  if (!ConcernsAll(change.kind)) change.node = ReadNodeId(from);
+  if (change.kind == RingChangeKind::kReplace) change.replaced = ReadNodeId(from);
   change.session = from->Varint();
   return change;
 }
@@ -119,7 +109,7 @@ std::optional<RingChange> ReadOperation(Decoder* from) {
 Ring ReadRing(Decoder* from) {
   Ring ring;
   ring.cluster_name = from->LengthPrefixed();
-  ring.cluster_id = ReadId(from);
+  ring.cluster_id = ReadNodeId(from);
   ring.epoch = from->Varint();
   ring.replication_factor = Narrow<uint8_t>(from->Varint());
   ring.read_quorum = Narrow<uint8_t>(from->Varint());
@@ -151,7 +141,7 @@ Ring ReadRing(Decoder* from) {
 std::string EncodeRing(const Ring& ring) {
   std::string bytes;
   PutFixed(&bytes, ring.protocol);
-  PutText(&bytes, ring.cluster_name);
+  PutLengthPrefixed(&bytes, ring.cluster_name);
   bytes.append(ring.cluster_id.bytes());
   PutVarint(&bytes, ring.epoch);
   PutVarint(&bytes, ring.replication_factor);
@@ -160,7 +150,7 @@ std::string EncodeRing(const Ring& ring) {
   PutVarint(&bytes, ring.k_factor);
   PutVarint(&bytes, ring.tombstone_grace_ms);
   PutVarint(&bytes, ring.horizon);
-  PutText(&bytes, ring.lexicon);
+  PutLengthPrefixed(&bytes, ring.lexicon);
   PutVarint(&bytes, ring.members.size());
   for (const Member& member : ring.members) PutMember(&bytes, member);
   PutVarint(&bytes, ring.partitions.size());

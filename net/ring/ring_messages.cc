@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "net/ring/difference.h"
-#include "storage/base/coding.h"
+#include "net/wire_fields.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
 
@@ -45,9 +45,7 @@ void PutBallot(std::string* to, const Ballot& ballot) {
 
 // No document has no bytes, so an empty string stands for none.
 void PutDocument(std::string* to, const RingPtr& document) {
-  const std::string bytes = document ? EncodeRing(*document) : std::string();
-  PutVarint(to, bytes.size());
-  to->append(bytes);
+  PutLengthPrefixed(to, document ? EncodeRing(*document) : std::string());
 }
 
 // Reads fields until one is not what it should be; then the first such field is the status.
@@ -69,10 +67,7 @@ class Reader {
     if (number > most) Fail(Damaged(StrCat(what, " is out of range")));
     return number;
   }
-  NodeId Id() {
-    const std::string_view bytes = from_.Bytes(NodeId::kBytes);
-    return from_.ok() ? NodeId::FromBytes(bytes) : NodeId();
-  }
+  NodeId Id() { return ReadNodeId(&from_); }
   net::Ballot Ballot() {
     net::Ballot ballot;
     ballot.counter = Number(kBallotCounterMax, "a ballot's counter");

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
+#include <vector>
 
 #include "net/ring/ring_change.h"
 #include "storage/base/check.h"
@@ -111,13 +113,8 @@ void RingRegister::OnPersisted(uint64_t token, Millis now) {
     learned_.pop_front();
   }
   while (!replies_.empty() && replies_.front().token <= persisted_) {
-    Reply reply = std::move(replies_.front());
+    SendBytes(replies_.front().to, std::move(replies_.front().bytes));
     replies_.pop_front();
-    if (reply.to == self_) {
-      to_self_.push_back(std::move(reply.bytes));
-    } else {
-      outbox_->messages.push_back({ItemKind::kRing, reply.to, {}, std::move(reply.bytes)});
-    }
   }
   ConcludeByRing();
   if (ballot_token_ && *ballot_token_ <= persisted_) SaveBallotDone(now);
@@ -187,11 +184,7 @@ void RingRegister::OnPrepare(const NodeId& from, const RingMessage& message) {
   if (recall_ && message.kind == RingMessageKind::kPrepare) return;
   RingMessage answer = MessageOf(RingMessageKind::kPromise, message.epoch);
   answer.ballot = message.ballot;
-  if (message.ballot < state_.promised) {
-    answer.kind = RingMessageKind::kReject;
-    answer.other = state_.promised;
-    return Send(from, answer);
-  }
+  if (message.ballot < state_.promised) return Reject(from, answer);
   if (message.ballot > state_.promised) {
     state_.promised = message.ballot;
     Persist();
@@ -205,11 +198,7 @@ void RingRegister::OnAccept(const NodeId& from, const RingMessage& message) {
   if (!TakesPart(from, message) || recall_) return;
   RingMessage answer = MessageOf(RingMessageKind::kAccepted, message.epoch);
   answer.ballot = message.ballot;
-  if (message.ballot < state_.promised) {
-    answer.kind = RingMessageKind::kReject;
-    answer.other = state_.promised;
-    return Send(from, answer);
-  }
+  if (message.ballot < state_.promised) return Reject(from, answer);
   // What no learner would take must not be agreed on.
   if (!MayFollow(from, *message.document)) return;
   if (message.ballot == state_.accepted && *message.document != *state_.proposed) {
@@ -226,6 +215,12 @@ void RingRegister::OnAccept(const NodeId& from, const RingMessage& message) {
     Persist();
   }
   SendDurably(from, answer);
+}
+
+void RingRegister::Reject(const NodeId& proposer, RingMessage answer) {
+  answer.kind = RingMessageKind::kReject;
+  answer.other = state_.promised;
+  Send(proposer, answer);
 }
 
 void RingRegister::OnReject(const RingMessage& message, Millis now) {
@@ -408,6 +403,227 @@ void RingRegister::ConcludeByDeadline() {
   Conclude(proposal_->mine_is_out() ? ProposalOutcome::kUnknown : ProposalOutcome::kLost,
            StrCat("a majority of the voting members did not respond in time; no response from:",
                   missing.empty() ? " none" : missing));
+}
+
+// Recalling votes after a start (net/ring/recall.h) -----------------------------------------------
+
+// Also where it votes again already: better late than never.
+void RingRegister::OnRolledBack() {
+  if (!ring_) return;
+  if (!recall_) recall_.emplace(self_, state_.committed, random_.Next() | 1);
+  recall_->OnRolledBack();
+}
+
+// A node that does not have the document before has not voted on this one.
+void RingRegister::OnRecall(const NodeId& from, const RingMessage& message) {
+  if (message.epoch <= state_.epoch()) {
+    if (ring_ && ring_->epoch >= message.epoch) Send(from, CommittedMessage(ring_));
+    return;
+  }
+  RingMessage answer = MessageOf(RingMessageKind::kRecalled, message.epoch);
+  answer.cluster = message.cluster;
+  answer.ticket = message.ticket;
+  if (message.epoch == state_.epoch() + 1) {
+    answer.ballot = state_.promised;
+    answer.other = state_.accepted;
+    answer.document = state_.proposed;
+    if (proposal_ && proposal_->mine()->epoch == message.epoch) {
+      answer.ballot = std::max(answer.ballot, proposal_->ballot());
+      const bool asks = proposal_->phase() == RingProposal::Phase::kAccepting;
+      if (asks && !proposal_->recovers() && proposal_->ballot() > answer.other) {
+        answer.other = proposal_->ballot();
+        answer.document = proposal_->value();
+      }
+    }
+  }
+  Send(from, answer);
+}
+
+void RingRegister::OnRecalled(const NodeId& from, const RingMessage& message, Millis now) {
+  if (!recall_ || message.ticket != recall_->ticket()) return;
+  if (message.epoch != state_.epoch() + 1) return;
+  recall_->Take(from, message);
+  highest_counter_ = std::max(highest_counter_, recall_->promised().counter);
+  if (recall_->IsOver(recall_since_, now)) EndRecall();
+}
+
+void RingRegister::AskForVotes(Millis now) {
+  if (recall_since_ == 0) recall_since_ = now;
+  if (recall_->IsOver(recall_since_, now)) return EndRecall();
+  if (now < recall_due_) return;
+  recall_due_ = now + options_.resend;
+  RingMessage question = MessageOf(RingMessageKind::kRecall, state_.epoch() + 1);
+  question.ticket = recall_->ticket();
+  for (const NodeId& node : recall_->silent()) Send(node, question);
+}
+
+// What the others have told goes to the disk with the next promise, which nobody hears of before.
+void RingRegister::EndRecall() {
+  const Recall recall = *std::exchange(recall_, std::nullopt);
+  const bool more = recall.accepted() > state_.accepted && MayFollow(self_, *recall.proposed());
+  if (!more && recall.promised() <= state_.promised) return;
+  state_.promised = std::max(state_.promised, recall.promised());
+  if (more) {
+    state_.accepted = recall.accepted();
+    state_.proposed = recall.proposed();
+  }
+  Persist();
+  recalled_token_ = token_;
+}
+
+// Recovery from the loss of a majority ------------------------------------------------------------
+
+Status RingRegister::Recover(const NodeId& cluster, std::vector<NodeId> survivors, Millis deadline,
+                             Millis now) {
+  if (!ring_ || ring_ != state_.committed) {
+    return {StatusCode::kUnavailable, "a newer ring is being installed"};
+  }
+  Result<Ring> next = net::Recover(*ring_, {}, cluster, survivors);
+  if (!next.ok()) return next.status();
+  const Member* own = next->Find(self_);
+  if (!IsLive(own)) return {StatusCode::kInvalidArgument, "this node is not one of the survivors"};
+  // A proposal under way waits for nodes that are lost. A ballot that it has not used yet is not
+  // used by the next one either.
+  Begin(RingProposal(ring_, std::make_shared<const Ring>(std::move(*next)), std::move(survivors)),
+        deadline, now);
+  return Status::Ok();
+}
+
+// The document is kept apart from what was accepted as the next one of this cluster: should the
+// recovery come to nothing, and the others be back, that may have been agreed on.
+void RingRegister::OnRecover(const NodeId& from, const RingMessage& message) {
+  if (!TakesPart(from, message)) return;
+  const Member* own = message.document->Find(self_);
+  if (!IsLive(own)) return;
+  RingMessage answer = MessageOf(RingMessageKind::kAccepted, message.epoch);
+  answer.ballot = message.ballot;
+  if (message.ballot < state_.promised) return Reject(from, answer);
+  for (const Member& member : state_.committed->members) {
+    const bool lost = IsLive(&member) && !IsLive(message.document->Find(member.id));
+    if (!lost || !options_.is_live || !options_.is_live(member.id)) continue;
+    answer.kind = RingMessageKind::kHeard;
+    answer.other = {1, member.number};
+    return Send(from, answer);
+  }
+  if (message.ballot > state_.promised || !state_.recovered ||
+      *state_.recovered != *message.document) {
+    state_.promised = message.ballot;
+    state_.recovered = message.document;
+    Persist();
+  }
+  SendDurably(from, answer);
+}
+
+void RingRegister::OnHeard(const NodeId& from, const RingMessage& message) {
+  if (!proposal_ || !proposal_->recovers() || message.ballot != proposal_->ballot()) return;
+  const Member* heard = ring_->Find(message.other.node);
+  const Member* teller = ring_->Find(from);
+  if (heard == nullptr || teller == nullptr) return;
+  Conclude(ProposalOutcome::kRefused,
+           StrCat("node ", heard->address, " is not lost, or has not been down long enough: node ",
+                  teller->address, " considers it alive"));
+}
+
+// Whoever put it in force may have ended before all others heard of it.
+void RingRegister::AskForRecovered(Millis now) {
+  if (!state_.recovered || now < ask_recovered_at_) return;
+  ask_recovered_at_ = now + options_.resend;
+  RingMessage pull = MessageOf(RingMessageKind::kPull, state_.epoch());
+  pull.cluster = state_.recovered->cluster_id;
+  std::vector<NodeId> others = VotersOf(*state_.recovered);
+  std::erase(others, self_);
+  if (!others.empty()) Send(others[random_.Below(others.size())], pull);
+}
+
+// Sending and receiving ---------------------------------------------------------------------------
+
+void RingRegister::Receive(const NodeId& from, std::string_view bytes, Millis now) {
+  if (from == self_) return;  // nobody else speaks for this node
+  const Result<RingMessage> message = DecodeRingMessage(bytes, options_.protocol, state_.committed);
+  // Where this node is ahead of the sender, that one does not answer.
+  if (message.status().code() == StatusCode::kNotFound) return Pull(from);
+  if (!message.ok()) {
+    outbox_->Log(LogLevel::kWarning, StrCat("from node ", from.ToString(), ": ",
+                                            message.status().message(), "; message dropped"));
+    return;
+  }
+  Handle(from, *message, now);
+  Deliver(now);
+}
+
+void RingRegister::Pull(const NodeId& node, const Address& address) {
+  if (node == self_) return;
+  RingMessage pull = MessageOf(RingMessageKind::kPull, state_.epoch());
+  pull.ticket = pull_ticket_;
+  outbox_->messages.push_back({ItemKind::kRing, node, address, EncodeRingMessage(pull)});
+}
+
+void RingRegister::OnPull(const NodeId& from, const RingMessage& message) {
+  if (!ring_ || ring_->epoch <= message.epoch) return;
+  RingMessage answer = CommittedMessage(ring_);
+  answer.ticket = message.ticket;
+  const RingDifference* difference = former_.DifferenceTo(*ring_, message.epoch, message.checksum);
+  outbox_->messages.push_back({ItemKind::kRing, from, {}, EncodeRingMessage(answer, difference)});
+  if (!proposal_ || ballot_token_ || proposal_->phase() == RingProposal::Phase::kWaiting) return;
+  // That node could not answer the proposal without this document: ask it again.
+  const std::vector<NodeId> unanswered = proposal_->Unanswered();
+  if (std::find(unanswered.begin(), unanswered.end(), from) != unanswered.end()) {
+    SendNext({&from, 1}, proposal_->Message());
+  }
+}
+
+RingMessage RingRegister::MessageOf(RingMessageKind kind, Epoch epoch) const {
+  RingMessage message;
+  message.kind = kind;
+  if (state_.committed) message.cluster = state_.committed->cluster_id;
+  message.epoch = epoch;
+  if (kind == RingMessageKind::kPull && state_.committed && epoch == state_.epoch()) {
+    message.checksum = ChecksumOf(*state_.committed);
+  }
+  return message;
+}
+
+RingMessage RingRegister::CommittedMessage(const RingPtr& ring) const {
+  RingMessage message = MessageOf(RingMessageKind::kCommitted, ring->epoch);
+  message.cluster = ring->cluster_id;
+  message.document = ring;
+  return message;
+}
+
+void RingRegister::Persist() {
+  outbox_->persists.push_back({std::string(kFileName), EncodeRingState(state_), ++token_});
+}
+
+void RingRegister::SendBytes(const NodeId& to, std::string bytes) {
+  if (to == self_) {
+    to_self_.push_back(std::move(bytes));
+  } else {
+    outbox_->messages.push_back({ItemKind::kRing, to, {}, std::move(bytes)});
+  }
+}
+
+void RingRegister::SendNext(std::span<const NodeId> nodes, const RingMessage& message) {
+  if (nodes.empty()) return;
+  std::optional<RingDifference> difference;
+  if (message.document) difference = DifferenceOf(*ring_, *message.document);
+  const std::string bytes = EncodeRingMessage(message, difference ? &*difference : nullptr);
+  for (const NodeId& node : nodes) SendBytes(node, bytes);
+}
+
+void RingRegister::SendDurably(const NodeId& to, const RingMessage& message) {
+  if (persisted_ == token_) return Send(to, message);
+  replies_.push_back({token_, to, EncodeRingMessage(message)});
+}
+
+// What this node has sent to itself, the answers included.
+void RingRegister::Deliver(Millis now) {
+  while (!to_self_.empty()) {
+    const std::string bytes = std::move(to_self_.front());
+    to_self_.pop_front();
+    const Result<RingMessage> message =
+        DecodeRingMessage(bytes, options_.protocol, state_.committed);
+    if (message.ok()) Handle(self_, *message, now);
+  }
 }
 
 }  // namespace trifecta::net

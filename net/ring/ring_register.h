@@ -165,6 +165,7 @@ class RingRegister {
   void EndRecall();
   void OnRecover(const NodeId& from, const RingMessage& message);
   void OnHeard(const NodeId& from, const RingMessage& message);
+  void Reject(const NodeId& proposer, RingMessage answer);
   void OnReject(const RingMessage& message, Millis now);
   void OnPull(const NodeId& from, const RingMessage& message);
   void OnAnswer(const NodeId& from, const RingMessage& message, Millis now);
@@ -191,7 +192,10 @@ class RingRegister {
   RingMessage MessageOf(RingMessageKind kind, Epoch epoch) const;
   RingMessage CommittedMessage(const RingPtr& ring) const;
   void Persist();
-  void Send(const NodeId& to, const RingMessage& message);
+  void SendBytes(const NodeId& to, std::string bytes);
+  void Send(const NodeId& to, const RingMessage& message) {
+    SendBytes(to, EncodeRingMessage(message));
+  }
   // After everything that was persisted so far is on disk.
   void SendDurably(const NodeId& to, const RingMessage& message);
   void Deliver(Millis now);

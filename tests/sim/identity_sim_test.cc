@@ -182,7 +182,7 @@ TEST_CASE("an older copy is noticed though it has stored much more before anybod
   world.network().RunFor(30'000);
   CHECK(world.older_copies(2) == put_back);
   // The others take its marks again.
-  CHECK(world.topology(0).MarkOf(world.id(2)) == world.topology(2).Mark());
+  CHECK(world.topology(0).marks().Of(world.id(2)) == world.topology(2).Mark());
 }
 
 TEST_CASE("a member that has lost its ring says so, and founds no cluster of its own") {
@@ -222,7 +222,8 @@ TEST_CASE("folders put back while nodes join and leave make no second ring of an
       if (world.size() == 4 || random->Below(2) == 0) {
         world.Start(world.Add({0, 1, 2, 3}));
       } else {
-        (void)world.topology(0).BeginLeave(world.id(world.size() - 1), world.network().now());
+        (void)world.topology(0).Propose(replication::LeaveRequest{world.id(world.size() - 1)},
+                                        world.network().now());
         world.Pump(0);
       }
       world.network().RunFor(random->Below(20'000));
@@ -276,7 +277,9 @@ void Remove(TopologyWorld* world, NodeIndex asked, NodeIndex node, std::set<Node
   members->erase(node);
   REQUIRE(world->network().RunUntilHolds(60'000, 100, [&] {
     const bool begun =
-        world->topology(asked).BeginLeave(world->id(node), world->network().now()).ok();
+        world->topology(asked)
+            .Propose(replication::LeaveRequest{world->id(node)}, world->network().now())
+            .ok();
     world->Pump(asked);
     return begun;
   }));

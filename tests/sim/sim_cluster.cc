@@ -165,7 +165,7 @@ bool SimCluster::PutBackCopy(NodeIndex index) {
     if (other == index) continue;
     if (!HasEverything(other)) return false;
     const replication::Topology& topology = node(other).member()->topology();
-    if (topology.MarkOf(node(index).options().id) <= copy->second.mark) return false;
+    if (topology.marks().Of(node(index).options().id) <= copy->second.mark) return false;
   }
   node(index).Kill();
   const Status status = node(index).disk().PutBack(copy->second.files);

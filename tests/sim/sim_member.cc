@@ -56,7 +56,7 @@ void SimMember::SetLoads(std::vector<replication::PartitionLoad> loads, uint64_t
 }
 
 Status SimMember::BeginLeave(const net::NodeId& node) {
-  Status status = topology_.BeginLeave(node, now());
+  Status status = topology_.Propose(replication::LeaveRequest{node}, now());
   Pump();
   return status;
 }

@@ -36,7 +36,9 @@ TEST_CASE("a node leaves though another one dies for good at any step, and that 
         TopologyWorld world(seed, kQuick);
         world.AddStarted(5);
         REQUIRE(world.RunUntilSettled(UpTo(5)));
-        REQUIRE(world.topology(1).BeginLeave(world.id(4), world.network().now()).ok());
+        REQUIRE(world.topology(1)
+                    .Propose(replication::LeaveRequest{world.id(4)}, world.network().now())
+                    .ok());
         world.Pump(1);
         REQUIRE(RunUntilStep(&world, static_cast<MoveStep>(step)));
         world.Crash(victim);
@@ -44,7 +46,9 @@ TEST_CASE("a node leaves though another one dies for good at any step, and that 
         REQUIRE(world.RunUntilSettled(UpTo(4)));
         world.network().RunFor(200);  // until the last ring is in use
         MustHaveDroppedTheRest(&world);
-        REQUIRE(world.topology(1).BeginLeave(world.id(victim), world.network().now()).ok());
+        REQUIRE(world.topology(1)
+                    .Propose(replication::LeaveRequest{world.id(victim)}, world.network().now())
+                    .ok());
         world.Pump(1);
         std::set<NodeIndex> left = UpTo(4);
         left.erase(victim);
@@ -75,7 +79,9 @@ TEST_CASE("a node joins though another one dies for good at any step, and that i
       world.Crash(victim);
       INFO("victim " << victim << ", step " << step);
       REQUIRE(world.RunUntilSettled(UpTo(6)));
-      REQUIRE(world.topology(1).BeginLeave(world.id(victim), world.network().now()).ok());
+      REQUIRE(world.topology(1)
+                  .Propose(replication::LeaveRequest{world.id(victim)}, world.network().now())
+                  .ok());
       world.Pump(1);
       std::set<NodeIndex> left = UpTo(6);
       left.erase(victim);
@@ -99,7 +105,10 @@ TEST_CASE(
     INFO("step " << step);
     const auto remove = [&world](NodeIndex node) {
       return world.network().RunUntilHolds(60'000, 100, [&world, node] {
-        const bool begun = world.topology(0).BeginLeave(world.id(node), world.network().now()).ok();
+        const bool begun =
+            world.topology(0)
+                .Propose(replication::LeaveRequest{world.id(node)}, world.network().now())
+                .ok();
         world.Pump(0);
         return begun;
       });
@@ -130,7 +139,9 @@ TEST_CASE("the last node but one ends only when the last one knows that it has l
   const NodeIndex leaver = world.Add({}), last = world.Add({leaver});
   for (const NodeIndex node : {leaver, last}) world.Start(node);
   REQUIRE(world.RunUntilSettled({leaver, last}));
-  REQUIRE(world.topology(leaver).BeginLeave(world.id(leaver), world.network().now()).ok());
+  REQUIRE(world.topology(leaver)
+              .Propose(replication::LeaveRequest{world.id(leaver)}, world.network().now())
+              .ok());
   world.Pump(leaver);
   REQUIRE(RunUntilStep(&world, net::MoveStep::kWriteBothReadNew));
   world.network().SetFaults({.loss_per_million = 200'000});
@@ -143,7 +154,9 @@ TEST_CASE("a leave that too many dead owners hold up is given up, and the node s
   TopologyWorld world(1, kQuick);
   world.AddStarted(6);
   REQUIRE(world.RunUntilSettled(UpTo(6)));
-  REQUIRE(world.topology(1).BeginLeave(world.id(5), world.network().now()).ok());
+  REQUIRE(world.topology(1)
+              .Propose(replication::LeaveRequest{world.id(5)}, world.network().now())
+              .ok());
   world.Pump(1);
   REQUIRE(RunUntilStep(&world, MoveStep::kPlanned));
   // The two others that have something of what the node has to hand over.
@@ -163,7 +176,8 @@ TEST_CASE("a leave that too many dead owners hold up is given up, and the node s
 bool BeginReplace(TopologyWorld* world, NodeIndex dead) {
   return world->network().RunUntilHolds(60'000, 100, [world, dead] {
     if (world->Newest()->to_replace != net::kNoNodeNumber) return true;
-    (void)world->topology(0).AwaitReplacement(world->id(dead), world->network().now());
+    (void)world->topology(0).Propose(replication::ReplaceRequest{world->id(dead)},
+                                     world->network().now());
     world->Pump(0);
     return false;
   });
@@ -346,7 +360,9 @@ TEST_CASE("after a majority was lost at any step of a leave or a join, the other
         world.Add({0, 1, 2});
         world.Start(5);
       } else {
-        REQUIRE(world.topology(1).BeginLeave(world.id(4), world.network().now()).ok());
+        REQUIRE(world.topology(1)
+                    .Propose(replication::LeaveRequest{world.id(4)}, world.network().now())
+                    .ok());
         world.Pump(1);
       }
       REQUIRE(RunUntilStep(&world, static_cast<MoveStep>(step)));
@@ -395,7 +411,8 @@ TEST_CASE("the number of copies and the quorums are changed while the nodes run"
   world.AddStarted(5);
   REQUIRE(world.RunUntilSettled(UpTo(5)));
   const auto set = [&world](net::RingSetting setting, unsigned value) {
-    REQUIRE(world.topology(2).Set({setting, value}, world.network().now()).ok());
+    REQUIRE(
+        world.topology(2).Propose(net::SettingChange{setting, value}, world.network().now()).ok());
     world.Pump(2);
     const net::Epoch epoch = world.Newest()->epoch;
     REQUIRE(

@@ -200,7 +200,9 @@ TEST_CASE("a member that lost its ring is refused, and so is one that has left")
   CHECK(world.fatal(2).find("consensus state, is missing") != std::string::npos);
 
   world.Crash(2);
-  REQUIRE(world.topology(0).BeginLeave(world.id(2), world.network().now()).ok());
+  REQUIRE(world.topology(0)
+              .Propose(replication::LeaveRequest{world.id(2)}, world.network().now())
+              .ok());
   world.Pump(0);
   REQUIRE(world.RunUntilSettled({0, 1}));
   CHECK(world.outcomes(0).size() == 1);
@@ -215,9 +217,12 @@ TEST_CASE("a node leaves, hands its share over, and is told when it is not neede
   world.AddStarted(5);
   REQUIRE(world.RunUntilSettled(UpTo(5)));
   const NodeIndex leaver = 0;
-  REQUIRE(world.topology(3).BeginLeave(world.id(leaver), world.network().now()).ok());
-  CHECK(world.topology(3).BeginLeave(world.id(1), world.network().now()).code() ==
-        StatusCode::kUnavailable);
+  REQUIRE(world.topology(3)
+              .Propose(replication::LeaveRequest{world.id(leaver)}, world.network().now())
+              .ok());
+  CHECK(world.topology(3)
+            .Propose(replication::LeaveRequest{world.id(1)}, world.network().now())
+            .code() == StatusCode::kUnavailable);
   world.Pump(3);
   REQUIRE(world.RunUntilSettled({1, 2, 3, 4}));
   CHECK(world.network().RunUntilHolds(5'000, 100, [&] { return world.left(leaver); }));
@@ -234,7 +239,9 @@ TEST_CASE("a node that was removed while it was down is told so when it comes ba
   REQUIRE(world.RunUntilSettled(UpTo(4)));
   world.Crash(3);
   REQUIRE(world.network().RunUntilHolds(60'000, 100, [&] {
-    return world.topology(0).BeginLeave(world.id(3), world.network().now()).ok();
+    return world.topology(0)
+        .Propose(replication::LeaveRequest{world.id(3)}, world.network().now())
+        .ok();
   }));
   world.Pump(0);
   REQUIRE(world.RunUntilSettled({0, 1, 2}));
@@ -252,7 +259,9 @@ TEST_CASE("a node leaves at last when it, or the one that drives, is killed at a
       TopologyWorld world(static_cast<uint64_t>(step), kQuick);
       world.AddStarted(5);
       REQUIRE(world.RunUntilSettled(UpTo(5)));
-      REQUIRE(world.topology(1).BeginLeave(world.id(4), world.network().now()).ok());
+      REQUIRE(world.topology(1)
+                  .Propose(replication::LeaveRequest{world.id(4)}, world.network().now())
+                  .ok());
       world.Pump(1);
       REQUIRE(RunUntilStep(&world, static_cast<MoveStep>(step)));
       world.Crash(victim);
@@ -333,14 +342,16 @@ TEST_CASE("a join of a node that is gone for good is given up, and others can jo
     // At a node that does not drive.
     const net::NodeId gone = world.id(3);
     const auto remove = [&] {
-      const Status begun = world.topology(2).BeginLeave(gone, world.network().now());
+      const Status begun =
+          world.topology(2).Propose(replication::LeaveRequest{gone}, world.network().now());
       world.Pump(2);
       return begun.ok() || begun.code() == StatusCode::kNotFound;
     };
     REQUIRE(world.network().RunUntilHolds(20'000, 10, remove));
     REQUIRE(world.RunUntilSettled(UpTo(3)));
-    CHECK(world.topology(2).BeginLeave(gone, world.network().now()).code() ==
-          StatusCode::kNotFound);
+    CHECK(
+        world.topology(2).Propose(replication::LeaveRequest{gone}, world.network().now()).code() ==
+        StatusCode::kNotFound);
     world.Wipe(3);
     world.Start(3);
     REQUIRE(world.RunUntilSettled(UpTo(4)));

@@ -273,7 +273,8 @@ bool TopologyWorld::Recover(NodeIndex node, const std::set<NodeIndex>& lost, Mil
   return network_.RunUntilHolds(limit, 100, [&] {
     if (topology(node).cluster() == recovered_) return true;
     const size_t told = nodes_[node].outcomes.size();
-    if (!topology(node).Recover(recovered_, ids, network_.now()).ok()) return false;
+    if (!topology(node).Propose(replication::RecoverRequest{recovered_, ids}, network_.now()).ok())
+      return false;
     Pump(node);
     network_.RunUntilHolds(20'000, 10, [&] { return nodes_[node].outcomes.size() > told; });
     return topology(node).cluster() == recovered_;

@@ -98,7 +98,8 @@ TEST_CASE("a recovery right after the survivor's start is put off, not refused")
   const std::vector<net::NodeId> lost = {world.id(1), world.id(2)};
   const net::NodeId cluster = RandomId(world.network().random());
   const auto recover = [&] {
-    return world.topology(0).Recover(cluster, lost, world.network().now());
+    return world.topology(0).Propose(replication::RecoverRequest{cluster, lost},
+                                     world.network().now());
   };
   CHECK(recover().code() == StatusCode::kAlreadyInUse);
   for (const NodeIndex node : UpTo(3)) world.Crash(node);

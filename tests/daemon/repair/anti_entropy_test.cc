@@ -225,10 +225,6 @@ TEST_CASE("Peers have their turns in rounds, one exchange a second, and those th
   }
   CHECK(turns == std::vector<int>{0, 0, 2, 0, 2, 2});
   const AntiEntropyStats stats = anti_entropy.stats();
-  REQUIRE(stats.peers.size() == 3);
-  CHECK(stats.peers[0].peer == 2);
-  CHECK(stats.peers[0].exchanges == 2);
-  CHECK(stats.peers[0].equal_at > 0);
   CHECK(stats.exchanges == 6);
   CHECK(stats.failures == 0);
 
@@ -253,15 +249,17 @@ TEST_CASE("Peers have their turns in rounds, one exchange a second, and those th
         .FailWrites({StatusCode::kDiskFull, "no space"});
   }
   turns.assign(6, 0);
+  Status with_node_4;
   for (int i = 0; i < 12; ++i) {
     const auto exchange = anti_entropy.Next(cluster.ViewOf(1), cluster.now(), cluster.now());
     ++turns[exchange->peer()];
     cluster.Run(exchange.get());
     anti_entropy.OnEnded(*exchange);
+    if (exchange->peer() == 4) with_node_4 = exchange->status();
     cluster.AdvanceTo(anti_entropy.next_due());
   }
   CHECK(turns[2] + turns[5] >= 4);
-  CHECK(anti_entropy.stats().peers[2].last.code() == StatusCode::kDiskFull);
+  CHECK(with_node_4.code() == StatusCode::kDiskFull);
 }
 
 TEST_CASE(

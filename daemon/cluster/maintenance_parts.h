@@ -1,0 +1,21 @@
+// The dependencies shared by a member's background tasks.
+#pragma once
+
+#include "daemon/coordinator/operation_runner.h"
+#include "daemon/coordinator/ring_gate.h"
+#include "daemon/replication/digest_table.h"
+#include "storage/base/logger.h"
+#include "storage/store.h"
+
+namespace trifecta::daemon {
+
+// All of it outlives the tasks.
+struct MaintenanceParts {
+  storage::Store* store = nullptr;
+  replication::DigestTable* digests = nullptr;
+  OperationRunner* runner = nullptr;
+  RingGate* gate = nullptr;
+  Logger* logger = NullLogger();
+};
+
+}  // namespace trifecta::daemon

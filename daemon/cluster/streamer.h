@@ -1,0 +1,58 @@
+// Fetches the partitions that move to this node, and reports the finished ones to the topology.
+#pragma once
+
+#include "daemon/cluster/maintenance_parts.h"
+#include "daemon/cluster/protocol_thread.h"
+#include "daemon/repair/partition_streams.h"
+
+namespace trifecta::daemon {
+
+// Thread-safe.
+class Streamer {
+ public:
+  // Concurrent streams; as many threads call Step.
+  static constexpr size_t kStreams = 2;
+
+  Streamer(const MaintenanceParts& parts, ProtocolThread* protocol)
+      : runner_(parts.runner),
+        protocol_(protocol),
+        streams_({parts.store, parts.digests}, kStreams) {}
+
+  void OnView(const replication::ViewPtr& view) {
+    MutexLock lock(&mutex_);
+    streams_.OnView(view);
+  }
+
+  // Runs at most one stream, and returns when the next is due.
+  net::Millis Step() {
+    MutexLock lock(&mutex_);
+    if (const auto stream = streams_.Next(NowMillis())) {
+      lock.Unlock();
+      runner_->RunToEnd(stream);
+      if (!stream->done()) return replication::kNever;  // the runner has stopped
+      lock.Lock();
+      streams_.OnEnded(*stream, NowMillis());
+    }
+    // Repeated as long as the step of the move lasts, because a report may be lost.
+    if (const std::vector<uint32_t> fetched = streams_.fetched(); !fetched.empty()) {
+      protocol_->Post([session = streams_.session(), fetched](auto* topology, net::Millis now) {
+        topology->StreamDone(session, fetched, now);
+      });
+    }
+    return streams_.next_due();
+  }
+
+  // Partitions that are still to be fetched.
+  size_t left() const {
+    MutexLock lock(&mutex_);
+    return streams_.left();
+  }
+
+ private:
+  OperationRunner* const runner_;
+  ProtocolThread* const protocol_;
+  mutable Mutex mutex_;  // not held while a stream runs
+  replication::PartitionStreams streams_ TRIFECTA_GUARDED_BY(mutex_);
+};
+
+}  // namespace trifecta::daemon
