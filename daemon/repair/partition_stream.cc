@@ -210,7 +210,13 @@ void PartitionStream::SourceFailed(NodeNumber node, std::string_view why, Millis
                                    Actions* actions) {
   last_failure_ = StrCat("node ", node, ": ", why);
   sources_.Failed(node, now);
-  BeginAgain(now, actions);
+  RefreshView(now, actions);
+}
+
+// A runner keeps using the view that it last gave to the stream, in which a source may have an old
+// address. Asking for the current epoch makes it pass the view in force; OnView then begins again.
+void PartitionStream::RefreshView(Millis now, Actions* actions) {
+  WaitForView(view_->self, view_->ring->epoch, now, actions);
 }
 
 void PartitionStream::OnTick(Millis now, Actions* actions) {
@@ -229,6 +235,7 @@ void PartitionStream::OnTick(Millis now, Actions* actions) {
   if (pull_from_ != net::kNoNodeNumber) {
     return WaitForView(pull_from_, pull_epoch_, now, actions);
   }
+  if (phase_ == Phase::kWaiting) return RefreshView(now, actions);
   Pump(now, actions);
 }
 

@@ -93,6 +93,7 @@ class PartitionStream : public Operation {
   bool CheckSession();
   void BeginAgain(Millis now, Actions* actions);
   void WaitForView(NodeNumber node, net::Epoch epoch, Millis now, Actions* actions);
+  void RefreshView(Millis now, Actions* actions);
   void SourceFailed(NodeNumber node, std::string_view why, Millis now, Actions* actions);
   void Refused(size_t source, const ReplyHead& head, Millis now, Actions* actions);
   void End(Status status);

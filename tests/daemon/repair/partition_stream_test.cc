@@ -164,6 +164,32 @@ TEST_CASE("An owner that stays does not count its own copy where it has lost wor
   CHECK(cluster.Held(stays, "trial").live());
 }
 
+TEST_CASE("A stream retries with the current view, so it finds owners that changed address") {
+  // Remembers the view from which a runner would take addresses.
+  struct Addressed : PartitionStream {
+    using PartitionStream::PartitionStream;
+    void OnView(ViewPtr view, Millis now, Actions* actions) override {
+      latest = view;
+      PartitionStream::OnView(std::move(view), now, actions);
+    }
+    ViewPtr latest;
+  };
+  JoiningCluster joining;
+  MiniCluster& cluster = joining.cluster;
+  Addressed stream(joining.with_words, joining.session(), joining.Parts());
+  stream.latest = cluster.ViewOf(kJoining);
+  const Fate at_old_address = GENERATE(Fate::kRefuse, Fate::kLoseRequest);
+  const Millis moved_at = cluster.now() + 1'000;
+  // The round-trip time stands for the address, which a MiniCluster does not use.
+  cluster.fate_of = [&](const MiniCluster::Flight& flight) {
+    for (const NodeNumber node : kOld) cluster.node(node).round_trip = cluster.now() >= moved_at;
+    return stream.latest->Find(flight.call.to)->round_trip == 1 ? Fate::kDeliver : at_old_address;
+  };
+  cluster.Run(&stream, kJoining);
+  CHECK(stream.status().ok());
+  CHECK(cluster.now() < moved_at + 15'000);
+}
+
 TEST_CASE("A stream survives owners that fail and lost calls, and ends with everything") {
   const auto seed = GENERATE(range(1, 11));
   INFO("seed " << seed);
