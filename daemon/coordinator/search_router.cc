@@ -89,9 +89,9 @@ void SearchRouter::ReadLocally(const PendingPtr& search) {
     const RingGate::Guard guard = parts_.gate->Enter();
     const StoreTimer timer(options);
     do {
-      search->agreement =
-          replication::SearchOwnStore(*guard.view(), *parts_.store, *parts_.lost, parts_.digests,
-                                      search->Attempt(), options.consistency, &result.page);
+      search->agreement = replication::SearchOwnStore(
+          *guard.view(), *parts_.store, *parts_.lost, parts_.digests, search->Attempt(),
+          options.consistency, &result.page, &fold_partitions_);
     } while (search->agreement && search->AllowAnotherTypo());
     if (!search->agreement && !options.CheckTime().ok()) status = storage::Deadline::Exceeded();
   }

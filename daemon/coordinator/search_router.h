@@ -16,6 +16,7 @@
 #include "daemon/coordinator/coordinator_parts.h"
 #include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/task_pool.h"
+#include "daemon/replication/fold_partitions.h"
 
 namespace trifecta::daemon {
 
@@ -42,6 +43,7 @@ class SearchRouter {
   void Resume(const PendingPtr& search, void (SearchRouter::*step)(const PendingPtr&));
 
   const CoordinatorParts parts_;
+  replication::FoldPartitions fold_partitions_;
   ComparisonQueue comparisons_;
   TaskPool threads_;  // for Resume
 };

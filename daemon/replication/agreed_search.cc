@@ -43,6 +43,7 @@ std::optional<Agreement> AgreementFor(const ClusterView& view, std::span<const u
   std::vector<PartitionFence>& fences = agreement.request.scan.fences;
   std::vector<NodeNumber> others;
   bool alone = true;
+  fences.reserve(partitions.size());
   for (const uint32_t index : partitions) {
     const net::OwnerSets sets = net::OwnersFor(view.partition(index));
     const auto reads = [&sets](NodeNumber node) {
@@ -77,14 +78,16 @@ WordRange RangeOf(const storage::SearchOptions& search, const storage::Page& pag
   return range;
 }
 
-// Searches that touch more partitions than this ask for their words instead.
-constexpr size_t kComparedMax = 8;
+// Searches that touch more partitions than this compare their results instead. A search with typos
+// touches all partitions of its first letter.
+constexpr size_t kComparedMax = 64;
 
 // One for each fence; none at all where one is missing.
 std::vector<Digest> DigestsOf(const net::Ring& ring, std::span<const PartitionFence> fences,
                               const DigestTable& table) {
   std::vector<Digest> digests;
   if (fences.size() > kComparedMax) return digests;
+  digests.reserve(fences.size());
   for (const PartitionFence& fence : fences) {
     const std::optional<Digest> digest = table.OfUnlessBusy(ring.RangeOf(fence.partition));
     if (!digest) return {};
@@ -98,15 +101,18 @@ std::vector<Digest> DigestsOf(const net::Ring& ring, std::span<const PartitionFe
 std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::Store& store,
                                         const LostWords& lost, const DigestTable* digests,
                                         const storage::SearchOptions& search,
-                                        Consistency consistency, storage::Page* page) {
+                                        Consistency consistency, storage::Page* page,
+                                        FoldPartitions* folded) {
   // Before the search, what can be told without it: here it is about all words that may match.
   page->Clear();
   const bool ranked = search.order == storage::Order::kRanked;
   std::optional<Agreement> agreement;
   if (ranked) {
-    agreement =
-        AgreementFor(view, PartitionsToSearch(*view.ring, search.prefix, search.fold, search.typos),
-                     consistency);
+    const bool is_cached = folded != nullptr && search.fold && search.typos == 0;
+    const std::vector<uint32_t> partitions =
+        is_cached ? folded->Of(view.ring, search.prefix)
+                  : PartitionsToSearch(*view.ring, search.prefix, search.fold, search.typos);
+    agreement = AgreementFor(view, partitions, consistency);
   }
   // Before the search, too: the store tells of an entry after readers see it, and before its write
   // is acknowledged. So the search sees all that the digests have.

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "daemon/replication/digest_table.h"
+#include "daemon/replication/fold_partitions.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
@@ -41,13 +42,15 @@ struct Agreement {
   std::vector<Digest> digests;
 };
 
-// Searches `store`, this node's, while `view` is in force; `digests`, of that store, may be null.
-// Nothing where that is not enough, whoever agrees: this node does not own all words that the
-// answer is about, or has lost some, more than one other owner is needed, or the store fails.
+// Searches `store`, this node's, while `view` is in force; `digests`, of that store, and `folded`
+// may be null. Nothing where that is not enough, whoever agrees: this node does not own all words
+// that the answer is about, or has lost some, more than one other owner is needed, or the store
+// fails.
 std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::Store& store,
                                         const LostWords& lost, const DigestTable* digests,
                                         const storage::SearchOptions& search,
-                                        Consistency consistency, storage::Page* page);
+                                        Consistency consistency, storage::Page* page,
+                                        FoldPartitions* folded = nullptr);
 
 // Silent owners are waited for so long, and a quarter of the time that is left at most. Then all is
 // searched anew, so under a load that makes all answers slow this must not come early.

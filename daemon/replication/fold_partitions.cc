@@ -1,0 +1,41 @@
+#include "daemon/replication/fold_partitions.h"
+
+#include <algorithm>
+
+#include "daemon/replication/quorum_scan.h"
+#include "storage/base/word.h"
+
+namespace trifecta::replication {
+namespace {
+
+constexpr size_t kCachedKeysMax = 16'384;
+constexpr size_t kCachedPartitionsMax = 16;
+
+// Extra partitions with other replicas could rule out a local read that the exact set allows.
+bool HaveSameReplicas(const net::Ring& ring, const std::vector<uint32_t>& partitions) {
+  return std::ranges::all_of(partitions, [&](uint32_t partition) {
+    return std::ranges::is_permutation(ring.partitions[partition].owners,
+                                       ring.partitions[partitions.front()].owners);
+  });
+}
+
+}  // namespace
+
+std::vector<uint32_t> FoldPartitions::Of(const net::RingPtr& ring, std::string_view prefix) {
+  const std::string_view two = ShardRoot(prefix, 2);
+  const std::string key(two.empty() ? prefix : two);
+  MutexLock lock(&mutex_);
+  if (ring != ring_ || cached_.size() == kCachedKeysMax) cached_.clear();
+  ring_ = ring;
+  auto found = cached_.find(key);
+  if (found == cached_.end()) {
+    std::vector<uint32_t> wide = PartitionsToSearch(*ring, key, true, 0);
+    const bool is_useful = wide.size() <= kCachedPartitionsMax && HaveSameReplicas(*ring, wide);
+    found = cached_.emplace(key, is_useful ? wide : std::vector<uint32_t>()).first;
+  }
+  if (!found->second.empty()) return found->second;
+  lock.Unlock();
+  return PartitionsToSearch(*ring, prefix, true, 0);
+}
+
+}  // namespace trifecta::replication
