@@ -1,6 +1,8 @@
 #include "tests/bench/keystrokes.h"
 
+#include "net/json.h"
 #include "net/url.h"
+#include "storage/match/query.h"
 #include "tests/bench/common/die.h"
 
 namespace trifecta::bench {
@@ -58,6 +60,17 @@ std::string JsonString(std::string_view phrase) {
   return json + '"';
 }
 
+namespace {
+
+// Folding can fill a page with heavier phrases that differ from the query in their hyphens.
+bool FirstResultMatches(std::string_view body, std::string_view query) {
+  const net::JsonValue json = Must(net::ParseJson(body));
+  const std::string_view first = json["results"].array().front().string();
+  return storage::Query(query, true, 0).ClosenessOf(first) != storage::Closeness::kNone;
+}
+
+}  // namespace
+
 void CheckResponses(const PhraseList& list, const std::vector<LoadSample>& samples, Expect expect) {
   size_t unmatched = 0, corrected = 0;
   for (const auto& [target, body] : samples) {
@@ -73,8 +86,9 @@ void CheckResponses(const PhraseList& list, const std::vector<LoadSample>& sampl
     }
     expected += "]}";
     const size_t count = CountResults(body);
-    const bool plausible = body.starts_with(kResultsBegin) && count >= top.size() &&
-                           count <= kResultsPerSearch && (overlaps || expect == Expect::kAsMany);
+    const bool plausible =
+        body.starts_with(kResultsBegin) && count >= top.size() && count <= kResultsPerSearch &&
+        (overlaps || expect == Expect::kAsMany || FirstResultMatches(body, query));
     if (expect == Expect::kTop ? body != expected : !plausible) {
       std::string message = "wrong response to " + target;
       Die(message.append(": ").append(body).append("; the list has ").append(expected));
