@@ -25,10 +25,8 @@ class HttpReplyParser {
     kBad,  // problem() says why; nothing on the connection can be trusted any more
   };
 
-  enum class Server { kNode };
-
   // A response with a body of more than `body_bytes_max` is bad.
-  HttpReplyParser(Server /*server*/, size_t body_bytes_max) : body_bytes_max_(body_bytes_max) {}
+  explicit HttpReplyParser(size_t body_bytes_max) : body_bytes_max_(body_bytes_max) {}
 
   // Takes what came. Bytes after the answer are bad: nothing was asked for yet.
   State Take(std::string_view bytes);

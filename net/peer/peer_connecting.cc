@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/client/http_connection.h"
 #include "net/peer/peer.h"
 #include "net/peer/peer_channel.h"
+#include "net/time_text.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -90,7 +90,7 @@ class PeerConnection {
   void SendEncrypted();
 
   Socket socket_;
-  HttpReplyParser reply_{HttpReplyParser::Server::kNode, kPeerAnswerBytesMax};
+  HttpReplyParser reply_{kPeerAnswerBytesMax};
   std::string head_, body_;
   size_t sent_ = 0;  // of both
   std::string problem_;

@@ -22,7 +22,7 @@ struct Outcome {
 };
 
 Outcome Parse(std::string_view bytes, size_t piece) {
-  HttpReplyParser parser(HttpReplyParser::Server::kNode, 10'000);
+  HttpReplyParser parser(10'000);
   HttpReplyParser::State state = HttpReplyParser::State::kMore;
   while (state == HttpReplyParser::State::kMore && !bytes.empty()) {
     state = parser.Take(bytes.substr(0, piece));

@@ -50,8 +50,8 @@ void ReadAnswers(std::string_view bytes) {
 }
 
 // The pieces make no difference.
-void ReadReply(HttpReplyParser::Server server, std::string_view bytes) {
-  HttpReplyParser whole(server, 1'000), pieces(server, 1'000);
+void ReadReply(std::string_view bytes) {
+  HttpReplyParser whole(1'000), pieces(1'000);
   const auto state = whole.Take(bytes);
   auto last = HttpReplyParser::State::kMore;
   for (size_t i = 0; i < bytes.size() && last == HttpReplyParser::State::kMore; ++i) {
@@ -68,6 +68,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   ReadRequest(bytes);
   ReadAnswers(bytes);
-  ReadReply(HttpReplyParser::Server::kNode, bytes);
+  ReadReply(bytes);
   return 0;
 }

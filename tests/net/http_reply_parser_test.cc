@@ -8,7 +8,6 @@ namespace trifecta::net {
 namespace {
 
 using ReplyState = HttpReplyParser::State;
-using Server = HttpReplyParser::Server;
 
 constexpr size_t kBodyMax = 100;
 
@@ -29,7 +28,7 @@ ReplyState TakeAll(HttpReplyParser* parser, std::string_view bytes, size_t piece
 TEST_CASE("an answer is taken whatever pieces it comes in") {
   const std::string bytes = Reply("Content-Type: x\r\ncontent-length:  5 \r\n", "hello");
   for (size_t piece = 1; piece <= bytes.size(); ++piece) {
-    HttpReplyParser parser(Server::kNode, kBodyMax);
+    HttpReplyParser parser(kBodyMax);
     REQUIRE_FALSE(parser.began());
     REQUIRE(TakeAll(&parser, bytes, piece) == ReplyState::kDone);
     CHECK(parser.began());
@@ -40,7 +39,7 @@ TEST_CASE("an answer is taken whatever pieces it comes in") {
 }
 
 TEST_CASE("an answer whose connection ends too early is never taken for a whole one") {
-  HttpReplyParser parser(Server::kNode, kBodyMax);
+  HttpReplyParser parser(kBodyMax);
   CHECK(parser.TakeEnd() == ReplyState::kBad);
   CHECK(parser.problem().message() == "connection closed before a response arrived");
   REQUIRE(parser.Take("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhell") == ReplyState::kMore);
@@ -49,7 +48,7 @@ TEST_CASE("an answer whose connection ends too early is never taken for a whole 
 }
 
 TEST_CASE("one answer follows the other on a connection") {
-  HttpReplyParser parser(Server::kNode, kBodyMax);
+  HttpReplyParser parser(kBodyMax);
   REQUIRE(parser.Take(Reply("Content-Length: 0\r\nConnection: close\r\n", "")) ==
           ReplyState::kDone);
   CHECK_FALSE(parser.keep_alive());
@@ -79,13 +78,13 @@ TEST_CASE("what no node answers is bad") {
                                      "HTTP/1.1 200 OK\r\nContent-Length: 1\r\n"
                                      "Content-Length: 1\r\n\r\nx");
   INFO(bytes);
-  HttpReplyParser parser(Server::kNode, kBodyMax);
+  HttpReplyParser parser(kBodyMax);
   CHECK(TakeAll(&parser, bytes, bytes.size()) == ReplyState::kBad);
   CHECK_FALSE(parser.problem().ok());
 }
 
 TEST_CASE("a head without end is bad before it fills the memory") {
-  HttpReplyParser parser(Server::kNode, kBodyMax);
+  HttpReplyParser parser(kBodyMax);
   const std::string line = "X-Padding: " + std::string(500, 'x') + "\r\n";
   ReplyState state = parser.Take("HTTP/1.1 200 OK\r\n");
   size_t lines = 0;
