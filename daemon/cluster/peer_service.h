@@ -21,9 +21,9 @@ class PeerService : public PeerHandler {
   // Answers requests by the node's replica (Replica::Answer). Called under a guard of `view`, so
   // not before the gate is open.
   using AnswerByReplica = std::function<void(
-      const replication::ClusterView& view, std::span<const std::string_view> requests,
-      std::vector<std::string>*, const replication::Replica::Admission& admits,
-      replication::Replica::Deadlines deadlines)>;
+      const replication::ClusterView& view, const net::NodeId& from,
+      std::span<const std::string_view> requests, std::vector<std::string>*,
+      const replication::Replica::Admission& admits, replication::Replica::Deadlines deadlines)>;
 
   // Fence, gate and thread outlive the service.
   PeerService(const net::NodeId& self, const net::MarkFence* fence, RingGate* gate,

@@ -97,13 +97,16 @@ void RingMember::OnView(const ViewPtr& view) {
   maintenance_.OnView(view);
 }
 
-void RingMember::Answer(const replication::ClusterView& view,
+void RingMember::Answer(const replication::ClusterView& view, const net::NodeId& from,
                         std::span<const std::string_view> requests,
                         std::vector<std::string>* replies,
                         const replication::Replica::Admission& admits,
                         replication::Replica::Deadlines deadlines) {
   rate_.Count(requests.size(), Uptime());
-  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines);
+  const bool legacy_fold = std::ranges::any_of(view.nodes, [&](const replication::NodeView& node) {
+    return node.legacy_fold && node.id == from;
+  });
+  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines, legacy_fold);
   if (std::any_of(requests.begin(), requests.end(), MayStore)) node_.protocol->OnStored();
 }
 

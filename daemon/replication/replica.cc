@@ -73,8 +73,13 @@ ReplyHead NotItsPartition() {
 class Batch {
  public:
   Batch(const Replica::Parts& parts, RecentWrites* recent, const net::RingPtr& ring,
-        net::NodeNumber self, std::vector<std::string>* replies)
-      : parts_(parts), recent_(recent), ring_(ring.get()), self_(self), replies_(*replies) {}
+        net::NodeNumber self, bool legacy_fold, std::vector<std::string>* replies)
+      : parts_(parts),
+        recent_(recent),
+        ring_(ring.get()),
+        self_(self),
+        legacy_fold_(legacy_fold),
+        replies_(*replies) {}
 
   // Answers it, unless it is a write: that waits for Flush.
   void Take(size_t index, std::string_view request, Deadline::TimePoint deadline);
@@ -133,6 +138,7 @@ class Batch {
   RecentWrites* const recent_;
   const net::Ring* const ring_;
   const net::NodeNumber self_;
+  const bool legacy_fold_;
   std::vector<std::string>& replies_;
   std::vector<Pending> pending_;
   std::vector<Entry> entries_;
@@ -419,7 +425,8 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   const LostRanges before = lost();
   ScanReply reply;
   const WordRange fenced = RangeOf(request.fences);
-  const Status status = replication::Scan(*parts_.store, fenced, request, &reply, deadline_);
+  const Status status =
+      replication::Scan(*parts_.store, fenced, request, &reply, deadline_, legacy_fold_);
   if (!status.ok()) return Refuse(index, Refused(status));
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
   reply.busy = parts_.is_busy && parts_.is_busy();
@@ -488,9 +495,9 @@ void Batch::Shards(size_t index) {
 
 void Replica::Answer(const net::RingPtr& ring, net::NodeNumber self,
                      std::span<const std::string_view> requests, std::vector<std::string>* replies,
-                     const Admission& admits, Deadlines deadlines) {
+                     const Admission& admits, Deadlines deadlines, bool legacy_fold) {
   replies->assign(requests.size(), {});
-  Batch batch(parts_, &recent_, ring, self, replies);
+  Batch batch(parts_, &recent_, ring, self, legacy_fold, replies);
   size_t reply_bytes = 0;
   for (size_t i = 0; i < requests.size(); ++i) {
     if (admits && !admits(i, reply_bytes)) continue;

@@ -30,8 +30,9 @@ struct NodeView {
   net::NodeId id;
   net::Address address;
   net::Zone zone;
-  bool live = true;       // alive or suspect, as the membership has it; this node itself always
-  Millis round_trip = 0;  // 0: not measured yet
+  bool live = true;          // alive or suspect, as the membership has it; this node itself always
+  Millis round_trip = 0;     // 0: not measured yet
+  bool legacy_fold = false;  // it runs release 0.1.0 (storage::SearchOptions::legacy_fold)
 };
 
 struct ClusterView {

@@ -234,8 +234,9 @@ class FoldedSearches:
 
     QUERIES = [("zur", "0"), ("zür", "0"), ("zurs", "0"), ("zur s", "0"), ("zur", "1")]
 
-    def __init__(self) -> None:
+    def __init__(self, old_node: Node) -> None:
         self.words = dict(FOLDED)
+        self._old = {query: self._all_pages(old_node, *query, 1000) for query in self.QUERIES}
         self._new: list[tuple[tuple[str, str], list[str]]] = []
 
     def delete_heaviest(self, node: Node, programs: Programs) -> None:
@@ -245,11 +246,13 @@ class FoldedSearches:
 
     def check(self, node: Node, upgraded: bool) -> None:
         for query in self.QUERIES:
-            found = self._all_pages(node, *query, 10, pages_max=None if upgraded else 1)
+            found = self._all_pages(node, *query, 10)
             if upgraded:
                 self._new.append((query, found))
             else:
-                require(found != [], f"{query} on {node.name} returned nothing")
+                expected = [word for word in self._old[query] if word in self.words]
+                require(found == expected,
+                        f"{query} on {node.name} returned {found}, not {expected}")
 
     def check_upgraded_cluster(self, node: Node) -> None:
         """Requires that upgraded nodes gave today's results while the cluster was mixed."""
@@ -261,8 +264,7 @@ class FoldedSearches:
             require(found == [word for word in earlier if word in self.words],
                     f"{query} returned {earlier} in the mixed cluster, and {found} after it")
 
-    def _all_pages(self, node: Node, text: str, typos: str, limit: int,
-                   pages_max: int | None = None) -> list[str]:
+    def _all_pages(self, node: Node, text: str, typos: str, limit: int) -> list[str]:
         parameters = {"q": text, "fold": "true", "typos": typos, "limit": str(limit)}
         found: list[str] = []
         while True:
@@ -273,7 +275,7 @@ class FoldedSearches:
             found += page["results"]
             require(len(set(found)) == len(found), f"{what} repeats a word: {found}")
             require(set(found) <= self.words.keys(), f"{what} has a deleted word: {found}")
-            if page["next"] is None or pages_max == 1:
+            if page["next"] is None:
                 return found
             parameters["after"] = page["next"]
 
@@ -346,7 +348,7 @@ def rolling_upgrade(old: Programs, new: Programs) -> None:
         catalog = "".join(f"{word}\t{weight}\n" for word, weight in (CATALOG | FOLDED).items())
         output_of(cluster.nodes[0].command(old, "add", "-", stdin=catalog))
 
-        folded = FoldedSearches()
+        folded = FoldedSearches(cluster.nodes[0])
         upgraded: list[Node] = []
         balancer = Balancer(cluster.nodes)
         clients: list[Client] = [HttpClient(), CliClient(old), CliClient(new)]
