@@ -122,7 +122,7 @@ struct SearchRequest {
   uint64_t after_weight = 0;
   size_t limit = 10;
   storage::Order order = storage::Order::kAscending;
-  // Also drops leading blanks from the prefix if nothing is found with them.
+  // Also drops leading blanks from the prefix unless the best match begins with a blank.
   bool fold = false;
   unsigned typos = 0;
   // Allows one and then two typos while the first page is empty.

@@ -146,9 +146,11 @@ void SearchRouter::Merge(const PendingPtr& search) {
 }
 
 void SearchRouter::Finish(const PendingPtr& search, const Status& status) {
-  const bool found_nothing =
-      status.ok() && search->result.page.empty() && search->request.after.empty();
-  if (found_nothing && search->HasBlanksToDrop()) {
+  // A result that does not begin with a blank has matched it as a hyphen, which is not what was
+  // meant.
+  const storage::Page& page = search->result.page;
+  if (status.ok() && search->request.after.empty() && search->HasBlanksToDrop() &&
+      (page.empty() || storage::WithoutLeadingBlanks(page.word(0)) == page.word(0))) {
     search->DropBlanks();
     search->result.missing.clear();
     return Resume(search, &SearchRouter::ReadLocally);

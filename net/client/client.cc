@@ -106,6 +106,10 @@ Status ProxyFailure(const HttpReply& reply) {
 // What answers there instead.
 Status OtherServer(const HttpReply& reply) {
   const std::string_view name = reply.Header("server"), location = reply.Header("location");
+  // nginx, Apache and Go respond like this to plain HTTP on a TLS port.
+  if (reply.status == 400 && reply.body.find("HTTPS") != std::string::npos) {
+    return {StatusCode::kUnavailable, "the server requires TLS; use https:// instead of http://"};
+  }
   return {StatusCode::kUnavailable,
           StrCat("the server is not trifectad (HTTP status ", reply.status,
                  location.empty() ? "" : StrCat(", to ", location),

@@ -223,15 +223,17 @@ TEST_CASE("With fold=true case and accents do not matter, and what begins as typ
   CHECK(ProblemOf(api.Call("GET", "/search?q=a&fold=true&order=asc")) == "400 bad_request");
 }
 
-TEST_CASE("A folded search drops leading blanks if nothing is found with them") {
+TEST_CASE("A folded search drops leading blanks unless a match begins with one") {
   Api api;
-  api.Call("POST", "/api/v1/bulk", "milk\t9\nmild\t5\nmile\t1\n tea\t1\ntea\t9\n",
+  api.Call("POST", "/api/v1/bulk",
+           "milk\t9\nmild\t5\nmile\t1\n tea\t1\ntea\t9\n-ilk\t99\n-milk\t99\n",
            {{"content-type", "text/plain"}});
   const auto search = [&](std::string_view query) {
     return api.Call("GET", StrCat("/search?", query)).body;
   };
   for (const std::string_view blank : {"%20", "%20%20", "%C2%A0", "%E3%80%80"}) {
     CHECK(search(StrCat("fold=true&q=", blank, "milk")) == R"({"results":["milk"]})");
+    CHECK(search(StrCat("fold=true&typos=auto&q=", blank, "milk")) == R"({"results":["milk"]})");
     CHECK(search(StrCat("fold=true&typos=auto&q=", blank, "mlik")) == R"({"results":["milk"]})");
   }
   CHECK(search("fold=true&q=%20te") == R"({"results":[" tea"]})");

@@ -179,6 +179,16 @@ TEST_CASE("another web server at a node's address is told, and the next node is 
   CHECK(*Client(options).Count("x") == 7);
 }
 
+TEST_CASE("A proxy that rejects plain HTTP on its TLS port is reported as requiring https") {
+  const CannedServer proxy([](const CannedRequest&) {
+    return Answer(400, "<center>The plain HTTP request was sent to HTTPS port</center>");
+  });
+  ClientOptions options;
+  options.nodes = {{"127.0.0.1", proxy.port()}};
+  CHECK(Client(options).Count("x").status().message() ==
+        StrCat(proxy.address(), ": the server requires TLS; use https:// instead of http://"));
+}
+
 TEST_CASE("a node that cannot now is asked again, and then given up") {
   std::atomic<int> calls = 0;
   int failures = 2;
