@@ -21,12 +21,6 @@ struct Change {
   const char* noun() const { return verb == "remove" ? "removal" : "decommission"; }
 };
 
-std::string BodyOf(const std::string& node, bool dry_run) {
-  net::JsonWriter json;
-  json.BeginObject().Key("node").String(node).Key("dry_run").Bool(dry_run);
-  return json.EndObject().Take();
-}
-
 std::string Partitions(uint64_t count) {
   return StrCat(Thousands(count), count == 1 ? " partition" : " partitions");
 }
@@ -121,7 +115,7 @@ int RunChange(Context& context, const std::string& verb, const std::string& node
   Output& out = context.out();
   const bool dry_run = context.arguments().Has("dry-run");
   net::Problem refusal;
-  const auto document = ChangeInTurn(&context, verb, BodyOf(node, dry_run), &refusal);
+  const auto document = ChangeInTurn(&context, verb, NodeChangeBody(node, dry_run), &refusal);
   if (!document) return out.Fail(ExplainProblem(refusal, context.settings().nodes_named));
   const auto change = ParseChange(verb, *document);
   if (!change.ok()) {

@@ -4,7 +4,6 @@
 
 #include "cmd/cli/output.h"
 #include "net/json.h"
-#include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {

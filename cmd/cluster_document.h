@@ -23,7 +23,6 @@ struct NodeEntry {
   std::optional<double> clock_offset_ms;
   uint64_t uptime_seconds = 0;
 
-  bool up() const { return state == "up"; }
   bool answers() const {
     return state != "down" && state != "suspect" && state != "drained" && state != "refusing";
   }

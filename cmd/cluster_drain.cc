@@ -6,6 +6,7 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cluster_document.h"
+#include "cmd/cluster_progress.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 
@@ -35,12 +36,6 @@ Result<Drained> Parse(std::string_view document) {
     node.notes.push_back(StrCat("note: ", Escaped(note.string())));
   }
   return node;
-}
-
-std::string DrainBody(const std::string& node, bool dry_run) {
-  net::JsonWriter json;
-  json.BeginObject().Key("node").String(node).Key("dry_run").Bool(dry_run);
-  return json.EndObject().Take();
 }
 
 // The id of the node to drain. Without a name in the request, "the node that answers" would be
@@ -118,7 +113,7 @@ int RunClusterDrain(Context& context) {
   int failed = kExitDone;
   const std::optional<std::string> name = NodeOf(context, &failed);
   if (!name) return failed;
-  auto document = context.client().ChangeCluster("drain", DrainBody(*name, true));
+  auto document = context.client().ChangeCluster("drain", NodeChangeBody(*name, true));
   if (!document.ok()) return context.FailCall();
   const auto node = Parse(*document);
   if (!node.ok()) {
@@ -137,7 +132,7 @@ int RunClusterDrain(Context& context) {
   if (!node->notes.empty()) {
     if (const auto refused = context.Confirm("drain the node anyway")) return *refused;
   }
-  if (!context.client().ChangeCluster("drain", DrainBody(*name, false)).ok())
+  if (!context.client().ChangeCluster("drain", NodeChangeBody(*name, false)).ok())
     return context.FailCall();
   return Follow(context, *node, context.arguments().positional.empty());
 }

@@ -76,4 +76,10 @@ std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
   return std::nullopt;
 }
 
+std::string NodeChangeBody(const std::string& node, bool dry_run) {
+  net::JsonWriter json;
+  json.BeginObject().Key("node").String(node).Key("dry_run").Bool(dry_run);
+  return json.EndObject().Take();
+}
+
 }  // namespace trifecta::cmd

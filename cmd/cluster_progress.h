@@ -46,4 +46,7 @@ class ClusterProgress {
 std::optional<std::string> ChangeInTurn(Context* context, std::string_view verb,
                                         const std::string& body, net::Problem* refusal);
 
+// The body of a request to decommission, remove or drain `node`.
+std::string NodeChangeBody(const std::string& node, bool dry_run);
+
 }  // namespace trifecta::cmd

@@ -6,13 +6,6 @@
 namespace trifecta::cmd {
 namespace {
 
-std::string Join(const std::vector<std::string>& sentences) {
-  std::string joined;
-  for (const std::string& sentence : sentences)
-    joined += StrCat(joined.empty() ? "" : "; ", sentence);
-  return joined;
-}
-
 std::vector<std::string> ReasonsOf(const std::string& body) {
   auto json = net::ParseJson(body);
   std::vector<std::string> reasons;
@@ -29,7 +22,7 @@ std::vector<std::string> ReasonsOf(const std::string& body) {
 }  // namespace
 
 std::string NodeState::Sentence() const {
-  if (!ready) return reasons.empty() ? "not ready" : StrCat("not ready: ", Join(reasons));
+  if (!ready) return reasons.empty() ? "not ready" : StrCat("not ready: ", StrJoin(reasons, "; "));
   if (cluster.healthy()) return "ready, cluster healthy";
   return StrCat("ready, cluster ", cluster.verdict,
                 cluster.notes.empty() ? "" : StrCat(" (", cluster.notes[0], ")"));

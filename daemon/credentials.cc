@@ -1,6 +1,5 @@
 #include "daemon/credentials.h"
 
-#include <string>
 #include <tuple>
 #include <utility>
 

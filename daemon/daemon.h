@@ -28,7 +28,6 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/slow_log.h"
-#include "daemon/cluster/access_token.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/config/config.h"
 #include "daemon/config/exit_status.h"

@@ -5,7 +5,6 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <cstddef>
 #include <cstdlib>
 #include <cstring>
@@ -22,13 +21,6 @@ std::string TakeVariable(const char* name) {
   std::string text = value == nullptr ? "" : value;
   unsetenv(name);
   return text;
-}
-
-std::optional<int64_t> Number(const std::string& text) {
-  int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return {};
-  return value;
 }
 
 // A value of the protocol ends with its line.
@@ -58,8 +50,8 @@ Notifier::~Notifier() {
 
 Notifier Notifier::FromEnvironment() {
   std::string path = TakeVariable("NOTIFY_SOCKET");
-  const std::optional<int64_t> interval = Number(TakeVariable("WATCHDOG_USEC"));
-  const std::optional<int64_t> pid = Number(TakeVariable("WATCHDOG_PID"));
+  const std::optional<int64_t> interval = ParseDecimal<int64_t>(TakeVariable("WATCHDOG_USEC"));
+  const std::optional<int64_t> pid = ParseDecimal<int64_t>(TakeVariable("WATCHDOG_PID"));
   const bool ours = interval && *interval > 0 && (!pid || *pid == getpid());
   if (!ours) return Notifier(std::move(path));
   return Notifier(std::move(path), std::chrono::microseconds(*interval));

@@ -127,4 +127,10 @@ Result<Endpoint> ParseEndpoint(std::string_view text, uint16_t least_port) {
 
 Result<Endpoint> ParseNodeUrl(std::string_view text) { return ParseAddress(text, 1, true); }
 
+bool IsIpAddress(const std::string& host) {
+  in6_addr address;
+  return inet_pton(AF_INET, host.c_str(), &address) == 1 ||
+         inet_pton(AF_INET6, host.c_str(), &address) == 1;
+}
+
 }  // namespace trifecta::net

@@ -40,4 +40,7 @@ Result<Endpoint> ParseEndpoint(std::string_view text, uint16_t least_port = 1);
 // with a path is 80 or 443. Without a path it is kDefaultPort, which scripts rely on.
 Result<Endpoint> ParseNodeUrl(std::string_view text);
 
+// Whether `host` is an IPv4 or IPv6 address rather than a name.
+bool IsIpAddress(const std::string& host);
+
 }  // namespace trifecta::net

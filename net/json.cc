@@ -2,13 +2,11 @@
 
 #include <simdjson.h>
 
-#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <cstring>
 #include <exception>
-#include <optional>
 
 #include "storage/base/text.h"
 #include "storage/base/weight.h"

@@ -9,9 +9,9 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <memory>
 
 #include "net/limits.h"
+#include "storage/base/descriptor.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -21,15 +21,6 @@ Socket::Transfer ToTransfer(ssize_t count) {
   if (count > 0) return {Socket::Outcome::kMoved, static_cast<size_t>(count)};
   if (count < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) return {Socket::Outcome::kWouldBlock};
   return {Socket::Outcome::kEnd};
-}
-
-template <typename Call>
-ssize_t Uninterrupted(Call call) {
-  ssize_t result;
-  do {
-    result = call();
-  } while (result < 0 && errno == EINTR);
-  return result;
 }
 
 void SetOption(int fd, int level, int name, int value) {

@@ -7,7 +7,6 @@
 // (Layers::mutex()).
 #pragma once
 
-#include <functional>
 #include <optional>
 #include <span>
 #include <string>

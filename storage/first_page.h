@@ -11,7 +11,6 @@
 
 #include "storage/memtable/heavy_records.h"
 #include "storage/memtable/memtable.h"
-#include "storage/store.h"
 #include "storage/tablet/best_words.h"
 #include "storage/view.h"
 

@@ -1,7 +1,5 @@
 #include "storage/layers.h"
 
-#include <utility>
-
 #include "storage/base/check.h"
 
 namespace trifecta::storage {

@@ -5,14 +5,12 @@
 // at once (storage/tablet/base_probe.h).
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <span>
 #include <string_view>
 
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
-#include "storage/memtable/memtable.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/view.h"
 

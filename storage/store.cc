@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "storage/base/limits.h"
-#include "storage/base/word.h"
 #include "storage/checkpointer.h"
 #include "storage/entry_remover.h"
 #include "storage/folder_lock.h"

@@ -1,6 +1,5 @@
 #include "cmd/backup/backup_format.h"
 
-#include <cstdio>
 #include <ctime>
 
 #include "net/json.h"
@@ -18,9 +17,7 @@ constexpr std::string_view kBeforeCrc = R"(,"crc32c":")", kBehindCrc = R"("})";
 
 // The digits for all bytes up to them, and what closes the line.
 std::string Seal(std::string_view line, uint32_t crc) {
-  char digits[9];
-  std::snprintf(digits, sizeof digits, "%08x", Crc32c(line, crc));
-  return StrCat(std::string_view(digits, 8), kBehindCrc);
+  return StrCat(ToHex(Crc32c(line, crc), 8), kBehindCrc);
 }
 
 }  // namespace

@@ -192,12 +192,6 @@ void PrintVersion(Output* out) {
   }
 }
 
-std::string JoinNames(const std::vector<std::string_view>& names) {
-  std::string joined;
-  for (std::string_view name : names) joined += StrCat(joined.empty() ? "" : ", ", name);
-  return joined;
-}
-
 int RunVersion(Context& context) {
   PrintVersion(&context.out());
   return kExitDone;

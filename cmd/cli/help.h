@@ -1,9 +1,7 @@
 // Help and version, from the table of cmd/cli/grammar.h.
 #pragma once
 
-#include <string>
 #include <string_view>
-#include <vector>
 
 #include "cmd/cli/grammar.h"
 #include "cmd/cli/output.h"
@@ -15,8 +13,5 @@ namespace trifecta::cmd {
 void PrintHelp(Output* out, const CommandSpec* command, std::string_view group, bool whole);
 
 void PrintVersion(Output* out);
-
-// "status, nodes, owners"
-std::string JoinNames(const std::vector<std::string_view>& names);
 
 }  // namespace trifecta::cmd

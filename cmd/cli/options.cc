@@ -2,8 +2,6 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <charconv>
-#include <memory>
 
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
@@ -201,10 +199,8 @@ Result<uint64_t> Arguments::Number(std::string_view key, uint64_t otherwise, uin
                                    uint64_t max) const {
   if (!Has(key)) return otherwise;
   const std::string text = Value(key);
-  uint64_t number = 0;
-  const char* end = text.data() + text.size();
-  const auto [parsed, error] = std::from_chars(text.data(), end, number);
-  if (error == std::errc() && parsed == end && number >= min && number <= max) return number;
+  const auto number = ParseDecimal<uint64_t>(text);
+  if (number && *number >= min && *number <= max) return *number;
   return Usage(
       StrCat("option --", key, ": '", text, "' is not a number ",
              max == UINT64_MAX ? StrCat("of at least ", min) : StrCat("from ", min, " to ", max)));

@@ -77,7 +77,7 @@ int Dispatch(const Process& process, const std::vector<std::string>& given) {
         arguments.group.empty()
             ? "no command given"
             : StrCat("'", arguments.group,
-                     "' needs a subcommand: ", JoinNames(CommandNames(arguments.group)));
+                     "' needs a subcommand: ", StrJoin(CommandNames(arguments.group), ", "));
     return FailUsage(&out, {StatusCode::kInvalidArgument, missing}, arguments);
   }
   return FinishOutput(&out, RunCommand(process, arguments, &out));

@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "cmd/cli/settings_file.h"
+#include "storage/base/small_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -137,7 +138,7 @@ Status SetTimeout(const Value& value, Settings* settings) {
 }
 
 Status SetToken(const Value& value, Settings* settings) {
-  auto text = ReadSmallFile(value.text);
+  auto text = ReadSmallFile(value.text, kSettingsBytesMax);
   if (!text.ok()) return text.status().WithContext(value.source);
   settings->token = text->substr(0, text->find('\n'));
   while (!settings->token.empty() && settings->token.back() <= ' ') settings->token.pop_back();

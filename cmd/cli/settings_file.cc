@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 
+#include "storage/base/small_file.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
 
@@ -68,7 +68,7 @@ Result<toml::table> ParseToml(const std::string& path, const std::string& text) 
 
 Result<std::vector<FileSetting>> ReadSettingsFile(const std::string& path,
                                                   std::span<const std::string_view> keys) {
-  auto text = ReadSmallFile(path);
+  auto text = ReadSmallFile(path, kSettingsBytesMax);
   if (!text.ok()) return text.status();
   auto table = ParseToml(path, *text);
   if (!table.ok()) return table.status();
@@ -84,28 +84,6 @@ Result<std::vector<FileSetting>> ReadSettingsFile(const std::string& path,
     settings.push_back({std::string(key), std::move(*value), source});
   }
   return settings;
-}
-
-Result<std::string> ReadSmallFile(const std::string& path) {
-  const int fd = open(path.c_str(), O_RDONLY | O_CLOEXEC);
-  if (fd < 0) return ErrnoStatus(errno, path);
-  std::string text;
-  Status status;
-  for (char piece[4096]; status.ok();) {
-    const ssize_t count = read(fd, piece, sizeof piece);
-    if (count == 0) break;
-    if (count > 0) {
-      text.append(piece, static_cast<size_t>(count));
-    } else if (errno != EINTR) {
-      status = ErrnoStatus(errno, path);
-    }
-    if (text.size() > kSettingsBytesMax) {
-      status = {StatusCode::kTooLarge, StrCat(path, ": larger than ", kSettingsBytesMax, " bytes")};
-    }
-  }
-  close(fd);
-  if (!status.ok()) return status;
-  return text;
 }
 
 }  // namespace trifecta::cmd

@@ -1,7 +1,6 @@
 #include "cmd/cli/table.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <numeric>
 
 #include "storage/base/word.h"

@@ -1,7 +1,5 @@
 #include "cmd/load/backup_reader.h"
 
-#include <charconv>
-
 #include "cmd/cli/output.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/entry.h"
@@ -45,11 +43,8 @@ Status BackupReader::ReadHead() {
 Status BackupReader::CheckWord(const Line& line) {
   const size_t tab = line.text.find('\t');
   const std::string_view word = line.text.substr(0, tab), number = line.text.substr(tab + 1);
-  uint64_t weight = 0;
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), weight);
-  const bool is_weight =
-      error == std::errc() && end == number.data() + number.size() && weight <= kWeightMax;
-  if (word <= last_ || !is_weight || !ValidateWord(word).ok()) {
+  const uint64_t weight = ParseDecimal<uint64_t>(number).value_or(UINT64_MAX);
+  if (word <= last_ || weight > kWeightMax || !ValidateWord(word).ok()) {
     return Damaged(StrCat("line ", Thousands(line.number), " is corrupt"));
   }
   last_ = word;

@@ -1,7 +1,6 @@
 #include "cmd/load/csv_kind.h"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 #include <vector>
 
@@ -51,10 +50,7 @@ std::vector<std::string_view> FieldsOf(std::string_view line, char separator) {
 
 // "120", "-3" or "12.50".
 bool IsNumber(std::string_view text) {
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return !text.empty() && error == std::errc() && end == text.data() + text.size() &&
-         text.find_first_of("0123456789") != std::string_view::npos;
+  return ParseDecimal<double>(text) && text.find_first_of("0123456789") != std::string_view::npos;
 }
 
 // What people call the column with what others search for, the likeliest first.

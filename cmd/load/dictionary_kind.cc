@@ -1,7 +1,8 @@
 #include "cmd/load/dictionary_kind.h"
 
 #include <algorithm>
-#include <charconv>
+
+#include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -17,13 +18,6 @@ std::string_view NextFilledLine(std::string_view* text) {
   return {};
 }
 
-std::optional<uint64_t> NumberOf(std::string_view line) {
-  uint64_t number = 0;
-  const char* const end = line.data() + line.size();
-  const auto [parsed, error] = std::from_chars(line.data(), end, number);
-  return error == std::errc() && parsed == end ? std::optional(number) : std::nullopt;
-}
-
 // "trial/MS", or a field such as "po:noun" behind the word.
 bool HasFlagsOrFields(std::string_view line) {
   const size_t slash = line.find('/');
@@ -37,9 +31,9 @@ bool HasFlagsOrFields(std::string_view line) {
 bool IsHunspell(std::string_view sample, bool whole, std::string_view file_name) {
   std::string_view first = NextFilledLine(&sample);
   first = first.substr(0, first.find_first_of(" \t"));
-  const auto count = NumberOf(first);
+  const auto count = ParseDecimal<uint64_t>(first);
   std::string_view rest = sample;
-  if (!count || rest.empty() || NumberOf(NextFilledLine(&rest))) return false;
+  if (!count || rest.empty() || ParseDecimal<uint64_t>(NextFilledLine(&rest))) return false;
   if (file_name.ends_with(".dic")) return true;
   uint64_t lines = 0, flagged = 0;
   for (std::string_view line = NextFilledLine(&sample); !line.empty();
@@ -77,7 +71,7 @@ std::optional<ListKind> JudgeWordNet(std::string_view sample) {
   do {
     line = NextFilledLine(&sample);
   } while (line.starts_with("  "));
-  if (NumberOf(line.substr(0, line.find(' ')))) {
+  if (ParseDecimal<uint64_t>(line.substr(0, line.find(' ')))) {
     return NotAList("WordNet definitions", "", "Its words are in the files index.*");
   }
   return NotAList("a WordNet index", R"(sed -e '/^  /d' -e 's/ .*//' -e 'y/_/ /' %)");
@@ -123,7 +117,7 @@ std::optional<ListKind> RecogniseDictionary(std::string_view sample, bool whole,
   }
   if (!IsEncodingName(first)) return std::nullopt;
   if (second.starts_with("LEFTHYPHENMIN")) return NotAList("hyphenation patterns", "");
-  if (NumberOf(second) && NextFilledLine(&rest).find('|') != std::string_view::npos) {
+  if (ParseDecimal<uint64_t>(second) && NextFilledLine(&rest).find('|') != std::string_view::npos) {
     return NotAList("a thesaurus index", "sed -e 1,2d -e 's/|.*//' %");
   }
   if (second.find('|') != std::string_view::npos) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "cmd/load/csv_kind.h"
-#include "cmd/load/load_summary.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

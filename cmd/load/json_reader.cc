@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 

@@ -3,7 +3,6 @@
 // word a line, so these rules keep sentences, tables and archives from being stored as words.
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 

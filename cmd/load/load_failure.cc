@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "cmd/cli/command.h"
-#include "cmd/load/load_summary.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

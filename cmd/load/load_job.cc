@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <cstring>
 
 #include "cmd/load/backup_reader.h"
 #include "cmd/load/batch.h"

@@ -2,8 +2,6 @@
 // or a line every ten seconds for logs, or nothing.
 #pragma once
 
-#include <atomic>
-#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>

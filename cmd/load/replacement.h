@@ -6,7 +6,6 @@
 // write each of them again, every day.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
 #include <optional>

@@ -1,9 +1,9 @@
 #include "cmd/load/text_line.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 
+#include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
 
@@ -11,9 +11,8 @@ namespace trifecta::cmd {
 
 bool IsCount(std::string_view text) {
   if (text.empty() || text.front() < '0' || text.front() > '9') return false;
-  double value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() && value == std::floor(value);
+  const auto value = ParseDecimal<double>(text);
+  return value && *value == std::floor(*value);
 }
 
 bool IsEmptyWithCount(std::string_view text, bool count_behind) {

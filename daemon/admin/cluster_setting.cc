@@ -3,7 +3,6 @@
 #include <chrono>
 #include <vector>
 
-#include "daemon/config/config.h"
 #include "daemon/config/values.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"

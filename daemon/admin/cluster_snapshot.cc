@@ -9,7 +9,6 @@
 
 #include "daemon/topology/stamper_choice.h"
 #include "net/endpoint.h"
-#include "net/ring/preference.h"
 #include "net/ring/ring_change.h"
 #include "storage/base/text.h"
 

@@ -32,12 +32,6 @@ std::vector<std::string> AddressesIn(const ClusterSnapshot& cluster, std::string
   return addresses;
 }
 
-std::string Enumerated(const std::vector<std::string>& names) {
-  std::string list;
-  for (const std::string& name : names) list += StrCat(list.empty() ? "" : ", ", name);
-  return list;
-}
-
 std::string StateSentence(const ClusterSnapshot& cluster, const ClusterHealth& health) {
   if (health.healthy) return "healthy: every word can be read and written";
   std::string text = "degraded";
@@ -68,14 +62,15 @@ std::vector<std::string> ToStart(const ClusterSnapshot& cluster, const ClusterHe
 std::string StepForEmptied(const ClusterSnapshot& cluster, const ClusterHealth& health,
                            const std::vector<std::string>& emptied) {
   const std::vector<std::string> down = ToStart(cluster, health);
-  const std::string start = down.empty() ? "" : StrCat("; start trifectad on ", Enumerated(down));
+  const std::string start =
+      down.empty() ? "" : StrCat("; start trifectad on ", StrJoin(down, ", "));
   const size_t left = cluster.nodes.size() - emptied.size() - down.size();
   if (left > emptied.size() + down.size() && health.reads) {
-    return StrCat("wait until ", Enumerated(emptied),
+    return StrCat("wait until ", StrJoin(emptied, ", "),
                   ", whose data directory is now empty, has been rebuilt from the other nodes",
                   start);
   }
-  return StrCat("trifectad is running on ", Enumerated(emptied),
+  return StrCat("trifectad is running on ", StrJoin(emptied, ", "),
                 ", but with an empty data directory: restart it with its original directory", start,
                 "; if that directory is permanently lost, stop trifectad there and run 'trifecta "
                 "cluster recover'");
@@ -94,11 +89,12 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
   if (!minority && replaced != nullptr && std::erase(down, replaced->address) > 0) {
     // An operator has given that one up: no advice may undo this.
     return StrCat("start a new node with an empty data directory: it will replace ",
-                  replaced->address, down.empty() ? "" : "; start trifectad on ", Enumerated(down));
+                  replaced->address, down.empty() ? "" : "; start trifectad on ",
+                  StrJoin(down, ", "));
   }
   const bool one = down.size() == 1;
   std::string node = one ? down[0] : "NODE";
-  std::string start = StrCat("start trifectad on ", Enumerated(down));
+  std::string start = StrCat("start trifectad on ", StrJoin(down, ", "));
   // An address that two members have names neither.
   if (const auto there = NodesAt(cluster, down[0]); one && there.size() > 1) {
     node = there[there[0]->answers() ? 1 : 0]->member.id.ToString().substr(0, kShortIdBytes);
@@ -127,7 +123,7 @@ std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
       refusing.push_back(node.member.address);
     }
   }
-  const std::string nodes = Enumerated(refusing);
+  const std::string nodes = StrJoin(refusing, ", ");
   if (fault == PeerFault::kOtherNode) {
     const bool all_others = refusing.size() > 1 && refusing.size() + 1 == cluster.nodes.size();
     return StrCat(all_others ? "if the data directory of the queried node predates a recovery, "
@@ -159,7 +155,7 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
   }
   if (const auto drained = AddressesIn(cluster, "drained"); !drained.empty()) {
     // A node that ended since its disk failed has said goodbye, too.
-    return StrCat("when maintenance on ", Enumerated(drained),
+    return StrCat("when maintenance on ", StrJoin(drained, ", "),
                   " is finished, restart trifectad there; if it is not under maintenance, its log "
                   "shows why it stopped");
   }
@@ -174,8 +170,8 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
     }
   }
   if (!full.empty()) {
-    return StrCat("free space on the disk", full.size() == 1 ? " of " : "s of ", Enumerated(full),
-                  "; writes then resume automatically");
+    return StrCat("free space on the disk", full.size() == 1 ? " of " : "s of ",
+                  StrJoin(full, ", "), "; writes then resume automatically");
   }
   return "see the notes";
 }
@@ -183,7 +179,7 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
 std::string SpareSentence(const ClusterHealth& health) {
   if (!health.reads || !health.writes) return "";
   const size_t nodes = health.nodes_may_fail;
-  const std::string zones = Enumerated(health.zones_may_fail);
+  const std::string zones = StrJoin(health.zones_may_fail, ", ");
   if (nodes == 0 && zones.empty()) return "tolerates no node failure";
   const std::string zone =
       health.zones_may_fail.size() == 1 ? StrCat("zone ", zones) : StrCat("one zone (", zones, ")");

@@ -5,10 +5,8 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <utility>
 
 #include "net/ring/preference.h"
-#include "net/ring/ring_change.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {

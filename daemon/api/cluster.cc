@@ -1,6 +1,5 @@
 // The cluster as its clients see it: its nodes, their state, and who owns what.
 #include <algorithm>
-#include <utility>
 
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/admin/cluster_snapshot.h"

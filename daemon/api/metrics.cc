@@ -13,13 +13,11 @@
 #include <atomic>
 #include <chrono>
 #include <cstdio>
-#include <functional>
 #include <limits>
 #include <map>
 #include <set>
 #include <unordered_map>
 #include <utility>
-#include <vector>
 
 #include "storage/base/mutex.h"
 

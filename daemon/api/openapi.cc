@@ -4,7 +4,6 @@
 #include "daemon/api/openapi.h"
 
 #include <algorithm>
-#include <array>
 
 #include "net/json.h"
 #include "storage/base/text.h"

@@ -2,11 +2,8 @@
 
 #include <algorithm>
 #include <charconv>
-#include <chrono>
-#include <cstdint>
-#include <memory>
-#include <optional>
 
+#include "net/http_text.h"
 #include "net/limits.h"
 #include "storage/base/suggest.h"
 #include "storage/base/text.h"
@@ -29,21 +26,6 @@ std::string Joined(std::span<const std::string_view> names) {
     text.append(name);
   }
   return text;
-}
-
-std::string_view Trimmed(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t";
-  const size_t begin = text.find_first_not_of(kBlanks);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kBlanks) - begin + 1);
-}
-
-std::string Lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + ('a' - 'A'));
-  }
-  return lower;
 }
 
 }  // namespace
@@ -87,10 +69,8 @@ Result<uint64_t> NumberParameter(const net::Request& request, std::string_view n
                                  uint64_t most, uint64_t fallback) {
   const auto text = request.Query(name);
   if (!text) return fallback;
-  uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
-  const bool whole = error == std::errc() && end == text->data() + text->size();
-  if (whole && number >= least && number <= most) return number;
+  const auto number = ParseDecimal<uint64_t>(*text);
+  if (number && *number >= least && *number <= most) return *number;
   return BadParameter(name, *text, StrCat("an integer from ", least, " to ", most));
 }
 
@@ -147,7 +127,7 @@ CallOptions CallOptionsOf(const net::Request& request, Consistency consistency) 
 }
 
 std::string MediaType(std::string_view header) {
-  return Lower(Trimmed(header.substr(0, header.find(';'))));
+  return net::LowerCase(net::Trim(header.substr(0, header.find(';'))));
 }
 
 std::string MediaTypeParameter(std::string_view header, std::string_view name) {
@@ -157,14 +137,15 @@ std::string MediaTypeParameter(std::string_view header, std::string_view name) {
     semicolon = header.find(';');
     const std::string_view parameter = header.substr(0, semicolon);
     const size_t equals = parameter.find('=');
-    if (equals == std::string_view::npos || Lower(Trimmed(parameter.substr(0, equals))) != name) {
+    if (equals == std::string_view::npos ||
+        net::LowerCase(net::Trim(parameter.substr(0, equals))) != name) {
       continue;
     }
-    std::string_view value = Trimmed(parameter.substr(equals + 1));
+    std::string_view value = net::Trim(parameter.substr(equals + 1));
     if (value.size() >= 2 && value.starts_with('"') && value.ends_with('"')) {
       value = value.substr(1, value.size() - 2);
     }
-    return Lower(value);
+    return net::LowerCase(value);
   }
   return {};
 }

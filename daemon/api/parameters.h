@@ -5,12 +5,10 @@
 #include <chrono>
 #include <cstdint>
 #include <initializer_list>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "daemon/api/decompressing_reader.h"
 #include "daemon/coordinator/requests.h"

@@ -1,9 +1,8 @@
 #include "daemon/api/site_rules.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 
+#include "net/endpoint.h"
 #include "net/http_text.h"
 #include "storage/base/text.h"
 
@@ -29,12 +28,6 @@ std::string HostOfAuthority(std::string_view authority) {
   return net::LowerCase(host);
 }
 
-bool IsAddress(const std::string& host) {
-  in6_addr address;  // has room for either
-  return inet_pton(AF_INET, host.c_str(), &address) == 1 ||
-         inet_pton(AF_INET6, host.c_str(), &address) == 1;
-}
-
 bool Has(const std::vector<std::string>& list, std::string_view item) {
   return std::find(list.begin(), list.end(), item) != list.end();
 }
@@ -53,7 +46,7 @@ bool SiteRules::KnowsHost(std::string_view authority) const {
   thread_local std::string last_address;
   if (authority.empty() || authority == last_address) return true;
   const std::string host = HostOfAuthority(authority);
-  if (host != "localhost" && !IsAddress(host)) return Has(hosts_, host);
+  if (host != "localhost" && !net::IsIpAddress(host)) return Has(hosts_, host);
   last_address = authority;
   return true;
 }

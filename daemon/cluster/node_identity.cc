@@ -3,7 +3,6 @@
 #include <sys/random.h>
 
 #include <array>
-#include <cstdio>
 #include <cstdlib>
 
 #include "net/node.h"
@@ -19,12 +18,7 @@ constexpr std::string_view kHeader = "trifecta-node 1\n";
 // The file is 78 bytes long.
 constexpr size_t kFileBytesMax = 4096;
 
-std::string Encode(std::string_view id) {
-  std::string text = StrCat(kHeader, "id ", id, "\n");
-  char crc[16];
-  std::snprintf(crc, sizeof crc, "%08x", Crc32c(text));
-  return StrCat(text, "crc32c ", crc, "\n");
-}
+std::string Encode(std::string_view id) { return WithCrc32cLine(StrCat(kHeader, "id ", id, "\n")); }
 
 Result<std::string> Decode(const std::string& path, std::string_view text) {
   const std::string_view id = text.size() < kHeader.size() + 3

@@ -1,7 +1,6 @@
 #include "daemon/cluster/protocol_thread.h"
 
 #include <algorithm>
-#include <functional>
 #include <future>
 #include <utility>
 

@@ -1,20 +1,13 @@
 #include "daemon/cluster/seed_resolver.h"
 
-#include <arpa/inet.h>
-
 #include <string>
 #include <utility>
 
+#include "net/endpoint.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
 namespace {
-
-bool IsIpAddress(const std::string& host) {
-  in6_addr address;
-  return inet_pton(AF_INET, host.c_str(), &address) == 1 ||
-         inet_pton(AF_INET6, host.c_str(), &address) == 1;
-}
 
 // "db:8000 (10.0.0.1:8000)". It appears in log lines, and peers echo it in their replies, which
 // limits its length.
@@ -29,7 +22,7 @@ SeedResolver::SeedResolver(const std::vector<net::Address>& seeds, std::function
     : resolver_(std::move(finished)) {
   for (const net::Address& seed : seeds) {
     const Result<net::Endpoint> endpoint = net::ParseEndpoint(seed);
-    if (!endpoint.ok() || IsIpAddress(endpoint->host)) continue;
+    if (!endpoint.ok() || net::IsIpAddress(endpoint->host)) continue;
     names_.emplace(seed, *endpoint);
     addresses_.try_emplace(seed);
   }

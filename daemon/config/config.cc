@@ -9,7 +9,6 @@
 #include "net/ring/ring.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -42,9 +41,7 @@ Status TakeOneOf(const std::array<Text, N>& names, Text text, Enum* member) {
     *member = static_cast<Enum>(at - names.begin());
     return Status::Ok();
   }
-  std::string known;
-  for (Text name : names) known += StrCat(known.empty() ? "" : ", ", name);
-  return InvalidArgument(StrCat("'", text, "' is not one of ", known));
+  return InvalidArgument(StrCat("'", text, "' is not one of ", StrJoin(names, ", ")));
 }
 
 Status TakeSeeds(Text text, std::vector<Endpoint>* seeds) {

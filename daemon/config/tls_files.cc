@@ -3,7 +3,6 @@
 #include <ctime>
 
 #include "daemon/config/token_file.h"
-#include "storage/base/text.h"
 
 namespace trifecta::daemon {
 

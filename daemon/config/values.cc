@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <span>
 
@@ -32,17 +31,10 @@ constexpr std::array<Unit, 4> kSizeUnits = {
 
 std::string Quoted(std::string_view text) { return StrCat("'", text, "'"); }
 
-std::optional<uint64_t> Number(std::string_view text) {
-  uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc() || end != text.data() + text.size()) return {};
-  return value;
-}
-
 // The number and unit of "10d", multiplied; nothing when either is wrong or the product too big.
 std::optional<uint64_t> Scaled(std::string_view text, std::span<const Unit> units) {
   const size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  const std::optional<uint64_t> number = Number(text.substr(0, digits));
+  const std::optional<uint64_t> number = ParseDecimal<uint64_t>(text.substr(0, digits));
   std::string_view unit = text.substr(digits);
   if (!unit.empty() && unit.front() == ' ') unit.remove_prefix(1);
   for (const Unit& known : units) {
@@ -107,7 +99,7 @@ Result<uint64_t> ParseSize(std::string_view text, uint64_t least, uint64_t most)
 std::string ShowSize(uint64_t bytes) { return Show(bytes, kSizeUnits); }
 
 Result<uint64_t> ParseNumber(std::string_view text, uint64_t least, uint64_t most) {
-  const std::optional<uint64_t> value = Number(text);
+  const std::optional<uint64_t> value = ParseDecimal<uint64_t>(text);
   if (!value) return InvalidArgument(StrCat(Quoted(text), " is not a non-negative integer"));
   if (*value < least || *value > most) {
     return InvalidArgument(
@@ -178,7 +170,7 @@ Result<std::vector<std::string>> ParseOrigins(std::string_view text) {
 
 Result<Quorum> ParseQuorum(std::string_view text, unsigned most) {
   if (text == "majority") return kMajority;
-  const std::optional<uint64_t> value = Number(text);
+  const std::optional<uint64_t> value = ParseDecimal<uint64_t>(text);
   if (!value || *value < 1 || *value > most) {
     return InvalidArgument(
         StrCat(Quoted(text), " is neither 'majority' nor a number from 1 to ", most));

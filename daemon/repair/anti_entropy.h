@@ -10,7 +10,6 @@
 // Pure; one caller at a time.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <memory>

@@ -10,7 +10,6 @@
 #include "daemon/replication/messages.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
-#include "storage/store.h"
 
 namespace trifecta::replication {
 

@@ -15,7 +15,6 @@
 #include "daemon/replication/pending_calls.h"
 #include "daemon/replication/write_quorum.h"
 #include "storage/base/status.h"
-#include "storage/store.h"
 
 namespace trifecta::replication {
 

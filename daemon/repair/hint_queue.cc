@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <charconv>
-#include <cstdio>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -20,10 +19,7 @@ constexpr size_t kNameBytes = kPrefix.size() + 4 + 1 + 16;
 }  // namespace
 
 std::string HintFileName(net::NodeNumber node, uint64_t segment) {
-  char name[kNameBytes + 1];
-  std::snprintf(name, sizeof name, "hints-%04x-%016llx", static_cast<unsigned>(node),
-                static_cast<unsigned long long>(segment));
-  return name;
+  return StrCat(kPrefix, ToHex(node, 4), "-", ToHex(segment, 16));
 }
 
 std::optional<HintFile> ParseHintFileName(std::string_view name) {

@@ -1,7 +1,6 @@
 #include "daemon/repair/rebuild.h"
 
 #include <algorithm>
-#include <span>
 
 namespace trifecta::replication {
 

@@ -4,13 +4,11 @@
 // else the write of an entry that had failed could be seen by one read and not by the next one.
 #pragma once
 
-#include <cstddef>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "daemon/replication/read_operation.h"
-#include "storage/store.h"
 
 namespace trifecta::replication {
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "storage/base/limits.h"
-
 namespace trifecta::replication {
 namespace {
 

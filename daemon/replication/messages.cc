@@ -1,7 +1,5 @@
 #include "daemon/replication/messages.h"
 
-#include <algorithm>
-
 #include "daemon/replication/message_fields.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"

@@ -1,7 +1,6 @@
 #include "daemon/replication/partition_loads.h"
 
 #include <algorithm>
-#include <string_view>
 #include <utility>
 
 #include "daemon/topology/topology_messages.h"

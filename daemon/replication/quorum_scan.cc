@@ -1,9 +1,5 @@
 #include "daemon/replication/quorum_scan.h"
 
-#include <algorithm>
-#include <string_view>
-#include <utility>
-
 #include "storage/match/query.h"
 
 namespace trifecta::replication {

@@ -4,7 +4,6 @@
 
 #include "daemon/replication/message_fields.h"
 #include "storage/base/limits.h"
-#include "storage/base/word.h"
 
 namespace trifecta::replication {
 namespace {

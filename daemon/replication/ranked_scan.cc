@@ -1,8 +1,5 @@
 #include "daemon/replication/ranked_scan.h"
 
-#include <algorithm>
-#include <utility>
-
 namespace trifecta::replication {
 namespace {
 

@@ -30,10 +30,8 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/replication/messages.h"
 #include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/read_context.h"
-#include "daemon/replication/read_cover.h"
 #include "storage/match/query.h"
 
 namespace trifecta::replication {

@@ -2,7 +2,6 @@
 // document is in force than the one that they asked by.
 #pragma once
 
-#include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/read_context.h"
 

@@ -1,5 +1,4 @@
 // The replies of messages.h.
-#include <algorithm>
 
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/messages.h"

@@ -5,7 +5,6 @@
 #include <map>
 #include <utility>
 
-#include "daemon/replication/merged_scan.h"
 #include "daemon/replication/ranked_scan.h"
 
 namespace trifecta::replication {

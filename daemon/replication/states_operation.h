@@ -2,7 +2,6 @@
 // increment begins with. Unlike a lookup it repairs nothing, since a write follows.
 #pragma once
 
-#include <cstddef>
 #include <span>
 #include <string>
 #include <string_view>

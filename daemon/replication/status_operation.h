@@ -4,8 +4,6 @@
 
 #include <cstddef>
 #include <map>
-#include <optional>
-#include <string>
 #include <string_view>
 #include <vector>
 

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "net/ring/preference.h"
-#include "net/ring/ring_change.h"
 #include "net/ring/ring_proposal.h"
 #include "storage/base/check.h"
 #include "storage/base/text.h"

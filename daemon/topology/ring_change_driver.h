@@ -30,7 +30,6 @@
 #include "net/ring/preference.h"
 #include "net/ring/ring.h"
 #include "net/ring/ring_messages.h"
-#include "storage/base/status.h"
 
 namespace trifecta::replication {
 

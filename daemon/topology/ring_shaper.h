@@ -19,7 +19,6 @@
 
 #include "net/node.h"
 #include "net/ring/ring.h"
-#include "net/ring/ring_change.h"
 #include "net/ring/ring_messages.h"
 
 namespace trifecta::replication {

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <utility>
 
 #include "daemon/topology/config_checks.h"
 #include "net/membership/incarnation.h"

@@ -2,7 +2,6 @@
 // are read. It lets `trifecta check` verify and list such a directory without converting it.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <map>
 #include <string>

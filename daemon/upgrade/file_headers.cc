@@ -14,12 +14,6 @@ namespace {
 
 constexpr size_t kCrcBytes = sizeof(uint32_t);
 
-bool EndsWithChecksum(std::string_view bytes) {
-  if (bytes.size() <= kCrcBytes) return false;
-  const std::string_view body = bytes.substr(0, bytes.size() - kCrcBytes);
-  return LoadFixed<uint32_t>(bytes.data() + body.size()) == Crc32c(body);
-}
-
 uint32_t VersionIfChecksumIs(uint32_t checksum, std::string_view file) {
   const bool intact = LoadFixed<uint32_t>(file.data() + kChecksumOffset) == checksum;
   return intact ? LoadFixed<uint32_t>(file.data() + kVersionOffset) : 0;
@@ -67,7 +61,7 @@ uint32_t ClockVersion(std::string_view first_page) {
   constexpr std::string_view kMagic = "TRIFCLK";
   constexpr size_t kSlotBytes = 20;
   const std::string_view slot = first_page.substr(0, kSlotBytes);
-  if (slot.size() < kSlotBytes || !slot.starts_with(kMagic) || !EndsWithChecksum(slot)) return 0;
+  if (slot.size() < kSlotBytes || !slot.starts_with(kMagic) || !EndsWithCrc32c(slot)) return 0;
   return LeadingNumber(slot.substr(kMagic.size(), 1), 10);
 }
 
@@ -82,7 +76,7 @@ uint32_t TextFileVersion(std::string_view file) {
 }
 
 uint32_t StateFileVersion(std::string_view file) {
-  return EndsWithChecksum(file) ? static_cast<uint8_t>(file.front()) : 0;
+  return EndsWithCrc32c(file) ? static_cast<uint8_t>(file.front()) : 0;
 }
 
 }  // namespace trifecta::upgrade

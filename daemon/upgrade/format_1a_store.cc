@@ -1,6 +1,5 @@
 #include "daemon/upgrade/format_1a_store.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <cstring>
 #include <utility>

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "net/json.h"
 #include "net/name_lookup.h"
 #include "net/url.h"
 #include "storage/base/text.h"

@@ -1,8 +1,6 @@
 #include "net/http/eviction.h"
 
 #include <algorithm>
-#include <functional>
-#include <string_view>
 #include <tuple>
 #include <unordered_map>
 #include <utility>

@@ -10,7 +10,6 @@
 #include <cerrno>
 #include <utility>
 
-#include "net/http/eviction.h"
 #include "net/limits.h"
 #include "storage/base/text.h"
 

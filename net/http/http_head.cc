@@ -2,11 +2,11 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 
 #include "net/http_text.h"
 #include "net/limits.h"
 #include "net/tls/tls_session.h"
+#include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
@@ -118,10 +118,8 @@ std::optional<HeadRefusal> ParseRequestLine(std::string_view line, HttpHead* hea
 }
 
 std::optional<HeadRefusal> SetContentLength(std::string_view value, HttpHead* head) {
-  uint64_t length = 0;
-  const char* end = value.data() + value.size();
-  const auto [parsed, error] = std::from_chars(value.data(), end, length);
-  if (head->content_length || error != std::errc() || parsed != end) return kBadLength;
+  const auto length = ParseDecimal<uint64_t>(value);
+  if (head->content_length || !length) return kBadLength;
   head->content_length = length;
   return std::nullopt;
 }

@@ -15,7 +15,6 @@
 #include "net/http/router.h"
 #include "net/http/served_body.h"
 #include "net/http/worker_lane.h"
-#include "net/socket.h"
 #include "storage/base/mutex.h"
 #include "storage/base/text.h"
 

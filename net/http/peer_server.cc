@@ -4,7 +4,6 @@
 
 #include <httplib.h>
 
-#include <algorithm>
 #include <exception>
 #include <type_traits>
 #include <utility>

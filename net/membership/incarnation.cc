@@ -12,18 +12,10 @@ namespace {
 
 constexpr std::string_view kStart = "trifecta-incarnation 1\nincarnation ";
 
-std::string Hex(uint32_t number) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string text;
-  for (int shift = 28; shift >= 0; shift -= 4) text += kDigits[number >> shift & 0xf];
-  return text;
-}
-
 }  // namespace
 
 std::string FormatIncarnation(uint64_t incarnation) {
-  std::string text = StrCat(kStart, incarnation, "\n");
-  return StrCat(text, "crc32c ", Hex(Crc32c(text)), "\n");
+  return WithCrc32cLine(StrCat(kStart, incarnation, "\n"));
 }
 
 Result<uint64_t> ParseIncarnation(std::string_view bytes) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <limits>
 #include <string>
-#include <utility>
 
 #include "net/membership/gossip_message.h"
 #include "storage/base/text.h"

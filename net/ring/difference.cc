@@ -7,7 +7,6 @@
 #include <memory>
 #include <new>
 
-#include "storage/base/check.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -1,7 +1,5 @@
 #include "net/ring/preference.h"
 
-#include <algorithm>
-
 #include "storage/base/check.h"
 
 namespace trifecta::net {

@@ -227,10 +227,7 @@ std::string EncodeRingState(const RingState& state) {
 
 Result<RingState> DecodeRingState(std::string_view bytes, ProtocolVersion speaks) {
   constexpr size_t kCrcBytes = 4;
-  if (bytes.size() < kCrcBytes || LoadFixed<uint32_t>(bytes.data() + bytes.size() - kCrcBytes) !=
-                                      Crc32c(bytes.substr(0, bytes.size() - kCrcBytes))) {
-    return Damaged("checksum mismatch in the ring file");
-  }
+  if (!EndsWithCrc32c(bytes)) return Damaged("checksum mismatch in the ring file");
   Reader from(bytes.substr(0, bytes.size() - kCrcBytes), speaks);
   if (const uint8_t version = from.Byte(); version != kStateVersion) {
     return Status(StatusCode::kInvalidArgument,

@@ -1,18 +1,18 @@
 #include "net/tls/tls_context.h"
 
-#include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 #include <sys/socket.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <charconv>
 #include <cstdlib>
 #include <utility>
 
+#include "net/endpoint.h"
 #include "net/tls/certificate.h"
+#include "storage/base/descriptor.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
 
@@ -38,10 +38,7 @@ int FdOf(BIO* bio) { return static_cast<int>(reinterpret_cast<intptr_t>(BIO_get_
 template <typename Call>
 int Transfer(BIO* bio, int retry_flag, Call call) {
   BIO_clear_retry_flags(bio);
-  ssize_t count;
-  do {
-    count = call(FdOf(bio));
-  } while (count < 0 && errno == EINTR);
+  const ssize_t count = Uninterrupted([&] { return call(FdOf(bio)); });
   if (count < 0 && (errno == EAGAIN || errno == EWOULDBLOCK)) {
     BIO_set_flags(bio, retry_flag | BIO_FLAGS_SHOULD_RETRY);
   }
@@ -112,19 +109,13 @@ Status OpenSslFault(const std::string& file, std::string_view what) {
 // OpenSSL's own words for a file that is not there name no file.
 Status CheckReadable(const std::string& file) { return ReadSmallFile(file, kPemBytesMax).status(); }
 
-bool IsAddress(const std::string& host) {
-  in6_addr address;
-  return inet_pton(AF_INET, host.c_str(), &address) == 1 ||
-         inet_pton(AF_INET6, host.c_str(), &address) == 1;
-}
-
 // Certificates and SNI name a host without the trailing dot of an absolute name (RFC 6066, 3).
 std::string WithoutTrailingDot(const std::string& host) {
   return host.size() > 1 && host.ends_with('.') ? host.substr(0, host.size() - 1) : host;
 }
 
 bool RequireHost(X509_VERIFY_PARAM* parameters, const std::string& host) {
-  if (IsAddress(host)) return X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str()) == 1;
+  if (IsIpAddress(host)) return X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str()) == 1;
   X509_VERIFY_PARAM_set_hostflags(parameters, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   return X509_VERIFY_PARAM_set1_host(parameters, WithoutTrailingDot(host).c_str(), 0) == 1;
 }
@@ -246,7 +237,7 @@ std::unique_ptr<TlsSession> TlsContext::Connect(int fd, const std::string& host,
   SSL* const ssl = session->ssl_.get();
   SSL_set_connect_state(ssl);
   if (!RequireHost(SSL_get0_param(ssl), host)) return nullptr;
-  if (!IsAddress(host)) SSL_set_tlsext_host_name(ssl, WithoutTrailingDot(host).c_str());
+  if (!IsIpAddress(host)) SSL_set_tlsext_host_name(ssl, WithoutTrailingDot(host).c_str());
   MutexLock lock(&sessions_mutex_);
   if (const auto last = sessions_.find(server); last != sessions_.end()) {
     SSL_set_session(ssl, last->second.get());
@@ -343,7 +334,7 @@ std::string TlsContext::Warning(const std::string& host, int64_t now) const {
   }
   if (host.empty()) return "";
   const std::string name = WithoutTrailingDot(host);
-  const bool fits = IsAddress(host)
+  const bool fits = IsIpAddress(host)
                         ? X509_check_ip_asc(own, host.c_str(), 0) == 1
                         : X509_check_host(own, name.data(), name.size(), 0, nullptr) == 1;
   if (fits) return "";

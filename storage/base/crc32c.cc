@@ -4,6 +4,9 @@
 #include <cstddef>
 #include <cstring>
 
+#include "storage/base/coding.h"
+#include "storage/base/text.h"
+
 #if defined(__x86_64__)
 #include <nmmintrin.h>
 #elif defined(__aarch64__)
@@ -73,6 +76,16 @@ uint32_t Crc32c(std::string_view bytes, uint32_t crc) {
   if (has_instruction) return ~ByInstruction(bytes.data(), bytes.size(), ~crc);
 #endif
   return ~ByTable(bytes.data(), bytes.size(), ~crc);
+}
+
+bool EndsWithCrc32c(std::string_view bytes) {
+  if (bytes.size() < sizeof(uint32_t)) return false;
+  const std::string_view body = bytes.substr(0, bytes.size() - sizeof(uint32_t));
+  return LoadFixed<uint32_t>(bytes.data() + body.size()) == Crc32c(body);
+}
+
+std::string WithCrc32cLine(std::string_view text) {
+  return StrCat(text, "crc32c ", ToHex(Crc32c(text), 8), "\n");
 }
 
 }  // namespace trifecta

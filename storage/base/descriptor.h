@@ -1,7 +1,9 @@
-// A file descriptor that closes itself.
+// A file descriptor that closes itself, and the retry of interrupted system calls.
 #pragma once
 
 #include <unistd.h>
+
+#include <cerrno>
 
 namespace trifecta {
 
@@ -20,5 +22,15 @@ class Descriptor {
  private:
   int fd_;
 };
+
+// Calls a system call until it is not interrupted by a signal.
+template <typename Call>
+auto Uninterrupted(Call call) {
+  decltype(call()) result;
+  do {
+    result = call();
+  } while (result < 0 && errno == EINTR);
+  return result;
+}
 
 }  // namespace trifecta

@@ -23,10 +23,7 @@ std::string Name(FileKind kind, uint64_t number) {
   for (const Prefix& prefix : kPrefixes) {
     if (prefix.kind == kind) name = prefix.text;
   }
-  for (int shift = 60; shift >= 0; shift -= 4) {
-    name.push_back("0123456789abcdef"[(number >> shift) & 15]);
-  }
-  return name;
+  return name + ToHex(number, 16);
 }
 
 // A name of `kind`, and `suffix` behind it.

@@ -30,16 +30,6 @@ Status Failed(std::string_view verb, std::string_view path, int error) {
   return ErrnoStatus(error, what);
 }
 
-// Calls a system call until it is not interrupted by a signal.
-template <typename Call>
-auto Uninterrupted(Call call) {
-  decltype(call()) result;
-  do {
-    result = call();
-  } while (result < 0 && errno == EINTR);
-  return result;
-}
-
 int Open(const std::string& path, int flags) {
   return Uninterrupted([&] { return ::open(path.c_str(), flags | O_CLOEXEC, kFileMode); });
 }
@@ -85,12 +75,6 @@ Status SyncFolderAt(const std::string& path) {
   return Failed("sync directory", path, errno);
 }
 
-std::string Parent(const std::string& path) {
-  const size_t slash = path.find_last_of('/');
-  if (slash == std::string::npos) return ".";
-  return slash == 0 ? "/" : path.substr(0, slash);
-}
-
 bool IsFolder(const std::string& path) {
   struct stat info;
   return ::stat(path.c_str(), &info) == 0 && S_ISDIR(info.st_mode);
@@ -103,7 +87,7 @@ Status CreateOneFolder(const std::string& path) {
     if (errno == EEXIST && IsFolder(path)) return Status::Ok();
     return Failed("create directory", path, errno);
   }
-  const Status synced = SyncFolderAt(Parent(path));
+  const Status synced = SyncFolderAt(ParentFolder(path));
   return synced.code() == StatusCode::kPermissionDenied ? Status::Ok() : synced;
 }
 
@@ -203,6 +187,12 @@ class PosixFiles : public FileSystem {
 };
 
 }  // namespace
+
+std::string ParentFolder(const std::string& path) {
+  const size_t slash = path.find_last_of('/');
+  if (slash == std::string::npos) return ".";
+  return slash == 0 ? "/" : path.substr(0, slash);
+}
 
 FileSystem* PosixFileSystem() {
   static PosixFiles files;

@@ -53,6 +53,9 @@ class FileSystem {
   virtual Result<uint64_t> FreeBytes(const std::string& folder) = 0;
 };
 
+// The directory that contains `path`.
+std::string ParentFolder(const std::string& path);
+
 // The system's own. Any thread.
 FileSystem* PosixFileSystem();
 

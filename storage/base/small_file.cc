@@ -7,9 +7,9 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <utility>
 
 #include "storage/base/descriptor.h"
+#include "storage/base/file_system.h"
 #include "storage/base/text.h"
 
 namespace trifecta {
@@ -18,16 +18,9 @@ namespace {
 // The next version of a file, until it is whole; before that, room for it.
 std::string FreshPath(const std::string& path) { return path + ".new"; }
 
-std::string FolderOf(const std::string& path) {
-  const size_t slash = path.rfind('/');
-  if (slash == std::string::npos) return ".";
-  return slash == 0 ? "/" : path.substr(0, slash);
-}
-
 Status WriteAll(int fd, std::string_view bytes, const std::string& path) {
   while (!bytes.empty()) {
-    const ssize_t put = write(fd, bytes.data(), bytes.size());
-    if (put < 0 && errno == EINTR) continue;
+    const ssize_t put = Uninterrupted([&] { return write(fd, bytes.data(), bytes.size()); });
     if (put < 0) return ErrnoStatus(errno, path);
     bytes.remove_prefix(static_cast<size_t>(put));
   }
@@ -90,8 +83,7 @@ Result<std::string> ReadSmallFile(const std::string& path, size_t bytes_max) {
   std::string bytes;
   char buffer[4096];
   for (;;) {
-    const ssize_t got = read(file.get(), buffer, sizeof buffer);
-    if (got < 0 && errno == EINTR) continue;
+    const ssize_t got = Uninterrupted([&] { return read(file.get(), buffer, sizeof buffer); });
     if (got < 0) return ErrnoStatus(errno, path);
     if (got == 0) return bytes;
     bytes.append(buffer, static_cast<size_t>(got));
@@ -106,7 +98,7 @@ Status WriteSmallFile(const std::string& path, const std::string& bytes) {
   const std::string fresh = FreshPath(path);
   TRIFECTA_RETURN_IF_ERROR(WriteAndSync(fresh, bytes));
   if (rename(fresh.c_str(), path.c_str()) != 0) return ErrnoStatus(errno, path);
-  return SyncFolder(FolderOf(path));
+  return SyncFolder(ParentFolder(path));
 }
 
 Status WriteSmallFileAndKeepRoom(const std::string& path, const std::string& bytes, size_t room) {
@@ -117,7 +109,7 @@ Status WriteSmallFileAndKeepRoom(const std::string& path, const std::string& byt
       rename(fresh.c_str(), path.c_str()) != 0) {
     return ErrnoStatus(errno, path);
   }
-  TRIFECTA_RETURN_IF_ERROR(SyncFolder(FolderOf(path)));
+  TRIFECTA_RETURN_IF_ERROR(SyncFolder(ParentFolder(path)));
 
   // The version before becomes the room for the next one.
   Result<int> opened = OpenOwn(fresh);

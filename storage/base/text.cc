@@ -13,4 +13,10 @@ void AppendParts(std::string* to, std::initializer_list<std::string_view> parts)
   for (const std::string_view part : parts) at = std::copy(part.begin(), part.end(), at);
 }
 
+std::string ToHex(uint64_t number, size_t digits) {
+  std::string text(digits, '0');
+  for (size_t i = digits; i-- > 0; number >>= 4) text[i] = "0123456789abcdef"[number & 15];
+  return text;
+}
+
 }  // namespace trifecta

@@ -5,6 +5,7 @@
 #include <concepts>
 #include <cstdint>
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -43,6 +44,26 @@ std::string StrCat(const Parts&... parts) {
   std::string text;
   StrAppend(&text, parts...);
   return text;
+}
+
+// StrJoin(names, ", ").
+template <typename Texts>
+std::string StrJoin(const Texts& texts, std::string_view separator) {
+  std::string joined;
+  for (const auto& text : texts) StrAppend(&joined, joined.empty() ? "" : separator, text);
+  return joined;
+}
+
+// The last `digits` hexadecimal digits of `number`, in lower case.
+std::string ToHex(uint64_t number, size_t digits);
+
+// The value of `text`, if all of it is a number that T can hold.
+template <typename T>
+std::optional<T> ParseDecimal(std::string_view text) {
+  T number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return number;
 }
 
 // U+FEFF, which Excel and PowerShell write at the start of a text: a mark of the file, no part of

@@ -4,7 +4,6 @@
 #include <charconv>
 #include <cmath>
 #include <limits>
-#include <string>
 
 #include "storage/base/entry.h"
 #include "storage/base/text.h"

@@ -1,11 +1,9 @@
 #include "storage/check/check.h"
 
 #include <algorithm>
-#include <functional>
 #include <optional>
 #include <set>
 #include <span>
-#include <string_view>
 
 #include "storage/base/file_names.h"
 #include "storage/base/text.h"

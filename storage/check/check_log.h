@@ -1,7 +1,6 @@
 // The log's part of the offline check.
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <span>
 #include <string>

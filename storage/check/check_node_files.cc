@@ -2,10 +2,8 @@
 
 #include <algorithm>
 #include <iterator>
-#include <optional>
 #include <string>
 
-#include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/file_names.h"
 #include "storage/base/text.h"
@@ -15,11 +13,9 @@ namespace {
 
 constexpr std::string_view kNodeMagic = "trifecta-node ";
 constexpr std::string_view kIncarnationMagic = "trifecta-incarnation ";
-constexpr std::string_view kTextChecksum = "crc32c ";
-constexpr size_t kHexDigits = 8;
+constexpr size_t kChecksumLineBytes = std::string_view("crc32c 01234567\n").size();
 
 constexpr std::string_view kClockMagic = "TRIFCLK1";
-constexpr size_t kClockCheckedBytes = 16;
 constexpr size_t kClockRecordBytes = 20;
 constexpr size_t kClockSlotOffset = 4096;  // of the second slot
 
@@ -28,29 +24,14 @@ constexpr std::string_view kNames[] = {kNodeFile, kClockFile, kIncarnationFile, 
 constexpr std::string_view kUnfinished = ".new";
 
 bool TextIsWhole(std::string_view bytes, std::string_view magic) {
-  const size_t last_line = kTextChecksum.size() + kHexDigits + 1;
-  if (!bytes.starts_with(magic) || bytes.size() < last_line) return false;
-  const std::string_view checked = bytes.substr(0, bytes.size() - last_line);
-  std::string hex;
-  for (int shift = 28; shift >= 0; shift -= 4) {
-    hex += "0123456789abcdef"[Crc32c(checked) >> shift & 15];
-  }
-  return bytes.substr(checked.size()) == StrCat(kTextChecksum, hex, "\n");
-}
-
-bool EndsWithChecksum(std::string_view bytes) {
-  uint32_t checksum = 0;
-  if (bytes.size() < sizeof checksum) return false;
-  const std::string_view checked = bytes.substr(0, bytes.size() - sizeof checksum);
-  checksum = LoadFixed<uint32_t>(bytes.data() + checked.size());
-  return checksum == Crc32c(checked);
+  if (!bytes.starts_with(magic) || bytes.size() < kChecksumLineBytes) return false;
+  return bytes == WithCrc32cLine(bytes.substr(0, bytes.size() - kChecksumLineBytes));
 }
 
 bool ClockSlotIsWhole(std::string_view bytes, size_t offset) {
   if (bytes.size() < offset + kClockRecordBytes) return false;
   const std::string_view slot = bytes.substr(offset, kClockRecordBytes);
-  return slot.starts_with(kClockMagic) && LoadFixed<uint32_t>(slot.data() + kClockCheckedBytes) ==
-                                              Crc32c(slot.substr(0, kClockCheckedBytes));
+  return slot.starts_with(kClockMagic) && EndsWithCrc32c(slot);
 }
 
 Status CheckWhole(CheckReport* report, std::string_view name, std::string_view fault,
@@ -85,12 +66,11 @@ Status CheckIncarnationFile(CheckReport* report) {
 }
 
 Status CheckRingFile(CheckReport* report) {
-  return CheckWhole(report, kRingFile, "the saved ring is corrupt", EndsWithChecksum);
+  return CheckWhole(report, kRingFile, "the saved ring is corrupt", EndsWithCrc32c);
 }
 
 Status CheckMarksFile(CheckReport* report) {
-  return CheckWhole(report, kMarksFile, "the peers' high-water marks are corrupt",
-                    EndsWithChecksum);
+  return CheckWhole(report, kMarksFile, "the peers' high-water marks are corrupt", EndsWithCrc32c);
 }
 
 Status CheckClockFile(CheckReport* report) {

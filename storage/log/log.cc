@@ -7,6 +7,7 @@
 
 #include "storage/base/check.h"
 #include "storage/base/file_names.h"
+#include "storage/base/random.h"
 #include "storage/base/text.h"
 #include "storage/log/log_recovery.h"
 
@@ -190,7 +191,7 @@ Status Log::Make(uint64_t bytes, uint64_t reserved) {
 Result<LogSegment> Log::NewSegment(uint64_t number, uint64_t bytes, uint64_t reserved) {
   const auto spare = bytes == options_.segment_bytes ? TakeSpare() : std::nullopt;
   if (spare) {
-    const uint64_t salt = options_.salt != 0 ? options_.salt + number : RandomSalt();
+    const uint64_t salt = options_.salt != 0 ? options_.salt + number : RandomSeed();
     auto segment =
         ReuseLogSegment(options_.file_system, options_.folder, *spare, number, salt, bytes);
     if (segment.ok()) {
@@ -202,7 +203,8 @@ Result<LogSegment> Log::NewSegment(uint64_t number, uint64_t bytes, uint64_t res
   }
   // Before the file is made: a segment is as large as the whole reserve, and would take it.
   if (reserved > 0) TRIFECTA_RETURN_IF_ERROR(CheckFree(bytes + reserved));
-  const uint64_t salt = options_.salt != 0 ? options_.salt : RandomSalt();
+  // Unpredictable, so that no word that a client sends can look like a frame.
+  const uint64_t salt = options_.salt != 0 ? options_.salt : RandomSeed();
   auto segment = CreateLogSegment(options_.file_system, options_.folder, number, salt, bytes);
   if (segment.ok()) written_bytes_.fetch_add(bytes, std::memory_order_relaxed);
   return segment;

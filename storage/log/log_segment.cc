@@ -1,7 +1,6 @@
 #include "storage/log/log_segment.h"
 
 #include <algorithm>
-#include <random>
 #include <utility>
 
 #include "storage/base/file_names.h"
@@ -67,11 +66,6 @@ Result<LogSegment> ReuseLogSegment(FileSystem* file_system, const std::string& f
   TRIFECTA_RETURN_IF_ERROR(file_system->Rename(spare, segment.path));
   TRIFECTA_RETURN_IF_ERROR(file_system->SyncFolder(folder));
   return segment;
-}
-
-uint64_t RandomSalt() {
-  std::random_device device;
-  return (uint64_t{device()} << 32) | device();
 }
 
 }  // namespace trifecta::storage

@@ -39,7 +39,4 @@ Result<LogSegment> ReuseLogSegment(FileSystem* file_system, const std::string& f
                                    const std::string& spare, uint64_t number, uint64_t salt,
                                    uint64_t bytes);
 
-// A salt that nobody can predict, so that no word that a client sends can look like a frame.
-uint64_t RandomSalt();
-
 }  // namespace trifecta::storage

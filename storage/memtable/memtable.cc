@@ -2,13 +2,11 @@
 
 #include <sys/mman.h>
 
-#include <algorithm>
 #include <cstddef>
 #include <cstring>
 #include <iterator>
 #include <new>
 
-#include "storage/base/prefetch.h"
 #include "storage/base/uint128.h"
 #include "storage/base/weight_class.h"
 #include "storage/base/word_head.h"

@@ -18,7 +18,6 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "storage/base/entry.h"
 #include "storage/base/limits.h"

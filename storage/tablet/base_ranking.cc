@@ -1,7 +1,5 @@
 #include "storage/tablet/base_ranking.h"
 
-#include <algorithm>
-
 #include "storage/tablet/base_cursor.h"
 
 namespace trifecta::storage {

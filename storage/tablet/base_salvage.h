@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <functional>
 #include <string>
-#include <string_view>
 
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"

@@ -42,5 +42,13 @@ TEST_CASE("One flipped bit changes the CRC") {
   }
 }
 
+TEST_CASE("A checksum trailer covers all bytes before it") {
+  CHECK(WithCrc32cLine("123456789") == "123456789crc32c e3069283\n");
+  CHECK(WithCrc32cLine("") == "crc32c 00000000\n");
+  CHECK(EndsWithCrc32c("123456789\x83\x92\x06\xe3"));
+  CHECK_FALSE(EndsWithCrc32c("023456789\x83\x92\x06\xe3"));
+  CHECK_FALSE(EndsWithCrc32c("123"));
+}
+
 }  // namespace
 }  // namespace trifecta

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "storage/base/file_names.h"
+#include "storage/base/random.h"
 #include "tests/support/catch.h"
 #include "tests/support/fault_file_system.h"
 #include "tests/support/fault_table.h"
@@ -224,7 +225,7 @@ TEST_CASE("Close with frames still needed gives back only the space behind them"
 TEST_CASE("Each segment has a salt of its own") {
   const TempDir dir;
   std::vector<uint64_t> salts;
-  for (int i = 0; i < 8; ++i) salts.push_back(RandomSalt());
+  for (int i = 0; i < 8; ++i) salts.push_back(RandomSeed());
   std::sort(salts.begin(), salts.end());
   CHECK(std::unique(salts.begin(), salts.end()) == salts.end());
 }
