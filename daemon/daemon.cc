@@ -142,20 +142,7 @@ bool Daemon::Open(ExitStatus* status) {
         return node;
       });
   while (opening.wait_for(seconds(0)) != std::future_status::ready) {
-    switch (parts_.events->Wait(kRecoveryBeat)) {
-      case Event::kStop:
-        BeginStop(kAskedToStop);
-        break;
-      case Event::kReload:
-        Reload();
-        break;
-      case Event::kTimeout:
-        parts_.notifier->Extend(kExtension, "recovering");
-        break;
-      case Event::kWake:
-        opening.wait();
-        break;
-    }
+    if (HandleStartupEvent(kRecoveryBeat, "recovering") == Event::kWake) opening.wait();
   }
   Result<std::unique_ptr<LocalNode>> node = opening.get();
   if (!node.ok()) {
@@ -215,19 +202,7 @@ bool Daemon::Join(ExitStatus* status) {
   context_.peers = cluster_->peers();
   while (!cluster_->ready() && !stop_deadline_ && !failed() && !left_ && !yields_) {
     TellWaiting();
-    switch (parts_.events->Wait(kBeat)) {
-      case Event::kStop:
-        BeginStop(kAskedToStop);
-        break;
-      case Event::kReload:
-        Reload();
-        break;
-      case Event::kTimeout:
-        parts_.notifier->Extend(kExtension, waiting_);
-        break;
-      case Event::kWake:
-        break;
-    }
+    HandleStartupEvent(kBeat, waiting_);
   }
   return true;
 }
@@ -304,6 +279,14 @@ void Daemon::BeginLeaving() {
                  "has elapsed");
   log_->Info(StrCat("/ready now returns 503; other requests are served for another ",
                     ShowDuration(wait), " (drain_wait)"));
+}
+
+Event Daemon::HandleStartupEvent(milliseconds timeout, std::string_view activity) {
+  const Event event = parts_.events->Wait(timeout);
+  if (event == Event::kStop) BeginStop(kAskedToStop);
+  if (event == Event::kReload) Reload();
+  if (event == Event::kTimeout) parts_.notifier->Extend(kExtension, activity);
+  return event;
 }
 
 void Daemon::BeginStopAsLeft() {

@@ -95,6 +95,8 @@ class Daemon {
   // Finds its place in the cluster while signals are served. False: the life ends here.
   bool Join(ExitStatus* status);
   void TellWaiting();
+  // Waits for an event and handles it. Without one, reports `activity` to systemd.
+  Event HandleStartupEvent(std::chrono::milliseconds timeout, std::string_view activity);
   void BecomeReady();
   // Serves events until it is time to stop.
   void Serve();

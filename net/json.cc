@@ -316,26 +316,15 @@ JsonWriter& JsonWriter::Raw(std::string_view json) {
   return *this;
 }
 
-JsonWriter& JsonWriter::BeginObject() {
-  Raw("{");
+JsonWriter& JsonWriter::Open(char bracket) {
+  Separate();
+  out_.push_back(bracket);
   first_ = true;
   return *this;
 }
 
-JsonWriter& JsonWriter::EndObject() {
-  out_.push_back('}');
-  first_ = false;
-  return *this;
-}
-
-JsonWriter& JsonWriter::BeginArray() {
-  Raw("[");
-  first_ = true;
-  return *this;
-}
-
-JsonWriter& JsonWriter::EndArray() {
-  out_.push_back(']');
+JsonWriter& JsonWriter::Close(char bracket) {
+  out_.push_back(bracket);
   first_ = false;
   return *this;
 }

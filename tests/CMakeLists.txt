@@ -55,8 +55,8 @@ if(TRIFECTA_TESTS)
   if(TRIFECTA_SANITIZE)
     # The write and search paths, from the API to the store. The other tests of the daemon depend
     # on resource limits or on timing that a sanitizer changes.
-    set(daemon_folders api/bulk api/search api/words cluster/background_writer
-        cluster/concurrent_load coordinator/comparison_queue coordinator/operation_runner
+    set(daemon_folders api/bulk api/search api/words cluster/concurrent_load
+        coordinator/comparison_queue coordinator/operation_runner
         coordinator/ring_gate coordinator/local_coordinator coordinator/task_pool
         coordinator/write_queue)
     list(TRANSFORM daemon_folders REPLACE ".+" "daemon/\\0_test.cc")

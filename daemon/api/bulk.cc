@@ -167,12 +167,11 @@ class Bulk {
             OtherThanLines(first_line_, is_first ? std::string_view() : reader_.text(), type_);
         if (!other.empty()) return Unsupported(StrCat("the body is ", other));
       }
-      // Only now: a body of one batch that is just full needs no second thread.
       if (batch_.full() && !SubmitBefore(reader_.line()).ok()) break;
       TakeLine();
     }
     if (more.ok() && failure_.ok()) failure_ = Finish();
-    writer_.Stop();
+    (void)writer_.Wait();  // so that the totals are final
     CountWords();
     const bool adds_up = IsIncrement(call_.operation);
     if (!more.ok() && TimedOut(more.status())) {
@@ -238,7 +237,8 @@ class Bulk {
 
   Status Finish() {
     batch_.last_line = reader_.line();
-    return writer_.Finish(&batch_);
+    TRIFECTA_RETURN_IF_ERROR(writer_.Submit(&batch_));
+    return writer_.Wait();
   }
 
   void CountWords() {

@@ -1,7 +1,7 @@
 #include "daemon/api/bulk_writer.h"
 
 #include <algorithm>
-#include <exception>
+#include <memory>
 #include <utility>
 
 namespace trifecta::daemon {
@@ -18,90 +18,33 @@ BulkWriter::BulkWriter(Coordinator* coordinator, WriteKind kind, const CallOptio
                        std::chrono::milliseconds batch_time)
     : coordinator_(coordinator), kind_(kind), options_(options), batch_time_(batch_time) {}
 
-BulkWriter::~BulkWriter() { Stop(); }
-
-void BulkWriter::Stop() {
-  if (!thread_.joinable()) return;
-  {
-    MutexLock lock(&mutex_);
-    stop_ = true;
-    changed_.NotifyAll();
-  }
-  thread_.join();
-}
-
-Result<uint64_t> BulkWriter::Write(const BulkBatch& batch) {
-  if (batch.empty()) return uint64_t{0};
-  try {
-    words_.clear();
-    batch.AppendWords(&words_);
-    const WordList list{words_, batch.weights()};
-    const CallOptions options = options_.ForPart(batch_time_);
-    const auto written = coordinator_->WriteAndWait(kind_, list, options);
-    if (!written.ok()) return written.status();
-    return static_cast<uint64_t>(std::ranges::count(*written, true, &Written::existed));
-  } catch (const std::exception& exception) {
-    return Status(StatusCode::kInternal, exception.what());
-  }
-}
-
-void BulkWriter::Store(const BulkBatch& batch) {
-  const Result<uint64_t> existed = Write(batch);
-  MutexLock lock(&mutex_);
-  if (!existed.ok()) {
-    failure_ = existed.status();
-    return;
-  }
-  totals_.words += batch.size();
-  totals_.existed += *existed;
-  totals_.through_line = batch.last_line;
-}
-
-void BulkWriter::Run() {
-  MutexLock lock(&mutex_);
-  while (true) {
-    while (!waiting_ && !stop_) changed_.Wait(&mutex_);
-    if (stop_) return;
-    BulkBatch batch = std::move(*waiting_);
-    waiting_.reset();
-    if (!failure_.ok()) continue;
-    storing_ = true;
-    changed_.NotifyAll();
-    lock.Unlock();
-    Store(batch);
-    batch.Clear();
-    lock.Lock();
-    spare_ = std::move(batch);
-    storing_ = false;
-    changed_.NotifyAll();
-  }
-}
-
 Status BulkWriter::Submit(BulkBatch* batch) {
-  if (!thread_.joinable()) thread_ = std::thread(&BulkWriter::Run, this);
-  MutexLock lock(&mutex_);
-  while (waiting_ && failure_.ok()) changed_.Wait(&mutex_);
-  if (!failure_.ok()) return failure_;
-  waiting_ = std::exchange(*batch, std::move(spare_));
-  spare_ = BulkBatch();
-  changed_.NotifyAll();
+  TRIFECTA_RETURN_IF_ERROR(Wait());
+  std::swap(storing_, *batch);
+  batch->Clear();
+  words_.clear();
+  storing_.AppendWords(&words_);
+  // Shared, because set_value may still be running when Wait returns.
+  const auto existed = std::make_shared<std::promise<Result<uint64_t>>>();
+  const auto report = [existed](const Status& status, std::span<const Written> written) {
+    const auto count = static_cast<uint64_t>(std::ranges::count(written, true, &Written::existed));
+    existed->set_value(status.ok() ? Result<uint64_t>(count) : status);
+  };
+  if (words_.empty()) {
+    report(Status::Ok(), {});
+  } else {
+    coordinator_->Write(kind_, {words_, storing_.weights()}, options_.ForPart(batch_time_), report);
+  }
+  existed_ = existed->get_future();
   return Status::Ok();
 }
 
-Status BulkWriter::Finish(BulkBatch* batch) {
-  {
-    MutexLock lock(&mutex_);
-    while ((waiting_ && failure_.ok()) || storing_) changed_.Wait(&mutex_);
-    if (!failure_.ok()) return failure_;
-  }
-  Store(*batch);
-  MutexLock lock(&mutex_);
-  return failure_;
-}
-
-BulkWriter::Totals BulkWriter::totals() const {
-  MutexLock lock(&mutex_);
-  return totals_;
+Status BulkWriter::Wait() {
+  if (!existed_.valid()) return failure_;
+  const Result<uint64_t> existed = existed_.get();
+  if (!existed.ok()) return failure_ = existed.status();
+  totals_ = {totals_.words + storing_.size(), totals_.existed + *existed, storing_.last_line};
+  return Status::Ok();
 }
 
 }  // namespace trifecta::daemon

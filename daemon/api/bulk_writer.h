@@ -3,16 +3,14 @@
 
 #include <chrono>
 #include <cstdint>
-#include <optional>
+#include <future>
 #include <span>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 #include "daemon/coordinator/coordinator.h"
 #include "net/limits.h"
-#include "storage/base/mutex.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {
@@ -50,9 +48,8 @@ class BulkBatch {
   std::vector<uint64_t> weights_;
 };
 
-// Stores batches in the order in which they come, on a thread of its own from the second on, so
-// that a request of one batch starts none. The first failure is the last thing that happens: later
-// batches are dropped. One thread fills and calls; the destructor waits for the batch under way.
+// Stores batches in order, one at a time, while the caller fills the next. After a failure it
+// stores nothing more. Used by one thread; the destructor waits for the batch in progress.
 class BulkWriter {
  public:
   // What has been stored.
@@ -66,41 +63,28 @@ class BulkWriter {
   // `options`.
   BulkWriter(Coordinator* coordinator, WriteKind kind, const CallOptions& options,
              std::chrono::milliseconds batch_time);
-  ~BulkWriter();
+  ~BulkWriter() { (void)Wait(); }
   BulkWriter(const BulkWriter&) = delete;
   BulkWriter& operator=(const BulkWriter&) = delete;
 
-  // Takes the full batch and leaves an empty one. Waits while another one waits for its turn. A
-  // failure is that of an earlier batch, or of this one.
+  // Waits for the previous batch and returns its failure, if any. Otherwise starts to store
+  // `batch`, which may be empty, and leaves an empty one in its place.
   Status Submit(BulkBatch* batch);
-  // Stores the last batch, which may be empty, and waits until everything is stored.
-  Status Finish(BulkBatch* batch);
-  // Drops the batch that waits, and waits for the one that is being stored.
-  void Stop();
-  // What was stored so far; final after Finish(), Stop() or a failure.
-  Totals totals() const;
+  // Waits for the batch in progress. Returns the first failure, if there was one.
+  Status Wait();
+  // What was stored before the last Submit or Wait returned.
+  const Totals& totals() const { return totals_; }
 
  private:
-  void Run();
-  // Stores `batch` and accounts for it.
-  void Store(const BulkBatch& batch) TRIFECTA_EXCLUDES(mutex_);
-  Result<uint64_t> Write(const BulkBatch& batch);
-
   Coordinator* const coordinator_;
   const WriteKind kind_;
   const CallOptions options_;
   const std::chrono::milliseconds batch_time_;
-  std::vector<std::string_view> words_;  // of the thread that stores
-  std::thread thread_;
-
-  mutable Mutex mutex_;
-  Condition changed_;
-  std::optional<BulkBatch> waiting_ TRIFECTA_GUARDED_BY(mutex_);
-  BulkBatch spare_ TRIFECTA_GUARDED_BY(mutex_);
-  bool storing_ TRIFECTA_GUARDED_BY(mutex_) = false;
-  bool stop_ TRIFECTA_GUARDED_BY(mutex_) = false;
-  Totals totals_ TRIFECTA_GUARDED_BY(mutex_);
-  Status failure_ TRIFECTA_GUARDED_BY(mutex_);
+  BulkBatch storing_;
+  std::vector<std::string_view> words_;    // of `storing_`
+  std::future<Result<uint64_t>> existed_;  // how many of them were live; invalid if none is stored
+  Totals totals_;
+  Status failure_;
 };
 
 }  // namespace trifecta::daemon

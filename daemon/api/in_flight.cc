@@ -4,34 +4,12 @@
 
 namespace trifecta::daemon {
 
-class InFlight::Mark {
- public:
-  explicit Mark(InFlight* all) : all_(all) {}
-  ~Mark() {
-    MutexLock lock(&all_->mutex_);
-    if (--all_->count_ == 0) all_->none_.NotifyAll();
-  }
-  Mark(const Mark&) = delete;
-  Mark& operator=(const Mark&) = delete;
-
- private:
-  InFlight* const all_;
-};
-
-namespace {
-
-bool IsWaitedFor(net::Lane lane) {
-  return lane == net::Lane::kClient || lane == net::Lane::kStream;
-}
-
-}  // namespace
-
 std::vector<net::Route> InFlight::Count(std::vector<net::Route> routes) {
   for (net::Route& route : routes) {
-    if (!IsWaitedFor(route.lane)) continue;
+    if (route.lane != net::Lane::kClient && route.lane != net::Lane::kStream) continue;
     route.handler = [this, handler = std::move(route.handler)](const net::Request& request,
                                                                net::Response& response) {
-      std::shared_ptr<Mark> mark = TakeMark();
+      std::shared_ptr<const void> mark = TakeMark();
       handler(request, response);
       if (response.stream || response.later) response.held = std::move(mark);
     };
@@ -39,13 +17,15 @@ std::vector<net::Route> InFlight::Count(std::vector<net::Route> routes) {
   return routes;
 }
 
-std::shared_ptr<InFlight::Mark> InFlight::TakeMark() {
-  MutexLock lock(&mutex_);
-  std::shared_ptr<Mark> mark = last_.lock();
-  if (mark != nullptr) return mark;
-  last_ = mark = std::make_shared<Mark>(this);
-  ++count_;
-  return mark;
+std::shared_ptr<const void> InFlight::TakeMark() {
+  {
+    MutexLock lock(&mutex_);
+    ++count_;
+  }
+  return {this, [this](const void*) {
+            MutexLock lock(&mutex_);
+            if (--count_ == 0) none_.NotifyAll();
+          }};
 }
 
 bool InFlight::WaitForNone(std::chrono::milliseconds most) {

@@ -23,13 +23,11 @@ class InFlight {
   bool WaitForNone(std::chrono::milliseconds most);
 
  private:
-  // Lives as long as a request holds it. Requests that overlap share one, and need no memory.
-  class Mark;
-  std::shared_ptr<Mark> TakeMark();
+  // Counts a request for as long as the result lives.
+  std::shared_ptr<const void> TakeMark();
 
   Mutex mutex_;
   Condition none_;
-  std::weak_ptr<Mark> last_ TRIFECTA_GUARDED_BY(mutex_);
   size_t count_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // marks
 };
 

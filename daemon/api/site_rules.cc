@@ -42,13 +42,8 @@ void SiteRules::AllowOrigin(std::string_view origin) {
 }
 
 bool SiteRules::KnowsHost(std::string_view authority) const {
-  // Most requests name the address that the one before did, and every node knows every address.
-  thread_local std::string last_address;
-  if (authority.empty() || authority == last_address) return true;
   const std::string host = HostOfAuthority(authority);
-  if (host != "localhost" && !net::IsIpAddress(host)) return Has(hosts_, host);
-  last_address = authority;
-  return true;
+  return authority.empty() || host == "localhost" || net::IsIpAddress(host) || Has(hosts_, host);
 }
 
 bool SiteRules::AllowsOrigin(std::string_view origin) const {

@@ -140,7 +140,7 @@ void ProtocolThread::Stop() {
     changed_.NotifyAll();
   }
   if (thread_.joinable()) thread_.join();
-  writer_.Wait();
+  if (marks_written_.valid()) marks_written_.get();
 }
 
 void ProtocolThread::OnStored() {
@@ -284,7 +284,7 @@ void ProtocolThread::Persist(Millis now) {
   for (const net::PersistRequest& request : requests) last[request.name] = &request;
   Status full;
   for (const auto& [name, request] : last) {
-    if (name == replication::PeerMarks::kFileName) writer_.Wait();
+    if (name == replication::PeerMarks::kFileName && marks_written_.valid()) marks_written_.get();
     const Status written = WriteAndKeepRoom(parts_.folder, *request);
     if (!written.ok() && written.code() != StatusCode::kDiskFull) return Fail(written);
     if (!written.ok()) full = written;
@@ -306,12 +306,16 @@ void ProtocolThread::Persist(Millis now) {
 
 void ProtocolThread::PersistInBackground(net::PersistRequest request) {
   if (failed_) return;
-  writer_.Begin([this, request = std::move(request)] {
+  if (marks_written_.valid()) marks_written_.get();
+  const auto done = std::make_shared<std::promise<void>>();
+  marks_written_ = done->get_future();
+  marks_writer_.Post([this, done, request = std::move(request)] {
     const bool written = WriteAndKeepRoom(parts_.folder, request).ok();
     Post([written, name = request.name, token = request.token](replication::Topology* topology,
                                                                Millis now) {
       written ? topology->OnPersisted(name, token, now) : topology->OnNotPersisted(now);
     });
+    done->set_value();
   });
 }
 

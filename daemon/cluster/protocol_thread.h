@@ -5,21 +5,24 @@
 //
 // This thread writes the files itself: some bytes and two syncs, a few times an hour, or once for
 // each step of a move. The failure detector takes the time of a write for a stall of its own. Only
-// the marks of other members, which change with each of their writes, go to a BackgroundWriter.
+// the marks of other members, which change with each of their writes, are written by another
+// thread: two syncs can take seconds, and a node that answers no probe for that long is declared
+// dead.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
 #include <string>
 #include <thread>
 #include <vector>
 
-#include "daemon/cluster/background_writer.h"
 #include "daemon/cluster/knock.h"
 #include "daemon/cluster/seed_resolver.h"
+#include "daemon/coordinator/task_pool.h"
 #include "daemon/topology/topology.h"
 #include "net/peer/peer_transport.h"
 #include "storage/base/logger.h"
@@ -115,7 +118,8 @@ class ProtocolThread {
   Knocker knocker_;
   SeedResolver seeds_;
   replication::Millis resolve_due_ = 0;
-  BackgroundWriter writer_;
+  std::future<void> marks_written_;  // invalid if no write has begun since the last wait
+  TaskPool marks_writer_{"marks", 1};
 };
 
 }  // namespace trifecta::daemon

@@ -7,6 +7,7 @@
 
 #include "daemon/coordinator/increment_sums.h"
 #include "daemon/replication/count_operation.h"
+#include "daemon/replication/increments.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/write_operation.h"
@@ -24,7 +25,6 @@ constexpr size_t kWriteThreadsMax = 64;
 Coordinator::Coordinator(const CoordinatorParts& parts)
     : parts_(parts),
       searches_(parts),
-      increments_([gate = parts.gate] { return gate->view(); }, parts.stamper),
       queue_(std::bind_front(&TaskPool::Post, &write_threads_),
              std::bind_front(&Coordinator::Execute, this)),
       write_threads_("write", kWriteThreadsMax) {}
@@ -64,7 +64,6 @@ void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOption
         const Status outcome = OutcomeOf(*write);
         if (!outcome.ok()) return done(outcome, {});
         std::vector<Written> each;
-        each.reserve(write->existed().size());
         for (const bool existed : write->existed()) each.push_back({existed});
         done(outcome, each);
       };
@@ -80,36 +79,21 @@ Status Coordinator::Increment(const WordList& list, bool existing, const CallOpt
                               std::vector<Written>* written) {
   const IncrementSums sums(list);
   std::vector<Lookup> before, after;
-  TRIFECTA_RETURN_IF_ERROR(increments_.Apply(
-      sums.words(), existing, NowMillis(), options.DeadlineMillis(),
+  TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
+      sums.words(), existing, options.DeadlineMillis(), parts_.stamper,
       [&](const auto& operation) { return Run(operation, options); }, &before, &after));
   sums.Answer(before, after, written);
   return Status::Ok();
 }
 
-// The promises are shared because set_value may still be running when the waiting thread returns.
-
 Result<SearchResult> Coordinator::SearchAndWait(SearchRequest request, const CallOptions& options) {
+  // Shared, because set_value may still be running when this thread returns.
   const auto result = std::make_shared<std::promise<Result<SearchResult>>>();
   auto future = result->get_future();
   Search(std::move(request), options, [result](const Status& status, SearchResult&& found) {
     result->set_value(status.ok() ? Result<SearchResult>(std::move(found)) : status);
   });
   return future.get();
-}
-
-Result<std::vector<Written>> Coordinator::WriteAndWait(WriteKind kind, const WordList& list,
-                                                       const CallOptions& options) {
-  std::vector<Written> all(list.words.size());
-  const auto result = std::make_shared<std::promise<Status>>();
-  auto future = result->get_future();
-  Write(kind, list, options,
-        [result, &all](const Status& status, std::span<const Written> written) {
-          if (status.ok()) std::copy(written.begin(), written.end(), all.begin());
-          result->set_value(status);
-        });
-  TRIFECTA_RETURN_IF_ERROR(future.get());
-  return all;
 }
 
 Status Coordinator::Run(const std::shared_ptr<replication::Operation>& operation,

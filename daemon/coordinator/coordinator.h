@@ -2,7 +2,7 @@
 // or write, and any node can coordinate any request.
 //
 // Search and Write are asynchronous: they report through a callback, so a request that waits for
-// other nodes or for the disk holds no HTTP worker. SearchAndWait and WriteAndWait wrap them.
+// other nodes or for the disk holds no HTTP worker. Callers that must block wait for the callback.
 #pragma once
 
 #include <memory>
@@ -15,7 +15,6 @@
 #include "daemon/coordinator/search_router.h"
 #include "daemon/coordinator/task_pool.h"
 #include "daemon/coordinator/write_queue.h"
-#include "daemon/replication/increments.h"
 
 namespace trifecta::daemon {
 
@@ -42,8 +41,6 @@ class Coordinator {
   // The following methods block.
 
   Result<SearchResult> SearchAndWait(SearchRequest request, const CallOptions& options);
-  Result<std::vector<Written>> WriteAndWait(WriteKind kind, const WordList& list,
-                                            const CallOptions& options);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   // The exact number of live words that begin with `prefix`.
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options);
@@ -62,7 +59,6 @@ class Coordinator {
 
   const CoordinatorParts parts_;
   SearchRouter searches_;
-  replication::Increments increments_;
   WriteQueue queue_;
   TaskPool write_threads_;  // last, so that its threads exit before the other members are destroyed
 };

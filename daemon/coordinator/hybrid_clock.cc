@@ -44,12 +44,9 @@ std::string EncodeSlot(uint64_t ceiling) {
 
 std::optional<uint64_t> DecodeSlot(std::string_view file, uint64_t offset) {
   if (offset + kRecordBytes > file.size()) return std::nullopt;
-  Decoder record(file.substr(offset, kRecordBytes));
-  const std::string_view covered = record.rest().substr(0, kRecordBytes - sizeof(uint32_t));
-  const std::string_view magic = record.Bytes(kMagic.size());
-  const auto ceiling = record.Fixed<uint64_t>();
-  if (magic != kMagic || record.Fixed<uint32_t>() != Crc32c(covered)) return std::nullopt;
-  return ceiling;
+  const std::string_view record = file.substr(offset, kRecordBytes);
+  if (!record.starts_with(kMagic) || !EndsWithCrc32c(record)) return std::nullopt;
+  return LoadFixed<uint64_t>(record.data() + kMagic.size());
 }
 
 }  // namespace

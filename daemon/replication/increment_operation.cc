@@ -33,10 +33,9 @@ NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition,
 }
 
 IncrementOperation::IncrementOperation(std::span<const WordIncrement> words, bool existing,
-                                       Millis deadline, ViewPtr under, Millis read_at)
+                                       Millis deadline, Millis read_at)
     : existing_(existing),
       deadline_(deadline),
-      under_(std::move(under)),
       read_at_(read_at),
       before_(words.size()),
       after_(words.size()) {
@@ -60,10 +59,6 @@ void IncrementOperation::Start(ViewPtr view, Millis now, Actions* actions) {
 void IncrementOperation::Send(std::span<const uint32_t> words,
                               const std::vector<NodeNumber>& passed_by, Millis now,
                               Actions* actions) {
-  if (under_ != nullptr && view_ != under_) {
-    undone_.insert(undone_.end(), words.begin(), words.end());
-    return AnswerIfDone(now);
-  }
   struct Request {
     std::vector<uint32_t> words, partitions;
     size_t bytes = 0;
@@ -176,9 +171,8 @@ void IncrementOperation::OnReply(uint32_t id, const Result<std::string_view>& re
 
 void IncrementOperation::PassOn(Call call, std::span<const Lookup> held, Millis now,
                                 Actions* actions) {
-  met_full_ = true;
-  // Only the owner that was asked is known to have what the others hold, and the lease may be over.
-  if (under_ != nullptr || now >= call.sent + kPassTime) {
+  // The lease may be over.
+  if (now >= call.sent + kPassTime) {
     undone_.insert(undone_.end(), call.words.begin(), call.words.end());
     return;
   }

@@ -39,10 +39,9 @@ NodeNumber AdderOf(const ClusterView& view, const net::Partition& partition,
 class IncrementOperation : public Operation {
  public:
   // The words are valid, distinct and copied, at most kWriteEntriesMax. `deadline` is absolute.
-  // `under`: nothing is sent but under this view, since the owner that it names knows already what
-  // the others hold; null: under any. What is known of the words was read at `read_at` or later.
+  // What is known of the words was read at `read_at` or later.
   IncrementOperation(std::span<const WordIncrement> words, bool existing, Millis deadline,
-                     ViewPtr under = nullptr, Millis read_at = 0);
+                     Millis read_at = 0);
 
   // Once answered. kDiskFull, and what has nothing_done(): nothing was counted. Other errors: some
   // words may have been.
@@ -50,13 +49,11 @@ class IncrementOperation : public Operation {
   // By word, in the order given. For a word that was left out both are the same.
   const std::vector<Lookup>& before() const { return before_; }
   const std::vector<Lookup>& after() const { return after_; }
-  // Words that were not sent for want of the view wanted, or got to no owner, by their place:
+  // Words that got to no owner, by their place:
   // nothing was counted.
   const std::vector<uint32_t>& undone() const { return undone_; }
   // An owner could not be reached.
   bool met_unreachable() const { return pause_end_ != kNever; }
-  // An owner has passed words on.
-  bool met_full() const { return met_full_; }
   // The one given, or the end of that owner's lease.
   Millis deadline() const { return deadline_; }
   // Which owner has the state after; by partition.
@@ -92,7 +89,6 @@ class IncrementOperation : public Operation {
 
   const bool existing_;
   Millis deadline_;
-  const ViewPtr under_;
   const Millis read_at_;
   std::string bytes_;  // of the words
   std::vector<WordIncrement> words_;
@@ -109,7 +105,7 @@ class IncrementOperation : public Operation {
   unsigned tries_ = 0;
   Millis pause_end_ = kNever;  // an owner was away: nothing is answered before
   Status status_;
-  bool met_full_ = false, answered_ = false;
+  bool answered_ = false;
 };
 
 }  // namespace trifecta::replication

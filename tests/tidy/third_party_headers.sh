@@ -16,7 +16,7 @@ only_in() {
   found=1
 }
 
-only_in 'boost/' 'storage/tablet/mapped_file\.cc'
+only_in 'boost/' '(storage/tablet/mapped_file|net/peer/http_reply_parser)\.cc'
 only_in 'openssl/' 'net/tls/[a-z_]+\.cc'
 only_in 'httplib' 'net/http/peer_server\.cc'
 only_in 'curl/' 'net/client/http_client\.cc'

@@ -16,16 +16,7 @@ namespace trifecta::replication {
 // Each node, as daemon/coordinator/coordinator.cc does.
 class Counters {
  public:
-  explicit Counters(MiniCluster* cluster) : cluster_(*cluster) {
-    nodes_.resize(cluster->size());
-    for (NodeNumber node = 1; node <= cluster->size(); ++node) Restart(node);
-  }
-
-  // The node forgets what it has told others.
-  void Restart(NodeNumber node) {
-    nodes_.at(node - 1) = std::make_unique<Increments>(
-        [this, node] { return cluster_.ViewOf(node); }, cluster_.node(node).stamper.get());
-  }
+  explicit Counters(MiniCluster* cluster) : cluster_(*cluster) {}
 
   // Gives the new weight.
   uint64_t Increment(std::string_view word, uint64_t by, NodeNumber coordinator = 1) {
@@ -54,17 +45,15 @@ class Counters {
   }
 
   Status Apply(std::span<const WordIncrement> words, NodeNumber coordinator,
-               const Increments::Run& run, std::vector<Lookup>* before,
-               std::vector<Lookup>* after) {
-    return nodes_.at(coordinator - 1)
-        ->Apply(words, false, cluster_.now(), cluster_.now() + patience, run, before, after);
+               const RunOperation& run, std::vector<Lookup>* before, std::vector<Lookup>* after) {
+    return ApplyIncrements(words, false, cluster_.now() + patience,
+                           cluster_.node(coordinator).stamper.get(), run, before, after);
   }
 
   Millis patience = 1'000;  // of a client
 
  private:
   MiniCluster& cluster_;
-  std::vector<std::unique_ptr<Increments>> nodes_;
 };
 
 inline uint64_t Increment(MiniCluster* cluster, std::string_view word, uint64_t by,

@@ -51,7 +51,7 @@ TEST_CASE("An owner that missed increments adds to what the others have") {
   CHECK(Increment(&cluster, "trial", 100, coordinator) == 111);
 }
 
-TEST_CASE("A word that is chosen again and again is read now and then alone") {
+TEST_CASE("An increment reads two replicas, has one of them add, and is stored by all three") {
   MiniCluster cluster;
   Counters counters(&cluster);
   counters.Increment("trial", 1);
@@ -60,11 +60,8 @@ TEST_CASE("A word that is chosen again and again is read now and then alone") {
     counters.Increment("trial", 1);
     return cluster.delivered - before;
   };
-  CHECK(calls() == 4);  // one owner adds, all three store
-  cluster.AdvanceTo(cluster.now() + kToldTime);
   CHECK(calls() == 6);
-  CHECK(calls() == 4);
-  CHECK(Read(&cluster, "trial").weight == 4);
+  CHECK(Read(&cluster, "trial").weight == 2);
 }
 
 TEST_CASE("Where all agree on who is alive, no increment is lost, whoever was away") {
@@ -81,7 +78,6 @@ TEST_CASE("Where all agree on who is alive, no increment is lost, whoever was aw
         if (away != 0) {
           cluster.node(away).live = true;
           cluster.node(away).fate = Fate::kDeliver;
-          counters.Restart(away);
         }
         away = static_cast<NodeNumber>(random.Below(6));
         if (away != 0) {
@@ -120,18 +116,6 @@ TEST_CASE("A weight that is set, or a delete, wins though the owner that adds ha
   REQUIRE(write.status().ok());
   cluster.fate_of = nullptr;
   CHECK(counters.Increment("trial", 1) == (deleted ? 1 : 101));
-}
-
-TEST_CASE("Words that were read under another view are not sent") {
-  MiniCluster cluster;
-  const ViewPtr before = cluster.ViewOf(1);
-  cluster.node(2).live = false;
-  const WordIncrement increments[] = {{"trial", 1, {}}, {"other", 1, {}}};
-  IncrementOperation adding(increments, false, cluster.now() + 1'000, before);
-  cluster.Run(&adding);
-  CHECK(adding.status().ok());
-  CHECK(adding.undone() == std::vector<uint32_t>{0, 1});
-  CHECK(cluster.delivered == 0);
 }
 
 TEST_CASE("A delete wins over increments of what was read before it") {

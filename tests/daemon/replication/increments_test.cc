@@ -248,13 +248,13 @@ TEST_CASE("No increment that was answered is lost while a disk fills up and is e
   }
 }
 
-TEST_CASE("Where a word has one copy, an increment takes one message") {
+TEST_CASE("Where a word has one copy, an increment takes a read and one more message") {
   MiniCluster cluster({3, 8, 1, {}});
   Counters counters(&cluster);
   counters.Increment("trial", 1);
   const size_t before = cluster.delivered;
   CHECK(counters.Increment("trial", 1) == 2);
-  CHECK(cluster.delivered == before + 1);
+  CHECK(cluster.delivered == before + 2);
 }
 
 }  // namespace trifecta::replication

@@ -1,4 +1,4 @@
-#include "net/http_reply_parser.h"
+#include "net/peer/http_reply_parser.h"
 
 #include <string>
 
