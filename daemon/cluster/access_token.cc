@@ -4,6 +4,8 @@
 #include <cstddef>
 #include <utility>
 
+#include "net/http_text.h"
+
 namespace trifecta::daemon {
 namespace {
 
@@ -29,17 +31,6 @@ bool IsAmong(const std::vector<std::string>& tokens, std::string_view shown) {
   bool found = false;
   for (const std::string& token : tokens) found = EqualInConstantTime(shown, token) || found;
   return found;
-}
-
-// The scheme's name is case-insensitive (RFC 9110, section 11.1).
-bool HasBearerScheme(std::string_view authorization) {
-  constexpr std::string_view kScheme = "bearer ";
-  if (authorization.size() < kScheme.size()) return false;
-  for (size_t i = 0; i < kScheme.size(); ++i) {
-    const char c = authorization[i];
-    if ((c >= 'A' && c <= 'Z' ? c + ('a' - 'A') : c) != kScheme[i]) return false;
-  }
-  return true;
 }
 
 }  // namespace
@@ -75,10 +66,9 @@ std::string AccessToken::ForPeers() const {
 AccessToken::Verdict AccessToken::Judge(std::string_view authorization, Right right) const {
   if (right != Right::kPeer && !required()) return Verdict::kAllowed;
   std::string_view token;
-  if (HasBearerScheme(authorization)) {
-    token = authorization.substr(authorization.find(' '));
-    while (token.starts_with(' ')) token.remove_prefix(1);
-    while (token.ends_with(' ')) token.remove_suffix(1);
+  // The scheme's name is case-insensitive (RFC 9110, section 11.1).
+  if (net::EqualsIgnoringCase(authorization.substr(0, 7), "bearer ")) {
+    token = net::Trim(authorization.substr(7));
   }
   MutexLock lock(&mutex_);
   if (right == Right::kPeer && !lists_.peer.empty()) {

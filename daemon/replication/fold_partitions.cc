@@ -4,6 +4,7 @@
 
 #include "daemon/replication/quorum_scan.h"
 #include "storage/base/word.h"
+#include "storage/match/query.h"
 
 namespace trifecta::replication {
 namespace {
@@ -30,7 +31,9 @@ std::vector<uint32_t> FoldPartitions::Of(const net::RingPtr& ring, std::string_v
   auto found = cached_.find(key);
   if (found == cached_.end()) {
     std::vector<uint32_t> wide = PartitionsToSearch(*ring, key, true, 0);
-    const bool is_useful = wide.size() <= kCachedPartitionsMax && HaveSameReplicas(*ring, wide);
+    // A key that folds to nothing is matched literally, unlike the prefixes that extend it.
+    const bool is_useful = storage::SkeletonOfMatches(key, 0) != 0 &&
+                           wide.size() <= kCachedPartitionsMax && HaveSameReplicas(*ring, wide);
     found = cached_.emplace(key, is_useful ? wide : std::vector<uint32_t>()).first;
   }
   if (!found->second.empty()) return found->second;

@@ -41,8 +41,8 @@ HttpReplyParser::State HttpReplyParser::Take(std::string_view bytes) {
       return Bad(StatusCode::kInternal, "headers too long");
     }
     bytes.remove_prefix(parser_->put(boost::asio::buffer(bytes.data(), end + 4), error));
-    if (!error && (status() < 200 || !parser_->content_length())) {
-      return Bad(StatusCode::kInternal, "not a final response with Content-Length");
+    if (!error && (status() < 200 || parser_->get().count("Content-Length") != 1)) {
+      return Bad(StatusCode::kInternal, "not a final response with one Content-Length");
     }
   }
   if (!error && !parser_->is_done() && !bytes.empty()) {

@@ -10,7 +10,6 @@
 #include <cstdlib>
 #include <utility>
 
-#include "net/endpoint.h"
 #include "net/tls/certificate.h"
 #include "storage/base/descriptor.h"
 #include "storage/base/small_file.h"
@@ -18,6 +17,13 @@
 
 namespace trifecta::net {
 namespace {
+
+bool IsAddress(const std::string& host) {
+  ASN1_OCTET_STRING* const address = a2i_IPADDRESS(host.c_str());
+  const bool is_address = address != nullptr;
+  ASN1_OCTET_STRING_free(address);
+  return is_address;
+}
 
 // A CA bundle of a whole distribution has 230 KB.
 constexpr size_t kPemBytesMax = 4 << 20;
@@ -115,7 +121,7 @@ std::string WithoutTrailingDot(const std::string& host) {
 }
 
 bool RequireHost(X509_VERIFY_PARAM* parameters, const std::string& host) {
-  if (IsIpAddress(host)) return X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str()) == 1;
+  if (IsAddress(host)) return X509_VERIFY_PARAM_set1_ip_asc(parameters, host.c_str()) == 1;
   X509_VERIFY_PARAM_set_hostflags(parameters, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
   return X509_VERIFY_PARAM_set1_host(parameters, WithoutTrailingDot(host).c_str(), 0) == 1;
 }
@@ -237,7 +243,7 @@ std::unique_ptr<TlsSession> TlsContext::Connect(int fd, const std::string& host,
   SSL* const ssl = session->ssl_.get();
   SSL_set_connect_state(ssl);
   if (!RequireHost(SSL_get0_param(ssl), host)) return nullptr;
-  if (!IsIpAddress(host)) SSL_set_tlsext_host_name(ssl, WithoutTrailingDot(host).c_str());
+  if (!IsAddress(host)) SSL_set_tlsext_host_name(ssl, WithoutTrailingDot(host).c_str());
   MutexLock lock(&sessions_mutex_);
   if (const auto last = sessions_.find(server); last != sessions_.end()) {
     SSL_set_session(ssl, last->second.get());
@@ -334,7 +340,7 @@ std::string TlsContext::Warning(const std::string& host, int64_t now) const {
   }
   if (host.empty()) return "";
   const std::string name = WithoutTrailingDot(host);
-  const bool fits = IsIpAddress(host)
+  const bool fits = IsAddress(host)
                         ? X509_check_ip_asc(own, host.c_str(), 0) == 1
                         : X509_check_host(own, name.data(), name.size(), 0, nullptr) == 1;
   if (fits) return "";

@@ -226,7 +226,7 @@ TEST_CASE("With fold=true case and accents do not matter, and what begins as typ
 TEST_CASE("A folded search drops leading blanks unless a match begins with one") {
   Api api;
   api.Call("POST", "/api/v1/bulk",
-           "milk\t9\nmild\t5\nmile\t1\n tea\t1\ntea\t9\n-ilk\t99\n-milk\t99\n",
+           "milk\t9\nmild\t5\nmile\t1\n tea\t1\ntea\t9\n-ilk\t99\n-oat\t99\noat\t1\n",
            {{"content-type", "text/plain"}});
   const auto search = [&](std::string_view query) {
     return api.Call("GET", StrCat("/search?", query)).body;
@@ -237,6 +237,7 @@ TEST_CASE("A folded search drops leading blanks unless a match begins with one")
     CHECK(search(StrCat("fold=true&typos=auto&q=", blank, "mlik")) == R"({"results":["milk"]})");
   }
   CHECK(search("fold=true&q=%20te") == R"({"results":[" tea"]})");
+  CHECK(search("fold=true&q=%20oat") == R"({"results":["oat","-oat"]})");
   CHECK(search("q=%20milk") == R"({"results":[]})");
   CHECK(search("fold=true&q=%20mil&limit=2") == R"({"results":["milk","mild"],"next":"5:mild"})");
   CHECK(search("fold=true&q=%20mil&limit=2&after=5:mild") == R"({"results":["mile"],"next":null})");
