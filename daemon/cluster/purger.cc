@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "daemon/repair/rebuild.h"
+#include "daemon/replication/range_reader.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"
 
