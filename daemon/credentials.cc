@@ -63,7 +63,8 @@ std::optional<bool> Credentials::ReadTokens(const Config& config) {
   for (const auto& [key, path, list] :
        {std::tuple{"token_file", &config.token_file, &lists.all},
         std::tuple{"read_token_file", &config.read_token_file, &lists.read},
-        std::tuple{"peer_token_file", &config.peer_token_file, &lists.peer}}) {
+        std::tuple{"peer_token_file", &config.peer_token_file, &lists.peer},
+        std::tuple{"search_key_file", &config.search_key_file, &lists.search_secrets}}) {
     Result<TokenFile> file = ReadTokenFile(*path);
     if (!file.ok()) {
       log_->Error(StrCat(key, ": ", file.status().message()));

@@ -55,7 +55,7 @@ if(TRIFECTA_TESTS)
   if(TRIFECTA_SANITIZE)
     # The write and search paths, from the API to the store. The other tests of the daemon depend
     # on resource limits or on timing that a sanitizer changes.
-    set(daemon_folders api/bulk api/search api/words cluster/concurrent_load
+    set(daemon_folders api/bulk api/key_access api/search api/words cluster/concurrent_load
         coordinator/comparison_queue coordinator/operation_runner
         coordinator/ring_gate coordinator/local_coordinator coordinator/task_pool
         coordinator/write_queue)

@@ -30,7 +30,7 @@ if [[ ${1-} != --inside ]]; then
   isolate=(unshare --net --pid --fork --kill-child)
   ((EUID == 0)) || isolate+=(--map-root-user)
   "${isolate[@]}" true 2>/dev/null || exit 77
-  (($#)) || set -- README.md docs/{getting-started,concepts,search,guarantees,operations}.md man/trifecta.7
+  (($#)) || set -- README.md docs/{getting-started,concepts,search,search-keys,guarantees,operations}.md man/trifecta.7
   scratch=$(mktemp -d)
   trap 'rm -rf "$scratch"' EXIT
   for page; do

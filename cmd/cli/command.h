@@ -101,6 +101,7 @@ int RunClusterSet(Context& context);
 int RunStatus(Context& context);
 int RunHealth(Context& context);
 int RunPing(Context& context);
+int RunKey(Context& context);
 int RunCheck(Context& context);
 int RunCompletion(Context& context);
 int RunVersion(Context& context);

@@ -59,6 +59,11 @@ constexpr OptionSpec kDumpOptions[] = {
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
+constexpr OptionSpec kKeyOptions[] = {
+    {"--key-file", "FILE", "sign with the first secret in this file (required)", ""},
+    {"--expires", "TIME", "lifetime of the key, such as 15m, 1h or 30d (default: unlimited)", ""},
+};
+
 constexpr OptionSpec kCheckOptions[] = {
     {"--words", "", "print the readable words, each with a tab and its weight", ""},
 };
@@ -318,6 +323,11 @@ constexpr CommandSpec kCommands[] = {
      "trifecta ping -c 100\n"
      "trifecta ping --wait 10s && trifecta load words.txt",
      0, 0, ArgumentKind::kNone, kPingOptions, RunPing},
+    {"key", "", "print a search key for a web page",
+     "A search key allows searches and nothing else. It is signed with a secret from the nodes' "
+     "search_key_file, without contacting a node.",
+     "trifecta key --key-file /etc/trifecta/search-secret --expires 1h", 0, 0, ArgumentKind::kNone,
+     kKeyOptions, RunKey, true},
     {"check", "DIR", "verify a data directory offline (read-only)",
      "Reads every file in the data directory of a stopped node, and prints each fault with its "
      "file and offset. The exit status is 1 if there is a fault. --words prints the readable words "

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "daemon/api/key_access.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
@@ -83,6 +84,10 @@ bool IsForeign(const ApiContext& context, const ApiRoute& route, const net::Http
 // The gate's first half, before the body is read.
 bool Admit(const ApiContext& context, const ApiRoute& route, const net::HttpHead& head,
            net::Response* refusal) {
+  if (route.gated) {
+    const KeyVerdict verdict = JudgeSearchKey(context.token, head, refusal);
+    if (verdict != KeyVerdict::kNoKey) return verdict == KeyVerdict::kAllowed;
+  }
   const bool needs_token = context.token != nullptr && context.token->required();
   if (!needs_token && !route.any_host && !context.site.KnowsHost(head.host)) {
     *refusal = net::ProblemResponse(
@@ -227,6 +232,9 @@ std::vector<net::Route> ApiRoutes(const ApiContext& context) {
 std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) {
   constexpr size_t kRoom = 128;  // for this line, and for those that the server adds
   std::string lines = context.site.CorsHeaders(head);
+  if (lines.find("Access-Control-Allow-Origin") == std::string::npos) {
+    lines += SearchKeyCorsHeaders(context.token, head);
+  }
   lines += SiteRules::EmbeddingHeaders(head);
   if (const net::NodeId cluster = ClusterOf(context); !cluster.is_zero()) {
     lines.reserve(lines.size() + kRoom);
@@ -238,7 +246,8 @@ std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) 
 
 net::Admission AdmitUnrouted(const ApiContext& context) {
   return [&context](const net::HttpHead& head, net::Response& refusal) {
-    return HasRight(context, Right::kRead, head, &refusal);
+    return JudgeSearchKey(context.token, head, &refusal) == KeyVerdict::kNoKey &&
+           HasRight(context, Right::kRead, head, &refusal);
   };
 }
 

@@ -103,6 +103,7 @@ constexpr Parameter kParameters[] = {
     {"fold", kFlag, "Ignore case and accents."},
     {"typos", R"({"type":"string","enum":["0","1","2","auto"],"default":"0"})",
      "Maximum number of typos in the prefix."},
+    {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},
     {"partial", kFlag, "Skip unavailable partitions instead of failing."},
     {"op", R"({"type":"string","enum":["add","delete","increment"],"default":"add"})",
      "The operation to apply to each word."},

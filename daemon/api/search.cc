@@ -205,7 +205,7 @@ void Count(const ApiContext& context, const Request& request, Response& response
 
 std::vector<ApiRoute> SearchRoutes() {
   const std::vector<std::string_view> parameters = {
-      "q", "limit", "after", "order", "weights", "fold", "typos", "partial", "consistency"};
+      "q", "limit", "after", "order", "weights", "fold", "typos", "partial", "consistency", "key"};
   // Widgets of web pages add parameters of their own: jQuery `_`, Select2 `term` and `_type`.
   ApiRoute for_pages{"GET", "/search", Search, parameters};
   for_pages.any_parameters = true;

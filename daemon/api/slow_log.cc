@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "daemon/api/key_access.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -23,7 +24,7 @@ bool IsJudged(const net::AccessRecord& record) {
 
 std::string LineFor(const net::AccessRecord& record) {
   std::string target(record.path);
-  if (!record.query.empty()) target += StrCat("?", record.query);
+  if (!record.query.empty()) target += StrCat("?", WithoutSearchKey(record.query));
   if (target.size() > kTargetShownMax) target = target.substr(0, kTargetShownMax) + "...";
   const net::RequestTrace& trace = *record.trace;
   std::string line =

@@ -46,13 +46,35 @@ std::string WarningAboutTokens(const TokenLists& lists) {
              "a node; create a separate token for reading";
     }
   }
+  for (const std::string& secret : lists.search_secrets) {
+    if (secret.size() < net::kSearchSecretBytesAdvised || IsAmong(lists.read, secret)) {
+      return "a secret in search_key_file is shorter than 32 characters or is also a read-only "
+             "token, so others may be able to sign keys; create one with: openssl rand -hex 32";
+    }
+  }
   return "";
+}
+
+std::string_view BearerOf(std::string_view authorization) {
+  // The scheme's name is case-insensitive (RFC 9110, section 11.1).
+  constexpr std::string_view kScheme = "bearer ";
+  if (!net::EqualsIgnoringCase(authorization.substr(0, kScheme.size()), kScheme)) return {};
+  return net::Trim(authorization.substr(kScheme.size()));
+}
+
+std::shared_ptr<const net::SearchKeys> AccessToken::search_keys() const {
+  if (!required()) return nullptr;
+  MutexLock lock(&mutex_);
+  return search_keys_;
 }
 
 bool AccessToken::Set(TokenLists lists) {
   MutexLock lock(&mutex_);
   const bool differ = lists_ != lists;
   lists_ = std::move(lists);
+  search_keys_ = lists_.search_secrets.empty()
+                     ? nullptr
+                     : std::make_shared<const net::SearchKeys>(lists_.search_secrets);
   required_.store(!lists_.all.empty(), std::memory_order_release);
   return differ;
 }
@@ -65,11 +87,7 @@ std::string AccessToken::ForPeers() const {
 
 AccessToken::Verdict AccessToken::Judge(std::string_view authorization, Right right) const {
   if (right != Right::kPeer && !required()) return Verdict::kAllowed;
-  std::string_view token;
-  // The scheme's name is case-insensitive (RFC 9110, section 11.1).
-  if (net::EqualsIgnoringCase(authorization.substr(0, 7), "bearer ")) {
-    token = net::Trim(authorization.substr(7));
-  }
+  const std::string_view token = BearerOf(authorization);
   MutexLock lock(&mutex_);
   if (right == Right::kPeer && !lists_.peer.empty()) {
     return IsAmong(lists_.peer, token) ? Verdict::kAllowed : Verdict::kUnknown;

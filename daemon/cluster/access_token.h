@@ -3,10 +3,12 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "net/search_key.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {
@@ -21,9 +23,10 @@ enum class Right {
 // Several of a kind, so that a new one can be given out before the old one is taken back. Without
 // `all` nobody needs a token, but nodes where there is one in `peer`.
 struct TokenLists {
-  std::vector<std::string> all;   // every right; kPeer only where `peer` is empty
-  std::vector<std::string> read;  // kRead
-  std::vector<std::string> peer;  // kPeer
+  std::vector<std::string> all;               // every right; kPeer only where `peer` is empty
+  std::vector<std::string> read;              // kRead
+  std::vector<std::string> peer;              // kPeer
+  std::vector<std::string> search_secrets{};  // sign search keys, and are no tokens themselves
 
   bool operator==(const TokenLists&) const = default;
 };
@@ -31,6 +34,9 @@ struct TokenLists {
 // Tells of a token for reading that another list has as well, in a sentence for the log; "" where
 // there is none.
 std::string WarningAboutTokens(const TokenLists& lists);
+
+// The credential in an Authorization header; empty unless its scheme is Bearer.
+std::string_view BearerOf(std::string_view authorization);
 
 // Any thread may call any method: the tokens change while requests are answered (SIGHUP).
 class AccessToken {
@@ -46,6 +52,9 @@ class AccessToken {
 
   // Whether clients need a token.
   bool required() const { return required_.load(std::memory_order_acquire); }
+
+  // Null if search keys are not enabled.
+  std::shared_ptr<const net::SearchKeys> search_keys() const;
 
   // What this node itself sends to the others; "" where none is asked for.
   std::string ForPeers() const;
@@ -67,6 +76,7 @@ class AccessToken {
   mutable std::atomic<int64_t> refused_peer_at_ = 0, told_at_ = 0;
   mutable Mutex mutex_;
   TokenLists lists_ TRIFECTA_GUARDED_BY(mutex_);
+  std::shared_ptr<const net::SearchKeys> search_keys_ TRIFECTA_GUARDED_BY(mutex_);
   mutable std::string refused_peer_ TRIFECTA_GUARDED_BY(mutex_);
 };
 

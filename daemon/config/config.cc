@@ -214,6 +214,9 @@ const Key kKeys[] = {
     {"peer_token_file", kText, "FILE", "tokens for internode requests; defaults to token_file",
      true, [](Config* c, Text t) { return TakePath(t, true, &c->peer_token_file); },
      [](const Config& c) { return c.peer_token_file; }},
+    {"search_key_file", kText, "FILE", "secrets that sign search keys for web pages", true,
+     [](Config* c, Text t) { return TakePath(t, true, &c->search_key_file); },
+     [](const Config& c) { return c.search_key_file; }},
     {"tls_cert_file", kText, "FILE", "this node's certificate; enables https://", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_cert_file); },
      [](const Config& c) { return c.tls_cert_file; }, "tls_certificate_file"},
@@ -316,10 +319,12 @@ void CheckTls(Effective* effective) {
 }
 
 void CheckTokens(Effective* effective) {
-  if (AnyFaulty(*effective, {"token_file", "read_token_file"})) return;
-  const Config& config = effective->config;
-  if (config.read_token_file.empty() || !config.token_file.empty()) return;
-  AddError("read_token_file", "anyone can read and write unless token_file is also set", effective);
+  if (!effective->config.token_file.empty()) return;
+  for (const std::string_view key : {"read_token_file", "search_key_file"}) {
+    if (AnyFaulty(*effective, {"token_file", key}) || FindKey(key)->show(effective->config).empty())
+      continue;
+    AddError(key, "anyone can read and write unless token_file is also set", effective);
+  }
 }
 
 void CheckExposure(Effective* effective) {

@@ -61,7 +61,7 @@ struct Config {
 
   LogLevel log_level = LogLevel::kInfo;
   LogFormat log_format = LogFormat::kAuto;
-  std::string token_file, read_token_file, peer_token_file;
+  std::string token_file, read_token_file, peer_token_file, search_key_file;
   std::vector<std::string> allow_hosts;    // names, without ports
   std::vector<std::string> allow_origins;  // "https://shop.example"
   std::string tls_cert_file, tls_key_file, tls_ca_file;

@@ -188,7 +188,8 @@ void CheckTokenFiles(Effective* effective) {
   for (const auto& [key, path] :
        {std::pair<std::string_view, std::string>{"token_file", config.token_file},
         {"read_token_file", config.read_token_file},
-        {"peer_token_file", config.peer_token_file}}) {
+        {"peer_token_file", config.peer_token_file},
+        {"search_key_file", config.search_key_file}}) {
     if (effective->faulty.contains(key)) continue;
     const Result<TokenFile> file = ReadTokenFile(path);
     if (!file.ok()) {
@@ -214,8 +215,9 @@ void CheckTlsFiles(Effective* effective) {
 // Root may read every file; the service runs as a user of its own, and would not start.
 void CheckServiceAccess(Effective* effective) {
   if (geteuid() != 0) return;
-  for (const std::string_view key : {"token_file", "read_token_file", "peer_token_file",
-                                     "tls_cert_file", "tls_key_file", "tls_ca_file"}) {
+  for (const std::string_view key :
+       {"token_file", "read_token_file", "peer_token_file", "search_key_file", "tls_cert_file",
+        "tls_key_file", "tls_ca_file"}) {
     const std::string warning =
         WarningAboutReader(FindKey(key)->show(effective->config), "trifecta");
     if (!warning.empty()) effective->warnings.push_back(StrCat(key, ": ", warning));

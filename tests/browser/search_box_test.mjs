@@ -244,3 +244,29 @@ test('Tom Select does not go on waiting for an answer that was dropped', async (
   release();
   assert.deepEqual(await seen('.ts-wrapper.loading, .ts-dropdown .spinner'), []);
 });
+
+test('a page of any origin searches with a key signed as the manual shows, and does nothing else', async () => {
+  const page = readFileSync(new URL('../../docs/search-keys.md', import.meta.url), 'utf8');
+  const { searchKey } = await import('data:text/javascript,' + encodeURIComponent(page.match(/```js\n([^]*?)```/)[1]));
+  const secret = '0123456789abcdef'.repeat(4), keyed = mkdtempSync(folder + '/keyed-');
+  writeFileSync(keyed + '/secret', secret + '\n', { mode: 0o600 });
+  writeFileSync(keyed + '/token', 'full\n', { mode: 0o600 });
+  const token = ['--token-file', keyed + '/token'];
+  const [, address] = await start(bin + '/trifectad',
+    ['--config', '/dev/null', '--data-dir', keyed + '/data', '--listen', '127.0.0.1:0', ...token,
+     '--search-key-file', keyed + '/secret'], /ready on (127\.0\.0\.1:\d+)/);
+  execFileSync(bin + '/trifecta', ['--node', address, ...token, '-q', 'add', 'trial']);
+  await browser.visit(origin + '/search_box.html');
+  const ask = (target, headers = {}) => browser.run(
+    `return fetch(arguments[0], { headers: arguments[1] }).then(response => response.json())
+       .then(json => json.results ?? json.code, () => 'blocked by the browser')`,
+    `http://${address}${target}`, headers);
+  const key = searchKey(secret, 3600);
+  assert.deepEqual(await ask('/search?q=tri&key=' + key), ['trial']);
+  assert.deepEqual(await ask('/search?q=tri', { Authorization: 'Bearer ' + key }), ['trial']);
+  assert.equal(await ask('/search?q=tri&key=' + searchKey(secret, -1)), 'invalid_search_key');
+  assert.equal(await ask('/search?q=tri&order=asc&key=' + key), 'search_key_forbidden');
+  assert.equal(await ask('/search?q=tri'), 'blocked by the browser');
+  assert.equal(await ask('/search?q=tri', { Authorization: 'Bearer full' }), 'blocked by the browser');
+  assert.equal(await ask('/api/v1/count?key=' + key), 'blocked by the browser');
+});

@@ -43,6 +43,15 @@ TEST_CASE("a token for reading that may do more is warned of, and not shown") {
   REQUIRE(credentials.Read(config));
   REQUIRE(log.lines.size() == 2);
   CHECK(log.lines[1].find("is also in peer_token_file") != std::string::npos);
+  config.read_token_file.clear();
+  config.search_key_file = file("keys", "0123456789abcdef0123456789abcdef\n");
+  REQUIRE(credentials.Read(config));
+  CHECK(credentials.token().search_keys() != nullptr);
+  CHECK(log.lines.size() == 2);
+  config.search_key_file = file("short_keys", "s3cret\n");
+  REQUIRE(credentials.Read(config));
+  REQUIRE(log.lines.size() == 3);
+  CHECK(log.lines[2].find("shorter than 32 characters") != std::string::npos);
   for (const std::string& line : log.lines) {
     CHECK(line.find("s3cret") == std::string::npos);
     CHECK(line.find("n0des") == std::string::npos);

@@ -68,9 +68,12 @@ class CollectingWriter : public net::BodyWriter {
 };
 
 // What the server does with a request that has arrived.
-inline void Serve(const net::Route& route, const net::Request& request, net::Response* response) {
+inline void Serve(const net::Route& route, const net::Request& request, net::Response* response,
+                  std::string_view query = {}) {
   net::HttpHead head;
   head.method = request.method;
+  head.path = request.path;
+  head.query = query;
   head.host = request.Header("host");
   head.content_length = 0;  // known
   for (const auto& [name, value] : request.headers) head.headers.emplace_back(name, value);
@@ -207,7 +210,8 @@ class Api {
       request.segments.push_back(std::move(*decoded));
     }
     net::Response response;
-    Serve(*match.route, request, &response);
+    Serve(*match.route, request, &response,
+          mark == std::string_view::npos ? "" : target.substr(mark + 1));
     CheckAgainstOpenApi(*match.route, response);
     return response;
   }

@@ -35,12 +35,13 @@ struct SlowFixture {
     record.served = served;
     record.ended = kStart + at;
     record.path = "/search";
-    record.query = "q=tri";
+    record.query = query;
     record.remote = "10.0.0.9:51034";
     record.trace = &trace;
     log.Observe(record);
   }
 
+  std::string query = "q=tri";
   WarningLines logger;
   SlowLog log{&logger};
   net::RequestTrace trace;
@@ -61,6 +62,14 @@ TEST_CASE("The line of a slow request says whose it was and where its time went"
   CHECK(slow.logger.lines[0] ==
         "slow request web-17: GET /search?q=tri, 200 after 812 ms for 10.0.0.9:51034; queue 1 ms, "
         "local store 3 ms, 10.0.0.2:8000 805 ms (ok), 10.0.0.3:8000 811 ms (no response yet)");
+}
+
+TEST_CASE("The line of a slow request has no search key") {
+  SlowFixture slow;
+  slow.query = "q=tri&key=a.b.c";
+  slow.Observe(milliseconds(812));
+  REQUIRE(slow.logger.lines.size() == 1);
+  CHECK(slow.logger.lines[0].find("/search?q=tri&key=REDACTED, 200") != std::string::npos);
 }
 
 TEST_CASE("A threshold of 0 makes nothing slow") {

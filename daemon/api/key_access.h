@@ -1,0 +1,30 @@
+// The access rules for requests that carry a search key (net/search_key.h).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "daemon/cluster/access_token.h"
+#include "net/http/http.h"
+
+namespace trifecta::daemon {
+
+enum class KeyVerdict {
+  kNoKey,    // tokens decide, because the request has no key or the node accepts none
+  kAllowed,  // a search that the key allows, from any origin
+  kRefused,  // `refusal` is 401 or 403
+};
+
+// `tokens` may be null. The parameter `key` takes precedence over the Authorization header.
+KeyVerdict JudgeSearchKey(const AccessToken* tokens, const net::HttpHead& head,
+                          net::Response* refusal);
+
+// The header lines, each preceded by CR LF, that let a page of any origin send a search with a key
+// and read the response, including a refusal of the key. Empty for other requests.
+std::string SearchKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head);
+
+// `query` with the values of `key` replaced, for the log.
+std::string WithoutSearchKey(std::string_view query);
+
+}  // namespace trifecta::daemon

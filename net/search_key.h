@@ -1,0 +1,48 @@
+// Search keys: JSON Web Tokens (RFC 7519) signed with HS256, which allow searches and nothing else.
+// Applications sign them with a secret that the nodes also have, so nothing is stored per key.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/tls/hmac.h"
+#include "storage/base/status.h"
+
+namespace trifecta::net {
+
+// Leaves room for a prefix in the request target.
+inline constexpr size_t kSearchKeyBytesMax = 4096;
+// RFC 7518, section 3.2. Anyone who has a key can try to guess its secret offline.
+inline constexpr size_t kSearchSecretBytesAdvised = 32;
+
+// What a key is restricted to.
+struct SearchScope {
+  std::optional<std::string> collection;  // none: the default collection
+  std::vector<std::string> tags;          // filters that always apply
+};
+
+// Immutable and thread-safe.
+class SearchKeys {
+ public:
+  // There is at least one secret. All of them verify, and the first signs.
+  explicit SearchKeys(std::span<const std::string> secrets);
+
+  // A key for the default collection. `expires` is in seconds since 1970.
+  std::string Sign(std::optional<uint64_t> expires) const;
+
+  // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
+  Result<SearchScope> Verify(std::string_view key, uint64_t now) const;
+
+ private:
+  std::vector<HmacSha256> secrets_;
+};
+
+// Whether `text` has the three parts of a key, whatever they contain.
+bool HasFormOfSearchKey(std::string_view text);
+
+}  // namespace trifecta::net

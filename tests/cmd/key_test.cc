@@ -1,0 +1,61 @@
+#include <fstream>
+#include <string>
+
+#include "net/json.h"
+#include "net/search_key.h"
+#include "storage/base/clock.h"
+#include "tests/cmd/tool.h"
+#include "tests/support/catch.h"
+#include "tests/support/temp_dir.h"
+
+namespace trifecta::cmd {
+namespace {
+
+ToolResult RunKeyWith(std::string_view file, std::vector<std::string> arguments = {}) {
+  const test::TempDir directory;
+  std::ofstream(directory.File("secrets")) << file;
+  arguments.insert(arguments.begin(), {"key", "--key-file", directory.File("secrets")});
+  return RunTool(arguments);
+}
+
+TEST_CASE("key signs with the first secret of the file, whatever its line ends") {
+  const std::string secret = "first";
+  const std::string expected = net::SearchKeys({&secret, 1}).Sign(std::nullopt) + "\n";
+  for (const char* file : {"first", "first\nsecond\n", "\r\n  first \r\nsecond\r\n"}) {
+    const ToolResult result = RunKeyWith(file);
+    CHECK(result.status == 0);
+    CHECK(result.output == expected);
+  }
+}
+
+TEST_CASE("key --expires limits the key's lifetime, and --json says when it ends") {
+  const std::string secret = "first";
+  constexpr uint64_t kMonth = uint64_t{30} * 86'400;
+  const uint64_t before = SystemClock()->WallMilliseconds() / 1000;
+  const auto json = net::ParseJson(RunKeyWith(secret, {"--expires", "30d", "--json"}).output);
+  REQUIRE(json.ok());
+  const uint64_t expires = (*json)["expires"].number();
+  CHECK(expires >= before + kMonth);
+  CHECK(expires <= SystemClock()->WallMilliseconds() / 1000 + kMonth);
+  const net::SearchKeys keys({&secret, 1});
+  CHECK(keys.Verify((*json)["key"].string(), expires - 1).ok());
+  CHECK_FALSE(keys.Verify((*json)["key"].string(), expires).ok());
+}
+
+TEST_CASE("key prints no key if the file or the lifetime is unusable") {
+  for (const auto& [result, cause] :
+       {std::pair{RunTool({"key"}), "--key-file is required"},
+        {RunTool({"key", "--key-file", "/no/such/file"}), "/no/such/file"},
+        {RunKeyWith("\n"), "contains no secret"},
+        {RunKeyWith("two words\n"), "without spaces"},
+        {RunKeyWith("first", {"--expires", "0s"}), "expected a duration"},
+        {RunKeyWith("first", {"--expires", "3600"}), "expected a duration"}}) {
+    INFO(result.error);
+    CHECK(result.status == 2);
+    CHECK(result.output.empty());
+    CHECK(result.error.find(cause) != std::string::npos);
+  }
+}
+
+}  // namespace
+}  // namespace trifecta::cmd
