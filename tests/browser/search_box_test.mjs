@@ -119,13 +119,15 @@ const phrases = readFileSync(file, 'utf8').trimEnd().split('\n').map(line => {
   return { phrase, count: Number(count), folded: fold(phrase) };
 });
 
-// The first ten for what is typed rightly: the phrase itself, then those that begin with it case
-// aside, then those that do but for accents; each by count, and then as the file has them, by bytes.
+// The first ten for a correctly typed query without accents: the phrase itself, then those equal to it
+// apart from case, accents and marks, then those that begin so; each by count, then in file order.
 function bestFor(typed) {
-  const folded = fold(typed), lower = typed.toLowerCase();
-  const farness = ({ phrase, folded: key }) =>
-    phrase === typed ? 0 : key === folded ? 1 : phrase.toLowerCase().startsWith(lower) ? 2 : 3;
-  return phrases.filter(entry => entry.folded.startsWith(folded))
+  const mark = "(?:[-'’‐–—]|(?<=[- ‐–—]) )*";
+  const pattern = '^' + [...fold(typed)].map(letter =>
+    mark + (/[ -]/.test(letter) ? '[- ‐–—]' : letter.replace(/\W/, '\\$&'))).join('');
+  const begins = new RegExp(pattern), equals = new RegExp(pattern + mark + '$');
+  const farness = ({ phrase, folded }) => phrase === typed ? 0 : equals.test(folded) ? 1 : 2;
+  return phrases.filter(entry => begins.test(entry.folded))
     .map(entry => ({ ...entry, far: farness(entry) }))
     .sort((a, b) => a.far - b.far || b.count - a.count)
     .slice(0, 10);
