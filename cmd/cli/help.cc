@@ -96,11 +96,12 @@ constexpr std::string_view kAlias = "the same as ";
 std::string ProgramHelp(bool whole) {
   std::string text = "Usage: trifecta [OPTIONS] COMMAND ...\n";
   if (!whole) {
+    text = "Usage: trifecta [OPTIONS] COMMAND ...   (see --help for --node and the others)\n";
     // Without a name that a command has besides, so that it fits a screen.
     for (const CommandSpec& command : Commands()) {
       if (!command.summary.starts_with(kAlias)) text += CommandRow(command);
     }
-    return text + "Select a node: --node HOST[:PORT]. See trifecta --help, trifecta help COMMAND\n";
+    return text;
   }
   text += "Add words to a Trifecta cluster, find them by prefix, and manage its nodes:\n\n";
   for (const CommandSpec& command : Commands()) text += CommandRow(command);
