@@ -62,6 +62,9 @@ int RunKey(Context& context) {
   const Result<std::string> secret = ReadSigningSecret(arguments.Value("key-file"));
   if (!secret.ok())
     return out.Fail({kExitUsage, "key_file", Escaped(secret.status().message()), ""});
+  if (secret->size() < net::kSearchSecretBytesAdvised) {
+    out.Warn("the secret is short enough to be guessed; create one with: openssl rand -hex 32");
+  }
 
   const std::string key = net::SearchKeys({&*secret, 1}).Sign(expires);
   net::JsonWriter json;

@@ -113,7 +113,8 @@ std::string WithoutSearchKey(std::string_view query) {
   std::string shown;
   const char* copied = query.data();
   VisitParameters(query, [&](std::string_view name, std::string_view value) {
-    if (name != "key" || value.empty()) return;
+    // Keys begin with "eyJ", which also finds one under a mistyped name or in another value.
+    if ((name != "key" && value.find("eyJ") == std::string_view::npos) || value.empty()) return;
     shown.append(copied, value.data()).append("REDACTED");
     copied = value.data() + value.size();
   });

@@ -24,7 +24,7 @@ KeyVerdict JudgeSearchKey(const AccessToken* tokens, const net::HttpHead& head,
 // and read the response, including a refusal of the key. Empty for other requests.
 std::string SearchKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head);
 
-// `query` with the values of `key` replaced, for the log.
+// `query` with every value that may hold a key replaced, for the log.
 std::string WithoutSearchKey(std::string_view query);
 
 }  // namespace trifecta::daemon

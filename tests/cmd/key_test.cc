@@ -28,6 +28,11 @@ TEST_CASE("key signs with the first secret of the file, whatever its line ends")
   }
 }
 
+TEST_CASE("key warns of a secret with fewer than 32 characters") {
+  CHECK(RunKeyWith(std::string(31, 'x')).error.find("short enough") != std::string::npos);
+  CHECK(RunKeyWith(std::string(32, 'x')).error.empty());
+}
+
 TEST_CASE("key --expires limits the key's lifetime, and --json says when it ends") {
   const std::string secret = "first";
   constexpr uint64_t kMonth = uint64_t{30} * 86'400;

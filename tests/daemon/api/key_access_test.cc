@@ -132,6 +132,7 @@ TEST_CASE("A logged query keeps everything but its search keys") {
   CHECK(daemon::WithoutSearchKey("q=key&key=a.b.c&monkey=1") == "q=key&key=REDACTED&monkey=1");
   CHECK(daemon::WithoutSearchKey("%6Bey=a&%zz&key=b") == "%6Bey=REDACTED&%zz&key=REDACTED");
   CHECK(daemon::WithoutSearchKey("key") == "key");
+  CHECK(daemon::WithoutSearchKey("q=a?key=" + SignedKey("{}")) == "q=REDACTED");
 }
 
 }  // namespace
