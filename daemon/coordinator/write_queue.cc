@@ -19,8 +19,8 @@ uint32_t WriteQueue::TimeClass(std::chrono::milliseconds time) {
 
 void WriteQueue::Add(Key key, One one) noexcept {
   one.added = Clock::now();
-  key.time = TimeClass(
-      std::chrono::duration_cast<std::chrono::milliseconds>(one.options.deadline - one.added));
+  const Clock::duration left = std::max(one.options.deadline, one.added) - one.added;
+  key.time = TimeClass(std::chrono::duration_cast<std::chrono::milliseconds>(left));
   Line* line = nullptr;
   {
     MutexLock lock(&mutex_);

@@ -126,7 +126,7 @@ TEST_CASE("a folded search finds each way to write a word, where a sort of all w
 
 // Each keystroke continues from the cached one before it, unless a write has come between.
 TEST_CASE("keystrokes between writes find what a sort of all words gives") {
-  const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(4)));
+  const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(5)));
   Twister random(seed);
   constexpr const char* kParts[] = {"s", "s", "s", "e", "e", "e", "S",      "ß",      "é",  "m",
                                     " ", "-", "'", "’", "–", "ŉ", "\u00a0", "\u0301", "か", "-s"};
