@@ -94,16 +94,16 @@ constexpr std::string_view kEnvironment =
 constexpr std::string_view kAlias = "the same as ";
 
 std::string ProgramHelp(bool whole) {
-  std::string text = "Usage: trifecta [OPTIONS] COMMAND ...\n";
+  std::string text = "Usage: trifecta [OPTIONS] COMMAND ...";
   if (!whole) {
-    text = "Usage: trifecta [OPTIONS] COMMAND ...   (see --help for --node and the others)\n";
+    text += "   (see --help for --node and the others)\n";
     // Without a name that a command has besides, so that it fits a screen.
     for (const CommandSpec& command : Commands()) {
       if (!command.summary.starts_with(kAlias)) text += CommandRow(command);
     }
     return text;
   }
-  text += "Add words to a Trifecta cluster, find them by prefix, and manage its nodes:\n\n";
+  text += "\nAdd words to a Trifecta cluster, find them by prefix, and manage its nodes:\n\n";
   for (const CommandSpec& command : Commands()) text += CommandRow(command);
   text += StrCat("\nOptions:\n", Rows(GlobalOptions()), "\n", kExitStatuses, "\n", kEnvironment);
   return text + "\nExamples:\n" +

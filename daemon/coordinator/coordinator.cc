@@ -103,12 +103,17 @@ Status Coordinator::Run(const std::shared_ptr<replication::Operation>& operation
   return CheckAnswered(*operation);
 }
 
+template <typename SomeOperation>
+Status Coordinator::Read(const std::shared_ptr<SomeOperation>& read, const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(Run(read, options));
+  return read->status();
+}
+
 Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& options) {
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->Find(word, options);
   const auto lookup = std::make_shared<replication::LookupOperation>(word, options.consistency,
                                                                      options.DeadlineMillis());
-  TRIFECTA_RETURN_IF_ERROR(Run(lookup, options));
-  TRIFECTA_RETURN_IF_ERROR(lookup->status());
+  TRIFECTA_RETURN_IF_ERROR(Read(lookup, options));
   return lookup->lookup();
 }
 
@@ -116,8 +121,7 @@ Result<uint64_t> Coordinator::Count(std::string_view prefix, const CallOptions& 
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->Count(prefix, options);
   const auto count = std::make_shared<replication::CountOperation>(prefix, options.consistency,
                                                                    options.DeadlineMillis());
-  TRIFECTA_RETURN_IF_ERROR(Run(count, options));
-  TRIFECTA_RETURN_IF_ERROR(count->status());
+  TRIFECTA_RETURN_IF_ERROR(Read(count, options));
   return count->count();
 }
 
@@ -126,8 +130,7 @@ Result<std::vector<std::string>> Coordinator::ShardRootsOf(net::NodeNumber node,
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->ShardRoots(options);
   const auto shards =
       std::make_shared<replication::ShardsOperation>(node, options.DeadlineMillis());
-  TRIFECTA_RETURN_IF_ERROR(Run(shards, options));
-  TRIFECTA_RETURN_IF_ERROR(shards->status());
+  TRIFECTA_RETURN_IF_ERROR(Read(shards, options));
   return shards->roots();
 }
 

@@ -56,6 +56,9 @@ class Coordinator {
                    std::vector<Written>* written);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.
   Status Run(const std::shared_ptr<replication::Operation>& operation, const CallOptions& options);
+  // Run, followed by the operation's own status.
+  template <typename SomeOperation>
+  Status Read(const std::shared_ptr<SomeOperation>& read, const CallOptions& options);
 
   const CoordinatorParts parts_;
   SearchRouter searches_;
