@@ -7,7 +7,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <exception>
+#include <utility>
 
+#include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
@@ -240,6 +242,45 @@ Status CopyValue(dom::element from, JsonValue* to) {
   return Status::Ok();
 }
 
+// The source text of the value of the member at `index` in `object`, which is valid JSON.
+// simdjson's DOM does not keep it, and printing the parsed value would round long numbers.
+std::string_view MemberSource(std::string_view object, size_t index) {
+  size_t depth = 0, begin = 0;
+  bool in_string = false;
+  for (size_t i = 0; i < object.size(); ++i) {
+    const char c = object[i];
+    if (in_string) {
+      if (c == '\\') ++i;
+      in_string = c != '"';
+      continue;
+    }
+    in_string = c == '"';
+    if (depth == 1 && c == ':') begin = i + 1;
+    if (depth == 1 && (c == ',' || c == '}') && index-- == 0)
+      return object.substr(begin, i - begin);
+    if (c == '{' || c == '[') ++depth;
+    if (c == '}' || c == ']') --depth;
+  }
+  return {};
+}
+
+// `source` is valid JSON.
+Result<std::string> ValueOf(std::string_view source) {
+  std::string value(source.size() + simdjson::SIMDJSON_PADDING, '\0');
+  size_t bytes = 0;
+  if (const auto error = simdjson::minify(source.data(), source.size(), value.data(), bytes)) {
+    return MalformedBy(error);
+  }
+  if (bytes > kValueBytesMax) {
+    return Status(StatusCode::kInvalidValue,
+                  StrCat("the value has ", bytes, " bytes as JSON, and the limit is ",
+                         kValueBytesMax, "; store it elsewhere and keep a reference to it"));
+  }
+  value.resize(bytes);
+  if (value == "null") value.clear();
+  return value;
+}
+
 // `root` was parsed from `text`.
 Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_view known) {
   dom::object members;
@@ -247,8 +288,10 @@ Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_
     return Malformed("not an object: expected {\"word\": \"...\"}");
   }
   WordObject object{std::string(known), {}, {}};
-  bool has_word = false;
+  bool has_word = false, has_value = false;
+  size_t members_read = 0;
   for (dom::key_value_pair member : members) {
+    const size_t index = members_read++;
     if (member.key == "word") {
       if (has_word) return Malformed("the member \"word\" is given twice");
       std::string_view value;
@@ -262,10 +305,24 @@ Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_
       has_word = true;
       continue;
     }
+    if (member.key == "value") {
+      if (std::exchange(has_value, true)) return Malformed("the member \"value\" is given twice");
+      Result<std::string> value = ValueOf(MemberSource(text, index));
+      if (!value.ok()) return value.status();
+      object.value = std::move(*value);
+      continue;
+    }
+    if (member.key == "blocked") {
+      if (object.blocked) return Malformed("the member \"blocked\" is given twice");
+      if (!member.value.is_bool()) return Malformed("\"blocked\" is not true or false");
+      object.blocked = bool(member.value);
+      continue;
+    }
     const bool weighs = member.key == "weight";
     if (!weighs && member.key != "increment") {
-      return Malformed(StrCat("unknown member \"", member.key,
-                              "\": expected \"word\", \"weight\" or \"increment\""));
+      return Malformed(
+          StrCat("unknown member \"", member.key,
+                 "\": expected \"word\", \"weight\", \"increment\", \"value\" or \"blocked\""));
     }
     std::optional<uint64_t>* const number = weighs ? &object.weight : &object.increment;
     if (*number) return Malformed(StrCat("the member \"", member.key, "\" is given twice"));
@@ -275,9 +332,7 @@ Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_
     }
     Result<uint64_t> weight = WeightOf(value);
     if (weight.ok() && member.value.is_double()) {  // which may be whole only since it is rounded
-      std::string_view digits = FirstNumber(text);
-      if (object.weight || object.increment) digits = FirstNumber({digits.end(), text.end()});
-      weight = ParseWeight(digits);
+      weight = ParseWeight(FirstNumber(MemberSource(text, index)));
     }
     if (!weight.ok()) return weight.status();
     *number = *weight;
@@ -411,6 +466,15 @@ Result<JsonValue> ParseJson(std::string_view text) {
 Result<WordObject> ParseWordObject(std::string_view text, std::string_view known) {
   return WithDocument<WordObject>(text,
                                   [&](dom::element root) { return WordOf(root, text, known); });
+}
+
+Result<std::string> ParseValue(std::string_view text) {
+  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
+  Result<std::string> value = Malformed("not JSON: misplaced byte order mark");
+  if (!text.starts_with(kByteOrderMark)) {
+    value = WithDocument<std::string>(text, [text](dom::element) { return ValueOf(text); });
+  }
+  return value.ok() ? value : Status(StatusCode::kInvalidValue, value.status().message());
 }
 
 std::optional<uint64_t> ParseExportEnd(std::string_view text) {

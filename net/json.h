@@ -71,14 +71,21 @@ Result<JsonValue> ParseJson(std::string_view text);
 struct WordObject {
   std::string word;  // not validated
   std::optional<uint64_t> weight, increment;
+  // The member "value" as it was written, without insignificant white space; empty if it is absent
+  // or null.
+  std::string value{};
+  std::optional<bool> blocked{};
 };
 
 // kInvalidArgument when the text is not JSON, not an object, has no string "word", has a member
-// twice, or another one; kInvalidWeight for a number that is no weight. The fast path of bulk
-// requests: about 100 ns.
+// twice, or another one; kInvalidWeight for a number that is no weight; kInvalidValue for a value
+// above kValueBytesMax. The fast path of bulk requests: about 100 ns.
 // Where the word is known already (`known` is not empty) the object need not have it, and
 // kInvalidArgument is also for one that has another.
 Result<WordObject> ParseWordObject(std::string_view text, std::string_view known = {});
+
+// One JSON document as the value of an entry: see WordObject::value. Fails with kInvalidValue.
+Result<std::string> ParseValue(std::string_view text);
 
 // The count of {"end":true,"count":6}, the last line of an export as NDJSON, which says that the
 // export is whole; nothing for any other text.

@@ -13,7 +13,7 @@ namespace {
 // beside it, in 200 KB, which stay in a core's cache.
 constexpr size_t kBatchEntries = 2048;
 // Room for words of 32 bytes, beside one of any length. Fewer longer words fill a batch.
-constexpr size_t kBatchLetters = kBatchEntries * 32 + kWordBytesMax;
+constexpr size_t kBatchLetters = kBatchEntries * 32 + kKeyBytesMax;
 
 }  // namespace
 

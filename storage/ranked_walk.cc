@@ -234,10 +234,10 @@ bool RankedWalk::OpenSubtrie(uint32_t i) {
   }
   Source& source = sources_[i];
   if (source.label != 0 || !bytes.empty()) {
-    if (source.least.size() + 1 + bytes.size() > kWordBytesMax) {
+    if (source.least.size() + 1 + bytes.size() > kKeyBytesMax) {
       return Fail(ranking.Damaged("trie path exceeds the maximum word length"));
     }
-    char* const path = text_.Room(kWordBytesMax);
+    char* const path = text_.Room(kKeyBytesMax);
     char* end = path + source.least.size();
     source.least.copy(path, source.least.size());
     if (source.label != 0) *end++ = static_cast<char>(source.label);
@@ -289,10 +289,10 @@ bool RankedWalk::PushList(uint32_t i) {
   List& list = lists_[source.value];
   const BaseRanking ranking(FileOf(source));
   while (list.words.Next()) {
-    char* const to = text_.Room(kWordBytesMax + 16);
+    char* const to = text_.Room(kKeyBytesMax + 16);
     list.path.copy(to, list.path.size());
     const char* const end =
-        ranking.Decode(list.words.codes(), to + list.path.size(), to + kWordBytesMax);
+        ranking.Decode(list.words.codes(), to + list.path.size(), to + kKeyBytesMax);
     if (end == nullptr) return Fail(ranking.Damaged("cannot decode a top-k list"));
     source.least = text_.Keep(end);
     if (IsGiven(list.words.weight(), source.least, source.given)) continue;
@@ -327,7 +327,7 @@ bool RankedWalk::OpenBucket(uint32_t i, uint32_t offset, std::string_view path,
     const bool is_first = wants_typed_ && rest == bucket.left();
     if (bucket.weight(entry) < given.weight && !is_first) continue;
     if (bucket.weight(entry) <= given.weight) {
-      char* const word = text_.Room(kWordBytesMax + 16);
+      char* const word = text_.Room(kKeyBytesMax + 16);
       const char* const end = bucket.Write(entry, word);
       if (end == nullptr) return Fail(bucket.status());
       const std::string_view text(word, end);
@@ -354,7 +354,7 @@ void RankedWalk::PushBucket(uint32_t i) {
 RankedWalk::Taken RankedWalk::TakeFromBucket(uint32_t i) {
   RankedBucket& bucket = buckets_[sources_[i].value];
   const unsigned entry = bucket.heaviest();
-  char* const to = text_.Room(kWordBytesMax + 16);
+  char* const to = text_.Room(kKeyBytesMax + 16);
   const char* const end = bucket.Write(entry, to);
   if (end == nullptr) {
     Fail(bucket.status());

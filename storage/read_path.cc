@@ -55,7 +55,7 @@ Result<Lookup> ReadPath::Get(std::string_view word) const {
   const BaseFile* file = nullptr;
   if (!now.tablets.empty()) {
     file = now.tablets[now.tablets.IndexFor(word)]->file.get();
-    if (file->index_in_use() && word.size() <= kWordBytesMax) probe = BaseProbe(file, word);
+    if (file->index_in_use() && word.size() <= kKeyBytesMax) probe = BaseProbe(file, word);
     probe.Descend();
   }
   for (const Memtable* memtable : memtables) {

@@ -57,6 +57,9 @@ class StoreOnDisk : public Store {
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override {
     return remover_->Purge(keep);
   }
+  Status PurgeRanges(const std::vector<WordRange>& ranges) override {
+    return Purge([&](const Entry& entry) { return !AnyContains(ranges, entry.word); });
+  }
   Status Discard(const WordRange& range) override { return remover_->Discard(range); }
   Status Lose(const WordRange& range) override;
   Status Refilled(const WordRange& range) override;
@@ -164,7 +167,7 @@ Status StoreOnDisk::Lose(const WordRange& range) {
 }
 
 Status StoreOnDisk::Refilled(const WordRange& range) {
-  if (std::max(range.low.size(), range.end.size()) > kWordBytesMax) {
+  if (std::max(range.low.size(), range.end.size()) > kKeyBytesMax) {
     return {StatusCode::kInvalidArgument, "a range boundary exceeds the maximum word length"};
   }
   MutexLock changing_tablets(files_->mutex());

@@ -204,6 +204,10 @@ class Store {
   // is damaged (see Discard).
   virtual Status Purge(const std::function<bool(const Entry& entry)>& keep) = 0;
 
+  // Like a Purge of every entry in `ranges` (an IsRangeList), but it reads and rewrites only the
+  // base files that the ranges overlap.
+  virtual Status PurgeRanges(const std::vector<WordRange>& ranges) = 0;
+
   // Gives up unreadable entries, in every damaged range (StoreStats::damaged_ranges) that overlaps
   // `range`. New files take over what can still be read of a damaged one; the words between are in
   // StoreStats::lost_ranges from then on. After that the whole range can be read and written again,

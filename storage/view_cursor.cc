@@ -24,7 +24,7 @@ void TabletsCursor::BeginSeek(std::string_view key) {
   index_ = tablets_->IndexFor(key);
   const BaseFile* file = (*tablets_)[index_]->file.get();
   cursor_.emplace(file);
-  if (key.size() <= kWordBytesMax && file->UseIndex().ok()) probe_.emplace(file, key);
+  if (key.size() <= kKeyBytesMax && file->UseIndex().ok()) probe_.emplace(file, key);
 }
 
 bool TabletsCursor::StepSeek() {

@@ -17,22 +17,24 @@
 // By the last row a weight is never newer than its presence, and a later delete or set wins over
 // any number of increments: the merge of ranked lists (daemon/replication) rests on that.
 //
+// The value and the block flag belong to the presence register: an add replaces the value, and an
+// increment, which rewrites the presence as it was read, keeps it. A block is a tombstone that is
+// never garbage-collected. At equal versions a block wins over a tombstone, and the greater value
+// over the lesser; catalog records rely on the latter.
+//
 // An entry goes through the store, messages, merges and digests as one value. A further field is
-// added to WordState, Merged and Adds here, and
-// - to what writes entries down: the log, which hints use too (storage/log/log_format.cc), the
-//   memtable's record (storage/memtable/memtable.h and memtable.cc), base files (in storage/tablet:
-//   base_file_builder.cc, base_cursor.cc, and bucket_weights.h and version_dictionary.h, which make
-//   weights and versions small), messages (PutState and ReadState in
-//   daemon/replication/message_fields.cc) and digests (EntryHash in digest_table.cc beside it);
-// - to what makes entries: daemon/coordinator/local_coordinator.cc, and in daemon/replication
-//   write_groups.cc for writes of clients, incrementer.cc, and write_operation.cc for hints;
-// - to what people see and give: daemon/api (words, search, export, bulk_reader, openapi),
-//   net/client, cmd (get, search, dump, load/) and backups (cmd/backup).
+// added to WordState, Merged and Adds here, and to the encoders: the log, which hints use too
+// (storage/log/log_format.cc), the memtable's record, base files (storage/tablet), messages
+// (PutState and ReadState in daemon/replication/message_fields.cc) and digests (EntryHash in
+// digest_table.cc beside it).
 #pragma once
 
 #include <compare>
 #include <cstdint>
 #include <string_view>
+#include <utility>
+
+#include "storage/base/value.h"
 
 namespace trifecta {
 
@@ -51,9 +53,10 @@ struct Version {
 // on disk (docs/internals/disk-format.md). Bits not named are zero; a reader refuses others.
 enum EntryFlags : uint8_t {
   kTombstone = 1,         // the word was deleted
-  kHasValue = 2,          // reserved: never written, and the log's reader refuses it
+  kHasValue = 2,          // a value is written down; never with kTombstone
   kHasWeight = 4,         // a weight is written down; else it is 0. In the log and in memory
   kHasWeightVersion = 8,  // so is the weight's version; else WeightVersionBy says which. As before
+  kBlocked = 16,          // only with kTombstone
 };
 
 // The greatest weight: 2^53 - 1, which every JSON reader keeps exactly.
@@ -62,14 +65,16 @@ inline constexpr uint64_t kWeightMax = (uint64_t{1} << 53) - 1;
 // What a caller says instead of a weight where it gives none.
 inline constexpr uint64_t kNoWeight = ~uint64_t{0};
 
-// All that is kept of a word beside its letters. 40 bytes: the small members lie in what alignment
+// All that is kept of a word beside its letters. 48 bytes: the small members lie in what alignment
 // leaves free behind the versions.
 struct WordState {
   [[no_unique_address]] Version version;  // of the presence
   bool tombstone = false;
-  uint64_t weight = 0;  // at most kWeightMax; 0 of a tombstone
+  bool blocked = false;  // only of a tombstone
+  uint64_t weight = 0;   // at most kWeightMax; 0 of a tombstone
   // Zero: a weight was never given; of a tombstone the presence's.
   [[no_unique_address]] Version weight_version;
+  Value value;  // at most kValueBytesMax; a tombstone has none
 
   WordState() = default;
   // What an add without a weight writes, or a delete.
@@ -79,9 +84,18 @@ struct WordState {
       : version(written), tombstone(deleted), weight(weighs), weight_version(weighed) {}
 
   // What an add writes; `weight` may be kNoWeight.
-  static WordState Added(Version written, uint64_t weight) {
-    return weight == kNoWeight ? WordState(written, false)
-                               : WordState(written, false, weight, written);
+  static WordState Added(Version written, uint64_t weight, Value value = {}) {
+    WordState state = weight == kNoWeight ? WordState(written, false)
+                                          : WordState(written, false, weight, written);
+    state.value = std::move(value);
+    return state;
+  }
+
+  // What a block writes.
+  static WordState Blocked(Version written) {
+    WordState state(written, true);
+    state.blocked = true;
+    return state;
   }
 
   // What a search gives that is asked for weights alone.
@@ -93,7 +107,9 @@ struct WordState {
 // Whether `b` lacks something that `a` has: merging them gives another state than `b`.
 inline bool AddsPresence(const WordState& a, const WordState& b) {
   if (a.version != b.version) return a.version > b.version;
-  return a.tombstone && !b.tombstone;
+  if (a.tombstone != b.tombstone) return a.tombstone;
+  if (a.blocked != b.blocked) return a.blocked;
+  return !a.value.empty() && a.value.bytes() > b.value.bytes();
 }
 inline bool AddsWeight(const WordState& a, const WordState& b) {
   if (a.weight_version != b.weight_version) return a.weight_version > b.weight_version;
@@ -105,9 +121,11 @@ inline bool Adds(const WordState& a, const WordState& b) {
 
 // What two replicas that hold `a` and `b` of one word agree on.
 inline WordState Merged(const WordState& a, const WordState& b) {
-  const WordState& presence = AddsPresence(a, b) ? a : b;
+  WordState merged = AddsPresence(a, b) ? a : b;
   const WordState& weight = AddsWeight(a, b) ? a : b;
-  return {presence.version, presence.tombstone, weight.weight, weight.weight_version};
+  merged.weight = weight.weight;
+  merged.weight_version = weight.weight_version;
+  return merged;
 }
 
 // The flags that say how much of a state has to be written down: nothing of its weight where the
@@ -117,6 +135,8 @@ inline Version WeightVersionBy(uint8_t flags, Version version) {
 }
 inline uint8_t FlagsOf(const WordState& state) {
   uint8_t flags = state.tombstone ? kTombstone : 0;
+  if (state.blocked) flags |= kBlocked;
+  if (!state.value.empty()) flags |= kHasValue;
   const bool given = state.weight_version == state.version && state.version != Version();
   if (state.weight != 0 || (given && !state.tombstone)) flags |= kHasWeight;
   if (state.weight_version != WeightVersionBy(flags, state.version)) flags |= kHasWeightVersion;
@@ -124,10 +144,10 @@ inline uint8_t FlagsOf(const WordState& state) {
 }
 
 struct Entry : WordState {
-  std::string_view word;  // not owned
+  std::string_view word;  // not owned; a key (storage/base/key.h)
 
   Entry() = default;
-  Entry(std::string_view of, const WordState& state) : WordState(state), word(of) {}
+  Entry(std::string_view of, WordState state) : WordState(std::move(state)), word(of) {}
   Entry(std::string_view of, Version written, bool deleted)
       : WordState(written, deleted), word(of) {}
 };
@@ -137,10 +157,10 @@ struct Lookup : WordState {
   bool known = false;  // false: no entry at all, and the state means nothing
 
   Lookup() = default;
-  explicit Lookup(const WordState& state) : WordState(state), known(true) {}
+  explicit Lookup(WordState state) : WordState(std::move(state)), known(true) {}
   bool live() const { return known && !tombstone; }
 };
 
-static_assert(sizeof(WordState) == 40 && sizeof(Entry) == 56 && sizeof(Lookup) == 40);
+static_assert(sizeof(WordState) == 48 && sizeof(Entry) == 64 && sizeof(Lookup) == 56);
 
 }  // namespace trifecta

@@ -10,6 +10,13 @@ namespace trifecta {
 // A word or prefix, in bytes. A percent-encoded word of this size still fits an 8 KiB request line.
 inline constexpr size_t kWordBytesMax = 1024;
 
+// A key: a word and the lead of its collection (storage/base/key.h).
+inline constexpr size_t kKeyBytesMax = 1088;
+
+// The value of an entry. Enough for a URL or a small JSON object, and small enough that a page of
+// results with values fits one message between nodes.
+inline constexpr size_t kValueBytesMax = 4096;
+
 // Words of one Store::Write call: one log frame. Keeps a frame below kLogFrameBytesMax and the time
 // that other writers wait for it below some 20 ms.
 inline constexpr size_t kWriteEntriesMax = 65'536;

@@ -41,6 +41,22 @@ std::string_view StatusCodeName(StatusCode code) {
       return "cancelled";
     case StatusCode::kInternal:
       return "internal error";
+    case StatusCode::kInvalidValue:
+      return "invalid value";
+    case StatusCode::kInvalidCollection:
+      return "invalid collection";
+    case StatusCode::kInvalidGeneration:
+      return "invalid generation";
+    case StatusCode::kCollectionNotFound:
+      return "collection not found";
+    case StatusCode::kWrongCollectionType:
+      return "wrong collection type";
+    case StatusCode::kStaleGeneration:
+      return "stale generation";
+    case StatusCode::kConflict:
+      return "conflict";
+    case StatusCode::kAlreadyExists:
+      return "already exists";
   }
   return "unknown status";
 }

@@ -15,22 +15,30 @@ namespace trifecta {
 
 enum class StatusCode {
   kOk,
-  kInvalidArgument,   // the caller's input is wrong (HTTP 400, exit 2 or 64)
-  kInvalidWord,       // a word or prefix breaks the rules of storage/base/word.h (HTTP 422)
-  kInvalidWeight,     // a weight that is none (storage/base/weight.h; HTTP 422)
-  kNotFound,          // what was named is not there (HTTP 404)
-  kAlreadyInUse,      // a folder or port is held by another process (exit 73 or 69)
-  kPermissionDenied,  // the system refused access (exit 73)
-  kExcluded,          // the cluster does not take this node (exit 77)
-  kUnavailable,       // not now: queue full, draining, peer away (HTTP 503)
-  kUnreachable,       // a peer cannot be reached, and got nothing of the request (HTTP 503)
-  kTimeout,           // a deadline passed (HTTP 504)
-  kTooLarge,          // above a named limit (HTTP 413)
-  kDiskFull,          // no space left; reads go on (HTTP 507)
-  kDataDamaged,       // bytes on disk fail their checks: file and offset in the text (exit 65)
-  kIoError,           // the system failed to read, write or sync (exit 74)
-  kCancelled,         // the other side went away, or we are stopping
-  kInternal,          // a defect of Trifecta
+  kInvalidArgument,      // the caller's input is wrong (HTTP 400, exit 2 or 64)
+  kInvalidWord,          // a word or prefix breaks the rules of storage/base/word.h (HTTP 422)
+  kInvalidWeight,        // a weight that is none (storage/base/weight.h; HTTP 422)
+  kNotFound,             // what was named is not there (HTTP 404)
+  kAlreadyInUse,         // a folder or port is held by another process (exit 73 or 69)
+  kPermissionDenied,     // the system refused access (exit 73)
+  kExcluded,             // the cluster does not take this node (exit 77)
+  kUnavailable,          // not now: queue full, draining, peer away (HTTP 503)
+  kUnreachable,          // a peer cannot be reached, and got nothing of the request (HTTP 503)
+  kTimeout,              // a deadline passed (HTTP 504)
+  kTooLarge,             // above a named limit (HTTP 413)
+  kDiskFull,             // no space left; reads go on (HTTP 507)
+  kDataDamaged,          // bytes on disk fail their checks: file and offset in the text (exit 65)
+  kIoError,              // the system failed to read, write or sync (exit 74)
+  kCancelled,            // the other side went away, or we are stopping
+  kInternal,             // a defect of Trifecta
+  kInvalidValue,         // a value is too large or not allowed (HTTP 422)
+  kInvalidCollection,    // a collection's name or settings are invalid (HTTP 422)
+  kInvalidGeneration,    // not a generation of this collection (HTTP 422)
+  kCollectionNotFound,   // HTTP 404
+  kWrongCollectionType,  // the route does not apply to the collection's type (HTTP 409)
+  kStaleGeneration,      // the collection was dropped or replaced in the meantime (HTTP 409)
+  kConflict,             // the collection has other settings, or another count (HTTP 409)
+  kAlreadyExists,        // a conditional insert found the word (HTTP 412)
 };
 
 // "data damaged" and so on: the code in words.

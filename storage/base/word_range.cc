@@ -67,6 +67,12 @@ void SubtractRange(std::vector<WordRange>* list, const WordRange& range) {
   *list = std::move(result);
 }
 
+bool AnyContains(std::span<const WordRange> list, std::string_view word) {
+  const auto after = std::partition_point(
+      list.begin(), list.end(), [&](const WordRange& range) { return range.low <= word; });
+  return after != list.begin() && std::prev(after)->Contains(word);
+}
+
 bool IsRangeList(const std::vector<WordRange>& list) {
   for (size_t i = 0; i < list.size(); ++i) {
     if (IsEmpty(list[i])) return false;

@@ -35,6 +35,8 @@ void SubtractRange(std::vector<WordRange>* list, const WordRange& range);
 
 // Whether the list is as these functions keep it.
 bool IsRangeList(const std::vector<WordRange>& list);
+// Whether `word` is in a range of such a list. Logarithmic in its length.
+bool AnyContains(std::span<const WordRange> list, std::string_view word);
 // Whether every word is in the list.
 inline bool HoldsAllWords(std::span<const WordRange> list) {
   return list.size() == 1 && list.front() == WordRange();

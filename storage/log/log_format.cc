@@ -191,7 +191,7 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     if (!body.ok() || shared > begin - last_begin)
       return Malformed(frame, "has a malformed record");
     const uint64_t size = shared + suffix.size();
-    if (size == 0 || size > kWordBytesMax) return Malformed(frame, "has a word of invalid length");
+    if (size == 0 || size > kKeyBytesMax) return Malformed(frame, "has a word of invalid length");
     words_.resize(begin + size);
     std::memcpy(words_.data() + begin, words_.data() + last_begin, shared);
     std::memcpy(words_.data() + begin + shared, suffix.data(), suffix.size());

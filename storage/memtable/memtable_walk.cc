@@ -13,7 +13,7 @@ namespace trifecta::storage {
 bool FindMatches(const Memtable& memtable, const Pattern& pattern, PatternMatches* matches,
                  Deadline* deadline, std::string_view within) {
   if (memtable.empty()) return true;
-  Pattern::State states[kWordBytesMax + 1];  // after so many bytes of `path`, up to `at`
+  Pattern::State states[kKeyBytesMax + 1];  // after so many bytes of `path`, up to `at`
   states[0] = pattern.Start();
   size_t at = 0;
   if (pattern.HasBegun(states[0])) matches->beginnings.emplace_back();

@@ -54,7 +54,7 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
     uint64_t depth;
     if (!Varint(&depth)) return false;
     bucket_.depth = static_cast<uint32_t>(depth);
-    if (bucket_.depth > kWordBytesMax)
+    if (bucket_.depth > kKeyBytesMax)
       return Fail("a bucket's depth exceeds the maximum word length");
   }
   if (bucket_.mode == VersionMode::kFirst) [[likely]]
@@ -104,7 +104,7 @@ void BaseCursor::Next() {
 }
 
 bool BaseCursor::Append(uint32_t depth, std::string_view bytes) {
-  if (depth + bytes.size() > kWordBytesMax)
+  if (depth + bytes.size() > kKeyBytesMax)
     return Fail("a trie path exceeds the maximum word length");
   bytes.copy(word_ + depth, bytes.size());  // none may have no address, which memcpy must not get
   return true;
@@ -213,7 +213,7 @@ void BaseCursor::Seek(std::string_view key) {
   valid_ = false;
   status_ = file_->UseIndex();
   if (!status_.ok()) return;
-  if (key.size() > kWordBytesMax) return void(SeekPast(key));
+  if (key.size() > kKeyBytesMax) return void(SeekPast(key));
   BaseProbe probe(file_, key);
   probe.Descend();
   Seek(probe);
@@ -253,7 +253,7 @@ void BaseCursor::SeekSample(size_t i) {
 
 // A key longer than any word: its first bytes' place, less an equal word there.
 void BaseCursor::SeekPast(std::string_view key) {
-  const std::string_view head = key.substr(0, kWordBytesMax);
+  const std::string_view head = key.substr(0, kKeyBytesMax);
   Seek(head);
   if (valid_ && word() == head) Next();
 }
@@ -261,7 +261,7 @@ void BaseCursor::SeekPast(std::string_view key) {
 void BaseCursor::Find(std::string_view word) {
   valid_ = false;
   status_ = file_->UseIndex();
-  if (!status_.ok() || word.size() > kWordBytesMax) return;
+  if (!status_.ok() || word.size() > kKeyBytesMax) return;
   BaseProbe probe(file_, word);
   probe.Descend();
   Find(probe);

@@ -107,7 +107,7 @@ class BaseCursor {
   uint8_t flags_ = 0;
   size_t shared_ = 0;
   size_t length_ = 0;
-  char word_[kWordBytesMax + 16];
+  char word_[kKeyBytesMax + 16];
 };
 
 }  // namespace trifecta::storage

@@ -148,7 +148,7 @@ bool BaseFile::ReadChain(TrieValue value, Chain* chain) const {
       {reinterpret_cast<const char*>(Section(kChains)) + value.payload(), bytes - value.payload()});
   chain->base = decoder.Fixed<uint32_t>();
   chain->bytes = decoder.LengthPrefixed();
-  return decoder.ok() && GoodBase(chain->base) && chain->bytes.size() <= kWordBytesMax;
+  return decoder.ok() && GoodBase(chain->base) && chain->bytes.size() <= kKeyBytesMax;
 }
 
 Status BaseFile::Find(std::string_view word, Lookup* found) const {

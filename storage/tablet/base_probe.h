@@ -28,7 +28,7 @@ class BaseProbe {
 
   // Nowhere, of no file.
   BaseProbe() = default;
-  // The file's index must be in use, the word at most kWordBytesMax long.
+  // The file's index must be in use, the word at most kKeyBytesMax long.
   BaseProbe(const BaseFile* file, std::string_view word)
       : file_(file), word_(word), value_(file->header_.root) {
     Arrive();

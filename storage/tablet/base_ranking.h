@@ -147,7 +147,7 @@ template <typename Step>
 BaseRanking::Locus BaseRanking::Locate(std::string_view beginning, const Step& step) const {
   using enum Locus::Kind;
   Locus locus{kNowhere, TrieValue(file_.header_.root), 0};
-  if (beginning.size() > kWordBytesMax) return locus;
+  if (beginning.size() > kKeyBytesMax) return locus;
   const DoubleArray& array = file_.array_;
   // The first few nodes are near the processor. Each later one would wait for memory, but mostly
   // lies in the block of the one before, since nodes are placed in the order of their words. So the

@@ -27,7 +27,7 @@ bool BaseReverseCursor::Enter(uint32_t base, uint32_t depth, int label) {
       leaf_depth_ = depth;
       return true;
     }
-    if (depth >= kWordBytesMax) return Fail("a trie path exceeds the maximum word length");
+    if (depth >= kKeyBytesMax) return Fail("a trie path exceeds the maximum word length");
     path_[depth++] = static_cast<char>(label);
     if (!FollowChain(value, &depth, &base)) return false;
     label = file_->array_.LastChild(base);
@@ -39,7 +39,7 @@ bool BaseReverseCursor::FollowChain(TrieValue value, uint32_t* depth, uint32_t* 
   *base = value.payload();
   if (value.is_chain()) {
     BaseFile::Chain chain;
-    if (!file_->ReadChain(value, &chain) || *depth + chain.bytes.size() > kWordBytesMax) {
+    if (!file_->ReadChain(value, &chain) || *depth + chain.bytes.size() > kKeyBytesMax) {
       return Fail("a chain is out of bounds");
     }
     std::memcpy(path_.data() + *depth, chain.bytes.data(), chain.bytes.size());
@@ -89,7 +89,7 @@ bool BaseReverseCursor::Descend(std::string_view key) {
       leaf_depth_ = depth;
       return true;
     }
-    if (depth >= kWordBytesMax) return Fail("a trie path exceeds the maximum word length");
+    if (depth >= kKeyBytesMax) return Fail("a trie path exceeds the maximum word length");
     path_[depth++] = static_cast<char>(label);
   }
 }

@@ -52,7 +52,7 @@ class BaseReverseCursor {
   const BaseFile* file_;
   BaseCursor reader_;
   std::vector<Step> steps_;
-  std::string path_ = std::string(kWordBytesMax + 1, '\0');
+  std::string path_ = std::string(kKeyBytesMax + 1, '\0');
   uint32_t leaf_ = 0, leaf_depth_ = 0;
   std::vector<Item> items_;
   std::string bytes_;

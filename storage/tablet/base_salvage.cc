@@ -26,7 +26,7 @@ void BaseSalvage::Walk(TrieValue value, uint32_t depth) {
     path_ += chain.bytes;
     base = chain.base;
   }
-  if (!file_->GoodBase(base) || path_.size() > kWordBytesMax) return gap_();
+  if (!file_->GoodBase(base) || path_.size() > kKeyBytesMax) return gap_();
   depth = static_cast<uint32_t>(path_.size());
   const DoubleArray& array = file_->array_;
   for (int label = array.FirstChild(base); label != DoubleArray::kNone;

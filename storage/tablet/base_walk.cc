@@ -126,7 +126,7 @@ bool BaseWalk::ScanBucket(uint32_t offset, uint32_t depth) {
     settled = 0;
     for (size_t at = from; settled == 0; ++at) {
       while (word + at >= end && codes < codes_end) {
-        end = file_->symbols_.DecodeOne(&codes, codes_end, end, word + kWordBytesMax);
+        end = file_->symbols_.DecodeOne(&codes, codes_end, end, word + kKeyBytesMax);
         if (end == nullptr) return cursor_.Fail("cannot decode a suffix");
       }
       const bool ends = word + at >= end;

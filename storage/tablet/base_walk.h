@@ -43,7 +43,7 @@ class BaseWalk {
   Deadline deadline_;
   BaseCursor cursor_;  // its word is the path; reads buckets
   // After so many bytes of that word.
-  Pattern::State states_[kWordBytesMax + 1];
+  Pattern::State states_[kKeyBytesMax + 1];
 };
 
 }  // namespace trifecta::storage

@@ -12,7 +12,7 @@ namespace trifecta::storage {
 namespace {
 
 // For any word, and for what decoding writes behind it.
-constexpr size_t kWordRoom = kWordBytesMax + 16;
+constexpr size_t kWordRoom = kKeyBytesMax + 16;
 
 // Copies a text behind which 32 bytes can be read and written. Most are short: to copy as many of
 // each takes less time than to foretell how many they have.
@@ -98,7 +98,7 @@ bool BestWords::Collect(TrieValue value, uint32_t depth) {
     for (size_t i = 0; heavy < kBestWords && i < heavy && list.Next(); ++i) {
       char* const to = page_->Room(kWordRoom);
       std::memcpy(to, cursor_.word_, depth);
-      const char* const end = ranking.Decode(list.codes(), to + depth, to + kWordBytesMax);
+      const char* const end = ranking.Decode(list.codes(), to + depth, to + kKeyBytesMax);
       if (!Collected(list.weight(), to, end)) return false;
     }
     // Where all of the list are that heavy, others may be.
@@ -156,7 +156,7 @@ bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t bas
     if (has_typed && list.codes().empty()) continue;
     char* const word = page.Room(kWordRoom);
     CopyShort(path.data(), path.size(), word);
-    const char* const end = ranking.Decode(list.codes(), word + path.size(), word + kWordBytesMax);
+    const char* const end = ranking.Decode(list.codes(), word + path.size(), word + kKeyBytesMax);
     if (end == nullptr) return false;
     page.Keep(static_cast<size_t>(end - word), WordState::Weighing(list.weight()));
   }
@@ -164,7 +164,7 @@ bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t bas
 }
 
 bool BestWords::AddItem(const BaseCursor::Raw& raw) {
-  if (raw.shared > kWordBytesMax || raw.count > UINT16_MAX) return false;
+  if (raw.shared > kKeyBytesMax || raw.count > UINT16_MAX) return false;
   const uint8_t* const entries = file_->Section(kEntries);
   const auto codes = static_cast<uint32_t>(raw.count == 0 ? 0 : raw.codes - entries);
   items_[count_++] = {codes, static_cast<uint16_t>(raw.count), static_cast<uint16_t>(raw.shared)};
@@ -229,10 +229,10 @@ bool BestWords::ReadAll(TrieValue value, uint32_t depth, std::string_view typed)
     if (!cursor_.ReadRaw(&raw)) return false;
     if (raw.shared < typed.size() && count_ > 0) {
       // Another subtrie begins, or a page, whose first word is whole.
-      char word[kWordBytesMax + 16];
+      char word[kKeyBytesMax + 16];
       if (raw.shared > 0) return true;
       const char* const end =
-          file_->symbols_.Decode(raw.codes, raw.count, word, word + kWordBytesMax);
+          file_->symbols_.Decode(raw.codes, raw.count, word, word + kKeyBytesMax);
       if (end == nullptr) return false;
       if (!std::string_view(word, end).starts_with(typed)) return true;
     }
@@ -269,7 +269,7 @@ bool BestWords::Choose(std::string_view typed, size_t limit) {
   const uint8_t* const entries = file_->Section(kEntries);
   const auto decode = [&](const Item& item) -> const char* {
     return file_->symbols_.Decode(entries + item.codes, item.count, word + item.shared,
-                                  word + kWordBytesMax);
+                                  word + kKeyBytesMax);
   };
   // 1. The first item may be what was typed, which comes first whatever it weighs.
   const char* last_end = decode(items_[0]);

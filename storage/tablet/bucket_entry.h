@@ -63,11 +63,11 @@ inline bool BaseCursor::Varint(uint64_t* value) {
 // Makes the entry the current one: its word shares raw.shared bytes with what word_ holds.
 [[gnu::always_inline]] inline bool BaseCursor::Take(const Raw& raw) {
   // A first entry may share less than the path that word_ holds, and repeats the rest.
-  if (raw.shared > std::max<size_t>(length_, bucket_.depth) || raw.shared > kWordBytesMax) {
+  if (raw.shared > std::max<size_t>(length_, bucket_.depth) || raw.shared > kKeyBytesMax) {
     return Fail("an entry's shared prefix is longer than the previous word");
   }
   const char* const end =
-      file_->symbols_.Decode(raw.codes, raw.count, word_ + raw.shared, word_ + kWordBytesMax);
+      file_->symbols_.Decode(raw.codes, raw.count, word_ + raw.shared, word_ + kKeyBytesMax);
   if (end == nullptr) return Fail("a suffix cannot be decoded");
   shared_ = raw.shared;
   length_ = static_cast<size_t>(end - word_);

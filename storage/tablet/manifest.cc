@@ -78,7 +78,7 @@ Status CheckRules(const Manifest& manifest) {
   }
   for (size_t i = 0; i < tablets.size(); ++i) {
     const TabletRecord& tablet = tablets[i];
-    if (tablet.low.size() > kWordBytesMax || (i > 0 && tablet.low <= tablets[i - 1].low)) {
+    if (tablet.low.size() > kKeyBytesMax || (i > 0 && tablet.low <= tablets[i - 1].low)) {
       return Damaged(kHeaderBytes, StrCat("tablet ", i, " is out of order"));
     }
     if (tablet.file_number >= manifest.next_file) {
@@ -86,7 +86,7 @@ Status CheckRules(const Manifest& manifest) {
     }
   }
   for (const WordRange& range : manifest.lost) {
-    if (std::max(range.low.size(), range.end.size()) > kWordBytesMax) {
+    if (std::max(range.low.size(), range.end.size()) > kKeyBytesMax) {
       return Damaged(kHeaderBytes, "a boundary of a lost range exceeds the maximum word length");
     }
   }

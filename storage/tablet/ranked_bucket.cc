@@ -78,7 +78,7 @@ char* RankedBucket::Write(unsigned i, char* to) {
   while (count > 0) {
     const BaseCursor::Raw& raw = raws_[parts[--count]];
     if (to + raw.shared > end) return Damaged();
-    end = cursor_.file_->symbols_.Decode(raw.codes, raw.count, to + raw.shared, to + kWordBytesMax);
+    end = cursor_.file_->symbols_.Decode(raw.codes, raw.count, to + raw.shared, to + kKeyBytesMax);
     if (end == nullptr) return Damaged();
   }
   return end;

@@ -39,7 +39,7 @@ class RankedBucket {
   }
   unsigned heaviest() const { return heaviest_; }
 
-  // Writes the word to `to`, where kWordBytesMax + 16 bytes must be, and gives its end; null: the
+  // Writes the word to `to`, where kKeyBytesMax + 16 bytes must be, and gives its end; null: the
   // bucket is damaged, and status() says where.
   char* Write(unsigned i, char* to);
   const Status& status() const { return cursor_.status_; }

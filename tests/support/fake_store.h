@@ -47,6 +47,9 @@ class FakeStore : public storage::Store {
           std::chrono::steady_clock::time_point::max()) const override;
   Status Checkpoint() override;
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override;
+  Status PurgeRanges(const std::vector<WordRange>& ranges) override {
+    return Purge([&](const Entry& entry) { return !AnyContains(ranges, entry.word); });
+  }
   // Nothing is ever damaged.
   Status Discard(const WordRange&) override { return Status::Ok(); }
   Status Lose(const WordRange& range) override;
