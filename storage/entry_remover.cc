@@ -6,17 +6,95 @@
 
 #include "storage/base/text.h"
 #include "storage/older_lookup.h"
+#include "storage/tablet/base_cursor.h"
 
 namespace trifecta::storage {
+namespace {
+
+// The ranges of a list that end after `key`.
+std::span<const WordRange> RangesFrom(std::span<const WordRange> ranges, std::string_view key) {
+  const auto first = std::ranges::partition_point(
+      ranges, [key](const WordRange& range) { return !range.end.empty() && range.end <= key; });
+  return {first, ranges.end()};
+}
+
+// Whether the cursor has an entry in one of the ranges. Each skips ahead to the other in turn.
+template <typename Cursor>
+bool HasEntryIn(std::span<const WordRange> ranges, Cursor* cursor) {
+  while (!ranges.empty()) {
+    cursor->Seek(ranges.front().low);
+    if (!cursor->valid()) return false;
+    ranges = RangesFrom(ranges, cursor->word());
+    if (!ranges.empty() && ranges.front().Contains(cursor->word())) return true;
+  }
+  return false;
+}
+
+}  // namespace
 
 Status EntryRemover::Purge(const TabletMerger::Keep& keep) {
-  // Entries that are in a memtable alone would stay.
+  return PurgeTablets([](const TabletMap&, size_t) { return Action::kFilter; }, keep);
+}
+
+Status EntryRemover::PurgeRanges(const std::vector<WordRange>& ranges) {
+  if (!IsRangeList(ranges)) {
+    return InvalidArgument(
+        "cannot purge ranges: they must be sorted and not empty, and must not touch or overlap");
+  }
+  const Result<bool> found = HoldsAny(ranges);
+  if (!found.ok() || !*found) return health_->Note(found.status());
+  // Entries mostly come in ascending order, so the range of the last one is tried first.
+  size_t next = 0;
+  const auto keep = [&](const Entry& entry) {
+    if (next < ranges.size() && ranges[next].Contains(entry.word)) return false;
+    const bool is_in_gap = (next == 0 || entry.word >= ranges[next - 1].end) &&
+                           (next == ranges.size() || entry.word < ranges[next].low);
+    if (is_in_gap) return true;
+    next = ranges.size() - RangesFrom(ranges, entry.word).size();
+    return next == ranges.size() || entry.word < ranges[next].low;
+  };
+  return PurgeTablets(
+      [&](const TabletMap& tablets, size_t index) { return ActionFor(ranges, tablets, index); },
+      keep);
+}
+
+Result<EntryRemover::Action> EntryRemover::ActionFor(std::span<const WordRange> ranges,
+                                                     const TabletMap& tablets, size_t index) {
+  const WordRange bounds{tablets[index]->record.low, std::string(tablets.EndOf(index))};
+  ranges = RangesFrom(ranges, bounds.low);
+  if (ranges.empty() || !Overlap(ranges.front(), bounds)) return Action::kSkip;
+  if (Intersection(ranges.front(), bounds) == bounds) return Action::kDrop;
+  BaseCursor cursor(tablets[index]->file.get());
+  if (HasEntryIn(ranges, &cursor)) return Action::kFilter;
+  if (!cursor.status().ok()) return cursor.status();
+  return Action::kSkip;
+}
+
+// Whether any layer has an entry in the ranges.
+Result<bool> EntryRemover::HoldsAny(std::span<const WordRange> ranges) const {
+  const Epoch::Guard guard(layers_->epoch());
+  const View& view = layers_->view();
+  if (MemtableSetCursor cursor(&view.active); HasEntryIn(ranges, &cursor)) return true;
+  if (MemtableCursor cursor(view.frozen); view.frozen != nullptr && HasEntryIn(ranges, &cursor)) {
+    return true;
+  }
+  for (size_t i = 0; i < view.tablets.size(); ++i) {
+    const Result<Action> action = ActionFor(ranges, view.tablets, i);
+    if (!action.ok()) return action.status();
+    if (*action != Action::kSkip) return true;
+  }
+  return false;
+}
+
+Status EntryRemover::PurgeTablets(const ChooseAction& choose, const TabletMerger::Keep& keep) {
+  // Entries that are in a memtable alone would stay, and a replay would bring back those in the
+  // log.
   TRIFECTA_RETURN_IF_ERROR(checkpointer_->MergeAll(options_.merge_threads));
   for (std::optional<std::string> from = ""; from.has_value();) {
     {
       MutexLock changing_tablets(files_->mutex());
       if (layers_->view().frozen == nullptr) {
-        TRIFECTA_RETURN_IF_ERROR(health_->Note(PurgeFrom(keep, &from)));
+        TRIFECTA_RETURN_IF_ERROR(health_->Note(PurgeFrom(choose, keep, &from)));
         continue;
       }
     }
@@ -29,7 +107,8 @@ Status EntryRemover::Purge(const TabletMerger::Keep& keep) {
 
 // Purges some tablets from the one that holds `*from` on, and moves `*from` to the first word
 // behind them; to nothing when they were the last.
-Status EntryRemover::PurgeFrom(const TabletMerger::Keep& keep, std::optional<std::string>* from) {
+Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::Keep& keep,
+                               std::optional<std::string>* from) {
   // Bytes of base files that are read, and perhaps rewritten, before checkpoints have their turn:
   // some 0.5 s.
   constexpr uint64_t kStepBytes = 16u << 20;
@@ -38,31 +117,48 @@ Status EntryRemover::PurgeFrom(const TabletMerger::Keep& keep, std::optional<std
   // Neighbours that hold refused entries become one run, so that small rests do not stay alone.
   size_t i = tablets.empty() ? 0 : tablets.IndexFor(**from);
   size_t begin = i, end = i;
-  double bytes = 0;  // what the rest of the run takes
+  double bytes = 0;                 // what the rest of the run takes
+  std::vector<TabletPtr> filtered;  // the tablets of the run that are not dropped
   for (uint64_t read = 0; i < tablets.size() && read < kStepBytes; ++i) {
-    const Result<TabletMerger::Survey> survey = TabletMerger::SurveyTablet(*tablets[i], keep);
-    if (!survey.ok()) return survey.status();
-    read += tablets[i]->record.file_bytes;
-    if (survey->refused == 0) {
+    const Result<Action> action = choose(tablets, i);
+    if (!action.ok()) return action.status();
+    bool changes = *action == Action::kDrop;
+    if (*action == Action::kFilter) {
+      const Result<TabletMerger::Survey> survey = TabletMerger::SurveyTablet(*tablets[i], keep);
+      if (!survey.ok()) return survey.status();
+      read += tablets[i]->record.file_bytes;
+      changes = survey->refused > 0;
+      if (changes) {
+        filtered.push_back(tablets[i]);
+        bytes += survey->bytes;
+      }
+    }
+    if (!changes) {
       if (begin < end) break;
       continue;
     }
     if (begin == end) begin = i;
     end = i + 1;
-    bytes += survey->bytes;
   }
   std::optional<std::string> next;
   if (i < tablets.size()) next = tablets[i]->record.low;
 
-  if (begin < end) {
+  std::vector<TabletPtr> made;
+  if (!filtered.empty()) {
     TabletMerger merger(options_.file_system, options_.folder, options_.tablet_bytes,
                         files_->next_file());
-    std::vector<TabletPtr> made;
-    const Status status =
-        merger.Filter(std::span(tablets.tablets()).subspan(begin, end - begin), keep, bytes, &made);
+    const Status status = merger.Filter(filtered, keep, bytes, &made);
     files_->CountWritten(merger.written_bytes());
     TRIFECTA_RETURN_IF_ERROR(status);
+    if (!made.empty()) made.front() = WithLow(made.front(), tablets[begin]->record.low);
+  }
+  if (begin < end) {
+    const auto is_damaged = [](const TabletPtr& tablet) { return tablet->file->damaged(); };
+    const bool had_damage = std::ranges::any_of(tablets.tablets(), is_damaged);
     TRIFECTA_RETURN_IF_ERROR(Replace(begin, end, made, {}));
+    if (had_damage && std::ranges::none_of(layers_->view().tablets.tablets(), is_damaged)) {
+      health_->ForgetDamage();
+    }
   }
   *from = std::move(next);
   return Status::Ok();

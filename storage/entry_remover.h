@@ -1,12 +1,14 @@
-// Takes entries out of a store's tablets for good: those that other nodes hold now (Purge), and
-// those that damage has made unreadable (Discard). The contracts are Store's (storage/store.h).
+// Takes entries out of a store's tablets for good: those that other nodes hold now (Purge),
+// those of dropped collections (PurgeRanges), and those that damage has made unreadable (Discard).
+// The contracts are Store's (storage/store.h).
 //
-// Both rewrite tablets under StoreFiles::mutex(), some at a time, so that checkpoints have their
+// All rewrite tablets under StoreFiles::mutex(), some at a time, so that checkpoints have their
 // turn in between. An entry in a memtable knows how it changes the count of live words against what
 // lies below it; where that goes, the memtables are told, with the writes stopped
 // (Layers::mutex()).
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -36,11 +38,24 @@ class EntryRemover {
         health_(health) {}
 
   Status Purge(const TabletMerger::Keep& keep);
+  Status PurgeRanges(const std::vector<WordRange>& ranges);
   Status Discard(const WordRange& range);
 
  private:
-  Status PurgeFrom(const TabletMerger::Keep& keep, std::optional<std::string>* from)
-      TRIFECTA_REQUIRES(files_->mutex());
+  // What a purge does with a tablet.
+  enum class Action : uint8_t {
+    kSkip,    // nothing in it is to be removed
+    kFilter,  // read it, and rewrite it if an entry is refused
+    kDrop,    // remove it without reading it
+  };
+  using ChooseAction = std::function<Result<Action>(const TabletMap& tablets, size_t index)>;
+
+  static Result<Action> ActionFor(std::span<const WordRange> ranges, const TabletMap& tablets,
+                                  size_t index);
+  Result<bool> HoldsAny(std::span<const WordRange> ranges) const;
+  Status PurgeTablets(const ChooseAction& choose, const TabletMerger::Keep& keep);
+  Status PurgeFrom(const ChooseAction& choose, const TabletMerger::Keep& keep,
+                   std::optional<std::string>* from) TRIFECTA_REQUIRES(files_->mutex());
   Status DiscardTablet(size_t index, size_t* made_count) TRIFECTA_REQUIRES(files_->mutex());
   Status Replace(size_t begin, size_t end, const std::vector<TabletPtr>& made,
                  std::span<const WordRange> lost) TRIFECTA_REQUIRES(files_->mutex());

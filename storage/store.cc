@@ -58,7 +58,7 @@ class StoreOnDisk : public Store {
     return remover_->Purge(keep);
   }
   Status PurgeRanges(const std::vector<WordRange>& ranges) override {
-    return Purge([&](const Entry& entry) { return !AnyContains(ranges, entry.word); });
+    return remover_->PurgeRanges(ranges);
   }
   Status Discard(const WordRange& range) override { return remover_->Discard(range); }
   Status Lose(const WordRange& range) override;
