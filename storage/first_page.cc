@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "storage/base/hash.h"
+#include "storage/base/key.h"
 #include "storage/base/word_head.h"
 
 namespace trifecta::storage {
@@ -22,8 +23,8 @@ bool GoesBeyond(std::string_view typed, std::string_view end) {
 bool FirstPage::Fill(const View& view, std::string_view typed, size_t limit, Page* page) {
   took_long_ = false;
   if (view.tablets.empty()) return false;
-  const size_t tablet = view.tablets.IndexFor(typed);
-  const size_t part = view.active.IndexFor(typed);
+  const size_t tablet = view.tablets.IndexFor(StartOfSearch(typed));
+  const size_t part = view.active.IndexFor(StartOfSearch(typed));
   if (GoesBeyond(typed, view.tablets.EndOf(tablet)) || GoesBeyond(typed, view.active.EndOf(part))) {
     return false;
   }

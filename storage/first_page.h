@@ -21,7 +21,7 @@ class FirstPage {
  public:
   // Adds to the page the first `limit` live words that begin with `typed`: that word itself, then
   // the heaviest. Their states have weights alone. False: it is not simple here, and the page is as
-  // it was. Inside a guard of the epoch.
+  // it was. An empty `typed` means the default collection. Inside a guard of the epoch.
   bool Fill(const View& view, std::string_view typed, size_t limit, Page* page);
   // Whether the last page was filled beside more than ten newer entries, which takes longer.
   bool took_long() const { return took_long_; }

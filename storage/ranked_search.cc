@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/base/hash.h"
+#include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/deleted_row.h"
 #include "storage/first_page.h"
@@ -15,8 +16,6 @@
 
 namespace trifecta::storage {
 namespace {
-
-const std::string kEverywhere[1];  // the empty prefix
 
 struct Found {
   std::string word;
@@ -73,7 +72,9 @@ RankedSearch::RankedSearch(const View& view, ResultCache* cache, const SearchOpt
     : view_(view),
       cache_(cache),
       options_(options),
+      lead_(LeadOf(options.prefix)),
       counts_hold_(counts_hold),
+      weights_alone_(options.weights_alone),
       walk_(WalkOfThread()),
       deadline_(options.deadline) {}
 
@@ -86,16 +87,49 @@ bool RankedSearch::IsByBytes(const View& view, const SearchOptions& options) {
 }
 
 Status RankedSearch::Fill(size_t limit, Page* page) {
-  // All words begin with nothing, folded or not.
-  const bool is_plain = options_.prefix.empty() || (!options_.fold && options_.typos == 0);
-  if (!options_.after.empty() || !options_.weights_alone || options_.legacy_fold || limit == 0) {
-    return is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page);
+  if (options_.after.empty() && !options_.legacy_fold && limit > 0) {
+    if (options_.weights_alone) return FillFirstPage(limit, page);
+    const Result<bool> filled = FillFirstPageWithStates(limit, page);
+    if (!filled.ok() || *filled) return filled.status();
+    // Start over, and take each word together with its state.
+    page->Clear();
+    has_folded_ = false;
+    folded_ = {};
+    passed_.reset();
   }
+  return IsPlain() ? WalkAsTyped(limit, page) : FillByQuery(limit, page);
+}
+
+// All words begin with the empty text, folded or not.
+bool RankedSearch::IsPlain() const {
+  return options_.prefix.size() == lead_.size() || (!options_.fold && options_.typos == 0);
+}
+
+// Ranks by weights alone, which the cache can serve, and then looks up the state of each result.
+// False: a concurrent write has changed the rank of one of them.
+Result<bool> RankedSearch::FillFirstPageWithStates(size_t limit, Page* page) {
+  static thread_local Page ranked;
+  ranked.Clear();
+  weights_alone_ = true;
+  TRIFECTA_RETURN_IF_ERROR(FillFirstPage(limit, &ranked));
+  weights_alone_ = false;
+  for (size_t i = 0; i < ranked.size(); ++i) {
+    Lookup found;
+    TRIFECTA_RETURN_IF_ERROR(Find(ranked.word(i), &found));
+    if (!found.live() || found.weight != ranked.state(i).weight) return false;
+    page->Add({ranked.word(i), std::move(found)});
+  }
+  return true;
+}
+
+// The states may have weights alone.
+Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
+  const bool is_plain = IsPlain();
   // A plain search is worth caching only if it is short, and so frequent, or slow because of newer
   // entries.
   constexpr size_t kShortBytes = 3;
   const std::string_view typed = options_.prefix;
-  bool keep = !is_plain || typed.size() <= kShortBytes;
+  bool keep = !is_plain || typed.size() <= lead_.size() + kShortBytes;
   const ResultCache::Key key{typed, options_.fold, options_.typos, view_.freezes};
   ResultCache::Ticket ticket;
   if (keep || view_.frozen != nullptr || !view_.active.For(typed)->empty()) {
@@ -176,7 +210,8 @@ bool RankedSearch::AreFewLeft(std::span<const std::string_view> beginnings) {
   uint64_t live = 0;
   for (const std::string_view beginning : beginnings) {
     if (!deadline_.Spend(kSourcesForOne)) return false;  // the walk then fails, too
-    const Result<int64_t> count = LiveCounts(&view_).Between(beginning, PrefixEnd(beginning));
+    const Result<int64_t> count =
+        LiveCounts(&view_).Between(StartOfSearch(beginning), PrefixEnd(beginning));
     if (!count.ok()) return false;
     live += static_cast<uint64_t>(*count);
   }
@@ -193,7 +228,7 @@ Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
   std::vector<Found> all;
   for (const std::string_view beginning : beginnings) {
     ViewCursor cursor(view_);
-    cursor.Seek(beginning);
+    cursor.Seek(StartOfSearch(beginning));
     DeletedRow<Ascending> deleted(&view_, beginning, counts_hold_);
     while (cursor.valid() && cursor.word().starts_with(beginning)) {
       if (!deadline_.Spend(Deadline::kEntrySteps + cursor.word().size()))
@@ -265,7 +300,7 @@ bool RankedSearch::FillSimply(std::span<const std::string_view> beginnings, size
                               Page* page) const {
   constexpr size_t kBeginningsMax = 4, kCloserMax = 16;
   const size_t closer = page->size();
-  if (!options_.weights_alone || beginnings.size() > kBeginningsMax || closer > kCloserMax) {
+  if (!weights_alone_ || beginnings.size() > kBeginningsMax || closer > kCloserMax) {
     return false;
   }
   const auto is_closer = [&](std::string_view word) {
@@ -339,7 +374,10 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
     if (level.has_whole_words()) passed_ = std::move(matches->beginnings);
     return Status::Ok();
   }
-  if (query.folded() == nullptr) return FindMatches(level.pattern, kEverywhere, matches);
+  if (query.folded() == nullptr) {
+    const std::string lead(lead_);
+    return FindMatches(level.pattern, {&lead, 1}, matches);
+  }
   if (!has_folded_) TRIFECTA_RETURN_IF_ERROR(FindMatchesWithCache(*query.folded(), &folded_));
   has_folded_ = true;
   if (level.closeness == Closeness::kFolded) {
@@ -347,7 +385,7 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
   } else if (level.closeness == Closeness::kBegins) {
     for (const std::string& beginning : folded_.beginnings) {
       if (!deadline_.Spend(beginning.size())) return Deadline::Exceeded();
-      const Pattern::Share share = level.pattern.ShareOf(beginning);
+      const Pattern::Share share = level.pattern.ShareOf(TextOf(beginning));
       // An accent behind the last letter was typed, and some of the words have it.
       if (share == Pattern::Share::kSome) {
         matches->beginnings.clear();
@@ -366,7 +404,7 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
 Status RankedSearch::FindMatchesWithCache(const Pattern& pattern, PatternMatches* matches) {
   std::vector<std::string> within;
   const ResultCache::Key key{options_.prefix, options_.fold, pattern.errors(), view_.freezes};
-  if (options_.legacy_fold || !cache_->FindBeginnings(key, &within)) within.assign(1, "");
+  if (options_.legacy_fold || !cache_->FindBeginnings(key, &within)) within.emplace_back(lead_);
   TRIFECTA_RETURN_IF_ERROR(FindMatches(pattern, within, matches));
   if (pattern.errors() == options_.typos) beginnings_ = matches->beginnings;
   return Status::Ok();
@@ -396,16 +434,17 @@ Status RankedSearch::FindMatchesWithin(const Pattern& pattern, std::string_view 
            storage::FindMatches(*memtable, pattern, matches, &deadline_, within);
   };
   const MemtableSet& active = view_.active;
-  for (size_t i = active.IndexFor(within); i < active.size(); ++i) {
+  const std::string_view start = StartOfSearch(within);
+  for (size_t i = active.IndexFor(start); i < active.size(); ++i) {
     if (!walk(active[i].memtable)) return Deadline::Exceeded();
     if (!active.EndOf(i).starts_with(within)) break;
   }
   if (!walk(view_.frozen)) return Deadline::Exceeded();
   const TabletMap& tablets = view_.tablets;
-  for (size_t i = tablets.empty() ? 0 : tablets.IndexFor(within); i < tablets.size(); ++i) {
+  for (size_t i = tablets.empty() ? 0 : tablets.IndexFor(start); i < tablets.size(); ++i) {
     const Tablet& tablet = *tablets[i];
     const bool is_last = !tablets.EndOf(i).starts_with(within);
-    if (is_last || pattern.MayMatchBetween(tablet.record.low, tablets.EndOf(i))) {
+    if (is_last || pattern.MayMatchBetween(lead_, tablet.record.low, tablets.EndOf(i))) {
       TRIFECTA_RETURN_IF_ERROR(
           BaseWalk(tablet.file.get(), &pattern, matches).Run(&deadline_, within));
     }
@@ -426,7 +465,7 @@ Status RankedSearch::Find(std::string_view word, Lookup* found) const {
 
 // Adds the walk's word.
 Status RankedSearch::Add(Page* page) const {
-  if (options_.weights_alone) {
+  if (weights_alone_) {
     page->Add({walk_.word(), WordState::Weighing(walk_.weight())});
     return Status::Ok();
   }

@@ -5,6 +5,9 @@
 // (storage/ranked_walk.h). So words that are further from the query are looked for only where
 // closer ones do not fill the page, and words that are no answers are hardly looked at.
 //
+// A search stays in the key space of its prefix (storage/base/key.h); the empty prefix means the
+// default collection.
+//
 // A walk that meets mostly deleted words asks how many live ones there are. Where these are few
 // they are read in the order of bytes, and sorted (FillWithFew).
 #pragma once
@@ -30,8 +33,8 @@ namespace trifecta::storage {
 // One search; one thread, inside one guard of the epoch. The view and the options must outlive it.
 class RankedSearch {
  public:
-  // `cache` is of the view's layers. `counts_hold`: as LiveCounts needs it
-  // (storage/live_counts.h).
+  // The lead of the prefix must be complete. `cache` is of the view's layers. `counts_hold`: as
+  // LiveCounts needs it (storage/live_counts.h).
   RankedSearch(const View& view, ResultCache* cache, const SearchOptions& options,
                bool counts_hold);
 
@@ -43,6 +46,9 @@ class RankedSearch {
   Status Fill(size_t limit, Page* page);
 
  private:
+  bool IsPlain() const;
+  Status FillFirstPage(size_t limit, Page* page);
+  Result<bool> FillFirstPageWithStates(size_t limit, Page* page);
   Status WalkAsTyped(size_t limit, Page* page);
   bool FillFromEarlierKeystroke(const ResultCache::Key& key, size_t limit, Page* page) const;
   Status FillByQuery(size_t limit, Page* page);
@@ -70,7 +76,9 @@ class RankedSearch {
   const View& view_;
   ResultCache* const cache_;
   const SearchOptions& options_;
+  const std::string_view lead_;  // of the prefix
   const bool counts_hold_;
+  bool weights_alone_;  // the page being filled needs no complete states
   RankedWalk& walk_;
   Deadline deadline_;
   // For the cache: the beginnings of all matches with as many typos as the options allow.

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/base/hash.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/weight_class.h"
 #include "storage/base/word.h"
@@ -38,20 +39,22 @@ void RankedWalk::Start(const View* view, std::span<const std::string_view> begin
   wants_typed_ = after == nullptr && !typed.empty();
   if (wants_typed_ && has_newer_) FindTyped();
   if (beginnings.empty()) return;
+  skips_leads_ = beginnings.front().empty();
   shared_ = SharedLength(beginnings.front(), beginnings.back());
   for (size_t b = 0; b < beginnings.size(); ++b) {
     const std::string_view begin = beginnings[b];
+    const std::string_view start = StartOfSearch(begin);
     if (has_newer_) {
       const std::string_view end = text_.Copy(PrefixEnd(begin));
-      const size_t first = view->active.IndexFor(begin);
+      const size_t first = view->active.IndexFor(start);
       for (size_t i = first; i < view->active.size(); ++i) {
         if (i > first && !view->active[i].low.starts_with(begin)) break;
-        AddMemtable(*view->active[i].memtable, true, begin, end);
+        AddMemtable(*view->active[i].memtable, true, start, end);
       }
-      if (view->frozen != nullptr) AddMemtable(*view->frozen, false, begin, end);
+      if (view->frozen != nullptr) AddMemtable(*view->frozen, false, start, end);
     }
     if (view->tablets.empty()) continue;
-    const size_t first = view->tablets.IndexFor(begin);
+    const size_t first = view->tablets.IndexFor(start);
     for (size_t i = first; i < view->tablets.size(); ++i) {
       const Tablet& tablet = *view->tablets[i];
       if (i > first && !tablet.record.low.starts_with(begin)) break;
@@ -233,6 +236,10 @@ bool RankedWalk::OpenSubtrie(uint32_t i) {
     return Fail(ranking.Damaged("trie reference out of bounds"));
   }
   Source& source = sources_[i];
+  if (skips_leads_ && source.least.empty() && source.label == 0 && ranking.MayHaveLeads()) {
+    // The root's list mixes key spaces. If the root has a path, all keys of the file have a lead.
+    return !bytes.empty() || PushChildren(i, base);
+  }
   if (source.label != 0 || !bytes.empty()) {
     if (source.least.size() + 1 + bytes.size() > kKeyBytesMax) {
       return Fail(ranking.Damaged("trie path exceeds the maximum word length"));
@@ -264,15 +271,18 @@ bool RankedWalk::OpenSubtrie(uint32_t i) {
 bool RankedWalk::PushChildren(uint32_t i, uint32_t base) {
   const Source parent = sources_[i];
   const BaseRanking ranking(FileOf(parent));
+  const bool skips_leads = skips_leads_ && parent.least.empty();
   bool good = true;
   ranking.ForEachChild(base, [&](uint8_t label, TrieValue value, uint8_t top) {
+    good = good && (label != 0 || value.is_leaf());
+    // A bucket may also hold greater labels, so Give filters its few keys.
+    if (skips_leads && label < kFirstDefaultKey.front() && !value.is_leaf()) return;
     ranking.Fetch(value);
     Source child(Kind::kSubtrie, parent.tablet);
     child.label = label;
     child.value = value.raw();
     child.least = parent.least;
     child.given = parent.given;
-    good = good && (label != 0 || value.is_leaf());
     ++children_;
     Push(WeightClassMax(top), Add(child));
   });
@@ -423,7 +433,7 @@ void RankedWalk::PushRecord(const MemtableRecord& record, bool newest) {
 // Makes the source's word the current one. False: it is not the newest of the word, or was given.
 bool RankedWalk::Give(uint64_t weight, uint32_t i) {
   const std::string_view word = sources_[i].least;
-  if (word == typed_) return false;
+  if (word == typed_ || (skips_leads_ && HasLead(word))) return false;
   if (has_newer_) {
     const uint64_t hash = HashBytes(word);
     const MemtableRecord* const newest =

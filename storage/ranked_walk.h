@@ -50,7 +50,7 @@ class RankedWalk {
 
   // Starts with all words that begin with one of `beginnings`, which are in order, and of which
   // none begins with another one. Words that rank before `after`, and that itself, are left out
-  // (null: none). All must outlive the walk.
+  // (null: none). The empty beginning means the default collection. All must outlive the walk.
   void Begin(const View* view, std::span<const std::string_view> beginnings, const Place* after) {
     Start(view, beginnings, after, {});
   }
@@ -165,6 +165,7 @@ class RankedWalk {
   const View* view_ = nullptr;
   bool has_newer_ = false;  // the memtables hold anything
   std::span<const std::string_view> beginnings_;
+  bool skips_leads_ = false;  // the beginning is empty
   size_t shared_ = 0;         // bytes that all of them share
   std::string_view typed_;    // empty: none is treated apart
   bool wants_typed_ = false;  // what base files have of it is not known yet

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "storage/base/hash.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -113,7 +114,9 @@ Status FillPage(const View& view, std::optional<std::string_view> start, bool co
 
 Status SearchUp(const View& view, bool counts_hold, const SearchOptions& options, size_t limit,
                 Page* page) {
-  const std::string_view start = std::max({options.prefix, options.after, options.low});
+  const std::string_view first =
+      options.order == Order::kRanked ? StartOfSearch(options.prefix) : options.prefix;
+  const std::string_view start = std::max({first, options.after, options.low});
   return FillPage<Ascending>(view, start, counts_hold, options, limit, page);
 }
 
@@ -131,6 +134,9 @@ Status SearchDown(const View& view, bool counts_hold, const SearchOptions& optio
 
 Status ReadPath::Search(const SearchOptions& options, Page* page) const {
   page->Clear();
+  // No key has a lead that is cut short.
+  if (options.order == Order::kRanked && !IsCompleteLead(LeadOf(options.prefix)))
+    return Status::Ok();
   const size_t limit = std::min(options.limit, kPageEntriesMax);
   Epoch::Guard guard(layers_->epoch());
   const View& now = layers_->view();
@@ -163,7 +169,7 @@ Result<std::vector<std::string>> ReadPath::ShardRoots(std::string_view prefix, u
                                                       Deadline deadline) const {
   std::vector<std::string> roots;
   bool has_short = false;
-  std::string from(prefix);
+  std::string from(std::max(prefix, kFirstDefaultKey));
   bool inclusive = true;
   for (;;) {
     // A guard a step: 10,000 shards must not hold back what was retired.

@@ -4,6 +4,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/hash.h"
+#include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/match/query.h"
 
@@ -29,19 +30,23 @@ void PutSized(std::string* to, std::string_view text) {
 
 // The encoding, in which numbers are varints and strings have a length prefix: mode, freezes,
 // query, counter, its value; the number of beginnings plus one (0: not cached), the beginnings; the
-// limit of the search (0: no page), then the weight and word of each result.
+// limit of the search (0: no page), then the weight and word of each result. Beginnings and words
+// are stored without their lead, which is that of the query.
 struct ResultCache::Record {
   std::array<uint64_t, kRecordBytesMax / 8> buffer;
   uint64_t beginnings = 0;  // as encoded
   Decoder rest{{}};         // from the first beginning on
 
   // Fills an empty page. False: the record has neither `limit` results nor all matches.
-  bool TakeResults(size_t limit, Page* page) {
+  bool TakeResults(std::string_view lead, size_t limit, Page* page) {
     for (; beginnings > 1; --beginnings) rest.LengthPrefixed();
     const uint64_t searched = rest.Varint();
     while (!rest.empty() && page->size() < limit) {
       const uint64_t weight = rest.Varint();
-      page->Add({rest.LengthPrefixed(), WordState::Weighing(weight)});
+      const std::string_view text = rest.LengthPrefixed();
+      char* const key = page->Room(lead.size() + text.size());
+      text.copy(key + lead.copy(key, lead.size()), text.size());
+      page->Keep(lead.size() + text.size(), WordState::Weighing(weight));
     }
     return page->size() == limit || page->size() < searched;
   }
@@ -93,7 +98,8 @@ bool ResultCache::Read(size_t index, const Key& key, Record* record) const {
 
 bool ResultCache::ReadLongestPrefix(Key key, Record* record) const {
   if (groups_.load(kAcquire) % 2 != 0) return false;
-  for (key.query = key.query.substr(0, kRecordBytesMax); !key.query.empty();
+  const size_t lead_bytes = LeadOf(key.query).size();
+  for (key.query = key.query.substr(0, kRecordBytesMax); key.query.size() > lead_bytes;
        key.query.remove_suffix(1)) {
     if (Read(SlotWith(HashOfKey(key)), key, record) && record->beginnings > 0) return true;
   }
@@ -105,7 +111,7 @@ bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket)
   const size_t index = SlotWith(HashOfKey(key));
   Record record;
   if (ticket->groups % 2 != 0 || !Read(index, key, &record)) return false;
-  if (!record.TakeResults(limit, page)) {
+  if (!record.TakeResults(LeadOf(key.query), limit, page)) {
     page->Clear();
     return false;
   }
@@ -119,20 +125,24 @@ bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket)
 bool ResultCache::FindBeginnings(const Key& key, std::vector<std::string>* beginnings) const {
   Record record;
   if (!ReadLongestPrefix(key, &record)) return false;
-  while (--record.beginnings > 0) beginnings->emplace_back(record.rest.LengthPrefixed());
+  const std::string_view lead = LeadOf(key.query);
+  while (--record.beginnings > 0)
+    beginnings->emplace_back(lead).append(record.rest.LengthPrefixed());
   return true;
 }
 
 bool ResultCache::FindCandidates(const Key& key, Page* page) const {
   Record record;
-  return ReadLongestPrefix(key, &record) && record.TakeResults(SIZE_MAX, page);
+  return ReadLongestPrefix(key, &record) && record.TakeResults(LeadOf(key.query), SIZE_MAX, page);
 }
 
 void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,
                        const std::vector<std::string>* beginnings) {
   if (ticket.groups % 2 != 0 || !IsValidUtf8(key.query)) return;
-  const uint64_t skeleton = SkeletonOfMatches(key.query, key.typos);
-  const uint64_t changes = changes_[CounterOf(skeleton)].load(kAcquire);
+  const std::string_view lead = LeadOf(key.query);
+  const uint64_t skeleton = SkeletonOfMatches(key.query.substr(lead.size()), key.typos);
+  const size_t counter = CounterOf(HashBytes(lead), skeleton);
+  const uint64_t changes = changes_[counter].load(kAcquire);
   // The result may or may not reflect a write during the search. Any later write changes the
   // counter.
   if (groups_.load(kAcquire) != ticket.groups) return;
@@ -146,21 +156,21 @@ void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const
   PutVarint(&record, ModeOf(key));
   PutVarint(&record, key.freezes);
   PutSized(&record, key.query);
-  PutVarint(&record, CounterOf(skeleton));
+  PutVarint(&record, counter);
   PutVarint(&record, changes);
   size_t section = record.size();
   // A query that folds to nothing is matched literally, unlike the queries that extend it.
   const bool has_beginnings = beginnings != nullptr && skeleton != 0;
   PutVarint(&record, has_beginnings ? beginnings->size() + 1 : 0);
   for (size_t i = 0; has_beginnings && i < beginnings->size(); ++i) {
-    PutSized(&record, (*beginnings)[i]);
+    PutSized(&record, std::string_view((*beginnings)[i]).substr(lead.size()));
   }
   drop_if_too_long(section);
   section = record.size();
   PutVarint(&record, limit);
   for (size_t i = 0; i < page.size() && record.size() < kRecordBytesMax; ++i) {
     PutVarint(&record, page.state(i).weight);
-    PutSized(&record, page.word(i));
+    PutSized(&record, page.word(i).substr(lead.size()));
   }
   drop_if_too_long(section);
   const size_t bytes = record.size();
@@ -185,15 +195,21 @@ void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const
 }
 
 void ResultCache::Touch(std::span<const Entry> entries) {
-  uint64_t before = 0;
+  std::string_view lead;
+  uint64_t lead_hash = 0, before = 0;
   for (const Entry& entry : entries) {
-    const uint64_t skeleton = SkeletonOf(entry.word);
+    const std::string_view text = TextOf(entry.word);
+    const std::string_view own_lead = entry.word.substr(0, entry.word.size() - text.size());
+    const bool is_first = &entry == entries.data() || own_lead != lead;
+    lead = own_lead;
+    if (is_first) lead_hash = HashBytes(lead);
+    const uint64_t skeleton = SkeletonOf(text);
     // Prefixes shared with the previous word are already counted. In a sorted list most are.
-    int bits = &entry == entries.data() ? 0 : std::countr_zero(skeleton ^ before) / 8 * 8 + 8;
+    int bits = is_first ? 0 : std::countr_zero(skeleton ^ before) / 8 * 8 + 8;
     before = skeleton;
     for (const int end = 64 - std::countl_zero(skeleton) / 8 * 8; bits <= end; bits += 8) {
       const uint64_t prefix = bits == 64 ? skeleton : skeleton & ((uint64_t{1} << bits) - 1);
-      std::atomic<uint64_t>& changes = changes_[CounterOf(prefix)];
+      std::atomic<uint64_t>& changes = changes_[CounterOf(lead_hash, prefix)];
       changes.store(changes.load(kRelaxed) + 1, kRelease);
     }
   }

@@ -5,6 +5,7 @@
 // Invalidation is by generation counters. A write increments the counter of every prefix of the
 // word's skeleton (SkeletonOf). An entry depends on the counter of SkeletonOfMatches, which is such
 // a prefix for every word that the query can match, and is valid while that counter is unchanged.
+// Counters are chosen by the lead as well, so key spaces share one only by a hash collision.
 // The cache is bypassed while a group of writes is being applied, so that no reader sees an older
 // state than an earlier reader did.
 //
@@ -31,7 +32,7 @@ namespace trifecta::storage {
 class ResultCache {
  public:
   struct Key {
-    std::string_view query;
+    std::string_view query;  // with its lead
     bool fold = false;
     unsigned typos = 0;
     uint64_t freezes = 0;  // View::freezes
@@ -51,7 +52,7 @@ class ResultCache {
   // they are not all cached, and the page is of no use.
   bool FindCandidates(const Key& key, Page* page) const;
   // Caches the result of a search for `limit` words, and `beginnings` unless null, as far as they
-  // fit. `ticket` is from the Find that preceded the search.
+  // fit. All must have the lead of the query. `ticket` is from the Find that preceded the search.
   void Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,
             const std::vector<std::string>* beginnings = nullptr);
 
@@ -74,8 +75,8 @@ class ResultCache {
   // A validated copy of a slot.
   struct Record;
 
-  static size_t CounterOf(uint64_t skeleton) {
-    return static_cast<size_t>(skeleton * 0x9e3779b97f4a7c15u >> (64 - kSlotBits));
+  static size_t CounterOf(uint64_t lead_hash, uint64_t skeleton) {
+    return static_cast<size_t>((lead_hash + skeleton) * 0x9e3779b97f4a7c15u >> (64 - kSlotBits));
   }
   size_t SlotWith(uint64_t hash) const;
   size_t Evict(uint64_t hash);

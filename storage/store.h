@@ -99,16 +99,18 @@ enum class Order {
 };
 
 struct SearchOptions {
-  std::string_view prefix;  // only words that begin with it
-  std::string_view after;   // only words beyond it in `order`, exclusive; empty: from the start
-  size_t limit = 10;        // at most kPageEntriesMax
+  // Only keys that begin with it. kRanked also stays in its key space (storage/base/key.h), so the
+  // empty prefix means the default collection there, and all keys in the other orders.
+  std::string_view prefix;
+  std::string_view after;  // only words beyond it in `order`, exclusive; empty: from the start
+  size_t limit = 10;       // at most kPageEntriesMax
   Order order = Order::kAscending;
   bool tombstones = false;  // deleted entries too (for replicas); not with kRanked
   // The rest with kRanked alone.
   uint64_t after_weight = 0;   // what `after` weighed when it was found
   bool fold = false;           // case and accents do not matter
   unsigned typos = 0;          // how many errors the beginning of a word may have: 0, 1 or 2
-  bool weights_alone = false;  // the page's states may lack their versions: saves a look-up a word
+  bool weights_alone = false;  // states may lack versions and values: saves a lookup per word
   // Only words from `low` on and below `end` (empty: no bound); not with kRanked.
   std::string_view low{}, end{};
   // With `fold`, match and rank as release 0.1.0 does: marks count like letters, and words with
@@ -185,7 +187,8 @@ class Store {
   virtual Result<uint64_t> CountWithin(const WordRange& range) const = 0;
 
   // The roots of the shards that hold live words and begin with `prefix`, in order: each word's
-  // first k_factor characters, and "" where shorter words exist. kTimeout at `deadline`.
+  // first k_factor characters, and "" where shorter words exist. Covers the default collection
+  // only. kTimeout at `deadline`.
   virtual Result<std::vector<std::string>> ShardRoots(
       std::string_view prefix, unsigned k_factor,
       std::chrono::steady_clock::time_point deadline =
@@ -204,8 +207,10 @@ class Store {
   // is damaged (see Discard).
   virtual Status Purge(const std::function<bool(const Entry& entry)>& keep) = 0;
 
-  // Like a Purge of every entry in `ranges` (an IsRangeList), but it reads and rewrites only the
-  // base files that the ranges overlap.
+  // Like a Purge of every entry in `ranges`, but after the checkpoint with which a purge begins it
+  // rewrites only the base files that hold such entries, and drops those that lie wholly inside a
+  // range without reading them. If there is no such entry, nothing is written, not even the
+  // checkpoint. kInvalidArgument unless IsRangeList(ranges).
   virtual Status PurgeRanges(const std::vector<WordRange>& ranges) = 0;
 
   // Gives up unreadable entries, in every damaged range (StoreStats::damaged_ranges) that overlaps

@@ -11,19 +11,13 @@ std::vector<uint32_t> PartitionsToSearch(const net::Ring& ring, std::string_view
   const auto begin = [&ring](size_t at) -> std::string_view {
     return at < ring.order.size() ? ring.partitions[ring.order[at]].begin : std::string_view();
   };
-  const auto may_match = [&](size_t from, size_t to) {
-    return std::any_of(query.levels().begin(), query.levels().end(), [&](const auto& level) {
-      // What a whole word matches its beginning does, too.
-      return !level.has_whole_words() && level.pattern.MayMatchBetween(begin(from), begin(to));
-    });
-  };
   // Half of the partitions at a time: most of them are far from any match.
   std::vector<uint32_t> found;
   std::vector<std::pair<size_t, size_t>> left = {{0, ring.order.size()}};
   while (!left.empty()) {
     const auto [from, to] = left.back();
     left.pop_back();
-    if (!may_match(from, to)) continue;
+    if (!query.MayMatchBetween(begin(from), begin(to))) continue;
     if (to - from == 1) {
       found.push_back(ring.order[from]);
       continue;

@@ -89,6 +89,12 @@ std::string_view LeadOf(std::string_view key) {
   return name_end == std::string_view::npos ? key : key.substr(0, name_end + kGenerationBytes + 2);
 }
 
+bool IsCompleteLead(std::string_view lead) {
+  if (!lead.starts_with(kCollectionsLead)) return true;
+  const size_t name_end = lead.find(kNameEnd, 1);
+  return name_end <= kCollectionNameBytesMax + 1 && lead.size() == name_end + kGenerationBytes + 2;
+}
+
 std::optional<CollectionKey> ParseCollectionKey(std::string_view key) {
   if (!key.starts_with(kCollectionsLead)) return std::nullopt;
   const size_t name_end = key.find(kNameEnd, 1);
@@ -106,7 +112,7 @@ std::optional<CollectionKey> ParseCollectionKey(std::string_view key) {
 }
 
 WordRange RangeOfSearch(std::string_view prefix) {
-  return prefix.empty() ? WordRange{std::string(kFirstDefaultKey), ""} : RangeOfPrefix(prefix);
+  return {std::string(StartOfSearch(prefix)), PrefixEnd(prefix)};
 }
 
 Status ValidateKey(std::string_view key) {

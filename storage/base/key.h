@@ -58,6 +58,9 @@ inline std::string_view TextOf(std::string_view key) {
   return HasLead(key) ? key.substr(LeadOf(key).size()) : key;
 }
 
+// Whether a result of LeadOf is long enough to name a key space, and short enough to be stored.
+bool IsCompleteLead(std::string_view lead);
+
 struct CollectionKey {
   std::string_view name;
   Generation generation = 0;
@@ -70,6 +73,10 @@ std::optional<CollectionKey> ParseCollectionKey(std::string_view key);
 // The keys that begin with `prefix` and are in its key space: unlike RangeOfPrefix, the empty
 // prefix means the default collection alone.
 WordRange RangeOfSearch(std::string_view prefix);
+// The lower bound of that range.
+inline std::string_view StartOfSearch(std::string_view prefix) {
+  return prefix.empty() ? kFirstDefaultKey : prefix;
+}
 
 // kInvalidWord unless `key` is a complete lead followed by a valid word.
 Status ValidateKey(std::string_view key);

@@ -33,9 +33,12 @@ size_t RangeIndex::IndexFor(std::string_view word) const {
   } else {
     i = static_cast<size_t>(std::upper_bound(heads_.begin(), heads_.end(), head) - heads_.begin());
   }
-  // Equal heads say nothing of the bytes after them.
-  while (i > 0 && heads_[i - 1] == head && lows_[i - 1] > word) --i;
-  return i;
+  if (i == 0 || heads_[i - 1] != head) return i;
+  // Equal heads say nothing of the bytes after them. All ranges of a named collection have the
+  // same.
+  const auto end = lows_.begin() + static_cast<ptrdiff_t>(i);
+  const auto begin = lows_.begin() + (std::ranges::lower_bound(heads_, head) - heads_.begin());
+  return static_cast<size_t>(std::upper_bound(begin, end, word) - lows_.begin());
 }
 
 }  // namespace trifecta

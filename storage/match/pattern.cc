@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
+#include "storage/base/key.h"
+
 namespace trifecta::storage {
 namespace {
 
@@ -209,6 +211,16 @@ bool Pattern::MayMatchBetween(std::string_view low, std::string_view end) const 
     if (HasBegun(state) || NextByte(state, 0, byte(end, i)) < byte(end, i)) return true;
   }
   return false;
+}
+
+bool Pattern::MayMatchBetween(std::string_view lead, std::string_view low,
+                              std::string_view end) const {
+  if (!end.empty() && end <= StartOfSearch(lead)) return false;
+  if (low > lead && !low.starts_with(lead)) return false;
+  const auto text_of = [lead](std::string_view bound) {
+    return bound.starts_with(lead) ? bound.substr(lead.size()) : std::string_view();
+  };
+  return MayMatchBetween(text_of(low), text_of(end));
 }
 
 Pattern::Share Pattern::ShareOf(std::string_view beginning) const {

@@ -111,6 +111,8 @@ class Pattern {
   // does (PatternMatches::beginnings). Takes a few steps; where it says so of a range without such
   // a word, one lies just beside it, or is no valid UTF-8.
   bool MayMatchBetween(std::string_view low, std::string_view end) const;
+  // The same for the words under `lead` (storage/base/key.h), where the bounds are keys.
+  bool MayMatchBetween(std::string_view lead, std::string_view low, std::string_view end) const;
 
   // Whether the word matches.
   bool Matches(std::string_view word) const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/key.h"
 #include "storage/base/word.h"
 
 namespace trifecta::storage {
@@ -77,9 +78,11 @@ bool ComesFirst(const RankedWord& a, const RankedWord& b) {
   return a.word < b.word;
 }
 
-Query::Query(std::string_view text, bool fold, unsigned typos, bool legacy) {
+Query::Query(std::string_view prefix, bool fold, unsigned typos, bool legacy)
+    : lead_(LeadOf(prefix)) {
   using enum Closeness;
   using enum Pattern::Extent;
+  const std::string_view text = prefix.substr(lead_.size());
   fold = fold && !IsNothing(text);
   const FoldTable* const table = fold ? &FoldTable::Full() : nullptr;
   const auto marks = fold && !legacy ? Pattern::Marks::kLenient : Pattern::Marks::kExact;
@@ -103,11 +106,20 @@ Query::Query(std::string_view text, bool fold, unsigned typos, bool legacy) {
   }
 }
 
-Closeness Query::ClosenessOf(std::string_view word) const {
+Closeness Query::ClosenessOf(std::string_view key) const {
+  if (LeadOf(key) != lead_) return Closeness::kNone;
+  const std::string_view text = key.substr(lead_.size());
   for (const Level& level : levels_) {
-    if (level.pattern.Matches(word)) return level.closeness;
+    if (level.pattern.Matches(text)) return level.closeness;
   }
   return Closeness::kNone;
+}
+
+bool Query::MayMatchBetween(std::string_view low, std::string_view end) const {
+  return std::ranges::any_of(levels_, [&](const Level& level) {
+    // A word that matches whole also matches by its beginning.
+    return !level.has_whole_words() && level.pattern.MayMatchBetween(lead_, low, end);
+  });
 }
 
 uint64_t SkeletonOf(std::string_view word) {

@@ -4,9 +4,13 @@
 // Best first, a word comes before another one when it is closer to the query, then when it weighs
 // more, then by its bytes. Each word has one closeness, so the order is total, and every node that
 // knows the query finds the same one: lists of several nodes merge by ComesFirst alone.
+//
+// A query stays in the key space of its prefix (storage/base/key.h): the lead is compared byte for
+// byte, and folding and typos apply only to the text after it.
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -38,7 +42,8 @@ bool ComesFirst(const RankedWord& a, const RankedWord& b);
 // Immutable, any thread. Takes about a microsecond to make.
 class Query {
  public:
-  // Every word that has this closeness matches the pattern; a closer one may match it, too.
+  // The text of every key that has this closeness matches the pattern; that of a closer one may
+  // match it, too.
   struct Level {
     Closeness closeness;
     Pattern pattern;
@@ -46,21 +51,29 @@ class Query {
     bool has_whole_words() const { return pattern.extent() == Pattern::Extent::kWhole; }
   };
 
-  // `typos`: how many errors are allowed, Pattern::kErrorsMax at most. `text` is copied.
+  // `typos`: how many errors are allowed, Pattern::kErrorsMax at most. `prefix`, a lead followed by
+  // the typed text, is copied.
   // `legacy`: see SearchOptions::legacy_fold.
-  Query(std::string_view text, bool fold, unsigned typos, bool legacy = false);
+  Query(std::string_view prefix, bool fold, unsigned typos, bool legacy = false);
 
   // The closest first.
   const std::vector<Level>& levels() const { return levels_; }
   // The pattern that finds all words up to kFolded in one walk: kEqual's, whose beginnings are
   // those of kFolded, and some of these are kBegins'. Null: each level needs its own.
   const Pattern* folded() const { return has_folded_ ? &levels_[1].pattern : nullptr; }
-  Closeness ClosenessOf(std::string_view word) const;
+  // kNone for a key with another lead.
+  Closeness ClosenessOf(std::string_view key) const;
+  // Whether a key from `low` on and below `end` (empty: no bound) may match. It may err toward
+  // true.
+  bool MayMatchBetween(std::string_view low, std::string_view end) const;
 
  private:
+  std::string lead_;
   std::vector<Level> levels_;
   bool has_folded_ = false;
 };
+
+// The functions below take text without a lead.
 
 // The skeleton of a word: its first eight folded letters other than marks, each reduced to a
 // nonzero byte, the first one lowest.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "storage/base/key.h"
 #include "storage/base/prefetch.h"
 #include "storage/base/weight_class.h"
 #include "storage/memtable/memtable_permutation.h"
@@ -10,7 +11,7 @@
 namespace trifecta::storage {
 
 void HeavyRecords::Begin(const Memtable& memtable, std::string_view prefix) {
-  begin_ = prefix;
+  begin_ = StartOfSearch(prefix);
   // As PrefixEnd gives it, but into memory that is there.
   end_.assign(prefix);
   while (!end_.empty() && static_cast<uint8_t>(end_.back()) == 0xff) end_.pop_back();
@@ -22,7 +23,7 @@ void HeavyRecords::Begin(const Memtable& memtable, std::string_view prefix) {
 // The first and the last child of an inner node that may have some of the entries.
 void HeavyRecords::Edges(const Part& part, unsigned* first, unsigned* last) const {
   const auto& inner = *static_cast<const Memtable::Inner*>(part.node);
-  *first = part.has_first && !begin_.empty() ? Memtable::ChildFor(inner, begin_) : 0;
+  *first = part.has_first ? Memtable::ChildFor(inner, begin_) : 0;
   *last =
       part.has_last && !end_.empty() ? Memtable::ChildFor(inner, end_) : inner.children_count - 1;
 }
@@ -47,8 +48,7 @@ uint32_t HeavyRecords::SlotsOf(const Part& part) const {
   const unsigned count = permutation.count();
   if (!part.has_first && !part.has_last) return (1u << count) - 1;
   bool equal;
-  const unsigned from =
-      part.has_first && !begin_.empty() ? Memtable::LowerBound(leaf, order, begin_, &equal) : 0;
+  const unsigned from = part.has_first ? Memtable::LowerBound(leaf, order, begin_, &equal) : 0;
   const unsigned beyond =
       part.has_last && !end_.empty() ? Memtable::LowerBound(leaf, order, end_, &equal) : count;
   uint32_t slots = 0;

@@ -22,7 +22,8 @@ namespace trifecta::storage {
 // One thread, inside one guard of the epoch. What one search has allocated serves the next.
 class HeavyRecords {
  public:
-  // Begins at the root; `prefix` must outlive the search.
+  // Begins at the root; `prefix` must outlive the search. The empty prefix means the default
+  // collection.
   void Begin(const Memtable& memtable, std::string_view prefix);
   // Goes a node further while one node has all of the entries, and asks for the memory that the
   // next step reads. False: it is at its end.

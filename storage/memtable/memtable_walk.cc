@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word_head.h"
 
@@ -14,10 +15,11 @@ bool FindMatches(const Memtable& memtable, const Pattern& pattern, PatternMatche
                  Deadline* deadline, std::string_view within) {
   if (memtable.empty()) return true;
   Pattern::State states[kKeyBytesMax + 1];  // after so many bytes of `path`, up to `at`
-  states[0] = pattern.Start();
-  size_t at = 0;
-  if (pattern.HasBegun(states[0])) matches->beginnings.emplace_back();
-  if (states[0].matches) return true;
+  const std::string_view lead = LeadOf(within);
+  size_t at = lead.size();
+  states[at] = pattern.Start();
+  if (pattern.HasBegun(states[at])) matches->beginnings.emplace_back(lead);
+  if (states[at].matches) return true;
   std::string path(within);
   MemtableCursor cursor(&memtable);
   for (cursor.Seek(path); cursor.valid() && cursor.word().starts_with(within);) {

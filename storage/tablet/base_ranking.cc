@@ -1,5 +1,6 @@
 #include "storage/tablet/base_ranking.h"
 
+#include "storage/base/key.h"
 #include "storage/tablet/base_cursor.h"
 
 namespace trifecta::storage {
@@ -17,6 +18,14 @@ Status BaseRanking::FindOwn(uint32_t base, std::string_view word, Lookup* found)
   }
   if (cursor.word() == word) *found = Lookup(cursor.state());
   return Status::Ok();
+}
+
+bool BaseRanking::MayHaveLeads() const {
+  const TrieValue root(file_.header_.root);
+  uint32_t base = 0;
+  std::string_view bytes;
+  if (root.is_leaf() || !NodeOf(root, &base, &bytes)) return true;
+  return bytes.empty() ? file_.array_.FirstChild(base) < kFirstDefaultKey.front() : HasLead(bytes);
 }
 
 bool BaseRanking::FindBestList(uint32_t base, BestList* list) const {

@@ -126,6 +126,9 @@ class BaseRanking {
   // What the file holds of the word that ends at the node, `word`.
   Status FindOwn(uint32_t base, std::string_view word, Lookup* found) const;
 
+  // Whether the file may hold keys with a lead. Exact unless the whole file is one bucket.
+  bool MayHaveLeads() const;
+
   // False: the node has none.
   bool FindBestList(uint32_t base, BestList* list) const;
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/key.h"
 #include "storage/tablet/base_ranking.h"
 #include "storage/tablet/bucket_entry.h"
 
@@ -15,9 +16,10 @@ constexpr int kFewBytes = 16;
 Status BaseWalk::Run(Deadline* deadline, std::string_view within) {
   if (deadline != nullptr) deadline_ = *deadline;
   TRIFECTA_RETURN_IF_ERROR(file_->UseIndex());
-  states_[0] = pattern_.Start();
-  if (pattern_.HasBegun(states_[0])) matches_.beginnings.emplace_back();
-  const bool finished = states_[0].matches || VisitWithin(within);
+  lead_ = LeadOf(within);
+  const Pattern::State& start = states_[lead_.size()] = pattern_.Start();
+  if (pattern_.HasBegun(start)) matches_.beginnings.emplace_back(lead_);
+  const bool finished = start.matches || VisitWithin(within);
   if (deadline != nullptr) *deadline = deadline_;
   if (!finished && cursor_.status_.ok()) return Deadline::Exceeded();
   return cursor_.status_;
@@ -26,6 +28,7 @@ Status BaseWalk::Run(Deadline* deadline, std::string_view within) {
 // Reads the byte at `depth` of the cursor's word into the state behind it. False: nothing that
 // begins so can match any more, or all does.
 bool BaseWalk::Step(uint8_t byte, uint32_t depth) {
+  if (depth < lead_.size()) return static_cast<char>(byte) == lead_[depth];
   Pattern::State& state = states_[depth + 1] = states_[depth];
   const bool goes_on = pattern_.Step(byte, &state);
   if (pattern_.HasBegun(state) && !pattern_.HasBegun(states_[depth])) {
@@ -130,6 +133,10 @@ bool BaseWalk::ScanBucket(uint32_t offset, uint32_t depth) {
         if (end == nullptr) return cursor_.Fail("cannot decode a suffix");
       }
       const bool ends = word + at >= end;
+      if (at < lead_.size()) {  // the bucket may hold several key spaces
+        if (ends || word[at] != lead_[at]) settled = at + 1;
+        continue;
+      }
       Pattern::State state = states_[at];
       const bool had_begun = pattern_.HasBegun(state);
       const bool goes_on = pattern_.Step(ends ? 0 : static_cast<uint8_t>(word[at]), &state);

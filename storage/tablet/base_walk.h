@@ -27,7 +27,8 @@ class BaseWalk {
 
   // Appends what matches of all words in the file, deleted ones included. kDataDamaged: a part of
   // the file that may hold some cannot be read. kTimeout: `deadline` (null: none) has passed.
-  // Matches that do not begin with `within` may be omitted.
+  // Matches that do not begin with `within` may be omitted. The pattern is applied to the text
+  // after the lead of `within`, which must be complete; keys with another lead never match.
   Status Run(Deadline* deadline = nullptr, std::string_view within = {});
 
  private:
@@ -40,9 +41,10 @@ class BaseWalk {
   const BaseFile* const file_;
   const Pattern& pattern_;
   PatternMatches& matches_;
+  std::string_view lead_;
   Deadline deadline_;
   BaseCursor cursor_;  // its word is the path; reads buckets
-  // After so many bytes of that word.
+  // After so many bytes of that word, from the end of the lead on.
   Pattern::State states_[kKeyBytesMax + 1];
 };
 

@@ -30,13 +30,15 @@ class BestWords {
   static Word WordOf(const Page& page, size_t i) { return {page.state(i).weight, page.word(i)}; }
 
   // Goes to where the words of the file are that begin with `typed`. Both must outlive what is
-  // asked of them. Calls step() as BaseRanking::Locate does. False: the file's index is damaged.
+  // asked of them. Calls step() as BaseRanking::Locate does. False: the file's index is damaged,
+  // or `typed` is empty and the file may hold other key spaces than the default collection.
   template <typename Step>
   bool Locate(const BaseFile* file, std::string_view typed, const Step& step) {
     file_ = file;
     typed_ = typed;
     if (!file->UseIndex().ok()) return false;
     const BaseRanking ranking(file);
+    if (typed.empty() && ranking.MayHaveLeads()) return false;
     locus_ = ranking.Locate(typed, step);
     ranking.Fetch(locus_.value, 4);
     return true;
