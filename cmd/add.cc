@@ -2,6 +2,9 @@
 
 namespace trifecta::cmd {
 
-int RunAdd(Context& context) { return ChangeWords(context, net::BulkOp::kAdd); }
+int RunAdd(Context& context) {
+  const bool if_absent = context.arguments().Has("if-absent");
+  return ChangeWords(context, if_absent ? WordChange::kAddIfAbsent : WordChange::kAdd);
+}
 
 }  // namespace trifecta::cmd

@@ -24,9 +24,14 @@ std::vector<std::string> GlobalsOf(const std::vector<std::string>& line) {
   for (size_t i = 0; i + 1 < line.size(); ++i) {
     for (const OptionSpec& option : GlobalOptions()) {
       if (option.value.empty()) continue;
-      if (line[i].starts_with(StrCat(option.names, "="))) globals.push_back(line[i]);
-      if (line[i] != option.names || i + 2 >= line.size()) continue;
-      globals.push_back(StrCat(option.names, "=", line[++i]));
+      const std::vector<std::string_view> names = SplitNames(option.names);
+      const bool is_name = std::ranges::find(names, line[i]) != names.end();
+      const bool has_short_name = names.size() > 1 && line[i].starts_with(names.front());
+      if (line[i].starts_with(StrCat(names.back(), "=")) || (has_short_name && !is_name)) {
+        globals.push_back(line[i]);
+      }
+      if (!is_name || i + 2 >= line.size()) continue;
+      globals.push_back(StrCat(names.back(), "=", line[++i]));
       break;
     }
   }
@@ -43,6 +48,16 @@ std::vector<std::string> MatchingNodes(Context* context, const std::string& begi
     if (address.starts_with(begin)) addresses.emplace_back(address);
   }
   return addresses;
+}
+
+std::vector<std::string> MatchingCollections(Context* context, const std::string& begin) {
+  const auto page = context->client().ListCollections(begin, "");
+  if (!page.ok()) return {};
+  std::vector<std::string> names;
+  for (const net::CollectionInfo& collection : page->collections) names.push_back(collection.name);
+  // A shell fills in the common prefix of the names, which later pages need not share.
+  if (!page->next.empty()) names.push_back(begin);
+  return names;
 }
 
 std::vector<std::string> MatchingWords(Context* context, const std::string& begin) {
@@ -77,7 +92,7 @@ size_t OptionBytes(const std::string& word) {
 
 // What the last word of the line may become, without its "--option=". Nothing if the line's
 // settings are invalid. A cluster that cannot be asked is no error here, since somebody is typing.
-std::optional<std::vector<std::string>> Matches(Context& context, bool nodes,
+std::optional<std::vector<std::string>> Matches(Context& context, std::string_view kind,
                                                 const std::vector<std::string>& line) {
   std::vector<std::string> words = GlobalsOf(line);
   words.emplace_back("count");
@@ -86,34 +101,39 @@ std::optional<std::vector<std::string>> Matches(Context& context, bool nodes,
   const Process& process = context.process();
   auto settings = ResolveSettings(arguments, process.environment, process.system_settings);
   if (!settings.ok()) return {};
+  if (kind == "words" && !ResolveCollection(arguments, process.environment, &*settings).ok()) {
+    return {};
+  }
   settings->timeout = std::min(settings->timeout, kTimeout);
   Context cluster(process, arguments, *settings, &context.out());
   const std::string begin = line.back().substr(OptionBytes(line.back()));
-  return nodes ? MatchingNodes(&cluster, begin) : MatchingWords(&cluster, begin);
+  if (kind == "collections") return MatchingCollections(&cluster, begin);
+  return kind == "nodes" ? MatchingNodes(&cluster, begin) : MatchingWords(&cluster, begin);
 }
 
-// `completion words -- WORD...`, and nodes, is what zsh and fish call. They quote the matches.
-int OfferUnquoted(Context& context, bool nodes) {
+// `completion words -- WORD...`, or nodes or collections, is what zsh and fish call. They quote the
+// matches.
+int OfferUnquoted(Context& context, std::string_view kind) {
   std::vector<std::string> line;
   const auto& given = context.arguments().positional;
   for (size_t i = 1; i < given.size(); ++i) line.push_back(ParseShellLine(given[i]).words.back());
-  const auto matches = Matches(context, nodes, line);
+  const auto matches = Matches(context, kind, line);
   if (!matches) return kExitNo;
   for (const std::string& match : *matches) context.out().Word(match, '\n');
   return kExitDone;
 }
 
-// `completion bash-words -- LINE TAIL`, and bash-nodes: LINE ends at the cursor, and readline
+// `completion bash-words -- LINE TAIL`, and so on: LINE ends at the cursor, and readline
 // replaces only its TAIL, which starts after an open quote or after a character such as ':'. Prints
 // the replacements, quoted.
-int OfferToBash(Context& context, bool nodes) {
+int OfferToBash(Context& context, std::string_view kind) {
   const auto& given = context.arguments().positional;
   if (given.size() != 3 || !given[1].ends_with(given[2])) return kExitNo;
   const ShellLine line = ParseShellLine(given[1]);
   const ShellLine kept = ParseShellLine(given[1].substr(0, given[1].size() - given[2].size()));
   // After $' or $( other quoting rules apply.
   if (kept.expands || kept.words.size() != line.words.size()) return kExitNo;
-  const auto matches = Matches(context, nodes, line.words);
+  const auto matches = Matches(context, kind, line.words);
   if (!matches) return kExitNo;
   const std::string option = line.words.back().substr(0, OptionBytes(line.words.back()));
   for (const std::string& match : *matches) {
@@ -129,9 +149,10 @@ int OfferToBash(Context& context, bool nodes) {
 
 int RunCompletion(Context& context) {
   const auto& given = context.arguments().positional;
-  const bool nodes = given[0].ends_with("nodes");
-  if (given[0] == "words" || given[0] == "nodes") return OfferUnquoted(context, nodes);
-  if (given[0] == "bash-words" || given[0] == "bash-nodes") return OfferToBash(context, nodes);
+  for (const std::string_view kind : {"words", "nodes", "collections"}) {
+    if (given[0] == kind) return OfferUnquoted(context, kind);
+    if (given[0] == StrCat("bash-", kind)) return OfferToBash(context, kind);
+  }
   const std::string script = CompletionScript(given[0]);
   if (script.empty() || given.size() > 1) {
     return context.FailUsage(

@@ -22,7 +22,7 @@ int RunCount(Context& context) {
     out.Data(json.EndObject().Take() + "\n");
   } else {
     out.Data(StrCat(*count, "\n"));
-    if (*count == 0) NoteOnPattern(&out, "count", prefix);
+    if (*count == 0) NoteOnPattern(&context, "count", prefix);
   }
   return kExitDone;
 }

@@ -2,6 +2,6 @@
 
 namespace trifecta::cmd {
 
-int RunDel(Context& context) { return ChangeWords(context, net::BulkOp::kDelete); }
+int RunDel(Context& context) { return ChangeWords(context, WordChange::kDelete); }
 
 }  // namespace trifecta::cmd

@@ -15,25 +15,29 @@ class Dump {
   Dump(Context* context, std::string prefix)
       : context_(*context), out_(context->out()), prefix_(std::move(prefix)) {
     terminator_ = context->arguments().Has("null") ? '\0' : '\n';
-    weights_ = context->arguments().Has("weights");
+    ndjson_ = context->arguments().Has("ndjson");
+    weights_ = ndjson_ || context->arguments().Has("weights");
   }
 
   int Run() {
     context_.client().LearnNodes();
     const Status status = context_.client().ExportAll(
-        prefix_, weights_, [this](const net::WordObject& word) { return Print(word); });
+        prefix_, weights_, [this](const net::WordObject& word) { return Print(word); },
+        context_.arguments().Has("blocked"));
     if (!out_.status().ok()) return kExitPipeClosed;  // the caller finds out when the disk is full
     if (!status.ok()) return Fail();
     if (out_.json())
       out_.Data(StrCat(count_ == 0 ? kJsonBegin : "", "],\"count\":", count_, "}\n"));
-    if (count_ == 0) NoteOnPattern(&out_, "dump", prefix_);
+    if (count_ == 0) NoteOnPattern(&context_, "dump", prefix_);
     return kExitDone;
   }
 
  private:
   Status Print(const net::WordObject& word) {
     bool printed;
-    if (out_.json()) {
+    if (ndjson_) {
+      printed = out_.Json(net::WordJson(word) + "\n");
+    } else if (out_.json()) {
       std::string text(count_ > 0 ? "," : kJsonBegin);
       if (weights_) text += R"({"word":)";
       net::AppendJsonString(&text, word.word);
@@ -60,13 +64,18 @@ class Dump {
   Output& out_;
   const std::string prefix_;
   char terminator_ = '\n';
-  bool weights_ = false;
+  bool weights_ = false, ndjson_ = false;
   uint64_t count_ = 0;
 };
 
 }  // namespace
 
 int RunDump(Context& context) {
+  for (const char* other : {"json", "null"}) {
+    if (!context.arguments().Has("ndjson") || !context.arguments().Has(other)) continue;
+    return context.FailUsage(
+        InvalidArgument(StrCat("--ndjson and --", other, " cannot be used together")));
+  }
   const auto& words = context.arguments().positional;
   const std::string prefix = words.empty() ? "" : words[0];
   if (Status valid = ValidatePrefix(prefix); !valid.ok()) {

@@ -16,7 +16,9 @@ int RunIncrement(Context& context) {
   }
   const Result<uint64_t> by = arguments.size() > 1 ? ParseWeight(arguments[1]) : uint64_t{1};
   if (!by.ok()) return context.FailUsage(by.status());
-  const auto weight = context.client().Increment(word, *by, context.arguments().Has("existing"));
+  bool blocked = false;
+  const auto weight =
+      context.client().Increment(word, *by, context.arguments().Has("existing"), &blocked);
   if (!weight.ok() && context.client().problem().code == "unknown") {
     return out.Fail({kExitPartial, "unknown",
                      StrCat(Quoted(word), " may or may not have been counted: ",
@@ -29,13 +31,14 @@ int RunIncrement(Context& context) {
     net::JsonWriter json;
     json.BeginObject().Key("word").String(word).Key("found").Bool(found);
     if (found) json.Key("weight").Number(**weight);
+    if (blocked) json.Key("blocked").Bool(true);
     out.Data(json.EndObject().Take() + "\n");
   } else if (found) {
     out.Word(word, '\n', **weight);
   } else {
-    out.Note(StrCat(Quoted(word), " was not found"));
+    out.Note(StrCat(Quoted(word), blocked ? " is blocked and was not counted" : " was not found"));
   }
-  return found ? kExitDone : kExitNo;
+  return found || blocked ? kExitDone : kExitNo;
 }
 
 }  // namespace trifecta::cmd

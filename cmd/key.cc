@@ -8,9 +8,10 @@
 #include "cmd/cli/command.h"
 #include "net/json.h"
 #include "net/search_key.h"
+#include "net/secret_file.h"
 #include "storage/base/clock.h"
-#include "storage/base/small_file.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -27,21 +28,18 @@ Result<uint64_t> ParseKeyLifetime(std::string_view text) {
       StrCat("--expires ", Quoted(text), ": expected a duration such as 90s, 15m, 1h or 30d"));
 }
 
-// The first secret, by the daemon's rules for search_key_file.
-Result<std::string> ReadSigningSecret(const std::string& path) {
-  constexpr size_t kFileBytesMax = size_t{64} * 1024;
-  const Result<std::string> file = ReadSmallFile(path, kFileBytesMax);
-  if (!file.ok()) return file.status();
-  const size_t begin = file->find_first_not_of(" \t\r\n");
-  if (begin == std::string::npos) return InvalidArgument(StrCat(path, " contains no secret"));
-  std::string secret = file->substr(begin, file->find('\n', begin) - begin);
-  secret.erase(secret.find_last_not_of(" \t\r") + 1);
-  for (const char c : secret) {
-    if (c > ' ' && c <= '~') continue;
-    return InvalidArgument(StrCat(
-        path, " must contain one secret per line: visible ASCII characters, without spaces"));
+Result<net::SearchScope> ScopeOfKey(const Context& context) {
+  constexpr size_t kTagBytesMax = 64;
+  net::SearchScope scope;
+  if (!context.settings().collection.empty()) scope.collection = context.settings().collection;
+  const auto& options = context.arguments().options;
+  if (const auto tags = options.find("tag"); tags != options.end()) scope.tags = tags->second;
+  for (const std::string& tag : scope.tags) {
+    if (tag.size() <= kTagBytesMax && ValidateWord(tag).ok()) continue;
+    return InvalidArgument(StrCat("--tag '", tag, "': expected 1 to ", kTagBytesMax,
+                                  " bytes of UTF-8 without control characters"));
   }
-  return secret;
+  return scope;
 }
 
 }  // namespace
@@ -58,15 +56,25 @@ int RunKey(Context& context) {
     if (!lifetime.ok()) return context.FailUsage(lifetime.status());
     expires = SystemClock()->WallMilliseconds() / 1000 + *lifetime;
   }
+  const Result<net::SearchScope> scope = ScopeOfKey(context);
+  if (!scope.ok()) return context.FailUsage(scope.status());
   Output& out = context.out();
-  const Result<std::string> secret = ReadSigningSecret(arguments.Value("key-file"));
-  if (!secret.ok())
-    return out.Fail({kExitUsage, "key_file", Escaped(secret.status().message()), ""});
-  if (secret->size() < net::kSearchSecretBytesAdvised) {
+  const auto secrets = net::ReadSecretLines(arguments.Value("key-file"), "secret");
+  if (!secrets.ok()) {
+    return out.Fail({kExitUsage, "key_file", Escaped(secrets.status().message()), ""});
+  }
+  if (secrets->front().size() < net::kSearchSecretBytesAdvised) {
     out.Warn("the secret is short enough to be guessed; create one with: openssl rand -hex 32");
   }
+  if (!scope->tags.empty() && !scope->collection) {
+    out.Warn("nodes will refuse this key: the default collection has no tags; add -C NAME");
+  }
 
-  const std::string key = net::SearchKeys({&*secret, 1}).Sign(expires);
+  const std::string key = net::SearchKeys(*secrets).Sign(expires, *scope);
+  if (key.size() > net::kSearchKeyBytesMax) {
+    return context.FailUsage(InvalidArgument(StrCat(
+        "the key would be longer than ", net::kSearchKeyBytesMax, " bytes; use fewer tags")));
+  }
   net::JsonWriter json;
   json.BeginObject().Key("key").String(key).Key("expires");
   (expires ? json.Number(*expires) : json.Null()).EndObject();

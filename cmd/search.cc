@@ -29,6 +29,7 @@ class Search {
     request_.fold = arguments.Has("fold");
     request_.typos = arguments.Value("typos");
     request_.weights = arguments.Has("weights");
+    request_.values = arguments.Has("values");
     terminator_ = arguments.Has("null") ? '\0' : '\n';
     // A bare word continues in byte order, which --fold and --typos do not support.
     const bool exact = !request_.fold && (request_.typos.empty() || request_.typos == "0");
@@ -58,7 +59,7 @@ class Search {
                         "See 'trifecta cluster-status'."});
     }
     if (!any_) {
-      NoteOnPattern(&out_, "search", request_.prefix);
+      NoteOnPattern(&context_, "search", request_.prefix);
       if (!request_.fold) NoteOnOtherBeginning(&context_, request_.prefix);
     }
     return any_ ? kExitDone : kExitNo;
@@ -81,6 +82,10 @@ class Search {
         net::AppendJsonString(&text, word);
         if (!out_.Data(text)) return false;
         if (weight != kNoWeight) weights_ += StrCat(any_ ? "," : "", weight);
+        if (request_.values) values_ += StrCat(any_ ? "," : "", page.values[i]);
+      } else if (request_.values) {
+        out_.Word(word, '\t', weight);
+        if (!out_.Json(StrCat(page.values[i], terminator_))) return false;
       } else if (!out_.Word(word, terminator_, weight)) {
         return false;
       }
@@ -97,6 +102,7 @@ class Search {
     if (out_.json()) {
       std::string end = "]";
       if (request_.weights) end += StrCat(",\"weights\":[", weights_, "]");
+      if (request_.values) end += StrCat(",\"values\":[", values_, "]");
       end += ",\"next\":";
       if (more_) {
         net::AppendJsonString(&end, request_.after);
@@ -117,8 +123,8 @@ class Search {
   net::SearchRequest request_;
   uint64_t left_;
   char terminator_ = '\n';
-  bool order_implied_ = false;  // by --after
-  std::string weights_;         // for JSON, which has them behind the words
+  bool order_implied_ = false;    // by --after
+  std::string weights_, values_;  // for JSON, which has them behind the words
   bool more_ = true, complete_ = true, any_ = false, begun_ = false;
 };
 

@@ -30,13 +30,16 @@ constexpr const char* kOtherLetters = "differs in case or accents";
 
 }  // namespace
 
-void NoteOnPattern(Output* out, std::string_view command, std::string_view prefix) {
+void NoteOnPattern(Context* context, std::string_view command, std::string_view prefix) {
+  Output* const out = &context->out();
+  const std::string& collection = context->settings().collection;
   const size_t end = prefix.find_last_not_of("*%") + 1;
   if (end == prefix.size() || out->json()) return;
   std::string_view beginning = prefix.substr(0, end);
   if (prefix.substr(end) == "*" && beginning.ends_with('.')) beginning.remove_suffix(1);
   out->Note(StrCat("note: '", prefix[end], "' is not a wildcard; to match a prefix, run: trifecta ",
-                   command, " '", Escaped(beginning), "'"));
+                   collection.empty() ? "" : StrCat("-C ", collection, " "), command, " '",
+                   Escaped(beginning), "'"));
 }
 
 void NoteOnOtherForm(Context* context, const std::string& word) {

@@ -9,7 +9,7 @@ namespace trifecta::cmd {
 
 // Other stores take patterns: says that a prefix needs no '*' or '%' behind it. `command`: what to
 // call without it.
-void NoteOnPattern(Output* out, std::string_view command, std::string_view prefix);
+void NoteOnPattern(Context* context, std::string_view command, std::string_view prefix);
 
 // Letters with marks can be written in several ways, which look the same: says when the word is
 // there in another one, or a word that begins so. Costs a search where the text is not plain ASCII.

@@ -22,20 +22,70 @@ struct Tally {
   uint64_t changed = 0, unchanged = 0;
   std::vector<Refusal> refused;
   uint64_t unlisted = 0;  // refused too, but the answer to a bulk request lists only the first ones
+  std::string current;    // the word of the last single request
 
   uint64_t rejected() const { return refused.size() + unlisted; }
 };
 
 struct Names {
-  const char* changed;  // member of the JSON object, as the API calls it
-  const char* unchanged;
+  const char* changed;       // member of the JSON object, as the API calls it
+  const char* unchanged;     // null: every word is changed
   const char* changed_text;  // for people
   const char* unchanged_text;
 };
 
-Names NamesOf(net::BulkOp op) {
-  if (op == net::BulkOp::kAdd) return {"added", "existing", "added", "already present"};
-  return {"deleted", "missing", "deleted", "not found"};
+Names NamesOf(WordChange change) {
+  switch (change) {
+    case WordChange::kDelete:
+      return {"deleted", "missing", "deleted", "not found"};
+    case WordChange::kBlock:
+      return {"blocked", nullptr, "blocked", nullptr};
+    case WordChange::kUnblock:
+      return {"unblocked", "missing", "unblocked", "not blocked"};
+    default:
+      return {"added", "existing", "added", "already present"};
+  }
+}
+
+// What is done to each word.
+struct WordWrite {
+  WordChange change;
+  uint64_t weight = kNoWeight;
+  std::string value{};  // JSON; empty: none
+
+  // What a bulk request of plain lines can do.
+  bool IsPlain() const {
+    return value.empty() && (change == WordChange::kAdd || change == WordChange::kDelete);
+  }
+  net::BulkOp op() const {
+    return change == WordChange::kDelete ? net::BulkOp::kDelete : net::BulkOp::kAdd;
+  }
+};
+
+Result<std::string> ValueOfArguments(const Arguments& arguments) {
+  if (arguments.Has("value-json")) return net::ParseValue(arguments.Value("value-json"));
+  if (!arguments.Has("value")) return std::string();
+  const std::string text = arguments.Value("value");
+  if (!IsValidUtf8(text)) return Status(StatusCode::kInvalidValue, "not valid UTF-8");
+  return net::ParseValue(net::JsonWriter().String(text).Take());
+}
+
+// Whether the word was changed, as Tally counts it.
+Result<bool> SendWord(net::Client* client, const WordWrite& write, const std::string& word) {
+  switch (write.change) {
+    case WordChange::kAdd:
+      return client->Add(word, write.weight, write.value);
+    case WordChange::kAddIfAbsent:
+      return client->AddIfAbsent(word, write.weight, write.value);
+    case WordChange::kDelete:
+      return client->Delete(word);
+    case WordChange::kUnblock:
+      return client->Unblock(word);
+    case WordChange::kBlock:
+      break;
+  }
+  TRIFECTA_RETURN_IF_ERROR(client->Block(word));
+  return true;
 }
 
 // The words that may be sent; the others are refused here, with the reason that the server gives.
@@ -53,10 +103,11 @@ std::vector<std::string> ValidWords(const std::vector<std::string>& words, Tally
 
 // One request for each word. A word that the server refuses does not stop the others; any other
 // failure does.
-Status SendSingly(net::Client* client, net::BulkOp op, const std::vector<std::string>& words,
-                  uint64_t weight, Tally* tally) {
+Status SendSingly(net::Client* client, const WordWrite& write,
+                  const std::vector<std::string>& words, Tally* tally) {
   for (const std::string& word : words) {
-    auto changed = op == net::BulkOp::kAdd ? client->Add(word, weight) : client->Delete(word);
+    tally->current = word;
+    auto changed = SendWord(client, write, word);
     if (changed.ok()) {
       ++(*changed ? tally->changed : tally->unchanged);
     } else if (client->problem().http_status == 422) {
@@ -68,19 +119,25 @@ Status SendSingly(net::Client* client, net::BulkOp op, const std::vector<std::st
   return Status::Ok();
 }
 
-Status SendTogether(net::Client* client, net::BulkOp op, const std::vector<std::string>& words,
-                    uint64_t weight, Tally* tally) {
-  const std::string end = weight == kNoWeight ? "\n" : StrCat("\t", weight, "\n");
+Status SendTogether(net::Client* client, const WordWrite& write,
+                    const std::vector<std::string>& words, Tally* tally) {
+  const std::string end = write.weight == kNoWeight ? "\n" : StrCat("\t", write.weight, "\n");
   std::string body;
   for (const std::string& word : words) body += word + end;
-  auto summary = client->Bulk(op, body, false, false, std::chrono::milliseconds(0));
+  auto summary = client->Bulk(write.op(), body, false, false, std::chrono::milliseconds(0));
   if (!summary.ok()) return summary.status();
   tally->changed += summary->changed;
-  tally->unchanged += summary->unchanged;
+  tally->unchanged += summary->unchanged - std::min(summary->unchanged, summary->blocked);
   tally->unlisted += summary->rejected - std::min(summary->rejected, summary->errors.size());
   for (const net::BulkError& error : summary->errors) {
     if (error.line == 0 || error.line > words.size()) continue;
     tally->refused.push_back({words[error.line - 1], error.code, error.detail});
+  }
+  // A bulk request skips blocked words, but the result must not depend on the number of arguments.
+  for (size_t i = 0; summary->blocked > 0 && i < words.size(); ++i) {
+    const auto entry = client->Get(words[i]);
+    if (!entry.ok()) return entry.status();
+    if (entry->blocked) TRIFECTA_RETURN_IF_ERROR(SendSingly(client, write, {words[i]}, tally));
   }
   return Status::Ok();
 }
@@ -89,7 +146,7 @@ void PrintJson(Output* out, const Tally& tally, const Names& names) {
   net::JsonWriter json;
   json.BeginObject();
   json.Key(names.changed).Number(tally.changed);
-  json.Key(names.unchanged).Number(tally.unchanged);
+  if (names.unchanged != nullptr) json.Key(names.unchanged).Number(tally.unchanged);
   json.Key("rejected").Number(tally.rejected());
   json.Key("errors").BeginArray();
   for (const Refusal& refusal : tally.refused) {
@@ -122,51 +179,78 @@ void PrintText(Output* out, const Tally& tally, const Names& names, uint64_t wei
   out->Note(line);
 }
 
-int ExitStatusOf(const Tally& tally, net::BulkOp op) {
+int ExitStatusOf(const Tally& tally, WordChange change) {
   const uint64_t taken = tally.changed + tally.unchanged;
   if (tally.rejected() > 0) return taken > 0 ? kExitPartial : kExitRefused;
-  return op == net::BulkOp::kDelete && tally.changed == 0 ? kExitNo : kExitDone;
+  if (change == WordChange::kAddIfAbsent) return tally.unchanged > 0 ? kExitNo : kExitDone;
+  return change != WordChange::kAdd && tally.changed == 0 ? kExitNo : kExitDone;
+}
+
+int FailToSend(Context& context, WordChange change, const Tally& tally) {
+  const net::Problem& problem = context.client().problem();
+  if (problem.code != "unknown") return context.FailCall();
+  const bool unblocks = change == WordChange::kUnblock;
+  return context.out().Fail({kExitPartial, "unknown",
+                             StrCat(Quoted(tally.current), " may or may not have been ",
+                                    NamesOf(change).changed_text, ": ", Escaped(problem.detail)),
+                             unblocks ? "Run the same command again."
+                                      : "Check with 'trifecta get --value' before you retry."});
 }
 
 }  // namespace
 
-int ChangeWords(Context& context, net::BulkOp op) {
+int ChangeWords(Context& context, WordChange change) {
   const std::vector<std::string>& words = context.arguments().positional;
-  uint64_t weight = kNoWeight;
+  WordWrite write{change};
   if (context.arguments().Has("weight")) {
     const Result<uint64_t> given = ParseWeight(context.arguments().Value("weight"));
     if (!given.ok()) return context.FailUsage(given.status().WithContext("option --weight"));
-    weight = *given;
+    write.weight = *given;
   }
+  if (context.arguments().Has("value") && context.arguments().Has("value-json")) {
+    return context.FailUsage(InvalidArgument("--value and --value-json cannot be used together"));
+  }
+  Result<std::string> value = ValueOfArguments(context.arguments());
+  if (!value.ok()) {
+    return context.out().Fail({kExitRefused, "invalid_value",
+                               StrCat("invalid value: ", Escaped(value.status().message())), ""});
+  }
+  write.value = std::move(*value);
   const auto dashes = words.begin() + static_cast<ptrdiff_t>(context.arguments().before_dashes);
   if (std::find(words.begin(), dashes, "-") != dashes) {
     if (words.size() > 1) {
       return context.FailUsage(
           {StatusCode::kInvalidArgument, "'-' cannot be given together with words"});
     }
+    if (!write.IsPlain()) {
+      return context.FailUsage(InvalidArgument(
+          "this command cannot read words from standard input; pass them as arguments, or load "
+          "NDJSON with \"value\" or \"blocked\""));
+    }
     LoadOptions options;
-    options.op = op;
+    options.op = write.op();
     options.format = LoadFormat::kLines;
     options.progress = ProgressKind::kNone;
     options.terse = true;
-    options.weight = weight;
+    options.weight = write.weight;
     return RunLoadJob(context, options);
   }
   Tally tally;
   const std::vector<std::string> valid = ValidWords(words, &tally);
   Status sent;
-  if (valid.size() <= kSingleWordsMax) {
-    sent = SendSingly(&context.client(), op, valid, weight, &tally);
+  if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
+    sent = SendSingly(&context.client(), write, valid, &tally);
   } else {
-    sent = SendTogether(&context.client(), op, valid, weight, &tally);
+    sent = SendTogether(&context.client(), write, valid, &tally);
   }
-  if (!sent.ok()) return context.FailCall();
+  if (!sent.ok()) return FailToSend(context, change, tally);
   if (context.out().json()) {
-    PrintJson(&context.out(), tally, NamesOf(op));
+    PrintJson(&context.out(), tally, NamesOf(change));
   } else {
-    PrintText(&context.out(), tally, NamesOf(op), weight);
+    PrintText(&context.out(), tally, NamesOf(change),
+              change == WordChange::kAdd ? write.weight : kNoWeight);
   }
-  return ExitStatusOf(tally, op);
+  return ExitStatusOf(tally, change);
 }
 
 }  // namespace trifecta::cmd

@@ -1,12 +1,13 @@
-// What add and del share.
+// What add, del, block and unblock share.
 #pragma once
 
 #include "cmd/cli/command.h"
-#include "net/client/client.h"
 
 namespace trifecta::cmd {
 
-// Adds or deletes the words of the command line, or with "-" the lines of standard input.
-int ChangeWords(Context& context, net::BulkOp op);
+enum class WordChange { kAdd, kAddIfAbsent, kDelete, kBlock, kUnblock };
+
+// Changes the words of the command line, or with "-" the lines of standard input.
+int ChangeWords(Context& context, WordChange change);
 
 }  // namespace trifecta::cmd

@@ -61,8 +61,17 @@ SearchKeys::SearchKeys(std::span<const std::string> secrets) {
   for (const std::string& secret : secrets) secrets_.emplace_back(secret);
 }
 
-std::string SearchKeys::Sign(std::optional<uint64_t> expires) const {
-  const std::string claims = expires ? StrCat(R"({"exp":)", *expires, "}") : "{}";
+std::string SearchKeys::Sign(std::optional<uint64_t> expires, const SearchScope& scope) const {
+  JsonWriter json;
+  json.BeginObject();
+  if (scope.collection) json.Key("collection").String(*scope.collection);
+  if (expires) json.Key("exp").Number(*expires);
+  if (!scope.tags.empty()) {
+    json.Key("tags").BeginArray();
+    for (const std::string& tag : scope.tags) json.String(tag);
+    json.EndArray();
+  }
+  const std::string claims = json.EndObject().Take();
   const std::string message =
       StrCat(EncodeBase64Url(R"({"alg":"HS256","typ":"JWT"})"), ".", EncodeBase64Url(claims));
   return StrCat(message, ".", EncodeBase64Url(secrets_.front().Sign(message)));

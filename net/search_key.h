@@ -32,8 +32,8 @@ class SearchKeys {
   // There is at least one secret. All of them verify, and the first signs.
   explicit SearchKeys(std::span<const std::string> secrets);
 
-  // A key for the default collection. `expires` is in seconds since 1970.
-  std::string Sign(std::optional<uint64_t> expires) const;
+  // `expires` is in seconds since 1970. The strings of `scope` are valid UTF-8.
+  std::string Sign(std::optional<uint64_t> expires, const SearchScope& scope = {}) const;
 
   // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
   Result<SearchScope> Verify(std::string_view key, uint64_t now) const;

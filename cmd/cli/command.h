@@ -45,6 +45,9 @@ class Context {
   // same as MakeClient.
   std::unique_ptr<net::Client> MakeClientOf(std::string_view address, bool self);
 
+  // For how long a drop or publish is repeated.
+  std::chrono::milliseconds switch_patience() const { return settings_.timeout * 12; }
+
   bool interrupted() const;
   // Waits for `time`. Returns false at once when the user interrupts.
   bool Pause(std::chrono::milliseconds time) const;
@@ -81,12 +84,18 @@ int RunAdd(Context& context);
 int RunIncrement(Context& context);
 int RunDel(Context& context);
 int RunGet(Context& context);
+int RunBlock(Context& context);
+int RunUnblock(Context& context);
 int RunSearch(Context& context);
 int RunCount(Context& context);
 int RunLoad(Context& context);
 int RunDump(Context& context);
 int RunBackup(Context& context);
 int RunRestore(Context& context);
+int RunCollectionList(Context& context);
+int RunCollectionCreate(Context& context);
+int RunCollectionShow(Context& context);
+int RunCollectionDrop(Context& context);
 int RunClusterDecommission(Context& context);
 int RunClusterDrain(Context& context);
 int RunClusterStatus(Context& context);

@@ -13,7 +13,16 @@ std::string Spaced(std::string_view choices) {
 }
 
 bool TakesFile(const OptionSpec& option) { return option.value == "FILE"; }
-bool TakesNode(const OptionSpec& option) { return option.names == "--node"; }
+
+// What the cluster is asked for to complete the option's value, or "".
+std::string_view AsksFor(const OptionSpec& option) {
+  if (option.key() == "collection") return "collections";
+  return option.key() == "node" ? "nodes" : "";
+}
+
+// The commands that have subcommands, with their summaries.
+constexpr std::pair<std::string_view, std::string_view> kGroups[] = {
+    {"collection", "manage named collections"}, {"cluster", "inspect or change the cluster"}};
 
 // The words that may stand as a command's arguments, where these are known.
 std::string ArgumentWords(const CommandSpec& command) {
@@ -28,10 +37,11 @@ bool TakesFiles(const CommandSpec& command) {
   return command.kind == ArgumentKind::kFile || command.kind == ArgumentKind::kFolder;
 }
 
-// What the cluster is asked for, since it alone knows the arguments: "words" or "nodes"; "" for
-// others.
+// What the cluster is asked for, since it alone knows the arguments: "words", "nodes" or
+// "collections"; "" for others.
 std::string_view AsksFor(const CommandSpec& command) {
   if (command.kind == ArgumentKind::kWord) return "words";
+  if (command.kind == ArgumentKind::kCollection) return "collections";
   return command.kind == ArgumentKind::kNode ? "nodes" : "";
 }
 
@@ -56,7 +66,11 @@ std::string BashValueCases() {
       seen += StrCat(name, "|");
       pattern += StrCat(pattern.empty() ? "" : " | ", name);
     }
-    if (option.value.empty() || TakesNode(option)) return;
+    if (option.value.empty()) return;
+    if (!AsksFor(option).empty()) {
+      cases += StrCat("    ", pattern, ") asks=", AsksFor(option), " ;;\n");
+      return;
+    }
     const std::string words =
         TakesFile(option)        ? "mapfile -t COMPREPLY < <(compgen -f -- \"$current\")"
         : option.choices.empty() ? ":"
@@ -81,9 +95,10 @@ std::string ValueOptionPattern() {
 }
 
 std::string BashCommandCases() {
-  std::string cases =
-      StrCat("    '') words='", StrJoin(CommandNames(""), " "), "' ;;\n", "    cluster) words='",
-             StrJoin(CommandNames("cluster"), " "), "' ;;\n");
+  std::string cases = StrCat("    '') words='", StrJoin(CommandNames(""), " "), "' ;;\n");
+  for (const auto& [group, summary] : kGroups) {
+    cases += StrCat("    ", group, ") words='", StrJoin(CommandNames(group), " "), "' ;;\n");
+  }
   for (const CommandSpec& command : Commands()) {
     std::string options;
     for (const OptionSpec& option : command.options) {
@@ -128,15 +143,15 @@ _trifecta() {
       R"() ((i++)) ;;
     -*) ;;
     *)
-      if [[ -z $command || $command == cluster ]]; then
+      if [[ -z $command || $command == cluster || $command == collection ]]; then
         command="${command:+$command }${line[i]}"
       fi
       ;;
     esac
   done
   COMPREPLY=()
+  [[ $command == get && $previous == --value ]] && previous= # a flag here, unlike in add
   case $previous in
-  --node) asks=nodes ;;
 )",
       BashValueCases(),
       R"(  *)
@@ -182,10 +197,10 @@ std::string ZshOption(const OptionSpec& option) {
   for (std::string_view name : SplitNames(option.names)) {
     std::string value;
     if (!option.value.empty()) {
-      const std::string action = TakesFile(option)   ? "_files"
-                                 : TakesNode(option) ? " _trifecta_ask nodes"
-                                 : option.choices.empty()
-                                     ? " "
+      const std::string action =
+          TakesFile(option)          ? "_files"
+          : !AsksFor(option).empty() ? StrCat(" _trifecta_ask ", AsksFor(option))
+          : option.choices.empty()   ? " "
                                      : StrCat("(", Spaced(option.choices), ")");
       value = StrCat(":", ZshText(option.value), ":", action);
     }
@@ -205,7 +220,7 @@ std::string ZshCommandCases(std::string_view group) {
   for (const CommandSpec& command : Commands()) {
     std::string_view name = command.name;
     const bool grouped = name.find(' ') != std::string_view::npos;
-    if (grouped == group.empty()) continue;
+    if (group.empty() ? grouped : !name.starts_with(StrCat(group, " "))) continue;
     if (grouped) name.remove_prefix(group.size() + 1);
     const std::string arguments = ArgumentWords(command);
     const std::string rest = TakesFiles(command) ? " '*:file:_files'"
@@ -224,8 +239,10 @@ std::string ZshDescriptions(std::string_view group) {
   for (std::string_view name : CommandNames(group)) {
     const CommandSpec* command =
         FindCommand(group.empty() ? std::string(name) : StrCat(group, " ", name));
-    const std::string_view summary =
-        command == nullptr ? "inspect or change the cluster" : command->summary;
+    std::string_view summary = command == nullptr ? "" : command->summary;
+    for (const auto& each : kGroups) {
+      if (command == nullptr && each.first == name) summary = each.second;
+    }
     list += StrCat(" '", name, ":", ZshText(summary), "'");
   }
   return list;
@@ -255,6 +272,11 @@ std::string ZshFunction(std::string_view name, std::string_view group, std::stri
 }
 
 std::string ZshScript() {
+  std::string functions, cases;
+  for (const auto& [group, summary] : kGroups) {
+    functions += ZshFunction(StrCat("_trifecta_", group), group, "");
+    cases += StrCat("    ", group, ") _trifecta_", group, " ;;\n");
+  }
   return StrCat(
       "#compdef trifecta\n"
       "# zsh completion for trifecta; generated by: trifecta completion zsh\n"
@@ -266,8 +288,7 @@ std::string ZshScript() {
       "  found=(${(f)\"$(${~line[1]} completion $1 -- \"${(@)line[2,-1]}\" 2>/dev/null)\"})\n"
       "  compadd -a found\n"
       "}\n",
-      ZshFunction("_trifecta_cluster", "cluster", ""),
-      ZshFunction("_trifecta", "", "    cluster) _trifecta_cluster ;;\n"),
+      functions, ZshFunction("_trifecta", "", cases),
       "if [[ $funcstack[1] == _trifecta ]]; then\n"
       "  _trifecta \"$@\"\n"
       "else\n"
@@ -296,7 +317,7 @@ std::string FishOption(const OptionSpec& option, std::string_view condition) {
     line += " -r";
     if (!option.choices.empty()) line += StrCat(" -f -a '", Spaced(option.choices), "'");
     if (option.choices.empty() && !TakesFile(option)) line += " -f";
-    if (TakesNode(option)) line += " -a '(__trifecta_ask nodes)'";
+    if (!AsksFor(option).empty()) line += StrCat(" -a '(__trifecta_ask ", AsksFor(option), ")'");
   }
   return StrCat(line, " -d '", FishText(option.help), "'\n");
 }
@@ -310,24 +331,26 @@ std::string FishScript() {
       "  command $line[1] completion $argv[1] -- $line[2..-1] \"$word\" 2>/dev/null\n"
       "end\n"
       "complete -c trifecta -f\n";
+  // __fish_use_subcommand would take the value of an option, such as -C NAME, for the command.
+  const auto none_of = [](std::string_view group) {
+    return StrCat("not __fish_seen_subcommand_from ", StrJoin(CommandNames(group), " "));
+  };
   for (const OptionSpec& option : GlobalOptions()) script += FishOption(option, "");
+  for (const auto& [group, summary] : kGroups) {
+    script +=
+        StrCat("complete -c trifecta -n '", none_of(""), "' -a ", group, " -d '", summary, "'\n");
+  }
   for (const CommandSpec& command : Commands()) {
     const size_t space = command.name.find(' ');
-    const std::string first(command.name.substr(0, space));
-    const std::string_view last =
-        command.name.substr(space == std::string_view::npos ? 0 : space + 1);
-    const std::string seen = StrCat("__fish_seen_subcommand_from ", first);
-    const std::string before = space == std::string_view::npos ? "__fish_use_subcommand" : seen;
-    script += StrCat("complete -c trifecta -n '", before, "' -a ", last, " -d '",
+    const bool grouped = space != std::string_view::npos;
+    const std::string_view group = grouped ? command.name.substr(0, space) : "";
+    const std::string_view last = command.name.substr(grouped ? space + 1 : 0);
+    const std::string within =
+        grouped ? StrCat("__fish_seen_subcommand_from ", group, "; and ") : "";
+    script += StrCat("complete -c trifecta -n '", within, none_of(group), "' -a ", last, " -d '",
                      FishText(command.summary), "'\n");
-    if (space != std::string_view::npos) {
-      if (!AsksFor(command).empty()) {
-        script += StrCat("complete -c trifecta -n '", seen, "; and __fish_seen_subcommand_from ",
-                         last, "' -a '(__trifecta_ask ", AsksFor(command), ")'\n");
-      }
-      continue;
-    }
-    const std::string condition = StrCat(" -n '", seen, "'");
+    const std::string condition =
+        StrCat(" -n '", within, "__fish_seen_subcommand_from ", last, "'");
     for (const OptionSpec& option : command.options) script += FishOption(option, condition);
     if (TakesFiles(command)) script += StrCat("complete -c trifecta", condition, " -F\n");
     if (!AsksFor(command).empty()) {
@@ -338,9 +361,7 @@ std::string FishScript() {
       script += StrCat("complete -c trifecta", condition, " -a '", words, "'\n");
     }
   }
-  return script +
-         "complete -c trifecta -n '__fish_use_subcommand' -a cluster -d 'inspect or change the "
-         "cluster'\n";
+  return script;
 }
 
 }  // namespace

@@ -63,7 +63,19 @@ bool IsLasting(const net::Problem& problem) {
 }
 
 std::string AnswerHint(const net::Problem& problem) {
+  if (problem.NeedsUpgrade()) {
+    return "Upgrade every node first; 'trifecta cluster-status' shows their releases.";
+  }
   if (IsLasting(problem)) return "";
+  if (problem.code == "collection_not_found") {
+    return "'trifecta collection list' lists the collections.";
+  }
+  if (problem.code == "wrong_collection_type" || problem.code == "conflict") {
+    return "'trifecta collection show NAME' shows the collection's settings.";
+  }
+  if (problem.code == "stale_generation") {
+    return "Another client dropped or replaced the collection while this command ran.";
+  }
   switch (problem.http_status) {
     case 401:
     case 403:
@@ -86,7 +98,7 @@ Error ExplainLastAttempt(const net::Problem& problem, bool nodes_named) {
   if (problem.code == "interrupted") return {kExitInterrupted, problem.code, "interrupted", ""};
   if (problem.code == "cut") return {kExitServerError, problem.code, Escaped(problem.detail), ""};
   if (problem.http_status == 0) return ExplainUnreachable(problem, nodes_named);
-  const bool refused = problem.http_status < 500;
+  const bool refused = problem.http_status < 500 && problem.code != "not_understood";
   return {
       refused ? kExitRefused : kExitServerError, problem.code,
       StrCat(problem.node, refused ? " refused the request: " : " could not complete the request: ",
@@ -129,6 +141,7 @@ net::ClientOptions Context::MakeOptions() {
                                                     : std::min<std::chrono::milliseconds>(
                                                           kRefusedPatience, settings_.timeout);
   options.consistency = settings_.consistency;
+  options.scope.collection = settings_.collection;
   options.token = settings_.token;
   options.tls = settings_.tls;
   options.cancel_fd = process_.cancel_fd;

@@ -13,6 +13,7 @@ constexpr OptionSpec kGlobalOptions[] = {
      "node to contact, or http[s]://HOST[:PORT][/PATH]; repeat the option or use commas for "
      "several",
      ""},
+    {"-C,--collection", "NAME", "use this collection instead of the default one", ""},
     {"--consistency", "LEVEL", "replicas that must respond: one, quorum or all", "one|quorum|all"},
     {"--timeout", "TIME", "request timeout, such as 500ms, 5s or 1m (default: 5s)", ""},
     {"--token-file", "FILE", "read the access token from this file", ""},
@@ -29,6 +30,9 @@ constexpr OptionSpec kGlobalOptions[] = {
 
 constexpr OptionSpec kAddOptions[] = {
     {"--weight", "N", "weight of the words, such as how often they are searched for", ""},
+    {"--value", "TEXT", "store this string with the words", ""},
+    {"--value-json", "JSON", "store this JSON value with the words", ""},
+    {"--if-absent", "", "leave an existing word unchanged, and exit with 1", ""},
 };
 
 constexpr OptionSpec kIncrementOptions[] = {
@@ -37,6 +41,7 @@ constexpr OptionSpec kIncrementOptions[] = {
 
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
+    {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
 };
 
 constexpr OptionSpec kSearchOptions[] = {
@@ -51,10 +56,22 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--typos", "N", "typos to allow: 0 (default), 1, 2, or auto: only if nothing else matches",
      "auto|0|1|2"},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
+    {"--values", "", "print a tab and the value, as JSON, at the end of each line", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
+constexpr OptionSpec kCreateOptions[] = {
+    {"--type", "TYPE", "words (default), or items, which is reserved", "words|items"},
+    {"--half-life", "TIME", "with --type items: half-life of weights, such as 7d", ""},
+};
+
+constexpr OptionSpec kDropOptions[] = {
+    {"--yes", "", "do not ask for confirmation", ""},
+};
+
 constexpr OptionSpec kDumpOptions[] = {
+    {"--ndjson", "", "print a JSON object per line, with weight and value", ""},
+    {"--blocked", "", "print the blocked words instead", ""},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
@@ -62,6 +79,7 @@ constexpr OptionSpec kDumpOptions[] = {
 constexpr OptionSpec kKeyOptions[] = {
     {"--key-file", "FILE", "sign with the first secret in this file (required)", ""},
     {"--expires", "TIME", "lifetime of the key, such as 15m, 1h or 30d (default: unlimited)", ""},
+    {"--tag", "TAG", "filter that applies to every search; may be repeated", ""},
 };
 
 constexpr OptionSpec kCheckOptions[] = {
@@ -72,7 +90,7 @@ constexpr OptionSpec kLoadOptions[] = {
     {"--delete", "", "delete the words instead of adding them", ""},
     {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
-    {"--replace", "", "store the list, then delete all other words", ""},
+    {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
     {"--yes", "", "with --replace: delete every word if the list is empty", ""},
     {"--format", "FORMAT",
      "auto, lines, counts (a number and a word, in either order), json, or ndjson (one "
@@ -96,7 +114,7 @@ constexpr OptionSpec kBackupOptions[] = {
 };
 
 constexpr OptionSpec kRestoreOptions[] = {
-    {"--merge", "", "add only the missing words to a non-empty cluster", ""},
+    {"--merge", "", "add only the missing words to non-empty collections", ""},
     {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
     {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
      "auto|bar|log|none"},
@@ -140,9 +158,12 @@ constexpr OptionSpec kRepairOptions[] = {
 constexpr CommandSpec kCommands[] = {
     {"add", "WORD... | -", "add words",
      "With -, words are read from standard input, one per line. For large inputs, use load. An "
-     "existing word keeps its weight unless a new one is given.",
+     "existing word keeps its weight unless a new one is given. Its value is replaced, or removed "
+     "if "
+     "none is given.",
      "trifecta add trial triathlon\n"
      "trifecta add --weight 120 trial\n"
+     "trifecta -C links add sale --value https://example.org/x --if-absent\n"
      "cut -d, -f1 names.csv | trifecta add -",
      1, kManyArguments, ArgumentKind::kWord, kAddOptions, RunAdd},
     {"increment", "WORD [N]", "add 1, or N, to a word's weight",
@@ -161,6 +182,30 @@ constexpr CommandSpec kCommands[] = {
     {"get", "WORD...", "print the given words that exist",
      "The exit status is 1 if none of them exists.", "trifecta get trial || echo not found", 1,
      kManyArguments, ArgumentKind::kWord, kGetOptions, RunGet},
+    {"block",
+     "WORD...",
+     "hide words, also from later loads",
+     "A blocked word is not found or counted, and increments and loads skip it. The block "
+     "remembers "
+     "its weight and value. 'trifecta dump --blocked' lists the blocked words.",
+     "trifecta block spam",
+     1,
+     kManyArguments,
+     ArgumentKind::kWord,
+     {},
+     RunBlock},
+    {"unblock",
+     "WORD...",
+     "lift blocks",
+     "Each blocked word is added with the weight and value that it had. The exit status is 1 if "
+     "none "
+     "of the words was blocked.",
+     "trifecta unblock spam",
+     1,
+     kManyArguments,
+     ArgumentKind::kNone,
+     {},
+     RunUnblock},
     {"search", "PREFIX", "find words by prefix, ranked by weight",
      "An exact match comes first, then the other words by descending weight, with ties in byte "
      "order. The exit status is 1 if no word matches. An empty prefix ('') matches every word.",
@@ -187,25 +232,61 @@ constexpr CommandSpec kCommands[] = {
      "trifecta load words.txt.gz --rejects bad.txt\n"
      "sort queries.log | uniq -c | trifecta load --format counts\n"
      "trifecta load --delete old.txt\n"
-     "trifecta load --replace today.txt",
+     "trifecta -C cities load --replace today.txt",
      0, kManyArguments, ArgumentKind::kFile, kLoadOptions, RunLoad},
     {"dump", "[PREFIX]", "print all words with a prefix, in byte order", "",
-     "trifecta dump > words.txt", 0, 1, ArgumentKind::kWord, kDumpOptions, RunDump},
-    {"backup", "FILE | -", "write all words and weights to a file",
-     "The cluster stays online. The backup includes every write acknowledged before it began, or a "
+     "trifecta dump > words.txt\n"
+     "trifecta -C old dump --ndjson | trifecta -C new load",
+     0, 1, ArgumentKind::kWord, kDumpOptions, RunDump},
+    {"backup", "FILE | -", "write all collections to a file",
+     "The backup holds words, weights, values, blocks and the settings of collections; with -C, "
+     "only "
+     "those of that collection. The cluster stays online. The backup includes every write "
+     "acknowledged before it began, or a "
      "newer version. The file appears under its name only when it is complete. With -, the backup "
      "goes to "
      "standard output.",
      "trifecta backup words.zst\n"
      "trifecta backup - | ssh store 'cat >words.zst'",
      1, 1, ArgumentKind::kFile, kBackupOptions, RunBackup},
-    {"restore", "FILE | -", "restore words from a backup",
-     "The cluster may differ in size from the one that was backed up. It must be empty unless "
-     "--merge is given. A file is verified before anything is sent; piped input is stored as it is "
+    {"restore", "FILE | -", "restore collections from a backup",
+     "The cluster may differ in size from the one that was backed up. The collections to restore "
+     "must be empty or absent unless --merge is given. With -C, only that collection is restored. "
+     "A file is verified before anything is sent; piped input is stored as it is "
      "read.",
      "trifecta restore words.zst\n"
      "trifecta restore --dry-run words.zst",
      1, 1, ArgumentKind::kFile, kRestoreOptions, RunRestore},
+    {"collection list",
+     "[PREFIX]",
+     "list the named collections",
+     "On a terminal, types and counts are shown too.",
+     "trifecta collection list tenant-",
+     0,
+     1,
+     ArgumentKind::kCollection,
+     {},
+     RunCollectionList},
+    {"collection create", "NAME", "create a collection",
+     "A name has 1 to 48 characters of a-z, 0-9, '_', '.' and '-', and begins with a letter or "
+     "digit. The first write to a collection also creates it, with type words.",
+     "trifecta collection create cities", 1, 1, ArgumentKind::kNone, kCreateOptions,
+     RunCollectionCreate},
+    {"collection show",
+     "NAME",
+     "show a collection's settings and size",
+     "The exit status is 1 if the collection does not exist.",
+     "trifecta collection show cities",
+     1,
+     1,
+     ArgumentKind::kCollection,
+     {},
+     RunCollectionShow},
+    {"collection drop", "NAME", "delete a collection and all its entries",
+     "The command asks for confirmation. It repeats the request until the cluster acknowledges it, "
+     "for up to 12 times --timeout.",
+     "trifecta collection drop cities --yes", 1, 1, ArgumentKind::kCollection, kDropOptions,
+     RunCollectionDrop},
     {"cluster-status",
      "",
      "show cluster health (also: cluster status)",
@@ -324,7 +405,8 @@ constexpr CommandSpec kCommands[] = {
      "trifecta ping --wait 10s && trifecta load words.txt",
      0, 0, ArgumentKind::kNone, kPingOptions, RunPing},
     {"key", "", "print a search key for a web page",
-     "A search key allows searches and nothing else. It is signed with a secret from the nodes' "
+     "A search key allows searches of one collection and nothing else. It is signed with a secret "
+     "from the nodes' "
      "search_key_file, without contacting a node.",
      "trifecta key --key-file /etc/trifecta/search-secret --expires 1h", 0, 0, ArgumentKind::kNone,
      kKeyOptions, RunKey, true},
@@ -412,6 +494,8 @@ constexpr std::pair<std::string_view, std::string_view> kForeignNames[] = {
     {"zlexcount", "'count'"},
     {"flushall", "'load --replace --yes /dev/null'"},
     {"flushdb", "'load --replace --yes /dev/null'"},
+    {"collections", "'collection list'"},
+    {"drop", "'collection drop'"},
     {"start", "'trifectad'"},
     {"serve", "'trifectad'"},
     {"server", "'trifectad'"},
@@ -443,6 +527,13 @@ std::string_view OptionSpec::key() const {
 
 std::span<const OptionSpec> GlobalOptions() { return kGlobalOptions; }
 std::span<const CommandSpec> Commands() { return kCommands; }
+
+bool TakesCollection(const CommandSpec& command) {
+  constexpr std::string_view kNames[] = {"add",     "increment", "del",   "get",  "block",
+                                         "unblock", "search",    "count", "load", "dump",
+                                         "backup",  "restore",   "key",   "check"};
+  return std::ranges::find(kNames, command.name) != std::end(kNames);
+}
 
 const CommandSpec* FindCommand(std::string_view name) {
   const auto found = std::find_if(std::begin(kCommands), std::end(kCommands),

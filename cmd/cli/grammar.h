@@ -23,7 +23,17 @@ struct OptionSpec {
 };
 
 // What an argument is, for shell completion.
-enum class ArgumentKind { kNone, kWord, kNode, kFile, kFolder, kShell, kCommand, kSetting };
+enum class ArgumentKind {
+  kNone,
+  kWord,
+  kNode,
+  kFile,
+  kFolder,
+  kShell,
+  kCommand,
+  kSetting,
+  kCollection
+};
 
 struct CommandSpec {
   std::string_view name;       // "search", or "cluster nodes"
@@ -47,6 +57,9 @@ std::span<const OptionSpec> GlobalOptions();
 
 // All commands, in the order of the help.
 std::span<const CommandSpec> Commands();
+
+// Whether the command works on the collection that -C or TRIFECTA_COLLECTION selects.
+bool TakesCollection(const CommandSpec& command);
 
 // The command of that name, or null.
 const CommandSpec* FindCommand(std::string_view name);

@@ -74,8 +74,8 @@ std::string Examples(std::string_view lines) {
 constexpr std::string_view kExitStatuses =
     "Exit status:\n"
     "  0    success; for search and get, something was found\n"
-    "  1    negative result: no match, word not found,\n"
-    "       cluster degraded\n"
+    "  1    negative result: no match, word or collection not found, word\n"
+    "       already present (add --if-absent), cluster degraded\n"
     "  2    usage or configuration error\n"
     "  3    no node reachable\n"
     "  4    the server refused the request\n"
@@ -85,23 +85,22 @@ constexpr std::string_view kExitStatuses =
     "  141  standard output was closed by its reader\n";
 
 constexpr std::string_view kEnvironment =
-    "Environment: TRIFECTA_NODES, TRIFECTA_CONSISTENCY, TRIFECTA_TIMEOUT,\n"
-    "TRIFECTA_TOKEN_FILE, TRIFECTA_CA_FILE, TRIFECTA_CONFIG. Files:\n"
+    "Environment: TRIFECTA_NODES, TRIFECTA_COLLECTION, TRIFECTA_CONSISTENCY,\n"
+    "TRIFECTA_TIMEOUT, TRIFECTA_TOKEN_FILE, TRIFECTA_CA_FILE, TRIFECTA_CONFIG. Files:\n"
     "$XDG_CONFIG_HOME/trifecta/config.toml, /etc/trifecta/trifecta.toml. Flags\n"
     "override the environment, which overrides the files. See trifecta(1).\n";
-
-// What the summary of a second name for a command begins with.
-constexpr std::string_view kAlias = "the same as ";
 
 std::string ProgramHelp(bool whole) {
   std::string text = "Usage: trifecta [OPTIONS] COMMAND ...";
   if (!whole) {
-    text += "   (see --help for --node and the others)\n";
-    // Without a name that a command has besides, so that it fits a screen.
-    for (const CommandSpec& command : Commands()) {
-      if (!command.summary.starts_with(kAlias)) text += CommandRow(command);
+    text += "\n\n";
+    // A group of commands takes one row, so that the list fits a screen.
+    for (const std::string_view name : CommandNames("")) {
+      const CommandSpec* const command = FindCommand(name);
+      text += command != nullptr ? CommandRow(*command)
+                                 : Row(StrCat(name, " COMMAND"), StrJoin(CommandNames(name), ", "));
     }
-    return text;
+    return text + "\nOptions: --node HOST[:PORT], -C COLLECTION, --json; see --help for all.\n";
   }
   text += "\nAdd words to a Trifecta cluster, find them by prefix, and manage its nodes:\n\n";
   for (const CommandSpec& command : Commands()) text += CommandRow(command);
@@ -110,6 +109,7 @@ std::string ProgramHelp(bool whole) {
          Examples(
              "trifecta add trial triathlon\n"
              "trifecta search tria\n"
+             "trifecta -C cities search ber\n"
              "trifecta load words.txt.gz --rejects bad.txt\n"
              "trifecta --node db1,db2 cluster-status");
 }

@@ -108,6 +108,10 @@ bool Output::Data(std::string_view text) {
   return buffer_.size() < kBufferBytes || Flush();
 }
 
+bool Output::Json(std::string_view json) {
+  return out_is_terminal_ ? Data(WithoutC1Controls(json)) : Data(json);
+}
+
 bool Output::Word(std::string_view word, char terminator, uint64_t weight) {
   if (!status_.ok()) return false;
   if (out_is_terminal_) {

@@ -44,6 +44,8 @@ class Output {
   // the word is escaped there; in files and pipes it stays as it is.
   // Between them stand a tab and the weight, unless that is kNoWeight.
   bool Word(std::string_view word, char terminator, uint64_t weight = kNoWeight);
+  // The same for JSON text. On a terminal, control characters become \u escapes.
+  bool Json(std::string_view json);
   bool Flush();
   // Why the output cannot be written; ok while it can. kCancelled: the reader closed the pipe,
   // or the user interrupted.

@@ -40,14 +40,17 @@ int FinishOutput(Output* out, int exit_status) {
 }
 
 int RunCommand(const Process& process, const Arguments& arguments, Output* out) {
-  if (arguments.command->local) {
-    const Settings none;
-    Context context(process, arguments, none, out);
-    return arguments.command->run(context);
-  }
-  auto settings = ResolveSettings(arguments, process.environment, process.system_settings);
+  Result<Settings> settings =
+      arguments.command->local
+          ? Result<Settings>(Settings{})
+          : ResolveSettings(arguments, process.environment, process.system_settings);
   if (!settings.ok()) {
     return out->Fail({kExitUsage, "configuration", Escaped(settings.status().message()), ""});
+  }
+  if (const Status status = ResolveCollection(arguments, process.environment, &*settings);
+      !status.ok()) {
+    if (status.code() != StatusCode::kInvalidCollection) return FailUsage(out, status, arguments);
+    return out->Fail({kExitUsage, "invalid_collection", Escaped(status.message()), ""});
   }
   for (const std::string& source : settings->sources) out->Trace(source);
   Context context(process, arguments, *settings, out);

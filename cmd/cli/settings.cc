@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "cmd/cli/settings_file.h"
+#include "storage/base/key.h"
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
 
@@ -21,6 +22,7 @@ constexpr Name kConsistency{"consistency", "consistency", "TRIFECTA_CONSISTENCY"
 constexpr Name kTimeout{"timeout", "timeout", "TRIFECTA_TIMEOUT"};
 constexpr Name kTokenFile{"token_file", "token-file", "TRIFECTA_TOKEN_FILE"};
 constexpr Name kCaFile{"ca_file", "ca", "TRIFECTA_CA_FILE"};
+constexpr Name kCollection{"", "collection", "TRIFECTA_COLLECTION"};  // in no file
 constexpr std::string_view kKeys[] = {kNodes.key, kConsistency.key, kTimeout.key, kTokenFile.key,
                                       kCaFile.key};
 
@@ -194,6 +196,26 @@ Result<Settings> ResolveSettings(const Arguments& arguments, const GetEnvironmen
     settings.sources.push_back(StrCat("ca_file = ", ca_file->text, " (", ca_file->source, ")"));
   }
   return settings;
+}
+
+Status ResolveCollection(const Arguments& arguments, const GetEnvironment& environment,
+                         Settings* settings) {
+  const CommandSpec& command = *arguments.command;
+  if (!TakesCollection(command)) {
+    if (!arguments.Has(kCollection.option) || command.name == "help") return Status::Ok();
+    const bool takes_name = command.name.starts_with("collection ") && command.arguments_min == 1;
+    if (takes_name && arguments.positional[0] == arguments.Value(kCollection.option)) {
+      return Status::Ok();
+    }
+    return InvalidArgument(StrCat("option --collection does not apply to '", command.name, "'"));
+  }
+  const auto value = Sources(arguments, environment).Find(kCollection);
+  if (!value) return Status::Ok();
+  // An empty name is an error too: -C "$UNSET" must not select the default collection.
+  TRIFECTA_RETURN_IF_ERROR(ValidateCollectionName(value->text).WithContext(value->source));
+  settings->collection = value->text;
+  settings->sources.push_back(StrCat("collection = ", value->text, " (", value->source, ")"));
+  return Status::Ok();
 }
 
 Result<std::chrono::milliseconds> ParseDuration(std::string_view text) {

@@ -22,6 +22,7 @@ using GetEnvironment = std::function<std::optional<std::string>(const std::strin
 struct Settings {
   std::vector<net::Endpoint> nodes;
   bool nodes_named = false;  // false: the default, 127.0.0.1:8000
+  std::string collection;    // a valid name; empty: the default collection
   std::string consistency;   // empty: what the node defaults to
   std::chrono::milliseconds timeout{5000};
   std::string token;       // what the token file holds
@@ -34,6 +35,11 @@ struct Settings {
 // when a file that was named does not exist. `system_file` is there for tests.
 Result<Settings> ResolveSettings(const Arguments& arguments, const GetEnvironment& environment,
                                  const std::string& system_file = "/etc/trifecta/trifecta.toml");
+
+// The collection of -C or TRIFECTA_COLLECTION, which only commands that work on one read. Fails
+// with kInvalidCollection for a bad name, and kInvalidArgument if -C does not apply to the command.
+Status ResolveCollection(const Arguments& arguments, const GetEnvironment& environment,
+                         Settings* settings);
 
 // "500ms", "5s", "1.5s", "2m", "1h"; a bare number is seconds. Between 1 ms and a day.
 Result<std::chrono::milliseconds> ParseDuration(std::string_view text);

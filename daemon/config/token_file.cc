@@ -10,24 +10,10 @@
 #include <string_view>
 #include <utility>
 
-#include "storage/base/small_file.h"
+#include "net/secret_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
-namespace {
-
-// Fits into a request's head with room to spare (net/limits.h).
-constexpr size_t kTokenBytesMax = 4096;
-constexpr size_t kTokenFileBytesMax = 64 * 1024;
-
-std::string Trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  const size_t begin = text.find_first_not_of(kSpace);
-  if (begin == std::string_view::npos) return "";
-  return std::string(text.substr(begin, text.find_last_not_of(kSpace) - begin + 1));
-}
-
-}  // namespace
 
 std::string WarningAboutSecret(const std::string& path) {
   struct stat about {};
@@ -61,24 +47,9 @@ std::string WarningAboutReader(const std::string& path, const char* user) {
 
 Result<TokenFile> ReadTokenFile(const std::string& path) {
   if (path.empty()) return TokenFile{};
-  const Result<std::string> bytes = ReadSmallFile(path, kTokenFileBytesMax);
-  if (!bytes.ok()) return bytes.status();
-  TokenFile file{{}, WarningAboutSecret(path)};
-  std::string_view rest = *bytes;
-  while (!rest.empty()) {
-    const std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    std::string token = Trimmed(line);
-    const bool visible =
-        std::all_of(token.begin(), token.end(), [](char c) { return c > ' ' && c < '\x7F'; });
-    if (!visible || token.size() > kTokenBytesMax) {
-      return InvalidArgument(StrCat(path, " must contain one token per line: up to ",
-                                    kTokenBytesMax, " visible ASCII characters, without spaces"));
-    }
-    if (!token.empty()) file.tokens.push_back(std::move(token));
-  }
-  if (file.tokens.empty()) return InvalidArgument(StrCat(path, " contains no token"));
-  return file;
+  Result<std::vector<std::string>> tokens = net::ReadSecretLines(path, "token");
+  if (!tokens.ok()) return tokens.status();
+  return TokenFile{std::move(*tokens), WarningAboutSecret(path)};
 }
 
 }  // namespace trifecta::daemon

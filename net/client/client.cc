@@ -24,6 +24,7 @@ milliseconds PauseAfter(int round, milliseconds retry_after) {
 }
 
 bool MayComeRight(const Problem& problem) {
+  if (problem.NeedsUpgrade()) return false;
   return problem.http_status == 429 || (problem.http_status >= 500 && problem.retryable);
 }
 
@@ -115,7 +116,24 @@ Status OtherServer(const HttpReply& reply) {
                  name.empty() ? "" : StrCat("; server: ", name), ")")};
 }
 
+// Whether this is how release 0.1.0 refuses collections, values and blocks.
+bool IsUnsupported(const HttpCall& call, const Problem& problem) {
+  if (problem.code == "not_found") return call.target.starts_with(kCollectionsPath);
+  if (problem.code != "bad_request") return false;
+  for (const char* text :
+       {R"(unknown member "value")", R"(unknown member "blocked")",
+        "unknown query parameter 'values'", "unknown query parameter 'blocked'"}) {
+    if (problem.detail.find(text) != std::string::npos) return true;
+  }
+  return false;
+}
+
 }  // namespace
+
+bool Problem::NeedsUpgrade() const {
+  return code == "unsupported" ||
+         (code == "unavailable" && detail.find("older release") != std::string::npos);
+}
 
 Client::Client(ClientOptions options) : options_(std::move(options)) {}
 Client::~Client() = default;
@@ -133,21 +151,54 @@ HttpCall Client::MakeCall(
   HttpCall call;
   call.method = method;
   call.target = path;
-  char separator = '?';
-  const auto add = [&](std::string_view name, std::string_view value) {
-    call.target += StrCat(separator, name, '=', PercentEncode(value));
-    separator = '&';
-  };
-  for (const auto& [name, value] : query) add(name, value);
+  for (const auto& [name, value] : query) AddParameter(&call, name, value);
   if (!options_.consistency.empty() && path.starts_with("/api/v1/") &&
       !path.starts_with("/api/v1/cluster") && path != "/api/v1/ring") {
-    add("consistency", options_.consistency);
+    AddParameter(&call, "consistency", options_.consistency);
   }
   if (!options_.token.empty()) {
     call.headers.emplace_back("Authorization", StrCat("Bearer ", options_.token));
   }
   call.timeout = options_.timeout;
   return call;
+}
+
+HttpCall Client::MakeScopedCall(
+    std::string_view method, std::string_view route,
+    std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
+  const auto& [collection, generation] = options_.scope;
+  if (collection.empty()) return MakeCall(method, StrCat("/api/v1/", route), query);
+  HttpCall call = MakeCall(method, StrCat(kCollectionsPath, "/", collection, "/", route), query);
+  if (!generation.empty()) AddParameter(&call, "generation", generation);
+  return call;
+}
+
+void Client::AddParameter(HttpCall* call, std::string_view name, std::string_view value) {
+  const char separator = call->target.find('?') == std::string::npos ? '?' : '&';
+  call->target += StrCat(separator, name, '=', PercentEncode(value));
+}
+
+HttpCall Client::WithJson(HttpCall call, std::string_view body) {
+  call.body = body;
+  call.headers.emplace_back("Content-Type", "application/json");
+  return call;
+}
+
+Status Client::InvalidResponse(const Status& cause) {
+  problem_ = {};
+  problem_.http_status = 200;
+  problem_.code = "not_understood";
+  problem_.node = node();
+  problem_.detail = StrCat("invalid response from the node (", cause.message(), ")");
+  return {StatusCode::kInternal, problem_.detail};
+}
+
+Result<JsonValue> Client::CallForJson(HttpCall call, const Attempts& attempts) {
+  const Result<HttpReply> reply = Call(std::move(call), attempts);
+  if (!reply.ok()) return reply.status();
+  Result<JsonValue> json = ParseJson(reply->body);
+  if (!json.ok()) return InvalidResponse(json.status());
+  return json;
 }
 
 Status Client::Fail() const {
@@ -178,7 +229,7 @@ void Client::RecordFailure(const Status& status) {
                         : StrCat("none of ", options_.nodes.size(), " nodes can be reached");
 }
 
-void Client::RecordAnswer(const HttpReply& reply) {
+void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
   problem_.http_status = reply.status;
   problem_.node = node();
   problem_.code = StrCat("http_", reply.status);
@@ -191,6 +242,10 @@ void Client::RecordAnswer(const HttpReply& reply) {
   if (!(*json)["detail"].string().empty()) problem_.detail = (*json)["detail"].string();
   if (const JsonValue& said = (*json)["retryable"]; !said.is_null()) {
     problem_.retryable = said.boolean();
+  }
+  if (IsUnsupported(call, problem_)) {
+    problem_.code = "unsupported";
+    problem_.detail = "it runs an older release, which has no collections, values or blocks";
   }
 }
 
@@ -273,7 +328,7 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
   }
   if (options_.cluster.empty()) options_.cluster = reply->Header("trifecta-cluster");
   if (reply->status < 400 || attempts.any_status) return true;
-  RecordAnswer(*reply);
+  RecordAnswer(*call, *reply);
   const bool unknown = reply->body.find(R"("outcome":"unknown")") != std::string::npos;
   // A proxy's error page cannot say that nothing was stored.
   unsure_ |= writes && (unknown || (IsProxyFailure(*reply) && problem_.body.empty()));

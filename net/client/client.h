@@ -3,7 +3,8 @@
 // Knows several nodes. The nodes named are tried in order, each for a second at most; a request
 // goes on to the next one when a node cannot be reached, or answers that it cannot now (503), and
 // starts over after a pause until its time is up. Every request of the API may be repeated but an
-// increment, which would count twice: that is never sent again once a node may have counted it.
+// increment, an insert-if-absent and an unblock: these are never sent again once they may have
+// taken effect.
 // A proxy's 502 or 504 counts as a lost response; for an increment, so does its every other 5xx.
 //
 // All of that happens within one cluster. The first answer shows its id, and each request from then
@@ -31,6 +32,14 @@
 
 namespace trifecta::net {
 
+inline constexpr std::string_view kCollectionsPath = "/api/v1/collections";
+
+// Which entries the calls read and write.
+struct Scope {
+  std::string collection{};  // a valid name; empty: the default collection
+  std::string generation{};  // empty: the current one
+};
+
 struct ClientOptions {
   std::vector<Endpoint> nodes;  // at least one
   size_t learned = 0;           // so many of them, the last ones, were learned from the cluster
@@ -44,14 +53,15 @@ struct ClientOptions {
   TlsContextPtr tls = nullptr;  // for the nodes with https://, see HttpClientOptions
   int cancel_fd = -1;           // see HttpClientOptions
   std::function<void(std::string_view)> trace;  // told what is tried, a line each; may be empty
+  Scope scope{};
 };
 
 // Why a call failed, beyond its Status.
 struct Problem {
   int http_status = 0;  // 0: no node gave an answer
   // A code of the API ("invalid_word"), "unreachable", "tls" (the node, or its certificate, is not
-  // what https:// asks for), "interrupted", "cut", or "unknown": the request may have taken effect,
-  // and must not be repeated.
+  // what https:// asks for), "interrupted", "cut", "unsupported" (the node runs an older
+  // release), or "unknown": the request may have taken effect, and must not be repeated.
   std::string code;
   std::string detail;  // a sentence
   std::string node;    // that answered
@@ -63,7 +73,33 @@ struct Problem {
   std::string body;  // the answer, when it was JSON: its further members
   // The nodes that were tried last and gave no answer, with the reason.
   std::vector<std::pair<Endpoint, std::string>> unreachable;
+
+  // Whether the request needs a feature that this node, or another one, is too old for.
+  bool NeedsUpgrade() const;
 };
+
+struct CollectionInfo {
+  std::string name;
+  std::string type = "words";
+  std::string half_life{};  // empty: none
+  uint64_t count = 0;
+};
+inline constexpr uint64_t kCollectionsLimitMax = 1000;
+
+struct CollectionPage {
+  std::vector<CollectionInfo> collections;  // only names and types
+  std::string next;                         // empty: this is the last page
+};
+
+struct WordLookup {
+  bool found = false;
+  bool blocked = false;  // and therefore not found
+  uint64_t weight = 0;
+  std::string value{};  // JSON; empty: none
+};
+
+// A word as the body of a request or a line of NDJSON, without the newline.
+std::string WordJson(const WordObject& word);
 
 struct SearchRequest {
   std::string prefix;
@@ -73,14 +109,16 @@ struct SearchRequest {
   bool fold = false;
   std::string typos;  // "auto", "0", "1", "2"; empty: what the node defaults to
   bool weights = false;
+  bool values = false;
 };
 inline constexpr uint64_t kSearchLimitMax = 1000;
 
 struct SearchPage {
   std::vector<std::string> words;
-  std::vector<uint64_t> weights;  // one for each word, if they were asked for
-  std::string next;               // where the next page begins; empty: there is none
-  bool complete = true;           // false: parts of the cluster did not answer
+  std::vector<uint64_t> weights;    // one for each word, if they were asked for
+  std::vector<std::string> values;  // likewise; JSON, "null" for a word without one
+  std::string next;                 // where the next page begins; empty: there is none
+  bool complete = true;             // false: parts of the cluster did not answer
 };
 
 enum class BulkOp { kAdd, kDelete, kIncrement, kIncrementExisting };
@@ -96,6 +134,7 @@ struct BulkSummary {
   uint64_t changed = 0;    // added, or deleted
   uint64_t unchanged = 0;  // there already, or not there
   uint64_t missing = 0;    // of kIncrementExisting: not there, and left out
+  uint64_t blocked = 0;  // skipped; also counted in `missing` if that applies, else in `unchanged`
   uint64_t rejected = 0;
   std::vector<BulkError> errors;  // the first of them, at most 100
   bool stopped = false;           // nothing after the line rejected was stored
@@ -109,15 +148,27 @@ class Client {
   explicit Client(ClientOptions options);
   ~Client();
 
+  // Selects the collection of the following calls.
+  void Use(Scope scope) { options_.scope = std::move(scope); }
+
   // True: it was not there before (Add), it was there before (Delete). A Delete that was repeated
   // after a lost answer counts as done when the word is gone. `weight` may be kNoWeight.
-  Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight);
+  Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {});
   Result<bool> Delete(std::string_view word);
+  // False if the word exists or is blocked. Sent at most once, like Increment.
+  Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value);
+  Status Block(std::string_view word);
+  // False if the word was not blocked. Sent at most once: a second request would be an ordinary
+  // add, which removes the value.
+  Result<bool> Unblock(std::string_view word);
+  Result<WordLookup> Get(std::string_view word);
   // The word's weight; nothing where the word is not there.
   Result<std::optional<uint64_t>> Find(std::string_view word);
   // Adds to the word's weight and gives the new one; nothing where `existing` is set and the word
   // is not there. Never repeated once it may have been counted: then problem().code is "unknown".
-  Result<std::optional<uint64_t>> Increment(std::string_view word, uint64_t by, bool existing);
+  // A blocked word is not counted: the result is nothing, and `*blocked` is set.
+  Result<std::optional<uint64_t>> Increment(std::string_view word, uint64_t by, bool existing,
+                                            bool* blocked = nullptr);
 
   Result<SearchPage> Search(const SearchRequest& request);
   Result<uint64_t> Count(std::string_view prefix);
@@ -134,14 +185,29 @@ class Client {
   // that was cut, or hidden as cut by a proxy, fails with code "cut": what came until then is
   // right, and the next call may go on behind the last word. Such a call waits for nodes that are
   // unreachable.
-  // With `weights` each word comes with its weight.
+  // With `weights` each word comes with its weight. With `blocked`, the blocked words come instead.
   Status Export(std::string_view prefix, std::string_view after, bool weights,
-                const std::function<Status(const WordObject& word)>& sink);
+                const std::function<Status(const WordObject& word)>& sink, bool blocked = false);
   // Every word that begins with `prefix`: where an answer is cut (the node stopped, or `sink` took
   // longer than the node waits), another one goes on behind the last word, at another node if need
-  // be. Ok means that these were all.
+  // be. Ok means that these were all, and of one generation; if that is replaced midway, the code
+  // is "stale_generation".
   Status ExportAll(std::string_view prefix, bool weights,
-                   const std::function<Status(const WordObject& word)>& sink);
+                   const std::function<Status(const WordObject& word)>& sink, bool blocked = false);
+  // The generation that the last export read; empty for the default collection.
+  const std::string& exported_generation() const { return exported_generation_; }
+
+  // These take a valid name, and ignore the scope.
+  Result<CollectionPage> ListCollections(std::string_view prefix, std::string_view after,
+                                         uint64_t limit = kCollectionsLimitMax);
+  Result<CollectionInfo> ShowCollection(std::string_view name);
+  // False if it already existed with these settings.
+  Result<bool> CreateCollection(const CollectionInfo& collection);
+  // False if it did not exist. Repeated for `patience` until it is acknowledged, as is Publish.
+  Result<bool> DropCollection(std::string_view name, std::chrono::milliseconds patience);
+  // An empty, hidden generation, which Publish makes the current one.
+  Result<Scope> CreateGeneration(std::string_view name);
+  Status Publish(const Scope& scope, std::chrono::milliseconds patience);
 
   // The documents as the node sent them, JSON of one line.
   Result<std::string> Cluster();
@@ -194,6 +260,9 @@ class Client {
   };
 
   Result<HttpReply> Call(HttpCall call, const Attempts& attempts);
+  Result<JsonValue> CallForJson(HttpCall call, const Attempts& attempts);
+  // Records a successful response that cannot be understood as the problem.
+  Status InvalidResponse(const Status& cause);
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   bool TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   Status Reach(bool once);
@@ -204,10 +273,17 @@ class Client {
   bool AllRefused() const;
   void TraceFailure(std::string_view reason) const;  // of the current node
   void RecordFailure(const Status& status);
-  void RecordAnswer(const HttpReply& reply);
+  void RecordAnswer(const HttpCall& call, const HttpReply& reply);
   HttpCall MakeCall(
       std::string_view method, std::string_view path,
       std::initializer_list<std::pair<std::string_view, std::string_view>> query) const;
+  // The same for a route of the scope, such as "words".
+  HttpCall MakeScopedCall(
+      std::string_view method, std::string_view route,
+      std::initializer_list<std::pair<std::string_view, std::string_view>> query) const;
+  static void AddParameter(HttpCall* call, std::string_view name, std::string_view value);
+  // `body` outlives the call.
+  static HttpCall WithJson(HttpCall call, std::string_view body);
 
   ClientOptions options_;
   size_t current_ = 0;                         // index into options_.nodes
@@ -217,6 +293,7 @@ class Client {
   bool arrived_ = false;   // one that got no answer may have reached its node
   bool unsure_ = false;    // of a write: an attempt of this call may have taken effect
   Problem problem_;
+  std::string exported_generation_;
 };
 
 }  // namespace trifecta::net

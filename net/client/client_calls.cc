@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "net/client/client.h"
+#include "net/client/json_parts.h"
 #include "net/json.h"
 #include "net/url.h"
 #include "storage/base/text.h"
@@ -33,6 +34,7 @@ BulkSummary ParseSummary(const JsonValue& json, BulkOp op) {
   summary.changed = json[deletes ? "deleted" : "added"].number();
   summary.unchanged = json[deletes ? "missing" : "existing"].number();
   if (!deletes) summary.missing = json["missing"].number();
+  summary.blocked = json["blocked"].number();
   summary.rejected = json["rejected"].number();
   for (const JsonValue& error : json["errors"].array()) {
     summary.errors.push_back({error["line"].number(), std::string(error["code"].string()),
@@ -43,6 +45,20 @@ BulkSummary ParseSummary(const JsonValue& json, BulkOp op) {
 
 Status NotOurs(const Status& status) {
   return {StatusCode::kInternal, StrCat("invalid response from the node (", status.message(), ")")};
+}
+
+std::string AddBody(std::string_view word, uint64_t weight, std::string_view value) {
+  WordObject object{std::string(word), {}, {}, std::string(value)};
+  if (weight != kNoWeight) object.weight = weight;
+  return WordJson(object);
+}
+
+// Parses `document` with null in place of its substring `part`, which may be empty. Values may hold
+// what ParseJson refuses, such as \u0000.
+Result<JsonValue> ParseJsonWithout(std::string_view document, std::string_view part) {
+  if (part.empty()) return ParseJson(document);
+  const auto begin = static_cast<size_t>(part.data() - document.data());
+  return ParseJson(StrCat(document.substr(0, begin), "null", document.substr(begin + part.size())));
 }
 
 // Cuts a stream into lines; what follows the last newline waits for more.
@@ -71,71 +87,111 @@ class LineCutter {
 
 }  // namespace
 
-Result<bool> Client::Add(std::string_view word, uint64_t weight) {
-  HttpCall call = MakeCall("POST", "/api/v1/words", {});
-  JsonWriter object;
-  object.BeginObject().Key("word").String(word);
-  if (weight != kNoWeight) object.Key("weight").Number(weight);
-  const std::string body = object.EndObject().Take();
-  call.body = body;
-  call.headers.emplace_back("Content-Type", "application/json");
-  auto reply = Call(std::move(call), {});
-  if (!reply.ok()) return reply.status();
-  auto json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
+std::string WordJson(const WordObject& word) {
+  JsonWriter json;
+  json.BeginObject().Key("word").String(word.word);
+  if (word.weight) json.Key("weight").Number(*word.weight);
+  if (word.increment) json.Key("increment").Number(*word.increment);
+  if (!word.value.empty()) json.Key("value").Raw(word.value);
+  if (word.blocked) json.Key("blocked").Bool(*word.blocked);
+  return json.EndObject().Take();
+}
+
+Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_view value) {
+  const std::string body = AddBody(word, weight, value);
+  const auto json = CallForJson(WithJson(MakeScopedCall("POST", "words", {}), body), {});
+  if (!json.ok()) return json.status();
   return (*json)["created"].boolean();
+}
+
+Result<bool> Client::AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value) {
+  // Release 0.1.0 ignores If-None-Match and would overwrite the word, but it refuses any "value".
+  const std::string body = AddBody(word, weight, value.empty() ? "null" : value);
+  HttpCall call = WithJson(MakeScopedCall("POST", "words", {}), body);
+  call.headers.emplace_back("If-None-Match", "*");
+  const auto reply = Call(std::move(call), {.once = true});
+  if (reply.ok()) return true;
+  if (problem_.code == "already_exists") return false;
+  return reply.status();
+}
+
+Status Client::Block(std::string_view word) {
+  const std::string body = WordJson({std::string(word), {}, {}, "", true});
+  return Call(WithJson(MakeScopedCall("POST", "words", {}), body), {}).status();
+}
+
+Result<bool> Client::Unblock(std::string_view word) {
+  // "blocked":false would add a word that is not blocked.
+  const Result<WordLookup> before = Get(word);
+  if (!before.ok()) return before.status();
+  if (!before->blocked) return false;
+  const std::string body = WordJson({std::string(word), {}, {}, "", false});
+  TRIFECTA_RETURN_IF_ERROR(
+      Call(WithJson(MakeScopedCall("POST", "words", {}), body), {.once = true}).status());
+  return true;
 }
 
 Result<bool> Client::Delete(std::string_view word) {
   // In the query, since proxies drop the body of a DELETE, and clean up paths.
-  auto reply = Call(MakeCall("DELETE", "/api/v1/words", {{"word", word}}), {});
+  auto reply = Call(MakeScopedCall("DELETE", "words", {{"word", word}}), {});
   if (reply.ok()) return true;
   if (problem_.code == "word_not_found") return repeated_;
   return reply.status();
 }
 
-Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
-  auto reply = Call(MakeCall("GET", "/api/v1/words", {{"word", word}}), {});
-  if (!reply.ok() && problem_.code == "word_not_found") return std::optional<uint64_t>();
+Result<WordLookup> Client::Get(std::string_view word) {
+  const auto reply = Call(MakeScopedCall("GET", "words", {{"word", word}}), {});
+  if (!reply.ok() && problem_.code == "word_not_found") {
+    return WordLookup{.blocked = JsonMember(problem_.body, "blocked") == "true"};
+  }
   if (!reply.ok()) return reply.status();
-  auto json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
-  return std::optional((*json)["weight"].number());
+  const std::string_view value = JsonMember(reply->body, "value");
+  const auto json = ParseJsonWithout(reply->body, value);
+  if (!json.ok()) return InvalidResponse(json.status());
+  return WordLookup{true, false, (*json)["weight"].number(), std::string(value)};
 }
 
-Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by,
-                                                  bool existing) {
+Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
+  const Result<WordLookup> lookup = Get(word);
+  if (!lookup.ok()) return lookup.status();
+  return lookup->found ? std::optional(lookup->weight) : std::nullopt;
+}
+
+Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by, bool existing,
+                                                  bool* blocked) {
   // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
-  HttpCall call = MakeCall("POST", "/api/v1/words", {{"existing", existing ? "true" : "false"}});
-  JsonWriter object;
-  object.BeginObject().Key("word").String(word).Key("increment").Number(by);
-  const std::string body = object.EndObject().Take();
-  call.body = body;
-  call.headers.emplace_back("Content-Type", "application/json");
-  auto reply = Call(std::move(call), {.once = true});
-  if (!reply.ok() && problem_.code == "word_not_found") return std::optional<uint64_t>();
-  if (!reply.ok()) return reply.status();
-  auto json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
-  return std::optional((*json)["weight"].number());
+  HttpCall call = MakeScopedCall("POST", "words", {{"existing", existing ? "true" : "false"}});
+  const std::string body = WordJson({std::string(word), {}, by});
+  const auto json = CallForJson(WithJson(std::move(call), body), {.once = true});
+  if (!json.ok() && problem_.code == "word_not_found") return std::optional<uint64_t>();
+  if (!json.ok()) return json.status();
+  if (!(*json)["blocked"].boolean()) return std::optional((*json)["weight"].number());
+  if (blocked != nullptr) *blocked = true;
+  return std::optional<uint64_t>();
 }
 
 Result<SearchPage> Client::Search(const SearchRequest& request) {
   const std::string limit = std::to_string(request.limit);
-  HttpCall call = MakeCall("GET", "/api/v1/search", {{"q", request.prefix}, {"limit", limit}});
+  HttpCall call = MakeScopedCall("GET", "search", {{"q", request.prefix}, {"limit", limit}});
   if (!request.after.empty()) call.target += "&after=" + PercentEncode(request.after);
   if (!request.order.empty()) call.target += "&order=" + request.order;
   if (request.fold) call.target += "&fold=true";
   if (!request.typos.empty()) call.target += "&typos=" + request.typos;
   if (request.weights) call.target += "&weights=true";
+  if (request.values) call.target += "&values=true";
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
-  auto json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
+  const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
+  auto json = ParseJsonWithout(reply->body, values);
+  if (!json.ok()) return InvalidResponse(json.status());
   SearchPage page;
   page.words = Strings((*json)["results"]);
   for (const JsonValue& weight : (*json)["weights"].array()) {
     page.weights.push_back(weight.number());
+  }
+  for (const std::string_view value : JsonParts(values)) page.values.emplace_back(value);
+  if (request.values && page.values.size() != page.words.size()) {
+    return InvalidResponse(InvalidArgument("the values do not match the results"));
   }
   page.next = (*json)["next"].string();
   page.complete = (*json)["complete"].is_null() || (*json)["complete"].boolean();
@@ -143,17 +199,15 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
 }
 
 Result<uint64_t> Client::Count(std::string_view prefix) {
-  auto reply = Call(MakeCall("GET", "/api/v1/count", {{"q", prefix}}), {});
-  if (!reply.ok()) return reply.status();
-  auto json = ParseJson(reply->body);
-  if (!json.ok()) return NotOurs(json.status());
+  const auto json = CallForJson(MakeScopedCall("GET", "count", {{"q", prefix}}), {});
+  if (!json.ok()) return json.status();
   return (*json)["count"].number();
 }
 
 Result<BulkSummary> Client::Bulk(BulkOp op, std::string_view body, bool ndjson, bool stop,
                                  milliseconds patience) {
   HttpCall call =
-      MakeCall("POST", "/api/v1/bulk", {{"op", NameOf(op)}, {"on_error", stop ? "stop" : "skip"}});
+      MakeScopedCall("POST", "bulk", {{"op", NameOf(op)}, {"on_error", stop ? "stop" : "skip"}});
   if (op == BulkOp::kIncrementExisting) call.target += "&existing=true";
   // The node drops a byte order mark at the start, which here belongs to a word.
   std::string marked;
@@ -174,7 +228,7 @@ Result<BulkSummary> Client::Bulk(BulkOp op, std::string_view body, bool ndjson, 
 }
 
 Status Client::Export(std::string_view prefix, std::string_view after, bool weights,
-                      const std::function<Status(const WordObject& word)>& sink) {
+                      const std::function<Status(const WordObject& word)>& sink, bool blocked) {
   bool began = false, whole = false;
   uint64_t words = 0;
   Status taken;  // by the sink
@@ -187,9 +241,12 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
     whole = ParseExportEnd(line) == words;
     return whole ? Status::Ok() : NotOurs(object.status());
   });
-  HttpCall call = MakeCall("GET", "/api/v1/export", {{"q", prefix}});
+  HttpCall call = MakeScopedCall("GET", "export", {{"q", prefix}});
   if (!after.empty()) call.target += "&after=" + PercentEncode(after);
   if (weights) call.target += "&weights=true";
+  if (blocked) call.target += "&blocked=true";
+  HttpReply head;
+  call.download_head = &head;
   call.headers.emplace_back("Accept", "application/x-ndjson");
   call.download = [&](std::string_view piece) {
     began = true;
@@ -197,6 +254,7 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   };
   const milliseconds patience = after.empty() ? milliseconds(0) : options_.timeout;
   const Status sent = Call(std::move(call), {.patience = patience, .began = &began}).status();
+  exported_generation_ = head.Header("trifecta-generation");
   if (!taken.ok()) return taken;
   if (whole) return Status::Ok();
   if (sent.ok()) {
@@ -209,18 +267,22 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
 }
 
 Status Client::ExportAll(std::string_view prefix, bool weights,
-                         const std::function<Status(const WordObject& word)>& sink) {
-  std::string last;
+                         const std::function<Status(const WordObject& word)>& sink, bool blocked) {
+  std::string last, generation = options_.scope.generation;
   Status taken;  // by the sink
   for (int fruitless = 0;;) {
     uint64_t words = 0;
-    const Status status = Export(prefix, last, weights, [&](const WordObject& word) {
+    const auto take = [&](const WordObject& word) {
       taken = sink(word);
       last = word.word;
       ++words;
       return taken;
-    });
+    };
+    std::string selected = std::exchange(options_.scope.generation, generation);
+    const Status status = Export(prefix, last, weights, take, blocked);
+    options_.scope.generation = std::move(selected);
     if (status.ok() || !taken.ok() || problem_.code != "cut") return status;
+    if (generation.empty() && words > 0) generation = exported_generation_;
     fruitless = words > 0 ? 0 : fruitless + 1;
     if (fruitless == kFruitlessExportsMax) return status;
     if (options_.trace) {
@@ -258,10 +320,7 @@ Result<std::vector<std::string>> Client::Owners(std::string_view word) {
 }
 
 Result<std::string> Client::ChangeCluster(std::string_view what, std::string_view body) {
-  HttpCall call = MakeCall("POST", StrCat("/api/v1/cluster/", what), {});
-  call.body = body;
-  call.headers.emplace_back("Content-Type", "application/json");
-  auto reply = Call(std::move(call), {});
+  auto reply = Call(WithJson(MakeCall("POST", StrCat("/api/v1/cluster/", what), {}), body), {});
   if (!reply.ok()) return reply.status();
   return std::move(reply->body);
 }

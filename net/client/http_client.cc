@@ -297,6 +297,8 @@ class HttpClient::Transfer {
   static size_t OnBody(char* bytes, size_t, size_t size, void* data) {
     auto& self = *static_cast<Transfer*>(data);
     if (self.call_.download && self.reply_.status < 300) {
+      HttpReply* const head = self.call_.download_head;
+      if (head != nullptr && head->status == 0) *head = self.reply_;
       self.failure_ = self.call_.download({bytes, size});
     } else if (self.reply_.body.size() + size > kReplyBytesMax) {
       self.failure_ = {StatusCode::kTooLarge,

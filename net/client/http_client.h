@@ -33,6 +33,8 @@ struct HttpClientOptions {
   TlsContextPtr tls = nullptr;
 };
 
+struct HttpReply;
+
 struct HttpCall {
   std::string method = "GET";
   std::string target = "/";  // percent-encoded path and query, appended to the endpoint's path
@@ -40,6 +42,8 @@ struct HttpCall {
   std::string_view body;
   // If set, receives the body of a 2xx response as it arrives. If it fails, so does the call.
   std::function<Status(std::string_view)> download;
+  // If set, receives the status and headers before the first call of `download`.
+  HttpReply* download_head = nullptr;
   // Runs from sending the request to the end of the response; with `download`, to the next data.
   std::chrono::milliseconds timeout{5000};
   bool timeout_includes_connect = false;

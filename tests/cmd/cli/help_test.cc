@@ -15,9 +15,16 @@ TEST_CASE("the short help fits a screen and names every command") {
   CHECK(result.status == 0);
   CHECK(std::count(result.output.begin(), result.output.end(), '\n') <= 30);
   for (const CommandSpec& command : Commands()) {
-    const bool is_alias = command.name == "cluster status";  // named beside cluster-status
-    CHECK(result.output.find((is_alias ? "" : "\n  ") + std::string(command.name)) !=
-          std::string::npos);
+    const std::string name(command.name);
+    INFO(name);
+    const size_t space = name.find(' ');
+    const size_t row = result.output.find("\n  " + name.substr(0, space) + " ");
+    REQUIRE(row != std::string::npos);
+    if (space == std::string::npos) continue;
+    // The subcommands are in their group's row, which may continue on indented lines.
+    size_t end = result.output.find('\n', row + 1);
+    while (result.output.compare(end, 4, "\n   ") == 0) end = result.output.find('\n', end + 1);
+    CHECK(result.output.substr(row, end - row).find(name.substr(space)) != std::string::npos);
   }
   CHECK(RunTool({"help"}).output == result.output);
 }

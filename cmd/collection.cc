@@ -1,0 +1,147 @@
+// `trifecta collection list`, `create`, `show` and `drop`.
+#include <optional>
+#include <string>
+
+#include "cmd/cli/command.h"
+#include "cmd/cli/table.h"
+#include "net/json.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+// The exit status, if the command's argument is not a valid name.
+std::optional<int> RefuseCollectionName(Context& context) {
+  const std::string& name = context.arguments().positional[0];
+  const Status valid = ValidateCollectionName(name);
+  if (valid.ok()) return std::nullopt;
+  return context.out().Fail(
+      {kExitRefused, "invalid_collection", StrCat(Quoted(name), ": ", valid.message()), ""});
+}
+
+// Leaves the object open.
+net::JsonWriter CollectionJson(const net::CollectionInfo& collection) {
+  net::JsonWriter json;
+  json.BeginObject().Key("name").String(collection.name).Key("type").String(collection.type);
+  if (!collection.half_life.empty()) json.Key("half_life").String(collection.half_life);
+  return json;
+}
+
+// Counting takes a request per collection, so only a terminal gets counts.
+Status AddCollectionRow(net::Client* client, const net::CollectionInfo& listed, Table* table) {
+  const auto shown = client->ShowCollection(listed.name);
+  if (shown.ok()) table->Add({Escaped(listed.name), Escaped(shown->type), Thousands(shown->count)});
+  const bool dropped = !shown.ok() && client->problem().code == "collection_not_found";
+  return dropped ? Status::Ok() : shown.status();
+}
+
+}  // namespace
+
+int RunCollectionList(Context& context) {
+  Output& out = context.out();
+  const auto& given = context.arguments().positional;
+  const std::string prefix = given.empty() ? "" : given[0];
+  Table table({{"NAME", TableColumn::kAlways},
+               {"TYPE", TableColumn::kAlways},
+               {"COUNT", TableColumn::kAlways, true}});
+  net::JsonWriter json;
+  json.BeginObject().Key("collections").BeginArray();
+  std::string after;
+  do {
+    const auto page = context.client().ListCollections(prefix, after);
+    if (!page.ok()) return context.FailCall();
+    for (const net::CollectionInfo& collection : page->collections) {
+      if (out.json()) {
+        json.Raw(CollectionJson(collection).EndObject().Take());
+      } else if (out.out_is_terminal()) {
+        if (!AddCollectionRow(&context.client(), collection, &table).ok())
+          return context.FailCall();
+      } else if (!out.Word(collection.name, '\n')) {
+        return kExitPipeClosed;
+      }
+    }
+    after = page->next;
+  } while (!after.empty());
+  if (out.json()) {
+    out.Data(json.EndArray().EndObject().Take() + "\n");
+  } else if (out.out_is_terminal()) {
+    out.Data(table.Format(SIZE_MAX));
+  }
+  return kExitDone;
+}
+
+int RunCollectionCreate(Context& context) {
+  if (const auto refused = RefuseCollectionName(context)) return *refused;
+  const Arguments& arguments = context.arguments();
+  const net::CollectionInfo collection{arguments.positional[0], arguments.Value("type", "words"),
+                                       arguments.Value("half-life")};
+  if (arguments.Has("half-life") &&
+      (collection.half_life.empty() || !IsValidUtf8(collection.half_life))) {
+    return context.FailUsage(InvalidArgument("--half-life: expected a duration such as 12h or 7d"));
+  }
+  const Result<bool> created = context.client().CreateCollection(collection);
+  if (!created.ok()) return context.FailCall();
+  Output& out = context.out();
+  if (out.json()) {
+    out.Data(CollectionJson(collection).Key("created").Bool(*created).EndObject().Take() + "\n");
+  } else {
+    out.Note(StrCat("collection '", collection.name, *created ? "' created" : "' already exists"));
+  }
+  return kExitDone;
+}
+
+int RunCollectionShow(Context& context) {
+  if (const auto refused = RefuseCollectionName(context)) return *refused;
+  Output& out = context.out();
+  const auto shown = context.client().ShowCollection(context.arguments().positional[0]);
+  if (!shown.ok()) {
+    Error error = ExplainProblem(context.client().problem(), context.settings().nodes_named);
+    if (error.code == "collection_not_found") {
+      error.exit_status = kExitNo;
+      error.message = StrCat("collection '", context.arguments().positional[0], "' does not exist");
+    }
+    return out.Fail(error);
+  }
+  if (out.json()) {
+    out.Data(CollectionJson(*shown).Key("count").Number(shown->count).EndObject().Take() + "\n");
+    return kExitDone;
+  }
+  out.Data(
+      StrCat("name       ", Escaped(shown->name), "\ntype       ", Escaped(shown->type), "\n"));
+  if (!shown->half_life.empty()) out.Data(StrCat("half-life  ", Escaped(shown->half_life), "\n"));
+  out.Data(StrCat("count      ", shown->count, "\n"));
+  return kExitDone;
+}
+
+int RunCollectionDrop(Context& context) {
+  if (const auto refused = RefuseCollectionName(context)) return *refused;
+  const std::string& name = context.arguments().positional[0];
+  if (const auto declined = context.Confirm(StrCat("drop '", name, "' and all its entries"))) {
+    return *declined;
+  }
+  net::Client& client = context.client();
+  // An address at which no node runs is reported at once; from here on, nodes are waited for.
+  if (!client.Ping().ok()) return context.FailCall();
+  client.LearnNodes();
+  const Result<bool> existed = client.DropCollection(name, context.switch_patience());
+  Output& out = context.out();
+  if (!existed.ok()) {
+    Error error = ExplainProblem(client.problem(), context.settings().nodes_named);
+    if (client.unsure()) {
+      error.hint += StrCat(error.hint.empty() ? "" : "\n",
+                           "The drop may have taken effect; repeat the command until it succeeds.");
+    }
+    return out.Fail(error);
+  }
+  if (out.json()) {
+    net::JsonWriter json;
+    json.BeginObject().Key("name").String(name).Key("existed").Bool(*existed);
+    out.Data(json.EndObject().Take() + "\n");
+  } else {
+    out.Note(StrCat("collection '", name, *existed ? "' dropped" : "' does not exist"));
+  }
+  return kExitDone;
+}
+
+}  // namespace trifecta::cmd

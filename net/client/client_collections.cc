@@ -1,0 +1,79 @@
+// The calls that manage collections.
+#include <chrono>
+
+#include "net/client/client.h"
+#include "net/json.h"
+#include "storage/base/text.h"
+
+namespace trifecta::net {
+namespace {
+
+// A drop or publish waits for the leases of all nodes to expire, whatever the request timeout is.
+constexpr std::chrono::seconds kLeaseAllowance{5};
+
+CollectionInfo CollectionOfJson(const JsonValue& json) {
+  return {std::string(json["name"].string()), std::string(json["type"].string()),
+          std::string(json["half_life"].string()), json["count"].number()};
+}
+
+std::string CollectionPath(std::string_view name) { return StrCat(kCollectionsPath, "/", name); }
+
+}  // namespace
+
+Result<CollectionPage> Client::ListCollections(std::string_view prefix, std::string_view after,
+                                               uint64_t limit) {
+  HttpCall call = MakeCall("GET", kCollectionsPath, {{"q", prefix}, {"limit", StrCat(limit)}});
+  if (!after.empty()) AddParameter(&call, "after", after);
+  const Result<JsonValue> json = CallForJson(std::move(call), {});
+  if (!json.ok()) return json.status();
+  CollectionPage page{{}, std::string((*json)["next"].string())};
+  for (const JsonValue& collection : (*json)["collections"].array()) {
+    page.collections.push_back(CollectionOfJson(collection));
+  }
+  return page;
+}
+
+Result<CollectionInfo> Client::ShowCollection(std::string_view name) {
+  const Result<JsonValue> json = CallForJson(MakeCall("GET", CollectionPath(name), {}), {});
+  if (!json.ok()) return json.status();
+  return CollectionOfJson(*json);
+}
+
+Result<bool> Client::CreateCollection(const CollectionInfo& collection) {
+  JsonWriter object;
+  object.BeginObject().Key("type").String(collection.type);
+  if (!collection.half_life.empty()) object.Key("half_life").String(collection.half_life);
+  const std::string body = object.EndObject().Take();
+  const Result<JsonValue> json =
+      CallForJson(WithJson(MakeCall("PUT", CollectionPath(collection.name), {}), body), {});
+  if (!json.ok()) return json.status();
+  return (*json)["created"].boolean() || unsure_;
+}
+
+Result<bool> Client::DropCollection(std::string_view name, std::chrono::milliseconds patience) {
+  HttpCall call = MakeCall("DELETE", CollectionPath(name), {});
+  call.timeout += kLeaseAllowance;
+  const Result<JsonValue> json = CallForJson(std::move(call), {.patience = patience});
+  if (!json.ok()) return json.status();
+  return (*json)["existed"].boolean() || unsure_;
+}
+
+Result<Scope> Client::CreateGeneration(std::string_view name) {
+  const Result<JsonValue> json =
+      CallForJson(MakeCall("POST", CollectionPath(name) + "/generations", {}), {});
+  if (!json.ok()) return json.status();
+  // Without a generation, the caller's writes would go to the live collection.
+  const std::string_view generation = (*json)["generation"].string();
+  if (generation.empty()) return InvalidResponse(InvalidArgument("no generation"));
+  return Scope{std::string(name), std::string(generation)};
+}
+
+Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience) {
+  const std::string body =
+      JsonWriter().BeginObject().Key("generation").String(scope.generation).EndObject().Take();
+  HttpCall call = MakeCall("POST", CollectionPath(scope.collection) + "/publish", {});
+  call.timeout += kLeaseAllowance;
+  return Call(WithJson(std::move(call), body), {.patience = patience}).status();
+}
+
+}  // namespace trifecta::net
