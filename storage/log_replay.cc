@@ -14,6 +14,8 @@ namespace {
 constexpr size_t kBatchEntries = 2048;
 // Room for words of 32 bytes, beside one of any length. Fewer longer words fill a batch.
 constexpr size_t kBatchLetters = kBatchEntries * 32 + kKeyBytesMax;
+// A batch also ends once its values have this many bytes.
+constexpr size_t kBatchValueBytes = 256u << 10;
 
 }  // namespace
 
@@ -36,12 +38,13 @@ Status LogReplay::Add(std::span<const Entry> entries) {
   Status status;
   for (const Entry& entry : entries) {
     std::string& letters = filling_.letters;
-    if (filling_.entries.size() == kBatchEntries ||
+    if (filling_.entries.size() == kBatchEntries || filling_.value_bytes >= kBatchValueBytes ||
         kBatchLetters - letters.size() < entry.word.size()) {
       if (Status handed = HandOver(); status.ok()) status = std::move(handed);
     }
     const size_t at = letters.size();
     letters += entry.word;
+    filling_.value_bytes += entry.value.size();
     filling_.entries.push_back(entry);
     filling_.entries.back().word = std::string_view(letters).substr(at);
   }
@@ -69,6 +72,7 @@ Status LogReplay::HandOver() {
   changed_.NotifyAll();
   filling_.entries.clear();
   filling_.letters.clear();
+  filling_.value_bytes = 0;
   filling_.letters.reserve(kBatchLetters);  // the first time
   return status;
 }

@@ -39,6 +39,7 @@ class LogReplay {
     std::vector<Entry> entries;  // their words lie in `letters`
     std::vector<Lookup> older;
     std::string letters;
+    size_t value_bytes = 0;
   };
 
   Status HandOver();

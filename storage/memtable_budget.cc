@@ -13,7 +13,8 @@ uint64_t MemtableBudget::Limit(const TabletMap& tablets, size_t parts) const {
   constexpr uint64_t kBytesMin = 16u << 20;
   constexpr uint64_t kBytesPerEntry = 56;
   constexpr uint64_t kShareOfBase = 4;
-  const uint64_t share = tablets.entries() / kShareOfBase * kBytesPerEntry;
+  const uint64_t share =
+      tablets.entries() / kShareOfBase * kBytesPerEntry + tablets.value_bytes() / kShareOfBase;
   const uint64_t one = std::min(memtable_bytes_, std::max(share, kBytesMin));
   return 2 * one * (parts + 1) / (parts + 3);
 }

@@ -5,6 +5,7 @@
 
 #include "storage/base/check.h"
 #include "storage/base/file_names.h"
+#include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/log/log_reader.h"
 #include "storage/log/log_recovery.h"
@@ -82,7 +83,7 @@ Result<std::shared_ptr<const BaseFile>> StoreFiles::OpenTablet(const TabletRecor
   }
   const BaseHeader& header = (*file)->header();
   if (header.file_number != record.file_number || header.header_crc != record.header_crc ||
-      header.file_bytes != record.file_bytes) {
+      header.file_bytes != record.file_bytes || header.format != record.format) {
     return Status(StatusCode::kDataDamaged,
                   StrCat(path,
                          ": at offset 0: does not match its entry in the manifest; restore it from "
@@ -94,7 +95,7 @@ Result<std::shared_ptr<const BaseFile>> StoreFiles::OpenTablet(const TabletRecor
 Status StoreFiles::Incomplete() const {
   return {StatusCode::kDataDamaged,
           StrCat(PathIn(folder_, ManifestName(manifest_.generation)), ": at offset 0: words from '",
-                 lost()[0].low,
+                 DescribeKey(lost()[0].low),
                  "' onward are missing and have not yet been fetched from other replicas; start "
                  "the node in its cluster, or restore the data directory from a backup")};
 }

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "storage/base/check.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/older_lookup.h"
@@ -14,6 +15,42 @@ namespace {
 // The observer's list is kept for groups of up to so many entries (6 MiB): four batches of a bulk
 // load, with room to grow.
 constexpr size_t kAppliedKept = 65'536;
+
+// Words and values of one write. Its frame stays well below kLogFrameBytesMax.
+constexpr size_t kWriteBytesMax = kLogFrameBytesMax / 2;
+
+// Why the formats cannot hold the entry, or null. Once logged, it would make every start fail.
+const char* DefectOf(const Entry& entry) {
+  if (entry.word.empty() || entry.word.size() > kKeyBytesMax) return "its length is out of range";
+  if (entry.weight > kWeightMax) return "its weight exceeds the maximum";
+  if (entry.blocked && !entry.tombstone) return "it is both live and blocked";
+  if (entry.value.empty()) return nullptr;
+  if (entry.tombstone) return "a tombstone cannot have a value";
+  return entry.value.size() > kValueBytesMax ? "its value exceeds the maximum length" : nullptr;
+}
+
+// The bytes of the words and values, or why the write is refused.
+Result<size_t> MeasureWrite(std::span<const Entry> entries) {
+  constexpr size_t kQuotedBytesMax = 128;
+  if (entries.size() > kWriteEntriesMax) {
+    return Status(StatusCode::kTooLarge,
+                  StrCat("write too large: ", entries.size(), " words, but at most ",
+                         kWriteEntriesMax, " are allowed per write"));
+  }
+  size_t bytes = 0;
+  for (const Entry& entry : entries) {
+    if (const char* defect = DefectOf(entry)) [[unlikely]] {
+      const std::string_view quoted = entry.word.size() <= kQuotedBytesMax ? entry.word : "...";
+      return Status(StatusCode::kInvalidArgument,
+                    StrCat("cannot store the entry of '", DescribeKey(quoted), "': ", defect));
+    }
+    bytes += entry.word.size() + entry.value.size();
+  }
+  if (bytes <= kWriteBytesMax) return bytes;
+  return Status(StatusCode::kTooLarge,
+                StrCat("write too large: ", bytes, " bytes of words and values, but at most ",
+                       kWriteBytesMax, " are allowed per write"));
+}
 
 }  // namespace
 
@@ -48,11 +85,8 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
 
 Status WritePath::Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes) {
   if (entries.empty()) return Status::Ok();
-  if (entries.size() > kWriteEntriesMax) {
-    return {StatusCode::kTooLarge,
-            StrCat("write too large: ", entries.size(), " words, but at most ", kWriteEntriesMax,
-                   " are allowed per write")};
-  }
+  const Result<size_t> bytes = MeasureWrite(entries);
+  if (!bytes.ok()) return bytes.status();
   const bool deletes = OnlyDeletions(entries);
   // What room is left is for deletions and for merges. The background threads see each second
   // whether there is more, so no writer has to try.
@@ -66,7 +100,7 @@ Status WritePath::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
   // reads of many go side by side, and damage is met while the write can still be refused.
   StoreWrite write;
   write.entries = entries;
-  for (const Entry& entry : entries) write.bytes += entry.word.size();
+  write.bytes = *bytes;
   write.outcomes = outcomes;
   write.older.resize(entries.size());
   {

@@ -16,6 +16,15 @@ namespace {
 constexpr std::string_view kPrefix = "hints-";
 constexpr size_t kNameBytes = kPrefix.size() + 4 + 1 + 16;
 
+std::span<const Entry> FirstHintFrame(std::span<const Entry> entries) {
+  const size_t most = std::min(entries.size(), kHintFrameEntries);
+  size_t count = 0;
+  for (size_t bytes = 0; count < most && bytes < kHintFrameValueBytes; ++count) {
+    bytes += entries[count].value.size();
+  }
+  return entries.first(count);
+}
+
 }  // namespace
 
 std::string HintFileName(net::NodeNumber node, uint64_t segment) {
@@ -48,7 +57,7 @@ void HintQueue::Recover(uint64_t number) {
   next_number_ = number + 1;
   const Result<std::string> bytes = file_system_->ReadAll(PathOf(number));
   const auto header = bytes.ok() ? storage::DecodeSegmentHeader(*bytes) : std::nullopt;
-  if (header && header->version != storage::kLogFormatVersion) {
+  if (header && !storage::IsKnownLogVersion(header->version)) {
     logger_->Warning(
         StrCat(PathOf(number), ": unknown hint format version; leaving the file untouched"));
     return;
@@ -72,15 +81,16 @@ void HintQueue::Recover(uint64_t number) {
   }
 }
 
-Status HintQueue::BeginSegment(Random* salts) {
+Status HintQueue::BeginSegment(uint32_t version, Random* salts) {
   Segment segment;
+  segment.version = version;
   segment.number = next_number_;
   segment.salt = salts->Next();
   Result<std::unique_ptr<WritableFile>> file = file_system_->Create(PathOf(segment.number));
   if (!file.ok()) return file.status();
   ++next_number_;
-  TRIFECTA_RETURN_IF_ERROR((*file)->WriteAt(
-      0, storage::EncodeSegmentHeader({storage::kLogFormatVersion, segment.salt, segment.number})));
+  TRIFECTA_RETURN_IF_ERROR(
+      (*file)->WriteAt(0, storage::EncodeSegmentHeader({version, segment.salt, segment.number})));
   file_ = std::move(*file);
   segments_.push_back(segment);
   return Status::Ok();
@@ -89,12 +99,13 @@ Status HintQueue::BeginSegment(Random* salts) {
 Status HintQueue::Append(std::span<const Entry> entries, uint64_t wall, Random* salts) {
   wall = std::max<uint64_t>(wall, 1);
   while (!entries.empty()) {
-    if (file_ == nullptr || segments_.back().size >= kHintSegmentBytes) {
-      TRIFECTA_RETURN_IF_ERROR(BeginSegment(salts));
-    }
-    const std::span<const Entry> some = entries.first(std::min(entries.size(), kHintFrameEntries));
+    const std::span<const Entry> some = FirstHintFrame(entries);
     entries = entries.subspan(some.size());
     TRIFECTA_RETURN_IF_ERROR(encoder_.Encode({&some, 1}));
+    if (file_ == nullptr || segments_.back().size >= kHintSegmentBytes ||
+        segments_.back().version < encoder_.version()) {
+      TRIFECTA_RETURN_IF_ERROR(BeginSegment(encoder_.version(), salts));
+    }
     Segment& segment = segments_.back();
     // What a failed write left behind is not a frame, and is written over.
     const std::string_view frame = encoder_.Seal(wall, segment.salt);

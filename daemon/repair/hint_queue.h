@@ -25,6 +25,8 @@ namespace trifecta::replication {
 inline constexpr uint64_t kHintSegmentBytes = 1u << 20;
 // Hints of one frame: what Next reads at least.
 inline constexpr size_t kHintFrameEntries = 1024;
+// A frame also ends once its values have this many bytes.
+inline constexpr size_t kHintFrameValueBytes = 256u << 10;
 
 // Hints that were read, of one segment; they stay in the queue until Done.
 struct HintBatch {
@@ -76,6 +78,7 @@ class HintQueue {
   struct Segment {
     uint64_t number = 0;
     uint64_t salt = 0;
+    uint32_t version = storage::kLogFormatVersion;
     uint64_t size = storage::kSegmentHeaderBytes;  // where its frames end
     uint64_t read = storage::kSegmentHeaderBytes;  // up to here they are gone
     uint64_t hints = 0;                            // behind `read`
@@ -83,7 +86,7 @@ class HintQueue {
   };
 
   std::string PathOf(uint64_t segment) const;
-  Status BeginSegment(Random* salts);
+  Status BeginSegment(uint32_t version, Random* salts);
   // The bytes of the oldest segment; false when they cannot be read.
   bool LoadFront();
   // Reads on in the oldest segment; false when nothing of use is left there.

@@ -24,17 +24,18 @@ struct FileFormat {
   bool first_page_suffices;  // to verify the version
 };
 
-std::optional<FileFormat> FormatOf(std::string_view name, bool format_1a) {
+std::optional<FileFormat> FormatOf(std::string_view name) {
   if (name == kNodeFile || name == kIncarnationFile) return {{TextFileVersion, 1, true}};
   if (name == kClockFile) return {{ClockVersion, 1, true}};
   if (name == kRingFile) return {{StateFileVersion, 1, false}};
   if (name == kMarksFile) return {{StateFileVersion, 2, false}};
   const std::optional<FileName> file = ParseFileName(name);
   if (!file) return std::nullopt;
-  if (file->kind == FileKind::kManifest) return {{ManifestVersion, 1, false}};
-  if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kBaseFormat, true}};
+  if (file->kind == FileKind::kManifest)
+    return {{ManifestVersion, storage::kExtendedManifestFormat, false}};
+  if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kExtendedBaseFormat, true}};
   if (file->kind != FileKind::kLog) return std::nullopt;
-  return {{LogVersion, format_1a ? kReusedLogVersion : storage::kLogFormatVersion, true}};
+  return {{LogVersion, storage::kExtendedLogFormatVersion, true}};
 }
 
 // Empty if the file cannot be read; its real reader says why.
@@ -75,11 +76,8 @@ std::optional<storage::Manifest> FindManifest1a(FileSystem* file_system,
 Status RefuseNewerFormats(const std::string& directory) {
   const Result<std::vector<std::string>> names = PosixFileSystem()->List(directory);
   if (!names.ok()) return Status::Ok();
-  // A corrupt or missing manifest hides the format, and must not make a reused segment look newer.
-  const auto current = storage::ReadManifest(PosixFileSystem(), directory);
-  const bool format_1a = !current.ok() || !current->has_value();
   for (const std::string& name : *names) {
-    const std::optional<FileFormat> format = FormatOf(name, format_1a);
+    const std::optional<FileFormat> format = FormatOf(name);
     if (!format) continue;
     const std::string path = PathIn(directory, name);
     const uint32_t version = format->version_of(ReadForVersion(path, format->first_page_suffices));

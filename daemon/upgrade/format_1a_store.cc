@@ -180,8 +180,8 @@ RebuiltTablet RebuildTablet(const std::string& path, const storage::TabletRecord
 
 storage::TabletRecord RecordOf(const storage::BuiltBaseFile& file, uint64_t file_number,
                                std::string low) {
-  return {file_number, file.bytes.size(), file.header_crc,
-          file.live,   file.tombstones,   std::move(low)};
+  return {file_number,     file.bytes.size(), file.header_crc, file.live,
+          file.tombstones, std::move(low),    file.format};
 }
 
 }  // namespace trifecta::upgrade

@@ -27,7 +27,7 @@ namespace trifecta::storage {
 // its own type from it, with what its Commit and Apply need to know.
 struct PendingWrite {
   std::span<const Entry> entries;
-  size_t bytes = 0;  // of their words
+  size_t bytes = 0;  // of their words and values
 
   // The queue's. A write is done when it returns from the queue, so `status` needs no lock: it is
   // written before `state` says kDone.
@@ -55,7 +55,7 @@ class CommitQueue {
  private:
   // Words of one frame: some 20 ms of sync and apply, for which later writers wait.
   static constexpr size_t kGroupEntriesMax = 4 * kWriteEntriesMax;
-  // Bytes of their words, so that a frame stays far below kLogFrameBytesMax.
+  // Bytes of their words and values, so that a frame stays far below kLogFrameBytesMax.
   static constexpr size_t kGroupBytesMax = 64u << 20;
 
   void Lead();

@@ -76,7 +76,8 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
 
   // Find the place of the frame.
   WritableFile* file = nullptr;
-  uint64_t offset = 0, salt = 0;
+  uint64_t offset = 0, salt = 0, number = 0;
+  bool extends = false;
   {
     MutexLock lock(&mutex_);
     TRIFECTA_RETURN_IF_ERROR(failure_);
@@ -101,6 +102,15 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
     file = active_->file.get();
     offset = active_->end;
     salt = active_->salt;
+    number = active_->number;
+    extends = encoder_.version() == kExtendedLogFormatVersion && !active_->extended;
+  }
+
+  // Before the frame: an older release must never find it under a header that it accepts.
+  if (extends) {
+    if (const Status status = ExtendLogSegment(file, number, salt); !status.ok())
+      return Die(status);
+    written_bytes_.fetch_add(kSegmentHeaderBytes, std::memory_order_relaxed);
   }
 
   const uint64_t next = last_sequence() + 1;
@@ -114,6 +124,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
   TRIFECTA_CHECK(active_->end == offset);
   active_->end += bytes;
   active_->last = next;
+  active_->extended |= extends;
   last_sequence_.store(next, std::memory_order_release);
   *sequence = next;
   return Status::Ok();

@@ -5,6 +5,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/extended_entry.h"
 #include "storage/base/text.h"
 #include "storage/base/word_head.h"
 
@@ -17,10 +18,12 @@ constexpr size_t kVersionOffset = 8, kCrcOffset = 12, kSaltOffset = 16, kNumberO
 // Offsets in a frame.
 constexpr size_t kLengthOffset = 4, kSequenceOffset = 8, kCountOffset = 16;
 
-// flags 1, version 8 + 2, two lengths of at most 1,024 in two bytes each.
+// flags 1, version 8 + 2, two lengths of at most 1,088 in two bytes each.
 constexpr size_t kRecordOverheadMax = 15;
 // A weight of at most 53 bits in 8, its version in 8 + 2.
 constexpr size_t kWeightBytesMax = 18;
+// The length of a value of at most 4,096 bytes.
+constexpr size_t kValueLengthBytesMax = 2;
 // flags 1, two lengths 1 + 1, one byte of suffix or none.
 constexpr size_t kRecordBytesMin = 3;
 
@@ -89,7 +92,15 @@ char* PutRecord(char* to, const Entry& entry, const Context& before) {
   to = PutNumber(to, shared);
   to = PutNumber(to, rest);
   std::memcpy(to, entry.word.data() + shared, rest);
-  return to + rest;
+  to += rest;
+  if ((flags & kHasValue) == 0) return to;
+  to = PutNumber(to, entry.value.size());
+  return to + entry.value.bytes().copy(to, entry.value.size());
+}
+
+bool AreValidRecordFlags(uint8_t flags) {
+  const unsigned by_presence = (flags & kTombstone) != 0 ? kTombstone | kBlocked : kHasValue;
+  return (flags & ~(by_presence | kHasWeight | kHasWeightVersion | kSameVersion)) == 0;
 }
 
 Status Malformed(const Frame& frame, std::string_view what) {
@@ -128,10 +139,15 @@ void FrameEncoder::Reserve(size_t bytes) {
 Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
   size_t bound = kFrameHeaderBytes + kFrameAlignment;
   size_t count = 0;
+  version_ = kLogFormatVersion;
   for (const auto group : groups) {
     for (const Entry& entry : group) {
       bound += kRecordOverheadMax + entry.word.size();
       if (MayHaveWeight(entry)) bound += kWeightBytesMax;
+      if (IsExtended(entry)) {
+        version_ = kExtendedLogFormatVersion;
+        bound += kValueLengthBytesMax + entry.value.size();
+      }
     }
     count += group.size();
   }
@@ -177,9 +193,7 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
   size_t last_begin = 0;
   for (uint32_t i = 0; i < frame.count; ++i) {
     const auto flags = body.Fixed<uint8_t>();
-    if ((flags & ~(kTombstone | kHasWeight | kHasWeightVersion | kSameVersion)) != 0) {
-      return Malformed(frame, "has unknown flags");
-    }
+    if (!AreValidRecordFlags(flags)) return Malformed(frame, "has unknown flags");
     if ((flags & kSameVersion) == 0) version = ReadVersion(&body);
     const uint64_t weight = (flags & kHasWeight) != 0 ? body.Varint() : 0;
     if (weight > kWeightMax) return Malformed(frame, "has a weight above the maximum");
@@ -199,6 +213,13 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     // Only the length counts yet: words_ moves while it grows, so the addresses come below.
     entries_.emplace_back(std::string_view(frame.body.data(), size),
                           WordState(version, (flags & kTombstone) != 0, weight, weight_version));
+    entries_.back().blocked = (flags & kBlocked) != 0;
+    if ((flags & kHasValue) == 0) continue;
+    const std::string_view value = body.LengthPrefixed();
+    if (value.empty() || value.size() > kValueBytesMax) {
+      return Malformed(frame, "has a value of invalid length");
+    }
+    entries_.back().value = Value(value);
   }
   if (!body.empty()) return Malformed(frame, "has trailing bytes after its records");
   const char* at = words_.data();

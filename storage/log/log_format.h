@@ -2,10 +2,8 @@
 // docs/internals/disk-format.md, "Log", has the layout; numbers here are on disk: DO NOT CHANGE. No
 // I/O.
 //
-// Another layout needs another kLogFormatVersion. log_reader.cc and daemon/repair/hint_queue.cc,
-// whose files are segments too, decide which versions are read. A start goes on writing to the
-// newest segment that it finds (log_recovery.h): one of an older version would have to be left
-// full first, since neither LogSegment nor FrameEncoder knows of versions.
+// Version 3 is a superset of version 1, so one decoder reads both. A writer must put a frame only
+// into a segment of at least FrameEncoder::version(). Hint files are segments too.
 #pragma once
 
 #include <cstddef>
@@ -24,6 +22,13 @@
 namespace trifecta::storage {
 
 inline constexpr uint32_t kLogFormatVersion = 1;
+// Of a segment that may hold extended entries (storage/base/extended_entry.h). Release 7ed675a used
+// the number 2.
+inline constexpr uint32_t kExtendedLogFormatVersion = 3;
+
+inline bool IsKnownLogVersion(uint32_t version) {
+  return version == kLogFormatVersion || version == kExtendedLogFormatVersion;
+}
 
 // magic 8 | version 4 | crc 4 | salt 8 | segment number 8
 inline constexpr size_t kSegmentHeaderBytes = 32;
@@ -54,6 +59,8 @@ class FrameEncoder {
   Status Encode(std::span<const std::span<const Entry>> groups);
   // Bytes of the frame, padding included.
   size_t bytes() const { return bytes_; }
+  // The lowest version of a segment that may hold the frame.
+  uint32_t version() const { return version_; }
   // Completes the frame for a place in the log. The view is valid until the next Encode.
   std::string_view Seal(uint64_t sequence, uint64_t salt);
 
@@ -63,6 +70,7 @@ class FrameEncoder {
   std::unique_ptr<char[]> buffer_;
   size_t capacity_ = 0;
   size_t bytes_ = 0;
+  uint32_t version_ = kLogFormatVersion;
 };
 
 // A frame found in a segment, its checksum verified.

@@ -31,10 +31,11 @@ class LogReader {
       return Status::Ok();
     }
     if (!header) return Damaged(segment.path, 0, "the log segment header is corrupt");
-    if (header->version != kLogFormatVersion) {
-      return UnknownFormat(segment.path, 8,
-                           StrCat("log format version ", header->version,
-                                  "; this program reads version ", kLogFormatVersion));
+    if (!IsKnownLogVersion(header->version)) {
+      return UnknownFormat(
+          segment.path, 8,
+          StrCat("log format version ", header->version, "; this program reads versions ",
+                 kLogFormatVersion, " and ", kExtendedLogFormatVersion));
     }
     if (header->number != segment.number) {
       return Damaged(segment.path, 24, "the segment number does not match the file name");
@@ -156,7 +157,7 @@ Result<bool> HasFrames(FileSystem* file_system, const std::string& folder,
     if (!bytes.ok()) return bytes.status();
     const auto header = DecodeSegmentHeader(*bytes);
     if (!header) continue;
-    if (header->version != kLogFormatVersion) return true;
+    if (!IsKnownLogVersion(header->version)) return true;
     if (SegmentReader(*bytes, header->salt).Next()) return true;
   }
   return false;

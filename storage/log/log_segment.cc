@@ -68,4 +68,10 @@ Result<LogSegment> ReuseLogSegment(FileSystem* file_system, const std::string& f
   return segment;
 }
 
+Status ExtendLogSegment(WritableFile* file, uint64_t number, uint64_t salt) {
+  TRIFECTA_RETURN_IF_ERROR(
+      file->WriteAt(0, EncodeSegmentHeader({kExtendedLogFormatVersion, salt, number})));
+  return file->Sync();
+}
+
 }  // namespace trifecta::storage

@@ -23,6 +23,10 @@ struct LogSegment {
   std::unique_ptr<WritableFile> file =
       {};  // open in the segment that is written and the one prepared
 
+  // This process has made a header of kExtendedLogFormatVersion durable. One that a start has read
+  // does not count: a failed fdatasync may have left it only in the page cache.
+  bool extended = false;
+
   bool empty() const { return last == 0; }
   uint64_t room() const { return end < bytes ? bytes - end : 0; }
 };
@@ -38,5 +42,9 @@ Result<LogSegment> CreateLogSegment(FileSystem* file_system, const std::string& 
 Result<LogSegment> ReuseLogSegment(FileSystem* file_system, const std::string& folder,
                                    const std::string& spare, uint64_t number, uint64_t salt,
                                    uint64_t bytes);
+
+// Durably raises the version in a segment's header to kExtendedLogFormatVersion. The header lies in
+// one sector, so it changes atomically, and needs no free space.
+Status ExtendLogSegment(WritableFile* file, uint64_t number, uint64_t salt);
 
 }  // namespace trifecta::storage

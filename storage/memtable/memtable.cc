@@ -186,8 +186,19 @@ Memtable::Leaf* Memtable::Descend(std::string_view word, Path* path, const Memta
   return static_cast<Leaf*>(node);
 }
 
-const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change) {
-  const size_t bytes = offsetof(MemtableRecord, text) + entry.word.size();
+const char* Memtable::StoreValue(std::string_view value, const MemtableRecord* replaced) {
+  if (replaced != nullptr && replaced->value() == value) return replaced->StoredValue();
+  auto* const stored = static_cast<char*>(arena_.Allocate(sizeof(uint16_t) + value.size()));
+  StoreFixed(stored, static_cast<uint16_t>(value.size()));
+  value.copy(stored + sizeof(uint16_t), value.size());
+  return stored;
+}
+
+// `replaced` is the record that the word has here so far, or null.
+const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
+                                           const MemtableRecord* replaced) {
+  const size_t word_end = offsetof(MemtableRecord, text) + entry.word.size();
+  const size_t bytes = word_end + (entry.value.empty() ? 0 : sizeof(const char*));
   const uint8_t flags = FlagsOf(entry);
   const size_t before = MemtableRecord::NumbersBefore(flags);
   auto* const numbers = static_cast<uint64_t*>(
@@ -204,6 +215,10 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change) 
   record->live_change = static_cast<int8_t>(live_change);
   record->length = static_cast<uint16_t>(entry.word.size());
   std::memcpy(record->text, entry.word.data(), entry.word.size());
+  if (!entry.value.empty()) {
+    StoreFixed(reinterpret_cast<char*>(record) + word_end,
+               StoreValue(entry.value.bytes(), replaced));
+  }
   return record;
 }
 
@@ -235,10 +250,9 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older) {
 
   Lookup before = older;
   int live_below = older.live();  // live words that the layers below hold of it
-  std::atomic<const MemtableRecord*>* slot = nullptr;
+  const MemtableRecord* here = nullptr;
   if (equal) {
-    slot = &leaf->records[order.slot(position)];
-    const MemtableRecord* here = slot->load(std::memory_order_relaxed);
+    here = leaf->records[order.slot(position)].load(std::memory_order_relaxed);
     before = Lookup(here->state());
     live_below = !here->tombstone() - here->live_change;
   }
@@ -248,10 +262,10 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older) {
   if (merged.weight > weight_max()) weight_max_.store(merged.weight, std::memory_order_release);
   const uint8_t weight_class = WeightClassOf(merged.weight);
   if (weight_class > 0) RaiseTops(weight_class);
-  const MemtableRecord* record = MakeRecord(merged, !merged.tombstone - live_below);
+  const MemtableRecord* record = MakeRecord(merged, !merged.tombstone - live_below, here);
   // Here `before` is all that was known, so this is the change of the sums in either case.
   AddLiveChange(!merged.tombstone - before.live());
-  if (slot != nullptr) {
+  if (here != nullptr) {
     leaf->live_change.fetch_add(!merged.tombstone - before.live(), std::memory_order_relaxed);
     leaf->live_changes[order.slot(position)].store(record->live_change, std::memory_order_relaxed);
     ReplaceRecord(leaf, order.slot(position), record, weight_class);
@@ -285,7 +299,7 @@ void Memtable::Rebase(std::string_view word, const Lookup& older) {
   leaf->live_change.fetch_add(live_change - here->live_change, std::memory_order_relaxed);
   leaf->live_changes[order.slot(position)].store(static_cast<int8_t>(live_change),
                                                  std::memory_order_relaxed);
-  ReplaceRecord(leaf, order.slot(position), MakeRecord(newest, live_change), weight_class);
+  ReplaceRecord(leaf, order.slot(position), MakeRecord(newest, live_change, here), weight_class);
   bytes_.store(arena_.bytes(), std::memory_order_relaxed);
 }
 

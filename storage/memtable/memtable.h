@@ -29,6 +29,7 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/base/coding.h"
 #include "storage/base/entry.h"
 #include "storage/base/hash.h"
 #include "storage/base/prefetch.h"
@@ -38,7 +39,9 @@
 namespace trifecta::storage {
 
 // An entry in memory. Immutable once published. What its flags say of a weight lies in front of it,
-// so that an entry without one is no larger: the weight, then its version's node and time.
+// so that an entry without one is no larger: the weight, then its version's node and time. With
+// kHasValue, a pointer follows the word. It leads to a 2-byte length and the value, which the
+// records of one word share, so that an increment does not copy it.
 struct MemtableRecord {
   uint64_t time;
   uint16_t node;
@@ -50,12 +53,18 @@ struct MemtableRecord {
   std::string_view word() const { return {text, length}; }
   bool tombstone() const { return (flags & kTombstone) != 0; }
   uint64_t weight() const { return (flags & kHasWeight) != 0 ? Before(1) : 0; }
+  std::string_view value() const {
+    if ((flags & kHasValue) == 0) return {};
+    const char* const stored = StoredValue();
+    return {stored + sizeof(uint16_t), LoadFixed<uint16_t>(stored)};
+  }
   WordState state() const {
-    const Version version = {time, node};
-    if ((flags & (kHasWeight | kHasWeightVersion)) == 0) [[likely]]
-      return {version, tombstone()};
-    if ((flags & kHasWeightVersion) == 0) return {version, tombstone(), weight(), version};
-    return {version, tombstone(), weight(), {Before(3), static_cast<uint16_t>(Before(2))}};
+    WordState state = VersionsAndWeight();
+    if ((flags & (kHasValue | kBlocked)) != 0) [[unlikely]] {
+      state.blocked = (flags & kBlocked) != 0;
+      state.value = Value(value());
+    }
+    return state;
   }
 
   // Numbers of 8 bytes in front of a record with these flags.
@@ -66,6 +75,14 @@ struct MemtableRecord {
  private:
   friend class Memtable;
   uint64_t Before(size_t i) const { return *(reinterpret_cast<const uint64_t*>(this) - i); }
+  const char* StoredValue() const { return LoadFixed<const char*>(word().data() + length); }
+  WordState VersionsAndWeight() const {
+    const Version version = {time, node};
+    if ((flags & (kHasWeight | kHasWeightVersion)) == 0) [[likely]]
+      return {version, tombstone()};
+    if ((flags & kHasWeightVersion) == 0) return {version, tombstone(), weight(), version};
+    return {version, tombstone(), weight(), {Before(3), static_cast<uint16_t>(Before(2))}};
+  }
 };
 
 class Memtable {
@@ -171,7 +188,9 @@ class Memtable {
   static int64_t LiveChangeIn(const Node& node, std::string_view begin, std::string_view end);
   void AddLiveChange(int change);
 
-  const MemtableRecord* MakeRecord(const Entry& entry, int live_change);
+  const MemtableRecord* MakeRecord(const Entry& entry, int live_change,
+                                   const MemtableRecord* replaced);
+  const char* StoreValue(std::string_view value, const MemtableRecord* replaced);
   Leaf* Descend(std::string_view word, Path* path, const MemtableRecord** low,
                 const MemtableRecord** high) const;
   // What new nodes are made of, in order (storage/memtable/memtable.cc).

@@ -1,6 +1,7 @@
 #include "storage/tablet/base_cursor.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 
 #include "storage/base/coding.h"
@@ -48,14 +49,16 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
   bucket_.count = (first & kBucketCountMask) + 1u;
   bucket_.mode = static_cast<VersionMode>((first >> kBucketVersionShift) & 3);
   bucket_.has_flags = (first & kBucketHasFlags) != 0;
+  bucket_.value_mask = 0;
   bucket_.depth = *at_++;
   if (bucket_.depth >= 0x80) [[unlikely]] {
     --at_;
     uint64_t depth;
     if (!Varint(&depth)) return false;
-    bucket_.depth = static_cast<uint32_t>(depth);
+    bucket_.depth = static_cast<uint32_t>(depth % (1u << kValueWidthShift));
     if (bucket_.depth > kKeyBytesMax)
       return Fail("a bucket's depth exceeds the maximum word length");
+    if (depth != bucket_.depth && !OpenValues(depth >> kValueWidthShift)) return false;
   }
   if (bucket_.mode == VersionMode::kFirst) [[likely]]
     return OpenWeights();
@@ -74,6 +77,46 @@ bool BaseCursor::OpenBucket(uint32_t offset) {
   return Reach(at_ + 8) && OpenWeights();  // a version is loaded as 8 bytes
 }
 
+// Steps over the value block, of which the first 8 bytes can be read, and makes as many readable
+// after it as at the start of a bucket.
+bool BaseCursor::OpenValues(uint64_t width) {
+  if (width > sizeof(uint16_t)) return Fail("the width of value lengths exceeds 2");
+  bucket_.value_width = static_cast<unsigned>(width);
+  bucket_.value_offset = LoadFixed<uint32_t>(at_);
+  at_ += sizeof(uint32_t);
+  bucket_.value_mask =
+      LoadFixed<uint32_t>(at_) & ~uint32_t{0} >> (kBucketEntriesMax - bucket_.count);
+  bucket_.value_lengths = at_ + (bucket_.count + 7) / 8;
+  const uint8_t* const end =
+      bucket_.value_lengths + static_cast<unsigned>(std::popcount(bucket_.value_mask)) * width;
+  if (!Reach(end + kSectionSlack)) return false;
+  at_ = end;
+  return true;
+}
+
+bool BaseCursor::LocateValue() {
+  value_ = {};
+  const unsigned i = bucket_.index - 1;
+  if ((bucket_.value_mask >> i & 1) == 0) return true;
+  const auto length_of = [this](size_t n) -> uint64_t {
+    const uint8_t* const lengths = bucket_.value_lengths;
+    return bucket_.value_width == 1 ? lengths[n] : LoadFixed<uint16_t>(lengths + 2 * n);
+  };
+  const auto before = static_cast<size_t>(std::popcount(bucket_.value_mask & ((1u << i) - 1)));
+  uint64_t offset = bucket_.value_offset;
+  for (size_t n = 0; n < before; ++n) offset += length_of(n);
+  const uint64_t length = length_of(before);
+  const SectionExtent& section = file_->header_.entry_values;
+  if (tombstone()) return Fail("a tombstone has a value");
+  if (length == 0 || length > kValueBytesMax) return Fail("a value has an invalid length");
+  if (offset + length > section.bytes) return Fail("a value extends past the end of its section");
+  offset += section.offset;
+  status_ = file_->CheckPages(offset, offset + length);
+  valid_ = status_.ok();
+  if (valid_) value_ = {reinterpret_cast<const char*>(file_->data_) + offset, length};
+  return valid_;
+}
+
 // Steps over the block of weights behind the versions, of which the first 8 bytes can be read.
 inline bool BaseCursor::OpenWeights() {
   if (file_->header_.has_weights == 0) [[likely]]
@@ -87,7 +130,7 @@ inline bool BaseCursor::OpenWeights() {
 
 bool BaseCursor::DecodeNext() {
   Raw raw;
-  return ReadRaw(&raw) && Take(raw);
+  return ReadRaw(&raw) && Take(raw) && ReachValue();
 }
 
 void BaseCursor::Next() {
@@ -159,7 +202,7 @@ void BaseCursor::AfterRightmost(TrieValue value, uint32_t depth) {
 void BaseCursor::AfterBucket(uint32_t offset, uint32_t depth) {
   if (!EnterBucket(offset, depth)) return;
   while (bucket_.index < bucket_.count) {
-    if (!DecodeNext()) return;
+    if (Raw raw; !ReadRaw(&raw) || !Take(raw)) return;
   }
   Next();
 }
@@ -205,7 +248,8 @@ bool BaseCursor::WalkBucket(uint32_t offset, uint32_t depth, std::string_view ke
 
 void BaseCursor::SeekInBucket(uint32_t offset, uint32_t depth, std::string_view key) {
   bool equal;
-  if (!WalkBucket(offset, depth, key, &equal) || valid_) return;
+  if (!WalkBucket(offset, depth, key, &equal)) return;
+  if (valid_) return void(ReachValue());
   AfterBucket(offset, depth);  // all of it is below the key
 }
 
@@ -248,7 +292,7 @@ void BaseCursor::SeekSample(size_t i) {
   Raw raw;
   if (!OpenBucket(file_->SampleAt(i).bucket) || !ReadRaw(&raw)) return;
   if (raw.shared != 0) return void(Fail("the first word of a page is not stored in full"));
-  Take(raw);
+  if (Take(raw)) ReachValue();
 }
 
 // A key longer than any word: its first bytes' place, less an equal word there.
@@ -273,7 +317,8 @@ void BaseCursor::Find(const BaseProbe& probe) {
   if (probe.state() == BaseProbe::State::kDamaged) return void(Fail(probe.fault()));
   if (probe.state() != BaseProbe::State::kAtBucket) return;
   bool equal;
-  if (WalkBucket(probe.bucket(), probe.depth(), probe.word(), &equal)) valid_ = equal;
+  if (WalkBucket(probe.bucket(), probe.depth(), probe.word(), &equal))
+    valid_ = equal && ReachValue();
 }
 
 // Steps over the bucket at *offset, adds its live words among the first `most` entries to *live,

@@ -37,8 +37,19 @@ class BaseCursor {
 
   std::string_view word() const { return {word_, length_}; }
   bool tombstone() const { return (flags_ & kTombstone) != 0; }
+  // Points into the file. Its pages were checked when the cursor came here.
+  std::string_view value() const { return bucket_.value_mask != 0 ? value_ : std::string_view(); }
   WordState state() const {
-    return file_->header_.has_weights != 0 ? WeighedState() : WordState(version(), tombstone());
+    WordState state = StateWithoutValue();
+    if (bucket_.value_mask != 0) [[unlikely]]
+      state.value = Value(value_);
+    return state;
+  }
+  WordState StateWithoutValue() const {
+    WordState state =
+        file_->header_.has_weights != 0 ? WeighedState() : WordState(version(), tombstone());
+    state.blocked = (flags_ & kBlocked) != 0;
+    return state;
   }
   // Bytes that this word shares with the one before it, at least: what a prefix search needs to see
   // that it still matches.
@@ -64,6 +75,10 @@ class BaseCursor {
     uint32_t shared_version = 0;
     const uint8_t* versions = nullptr;
     mutable WeightReader weights;  // in files with weights
+    uint32_t value_mask = 0;  // a bit per entry that has a value; the rest is set only if any has
+    uint32_t value_offset = 0;
+    unsigned value_width = 0;
+    const uint8_t* value_lengths = nullptr;
   };
   struct Raw {
     size_t shared = 0;
@@ -84,7 +99,12 @@ class BaseCursor {
   bool ReadRaw(Raw* raw);
   bool Take(const Raw& raw);
   bool OpenBucket(uint32_t offset);
+  bool OpenValues(uint64_t width);
   bool OpenWeights();
+  // Sets value_ for the current entry and checks its pages, so that state() cannot fail. Walks that
+  // need only words and weights do not call it, and never touch the values.
+  bool ReachValue() { return bucket_.value_mask == 0 || LocateValue(); }
+  bool LocateValue();
   bool DecodeNext();
   bool WalkBucket(uint32_t offset, uint32_t depth, std::string_view key, bool* equal);
   void SeekPast(std::string_view key);
@@ -107,6 +127,7 @@ class BaseCursor {
   uint8_t flags_ = 0;
   size_t shared_ = 0;
   size_t length_ = 0;
+  std::string_view value_;
   char word_[kKeyBytesMax + 16];
 };
 

@@ -5,8 +5,9 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/extended_entry.h"
+#include "storage/base/key.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 #include "storage/tablet/base_cursor.h"
 
 namespace trifecta::storage {
@@ -48,9 +49,9 @@ Status BaseFile::ReadHeader() {
   if (bytes_ < kBasePageBytes) return Damaged(bytes_, "truncated: the header is missing");
   std::memcpy(&header_, data_, sizeof header_);
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
-  if (header_.format != kBaseFormat) {
-    return Damaged(8,
-                   StrCat("format version ", header_.format, ", this program reads ", kBaseFormat));
+  if (header_.format != kBaseFormat && header_.format != kExtendedBaseFormat) {
+    return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
+                             kExtendedBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
@@ -68,6 +69,13 @@ Status BaseFile::ReadHeader() {
     // Readers load up to 16 bytes at any place of a section: no accident leaves them out of a file
     // whose checksums are right, but a file may be made to have them beyond the mapping.
     least = section.offset + section.bytes + kSectionSlack;
+  }
+  const SectionExtent& values = header_.entry_values;
+  const uint64_t labels = header_.sections[kLabels].offset;
+  if (values.bytes != 0 &&
+      (values.offset < header_.sections[kEntries].offset + SectionBytes(kEntries) ||
+       values.offset > labels || values.bytes > labels - values.offset)) {
+    return Damaged(0, "the values lie outside their section");
   }
   const uint64_t pages = header_.sections[kChecksums].offset / kBasePageBytes;
   const uint64_t units = SectionBytes(kLabels);
@@ -221,16 +229,25 @@ void BaseFile::Verify(
   }
   if (!pages_good) return;  // what follows would only repeat it
 
-  uint64_t live = 0, tombstones = 0, buckets = 0, weight_max = 0;
+  uint64_t live = 0, tombstones = 0, buckets = 0, weight_max = 0, value_bytes = 0;
   unsigned kind_of_bucket = 0;
   std::string before;
   BaseCursor cursor(this);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
     const uint64_t offset = header_.sections[kEntries].offset + cursor.bucket_.offset;
     if (!before.empty() && cursor.word() <= before) report(offset, "words out of order");
-    if (!ValidateWord(cursor.word()).ok()) report(offset, "an invalid word");
-    if (const uint64_t time = cursor.state().version.time;
-        time < header_.min_time || time > header_.max_time) {
+    const Entry entry(cursor.word(), cursor.state());
+    if (!ValidateKey(entry.word).ok()) {
+      report(offset, "an invalid word");
+    } else if (header_.format == kBaseFormat && IsExtended(entry)) {
+      report(offset, "a value, block or collection in a file of format 1");
+    }
+    if (cursor.bucket_.index == 1 && cursor.bucket_.value_mask != 0 &&
+        cursor.bucket_.value_offset != value_bytes) {
+      report(offset, "a bucket's values do not follow those of the previous bucket");
+    }
+    value_bytes += entry.value.size();
+    if (entry.version.time < header_.min_time || entry.version.time > header_.max_time) {
       report(offset, "a version outside the range in the header");
     }
     const uint32_t depth = cursor.bucket_.depth;
@@ -248,7 +265,7 @@ void BaseFile::Verify(
     }
     before = cursor.word();
     ++(cursor.tombstone() ? tombstones : live);
-    if (!cursor.tombstone()) weight_max = std::max(weight_max, cursor.state().weight);
+    if (!cursor.tombstone()) weight_max = std::max(weight_max, entry.weight);
     Lookup found;
     if (Status status = Find(before, &found); !status.ok() || !found.known) {
       report(offset, "a stored word is not reachable through the index");
@@ -261,6 +278,9 @@ void BaseFile::Verify(
     report(0, StrCat("the header counts ", header_.live, " live words, ", header_.tombstones,
                      " tombstones and ", header_.buckets, " buckets, but the file contains ", live,
                      ", ", tombstones, " and ", buckets));
+  } else if (value_bytes != header_.entry_values.bytes) {
+    report(0, StrCat("the header declares ", header_.entry_values.bytes,
+                     " bytes of values, but the entries have ", value_bytes));
   } else if (weight_max != header_.weight_max) {
     report(0, StrCat("the header declares ", header_.weight_max,
                      " as the maximum weight, but it is ", weight_max));

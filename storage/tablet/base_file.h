@@ -8,8 +8,8 @@
 // trie.
 //
 // Opening reads the header alone. The index is checked (CRC-32C) when first used, and each page of
-// entries when first touched; a bit a page remembers it. Damage gives kDataDamaged with file and
-// offset, at every later touch again, and is never served.
+// entries or values when first touched; a bit a page remembers it. Damage gives kDataDamaged with
+// file and offset, at every later touch again, and is never served.
 #pragma once
 
 #include <atomic>

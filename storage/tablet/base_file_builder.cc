@@ -6,6 +6,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/extended_entry.h"
 #include "storage/base/weight_class.h"
 #include "storage/base/word_head.h"
 #include "storage/tablet/base_format.h"
@@ -22,6 +23,7 @@ namespace {
 // within 10% with each (it is the cache that is waited for).
 constexpr size_t kBucketTarget = 24;
 static_assert(kBucketTarget <= kBucketEntriesMax);
+static_assert(kKeyBytesMax < 1u << kValueWidthShift && kValueBytesMax <= UINT16_MAX);
 
 unsigned WidthOf(uint64_t value) {
   unsigned width = 1;
@@ -40,6 +42,7 @@ class Builder {
     for (const Entry& entry : entries) {
       min_time_ = std::min(min_time_, entry.version.time);
       max_time_ = std::max(max_time_, entry.version.time);
+      if (IsExtended(entry)) format_ = kExtendedBaseFormat;
       if (entry.weight == 0 && !VersionDictionary::HasWeightVersion(entry)) continue;
       has_weights_ = true;
       if (entry.weight_version != Version()) {
@@ -75,6 +78,8 @@ class Builder {
   TrieValue AddBucket(size_t begin, size_t end, size_t depth);
   void PutVersions(size_t begin, size_t end, VersionMode mode);
   VersionMode ModeOf(size_t begin, size_t end) const;
+  void PutValueBlock(size_t begin, size_t end, unsigned width);
+  SectionExtent AppendValues(std::string* file) const;
   void PutWeights(size_t begin, size_t end);
   void PutWeightVersions(size_t begin, uint32_t which);
   void PutEntry(size_t shared_code, std::string_view suffix, bool with_flags, uint8_t flags);
@@ -98,6 +103,8 @@ class Builder {
   uint64_t weight_max_ = 0;
   uint64_t live_ = 0;
   uint64_t bucket_count_ = 0;
+  uint64_t value_bytes_ = 0;  // of the buckets written so far
+  uint32_t format_ = kBaseFormat;
 };
 
 std::vector<std::string_view> Builder::Sample(std::span<const Entry> entries,
@@ -250,6 +257,19 @@ void Builder::PutVersions(size_t begin, size_t end, VersionMode mode) {
   }
 }
 
+// The value block of a bucket: docs/internals/disk-format.md, "Values".
+void Builder::PutValueBlock(size_t begin, size_t end, unsigned width) {
+  uint32_t mask = 0;
+  for (size_t i = begin; i < end; ++i) mask |= uint32_t{!entries_[i].value.empty()} << (i - begin);
+  PutFixed(&buckets_, static_cast<uint32_t>(value_bytes_));
+  PutWidth(&buckets_, mask, static_cast<unsigned>(end - begin + 7) / 8);
+  for (size_t i = begin; i < end; ++i) {
+    const size_t size = entries_[i].value.size();
+    if (size != 0) PutWidth(&buckets_, size, width);
+    value_bytes_ += size;
+  }
+}
+
 // The block of weights of a bucket: docs/internals/disk-format.md, "Weights".
 void Builder::PutWeights(size_t begin, size_t end) {
   // 1. What does not fit its four bits, and whether that is needed at all.
@@ -330,12 +350,18 @@ TrieValue Builder::AddBucket(size_t begin, size_t end, size_t depth) {
   const auto offset = static_cast<uint32_t>(buckets_.size());
   const bool opens_page = SampleRanks();
   bool with_flags = false;
-  for (size_t i = begin; i < end; ++i) with_flags |= entries_[i].tombstone;
+  size_t longest_value = 0;
+  for (size_t i = begin; i < end; ++i) {
+    with_flags |= entries_[i].tombstone;
+    longest_value = std::max(longest_value, entries_[i].value.size());
+  }
+  const unsigned value_width = longest_value == 0 ? 0 : WidthOf(longest_value);
   const VersionMode mode = ModeOf(begin, end);
   buckets_.push_back(static_cast<char>((end - begin - 1) |
                                        static_cast<unsigned>(mode) << kBucketVersionShift |
                                        (with_flags ? kBucketHasFlags : 0)));
-  PutVarint(&buckets_, depth);
+  PutVarint(&buckets_, depth | value_width << kValueWidthShift);
+  if (value_width != 0) PutValueBlock(begin, end, value_width);
   PutVersions(begin, end, mode);
   if (has_weights_) PutWeights(begin, end);
   for (size_t i = begin; i < end; ++i) {
@@ -344,7 +370,7 @@ TrieValue Builder::AddBucket(size_t begin, size_t end, size_t depth) {
                           : opens_page ? 0
                                        : std::min<size_t>(shared_[i], depth);
     PutEntry(i > begin ? shared - depth : depth - shared, word.substr(shared), with_flags,
-             entries_[i].tombstone ? kTombstone : 0);
+             (entries_[i].tombstone ? kTombstone : 0) | (entries_[i].blocked ? kBlocked : 0));
     if (!entries_[i].tombstone) ++live_;
   }
   ++bucket_count_;
@@ -365,6 +391,22 @@ std::string_view AsBytes(const auto& array) {
   return {reinterpret_cast<const char*>(array.data()), array.size() * sizeof(array[0])};
 }
 
+void EndSection(std::string* file) {
+  file->append(kSectionSlack, '\0');
+  file->resize((file->size() + 15) / 16 * 16);
+}
+
+SectionExtent Builder::AppendValues(std::string* file) const {
+  const SectionExtent extent = {file->size(), value_bytes_};
+  // With room for the later sections, so that a reallocation does not hold the values twice.
+  const size_t index_bytes = 6 * array_.labels().size() + chains_.size() + best_lists_.size() +
+                             entries_.size() * kVersionBytes + 4 * kBasePageBytes;
+  file->reserve(file->size() + value_bytes_ + value_bytes_ / 512 + index_bytes);
+  for (const Entry& entry : entries_) file->append(entry.value.bytes());
+  EndSection(file);
+  return extent;
+}
+
 BuiltBaseFile Builder::Build(uint64_t file_number) {
   Best best;
   const TrieValue root = AddSubtrie(0, entries_.size(), 0, &best);
@@ -378,10 +420,10 @@ BuiltBaseFile Builder::Build(uint64_t file_number) {
   const auto add = [&](BaseSection section, std::string_view bytes) {
     header.sections[section] = {file.size(), bytes.size()};
     file.append(bytes);
-    file.append(kSectionSlack, '\0');
-    file.resize((file.size() + 15) / 16 * 16);
+    EndSection(&file);
   };
   add(kEntries, buckets_);
+  if (value_bytes_ != 0) header.entry_values = AppendValues(&file);
   add(kLabels, AsBytes(array_.labels()));
   add(kValues, AsBytes(array_.values()));
   add(kChains, chains_);
@@ -403,7 +445,7 @@ BuiltBaseFile Builder::Build(uint64_t file_number) {
   file.append(AsBytes(checksums));
 
   header.magic = kBaseMagic;
-  header.format = kBaseFormat;
+  header.format = built.format = format_;
   header.file_bytes = file.size();
   header.file_number = file_number;
   header.live = built.live = live_;

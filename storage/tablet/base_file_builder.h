@@ -23,9 +23,11 @@ struct BuiltBaseFile {
   uint32_t header_crc = 0;
   uint64_t live = 0;
   uint64_t tombstones = 0;
+  uint32_t format = 0;
 };
 
-// `entries` are in strictly ascending order of their words and at least one. Needs about 16 bytes
+// `entries` are in strictly ascending order of their words and at least one; their values
+// have less than 4 GiB together. Needs about 16 bytes
 // an entry beside the result. The same entries always give the same bytes.
 BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries);
 

@@ -9,6 +9,8 @@ namespace trifecta::storage {
 
 inline constexpr uint64_t kBaseMagic = 0x3145534142495254;  // "TRIBASE1"
 inline constexpr uint32_t kBaseFormat = 1;
+// Of a file that holds extended entries (storage/base/extended_entry.h). A superset of format 1.
+inline constexpr uint32_t kExtendedBaseFormat = 2;
 
 // A checksum covers a page, the unit in which the system reads a mapped file.
 inline constexpr size_t kBasePageBytes = 4096;
@@ -51,6 +53,9 @@ struct BaseHeader {
   uint64_t has_weights;    // 1: each bucket has a block of weights
   uint64_t weight_max;     // of the live words
   SectionExtent sections[kSectionCount];
+  // The values of the entries, in their order, between kEntries and kLabels. Zero if there are
+  // none.
+  SectionExtent entry_values;
 };
 static_assert(sizeof(BaseHeader) <= kBasePageBytes);
 
@@ -60,6 +65,10 @@ inline constexpr unsigned kBucketVersionShift = 5;  // two bits: VersionMode
 inline constexpr uint8_t kBucketHasFlags = 0x80;    // each entry has a flags byte
 
 inline constexpr size_t kBucketEntriesMax = 32;
+
+// The bits of a bucket's depth field from this one on give the width of its values' lengths: 1 or
+// 2, or 0 if it has no value block. So buckets without values pay neither a byte nor a branch.
+inline constexpr unsigned kValueWidthShift = 11;
 
 enum class VersionMode : uint8_t {
   kFirst = 0,   // all entries have the dictionary's first version

@@ -28,7 +28,11 @@ class BaseReverseCursor {
   const Status& status() const { return status_; }
   std::string_view word() const;
   bool tombstone() const { return items_[current_].state.tombstone; }
-  WordState state() const { return items_[current_].state; }
+  WordState state() const {
+    WordState state = items_[current_].state;
+    state.value = Value(items_[current_].value);
+    return state;
+  }
 
  private:
   struct Step {
@@ -37,8 +41,9 @@ class BaseReverseCursor {
     uint8_t label;
   };
   struct Item {
-    uint32_t begin, end;  // in bytes_
-    WordState state;
+    uint32_t begin, end;     // in bytes_
+    WordState state;         // without its value
+    std::string_view value;  // in the file
   };
 
   bool Fail(std::string_view what);

@@ -49,12 +49,7 @@ inline bool BaseCursor::Varint(uint64_t* value) {
   if (!Reach(at_ + raw->count)) return false;
   at_ += raw->count;
   if (raw->flags > kTombstone) [[unlikely]] {
-    if ((raw->flags & ~(kTombstone | kHasValue)) != 0) {
-      return Fail("an entry has unknown flags");
-    }
-    if (!Reach(at_ + 8)) return false;
-    if (!Varint(&more) || !Reach(at_ + more)) return false;
-    at_ += more;
+    if (raw->flags != (kTombstone | kBlocked)) return Fail("an entry has unknown flags");
   }
   ++bucket_.index;
   return true;

@@ -5,6 +5,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/extended_entry.h"
 #include "storage/base/file_names.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -13,7 +14,6 @@ namespace trifecta::storage {
 namespace {
 
 constexpr std::string_view kMagic = "TRIFMAN\n";
-constexpr uint32_t kFormatVersion = 1;
 // magic 8 | version 4 | crc 4 | body length 8
 constexpr size_t kCrcOffset = 12;
 constexpr size_t kCheckedOffset = 16;
@@ -28,7 +28,20 @@ uint32_t Checksum(std::string_view bytes) {
   return Crc32c(bytes.substr(kCheckedOffset), Crc32c(bytes.substr(0, kCrcOffset)));
 }
 
-void PutTablet(std::string* body, const TabletRecord& tablet) {
+// The lowest version that can express the manifest.
+uint32_t FormatFor(const Manifest& manifest) {
+  const bool extended =
+      std::ranges::any_of(manifest.tablets,
+                          [](const TabletRecord& tablet) {
+                            return tablet.format != kBaseFormat || IsExtendedKey(tablet.low);
+                          }) ||
+      std::ranges::any_of(manifest.lost, [](const WordRange& range) {
+        return IsExtendedKey(range.low) || IsExtendedKey(range.end);
+      });
+  return extended ? kExtendedManifestFormat : kManifestFormat;
+}
+
+void PutTablet(std::string* body, const TabletRecord& tablet, uint32_t version) {
   PutVarint(body, tablet.file_number);
   PutVarint(body, tablet.file_bytes);
   PutFixed(body, tablet.header_crc);
@@ -36,9 +49,10 @@ void PutTablet(std::string* body, const TabletRecord& tablet) {
   PutVarint(body, tablet.tombstones);
   PutVarint(body, tablet.low.size());
   body->append(tablet.low);
+  if (version == kExtendedManifestFormat) PutFixed(body, static_cast<uint8_t>(tablet.format));
 }
 
-TabletRecord ReadTablet(Decoder* from) {
+TabletRecord ReadTablet(Decoder* from, uint32_t version) {
   TabletRecord tablet;
   tablet.file_number = from->Varint();
   tablet.file_bytes = from->Varint();
@@ -46,6 +60,7 @@ TabletRecord ReadTablet(Decoder* from) {
   tablet.live = from->Varint();
   tablet.tombstones = from->Varint();
   tablet.low = from->LengthPrefixed();
+  if (version == kExtendedManifestFormat) tablet.format = from->Fixed<uint8_t>();
   return tablet;
 }
 
@@ -81,6 +96,9 @@ Status CheckRules(const Manifest& manifest) {
     if (tablet.low.size() > kKeyBytesMax || (i > 0 && tablet.low <= tablets[i - 1].low)) {
       return Damaged(kHeaderBytes, StrCat("tablet ", i, " is out of order"));
     }
+    if (tablet.format != kBaseFormat && tablet.format != kExtendedBaseFormat) {
+      return Damaged(kHeaderBytes, StrCat("tablet ", i, " has the unknown format ", tablet.format));
+    }
     if (tablet.file_number >= manifest.next_file) {
       return Damaged(kHeaderBytes, StrCat("tablet ", i, " has an unallocated file number"));
     }
@@ -113,11 +131,11 @@ Status CheckWhole(std::string_view bytes) {
   return Status::Ok();
 }
 
-Status CheckVersion(std::string_view bytes) {
-  const auto version = LoadFixed<uint32_t>(bytes.data() + kMagic.size());
-  if (version == kFormatVersion) return Status::Ok();
-  return Damaged(kMagic.size(), StrCat("format version ", version, "; this program reads version ",
-                                       kFormatVersion));
+Status CheckVersion(uint32_t version) {
+  if (version == kManifestFormat || version == kExtendedManifestFormat) return Status::Ok();
+  return Damaged(kMagic.size(),
+                 StrCat("format version ", version, "; this program reads up to version ",
+                        kExtendedManifestFormat));
 }
 
 struct FoundManifest {
@@ -186,17 +204,18 @@ bool LeavesNothing(StatusCode code) {
 }  // namespace
 
 std::string EncodeManifest(const Manifest& manifest) {
+  const uint32_t version = FormatFor(manifest);
   std::string body;
   PutFixed(&body, manifest.generation);
   PutFixed(&body, manifest.covered);
   PutFixed(&body, manifest.next_file);
   PutVarint(&body, manifest.tablets.size());
-  for (const TabletRecord& tablet : manifest.tablets) PutTablet(&body, tablet);
+  for (const TabletRecord& tablet : manifest.tablets) PutTablet(&body, tablet, version);
   PutFixed(&body, static_cast<uint8_t>(manifest.has_log));
   PutLost(manifest.lost, &body);
 
   std::string bytes(kMagic);
-  PutFixed(&bytes, kFormatVersion);
+  PutFixed(&bytes, version);
   PutFixed(&bytes, uint32_t{0});
   PutFixed(&bytes, uint64_t{body.size()});
   bytes += body;
@@ -206,14 +225,15 @@ std::string EncodeManifest(const Manifest& manifest) {
 
 Result<Manifest> DecodeManifest(std::string_view bytes) {
   TRIFECTA_RETURN_IF_ERROR(CheckWhole(bytes));
-  TRIFECTA_RETURN_IF_ERROR(CheckVersion(bytes));
+  const auto version = LoadFixed<uint32_t>(bytes.data() + kMagic.size());
+  TRIFECTA_RETURN_IF_ERROR(CheckVersion(version));
   Decoder body(bytes.substr(kHeaderBytes));
   Manifest manifest;
   manifest.generation = body.Fixed<uint64_t>();
   manifest.covered = body.Fixed<uint64_t>();
   manifest.next_file = body.Fixed<uint64_t>();
   for (uint64_t left = body.Varint(); left > 0 && body.ok(); --left) {
-    manifest.tablets.push_back(ReadTablet(&body));
+    manifest.tablets.push_back(ReadTablet(&body, version));
   }
   const auto has_log = body.Fixed<uint8_t>();
   if (has_log > 1) return Damaged(kHeaderBytes, "invalid log flag");
@@ -223,6 +243,10 @@ Result<Manifest> DecodeManifest(std::string_view bytes) {
   if (!body.empty())
     return Damaged(kHeaderBytes, "the manifest has trailing bytes after its fields");
   TRIFECTA_RETURN_IF_ERROR(CheckRules(manifest));
+  // MendManifest relies on encoding the same bytes again.
+  if (version != FormatFor(manifest)) {
+    return Damaged(kMagic.size(), "the format version does not match the contents");
+  }
   return manifest;
 }
 

@@ -23,8 +23,14 @@
 #include "storage/base/file_system.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
+#include "storage/tablet/base_format.h"
 
 namespace trifecta::storage {
+
+inline constexpr uint32_t kManifestFormat = 1;
+// Of a manifest that names a base file of kExtendedBaseFormat, or has a bound that is an extended
+// key. Release bcc00388 would discard such a base file as corrupt; it refuses this manifest first.
+inline constexpr uint32_t kExtendedManifestFormat = 2;
 
 struct TabletRecord {
   uint64_t file_number = 0;
@@ -32,6 +38,7 @@ struct TabletRecord {
   uint32_t header_crc = 0;
   uint64_t live = 0, tombstones = 0;
   std::string low;  // the smallest word that the tablet may hold, inclusive; "" for the first
+  uint32_t format = kBaseFormat;  // of the base file
   bool operator==(const TabletRecord&) const = default;
 };
 

@@ -27,6 +27,10 @@ uint64_t WeightMaxOf(const Tablet& tablet) {
   return tablet.file->header().weight_max;
 }
 
+uint64_t ValueBytesOf(const Tablet& tablet) {
+  return tablet.file == nullptr ? 0 : tablet.file->header().entry_values.bytes;
+}
+
 TabletMap::TabletMap(std::vector<TabletPtr> tablets)
     : tablets_(std::move(tablets)), ranges_(LowsBehindFirst(tablets_)) {
   for (size_t i = 0; i < tablets_.size(); ++i) {
@@ -35,6 +39,7 @@ TabletMap::TabletMap(std::vector<TabletPtr> tablets)
     live_through_.push_back(LiveBefore(i) + record.live);
     entries_ += record.live + record.tombstones;
     bytes_ += record.file_bytes;
+    value_bytes_ += ValueBytesOf(*tablets_[i]);
     weight_max_ = std::max(weight_max_, WeightMaxOf(*tablets_[i]));
   }
 }

@@ -28,6 +28,9 @@ TabletPtr WithLow(const TabletPtr& tablet, std::string_view low);
 // then.
 uint64_t WeightMaxOf(const Tablet& tablet);
 
+// How much of the tablet's file is values. 0 for a file that cannot be read.
+uint64_t ValueBytesOf(const Tablet& tablet);
+
 // Any thread.
 class TabletMap {
  public:
@@ -50,6 +53,7 @@ class TabletMap {
   // Sums over all base files, as their records have them.
   uint64_t entries() const { return entries_; }
   uint64_t bytes() const { return bytes_; }
+  uint64_t value_bytes() const { return value_bytes_; }
   // No word of any tablet weighs more.
   uint64_t weight_max() const { return weight_max_; }
 
@@ -65,7 +69,7 @@ class TabletMap {
   std::vector<TabletPtr> tablets_;
   RangeIndex ranges_;
   std::vector<uint64_t> live_through_;  // of the tablets up to each, it included
-  uint64_t entries_ = 0, bytes_ = 0, weight_max_ = 0;
+  uint64_t entries_ = 0, bytes_ = 0, value_bytes_ = 0, weight_max_ = 0;
 };
 
 }  // namespace trifecta::storage

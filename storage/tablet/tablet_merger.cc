@@ -18,13 +18,23 @@ namespace {
 // symbol coding. Good to some 20%, which is all that cutting files needs.
 constexpr double kEntryBytes = 1.7;
 constexpr double kSuffixShrinks = 0.55;
+// The share of a value's bytes that counts toward the size of a tablet. A search takes time per
+// tablet and reads few values, but a merge holds those of one output in memory, twice.
+constexpr double kValueShare = 0.25;
+
+// The size of a tablet as EstimateEntry counts it.
+double CountedBytes(const Tablet& tablet) {
+  return static_cast<double>(tablet.record.file_bytes) -
+         (1 - kValueShare) * static_cast<double>(ValueBytesOf(tablet));
+}
 
 // What an entry takes behind the word `before`. Weights up to 14 take half a byte, others a byte
 // for each seven bits more.
 double EstimateEntry(std::string_view before, const Entry& entry) {
   const auto suffix = static_cast<double>(entry.word.size() - SharedLength(before, entry.word));
   const double weight = entry.weight == 0 ? 0 : std::bit_width(entry.weight) / 7.0;
-  return kEntryBytes + kSuffixShrinks * suffix + weight;
+  return kEntryBytes + kSuffixShrinks * suffix + weight +
+         kValueShare * static_cast<double>(entry.value.size());
 }
 
 uint64_t CountRange(const Memtable& memtable, std::string_view low, std::string_view end) {
@@ -45,7 +55,7 @@ double NewEntryBytes(const MergeInput& input) {
     const TabletRecord& record = input.tablet->record;
     const uint64_t entries = record.live + record.tombstones;
     if (entries > kSample) {
-      return static_cast<double>(record.file_bytes) / static_cast<double>(entries);
+      return CountedBytes(*input.tablet) / static_cast<double>(entries);
     }
   }
   double bytes = 0;
@@ -83,8 +93,8 @@ Status TabletMerger::Emit(std::string_view low, std::vector<TabletPtr>* made) {
   const std::string path = PathIn(folder_, BaseName(number));
 
   auto tablet = std::make_shared<Tablet>();
-  tablet->record = {number,     built.bytes.size(), built.header_crc,
-                    built.live, built.tombstones,   std::string(low)};
+  tablet->record = {number,           built.bytes.size(), built.header_crc, built.live,
+                    built.tombstones, std::string(low),   built.format};
   Result<std::unique_ptr<WritableFile>> file = file_system_->Create(path);
   if (!file.ok()) return file.status();
   Status status = (*file)->WriteAt(0, built.bytes);
@@ -141,7 +151,7 @@ Status TabletMerger::Merge(const MergeInput& input, std::vector<TabletPtr>* made
     return Status::Ok();
   }
   double expected = NewEntryBytes(input) * static_cast<double>(newer_count);
-  if (input.tablet != nullptr) expected += static_cast<double>(input.tablet->record.file_bytes);
+  if (input.tablet != nullptr) expected += CountedBytes(*input.tablet);
   const double part_bytes = PartBytes(expected);
 
   MemtableCursor newer(input.memtable);

@@ -23,7 +23,8 @@ struct MergeInput {
   std::string_view low, end;  // the range: from `low` on, below `end` (empty: no bound)
 };
 
-// One thread. Holds the words of one output file in memory: some 30 MiB for 4 MiB of URLs.
+// One thread. Holds the words of one output file in memory: some 30 MiB for 4 MiB of URLs. Values
+// count a quarter toward the size of an output, and are held twice: up to 8 times `tablet_bytes`.
 class TabletMerger {
  public:
   // `tablet_bytes`: about how large an output may be; more input makes more outputs.

@@ -285,7 +285,7 @@ TEST_CASE("Refilled takes back what it covers, for good, and refuses ends that a
   CHECK(fixture.store->Stats().lost_ranges == (cut ? rest : std::vector{WordRange{lost.low, "2"}}));
   fixture.Reopen();
   CHECK(fixture.store->Stats().lost_ranges[0] == WordRange{lost.low, "2"});
-  CHECK(fixture.store->Refilled({std::string(1'025, 'x'), ""}).code() ==
+  CHECK(fixture.store->Refilled({std::string(1'089, 'x'), ""}).code() ==
         StatusCode::kInvalidArgument);
   const uint64_t calls = fixture.files.operations();
   CHECK(fixture.store->Refilled({"x", "y"}).ok());

@@ -36,7 +36,7 @@ struct Coverage {
 class ModelRun {
  public:
   ModelRun(uint64_t seed, Coverage* coverage)
-      : random_(seed), words_(&random_), coverage_(coverage) {
+      : random_(seed), words_(&random_), coverage_(coverage), extended_(seed % 2 == 0) {
     options_ = test::SmallStore(&files_, dir_.path());
     options_.tablet_bytes = 300 + Below(&random_, 2'000);
     options_.merge_threads = 1 + static_cast<unsigned>(seed % 3);
@@ -83,7 +83,9 @@ class ModelRun {
   }
 
   std::string SomeWord() {
-    if (known_.empty() || Below(&random_, 2) == 0) return words_.Word();
+    if (known_.empty() || Below(&random_, 2) == 0) {
+      return (extended_ ? test::RandomLead(&random_) : "") + words_.Word();
+    }
     return known_[Below(&random_, known_.size())];
   }
 
@@ -103,6 +105,7 @@ class ModelRun {
     if (Below(&random_, 2) == 0) std::sort(words.begin(), words.end());
     for (const std::string& word : words) {
       Entry& entry = entries.emplace_back(word, NextVersion(), Below(&random_, 4) == 0);
+      if (extended_) test::AddValueOrBlock(&random_, &entry);
       if (entry.tombstone || Below(&random_, 2) == 0) continue;
       // A weight that the write sets, or one that a replica had before.
       entry.weight = Below(&random_, 1ull << Below(&random_, 54));
@@ -256,6 +259,7 @@ class ModelRun {
   Twister random_;
   test::WordMaker words_;
   Coverage* const coverage_;
+  const bool extended_;  // with leads, values and blocks
   const test::TempDir dir_;
   test::FaultFileSystem files_;
   StoreOptions options_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
 
@@ -105,6 +106,42 @@ EntryMap RandomEntries(Twister* random, size_t count) {
     if (older_in != 0 && Below(random, older_in) == 0) {
       state.weight_version = RandomVersion(random, kind);
     }
+  }
+  return entries;
+}
+
+std::string RandomLead(Twister* random) {
+  static const std::vector<std::string> kLeads = {
+      "",
+      LeadOfWords("shop", 1),
+      LeadOfWords("shop", 2),
+      LeadOfBlocks(""),
+      LeadOfBlocks(LeadOfWords("shop", 2)),
+      LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax)};
+  return kLeads[Below(random, kLeads.size())];
+}
+
+void AddValueOrBlock(Twister* random, WordState* state) {
+  if (Below(random, 4) == 0) return;
+  if (state->tombstone) {
+    state->blocked = true;
+    return;
+  }
+  constexpr size_t kEdges[] = {1, 127, 128, 255, 256, kValueBytesMax};
+  const size_t size =
+      Below(random, 16) == 0 ? kEdges[Below(random, std::size(kEdges))] : 1 + Below(random, 40);
+  std::string bytes(size, static_cast<char>((*random)()));
+  bytes[Below(random, size)] = static_cast<char>((*random)());
+  state->value = Value(bytes);
+}
+
+EntryMap RandomExtendedEntries(Twister* random, size_t count) {
+  const uint64_t extended_in = Below(random, 2) == 0 ? 1 : 1 + Below(random, 30);
+  const bool has_leads = Below(random, 3) != 0;
+  EntryMap entries;
+  for (auto& [word, state] : RandomEntries(random, count)) {
+    if (Below(random, extended_in) == 0) AddValueOrBlock(random, &state);
+    entries[(has_leads ? RandomLead(random) : "") + word] = state;
   }
   return entries;
 }

@@ -38,6 +38,16 @@ class WordMaker {
 // Up to `count` words with versions and tombstones; never empty.
 EntryMap RandomEntries(Twister* random, size_t count);
 
+// A lead of one of a few key spaces (storage/base/key.h): empty, or up to the longest possible.
+std::string RandomLead(Twister* random);
+
+// Blocks some tombstones, and gives some live states a value of 1 to kValueBytesMax arbitrary
+// bytes.
+void AddValueOrBlock(Twister* random, WordState* state);
+
+// Like RandomEntries, with leads, values and blocks: on all entries, or on few.
+EntryMap RandomExtendedEntries(Twister* random, size_t count);
+
 // For BuildBaseFile; the words are the map's.
 std::vector<Entry> EntriesIn(const EntryMap& entries);
 

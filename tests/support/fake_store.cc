@@ -5,6 +5,7 @@
 #include <iterator>
 #include <set>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
 #include "storage/match/query.h"
@@ -73,7 +74,9 @@ Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
     TRIFECTA_RETURN_IF_ERROR(log_failure_);
     TRIFECTA_RETURN_IF_ERROR(write_failure_);
     for (size_t i = 0; i < entries.size(); ++i) {
-      assert(ValidateWord(entries[i].word).ok());
+      assert(ValidateKey(entries[i].word).ok());
+      assert(entries[i].tombstone ? entries[i].value.empty() : !entries[i].blocked);
+      assert(entries[i].value.size() <= kValueBytesMax);
       const WriteOutcome outcome = Apply(entries[i], &applied);
       if (!outcomes.empty()) outcomes[i] = outcome;
     }
@@ -83,7 +86,7 @@ Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
 }
 
 WriteOutcome FakeStore::Apply(const Entry& entry, std::vector<AppliedEntry>* applied) {
-  written_bytes_ += entry.word.size();
+  written_bytes_ += entry.word.size() + entry.value.size();
   auto [at, inserted] = words_.try_emplace(std::string(entry.word));
   WordState& state = at->second;
   WriteOutcome outcome;

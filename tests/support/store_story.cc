@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/key.h"
 #include "tests/support/fault_table.h"
 
 namespace trifecta::test {
@@ -22,6 +23,17 @@ EntryMap Words(uint64_t first, uint64_t count, uint64_t step, uint64_t time, boo
   return entries;
 }
 
+// The same words with values or as blocks; every third one in a named collection.
+EntryMap Extended(const EntryMap& plain) {
+  EntryMap entries;
+  for (auto [word, state] : plain) {
+    state.blocked = state.tombstone;
+    if (!state.tombstone) state.value = Value("/" + word);
+    entries[(entries.size() % 3 == 0 ? LeadOfWords("shop", 1) : "") + word] = state;
+  }
+  return entries;
+}
+
 uint64_t LiveOf(const EntryMap& entries) { return RankIn(entries, "\xff"); }
 
 }  // namespace
@@ -36,7 +48,7 @@ std::vector<StoreStory::Part> StoreStory::Parts() {
   parts.push_back({kWrite, Words(5, 150 * scale, 2, 20, false)});
   parts.push_back({kWrite, Words(0, 20, 10, 21, true)});
   parts.push_back({kCheckpoint});
-  parts.push_back({kWrite, Words(1, 25, 3, 22, true)});
+  parts.push_back({kWrite, Extended(Words(1, 25, 3, 22, true))});
   parts.push_back({kWrite, {{"late and older", {{5, 1}, false}}}});
   parts.push_back({kKill});
   parts.push_back({kOpen});
@@ -44,7 +56,7 @@ std::vector<StoreStory::Part> StoreStory::Parts() {
   EntryMap large;
   for (char c = 'a'; c <= 'h'; ++c) large[std::string(1'000, c)] = {{30, 1}, false};
   parts.push_back({kWrite, large});
-  parts.push_back({kWrite, Words(0, 20, 10 * scale, 31, false)});
+  parts.push_back({kWrite, Extended(Words(0, 20, 10 * scale, 31, false))});
   parts.push_back({kWrite, Words(7, 20, 12 * scale, 32, true)});
   parts.push_back({kCheckpoint});
   parts.push_back({kClose});
@@ -122,12 +134,12 @@ std::string StoreStory::Judge() {
   }
   const auto down = HeldBy(*store_, 50, storage::Order::kDescending);
   if (!down.ok() || *down != *held) return "another set in descending order";
-  const auto count = store_->Count("");
+  const auto count = store_->CountWithin({});
   if (!count.ok() || *count != LiveOf(*held)) return "a wrong count";
   for (const auto& [word, stored] : *held) {
     const auto found = store_->Get(word);
     if (!found.ok()) return found.status().ToString();
-    if (!found->known || found->live() == stored.tombstone) return "a wrong answer for " + word;
+    if (!found->known || *found != Lookup(stored)) return "a wrong answer for " + word;
   }
   return "";
 }

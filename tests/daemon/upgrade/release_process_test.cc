@@ -190,7 +190,10 @@ TEST_CASE("any file of a newer release is refused as such, and the directory sta
     const std::string name = NameIn(original, kind);
     CAPTURE(kind, name);
     FolderImage image = original;
-    image.at(name) = WithVersion(name, image.at(name), name == "marks" ? 3 : 2);
+    char newer = 2;
+    if (name == "marks" || name.starts_with("manifest-") || name.starts_with("base-")) newer = 3;
+    if (name.starts_with("log-")) newer = 4;
+    image.at(name) = WithVersion(name, image.at(name), newer);
     WriteFolder(directory, image);
     const ProcessResult daemon = DaemonProcess({.data_dir = directory, .flags = {}}).Wait();
     const ProcessResult check = RunCli({"check", directory});

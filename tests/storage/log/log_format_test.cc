@@ -206,8 +206,8 @@ TEST_CASE("Records that break the rules are refused although the checksum is rig
   CHECK(refused(std::string("\x82\x00\x01"
                             "a",
                             4),
-                1));  // a value: not in this version
-  CHECK(refused(std::string("\x90\x00\x01"
+                1));  // a value is announced and missing
+  CHECK(refused(std::string("\xa0\x00\x01"
                             "a",
                             4),
                 1));  // a flag nobody knows
@@ -225,7 +225,7 @@ TEST_CASE("Records that break the rules are refused although the checksum is rig
                             4),
                 1));                                  // longer than the body
   CHECK(refused(std::string("\x00\x01\x02", 3), 1));  // version cut short
-  CHECK(refused(std::string("\x80\x00\x81\x08", 4) + std::string(1025, 'a'), 1));  // too long
+  CHECK(refused(std::string("\x80\x00\xc1\x08", 4) + std::string(1089, 'a'), 1));  // too long
   CHECK(refused("", 0xffffffff));
 }
 

@@ -235,9 +235,9 @@ TEST_CASE("A format version that is not known, a renamed segment and unknown rec
     const std::string header = EncodeSegmentHeader({.version = 2, .salt = 1, .number = 1});
     image[0].second.replace(0, header.size(), header);
     Put(image, &disk);
-    CHECK(
-        OpenLog(&disk, kLogFolder).status.message() ==
-        StrCat(PathInLog(name), ": offset 8: log format version 2; this program reads version 1"));
+    CHECK(OpenLog(&disk, kLogFolder).status.message() ==
+          StrCat(PathInLog(name),
+                 ": offset 8: log format version 2; this program reads versions 1 and 3"));
   }
   SECTION("name") {
     Put({{LogName(2), whole[0].second}}, &disk);
@@ -249,7 +249,7 @@ TEST_CASE("A format version that is not known, a renamed segment and unknown rec
     const std::span<const Entry> group(&entry, 1);
     REQUIRE(encoder.Encode({&group, 1}).ok());
     std::string frame(encoder.Seal(1, 1));
-    frame[kFrameHeaderBytes] = kHasValue;
+    frame[kFrameHeaderBytes] = 0x20;
     std::string salted;
     PutFixed(&salted, uint64_t{1});
     const size_t checked = kFrameHeaderBytes + LoadFixed<uint32_t>(frame.data() + 4);

@@ -17,6 +17,7 @@ using test::EntriesIn;
 using test::EntryMap;
 using test::Probes;
 using test::RandomEntries;
+using test::RandomExtendedEntries;
 using test::Twister;
 
 struct Built {
@@ -48,7 +49,8 @@ TEST_CASE("Forwards: from any key on, the cursor gives each entry not below it, 
   for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
     INFO("seed " << seed);
     Twister random(seed);
-    const EntryMap entries = RandomEntries(&random, 1 + test::Below(&random, 300));
+    const EntryMap entries = (seed % 2 == 0 ? RandomExtendedEntries : RandomEntries)(
+        &random, 1 + test::Below(&random, 300));
     const Built built(entries);
     BaseCursor cursor(built.file.get());  // one for all: seeking leaves nothing behind
     for (const std::string& key : Probes(&random, entries, 40)) {
@@ -66,7 +68,8 @@ TEST_CASE("Backwards: from any key on, the cursor gives each entry below it, in 
   for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
     INFO("seed " << seed);
     Twister random(seed);
-    const EntryMap entries = RandomEntries(&random, 1 + test::Below(&random, 300));
+    const EntryMap entries = (seed % 2 == 0 ? RandomExtendedEntries : RandomEntries)(
+        &random, 1 + test::Below(&random, 300));
     const Built built(entries);
     BaseReverseCursor cursor(built.file.get());
     for (const std::string& key : Probes(&random, entries, 40)) {

@@ -4,8 +4,12 @@
 #include <string>
 #include <vector>
 
+#include "storage/base/coding.h"
+#include "storage/base/key.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file_builder.h"
+#include "storage/tablet/base_reverse_cursor.h"
+#include "storage/tablet/base_salvage.h"
 #include "tests/support/base_file_repair.h"
 #include "tests/support/catch.h"
 #include "tests/support/entry_sets.h"
@@ -19,6 +23,7 @@ using test::EntriesIn;
 using test::EntryMap;
 using test::Probes;
 using test::RandomEntries;
+using test::RandomExtendedEntries;
 using test::RankIn;
 using test::Twister;
 
@@ -87,7 +92,8 @@ TEST_CASE("A base file holds what it was made from, whatever the words and versi
   for (uint64_t seed = 1; seed <= kSeeds; ++seed) {
     INFO("seed " << seed);
     Twister random(seed);
-    const EntryMap entries = RandomEntries(&random, 1 + test::Below(&random, 400));
+    const EntryMap entries = (seed % 2 == 0 ? RandomExtendedEntries : RandomEntries)(
+        &random, 1 + test::Below(&random, 400));
     const BuiltFile built(entries);
     const auto probes = Probes(&random, entries, 60);
     REQUIRE(ScanDifference(*built.file, entries) == "");
@@ -104,7 +110,8 @@ TEST_CASE("A large base file, with a deep trie and many pages, holds what it was
     INFO("seed " << seed);
     Twister random(seed);
     EntryMap entries;
-    for (int part = 0; part < 20; ++part) entries.merge(RandomEntries(&random, 2'000));
+    for (int part = 0; part < 20; ++part)
+      entries.merge((seed == 4 ? RandomExtendedEntries : RandomEntries)(&random, 2'000));
     const BuiltFile built(entries);
     REQUIRE(ScanDifference(*built.file, entries) == "");
     const auto probes = Probes(&random, entries, 300);
@@ -199,6 +206,11 @@ TEST_CASE("A flipped bit of a base file is found when touched, or harmless; neve
           "[faults]") {
   Twister random(11);
   EntryMap entries = RandomEntries(&random, 60);
+  if (GENERATE(false, true)) {
+    entries = {{"blocked", WordState::Blocked({1, 1})}, {"plain", {{1, 1}, false}}};
+    for (const char* word : {"a", "b", "c"})
+      entries[word] = WordState::Added({1, 1}, 2, Value("value"));
+  }
   const std::string good = BuildBaseFile(7, EntriesIn(entries)).bytes;
   const auto probes = Probes(&random, entries, 8);
   size_t undetected = 0;
@@ -273,21 +285,19 @@ TEST_CASE("A damaged page of entries spoils its own words and no others") {
   CHECK(faults[0].starts_with(std::to_string(damaged) + ": "));
 }
 
-// A file of three words whose last entry, a tombstone, is followed by what `more` says, under
+// A file of three words whose last entry, a tombstone, has `flags`, under
 // checksums that are right: what a defective or newer program might write.
 struct Crafted {
-  explicit Crafted(uint8_t flags, std::string_view more = "") {
+  explicit Crafted(uint8_t flags) {
     const Entry entries[] = {
         {"trial", {5, 1}, 0}, {"triathlon", {5, 1}, 0}, {"tribe", {5, 1}, kTombstone}};
     bytes = BuildBaseFile(7, entries).bytes;
     std::memcpy(&header, bytes.data(), sizeof header);
-    SectionExtent& extent = header.sections[kEntries];
+    const SectionExtent& extent = header.sections[kEntries];
     // Lengths, flags, two codes: the suffix "be".
     const size_t last = extent.offset + extent.bytes - 4;
     REQUIRE(bytes[last + 1] == kTombstone);
     bytes[last + 1] = static_cast<char>(flags);
-    bytes.replace(last + 4, more.size(), more);
-    extent.bytes += more.size();
     Seal();
   }
   void Seal() {
@@ -308,18 +318,21 @@ TEST_CASE("A file without the zeros that readers may load behind a section is re
   CHECK(BaseFile::FromBytes("base", crafted.bytes).status().code() == StatusCode::kDataDamaged);
 }
 
-TEST_CASE("A value behind an entry is stepped over: room for a later format") {
-  const Crafted crafted(kTombstone | kHasValue, std::string_view("\x03"
-                                                                 "abc",
-                                                                 4));
-  const EntryMap entries = {
-      {"trial", {{5, 1}, false}}, {"triathlon", {{5, 1}, false}}, {"tribe", {{5, 1}, true}}};
+TEST_CASE("A block is read, and Verify reports it in a file of format 1") {
+  Crafted crafted(kTombstone | kBlocked);
+  const EntryMap entries = {{"trial", {{5, 1}, false}},
+                            {"triathlon", {{5, 1}, false}},
+                            {"tribe", WordState::Blocked({5, 1})}};
   CHECK(ScanDifference(*BuiltFile(crafted.bytes).file, entries) == "");
+  CHECK(crafted.Faults().size() == 1);
+  crafted.header.format = kExtendedBaseFormat;
+  crafted.Seal();
   CHECK(crafted.Faults() == std::vector<std::string>());
 }
 
 TEST_CASE("An entry with flags that are not known is refused") {
-  const Crafted crafted(kTombstone | 4);
+  const Crafted crafted(
+      GENERATE(as<uint8_t>(), kTombstone | 4, kTombstone | kHasValue, kHasValue, kBlocked));
   const BuiltFile built(crafted.bytes);
   Lookup found;
   const Status status = built.file->Find("tribe", &found);
@@ -360,6 +373,125 @@ TEST_CASE("Verify finds what checksums cannot: a writer's mistakes") {
     good.Seal();
     CHECK_FALSE(good.Faults().empty());
   }
+}
+
+// One in `one_in` of the words has a value of `value_bytes`, which begins with the word.
+EntryMap WordsWithValues(uint64_t count, size_t value_bytes, uint64_t one_in = 1) {
+  EntryMap entries;
+  for (uint64_t i = 0; i < count; ++i) {
+    const std::string word = "w" + std::to_string(i * 7'919 % 1'000'003);
+    std::string value = word;
+    value.resize(i % one_in == 0 ? value_bytes : 0, '.');
+    entries[word] = WordState::Added({5, 1}, kNoWeight, Value(value));
+  }
+  return entries;
+}
+
+TEST_CASE("A base file has format 2 only if it holds a value, a block or a key with a lead") {
+  const auto format_with = [](const std::string& word, const WordState& state) {
+    EntryMap entries = WordsWithValues(100, 0);
+    entries[word] = state;
+    return BuiltFile(entries).file->header().format;
+  };
+  CHECK(format_with(std::string(kWordBytesMax, ' '), {{1, 1}, true}) == 1);
+  CHECK(format_with("a", WordState::Added({1, 1}, 3, Value("1"))) == 2);
+  CHECK(format_with("a", WordState::Blocked({1, 1})) == 2);
+  CHECK(format_with(LeadOfWords("shop", 1) + "a", {{1, 1}, true}) == 2);
+}
+
+TEST_CASE("Values take at most 1.1 times their bytes") {
+  constexpr uint64_t kWords = 20'000;
+  const size_t value_bytes = GENERATE(as<size_t>(), 30, 300);
+  const size_t plain = BuiltFile(WordsWithValues(kWords, 0)).bytes.size();
+  const size_t added = BuiltFile(WordsWithValues(kWords, value_bytes)).bytes.size() - plain;
+  CHECK(added <= kWords * value_bytes * 11 / 10);
+}
+
+TEST_CASE("Buckets without values do not grow beside those that have some") {
+  constexpr uint64_t kWords = 20'000, kValues = 10, kValueBlockBytesMax = 9;
+  const auto bucket_bytes = [](const EntryMap& entries) {
+    return BuiltFile(entries).file->header().sections[kEntries].bytes;
+  };
+  // The slack: other buckets come first in a page, and repeat their paths.
+  CHECK(bucket_bytes(WordsWithValues(kWords, 30, kWords / kValues)) <=
+        bucket_bytes(WordsWithValues(kWords, 0)) + kValues * kValueBlockBytesMax + 32);
+}
+
+TEST_CASE("A corrupt page of values is reported, and no entry is served without its value") {
+  const EntryMap entries = WordsWithValues(2'000, 100);
+  BuiltFile built(entries);
+  const uint64_t page =
+      (built.file->header().entry_values.offset / kBasePageBytes + 9) * kBasePageBytes;
+  built.bytes[page + 7] ^= 1;
+  const std::string where = "at offset " + std::to_string(page) + ": page checksum mismatch";
+
+  size_t refused = 0;
+  for (const auto& [word, stored] : entries) {
+    const std::string difference = LookupDifference(*built.file, entries, {word});
+    if (difference.empty()) continue;
+    REQUIRE(difference.find(where) != std::string::npos);
+    ++refused;
+  }
+  CHECK((refused == 41 || refused == 42));  // the values that touch the page
+  CHECK(built.file->damaged());
+  CHECK(ScanDifference(*built.file, entries).find(where) != std::string::npos);
+  CHECK(FaultsOf(*built.file) == std::vector{std::to_string(page) + ": page checksum mismatch"});
+
+  BaseReverseCursor backward(built.file.get());
+  for (backward.SeekToLast(); backward.valid(); backward.Next()) {
+    REQUIRE(backward.state() == entries.find(backward.word())->second);
+  }
+  CHECK(backward.status().code() == StatusCode::kDataDamaged);
+
+  size_t salvaged = 0, gaps = 0;
+  const auto take = [&](const BaseCursor& cursor) {
+    REQUIRE(cursor.state() == entries.find(cursor.word())->second);
+    ++salvaged;
+  };
+  BaseSalvage(built.file.get(), take, [&] { ++gaps; }).Run();
+  CHECK(gaps > 0);
+  CHECK(salvaged <= entries.size() - refused);
+  CHECK(salvaged >= entries.size() - refused - kBucketEntriesMax);
+}
+
+TEST_CASE("A value block that breaks the rules is refused although the checksums are right") {
+  std::string bytes = BuiltFile(EntryMap{{"a", WordState::Added({5, 1}, kNoWeight, Value("12"))},
+                                         {"b", {{5, 1}, true}}})
+                          .bytes;
+  // The first byte, two of depth, the offset, the mask and one length.
+  char* const bucket = bytes.data() + kBasePageBytes;
+  REQUIRE(std::string_view(bucket + 1, 8) == std::string_view("\x80\x10\0\0\0\0\x01\x02", 8));
+  char* const extent = bytes.data() + offsetof(BaseHeader, entry_values);
+  std::string expected;
+  SECTION("width") {
+    bucket[2] = 0x30;
+    expected = "width of value lengths";
+  }
+  SECTION("offset") {
+    StoreFixed(bucket + 3, UINT32_MAX);
+    expected = "past the end of its section";
+  }
+  SECTION("mask") {
+    bucket[7] = 2;
+    expected = "a tombstone has a value";
+  }
+  SECTION("no length") {
+    bucket[8] = 0;
+    expected = "invalid length";
+  }
+  SECTION("a length that is too short") {
+    bucket[8] = 1;
+    expected = "declares 2 bytes of values, but the entries have 1";
+  }
+  SECTION("a section outside the file") {
+    StoreFixed(extent + sizeof(uint64_t), UINT64_MAX);
+    expected = "outside their section";
+  }
+  REQUIRE(test::RepairChecksums(&bytes));
+  const auto file = BaseFile::FromBytes("base", bytes);
+  const std::string found = file.ok() ? FaultsOf(**file).at(0) : file.status().message();
+  INFO(found);
+  CHECK(found.find(expected) != std::string::npos);
 }
 
 }  // namespace

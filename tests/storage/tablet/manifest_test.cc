@@ -115,16 +115,16 @@ TEST_CASE("A manifest that breaks a rule is refused although its checksum is rig
   CHECK(refused(word));
   for (const std::vector<WordRange>& lost : {std::vector<WordRange>{{"b", "c"}, {"a", "b"}},
                                              {{"b", "a"}},
-                                             {{std::string(1'025, 'x'), ""}}}) {
+                                             {{std::string(1'089, 'x'), ""}}}) {
     Manifest ranges = Sample();
     ranges.lost = lost;
     CHECK(refused(ranges));
   }
 
   std::string version = EncodeManifest(Sample());
-  version[8] = 2;
+  version[8] = 3;
   CHECK(DecodeManifest(Sealed(version)).status().message() ==
-        "offset 8: format version 2; this program reads version 1");
+        "offset 8: format version 3; this program reads up to version 2");
   std::string fewer = EncodeManifest(Sample());
   fewer[24 + 24] = 3;  // three tablets, it says
   CHECK(DecodeManifest(Sealed(fewer)).status().code() == StatusCode::kDataDamaged);
