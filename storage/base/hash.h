@@ -19,7 +19,7 @@ inline uint64_t HashBytes(std::string_view bytes) {
   };
   const char* at = bytes.data();
   size_t left = bytes.size();
-  uint64_t hash = kFirst ^ left;
+  uint64_t hash = left;
   uint64_t chunk;
   for (; left > 8; left -= 8, at += 8) {
     std::memcpy(&chunk, at, 8);
