@@ -12,6 +12,7 @@
 #include "storage/first_page.h"
 #include "storage/live_counts.h"
 #include "storage/memtable/memtable_walk.h"
+#include "storage/older_lookup.h"
 #include "storage/tablet/base_walk.h"
 
 namespace trifecta::storage {
@@ -113,9 +114,22 @@ Result<bool> RankedSearch::FillFirstPageWithStates(size_t limit, Page* page) {
   weights_alone_ = true;
   TRIFECTA_RETURN_IF_ERROR(FillFirstPage(limit, &ranked));
   weights_alone_ = false;
+  // The words that no active memtable has are looked up together, which overlaps their cache
+  // misses.
+  static thread_local std::vector<const MemtableRecord*> records;
+  static thread_local std::vector<Entry> others;
+  static thread_local std::vector<Lookup> older;
+  records.assign(ranked.size(), nullptr);
+  others.clear();
+  const bool has_active = !view_.active.empty();
   for (size_t i = 0; i < ranked.size(); ++i) {
-    Lookup found;
-    TRIFECTA_RETURN_IF_ERROR(Find(ranked.word(i), &found));
+    if (has_active) records[i] = view_.active.Find(ranked.word(i));
+    if (records[i] == nullptr) others.push_back(ranked.entry(i));
+  }
+  older.resize(others.size());
+  TRIFECTA_RETURN_IF_ERROR(OlderLookup(view_).Find(others, older));
+  for (size_t i = 0, other = 0; i < ranked.size(); ++i) {
+    Lookup found = records[i] != nullptr ? Lookup(records[i]->state()) : std::move(older[other++]);
     if (!found.live() || found.weight != ranked.state(i).weight) return false;
     page->Add({ranked.word(i), std::move(found)});
   }

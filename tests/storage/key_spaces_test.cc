@@ -314,6 +314,20 @@ TEST_CASE("cached results fit behind the longest lead, and survive writes to oth
   CHECK_FALSE(is_cached_after({LeadOfBlocks(lead) + "tree", lead + "tree"}));
 }
 
+TEST_CASE("short queries do not displace each other from the result cache") {
+  const auto cache = std::make_unique<ResultCache>();
+  ResultCache::Ticket ticket;
+  Page page;
+  for (const bool is_cached : {false, true}) {
+    for (char letter = 'a'; letter <= 'z'; ++letter) {
+      for (const std::string& query : {std::string{letter}, std::string{'s', letter}}) {
+        REQUIRE(cache->Find({query, true, 0, 1}, 10, &page, &ticket) == is_cached);
+        cache->Keep({query, true, 0, 1}, 10, ticket, page);
+      }
+    }
+  }
+}
+
 TEST_CASE("a first page with complete states is in order and live while words change") {
   const test::TempDir dir;
   const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
