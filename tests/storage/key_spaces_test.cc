@@ -121,8 +121,12 @@ class KeySpaces {
     for (size_t i = 0; i < count; ++i) {
       const std::string& lead = AnyLead();
       const uint64_t weight = Below(&random_, lead.empty() ? weights_ : weights_ * weights_);
+      const Value value(Below(&random_, 2) == 0 ? "" : StrCat("value ", time_, " ", i));
+      const uint64_t kind = Below(&random_, 16);
       entries[lead + RandomTextUnder(lead, &random_, 5)] =
-          Below(&random_, 8) == 0 ? WordState(version, true) : WordState::Added(version, weight);
+          kind == 0   ? WordState(version, true)
+          : kind == 1 ? WordState::Blocked(version)
+                      : WordState::Added(version, weight, value);
     }
     REQUIRE(test::WriteAll(store_.get(), entries).ok());
     for (const auto& [key, state] : entries) test::Merge(&model_, key, state);
@@ -323,7 +327,29 @@ TEST_CASE("short queries do not displace each other from the result cache") {
       for (const std::string& query : {std::string{letter}, std::string{'s', letter}}) {
         REQUIRE(cache->Find({query, true, 0, 1}, 10, &page, &ticket) == is_cached);
         cache->Keep({query, true, 0, 1}, 10, ticket, page);
+        // Only an entry that has had a hit is protected from eviction.
+        REQUIRE(cache->Find({query, true, 0, 1}, 10, &page, &ticket));
       }
+    }
+  }
+}
+
+TEST_CASE("a cached ranking comes with the current values") {
+  const test::TempDir dir;
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
+  const std::string lead = LeadOfWords("shop", 1);
+  const std::string prefix = lead + "P";
+  SearchOptions options = RankedOptions(prefix);
+  options.fold = true;
+  options.weights_alone = false;
+  EntryMap entries;
+  for (uint64_t time = 1; time <= 4; ++time) {
+    const Value value(time == 4 ? "" : StrCat("value ", time));
+    entries[lead + "pear"] = WordState::Added({time, 1}, 7, value);
+    REQUIRE(test::WriteAll(store.get(), entries).ok());
+    if (time == 2) REQUIRE(store->Checkpoint().ok());
+    for (int search = 0; search < 2; ++search) {
+      CheckPagesAgainst(*store, options, {*entries.begin()});
     }
   }
 }
