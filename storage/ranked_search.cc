@@ -114,6 +114,7 @@ Result<bool> RankedSearch::FillFirstPageWithStates(size_t limit, Page* page) {
   weights_alone_ = true;
   TRIFECTA_RETURN_IF_ERROR(FillFirstPage(limit, &ranked));
   weights_alone_ = false;
+  if (cache_->FindStates(ticket_, ranked, page)) return true;
   // The words that no active memtable has are looked up together, which overlaps their cache
   // misses.
   static thread_local std::vector<const MemtableRecord*> records;
@@ -133,6 +134,7 @@ Result<bool> RankedSearch::FillFirstPageWithStates(size_t limit, Page* page) {
     if (!found.live() || found.weight != ranked.state(i).weight) return false;
     page->Add({ranked.word(i), std::move(found)});
   }
+  cache_->KeepStates(ticket_, *page);
   return true;
 }
 
@@ -145,9 +147,8 @@ Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
   const std::string_view typed = options_.prefix;
   bool keep = !is_plain || typed.size() <= lead_.size() + kShortBytes;
   const ResultCache::Key key{typed, options_.fold, options_.typos, view_.freezes};
-  ResultCache::Ticket ticket;
   if (keep || view_.frozen != nullptr || !view_.active.For(typed)->empty()) {
-    if (cache_->Find(key, limit, page, &ticket)) return Status::Ok();
+    if (cache_->Find(key, limit, page, &ticket_)) return Status::Ok();
   }
   if (!is_plain && FillFromEarlierKeystroke(key, limit, page)) return Status::Ok();
   if (FirstPage& first = FirstPageOfThread(); is_plain && first.Fill(view_, typed, limit, page)) {
@@ -156,7 +157,7 @@ Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
     TRIFECTA_RETURN_IF_ERROR(is_plain ? WalkAsTyped(limit, page) : FillByQuery(limit, page));
     keep = true;
   }
-  if (keep) cache_->Keep(key, limit, ticket, *page, beginnings_ ? &*beginnings_ : nullptr);
+  if (keep) cache_->Keep(key, limit, ticket_, *page, beginnings_ ? &*beginnings_ : nullptr);
   return Status::Ok();
 }
 

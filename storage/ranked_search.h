@@ -81,6 +81,7 @@ class RankedSearch {
   bool weights_alone_;  // the page being filled needs no complete states
   RankedWalk& walk_;
   Deadline deadline_;
+  ResultCache::Ticket ticket_;  // of a first page
   // For the cache: the beginnings of all matches with as many typos as the options allow.
   std::optional<std::vector<std::string>> beginnings_;
   // What Query::folded has found, once it was looked for.

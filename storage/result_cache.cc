@@ -34,6 +34,7 @@ void PutSized(std::string* to, std::string_view text) {
 // are stored without their lead, which is that of the query.
 struct ResultCache::Record {
   std::array<uint64_t, kRecordBytesMax / 8> buffer;
+  uint64_t version = 0;     // of the slot
   uint64_t beginnings = 0;  // as encoded
   Decoder rest{{}};         // from the first beginning on
 
@@ -92,6 +93,7 @@ bool ResultCache::Read(size_t index, const Key& key, Record* record) const {
   }
   const uint64_t changes = changes_[from.Varint()].load(kAcquire);
   if (from.Varint() != changes) return false;
+  record->version = version;
   record->beginnings = from.Varint();
   return true;
 }
@@ -107,7 +109,7 @@ bool ResultCache::ReadLongestPrefix(Key key, Record* record) const {
 }
 
 bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket) {
-  ticket->groups = groups_.load(kAcquire);
+  *ticket = {.groups = groups_.load(kAcquire)};
   const size_t index = SlotWith(HashOfKey(key));
   Record record;
   if (ticket->groups % 2 != 0 || !Read(index, key, &record)) return false;
@@ -115,6 +117,8 @@ bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket)
     page->Clear();
     return false;
   }
+  ticket->slot = index;
+  ticket->version = record.version;
   constexpr uint8_t kHitsMax = 15;
   if (const uint8_t hits = hits_[index].load(kRelaxed); hits < kHitsMax) {
     hits_[index].store(hits + 1, kRelaxed);
@@ -177,7 +181,10 @@ void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const
   if (bytes > kRecordBytesMax) return;
   record.append(8, '\0');
 
-  std::call_once(allocated_, [this] { slots_ = std::make_unique<Slot[]>(kSlots); });
+  std::call_once(allocated_, [this] {
+    slots_ = std::make_unique<Slot[]>(kSlots);
+    state_slots_ = std::make_unique<StateSlot[]>(kStateSlots);
+  });
   const uint64_t hash = HashOfKey(key);
   size_t index = SlotWith(hash);
   if (index == kSlots) index = Evict(hash);
@@ -192,6 +199,36 @@ void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const
   }
   tags_[index].store(TagOfHash(hash), kRelease);
   slot.version.store(version + 2, kRelease);
+}
+
+bool ResultCache::FindStates(const Ticket& ticket, const Page& ranked, Page* page) {
+  if (ticket.version == 0) return false;
+  // Before the slot is taken, so that nothing can throw while it is.
+  size_t bytes = 0;
+  for (size_t i = 0; i < ranked.size(); ++i) bytes += ranked.word(i).size();
+  page->Reserve(ranked.size(), bytes);
+  StateSlot& kept = state_slots_[ticket.slot % kStateSlots];
+  if (kept.busy.test_and_set(kAcquire)) return false;
+  const bool found = kept.slot == ticket.slot && kept.version == ticket.version &&
+                     kept.states.size() >= ranked.size();
+  for (size_t i = 0; found && i < ranked.size(); ++i) page->Add({ranked.word(i), kept.states[i]});
+  kept.busy.clear(kRelease);
+  return found;
+}
+
+void ResultCache::KeepStates(const Ticket& ticket, const Page& page) {
+  if (ticket.version == 0 || groups_.load(kAcquire) != ticket.groups) return;
+  size_t bytes = 0;
+  for (size_t i = 0; i < page.size(); ++i) bytes += sizeof(WordState) + page.state(i).value.size();
+  if (bytes > kStateBytesMax) return;
+  std::vector<WordState> states(page.size());
+  for (size_t i = 0; i < page.size(); ++i) states[i] = page.state(i);
+  StateSlot& kept = state_slots_[ticket.slot % kStateSlots];
+  if (kept.busy.test_and_set(kAcquire)) return;
+  kept.slot = ticket.slot;
+  kept.version = ticket.version;
+  kept.states.swap(states);
+  kept.busy.clear(kRelease);
 }
 
 void ResultCache::Touch(std::span<const Entry> entries) {

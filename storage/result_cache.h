@@ -9,6 +9,9 @@
 // The cache is bypassed while a group of writes is being applied, so that no reader sees an older
 // state than an earlier reader did.
 //
+// A second, smaller table holds the complete states (versions and values) of cached pages. Its
+// entries name a version of a slot, and so are valid exactly as long as that is.
+//
 // One writer at a time, any number of readers, no locks. The cache is set-associative, and each
 // slot is guarded by a sequence lock.
 #pragma once
@@ -40,6 +43,9 @@ class ResultCache {
   // The state before a search, which decides whether its result may be cached.
   struct Ticket {
     uint64_t groups = 1;  // odd: it may not
+    // After a hit: the slot and its version. Otherwise the version is 0.
+    size_t slot = 0;
+    uint64_t version = 0;
   };
 
   // Fills an empty page with the first `limit` results, if they are cached. Their states have
@@ -56,6 +62,13 @@ class ResultCache {
   void Keep(const Key& key, size_t limit, const Ticket& ticket, const Page& page,
             const std::vector<std::string>* beginnings = nullptr);
 
+  // Fills an empty page with the words of `ranked` and their complete states, if these are cached.
+  // `ticket` is from the Find that gave `ranked`.
+  bool FindStates(const Ticket& ticket, const Page& ranked, Page* page);
+  // Caches the states that were looked up for the results of that Find, if it was a hit and they
+  // fit.
+  void KeepStates(const Ticket& ticket, const Page& page);
+
   // Called by the writer, in this order: BeginGroup, Touch for all entries written, EndGroup.
   void BeginGroup() { groups_.fetch_add(1); }
   void Touch(std::span<const Entry> entries);
@@ -71,6 +84,15 @@ class ResultCache {
     std::atomic<uint64_t> version{0};  // odd while the slot is being written
     std::atomic<uint64_t> bytes{0};
     std::array<std::atomic<uint64_t>, kRecordBytesMax / 8> record{};
+  };
+  static constexpr size_t kStateSlots = 4096;
+  static constexpr size_t kStateBytesMax = 4096;  // per slot, with values: 16 MiB in all
+
+  struct StateSlot {
+    std::atomic_flag busy;  // guards the rest; a reader that finds it set does not wait
+    size_t slot = 0;
+    uint64_t version = 0;
+    std::vector<WordState> states;
   };
   // A validated copy of a slot.
   struct Record;
@@ -90,7 +112,8 @@ class ResultCache {
   std::array<std::atomic<uint16_t>, kSlots> tags_{};
   std::array<std::atomic<uint8_t>, kSlots> hits_{};
   std::once_flag allocated_;
-  std::unique_ptr<Slot[]> slots_;  // may be read once a tag is set
+  std::unique_ptr<Slot[]> slots_;             // may be read once a tag is set
+  std::unique_ptr<StateSlot[]> state_slots_;  // likewise
 };
 
 }  // namespace trifecta::storage

@@ -141,11 +141,11 @@ class KeySpaces {
     const std::vector<std::string> leads = {AnyLead(), AnyLead()};
     std::string text;
     for (int keystroke = 0; keystroke < 4; ++keystroke) {
-      for (const std::string& lead : {leads[0], leads[1], leads[0]}) {
+      for (const std::string& lead : {leads[0], leads[0], leads[1], leads[0]}) {
         const std::string prefix = lead + text;
         options.prefix = prefix;
         options.limit = 8 + Below(&random_, 6);
-        options.weights_alone = Below(&random_, 3) != 0;
+        options.weights_alone = Below(&random_, 3) == 0;
         INFO(DescribeKey(prefix) << ", fold " << options.fold << ", typos " << options.typos);
         CheckPagesAgainst(*store_, options, RankedByScan(model_, lead, options));
       }
@@ -348,9 +348,33 @@ TEST_CASE("a cached ranking comes with the current values") {
     entries[lead + "pear"] = WordState::Added({time, 1}, 7, value);
     REQUIRE(test::WriteAll(store.get(), entries).ok());
     if (time == 2) REQUIRE(store->Checkpoint().ok());
-    for (int search = 0; search < 2; ++search) {
+    for (int search = 0; search < 3; ++search) {  // a miss, cached ranks, cached states
       CheckPagesAgainst(*store, options, {*entries.begin()});
     }
+  }
+}
+
+TEST_CASE("states are cached with a page that was hit, until that page is replaced") {
+  const auto cache = std::make_unique<ResultCache>();
+  const ResultCache::Key key{"p", false, 0, 1};
+  const Entry pear("pear", WordState::Added({1, 1}, 7, Value("1")));
+  Page complete;
+  complete.Add(pear);
+  for (int round = 0; round < 2; ++round) {
+    ResultCache::Ticket ticket;
+    Page ranked;
+    Page page;
+    REQUIRE_FALSE(cache->Find(key, 10, &ranked, &ticket));
+    cache->Keep(key, 10, ticket, complete);
+    REQUIRE(cache->Find(key, 10, &ranked, &ticket));
+    REQUIRE_FALSE(cache->FindStates(ticket, ranked, &page));
+    cache->KeepStates(ticket, complete);
+    REQUIRE(cache->FindStates(ticket, ranked, &page));
+    CHECK(page.word(0) == "pear");
+    CHECK(page.state(0) == complete.state(0));
+    cache->BeginGroup();
+    cache->Touch({&pear, 1});
+    cache->EndGroup();
   }
 }
 
