@@ -1,10 +1,11 @@
 #include "storage/check/check.h"
 
-#include <functional>
+#include <algorithm>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "cmd/cli/command.h"
 #include "daemon/upgrade/converted_view.h"
@@ -73,6 +74,14 @@ std::string SummaryJson(const storage::CheckSummary& summary, net::JsonWriter* f
   json.Key("words").Number(summary.words).Key("tombstones").Number(summary.tombstones);
   json.Key("tablets").Number(summary.tablets).Key("log_segments").Number(summary.log_segments);
   json.Key("log_entries").Number(summary.log_entries);
+  json.Key("collections").BeginArray();
+  for (const storage::CollectionSummary& collection : summary.collections) {
+    json.BeginObject().Key("name").String(collection.name).Key("words").Number(collection.words);
+    json.Key("values").Number(collection.values).Key("blocks").Number(collection.blocks);
+    json.Key("reclaimable").Number(collection.reclaimable);
+    json.Key("unpublished").Number(collection.unpublished).EndObject();
+  }
+  json.EndArray();
   json.Key("faults").Raw(faults->EndArray().Take()).Key("notes").BeginArray();
   for (const std::string& note : summary.notes) json.String(Escaped(note));
   return json.EndArray().EndObject().Take() + "\n";
@@ -87,16 +96,58 @@ std::string SummaryText(const storage::CheckSummary& summary) {
                                       : StrCat(Thousands(summary.faults), " faults"));
 }
 
+// A line per collection; none if the summary line says it all.
+std::vector<std::string> CollectionLines(const storage::CheckSummary& summary) {
+  std::vector<std::string> lines;
+  for (const storage::CollectionSummary& collection : summary.collections) {
+    const bool plain = collection.name.empty() && collection.values == 0 && collection.blocks == 0;
+    if (plain && summary.collections.size() == 1) break;
+    std::string line =
+        collection.name.empty() ? "default collection" : "collection " + collection.name;
+    line += StrCat(": ", Thousands(collection.words), " words, ", Thousands(collection.values),
+                   " values, ", Thousands(collection.blocks), " blocks");
+    if (collection.reclaimable != 0)
+      line += StrCat(", ", Thousands(collection.reclaimable), " reclaimable entries");
+    if (collection.unpublished != 0)
+      line += StrCat(", ", Thousands(collection.unpublished), " unpublished entries");
+    lines.push_back(std::move(line));
+  }
+  return lines;
+}
+
+// Prints an entry as `load` reads it. Plain lines cannot hold values or blocks.
+void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
+  if (ndjson) {
+    net::WordObject word{std::string(entry.word), entry.weight, std::nullopt,
+                         std::string(entry.value.bytes())};
+    if (entry.blocked) word.blocked = true;
+    out->Json(net::WordJson(word) + "\n");
+  } else if (!entry.blocked) {
+    out->Word(entry.word, '\n', entry.weight);
+  }
+}
+
+// Says what plain lines have left out of the listed collection.
+void WarnOfOmissions(Output* out, const storage::CheckSummary& summary, const std::string& name) {
+  const auto listed =
+      std::ranges::find(summary.collections, name, &storage::CollectionSummary::name);
+  if (listed == summary.collections.end() || (listed->values == 0 && listed->blocks == 0)) return;
+  out->Warn("values and blocks were not printed; use --ndjson instead of --words to keep them");
+}
+
 }  // namespace
 
 int RunCheck(Context& context) {
   Output& out = context.out();
   const std::string& folder = context.arguments().positional[0];
-  const bool words = context.arguments().Has("words");
+  const bool ndjson = context.arguments().Has("ndjson");
+  const bool words = ndjson || context.arguments().Has("words");
   if (words && out.json()) {
-    return out.Fail({kExitUsage, "usage",
-                     "--words cannot be combined with --json: it prints plain lines; omit --json",
-                     ""});
+    return out.Fail(
+        {kExitUsage, "usage",
+         ndjson ? "--ndjson and --json cannot be used together"
+                : "--words cannot be combined with --json: it prints plain lines; omit --json",
+         ""});
   }
   net::JsonWriter faults;
   faults.BeginArray();
@@ -110,14 +161,12 @@ int RunCheck(Context& context) {
       out.Data(line + "\n");
     }
   };
-  std::function<void(std::string_view, uint64_t)> take;
-  if (words) {
-    take = [&out](std::string_view word, uint64_t weight) { out.Word(word, '\n', weight); };
-  }
+  storage::WordListing listing{nullptr, context.settings().collection};
+  if (words) listing.take = [&](const Entry& entry) { PrintSalvaged(&out, entry, ndjson); };
   storage::CheckSummary summary;
   CheckedFiles files(&context, folder);
   Status checked = upgrade::RefuseNewerFormats(folder);
-  if (checked.ok()) checked = storage::CheckFolder(&files, folder, report, &summary, take);
+  if (checked.ok()) checked = storage::CheckFolder(&files, folder, report, &summary, listing);
   if (files.has_old_format()) {
     summary.notes.push_back(
         StrCat(folder, ": format 1a (Trifecta 0.1.0); trifectad converts it at its next start"));
@@ -131,10 +180,15 @@ int RunCheck(Context& context) {
     out.Data(SummaryJson(summary, &faults));
   } else {
     for (const std::string& note : summary.notes) out.Note("note: " + Escaped(note));
-    if (words) {
-      out.Note(SummaryText(summary));
-    } else {
-      out.Data(SummaryText(summary) + "\n");
+    if (words && !ndjson) WarnOfOmissions(&out, summary, listing.collection);
+    std::vector<std::string> lines = CollectionLines(summary);
+    lines.push_back(SummaryText(summary));
+    for (const std::string& line : lines) {
+      if (words) {
+        out.Note(line);
+      } else {
+        out.Data(line + "\n");
+      }
     }
   }
   return summary.faults == 0 ? kExitDone : kExitNo;

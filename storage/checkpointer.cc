@@ -219,7 +219,8 @@ Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
     // 2. Write their new base files. What was made of the tablets before one that fails is good,
     // and is kept.
     const MergedBatch merged =
-        MergeBatch({options_.file_system, options_.folder, TabletBytesFor(now.tablets.bytes()),
+        MergeBatch({options_.file_system, options_.folder,
+                    TabletBytesFor(CountedBytes(now.tablets.bytes(), now.tablets.value_bytes())),
                     files_->next_file(), threads},
                    inputs);
     files_->CountWritten(merged.written_bytes);

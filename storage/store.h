@@ -61,13 +61,14 @@ struct StoreOptions {
   // A checkpoint starts when the memtable holds this many bytes, or earlier while the base is
   // small. At most twice as much memory is used (one memtable filling, one being merged).
   uint64_t memtable_bytes = 128u << 20;
-  // A tablet is split when its base file would grow above this many bytes.
+  // A tablet is split when its base file would grow above this many bytes. Values count a quarter.
   uint64_t tablet_bytes = 8u << 20;
   // One log segment; preallocated, so it is also the room a nearly full disk must have.
   uint64_t log_segment_bytes = 16u << 20;
   // When the disk has fewer free bytes, only deletions are taken. The rest is for merges and
   // purges, which need room for new files beside the old ones, and without which no room comes
-  // back: two tablets are the least with which they go on. Needs `background`.
+  // back: two tablets are the least with which they go on, so tablets with values raise it. Needs
+  // `background`.
   uint64_t reserved_bytes = 16u << 20;
   // Tablets that a checkpoint merges side by side, and the one in Close, when nobody waits for
   // anything else; each takes some 30 MiB of memory. One: by the thread of the checkpoint.
@@ -159,7 +160,8 @@ class Store {
   // kDiskFull, kUnavailable (too many open files): nothing was stored; try again when there is
   // room. kDataDamaged: an entry's place in the base cannot be read; nothing was stored. kIoError:
   // the log failed; the store takes no more writes (see failed()) and whether these entries survive
-  // is unknown.
+  // is unknown. Nothing is stored either after kInvalidArgument (a state that entry.h rules out, or
+  // a key or value of invalid length) or kTooLarge (also above 128 MiB of keys and values).
   virtual Status Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes) = 0;
 
   // From now on `observer` is told of the writes, in whole groups; null: nobody is. Any thread, but

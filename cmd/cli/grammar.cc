@@ -84,6 +84,7 @@ constexpr OptionSpec kKeyOptions[] = {
 
 constexpr OptionSpec kCheckOptions[] = {
     {"--words", "", "print the readable words, each with a tab and its weight", ""},
+    {"--ndjson", "", "print them as a JSON object per line, with values and blocks", ""},
 };
 
 constexpr OptionSpec kLoadOptions[] = {
@@ -414,7 +415,7 @@ constexpr CommandSpec kCommands[] = {
      "Reads every file in the data directory of a stopped node, and prints each fault with its "
      "file and offset. The exit status is 1 if there is a fault. --words prints the readable words "
      "instead, with faults on standard error; use it to salvage a directory with which the node "
-     "cannot start.",
+     "cannot start. It lists the default collection, or the one of -C.",
      "trifecta check /var/lib/trifecta\n"
      "trifecta check --words /var/lib/trifecta.bad | trifecta load -",
      1, 1, ArgumentKind::kFolder, kCheckOptions, RunCheck, true},

@@ -1,6 +1,7 @@
 #include "storage/check/check.h"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -10,10 +11,12 @@
 #include "storage/check/check_log.h"
 #include "storage/check/check_node_files.h"
 #include "storage/check/check_report.h"
+#include "storage/check/collection_tally.h"
 #include "storage/folder_lock.h"
 #include "storage/memtable/memtable.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
+#include "storage/tablet/base_salvage.h"
 #include "storage/tablet/manifest.h"
 
 namespace trifecta::storage {
@@ -24,10 +27,15 @@ constexpr uint64_t kLogBytesExpected = 16u << 20;
 
 class FolderCheck {
  public:
-  using Take = std::function<void(std::string_view, uint64_t)>;
+  using Take = decltype(WordListing::take);
 
-  FolderCheck(CheckReport* report, const Take& take)
-      : report_(report), take_(take), newer_(&epoch_, kLogBytesExpected) {}
+  // `take` gets the words under `lead`.
+  FolderCheck(CheckReport* report, Take take, const std::string& lead)
+      : report_(report),
+        take_(std::move(take)),
+        words_lead_(lead),
+        blocks_lead_(LeadOfBlocks(lead)),
+        newer_(&epoch_, kLogBytesExpected) {}
 
   Status Run() {
     TRIFECTA_RETURN_IF_ERROR(SortNames());
@@ -37,6 +45,10 @@ class FolderCheck {
           for (const Entry& entry : entries) newer_.Apply(entry, {});
         }));
     TRIFECTA_RETURN_IF_ERROR(CheckTablets());
+    CheckSummary& summary = report_->summary();
+    summary.collections = tally_.Summaries();
+    for (const CollectionSummary& collection : summary.collections)
+      summary.words += collection.words;
     if (has_node_) TRIFECTA_RETURN_IF_ERROR(CheckNodeFile(report_));
     if (has_clock_) TRIFECTA_RETURN_IF_ERROR(CheckClockFile(report_));
     if (has_incarnation_) TRIFECTA_RETURN_IF_ERROR(CheckIncarnationFile(report_));
@@ -106,10 +118,11 @@ class FolderCheck {
     has_manifest_ = true;
     manifest_ = std::move(**manifest);
     for (const WordRange& range : manifest_.lost) {
-      report_->AddFault(PathOf(ManifestName(manifest_.generation)), 0,
-                        StrCat("words from '", range.low, "' ",
-                               range.end.empty() ? "onward" : StrCat("up to '", range.end, "'"),
-                               " are missing and have not yet been fetched from other replicas"));
+      report_->AddFault(
+          PathOf(ManifestName(manifest_.generation)), 0,
+          StrCat("words from '", DescribeKey(range.low), "' ",
+                 range.end.empty() ? "onward" : StrCat("up to '", DescribeKey(range.end), "'"),
+                 " are missing and have not yet been fetched from other replicas"));
     }
     for (const std::string& name : manifests_) {
       if (ParseFileName(name)->number >= manifest_.generation) continue;
@@ -203,7 +216,7 @@ class FolderCheck {
 
   void CheckAgainst(const TabletRecord& record, const std::string& path, const BaseHeader& header) {
     if (header.file_number != record.file_number || header.header_crc != record.header_crc ||
-        header.file_bytes != record.file_bytes) {
+        header.file_bytes != record.file_bytes || header.format != record.format) {
       report_->AddFault(path, 0, "does not match its entry in the manifest");
     } else if (header.live != record.live || header.tombstones != record.tombstones) {
       report_->AddFault(path, 0, "the word counts in the manifest and the file header differ");
@@ -230,27 +243,47 @@ class FolderCheck {
     MemtableCursor newer(&newer_);
     newer.Seek(low);
     const auto newer_valid = [&] { return newer.valid() && (end.empty() || newer.word() < end); };
-    std::optional<BaseCursor> older;
-    if (file != nullptr) older.emplace(file);
-    if (older) older->Seek("");
-    while (newer_valid() || (older && older->valid())) {
-      const bool from_older =
-          older && older->valid() && (!newer_valid() || older->word() <= newer.word());
-      const bool from_newer = newer_valid() && (!from_older || older->word() == newer.word());
-      const WordState state = !from_older   ? newer.state()
-                              : !from_newer ? older->state()
-                                            : Merged(newer.state(), older->state());
-      ++(state.tombstone ? report_->summary().tombstones : report_->summary().words);
-      if (take_ && !state.tombstone) {
-        take_(from_older ? older->word() : newer.word(), state.weight);
+    const auto take_older = [&](const BaseCursor& older) {
+      for (; newer_valid() && newer.word() < older.word(); newer.Next())
+        Count({newer.word(), newer.state()});
+      Entry entry(older.word(), older.state());
+      if (newer_valid() && newer.word() == entry.word) {
+        entry = {entry.word, Merged(newer.state(), entry)};
+        newer.Next();
       }
-      if (from_newer) newer.Next();
-      if (from_older) older->Next();
+      Count(entry);
+    };
+    // Along the trie, so that a corrupt page costs only its own entries. Verify has reported it.
+    if (file != nullptr) BaseSalvage(file, take_older, [] {}).Run();
+    for (; newer_valid(); newer.Next()) Count({newer.word(), newer.state()});
+  }
+
+  void Count(const Entry& entry) {
+    ++report_->summary().entries;
+    if (entry.tombstone) ++report_->summary().tombstones;
+    tally_.Add(entry);
+    if (take_) List(entry);
+  }
+
+  // A block list sorts before its words.
+  void List(const Entry& entry) {
+    const std::string_view lead = LeadOf(entry.word);
+    Entry listed(entry.word.substr(lead.size()), entry);
+    if (lead == blocks_lead_ && !entry.tombstone) remembered_.emplace(listed.word, entry);
+    if (lead != words_lead_ || (entry.tombstone && !entry.blocked)) return;
+    const auto remembered = entry.blocked ? remembered_.find(listed.word) : remembered_.end();
+    if (remembered != remembered_.end()) {
+      listed.weight = remembered->second.weight;
+      listed.value = remembered->second.value;
     }
+    take_(listed);
   }
 
   CheckReport* const report_;
-  const Take& take_;
+  const Take take_;
+  const std::string words_lead_, blocks_lead_;
+  std::map<std::string, WordState, std::less<>> remembered_;  // the block list, by text
+  CollectionTally tally_;
   std::vector<std::string> manifests_, logs_, bases_;  // names, sorted
   bool has_node_ = false, has_clock_ = false, has_incarnation_ = false, has_ring_ = false,
        has_marks_ = false;
@@ -260,16 +293,34 @@ class FolderCheck {
   Memtable newer_;  // what the log holds above the base files
 };
 
+Result<std::string> FindCurrentLead(FileSystem* file_system, const std::string& folder,
+                                    const std::string& name) {
+  CheckSummary summary;
+  const std::function<void(const Fault&)> ignore = [](const Fault&) {};
+  CheckReport report(file_system, folder, ignore, &summary);
+  TRIFECTA_RETURN_IF_ERROR(FolderCheck(&report, nullptr, "").Run());
+  const auto found = std::ranges::find(summary.collections, name, &CollectionSummary::name);
+  if (found != summary.collections.end()) return LeadOfWords(name, found->generation);
+  return Status(StatusCode::kNotFound, StrCat("cannot list collection '", name, "': ", folder,
+                                              " has no readable entry of it; run 'trifecta check' "
+                                              "on the directory to see its collections"));
+}
+
 }  // namespace
 
 Status CheckFolder(FileSystem* file_system, const std::string& folder,
                    const std::function<void(const Fault&)>& report, CheckSummary* summary,
-                   const std::function<void(std::string_view, uint64_t)>& take) {
+                   const WordListing& listing) {
   *summary = {};
   const Result<std::unique_ptr<FolderLock>> lock = FolderLock::AcquireShared(folder);
   if (!lock.ok()) return lock.status();
+  Result<std::string> lead = std::string();
+  if (listing.take && !listing.collection.empty()) {
+    lead = FindCurrentLead(file_system, folder, listing.collection);
+    if (!lead.ok()) return lead.status();
+  }
   CheckReport check(file_system, folder, report, summary);
-  return FolderCheck(&check, take).Run();
+  return FolderCheck(&check, listing.take, *lead).Run();
 }
 
 }  // namespace trifecta::storage

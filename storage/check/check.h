@@ -12,7 +12,9 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/base/entry.h"
 #include "storage/base/file_system.h"
+#include "storage/base/key.h"
 #include "storage/base/status.h"
 
 namespace trifecta::storage {
@@ -23,14 +25,34 @@ struct Fault {
   std::string what;     // what is wrong, without path and offset
 };
 
+// What the directory holds of one collection.
+struct CollectionSummary {
+  std::string name;           // empty: the default collection
+  Generation generation = 0;  // the current one; the next three counts are of it
+  uint64_t words = 0;         // live
+  uint64_t values = 0, blocks = 0;
+  uint64_t reclaimable = 0;  // entries of generations that were dropped or replaced
+  uint64_t unpublished = 0;  // entries of later generations
+};
+
 struct CheckSummary {
-  uint64_t files = 0, bytes = 0;             // that were read
-  uint64_t faults = 0;                       // reported
-  uint64_t tablets = 0;                      // base files that the manifest names
-  uint64_t words = 0, tombstones = 0;        // what a node would hold after its start: base and log
-  uint64_t log_segments = 0;                 // also those that are preallocated and empty
-  uint64_t log_frames = 0, log_entries = 0;  // newer than the base files: what a start replays
-  std::vector<std::string> notes;            // "PATH: a sentence", in the order of the checks
+  uint64_t files = 0, bytes = 0;         // that were read
+  uint64_t faults = 0;                   // reported
+  uint64_t tablets = 0;                  // base files that the manifest names
+  uint64_t entries = 0, tombstones = 0;  // what a node would hold after its start: base and log
+  uint64_t words = 0;                    // the sum over `collections`
+  std::vector<CollectionSummary> collections;  // those with entries, by name
+  uint64_t log_segments = 0;                   // also those that are preallocated and empty
+  uint64_t log_frames = 0, log_entries = 0;    // newer than the base files: what a start replays
+  std::vector<std::string> notes;              // "PATH: a sentence", in the order of the checks
+};
+
+// Asks the check for the contents of one collection.
+struct WordListing {
+  // Called in order with each live or blocked word that could be read, without its lead. A block
+  // comes with the weight and value that it remembers. Null: nothing is listed.
+  std::function<void(const Entry&)> take;
+  std::string collection{};  // empty: the default collection
 };
 
 // Checks the store in `folder` and the node's own files beside it. Calls `report` for each fault as
@@ -44,10 +66,10 @@ struct CheckSummary {
 // is one, so that no node starts meanwhile. Memory: one base file or log segment, and the words of
 // the log.
 //
-// `take` is called with each live word that could be read and its weight, in order; null: it is
-// not.
+// To list a named collection, the directory is read twice, because its catalog record sorts after
+// its words. kNotFound if the directory has no entry of that collection.
 Status CheckFolder(FileSystem* file_system, const std::string& folder,
                    const std::function<void(const Fault&)>& report, CheckSummary* summary,
-                   const std::function<void(std::string_view, uint64_t)>& take = nullptr);
+                   const WordListing& listing = {});
 
 }  // namespace trifecta::storage

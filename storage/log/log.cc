@@ -85,7 +85,7 @@ Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* seq
     if (!active_ || active_->room() < bytes) {
       lock.Unlock();
       const bool deletes = std::ranges::all_of(groups, OnlyDeletions);
-      if (Status status = Roll(bytes, deletes ? 0 : options_.reserved_bytes); !status.ok()) {
+      if (Status status = Roll(bytes, deletes ? 0 : reserve_.load()); !status.ok()) {
         return NothingHappened(status.code()) ? status : Die(status);
       }
       lock.Lock();
@@ -183,7 +183,7 @@ Status Log::PrepareSegment() {
     const MutexLock lock(&mutex_);
     if (!failure_.ok() || prepared_) return failure_;
   }
-  return Make(options_.segment_bytes, options_.reserved_bytes);
+  return Make(options_.segment_bytes, reserve_.load());
 }
 
 bool Log::prepared() const {
@@ -228,10 +228,12 @@ Status Log::CheckFree(uint64_t bytes) const {
           StrCat(options_.folder, ": the disk is full; only ", *free, " bytes are free")};
 }
 
+void Log::SetReserve(uint64_t bytes) { reserve_.store(std::max(bytes, options_.reserved_bytes)); }
+
 Status Log::CheckReserve() {
-  if (CheckFree(options_.reserved_bytes).ok()) return Status::Ok();
+  if (CheckFree(reserve_.load()).ok()) return Status::Ok();
   (void)RemoveSpares();  // what is left is removed at the next start
-  return CheckFree(options_.reserved_bytes);
+  return CheckFree(reserve_.load());
 }
 
 std::optional<std::string> Log::TakeSpare() {

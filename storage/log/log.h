@@ -89,6 +89,8 @@ class Log {
   // kDiskFull when the disk has less than `reserved_bytes` free, though the segments that were kept
   // to be used again are removed then. Files of others may take that room at any time.
   Status CheckReserve();
+  // Keeps at least `bytes` free from now on, or `reserved_bytes` if that is more.
+  void SetReserve(uint64_t bytes);
 
   // Gives preallocated space back: removes what holds nothing above the released sequence, cuts the
   // last segment to its end otherwise. Neither Append nor PrepareSegment may follow.
@@ -128,6 +130,7 @@ class Log {
   FrameEncoder encoder_;                 // Append's thread only
   std::atomic<uint64_t> last_sequence_;  // changes under mutex_
   std::atomic<uint64_t> syncs_{0}, sync_microseconds_{0}, written_bytes_{0};
+  std::atomic<uint64_t> reserve_{options_.reserved_bytes};
 
   // The locks, in the order in which they are taken.
   //

@@ -18,14 +18,9 @@ namespace {
 // symbol coding. Good to some 20%, which is all that cutting files needs.
 constexpr double kEntryBytes = 1.7;
 constexpr double kSuffixShrinks = 0.55;
-// The share of a value's bytes that counts toward the size of a tablet. A search takes time per
-// tablet and reads few values, but a merge holds those of one output in memory, twice.
-constexpr double kValueShare = 0.25;
 
-// The size of a tablet as EstimateEntry counts it.
-double CountedBytes(const Tablet& tablet) {
-  return static_cast<double>(tablet.record.file_bytes) -
-         (1 - kValueShare) * static_cast<double>(ValueBytesOf(tablet));
+double CountedBytesOf(const Tablet& tablet) {
+  return static_cast<double>(CountedBytes(tablet.record.file_bytes, ValueBytesOf(tablet)));
 }
 
 // What an entry takes behind the word `before`. Weights up to 14 take half a byte, others a byte
@@ -34,7 +29,7 @@ double EstimateEntry(std::string_view before, const Entry& entry) {
   const auto suffix = static_cast<double>(entry.word.size() - SharedLength(before, entry.word));
   const double weight = entry.weight == 0 ? 0 : std::bit_width(entry.weight) / 7.0;
   return kEntryBytes + kSuffixShrinks * suffix + weight +
-         kValueShare * static_cast<double>(entry.value.size());
+         static_cast<double>(entry.value.size()) / kValueDiscount;
 }
 
 uint64_t CountRange(const Memtable& memtable, std::string_view low, std::string_view end) {
@@ -55,7 +50,7 @@ double NewEntryBytes(const MergeInput& input) {
     const TabletRecord& record = input.tablet->record;
     const uint64_t entries = record.live + record.tombstones;
     if (entries > kSample) {
-      return CountedBytes(*input.tablet) / static_cast<double>(entries);
+      return CountedBytesOf(*input.tablet) / static_cast<double>(entries);
     }
   }
   double bytes = 0;
@@ -151,7 +146,7 @@ Status TabletMerger::Merge(const MergeInput& input, std::vector<TabletPtr>* made
     return Status::Ok();
   }
   double expected = NewEntryBytes(input) * static_cast<double>(newer_count);
-  if (input.tablet != nullptr) expected += CountedBytes(*input.tablet);
+  if (input.tablet != nullptr) expected += CountedBytesOf(*input.tablet);
   const double part_bytes = PartBytes(expected);
 
   MemtableCursor newer(input.memtable);

@@ -17,6 +17,15 @@
 
 namespace trifecta::storage {
 
+// So many bytes of values count as one toward the size of a tablet. A search takes time per tablet
+// and reads few values, but a merge holds those of one output in memory, twice.
+inline constexpr uint64_t kValueDiscount = 4;
+
+// The size that counts, of base files with `file_bytes` of which `value_bytes` are values.
+inline uint64_t CountedBytes(uint64_t file_bytes, uint64_t value_bytes) {
+  return file_bytes - value_bytes + value_bytes / kValueDiscount;
+}
+
 struct MergeInput {
   TabletPtr tablet;  // null: there is no base yet
   const Memtable* memtable = nullptr;
@@ -24,7 +33,7 @@ struct MergeInput {
 };
 
 // One thread. Holds the words of one output file in memory: some 30 MiB for 4 MiB of URLs. Values
-// count a quarter toward the size of an output, and are held twice: up to 8 times `tablet_bytes`.
+// add up to 8 times `tablet_bytes`.
 class TabletMerger {
  public:
   // `tablet_bytes`: about how large an output may be; more input makes more outputs.

@@ -37,6 +37,11 @@ void MustBeDamage(const Status& status) {
   Must(status.ok() || status.code() == StatusCode::kDataDamaged);
 }
 
+void MustBeValid(const trifecta::WordState& state) {
+  Must(state.tombstone ? state.value.empty() : !state.blocked);
+  Must(state.value.size() <= trifecta::kValueBytesMax);
+}
+
 // An entry takes a byte at least, and a bucket that the trie leads to can be met again and again
 // only as often as there are leaves.
 uint64_t StepsMost(const std::string& bytes) { return 300 * (bytes.size() + 1); }
@@ -46,8 +51,8 @@ void ScanUp(const BaseFile& file, const std::string& key, uint64_t most) {
   BaseCursor cursor(&file);
   uint64_t steps = 0;
   for (cursor.Seek(key); cursor.valid(); cursor.Next()) {
-    Must(cursor.word().size() <= trifecta::kWordBytesMax);
-    (void)cursor.state().version;
+    Must(cursor.word().size() <= trifecta::kKeyBytesMax);
+    MustBeValid(cursor.state());
     Must(++steps <= most);
   }
   MustBeDamage(cursor.status());
@@ -59,8 +64,8 @@ void ScanDown(const BaseFile& file, const std::string* key, uint64_t most) {
   key == nullptr ? cursor.SeekToLast() : cursor.SeekBefore(*key);
   // A damaged trie may lead to the same buckets over and over; a bound is enough.
   for (; cursor.valid() && steps < most; cursor.Next(), ++steps) {
-    Must(cursor.word().size() <= trifecta::kWordBytesMax);
-    (void)cursor.state().version;
+    Must(cursor.word().size() <= trifecta::kKeyBytesMax);
+    MustBeValid(cursor.state());
   }
   MustBeDamage(cursor.status());
 }
@@ -82,7 +87,7 @@ void SearchBest(const std::shared_ptr<const BaseFile>& file, std::string_view ke
   trifecta::storage::RankedWalk walk;
   walk.BeginTyped(&view, &key, nullptr);
   for (int i = 0; i < 1'000 && walk.Next(); ++i) {
-    Must(walk.word().size() <= trifecta::kWordBytesMax);
+    Must(walk.word().size() <= trifecta::kKeyBytesMax);
     MustBeDamage(walk.State().status());
   }
   MustBeDamage(walk.status());

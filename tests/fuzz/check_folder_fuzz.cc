@@ -22,6 +22,10 @@ const test::FolderImage& SoundFolder() {
     const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), folder.path()));
     for (int i = 0; i < 300; ++i) {
       if (!test::WriteOne(store.get(), "word" + std::to_string(i), {1, 1}).ok()) std::abort();
+      const test::EntryMap extended = {
+          {LeadOfWords("shop", 1) + std::to_string(i), WordState::Added({1, 1}, 2, Value("17"))},
+          {"blocked" + std::to_string(i), WordState::Blocked({1, 1})}};
+      if (i % 10 == 0 && !test::WriteAll(store.get(), extended).ok()) std::abort();
       if (i == 200 && !store->Checkpoint().ok()) std::abort();
     }
     return test::ReadFolder(folder.path());
@@ -50,8 +54,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const auto& [name, content] : folder) disk.Put("/none/" + name, content);
   storage::CheckSummary summary;
   uint64_t faults = 0;
-  const Status status = storage::CheckFolder(
-      &disk, "/none", [&faults](const storage::Fault&) { ++faults; }, &summary);
+  const Status status =
+      storage::CheckFolder(&disk, "/none", [&faults](const storage::Fault&) { ++faults; }, &summary,
+                           {[](const Entry&) {}, size % 2 == 0 ? "" : "shop"});
   if (status.ok() && faults != summary.faults) std::abort();
   return 0;
 }

@@ -26,7 +26,9 @@ void Add(std::span<const Entry> entries, Read* read) {
   for (const Entry& entry : entries) {
     PutFixed(&read->text, entry.version.time);
     PutFixed(&read->text, entry.version.node);
-    PutFixed(&read->text, entry.tombstone);
+    PutFixed(&read->text, FlagsOf(entry));
+    PutVarint(&read->text, entry.value.size());
+    read->text += entry.value.bytes();
     PutVarint(&read->text, entry.word.size());
     read->text += entry.word;
   }

@@ -106,5 +106,31 @@ TEST_CASE("What room merges need is left to them and to deletions, and additions
   CHECK(WriteOne(store.get(), "trial", {i + 4, 1}).ok());
 }
 
+TEST_CASE("The room that is left to merges grows with tablets that hold values") {
+  const TempDir dir;
+  FaultFileSystem files;
+  StoreOptions options = SmallStore(&files, dir.path());
+  options.background = true;
+  options.tablet_bytes = 50'000;
+  options.reserved_bytes = 2 * options.tablet_bytes;
+  auto store = MustOpen(options);
+  EntryMap entries;
+  for (uint64_t i = 0; i < 150; ++i) {
+    entries[Word(i)] = WordState::Added({1, 1}, kNoWeight, Value(std::string(1'000, 'v')));
+  }
+  REQUIRE(WriteAll(store.get(), entries).ok());
+  REQUIRE(store->Close().ok());
+  store.reset();
+
+  // Above the configured reserve, and below twice the tablet.
+  files.SetFreeBytes(250'000);
+  store = MustOpen(options);
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+  while (!store->IsDiskFull() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
+  CHECK(WriteOne(store.get(), "trial", {2, 1}).code() == StatusCode::kDiskFull);
+  CHECK(WriteOne(store.get(), Word(0), {2, 1}, true).ok());
+  CHECK(store->Checkpoint().ok());
+}
+
 }  // namespace
 }  // namespace trifecta::storage

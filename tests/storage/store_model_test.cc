@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
 #include "storage/check/check.h"
@@ -185,8 +186,9 @@ class ModelRun {
         &summary);
     REQUIRE(status.ok());
     REQUIRE(faults == "");
-    REQUIRE(summary.words == *model_.Count(""));
-    REQUIRE(summary.words + summary.tombstones == Model().size());
+    REQUIRE(summary.entries - summary.tombstones == *model_.Count(""));
+    REQUIRE(summary.entries == Model().size());
+    if (!extended_) REQUIRE(summary.words == *model_.Count(""));
   }
 
   EntryMap Model() { return *test::HeldBy(model_, kPageEntriesMax); }
@@ -247,7 +249,7 @@ class ModelRun {
     const auto k_factor = static_cast<unsigned>(1 + Below(&random_, 4));
     std::set<std::string> expected;
     for (const auto& [word, stored] : Model()) {
-      if (stored.tombstone || !word.starts_with(prefix)) continue;
+      if (stored.tombstone || HasLead(word) || !word.starts_with(prefix)) continue;
       expected.emplace(ShardRoot(word, k_factor));
     }
     const auto roots = store_->ShardRoots(prefix, k_factor);

@@ -196,7 +196,7 @@ Result<std::vector<std::string>> FakeStore::ShardRoots(
   std::set<std::string> roots;
   for (const auto& [word, stamp] : words_) {
     const std::string_view root = ShardRoot(word, k_factor);
-    if (!stamp.tombstone && root.starts_with(prefix)) roots.emplace(root);
+    if (!stamp.tombstone && !HasLead(word) && root.starts_with(prefix)) roots.emplace(root);
   }
   return std::vector<std::string>(roots.begin(), roots.end());
 }

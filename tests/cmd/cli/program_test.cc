@@ -337,5 +337,29 @@ TEST_CASE("check finds a sound folder sound, a damaged one not, and a used one i
   CHECK(result.error.find("no fault") != std::string::npos);
 }
 
+TEST_CASE("check counts per collection, and lists one collection with or without its values") {
+  const std::string golden = TRIFECTA_SOURCE "/tests/golden/format-2";
+  ToolResult result = RunTool({"check", golden});
+  CHECK(result.status == 0);
+  CHECK(result.output.starts_with("default collection: 52 words, 12 values, 9 blocks\n"));
+  CHECK(result.output.find("\ncollection shop: 112 words, 59 values, 1 blocks\n") !=
+        std::string::npos);
+  CHECK(RunTool({"check", "--json", golden})
+            .output.find(R"({"name":"shop","words":112,"values":59,"blocks":1,"reclaimable":0,)") !=
+        std::string::npos);
+
+  result = RunTool({"check", "--words", golden});
+  CHECK(std::count(result.output.begin(), result.output.end(), '\n') == 52);
+  CHECK(result.output.starts_with("some 1\t120\n"));
+  CHECK(result.error.find("use --ndjson") != std::string::npos);
+
+  result = RunTool({"-C", "shop", "check", "--ndjson", golden});
+  CHECK(result.output.starts_with(R"({"word":"all 0","weight":0,"value":"https://example.org/0"})"
+                                  "\n"
+                                  R"({"word":"all 1","weight":0,"blocked":true})"
+                                  "\n"));
+  CHECK(RunTool({"-C", "nosuch", "check", "--words", golden}).status == 2);
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

@@ -342,4 +342,38 @@ TEST_CASE("Hints of a later format are left alone") {
   CHECK(*files.List("hints") == Words{HintFileName(3, 9)});
 }
 
+TEST_CASE("Hints keep values and blocks over a restart, in segments that older releases skip") {
+  MemoryFileSystem files;
+  const std::vector<Hint> hints = {HintOf(3, "a"),
+                                   {3, "b", WordState::Added({8, 1}, 5, Value("17"))},
+                                   {3, "c", WordState::Blocked({9, 1})}};
+  auto store = MustOpen(&files);
+  for (const Hint& hint : hints) Add(store.get(), {hint});
+  std::vector<uint32_t> versions;
+  const Words names = *files.List("hints");
+  for (const std::string& name : names) {
+    versions.push_back(storage::DecodeSegmentHeader(*files.ReadAll("hints/" + name))->version);
+  }
+  CHECK(versions == std::vector<uint32_t>{1, 3});
+
+  store = MustOpen(&files, 2);
+  for (size_t next = 0; next < hints.size();) {
+    const HintBatch batch = store->Next(3, kMany, kMany);
+    REQUIRE(!batch.entries.empty());
+    for (size_t i = 0; i < batch.entries.size(); ++i)
+      CHECK(batch.entries.state(i) == hints.at(next++).state);
+    store->Done(batch);
+  }
+}
+
+TEST_CASE("The smallest batch of hints is bounded by the bytes of its values") {
+  MemoryFileSystem files;
+  const auto store = MustOpen(&files);
+  std::vector<Hint> hints = HintsOf(3, 200);
+  for (Hint& hint : hints) hint.state.value = Value(std::string(kValueBytesMax, '1'));
+  Add(store.get(), hints);
+  CHECK(store->Next(3, kMany, 1).entries.size() == kHintFrameValueBytes / kValueBytesMax);
+  CHECK(TakeAll(store.get(), 3).size() == hints.size());
+}
+
 }  // namespace trifecta::replication

@@ -65,7 +65,7 @@ std::string CheckedWords(const std::string& directory) {
   const Status checked = storage::CheckFolder(
       PosixFileSystem(), directory,
       [](const storage::Fault& fault) { FAIL(fault.path + ": " + fault.what); }, &summary,
-      [&words](std::string_view word, uint64_t) { words += StrCat(word, "\n"); });
+      {[&words](const Entry& entry) { words += StrCat(entry.word, "\n"); }});
   REQUIRE(checked.ok());
   return words;
 }

@@ -229,5 +229,40 @@ TEST_CASE("Records that break the rules are refused although the checksum is rig
   CHECK(refused("", 0xffffffff));
 }
 
+TEST_CASE("Values, blocks and keys with leads come back, and need a segment of version 3") {
+  const OwnedFrame extended = {
+      {"a", WordState::Added({1, 1}, 7, Value(std::string(kValueBytesMax, 'v')))},
+      {"b", WordState::Added({1, 1}, kNoWeight, Value(std::string(1, '\0')))},
+      {"c", WordState::Blocked({2, 1})},
+      {"\x03word", {3, 1}}};
+  CHECK(Decode(Encode(extended)) == extended);
+  FrameEncoder encoder;
+  const auto version_for = [&encoder](const Entry& entry) {
+    const std::span<const Entry> group(&entry, 1);
+    REQUIRE(encoder.Encode({&group, 1}).ok());
+    return encoder.version();
+  };
+  for (const Entry& entry : Views(extended)) {
+    CHECK(version_for(entry) == 3);
+    CHECK(version_for({"plain", {1, 1}, true}) == 1);
+  }
+}
+
+TEST_CASE("Records with an invalid value or block are refused") {
+  FrameDecoder decoder;
+  const auto accepted = [&](uint8_t flags, const std::string& value) {
+    const std::string body =
+        std::string{static_cast<char>(kSameVersion | flags), 0, 1, 'a'} + value;
+    return decoder.Decode(FrameOf(body, 1)).ok();
+  };
+  CHECK(accepted(kHasValue, "\x01v"));
+  CHECK(accepted(kTombstone | kBlocked, ""));
+  CHECK_FALSE(accepted(kBlocked, ""));
+  CHECK_FALSE(accepted(kTombstone | kHasValue, "\x01v"));
+  CHECK_FALSE(accepted(kHasValue, std::string(1, '\0')));
+  CHECK_FALSE(accepted(kHasValue, "\x02v"));
+  CHECK_FALSE(accepted(kHasValue, "\x81\x20" + std::string(kValueBytesMax + 1, 'v')));
+}
+
 }  // namespace
 }  // namespace trifecta::storage

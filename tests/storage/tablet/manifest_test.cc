@@ -111,7 +111,7 @@ TEST_CASE("A manifest that breaks a rule is refused although its checksum is rig
   number.tablets[1].file_number = number.next_file;
   CHECK(refused(number));
   Manifest word = Sample();
-  word.tablets[1].low = std::string(1025, 'x');
+  word.tablets[1].low = std::string(1089, 'x');
   CHECK(refused(word));
   for (const std::vector<WordRange>& lost : {std::vector<WordRange>{{"b", "c"}, {"a", "b"}},
                                              {{"b", "a"}},
@@ -251,6 +251,24 @@ TEST_CASE("An I/O error while a manifest is written is passed on as such") {
   files.FailAt(FaultFileSystem::kSync, 1, ENOSPC);
   files.FailAt(FaultFileSystem::kRemove, 1, EIO);
   CHECK(WriteManifest(&files, dir.path(), Sample(2)).code() == StatusCode::kIoError);
+}
+
+TEST_CASE(
+    "A manifest has version 2 exactly if it names a file of format 2 or a bound with a lead") {
+  Manifest manifest = Sample();
+  manifest.tablets[1].low = " ";
+  CHECK(EncodeManifest(manifest)[8] == 1);
+  SECTION("a base file") { manifest.tablets[1].format = kExtendedBaseFormat; }
+  SECTION("a tablet's bound") { manifest.tablets[1].low = "\x02shop"; }
+  SECTION("the start of a lost range") { manifest.lost = {{"\x02", ""}}; }
+  SECTION("the end of a lost range") { manifest.lost = {{"", "\x02"}}; }
+  std::string bytes = EncodeManifest(manifest);
+  CHECK(bytes[8] == 2);
+  CHECK(*DecodeManifest(bytes) == manifest);
+  bytes[8] = 1;
+  CHECK_FALSE(DecodeManifest(Sealed(bytes)).ok());
+  manifest.tablets[0].format = 3;
+  CHECK_FALSE(DecodeManifest(EncodeManifest(manifest)).ok());
 }
 
 }  // namespace

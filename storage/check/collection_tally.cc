@@ -1,0 +1,62 @@
+#include "storage/check/collection_tally.h"
+
+namespace trifecta::storage {
+namespace {
+
+std::optional<Generation> GenerationOfRecord(const WordState& record) {
+  return DecodeGeneration(record.value.bytes().substr(0, kGenerationBytes));
+}
+
+}  // namespace
+
+void CollectionTally::Count(const Entry& entry, Counts* counts) {
+  ++counts->entries;
+  if (!entry.tombstone) ++counts->words;
+  if (!entry.value.empty()) ++counts->values;
+  if (entry.blocked) ++counts->blocks;
+}
+
+void CollectionTally::Add(const Entry& entry) {
+  if (!HasLead(entry.word)) {
+    Count(entry, &default_);
+  } else if (entry.word.starts_with(kCatalogLead)) {
+    named_[std::string(TextOf(entry.word))].current = GenerationOfRecord(entry);
+  } else if (const std::optional<CollectionKey> key = ParseCollectionKey(entry.word)) {
+    Counts& counts = named_[std::string(key->name)].generations[key->generation];
+    if (key->is_block_list) {
+      ++counts.entries;  // the block itself is the word's entry
+    } else {
+      Count(entry, &counts);
+    }
+  }
+}
+
+CollectionSummary CollectionTally::Summarize(const std::string& name,
+                                             const Collection& collection) {
+  CollectionSummary summary;
+  summary.name = name;
+  summary.generation = collection.current.value_or(collection.generations.rbegin()->first);
+  for (const auto& [generation, counts] : collection.generations) {
+    if (generation < summary.generation) {
+      summary.reclaimable += counts.entries;
+    } else if (generation > summary.generation) {
+      summary.unpublished += counts.entries;
+    } else {
+      summary.words = counts.words;
+      summary.values = counts.values;
+      summary.blocks = counts.blocks;
+    }
+  }
+  return summary;
+}
+
+std::vector<CollectionSummary> CollectionTally::Summaries() const {
+  std::vector<CollectionSummary> summaries;
+  if (default_.entries > 0) summaries.push_back(Summarize("", {0, {{0, default_}}}));
+  for (const auto& [name, collection] : named_) {
+    if (!collection.generations.empty()) summaries.push_back(Summarize(name, collection));
+  }
+  return summaries;
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,115 @@
+// The data directory in tests/golden/format-2, which has values, blocks and keys with leads: it
+// must be read, and the same writes must produce the same bytes.
+//
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-2]"` writes it, until it is released.
+#include <cstdlib>
+#include <string>
+
+#include "storage/base/file_names.h"
+#include "storage/base/key.h"
+#include "storage/base/limits.h"
+#include "storage/base/text.h"
+#include "storage/check/check.h"
+#include "storage/log/log.h"
+#include "storage/tablet/base_file_builder.h"
+#include "storage/tablet/manifest.h"
+#include "tests/support/catch.h"
+#include "tests/support/folder_image.h"
+#include "tests/support/small_store.h"
+#include "tests/support/temp_dir.h"
+
+namespace trifecta::storage {
+namespace {
+
+constexpr const char* kFormat2Directory = TRIFECTA_SOURCE "/tests/golden/format-2";
+constexpr Version kMergedAt{uint64_t{1'700'000'000'000} << 16, 1};
+constexpr Version kLoggedAt{kMergedAt.time + 1, 2};
+
+// Buckets with values on all, some and none of their entries, lengths of both widths, and the
+// longest key and value.
+test::EntryMap ExtendedTablet() {
+  test::EntryMap entries;
+  const std::string shop = LeadOfWords("shop", 5);
+  for (uint64_t i = 0; i < 60; ++i) {
+    const std::string url = StrCat("\"https://example.org/", i, "\"");
+    entries[StrCat(shop, "all ", i)] = WordState::Added(kMergedAt, i, Value(url));
+    entries[StrCat(shop, "none ", i)] = WordState(kMergedAt, i % 9 == 0);
+    entries[StrCat("some ", i)] =
+        i % 7 == 0 ? WordState::Blocked(kMergedAt)
+                   : WordState::Added(kMergedAt, kNoWeight,
+                                      Value(std::string(i % 5 == 0 ? 6 * i : 0, '1')));
+  }
+  entries[LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax) +
+          std::string(kWordBytesMax, 'z')] =
+      WordState::Added(kMergedAt, kWeightMax, Value(std::string(kValueBytesMax, '2')));
+  entries[LeadOfBlocks("") + "some 7"] = WordState::Added(kMergedAt, 3, Value("true"));
+  return entries;
+}
+
+test::EntryMap PlainTablet() {
+  return {{"trial", {kMergedAt, false}}, {"tribe", {kMergedAt, true}}};
+}
+
+test::EntryMap LoggedEntries() {
+  return {{LeadOfWords("shop", 5) + "all 1", WordState::Blocked(kLoggedAt)},
+          {"some 1", WordState::Added(kLoggedAt, 120, Value(std::string(200, '3')))},
+          {"trial", WordState::Added(kLoggedAt, kNoWeight, Value("{\"id\":7}"))}};
+}
+
+test::FolderImage WriteFormat2() {
+  const test::TempDir dir;
+  const LogOptions options{.folder = dir.path(), .segment_bytes = 1024, .salt = 1};
+  const auto log =
+      Log::Open(options, 0, [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
+  REQUIRE(log.ok());
+  const test::EntryMap logged = LoggedEntries();
+  const std::vector<Entry> entries = test::EntriesIn(logged);
+  const std::span<const Entry> group(entries);
+  uint64_t sequence = 0;
+  REQUIRE((*log)->Append({&group, 1}, &sequence).ok());
+  test::FolderImage image = test::ReadFolder(dir.path());
+
+  Manifest manifest;
+  manifest.generation = 2;
+  manifest.has_log = true;
+  for (const auto& [low, held] : {std::pair("", ExtendedTablet()), std::pair("t", PlainTablet())}) {
+    const uint64_t number = manifest.next_file++;
+    const BuiltBaseFile built = BuildBaseFile(number, test::EntriesIn(held));
+    image[BaseName(number)] = built.bytes;
+    manifest.tablets.push_back({number, built.bytes.size(), built.header_crc, built.live,
+                                built.tombstones, low, built.format});
+  }
+  image[ManifestName(manifest.generation)] = EncodeManifest(manifest);
+  return image;
+}
+
+TEST_CASE("The files of format 2 are written byte for byte") {
+  const test::FolderImage golden = test::ReadFolder(kFormat2Directory);
+  CHECK(golden.size() == 4);
+  CHECK((WriteFormat2() == golden));
+}
+
+TEST_CASE("A directory of format 2 passes the check and holds what was written") {
+  test::EntryMap expected = ExtendedTablet();
+  expected.merge(PlainTablet());
+  for (const auto& [word, state] : LoggedEntries()) test::Merge(&expected, word, state);
+  const test::TempDir copy;
+  test::WriteFolder(copy.path(), test::ReadFolder(kFormat2Directory));
+  CheckSummary summary;
+  const auto report = [](const Fault& fault) { FAIL_CHECK(fault.path << ": " << fault.what); };
+  REQUIRE(CheckFolder(PosixFileSystem(), copy.path(), report, &summary).ok());
+  CHECK(summary.entries == expected.size());
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), copy.path()));
+  CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
+  REQUIRE(store->Checkpoint().ok());
+  CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
+}
+
+TEST_CASE("Writes the golden files of format 2", "[.][write-golden-2]") {
+  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
+  REQUIRE(PosixFileSystem()->CreateFolder(kFormat2Directory).ok());
+  test::WriteFolder(kFormat2Directory, WriteFormat2());
+}
+
+}  // namespace
+}  // namespace trifecta::storage
