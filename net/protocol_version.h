@@ -17,7 +17,9 @@ using ProtocolVersion = uint8_t;  // from 1 on
 
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
-inline constexpr ProtocolVersion kProtocolVersion = 1;
+inline constexpr ProtocolVersion kProtocolVersion = 2;
+// The first version with named collections, values, blocks and conditional inserts.
+inline constexpr ProtocolVersion kCollectionsProtocol = 2;
 
 // Whether a node whose version is `node` can be in a cluster that speaks `cluster`.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion cluster) {

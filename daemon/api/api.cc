@@ -41,13 +41,14 @@ bool LacksBody(const ApiRoute& route, const net::HttpHead& head) {
 
 bool ChangesState(std::string_view method) { return method != "GET" && method != "HEAD"; }
 
-// The name of a precondition header (RFC 9110, section 13.1) on a write; "" if it has none. No
-// route evaluates them, and ignoring one would apply a write that the client has ruled out.
-std::string_view PreconditionOf(const net::HttpHead& head) {
+// The name of a precondition header (RFC 9110, section 13.1) on a write that the route does not
+// evaluate; "" if it has none. Ignoring one would apply a write that the client has ruled out.
+std::string_view PreconditionOf(const ApiRoute& route, const net::HttpHead& head) {
   if (!ChangesState(head.method)) return {};
   for (const auto& header : head.headers) {
     for (const std::string_view name : {"If-Match", "If-None-Match"}) {
-      if (net::EqualsIgnoringCase(header.first, name)) return name;
+      const bool is_insert = route.inserts && name == "If-None-Match" && header.second == "*";
+      if (net::EqualsIgnoringCase(header.first, name) && !is_insert) return name;
     }
   }
   return {};
@@ -105,11 +106,12 @@ bool Admit(const ApiContext& context, const ApiRoute& route, const net::HttpHead
                              "set tls_cert_file, tls_key_file and tls_ca_file");
   } else if (route.gated && !HasRight(context, RightFor(route), head, refusal)) {
     return false;
-  } else if (const std::string_view name = PreconditionOf(head); !name.empty()) {
-    *refusal = net::ProblemResponse(400, "bad_request",
-                                    StrCat(name,
-                                           ": conditional writes are not supported, so nothing was "
-                                           "changed; remove the header to write unconditionally"));
+  } else if (const std::string_view name = PreconditionOf(route, head); !name.empty()) {
+    *refusal = net::ProblemResponse(
+        400, "bad_request",
+        StrCat(name,
+               ": the only condition that is supported is 'If-None-Match: *' when adding one word, "
+               "so nothing was changed; remove the header to write unconditionally"));
   } else if (LacksBody(route, head)) {
     *refusal = net::ProblemResponse(
         411, "length_required",
@@ -197,6 +199,7 @@ net::Route Gated(const ApiContext& context, ApiRoute route) {
     if (PassesGate(context, route, request, &response)) Handle(context, route, request, &response);
   };
   served.is_quick = route.is_quick;
+  served.needs_no_body = route.needs_no_body;
   served.for_anybody = !route.gated;
   served.admit = [&context, route](const net::HttpHead& head, net::Response& refusal) {
     return Admit(context, route, head, &refusal);
@@ -213,9 +216,9 @@ std::string WithOutcomeUnknown(std::string_view extra) {
 
 std::vector<ApiRoute> PublicRoutes() {
   std::vector<ApiRoute> routes;
-  for (const auto& group :
-       {WordRoutes(), SearchRoutes(), BulkRoutes(), ExportRoutes(), ClusterRoutes(),
-        ClusterChangeRoutes(), HealthRoutes(), OpenApiRoutes(), StatusPageRoutes()}) {
+  for (const auto& group : {WordRoutes(), SearchRoutes(), BulkRoutes(), ExportRoutes(),
+                            CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(),
+                            HealthRoutes(), OpenApiRoutes(), StatusPageRoutes()}) {
     routes.insert(routes.end(), group.begin(), group.end());
   }
   return routes;
@@ -273,7 +276,7 @@ net::Response WriteProblem(const Status& status, bool adds_up, std::string_view 
     case StatusCode::kDiskFull:
       return net::ProblemResponse(507, "disk_full", status.message(), extra);
     default:
-      return net::ProblemResponse(500, "internal", status.message(), extra);
+      return net::ResponseFor(status, extra);
   }
 }
 

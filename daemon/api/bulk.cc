@@ -6,6 +6,7 @@
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/bulk_reader.h"
 #include "daemon/api/bulk_writer.h"
+#include "daemon/api/collection_request.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
@@ -25,6 +26,7 @@ struct BulkCall {
   WriteKind operation = WriteKind::kAdd;
   bool stop_on_error = false;
   CallOptions options;  // the deadline is that of the whole request
+  CollectionRef collection;
 };
 
 struct RejectedLine {
@@ -34,10 +36,13 @@ struct RejectedLine {
 
 std::string_view CodeOf(const Status& reason) {
   if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
+  if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
   return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
 }
 
 Result<BulkCall> ParseCall(const Request& request) {
+  const Result<CollectionRef> collection = CollectionOf(request);
+  if (!collection.ok()) return collection.status();
   const Result<size_t> operation = ChoiceParameter(request, "op", {"add", "delete", "increment"});
   if (!operation.ok()) return operation.status();
   const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
@@ -49,7 +54,7 @@ Result<BulkCall> ParseCall(const Request& request) {
   constexpr WriteKind kOperations[] = {WriteKind::kAdd, WriteKind::kDelete, WriteKind::kIncrement};
   const bool known_only = *existing == 1 && kOperations[*operation] == WriteKind::kIncrement;
   return BulkCall{known_only ? WriteKind::kIncrementExisting : kOperations[*operation],
-                  *on_error == 1, *options};
+                  *on_error == 1, *options, *collection};
 }
 
 // How the body was said to be written.
@@ -154,9 +159,11 @@ class Bulk {
         lexicon_(context.members->lexicon()),
         body_(body, call.options.deadline),
         reader_(&body_, type == NamedType::kNdjson ? BulkFormat::kNdjson : BulkFormat::kLines),
-        writer_(context.coordinator, call.operation, call.options, context.request_timeout) {}
+        writer_(context.coordinator, call.collection, call.operation, call.options,
+                context.request_timeout) {}
 
   Response Run() {
+    if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     Result<bool> more = true;
     while (!stopped_ && (more = reader_.Next()).ok() && *more) {
       // Nothing is stored yet: a batch has more lines than two.
@@ -167,7 +174,9 @@ class Bulk {
             OtherThanLines(first_line_, is_first ? std::string_view() : reader_.text(), type_);
         if (!other.empty()) return Unsupported(StrCat("the body is ", other));
       }
-      if (batch_.full() && !SubmitBefore(reader_.line()).ok()) break;
+      // Blocking and unblocking are writes of their own.
+      const bool differs = !batch_.empty() && batch_.blocked != reader_.blocked();
+      if ((batch_.full() || differs) && !SubmitBefore(reader_.line()).ok()) break;
       TakeLine();
     }
     if (more.ok() && failure_.ok()) failure_ = Finish();
@@ -199,7 +208,9 @@ class Bulk {
   void TakeLine() {
     Status problem = Problem();
     if (problem.ok()) {
-      batch_.Add(reader_.word(), reader_.weight());
+      batch_.blocked = reader_.blocked();
+      batch_.Add(reader_.word(), reader_.weight(),
+                 call_.operation == WriteKind::kAdd ? reader_.value() : "");
     } else {
       Reject(std::move(problem));
     }
@@ -209,6 +220,12 @@ class Bulk {
   Status Problem() const {
     TRIFECTA_RETURN_IF_ERROR(reader_.problem());
     TRIFECTA_RETURN_IF_ERROR(ValidateWord(reader_.word()));
+    if (call_.operation != WriteKind::kAdd && reader_.blocked()) {
+      return InvalidArgument("\"blocked\" requires op=add");
+    }
+    if (IsIncrement(call_.operation) && !reader_.value().empty()) {
+      return InvalidArgument("\"value\" cannot be combined with op=increment");
+    }
     if (call_.operation == WriteKind::kDelete) return Status::Ok();
     return lexicon_->Check(reader_.word());
   }
@@ -267,6 +284,7 @@ class Bulk {
       json.Key("added").Number(AddsMissing() ? fresh : 0).Key("existing").Number(totals.existed);
       if (!AddsMissing()) json.Key("missing").Number(fresh);
     }
+    if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     json.Key("rejected").Number(rejected_).Key("errors").BeginArray();
     for (const RejectedLine& error : errors_) {
       json.BeginObject().Key("line").Number(error.line).Key("code").String(CodeOf(error.reason));
@@ -286,7 +304,8 @@ class Bulk {
 
   Response Stopped() const {
     const RejectedLine& bad = errors_.back();
-    return net::ProblemResponse(422, "invalid_word",
+    const bool is_value = bad.reason.code() == StatusCode::kInvalidValue;
+    return net::ProblemResponse(422, is_value ? "invalid_value" : "invalid_word",
                                 StrCat("line ", bad.line, ": ", bad.reason.message(),
                                        "; all earlier lines are stored, and no later ones"),
                                 Counters(true));
@@ -341,7 +360,7 @@ std::vector<ApiRoute> BulkRoutes() {
                 net::Lane::kStream,
                 true};
   bulk.problem_of = TypeProblem;
-  return {bulk};
+  return {bulk, InCollection(bulk, "/api/v1/collections/*/bulk")};
 }
 
 }  // namespace trifecta::daemon

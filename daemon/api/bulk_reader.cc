@@ -63,9 +63,9 @@ void BulkReader::ParseWord(std::string_view text) {
     problem_ = InvalidArgument(
         "\"increment\" is not allowed in a bulk line; use \"weight\" with op=increment");
   } else if (object.ok()) {
-    json_word_ = std::move(object->word);
-    word_ = json_word_;
-    weight_ = object->weight.value_or(kNoWeight);
+    object_ = std::move(*object);
+    word_ = object_.word;
+    weight_ = object_.weight.value_or(kNoWeight);
   } else {
     problem_ = object.status();
   }

@@ -2,11 +2,13 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "net/http/http.h"
+#include "net/json.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
 
@@ -38,6 +40,9 @@ class BulkReader {
   std::string_view word() const { return word_; }
   // Its weight, or kNoWeight.
   uint64_t weight() const { return weight_; }
+  // Its value, or "", and what it says of blocking; only NDJSON has these.
+  std::string_view value() const { return object_.value; }
+  std::optional<bool> blocked() const { return object_.blocked; }
   // Why the line holds no word: not JSON, a weight that is none, or too long.
   const Status& problem() const { return problem_; }
 
@@ -61,7 +66,7 @@ class BulkReader {
   std::string_view text_;
   std::string_view word_;
   uint64_t weight_ = kNoWeight;
-  std::string json_word_;  // what word_ looks at for NDJSON
+  net::WordObject object_;  // of an NDJSON line
   Status problem_;
 };
 

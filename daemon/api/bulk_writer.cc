@@ -4,47 +4,125 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/coordinator/block_list.h"
+
 namespace trifecta::daemon {
 
-void BulkBatch::AppendWords(std::vector<std::string_view>* to) const {
+void BulkBatch::Prepend(std::string_view lead) {
+  if (lead.empty()) return;
+  std::string keys;
+  keys.reserve(bytes_.size() + ends_.size() * lead.size());
   uint32_t begin = 0;
-  for (const uint32_t end : ends_) {
-    to->push_back(std::string_view(bytes_).substr(begin, end - begin));
-    begin = end;
+  for (uint32_t& end : ends_) {
+    keys.append(lead).append(bytes_, begin, end - begin);
+    begin = std::exchange(end, static_cast<uint32_t>(keys.size()));
   }
+  bytes_ = std::move(keys);
 }
 
-BulkWriter::BulkWriter(Coordinator* coordinator, WriteKind kind, const CallOptions& options,
-                       std::chrono::milliseconds batch_time)
-    : coordinator_(coordinator), kind_(kind), options_(options), batch_time_(batch_time) {}
+void BulkBatch::Remove(const std::vector<bool>& removed) {
+  const WordList list = List();
+  BulkBatch kept;
+  for (size_t i = 0; i < size(); ++i) {
+    if (!removed[i]) kept.Add(list.words[i], list.weight(i), list.value(i).bytes());
+  }
+  kept.last_line = last_line;
+  *this = std::move(kept);
+}
+
+WordList BulkBatch::List() {
+  words_.clear();
+  uint32_t begin = 0;
+  for (const uint32_t end : ends_) {
+    words_.push_back(std::string_view(bytes_).substr(begin, end - begin));
+    begin = end;
+  }
+  return {words_, weights_, values_};
+}
+
+BulkWriter::BulkWriter(Coordinator* coordinator, CollectionRef collection, WriteKind kind,
+                       const CallOptions& options, std::chrono::milliseconds batch_time)
+    : coordinator_(coordinator),
+      collection_(std::move(collection)),
+      kind_(kind),
+      options_(options),
+      batch_time_(batch_time) {}
+
+Status BulkWriter::Begin() {
+  Result<Scope> scope = coordinator_->collections().ResolveAndWait(
+      collection_, Access::kChangeWords, options_.ForPart(batch_time_));
+  if (scope.ok()) scope_ = std::move(*scope);
+  const bool creates = AccessFor(kind_) == Access::kAddWords &&
+                       scope.status().code() == StatusCode::kCollectionNotFound;
+  return creates ? Status::Ok() : scope.status();
+}
+
+Result<uint64_t> BulkWriter::Prepare(BulkBatch* batch) {
+  if (batch->empty()) return 0;
+  const CallOptions options = options_.ForPart(batch_time_);
+  if (batch->blocked || batch->has_values()) {
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckHasCollections());
+  }
+  if (!scope_) {
+    Result<Scope> scope =
+        coordinator_->collections().ResolveAndWait(collection_, AccessFor(kind_), options);
+    if (!scope.ok()) return scope.status();
+    scope_ = std::move(*scope);
+  }
+  batch->Prepend(scope_->lead);
+  // Increments see blocks by themselves.
+  if (batch->blocked || IsIncrement(kind_)) return 0;
+  const auto blocked = BlockList(coordinator_, scope_->lead, options).Find(batch->List().words);
+  if (!blocked.ok()) return blocked.status();
+  if (!blocked->empty()) batch->Remove(*blocked);
+  return static_cast<uint64_t>(std::ranges::count(*blocked, true));
+}
 
 Status BulkWriter::Submit(BulkBatch* batch) {
+  TRIFECTA_RETURN_IF_ERROR(failure_);
+  const Result<uint64_t> skipped = Prepare(batch);  // while the previous batch is being stored
   TRIFECTA_RETURN_IF_ERROR(Wait());
+  if (!skipped.ok()) return failure_ = skipped.status().WithNothingDone();
   std::swap(storing_, *batch);
   batch->Clear();
-  words_.clear();
-  storing_.AppendWords(&words_);
-  // Shared, because set_value may still be running when Wait returns.
-  const auto existed = std::make_shared<std::promise<Result<uint64_t>>>();
-  const auto report = [existed](const Status& status, std::span<const Written> written) {
-    const auto count = static_cast<uint64_t>(std::ranges::count(written, true, &Written::existed));
-    existed->set_value(status.ok() ? Result<uint64_t>(count) : status);
-  };
-  if (words_.empty()) {
-    report(Status::Ok(), {});
-  } else {
-    coordinator_->Write(kind_, {words_, storing_.weights()}, options_.ForPart(batch_time_), report);
-  }
-  existed_ = existed->get_future();
+  Store(*skipped);
   return Status::Ok();
+}
+
+void BulkWriter::Store(uint64_t skipped) {
+  // Shared, because set_value may still be running when Wait returns.
+  const auto outcome = std::make_shared<std::promise<Result<Totals>>>();
+  outcome_ = outcome->get_future();
+  const auto report = [outcome, skipped, kind = kind_, blocks = storing_.blocked.has_value()](
+                          const Status& status, std::span<const Written> written) {
+    Totals totals{.words = skipped + written.size(), .blocked = skipped};
+    for (const Written& one : written) {
+      totals.existed += one.existed ? 1 : 0;
+      totals.blocked += one.blocked && !blocks ? 1 : 0;
+    }
+    // A blocked word is not added, so it counts as existing.
+    if (AccessFor(kind) == Access::kAddWords) totals.existed += totals.blocked;
+    outcome->set_value(status.ok() ? Result<Totals>(totals) : status);
+  };
+  const CallOptions options = options_.ForPart(batch_time_);
+  if (storing_.empty() || !scope_) return report(Status::Ok(), {});
+  if (!storing_.blocked) return coordinator_->Write(kind_, storing_.List(), options, report);
+  BlockList blocks(coordinator_, scope_->lead, options);
+  std::vector<Written> written;
+  const Status status = *storing_.blocked ? blocks.Block(storing_.List(), &written)
+                                          : blocks.Unblock(storing_.List(), &written);
+  report(status, written);
 }
 
 Status BulkWriter::Wait() {
-  if (!existed_.valid()) return failure_;
-  const Result<uint64_t> existed = existed_.get();
-  if (!existed.ok()) return failure_ = existed.status();
-  totals_ = {totals_.words + storing_.size(), totals_.existed + *existed, storing_.last_line};
-  return Status::Ok();
+  if (!outcome_.valid()) return failure_;
+  const Result<Totals> stored = outcome_.get();
+  if (!stored.ok()) return failure_ = stored.status();
+  totals_ = {totals_.words + stored->words, totals_.existed + stored->existed,
+             totals_.blocked + stored->blocked, storing_.last_line};
+  if (!scope_) return Status::Ok();
+  return failure_ = AfterPartStored(
+             coordinator_->collections().Confirm(&*scope_, options_.ForPart(batch_time_)));
 }
 
 }  // namespace trifecta::daemon

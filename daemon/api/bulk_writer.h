@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <future>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,37 +16,52 @@
 
 namespace trifecta::daemon {
 
-// Words and their weights, in buffers that are used again.
+// Words with their weights and values, in buffers that are used again.
 class BulkBatch {
  public:
-  // `weight` may be kNoWeight.
-  void Add(std::string_view word, uint64_t weight) {
+  // `weight` may be kNoWeight, and `value` empty.
+  void Add(std::string_view word, uint64_t weight, std::string_view value = {}) {
+    if (!value.empty() || !values_.empty()) {
+      values_.resize(ends_.size());
+      values_.emplace_back(value);
+      value_bytes_ += value.size();
+    }
     if (weight != kNoWeight && weights_.empty()) weights_.resize(ends_.size(), kNoWeight);
     if (weight != kNoWeight || !weights_.empty()) weights_.push_back(weight);
     bytes_.append(word);
     ends_.push_back(static_cast<uint32_t>(bytes_.size()));
   }
   bool empty() const { return ends_.empty(); }
+  bool has_values() const { return !values_.empty(); }
   size_t size() const { return ends_.size(); }
   bool full() const {
-    return ends_.size() >= net::kBulkBatchWords || bytes_.size() >= net::kBulkBatchBytes;
+    return ends_.size() >= net::kBulkBatchWords ||
+           bytes_.size() + value_bytes_ >= net::kBulkBatchBytes;
   }
   void Clear() {
     bytes_.clear();
     ends_.clear();
     weights_.clear();
+    values_.clear();
+    value_bytes_ = 0;
   }
-  // The words, as long as the batch is not changed.
-  void AppendWords(std::vector<std::string_view>* to) const;
-  // One for each word, or none where no word has one.
-  std::span<const uint64_t> weights() const { return weights_; }
+  // Puts `lead` before every word.
+  void Prepend(std::string_view lead);
+  // Removes the words for which `removed` is true.
+  void Remove(const std::vector<bool>& removed);
+  // Valid until the batch is changed or moved.
+  WordList List();
 
+  std::optional<bool> blocked;  // what all of its lines say
   uint64_t last_line = 0;  // storing this batch settles every line of the request up to this one
 
  private:
   std::string bytes_;
   std::vector<uint32_t> ends_;
   std::vector<uint64_t> weights_;
+  std::vector<Value> values_;
+  size_t value_bytes_ = 0;
+  std::vector<std::string_view> words_;  // for List
 };
 
 // Stores batches in order, one at a time, while the caller fills the next. After a failure it
@@ -56,17 +72,20 @@ class BulkWriter {
   struct Totals {
     uint64_t words = 0;
     uint64_t existed = 0;  // of them live before
+    uint64_t blocked = 0;  // of them left unchanged because they are blocked
     uint64_t through_line = 0;
   };
 
   // Each batch is a write of its own, which has `batch_time`, but not beyond the deadline of
   // `options`.
-  BulkWriter(Coordinator* coordinator, WriteKind kind, const CallOptions& options,
-             std::chrono::milliseconds batch_time);
+  BulkWriter(Coordinator* coordinator, CollectionRef collection, WriteKind kind,
+             const CallOptions& options, std::chrono::milliseconds batch_time);
   ~BulkWriter() { (void)Wait(); }
   BulkWriter(const BulkWriter&) = delete;
   BulkWriter& operator=(const BulkWriter&) = delete;
 
+  // Fails if the collection cannot take the words. Does not create it yet.
+  Status Begin();
   // Waits for the previous batch and returns its failure, if any. Otherwise starts to store
   // `batch`, which may be empty, and leaves an empty one in its place.
   Status Submit(BulkBatch* batch);
@@ -76,13 +95,19 @@ class BulkWriter {
   const Totals& totals() const { return totals_; }
 
  private:
+  // Turns the words into keys and removes the blocked ones. Returns how many those are.
+  Result<uint64_t> Prepare(BulkBatch* batch);
+  // Stores `storing_`, and reports to `outcome_`.
+  void Store(uint64_t skipped);
+
   Coordinator* const coordinator_;
+  const CollectionRef collection_;
+  std::optional<Scope> scope_;  // none until the collection exists
   const WriteKind kind_;
   const CallOptions options_;
   const std::chrono::milliseconds batch_time_;
   BulkBatch storing_;
-  std::vector<std::string_view> words_;    // of `storing_`
-  std::future<Result<uint64_t>> existed_;  // how many of them were live; invalid if none is stored
+  std::future<Result<Totals>> outcome_;  // of `storing_`; invalid if nothing is being stored
   Totals totals_;
   Status failure_;
 };

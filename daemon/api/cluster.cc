@@ -8,6 +8,7 @@
 #include "daemon/api/routes.h"
 #include "net/json.h"
 #include "net/ring/preference.h"
+#include "storage/base/key.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -207,7 +208,11 @@ void Ring(const ApiContext& context, const Request&, Response& response) {
   json.Key("partitions").BeginArray();
   for (const uint32_t i : ring.order) {
     const net::Partition& partition = ring.partitions[i];
-    json.BeginObject().Key("partition").Number(uint64_t{i}).Key("begin").String(partition.begin);
+    json.BeginObject().Key("partition").Number(uint64_t{i});
+    // Named collections sort before the default one, in whose words `begin` is given.
+    const bool has_lead = HasLead(partition.begin);
+    json.Key("begin").String(has_lead ? "" : partition.begin);
+    if (has_lead) json.Key("collection_begin").String(DescribeKey(partition.begin));
     json.Key("bytes").Number(partition.bytes).Key("owners");
     WriteAddresses(ring, partition.owners, "", &json);
     if (!partition.targets.empty()) {
@@ -252,7 +257,7 @@ void Owners(const ApiContext& context, const Request& request, Response& respons
   const net::RingPtr ring = context.members->LocalSnapshot().ring;
   // A word has one partition; what begins with it may go on in others.
   std::vector<net::NodeNumber> owners;
-  for (const uint32_t partition : ring->Within(RangeOfPrefix(*prefix))) {
+  for (const uint32_t partition : ring->Within(RangeOfSearch(*prefix))) {
     for (const net::NodeNumber owner : net::PreferenceList(ring->partitions[partition])) {
       if (!net::Contains(owners, owner)) owners.push_back(owner);
     }

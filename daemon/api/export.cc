@@ -4,8 +4,10 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
+#include "daemon/coordinator/block_list.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 
@@ -15,7 +17,7 @@ namespace {
 using net::Request;
 using net::Response;
 
-// Words read at once, and one chunk of the answer: some 40 KB, at most 4 MB.
+// Words read at once, and one chunk of the answer: some 40 KB; with the largest values, 21 MB.
 constexpr size_t kPageWords = 4096;
 // A page is a read of its own, with the time that an ordinary request has.
 constexpr std::chrono::seconds kPageTime{10};
@@ -62,22 +64,25 @@ std::optional<ExportFormat> Negotiate(std::string_view accept) {
 // Goes through the words a page at a time. Holds nothing of the store between two pages.
 class Export {
  public:
-  Export(const ApiContext& context, std::string_view prefix, std::string_view after, bool weights,
-         const CallOptions& options, ExportFormat format)
+  // `blocked` lists the blocks instead of the words.
+  Export(const ApiContext& context, Scope scope, std::string_view prefix, std::string_view after,
+         bool weights, bool blocked, const CallOptions& options, ExportFormat format)
       : context_(context),
+        scope_(std::move(scope)),
         prefix_(prefix),
         weights_(weights),
+        blocked_(blocked),
         options_(options),
         format_(format),
         after_(after) {}
 
   Status ReadPage() {
-    Result<SearchResult> found = context_.coordinator->SearchAndWait(
-        {.prefix = std::string(prefix_), .after = after_, .limit = kPageWords},
-        options_.ForPart(kPageTime));
-    if (!found.ok()) return found.status();
-    page_ = std::move(found->page);
-    if (!page_.empty()) after_ = page_.word(page_.size() - 1);
+    const CallOptions options = options_.ForPart(kPageTime);
+    Result<storage::Page> page = blocked_ ? ReadBlocks(options) : ReadWords(options);
+    if (!page.ok()) return page.status();
+    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
+    page_ = std::move(*page);
+    if (!page_.empty()) after_ = TextOf(page_.word(page_.size() - 1));
     return Status::Ok();
   }
 
@@ -102,22 +107,40 @@ class Export {
   }
 
  private:
+  Result<storage::Page> ReadWords(const CallOptions& options) const {
+    Result<SearchResult> found =
+        context_.coordinator->SearchAndWait({.prefix = scope_.KeyOf(prefix_),
+                                             .after = after_.empty() ? "" : scope_.KeyOf(after_),
+                                             .limit = kPageWords,
+                                             .values = format_ == ExportFormat::kNdjson},
+                                            options);
+    if (!found.ok()) return found.status();
+    return std::move(found->page);
+  }
+
+  Result<storage::Page> ReadBlocks(const CallOptions& options) const {
+    return BlockList(context_.coordinator, scope_.lead, options).List(prefix_, after_, kPageWords);
+  }
+
   void AppendLine(const Entry& entry, std::string* to) const {
     if (format_ == ExportFormat::kLines) {
-      to->append(entry.word);
+      to->append(TextOf(entry.word));
       if (weights_) to->append(StrCat("\t", entry.weight));
     } else {
       to->append(R"({"word":)");
-      net::AppendJsonString(to, entry.word);
+      net::AppendJsonString(to, TextOf(entry.word));
       if (weights_) to->append(StrCat(R"(,"weight":)", entry.weight));
+      if (!entry.value.empty()) StrAppend(to, R"(,"value":)", entry.value.bytes());
+      if (blocked_) to->append(R"(,"blocked":true)");
       to->push_back('}');
     }
     to->push_back('\n');
   }
 
   const ApiContext& context_;
+  Scope scope_;
   const std::string prefix_;
-  const bool weights_;
+  const bool weights_, blocked_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
   std::string after_;
@@ -130,7 +153,10 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<std::string_view> after = PrefixParameter(request, "after");
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
-  if (Refuses(&response, prefix.status(), after.status(), weights.status(), options.status())) {
+  const Result<size_t> blocked = ChoiceParameter(request, "blocked", {"false", "true"});
+  const Result<CollectionRef> collection = CollectionOf(request);
+  if (Refuses(&response, collection.status(), prefix.status(), after.status(), weights.status(),
+              blocked.status(), options.status())) {
     return;
   }
   const std::optional<ExportFormat> format = Negotiate(net::HeaderList(request.headers, "accept"));
@@ -142,7 +168,11 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
     response.headers.emplace_back("Vary", "Accept");
     return;
   }
-  auto words = std::make_shared<Export>(context, *prefix, *after, *weights == 1, *options, *format);
+  Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
+      *collection, Access::kInspect, options->ForPart(kPageTime));
+  if (Refuses(&response, scope.status())) return;
+  auto words = std::make_shared<Export>(context, std::move(*scope), *prefix, *after, *weights == 1,
+                                        *blocked == 1, *options, *format);
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
   if (const Status read = words->ReadPage(); !read.ok()) {
     response = net::ResponseFor(read);
@@ -157,11 +187,12 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
 }  // namespace
 
 std::vector<ApiRoute> ExportRoutes() {
-  return {{"GET",
-           "/api/v1/export",
-           RunExport,
-           {"q", "after", "weights", "consistency"},
-           net::Lane::kStream}};
+  const ApiRoute route{"GET",
+                       "/api/v1/export",
+                       RunExport,
+                       {"q", "after", "weights", "blocked", "consistency"},
+                       net::Lane::kStream};
+  return {route, InCollection(route, "/api/v1/collections/*/export")};
 }
 
 }  // namespace trifecta::daemon

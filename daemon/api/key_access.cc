@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "daemon/api/collection_request.h"
 #include "net/url.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
@@ -14,7 +15,18 @@ namespace {
 // With paging ruled out, this bounds what one request reveals and costs.
 constexpr uint64_t kKeyLimitMax = 100;
 
-bool IsSearchPath(std::string_view path) { return path == "/search" || path == "/api/v1/search"; }
+// The collection that a path searches, as it was sent: empty for the default one. Nothing if it is
+// not a search.
+std::optional<std::string_view> SearchedCollection(std::string_view path) {
+  constexpr std::string_view kSearch = "/search";
+  if (!path.ends_with(kSearch)) return std::nullopt;
+  path.remove_suffix(kSearch.size());
+  if (path.empty() || path == "/api/v1") return std::string_view();
+  if (!path.starts_with(kCollectionsPath)) return std::nullopt;
+  path.remove_prefix(kCollectionsPath.size());
+  if (path.empty() || path.find('/') != std::string_view::npos) return std::nullopt;
+  return path;
+}
 
 // Calls `visit(name, value)` for each parameter, with the name decoded and the value as sent.
 // Unlike ParseQuery it also reads the rest of a malformed query.
@@ -54,10 +66,13 @@ std::optional<std::string> KeyOf(const AccessToken& tokens, const net::HttpHead&
 
 // Why a valid key does not allow the request; empty if it does.
 std::string ViolationOf(const net::SearchScope& scope, const net::HttpHead& head) {
-  if (!IsSearchPath(head.path) || (head.method != "GET" && head.method != "HEAD")) {
+  const std::optional<std::string_view> collection = SearchedCollection(head.path);
+  if (!collection || (head.method != "GET" && head.method != "HEAD")) {
     return "a search key allows only searches; use a token for other requests";
   }
-  if (scope.collection) return "this search key is for another collection";
+  const auto named =
+      collection->empty() ? std::nullopt : std::optional(DecodedOrAsSent(*collection));
+  if (scope.collection != named) return "this search key is for another collection";
   if (!scope.tags.empty()) return "this search key is restricted to tags, and words have none";
   std::string violation;
   VisitParameters(head.query, [&violation](std::string_view name, std::string_view value) {
@@ -95,7 +110,8 @@ KeyVerdict JudgeSearchKey(const AccessToken* tokens, const net::HttpHead& head,
 }
 
 std::string SearchKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head) {
-  if (tokens == nullptr || !IsSearchPath(head.path) || tokens->search_keys() == nullptr) return {};
+  if (tokens == nullptr || !SearchedCollection(head.path) || tokens->search_keys() == nullptr)
+    return {};
   std::string lines = "\r\nAccess-Control-Allow-Origin: *";
   if (head.method == "OPTIONS") {
     // A preflight carries no credentials. The request that follows is judged by its key.

@@ -43,12 +43,15 @@ struct ApiRoute {
   // What is wrong with a request by its headers alone, told before its body is read; null: nothing.
   std::optional<net::Response> (*problem_of)(const net::HttpHead& head) = nullptr;
   bool (*is_quick)(std::string_view body) = nullptr;  // net::Route::is_quick
+  bool inserts = false;                               // evaluates "If-None-Match: *"
+  bool needs_no_body = false;                         // net::Route::needs_no_body
 };
 
 std::vector<ApiRoute> WordRoutes();           // words.cc: one word
 std::vector<ApiRoute> SearchRoutes();         // search.cc: search and count
 std::vector<ApiRoute> BulkRoutes();           // bulk.cc
 std::vector<ApiRoute> ExportRoutes();         // export.cc
+std::vector<ApiRoute> CollectionRoutes();     // collections.cc
 std::vector<ApiRoute> ClusterRoutes();        // cluster.cc: nodes and who owns what
 std::vector<ApiRoute> ClusterChangeRoutes();  // cluster_change.cc
 std::vector<ApiRoute> HealthRoutes();         // health.cc
@@ -64,9 +67,9 @@ std::vector<ApiRoute> PublicRoutes();
 Status CheckTakesWords(const ApiContext& context);
 
 // The problem for a write that failed. Where a part of it may be stored its outcome is unknown, and
-// it may be repeated, but for increments (`adds_up`), which would count twice. Of an increment of
-// which nothing was done (Status::nothing_done) the problem says so: the outcome is not unknown,
-// and it may be repeated. `extra` as for net::ProblemResponse.
+// it may be repeated, but for increments and inserts (`adds_up`), which are not idempotent. Of an
+// increment of which nothing was done (Status::nothing_done) the problem says so: the outcome is
+// not unknown, and it may be repeated. `extra` as for net::ProblemResponse.
 net::Response WriteProblem(const Status& status, bool adds_up, std::string_view extra = {});
 
 // Answers with the first status that is not ok. False: all are.

@@ -1,6 +1,7 @@
 // Search by prefix, a page at a time, and exact counts.
 #include <utility>
 
+#include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/json.h"
@@ -22,11 +23,13 @@ struct ResultFormat {
   size_t limit = 0;
   storage::Order order = storage::Order::kRanked;
   bool weights = false;
+  bool values = false;
   bool paged = false;  // the response says where the next page begins
   bool auto_typos = false;
 };
 
 struct SearchCall {
+  CollectionRef collection;
   SearchRequest search;
   CallOptions options;
   ResultFormat format;
@@ -35,8 +38,8 @@ struct SearchCall {
 // Where the next page begins, as an answer names it and `after` brings it back: in the order of
 // bytes the last word, best first its weight, a colon and the word.
 std::string PlaceOf(const Entry& last, storage::Order order) {
-  if (order != storage::Order::kRanked) return std::string(last.word);
-  return StrCat(last.weight, ":", last.word);
+  if (order != storage::Order::kRanked) return std::string(TextOf(last.word));
+  return StrCat(last.weight, ":", TextOf(last.word));
 }
 
 Status ParsePlace(std::string_view place, SearchRequest* search) {
@@ -65,15 +68,18 @@ bool IsPlainWord(const ApiContext& context, const SearchCall& call, std::string_
   if (!cursor.after.starts_with(cursor.prefix)) return true;
   // A lookup could spend the whole timeout on a replica that a partial search would skip.
   if (call.search.partial) return false;
-  const Result<Lookup> word = context.coordinator->Find(after, call.options);
+  const Result<Lookup> word = FindWord(context, call.collection, after, call.options);
   if (!word.ok() || !word->live()) return false;
   if (cursor.after.empty()) return true;
-  const Result<Lookup> named = context.coordinator->Find(cursor.after, call.options);
+  const Result<Lookup> named = FindWord(context, call.collection, cursor.after, call.options);
   return named.ok() && !(named->live() && named->weight == cursor.after_weight);
 }
 
 Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request) {
   SearchCall call;
+  Result<CollectionRef> collection = CollectionOf(request);
+  if (!collection.ok()) return collection.status();
+  call.collection = std::move(*collection);
   const Result<std::string_view> prefix = PrefixParameter(request, "q");
   if (!prefix.ok()) return prefix.status();
   const Result<uint64_t> limit = NumberParameter(request, "limit", 1, kLimitMax, kLimitDefault);
@@ -84,6 +90,8 @@ Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request
   if (!partial.ok()) return partial.status();
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
   if (!weights.ok()) return weights.status();
+  const Result<size_t> values = ChoiceParameter(request, "values", {"false", "true"});
+  if (!values.ok()) return values.status();
   const Result<size_t> fold = ChoiceParameter(request, "fold", {"false", "true"});
   if (!fold.ok()) return fold.status();
   const Result<size_t> typos = ChoiceParameter(request, "typos", {"0", "1", "2", "auto"});
@@ -105,7 +113,8 @@ Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request
                  .fold = *fold == 1,
                  .typos = auto_typos ? 0 : static_cast<unsigned>(*typos),
                  .auto_typos = auto_typos,
-                 .partial = *partial == 1};
+                 .partial = *partial == 1,
+                 .values = *values == 1};
   call.options = *options;
   const std::string_view after = request.Query("after").value_or(std::string_view());
   const bool implies_order = !after.empty() && !request.Query("order") && *fold == 0 && *typos == 0;
@@ -113,7 +122,7 @@ Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request
     call.search.order = storage::Order::kAscending;
   }
   TRIFECTA_RETURN_IF_ERROR(ParsePlace(after, &call.search));
-  call.format = {*limit, call.search.order, *weights == 1, paged, auto_typos};
+  call.format = {*limit, call.search.order, *weights == 1, *values == 1, paged, auto_typos};
   return call;
 }
 
@@ -129,7 +138,7 @@ void AppendStrings(const std::vector<std::string>& strings, std::string* to) {
 void AppendWords(const storage::Page& page, size_t count, std::string* to) {
   for (size_t i = 0; i < count; ++i) {
     if (i > 0) to->push_back(',');
-    net::AppendJsonString(to, page.word(i));
+    net::AppendJsonString(to, TextOf(page.word(i)));
   }
 }
 
@@ -137,7 +146,7 @@ void WriteResult(const ResultFormat& format, const SearchResult& result, std::st
   const storage::Page& page = result.page;
   const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
-  for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + 4;
+  for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + page.state(i).value.size() + 4;
   body->reserve(bytes);
 
   body->append(R"({"results":[)");
@@ -146,7 +155,15 @@ void WriteResult(const ResultFormat& format, const SearchResult& result, std::st
   if (format.weights) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {
-      body->append(StrCat(i > 0 ? "," : "", page.entry(i).weight));
+      body->append(StrCat(i > 0 ? "," : "", page.state(i).weight));
+    }
+    body->push_back(']');
+  }
+  if (format.values) {
+    body->append(R"(,"values":[)");
+    for (size_t i = 0; i < shown; ++i) {
+      const Value& value = page.state(i).value;
+      StrAppend(body, i > 0 ? "," : "", value.empty() ? "null" : value.bytes());
     }
     body->push_back(']');
   }
@@ -173,8 +190,8 @@ void Search(const ApiContext& context, const Request& request, Response& respons
   }
   response.later = [&context,
                     call = std::move(*call)](const net::ResponseCallback& respond) mutable {
-    context.coordinator->Search(
-        std::move(call.search), call.options,
+    context.coordinator->collections().Search(
+        std::move(call.collection), std::move(call.search), call.options,
         [format = call.format, respond](const Status& status, SearchResult&& result) {
           if (!status.ok()) return respond(net::ResponseFor(status));
           Response found;
@@ -187,11 +204,12 @@ void Search(const ApiContext& context, const Request& request, Response& respons
 void Count(const ApiContext& context, const Request& request, Response& response) {
   const Result<std::string_view> prefix = PrefixParameter(request, "q");
   const Result<CallOptions> options = CallOptionsOf(request);
-  if (!prefix.ok() || !options.ok()) {
-    response = net::ResponseFor(prefix.ok() ? options.status() : prefix.status());
-    return;
-  }
-  const Result<uint64_t> count = context.coordinator->Count(*prefix, *options);
+  const Result<CollectionRef> collection = CollectionOf(request);
+  if (Refuses(&response, collection.status(), prefix.status(), options.status())) return;
+  const Result<uint64_t> count = context.coordinator->collections().Read(
+      *collection, Access::kInspect, *options, [&](const Scope& scope) {
+        return context.coordinator->Count(scope.KeyOf(*prefix), *options);
+      });
   if (!count.ok()) {
     response = net::ResponseFor(count.status());
     return;
@@ -204,14 +222,18 @@ void Count(const ApiContext& context, const Request& request, Response& response
 }  // namespace
 
 std::vector<ApiRoute> SearchRoutes() {
-  const std::vector<std::string_view> parameters = {
-      "q", "limit", "after", "order", "weights", "fold", "typos", "partial", "consistency", "key"};
+  const std::vector<std::string_view> parameters = {"q",       "limit",       "after", "order",
+                                                    "weights", "values",      "fold",  "typos",
+                                                    "partial", "consistency", "key"};
   // Widgets of web pages add parameters of their own: jQuery `_`, Select2 `term` and `_type`.
   ApiRoute for_pages{"GET", "/search", Search, parameters};
   for_pages.any_parameters = true;
+  const ApiRoute count{"GET", "/api/v1/count", Count, {"q", "consistency"}};
   return {for_pages,
           {"GET", "/api/v1/search", Search, parameters},
-          {"GET", "/api/v1/count", Count, {"q", "consistency"}}};
+          count,
+          InCollection(for_pages, "/api/v1/collections/*/search"),
+          InCollection(count, "/api/v1/collections/*/count")};
 }
 
 }  // namespace trifecta::daemon

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/api/key_access.h"
+#include "daemon/coordinator/catalog_client.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -20,6 +21,13 @@ int64_t Milliseconds(SlowLog::Duration duration) {
 bool IsJudged(const net::AccessRecord& record) {
   const bool for_client = record.trace != nullptr && !record.trace->id.empty();
   return record.lane == net::Lane::kClient || (record.lane == net::Lane::kPeer && for_client);
+}
+
+// A drop or publish waits for leases to expire, which is no sign of trouble.
+SlowLog::Duration PlannedWait(const net::AccessRecord& record) {
+  const bool waits = record.pattern == "/api/v1/collections/*/publish" ||
+                     (record.pattern == "/api/v1/collections/*" && record.method == "DELETE");
+  return std::chrono::milliseconds(waits ? replication::kCatalogLeaseWait : 0);
 }
 
 std::string LineFor(const net::AccessRecord& record) {
@@ -41,6 +49,7 @@ std::string LineFor(const net::AccessRecord& record) {
 
 void SlowLog::Observe(const net::AccessRecord& record) {
   if (!IsSlow(record.served) || !IsJudged(record)) return;
+  if (!IsSlow(record.served - PlannedWait(record))) return;
   (record.lane == net::Lane::kPeer ? peer_ : client_).fetch_add(1, std::memory_order_relaxed);
   MutexLock lock(&mutex_);
   EndPeriod(record.ended);

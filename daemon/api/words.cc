@@ -1,12 +1,15 @@
-// One word: added, weighed, deleted, asked for. The word stands in a JSON body, in the path, or in
-// the query, which reaches the node as it was sent behind proxies that decode and clean up paths.
+// One word: added, weighed, blocked, deleted, asked for. The word stands in a JSON body, in the
+// path, or in the query, which reaches the node as it was sent behind proxies that decode and clean
+// up paths.
 #include <optional>
 #include <utility>
 
 #include "daemon/admin/cluster_snapshot.h"
+#include "daemon/api/collection_request.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
+#include "daemon/coordinator/block_list.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -30,17 +33,33 @@ void AnswerWritten(std::string_view verb, std::string_view preposition, std::str
             R"( Trifecta db","word":)", quoted, members..., '}');
 }
 
-Response NotFound(std::string_view word) {
-  return net::ProblemResponse(404, "word_not_found",
-                              StrCat("the word ", Shown(word), " is not stored"));
+Response NotFound(std::string_view word, bool blocked = false) {
+  return net::ProblemResponse(
+      404, "word_not_found",
+      StrCat("the word ", Shown(word), blocked ? " is blocked" : " is not stored"),
+      blocked ? R"("blocked":true)" : "");
+}
+
+Response Blocked(std::string_view word) {
+  net::JsonWriter json;
+  json.BeginObject().Key("message").String(StrCat("'", word, "' is blocked"));
+  Response response;
+  response.body = json.Key("word").String(word).Key("blocked").Bool(true).EndObject().Take();
+  return response;
 }
 
 Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view word,
                   const Status& status, const Written& done) {
   const bool adds_up = IsIncrement(kind);
-  if (!status.ok()) return WriteProblem(status, adds_up);
+  if (!status.ok()) return WriteProblem(status, adds_up || kind == WriteKind::kInsert);
+  if (done.blocked) return Blocked(word);
   const bool deletes = kind == WriteKind::kDelete;
   if (!done.existed && kind == WriteKind::kIncrementExisting) return NotFound(word);
+  if (done.existed && kind == WriteKind::kInsert) {
+    return net::ResponseFor(
+        {StatusCode::kAlreadyExists,
+         StrCat("the word ", Shown(word), " exists or is blocked; nothing was changed")});
+  }
   const WordResult results[] = {deletes ? WordResult::kMissing : WordResult::kAdded,
                                 deletes ? WordResult::kDeleted : WordResult::kExisting};
   context.metrics->CountWords(results[done.existed ? 1 : 0], 1);
@@ -57,69 +76,126 @@ Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view wo
   return response;
 }
 
+struct PendingWrite {
+  WriteKind kind;
+  CallOptions options;
+  CollectionRef collection;
+  std::string key;  // the word, until the collection's lead is put before it
+  uint64_t weight = kNoWeight;
+  Value value{};
+  std::string_view view{};
+};
+
+void Store(const ApiContext& context, const std::shared_ptr<PendingWrite>& write,
+           const net::ResponseCallback& respond) {
+  write->view = write->key;
+  context.coordinator->Write(
+      write->kind, {{&write->view, 1}, {&write->weight, 1}, {&write->value, 1}}, write->options,
+      [&context, write, respond](const Status& status, std::span<const Written> done) {
+        respond(AnswerTo(context, write->kind, TextOf(write->key), status,
+                         status.ok() ? done[0] : Written()));
+      });
+}
+
 // Responds when the coordinator reports. Nothing here blocks, so the event loop may run it.
-void Write(const ApiContext& context, WriteKind kind, const CallOptions& options,
-           std::string&& word, uint64_t weight, Response& response) {
-  struct PendingWrite {
-    std::string word;
-    uint64_t weight;
-    std::string_view view{};
-  };
-  const auto write = std::make_shared<PendingWrite>(PendingWrite{std::move(word), weight});
-  write->view = write->word;
-  response.later = [&context, kind, options, write](const net::ResponseCallback& respond) {
-    context.coordinator->Write(
-        kind, {{&write->view, 1}, {&write->weight, 1}}, options,
-        [&context, kind, write, respond](const Status& status, std::span<const Written> done) {
-          respond(AnswerTo(context, kind, write->word, status, status.ok() ? done[0] : Written()));
+void Write(const ApiContext& context, PendingWrite&& pending, Response& response) {
+  const auto write = std::make_shared<PendingWrite>(std::move(pending));
+  response.later = [&context, write](const net::ResponseCallback& respond) {
+    if (write->collection.name.empty()) return Store(context, write, respond);
+    context.coordinator->collections().Resolve(
+        write->collection, AccessFor(write->kind), write->options,
+        [&context, write, respond](const Result<Scope>& scope) {
+          if (!scope.ok())
+            return respond(AnswerTo(context, write->kind, write->key, scope.status(), {}));
+          write->key.insert(0, scope->lead);
+          Store(context, write, respond);
         });
   };
 }
 
+// Blocks or unblocks the word. It takes several steps, for which the worker waits.
+Response SetBlocked(const ApiContext& context, const PendingWrite& write, bool blocked) {
+  const Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
+      write.collection, Access::kAddWords, write.options);
+  if (!scope.ok()) return WriteProblem(scope.status(), false);
+  const std::string key = scope->KeyOf(write.key);
+  const std::string_view view = key;
+  const WordList list{{&view, 1}, {&write.weight, 1}, {&write.value, 1}};
+  BlockList blocks(context.coordinator, scope->lead, write.options);
+  std::vector<Written> written;
+  const Status status = blocked ? blocks.Block(list, &written) : blocks.Unblock(list, &written);
+  return AnswerTo(context, WriteKind::kAdd, write.key, status,
+                  status.ok() ? written[0] : Written());
+}
+
+// The kind of write that the members and parameters of an add ask for.
+Result<WriteKind> KindOfAdd(const Request& request, const WordObject& given) {
+  const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
+  if (!existing.ok()) return existing.status();
+  if (given.increment && given.weight)
+    return InvalidArgument("weight and increment cannot be combined");
+  if (given.increment && (!given.value.empty() || given.blocked)) {
+    return InvalidArgument("increment cannot be combined with value or blocked");
+  }
+  if (*existing == 1 && !given.increment)
+    return InvalidArgument("existing=true requires an increment");
+  if (!request.Header("if-none-match").empty()) {
+    if (!given.increment && !given.blocked) return WriteKind::kInsert;
+    return InvalidArgument("If-None-Match cannot be combined with increment or blocked");
+  }
+  if (!given.increment) return WriteKind::kAdd;
+  return *existing == 1 ? WriteKind::kIncrementExisting : WriteKind::kIncrement;
+}
+
 void Add(const ApiContext& context, const Request& request, WordObject&& given,
          Response& response) {
+  Result<CollectionRef> collection = CollectionOf(request);
   const Status allowed = context.members->lexicon()->Check(given.word);
   const Result<CallOptions> options = CallOptionsOf(request);
-  const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
-  if (Refuses(&response, CheckTakesWords(context), allowed, options.status(), existing.status())) {
+  const Result<WriteKind> kind = KindOfAdd(request, given);
+  if (Refuses(&response, collection.status(), CheckTakesWords(context), allowed, options.status(),
+              kind.status())) {
     return;
   }
-  if (given.increment && given.weight) {
-    response = net::ProblemResponse(400, "bad_request", "weight and increment cannot be combined");
-    return;
+  const bool is_extended = !given.value.empty() || given.blocked || *kind == WriteKind::kInsert;
+  if (is_extended && Refuses(&response, context.coordinator->CheckHasCollections())) return;
+  PendingWrite write{*kind,
+                     *options,
+                     std::move(*collection),
+                     std::move(given.word),
+                     given.increment.value_or(given.weight.value_or(kNoWeight)),
+                     Value(given.value)};
+  if (given.blocked) {
+    response = SetBlocked(context, write, *given.blocked);
+  } else {
+    Write(context, std::move(write), response);
   }
-  if (*existing == 1 && !given.increment) {
-    response = net::ProblemResponse(400, "bad_request", "existing=true requires an increment");
-    return;
-  }
-  WriteKind kind = WriteKind::kAdd;
-  if (given.increment) {
-    kind = *existing == 1 ? WriteKind::kIncrementExisting : WriteKind::kIncrement;
-  }
-  Write(context, kind, *options, std::move(given.word),
-        given.increment.value_or(given.weight.value_or(kNoWeight)), response);
 }
 
 void Delete(const ApiContext& context, const Request& request, WordObject&& given,
             Response& response) {
+  Result<CollectionRef> collection = CollectionOf(request);
   const Result<CallOptions> options = CallOptionsOf(request);
-  if (Refuses(&response, CheckTakesWords(context), options.status())) return;
-  Write(context, WriteKind::kDelete, *options, std::move(given.word), kNoWeight, response);
+  if (Refuses(&response, collection.status(), CheckTakesWords(context), options.status())) return;
+  Write(context, {WriteKind::kDelete, *options, std::move(*collection), std::move(given.word)},
+        response);
 }
 
 void Get(const ApiContext& context, const Request& request, WordObject&& given,
          Response& response) {
+  const Result<CollectionRef> collection = CollectionOf(request);
   const Result<CallOptions> options = CallOptionsOf(request);
-  const Result<Lookup> found = options.ok() ? context.coordinator->Find(given.word, *options)
-                                            : Result<Lookup>(options.status());
+  if (Refuses(&response, collection.status(), options.status())) return;
+  const Result<Lookup> found = FindWord(context, *collection, given.word, *options);
   if (!found.ok()) {
     response = net::ResponseFor(found.status());
   } else if (!found->live()) {
-    response = NotFound(given.word);
+    response = NotFound(given.word, found->blocked);
   } else {
     response.body = R"({"word":)";
     net::AppendJsonString(&response.body, given.word);
-    StrAppend(&response.body, R"(,"weight":)", found->weight, '}');
+    StrAppend(&response.body, R"(,"weight":)", found->weight,
+              found->value.empty() ? "" : R"(,"value":)", found->value.bytes(), '}');
   }
 }
 
@@ -157,10 +233,13 @@ void ForBody(const ApiContext& context, const Request& request, Response& respon
 }
 
 // Whether the event loop can read the body of a write: it has no time for long ones, nor to
-// decompress any. A word has 1,024 bytes at most. The write itself keeps nobody waiting.
+// decompress any. A word has 1,024 bytes at most. The write itself keeps nobody waiting, unless
+// it has the member "blocked", whose name may also be written with escapes.
 bool IsShort(std::string_view body) {
   constexpr size_t kBytesMax = 2048;
-  return body.empty() || (body.size() <= kBytesMax && body.front() == '{');
+  const auto has = [body](std::string_view text) { return body.find(text) != body.npos; };
+  return body.empty() ||
+         (body.size() <= kBytesMax && body.front() == '{' && !has("blocked") && !has("\\u006"));
 }
 
 // Adds the word, with the weight or increment of the query or the body.
@@ -177,13 +256,15 @@ void Put(const ApiContext& context, const Request& request, WordObject&& named,
         400, "bad_request", "give the weight or increment in the query or in the body, not both");
     return;
   }
-  Add(context, request, {std::move(named.word), *weight, *increment}, response);
+  given->weight = *weight;
+  given->increment = *increment;
+  Add(context, request, std::move(*given), response);
 }
 
 // The word of the path.
 template <WordHandler handler>
 void ForPath(const ApiContext& context, const Request& request, Response& response) {
-  ForWord(handler, context, request, {request.segments.at(0), {}, {}}, response);
+  ForWord(handler, context, request, {request.segments.back(), {}, {}}, response);
 }
 
 // The word of the query.
@@ -216,9 +297,17 @@ std::vector<ApiRoute> WordRoutes() {
        {"word", "weight", "increment", "existing", "consistency"}},
       {"PUT", "/api/v1/words/*", ForPath<Put>, {"weight", "increment", "existing", "consistency"}},
       {"DELETE", "/api/v1/words/*", ForPath<Delete>, {"consistency"}}};
-  for (ApiRoute& write : routes) write.is_quick = IsShort;
+  for (ApiRoute& write : routes) {
+    write.is_quick = IsShort;
+    write.inserts = write.method != "DELETE";
+  }
   routes.push_back({"GET", "/api/v1/words", ForQuery<Get>, {"word", "consistency"}});
   routes.push_back({"GET", "/api/v1/words/*", ForPath<Get>, {"consistency"}});
+  for (const ApiRoute& route : std::vector(routes)) {
+    routes.push_back(InCollection(route, route.pattern.ends_with('*')
+                                             ? "/api/v1/collections/*/words/*"
+                                             : "/api/v1/collections/*/words"));
+  }
   return routes;
 }
 

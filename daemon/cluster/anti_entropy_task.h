@@ -12,7 +12,7 @@ namespace trifecta::daemon {
 class AntiEntropyTask {
  public:
   explicit AntiEntropyTask(const MaintenanceParts& parts)
-      : parts_(parts), schedule_({parts.store, parts.digests}, RandomSeed()) {}
+      : parts_(parts), schedule_({parts.store, parts.digests, parts.dead}, RandomSeed()) {}
 
   // Runs at most one session, and returns when the next is due.
   net::Millis Step() {

@@ -240,6 +240,7 @@ void Cluster::OnMember() {
   FormerWords::Parts former;
   former.data_dir = parts_.config->data_dir;
   former.runner = runner_.get();
+  former.coordinator = member_->coordinator();
   former.logger = parts_.logger;
   former.on_end = [this](const Status& status) {
     protocol_->Post([this, status](Topology*, Millis) { OnGiven(status); });

@@ -10,6 +10,7 @@
 #include "daemon/repair/entry_write.h"
 #include "daemon/replication/range_reader.h"
 #include "daemon/replication/states_operation.h"
+#include "storage/base/extended_entry.h"
 #include "storage/base/file_names.h"
 #include "storage/base/text.h"
 
@@ -68,7 +69,8 @@ Status FormerWords::GiveAll() {
         replication::ReadRange(**store, rest, replication::kEntryWriteMax, &page, &end);
     if (!read.ok()) return explain(read);
     if (page.empty()) break;
-    added += Give(page, version);
+    if (replication::CutToMessageSize(&page)) end = false;
+    added += Give(**store, page, version);
     if (stopping_) return Status::Ok();
   }
   store->reset();
@@ -79,13 +81,15 @@ Status FormerWords::GiveAll() {
   return Status::Ok();
 }
 
-size_t FormerWords::Give(const storage::Page& page, Version version) {
+size_t FormerWords::Give(const storage::Store& store, const storage::Page& page, Version version) {
   std::string told;
   MutexLock lock(&mutex_);
   while (!stopping_) {
     lock.Unlock();
     size_t added = 0;
-    const Status given = AddMissing(page, version, &added);
+    storage::Page entries;
+    Status given = Translate(store, page, &entries);
+    if (given.ok()) given = AddMissing(entries, version, &added);
     lock.Lock();
     if (stopping_ || given.ok()) return added;
     if (std::exchange(told, given.message()) != given.message()) {
@@ -98,26 +102,69 @@ size_t FormerWords::Give(const storage::Page& page, Version version) {
   return 0;
 }
 
-Status FormerWords::AddMissing(const storage::Page& page, Version version, size_t* added) const {
-  std::vector<Entry> live;
-  std::vector<std::string_view> words;
+Result<std::optional<std::string>> FormerWords::LeadInCluster(const storage::Store& store,
+                                                              const CollectionKey& key) const {
+  const Result<Lookup> state = store.Get(replication::CatalogKey(key.name));
+  const auto record = state.ok() ? replication::DecodeRecord(*state) : state.status();
+  if (!record.ok()) return record.status();
+  if (!record->exists || record->generation != key.generation) return std::optional<std::string>();
+  const Result<Scope> scope = parts_.coordinator->collections().ResolveAndWait(
+      {std::string(key.name)}, Access::kAddWords, {});
+  if (!scope.ok()) return scope.status();
+  return std::optional(key.is_block_list ? LeadOfBlocks(scope->lead) : scope->lead);
+}
+
+Status FormerWords::Translate(const storage::Store& store, const storage::Page& page,
+                              storage::Page* entries) const {
+  std::string_view former_lead;
+  std::optional<std::string> lead;  // that `former_lead` becomes
   for (size_t i = 0; i < page.size(); ++i) {
-    if (page.state(i).tombstone) continue;
-    live.push_back(page.entry(i));
-    words.push_back(page.word(i));
+    const Entry entry = page.entry(i);
+    if (entry.tombstone && !entry.blocked) continue;
+    if (storage::IsExtended(entry)) {
+      TRIFECTA_RETURN_IF_ERROR(parts_.coordinator->CheckHasCollections());
+    }
+    if (entry.word.starts_with(kCatalogLead)) {
+      const Result<CatalogRecord> record = replication::DecodeRecord(Lookup(entry));
+      if (!record.ok()) return record.status();
+      if (!record->exists) continue;
+      const Status created = parts_.coordinator->collections()
+                                 .Create(std::string(TextOf(entry.word)), record->settings, {})
+                                 .status();
+      if (created.code() != StatusCode::kConflict) TRIFECTA_RETURN_IF_ERROR(created);
+    } else if (const std::optional<CollectionKey> key = ParseCollectionKey(entry.word)) {
+      if (std::exchange(former_lead, LeadOf(page.word(i))) != LeadOf(entry.word)) {
+        Result<std::optional<std::string>> found = LeadInCluster(store, *key);
+        if (!found.ok()) return found.status();
+        lead = std::move(*found);
+      }
+      if (lead) entries->Add({StrCat(*lead, key->text), entry});
+    } else {
+      entries->Add(entry);
+    }
   }
-  if (words.empty()) return Status::Ok();
+  return Status::Ok();
+}
+
+Status FormerWords::AddMissing(const storage::Page& page, Version version, size_t* added) const {
+  std::vector<std::string_view> words;
+  for (size_t i = 0; i < page.size(); ++i) words.push_back(page.word(i));
   const Status stops(StatusCode::kUnavailable, "node is shutting down");
-  const auto reading = std::make_shared<replication::StatesOperation>(
-      words, NowMillis() + replication::kEntryWritePatience);
-  parts_.runner->RunToEnd(reading);
-  if (!reading->answered()) return stops;
-  TRIFECTA_RETURN_IF_ERROR(reading->status());
+  std::vector<Lookup> states;
+  TRIFECTA_RETURN_IF_ERROR(replication::ReadStates(
+      words, Consistency::kQuorum, NowMillis() + replication::kEntryWritePatience,
+      [this](const auto& read) {
+        parts_.runner->RunToEnd(read);
+        return CheckAnswered(*read);
+      },
+      &states));
   storage::Page missing;
-  for (size_t i = 0; i < live.size(); ++i) {
-    if (reading->states()[i].live()) continue;
-    const bool weighed = live[i].weight_version != Version();
-    missing.Add({live[i].word, WordState::Added(version, weighed ? live[i].weight : kNoWeight)});
+  for (size_t i = 0; i < page.size(); ++i) {
+    if (states[i].live() || states[i].blocked) continue;
+    const WordState& state = page.state(i);
+    const uint64_t weight = state.weight_version != Version() ? state.weight : kNoWeight;
+    missing.Add({words[i], state.blocked ? WordState::Blocked(version)
+                                         : WordState::Added(version, weight, state.value)});
   }
   *added = missing.size();
   if (missing.empty()) return Status::Ok();

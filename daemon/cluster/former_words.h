@@ -7,15 +7,20 @@
 // the cluster has, and emptied again: its deletions and weights were never meant for the cluster.
 // Nor do the cluster's earlier deletions count for words that this node had.
 //
+// Named collections are matched by name: their entries go to the generation that the cluster has.
+// Catalog records are never copied, since one could drop the cluster's collection of that name.
+//
 // What cannot be stored now, since owners are down, is tried again until it can.
 #pragma once
 
 #include <atomic>
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <thread>
 
+#include "daemon/coordinator/coordinator.h"
 #include "daemon/coordinator/operation_runner.h"
 #include "storage/base/logger.h"
 #include "storage/base/mutex.h"
@@ -30,6 +35,7 @@ class FormerWords {
   struct Parts {
     std::string data_dir;
     OperationRunner* runner = nullptr;
+    Coordinator* coordinator = nullptr;
     Logger* logger = NullLogger();
     // Called once by the thread of this object: ok when the cluster has all words and the former
     // folder is gone, else why that cannot be. Not after Stop.
@@ -50,7 +56,14 @@ class FormerWords {
   void Run();
   Status GiveAll();
   // Returns when the cluster has the page's words, or when it is time to stop: how many it lacked.
-  size_t Give(const storage::Page& page, Version version);
+  size_t Give(const storage::Store& store, const storage::Page& page, Version version);
+  // Replaces `entries` with the page's words and blocks under the keys that they have in the
+  // cluster. Creates the collections that the cluster lacks.
+  Status Translate(const storage::Store& store, const storage::Page& page,
+                   storage::Page* entries) const;
+  // The cluster's lead for a generation of `store`; nothing if that is not the published one.
+  Result<std::optional<std::string>> LeadInCluster(const storage::Store& store,
+                                                   const CollectionKey& key) const;
   Status AddMissing(const storage::Page& page, Version version, size_t* added) const;
 
   const Parts parts_;

@@ -13,6 +13,7 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
       anti_entropy_(parts),
       hints_(parts, hints, config.hint_window.count()),
       purger_(parts, &digests_),
+      sweeper_(parts, &digests_),
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
       loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_) {}
 
@@ -42,6 +43,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   Spawn(&anti_entropy_);
   Spawn(&hints_);
   Spawn(&purger_);
+  Spawn(&sweeper_);
   Spawn(&rebuilder_);
   Spawn(&loads_);
 }

@@ -8,6 +8,7 @@
 
 #include "daemon/cluster/anti_entropy_task.h"
 #include "daemon/cluster/digest_builder.h"
+#include "daemon/cluster/generation_sweeper.h"
 #include "daemon/cluster/hinted_handoff.h"
 #include "daemon/cluster/load_reporter.h"
 #include "daemon/cluster/purger.h"
@@ -48,6 +49,7 @@ class Maintenance {
   AntiEntropyTask anti_entropy_;
   HintedHandoff hints_;
   Purger purger_;
+  GenerationSweeper sweeper_;
   Rebuilder rebuilder_;
   LoadReporter loads_;
 

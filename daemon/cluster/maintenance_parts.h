@@ -3,6 +3,7 @@
 
 #include "daemon/coordinator/operation_runner.h"
 #include "daemon/coordinator/ring_gate.h"
+#include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "storage/base/logger.h"
 #include "storage/store.h"
@@ -16,6 +17,8 @@ struct MaintenanceParts {
   OperationRunner* runner = nullptr;
   RingGate* gate = nullptr;
   Logger* logger = NullLogger();
+  replication::Stamper* stamper = nullptr;
+  replication::DeadRanges* dead = nullptr;
 };
 
 }  // namespace trifecta::daemon

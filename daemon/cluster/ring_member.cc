@@ -44,7 +44,8 @@ void CountPartitions(const replication::ClusterView& view, ClusterStats* stats) 
 bool MayStore(std::string_view request) {
   using replication::RequestKind;
   const Result<RequestKind> kind = replication::KindOf(request);
-  return kind.ok() && (*kind == RequestKind::kWrite || *kind == RequestKind::kIncrement);
+  return kind.ok() && (*kind == RequestKind::kWrite || *kind == RequestKind::kIncrement ||
+                       *kind == RequestKind::kInsert);
 }
 
 // From what a peer answers (net/peer/peer_refusal.h).
@@ -77,10 +78,12 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .lost = &lost_,
                 .is_busy = WaitsForProcessors,
                 .adds = std::bind_front(&RingMember::Adds, this),
-                .now = [this] { return Uptime(); }}),
+                .now = [this] { return Uptime(); },
+                .insert_fence = &insert_fence_}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_}),
-      maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger},
-                   *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
+      maintenance_(
+          {cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_, &dead_},
+          *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
   cluster.store->Observe(&digests_);
@@ -90,6 +93,8 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
 
 void RingMember::OnView(const ViewPtr& view) {
   TakeLexicon(*view->ring);
+  sole_.incrementer()->OnRing(*view->ring);
+  insert_fence_.OnRing(view->ring, view->self, SystemClock()->WallMilliseconds(), Uptime());
   {
     MutexLock lock(&pace_mutex_);
     pace_.OnRing(*view->ring, Uptime());

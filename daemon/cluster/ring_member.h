@@ -84,6 +84,8 @@ class RingMember : public ClusterSource {
   ClockStamper stamper_;
   replication::DigestTable digests_;
   replication::LostWords lost_;
+  replication::DeadRanges dead_;
+  replication::InsertFence insert_fence_;
   mutable RequestRate rate_;  // of what Answer has had
   LocalCoordinator sole_;
   replication::Replica replica_;

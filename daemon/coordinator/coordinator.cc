@@ -3,13 +3,16 @@
 #include <algorithm>
 #include <exception>
 #include <future>
+#include <unordered_set>
 #include <utility>
 
 #include "daemon/coordinator/increment_sums.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/increments.h"
+#include "daemon/replication/inserts.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
+#include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "net/ring/preference.h"
 
@@ -27,7 +30,8 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
       searches_(parts),
       queue_(std::bind_front(&TaskPool::Post, &write_threads_),
              std::bind_front(&Coordinator::Execute, this)),
-      write_threads_("write", kWriteThreadsMax) {}
+      write_threads_("write", kWriteThreadsMax),
+      collections_(parts, this) {}
 
 void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
                         OnWritten done) {
@@ -40,39 +44,109 @@ void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions&
   const replication::ViewPtr view = parts_.gate->view();
   std::vector<net::NodeNumber> replicas =
       net::PreferenceList(view->partition(view->PartitionOfWord(list.words[0])));
-  std::sort(replicas.begin(), replicas.end());
-  const uint64_t weight = list.weights.empty() ? kNoWeight : list.weights[0];
+  // An insert also depends on which replica is the first.
+  if (kind != WriteKind::kInsert) std::sort(replicas.begin(), replicas.end());
   queue_.Add({kind, options.consistency, std::move(replicas)},
-             {list.words[0], weight, options, std::move(done)});
+             {list.words[0], list.weight(0), options, std::move(done), list.value(0)});
 }
 
 void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOptions& options,
                           const OnWritten& done) {
   std::vector<Written> written;
-  Status status;
+  std::optional<Status> status;
   try {
-    if (const auto alone = parts_.EnterIfAlone()) {
-      status = parts_.local->Write(kind, list, options, &written);
-    } else if (status = options.CheckWanted(); status.ok() && IsIncrement(kind)) {
-      status = Increment(list, kind == WriteKind::kIncrementExisting, options, &written);
-    } else if (status.ok()) {
-      const auto write = std::make_shared<replication::WriteOperation>(
-          list.words, kind == WriteKind::kDelete, options.consistency, options.DeadlineMillis(),
-          parts_.stamper, list.weights);
-      // The runner keeps the operation alive until it has called this.
-      const auto report = [write = write.get(), done] {
-        const Status outcome = OutcomeOf(*write);
-        if (!outcome.ok()) return done(outcome, {});
-        std::vector<Written> each;
-        for (const bool existed : write->existed()) each.push_back({existed});
-        done(outcome, each);
-      };
-      return parts_.runner->RunAsync(write, report, options.trace);
-    }
+    status = Start(kind, list, options, done, &written);
   } catch (const std::exception& exception) {
     status = {StatusCode::kInternal, exception.what()};
   }
-  done(status, written);
+  if (status) done(*status, written);
+}
+
+std::optional<Status> Coordinator::Start(WriteKind kind, const WordList& list,
+                                         const CallOptions& options, const OnWritten& done,
+                                         std::vector<Written>* written) {
+  if (kind == WriteKind::kInsert) return Insert(list, options, written);
+  if (const auto alone = parts_.EnterIfAlone()) {
+    return parts_.local->Write(kind, list, options, written);
+  }
+  TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
+  if (IsIncrement(kind)) {
+    return Increment(list, kind == WriteKind::kIncrementExisting, options, written);
+  }
+  const auto write = std::make_shared<replication::WriteOperation>(
+      list.words, kind != WriteKind::kAdd, options.consistency, options.DeadlineMillis(),
+      parts_.stamper, list.weights, list.values, kind == WriteKind::kBlock);
+  // The runner keeps the operation alive until it has called this.
+  const auto report = [write = write.get(), done] {
+    const Status outcome = OutcomeOf(*write);
+    if (!outcome.ok()) return done(outcome, {});
+    std::vector<Written> each;
+    for (const bool existed : write->existed()) each.push_back({existed});
+    done(outcome, each);
+  };
+  parts_.runner->RunAsync(write, report, options.trace);
+  return std::nullopt;
+}
+
+Status Coordinator::Insert(const WordList& list, const CallOptions& options,
+                           std::vector<Written>* written) {
+  TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
+  // Of a word that is given twice, only the first can be inserted.
+  std::unordered_set<std::string_view> seen;
+  std::vector<replication::WordInsert> words;
+  std::vector<size_t> places;
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    if (!seen.insert(list.words[i]).second) continue;
+    words.push_back({list.words[i], list.weight(i), list.value(i)});
+    places.push_back(i);
+  }
+  std::vector<bool> inserted;
+  if (const auto alone = parts_.EnterIfAlone()) {
+    const StoreTimer timer(options);
+    TRIFECTA_RETURN_IF_ERROR(parts_.local->Insert(words, &inserted));
+  } else if (const replication::ViewPtr view = parts_.gate->view(); view->stamper != view->self) {
+    return Status(
+               StatusCode::kUnavailable,
+               "cannot timestamp the insert: this node's clock skew is too large; use another node")
+        .WithNothingDone();
+  } else {
+    TRIFECTA_RETURN_IF_ERROR(replication::ApplyInserts(
+        words, options.DeadlineMillis(), parts_.stamper,
+        [&](const auto& operation) { return Run(operation, options); }, &inserted));
+  }
+  written->assign(list.words.size(), {.existed = true});
+  for (size_t i = 0; i < places.size(); ++i) (*written)[places[i]].existed = !inserted[i];
+  return Status::Ok();
+}
+
+Status Coordinator::WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
+                                 std::vector<Written>* written) {
+  // Shared, because set_value may still be running when this thread returns.
+  const auto outcome = std::make_shared<std::promise<Status>>();
+  auto future = outcome->get_future();
+  Write(kind, list, options,
+        [outcome, written](const Status& status, std::span<const Written> each) {
+          written->assign(each.begin(), each.end());
+          outcome->set_value(status);
+        });
+  return future.get();
+}
+
+Result<std::vector<Lookup>> Coordinator::States(std::span<const std::string_view> words,
+                                                const CallOptions& options) {
+  std::vector<Lookup> states;
+  if (const auto alone = parts_.EnterIfAlone()) {
+    for (const std::string_view word : words) {
+      Result<Lookup> state = parts_.local->Find(word, options);
+      if (!state.ok()) return state.status();
+      states.push_back(std::move(*state));
+    }
+    return states;
+  }
+  TRIFECTA_RETURN_IF_ERROR(replication::ReadStates(
+      words, options.consistency, options.DeadlineMillis(),
+      [&](const auto& operation) { return Run(operation, options); }, &states));
+  return states;
 }
 
 Status Coordinator::Increment(const WordList& list, bool existing, const CallOptions& options,

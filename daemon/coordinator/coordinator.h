@@ -1,15 +1,18 @@
 // Executes client requests against the replicas of their words. The API uses nothing else to read
-// or write, and any node can coordinate any request.
+// or write, and any node can coordinate any request. Its words are keys (storage/base/key.h);
+// Collections turns a collection's name into their lead.
 //
 // Search and Write are asynchronous: they report through a callback, so a request that waits for
 // other nodes or for the disk holds no HTTP worker. Callers that must block wait for the callback.
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "daemon/coordinator/collections.h"
 #include "daemon/coordinator/coordinator_parts.h"
 #include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/search_router.h"
@@ -34,12 +37,22 @@ class Coordinator {
   //
   // Ok means durable on as many replicas as the consistency level requires; increments always use a
   // quorum. After kDiskFull and kDataDamaged nothing was stored. After kUnavailable, kTimeout and
-  // kIoError a part may be stored and may appear later, so an increment must not be repeated unless
-  // Status::nothing_done() is set.
+  // kIoError a part may be stored and may appear later, so an increment or insert must not be
+  // repeated unless Status::nothing_done() is set.
   void Write(WriteKind kind, const WordList& list, const CallOptions& options, OnWritten done);
+
+  Collections& collections() { return collections_; }
+  // kUnavailable until the cluster's protocol has collections, values, blocks and inserts. None of
+  // them may be written before.
+  Status CheckHasCollections() const { return parts_.gate->view()->CheckHasCollections(); }
 
   // The following methods block.
 
+  Status WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
+                      std::vector<Written>* written);
+  // One state per word. Unlike Find, it repairs nothing.
+  Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
+                                     const CallOptions& options);
   Result<SearchResult> SearchAndWait(SearchRequest request, const CallOptions& options);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   // The exact number of live words that begin with `prefix`.
@@ -54,6 +67,10 @@ class Coordinator {
                const OnWritten& done);
   Status Increment(const WordList& list, bool existing, const CallOptions& options,
                    std::vector<Written>* written);
+  // The same, but returns the outcome unless it has left the call of `done` to the runner.
+  std::optional<Status> Start(WriteKind kind, const WordList& list, const CallOptions& options,
+                              const OnWritten& done, std::vector<Written>* written);
+  Status Insert(const WordList& list, const CallOptions& options, std::vector<Written>* written);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.
   Status Run(const std::shared_ptr<replication::Operation>& operation, const CallOptions& options);
   // Run, followed by the operation's own status.
@@ -63,7 +80,9 @@ class Coordinator {
   const CoordinatorParts parts_;
   SearchRouter searches_;
   WriteQueue queue_;
-  TaskPool write_threads_;  // last, so that its threads exit before the other members are destroyed
+  // Last, so that their threads exit before the other members are destroyed.
+  TaskPool write_threads_;
+  Collections collections_;
 };
 
 }  // namespace trifecta::daemon

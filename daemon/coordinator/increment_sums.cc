@@ -30,7 +30,7 @@ void IncrementSums::Answer(std::span<const Lookup> before, std::span<const Looku
                            std::vector<Written>* done) const {
   std::vector<Written> words;
   for (size_t i = 0; i < words_.size(); ++i) {
-    words.push_back({before[i].live(), before[i].live() ? before[i].weight : 0});
+    words.push_back({before[i].live(), before[i].live() ? before[i].weight : 0, after[i].blocked});
   }
   done->clear();
   done->reserve(by_.size());

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cassert>
+#include <numeric>
 
 #include "daemon/coordinator/increment_sums.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
 #include "storage/match/deadline.h"
@@ -58,10 +60,11 @@ Status LocalCoordinator::Write(WriteKind kind, const WordList& list, const CallO
   static thread_local WriteBuffers buffers;
   buffers.entries.clear();
   for (size_t i = 0; i < list.words.size(); ++i) {
-    const uint64_t weight = list.weights.empty() ? kNoWeight : list.weights[i];
-    buffers.entries.emplace_back(list.words[i], kind == WriteKind::kDelete
-                                                    ? WordState(kUnstamped, true)
-                                                    : WordState::Added(kUnstamped, weight));
+    Entry& entry = buffers.entries.emplace_back(
+        list.words[i], kind == WriteKind::kAdd
+                           ? WordState::Added(kUnstamped, list.weight(i), list.value(i))
+                           : WordState(kUnstamped, true));
+    entry.blocked = kind == WriteKind::kBlock;
   }
   done->assign(list.words.size(), {});
   TRIFECTA_RETURN_IF_ERROR(StampAndWrite(&buffers));
@@ -119,6 +122,49 @@ Status LocalCoordinator::Increment(const WordList& list, bool existing,
   return Status::Ok();
 }
 
+Status LocalCoordinator::Insert(std::span<const replication::WordInsert> words,
+                                std::vector<bool>* inserted) {
+  inserted->assign(words.size(), false);
+  std::vector<size_t> left(words.size());
+  std::iota(left.begin(), left.end(), 0);
+  // A further round is needed only for words with a tombstone above the version.
+  for (int round = 0; !left.empty(); ++round) {
+    constexpr int kRoundsMax = 5;
+    if (round == kRoundsMax) return {StatusCode::kUnavailable, "the word keeps being deleted"};
+    const Result<Version> version = stamper_.Stamp();
+    if (!version.ok()) return version.status();
+    std::vector<replication::WordIncrement> inserts;
+    for (const size_t i : left) {
+      inserts.push_back({words[i].word,
+                         0,
+                         {},
+                         Lookup(WordState::Added(*version, words[i].weight, words[i].value))});
+    }
+    std::vector<Lookup> before, after;
+    const Status applied = incrementer_.Apply(inserts, true, &before, &after);
+    if (!applied.ok()) return round == 0 ? applied : AfterPartStored(applied);
+    std::vector<size_t> overtaken;
+    for (size_t i = 0; i < left.size(); ++i) {
+      (*inserted)[left[i]] = !before[i].live() && after[i].live();
+      if (after[i].live() || after[i].blocked) continue;
+      stamper_.Observe(after[i].version);
+      overtaken.push_back(left[i]);
+    }
+    left = std::move(overtaken);
+  }
+  return Status::Ok();
+}
+
+Status LocalCoordinator::WriteRecords(std::span<const replication::NamedRecord> records) {
+  storage::Page page;
+  for (const replication::NamedRecord& one : records) {
+    page.Add({replication::CatalogKey(one.name), replication::EncodeRecord(one.record)});
+  }
+  std::vector<Entry> entries;
+  for (size_t i = 0; i < page.size(); ++i) entries.push_back(page.entry(i));
+  return store_->Write(entries, {});
+}
+
 Result<Lookup> LocalCoordinator::Find(std::string_view word, const CallOptions& options) {
   const StoreTimer timer(options);
   TRIFECTA_RETURN_IF_ERROR(options.CheckTime(timer.began()));
@@ -130,7 +176,10 @@ Status LocalCoordinator::Search(const storage::SearchOptions& search, bool parti
   answer->missing.clear();
   const StoreTimer timer(options);
   TRIFECTA_RETURN_IF_ERROR(options.CheckTime(timer.began()));
-  const Status searched = store_->Search(search, &answer->page);
+  storage::SearchOptions within = search;
+  if (search.prefix.empty() && search.order != storage::Order::kRanked)
+    within.low = kFirstDefaultKey;
+  const Status searched = store_->Search(within, &answer->page);
   if (!partial || !IsUnreadable(searched)) return searched;
   return SearchByShard(search, answer);
 }
@@ -138,6 +187,10 @@ Status LocalCoordinator::Search(const storage::SearchOptions& search, bool parti
 Status LocalCoordinator::SearchByShard(const storage::SearchOptions& search,
                                        SearchResult* answer) const {
   answer->page.Clear();
+  if (HasLead(search.prefix)) {
+    answer->missing.emplace_back(TextOf(search.prefix));
+    return Status::Ok();
+  }
   const std::string_view root = ShardRoot(search.prefix, k_factor_);
   Result<std::vector<std::string>> roots =
       store_->ShardRoots(search.prefix, k_factor_, search.deadline);
@@ -177,7 +230,7 @@ Status LocalCoordinator::SearchByShard(const storage::SearchOptions& search,
 Result<uint64_t> LocalCoordinator::Count(std::string_view prefix, const CallOptions& options) {
   const StoreTimer timer(options);
   TRIFECTA_RETURN_IF_ERROR(options.CheckTime(timer.began()));
-  return store_->Count(prefix);
+  return store_->CountWithin(RangeOfSearch(prefix));
 }
 
 Result<std::vector<std::string>> LocalCoordinator::ShardRoots(const CallOptions& options) {

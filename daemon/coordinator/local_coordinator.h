@@ -12,7 +12,9 @@
 #include "daemon/coordinator/clock_stamper.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/requests.h"
+#include "daemon/replication/catalog.h"
 #include "daemon/replication/incrementer.h"
+#include "daemon/replication/inserts.h"
 
 namespace trifecta::daemon {
 
@@ -22,6 +24,7 @@ class LocalCoordinator {
   // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
   LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
+  // Any kind but kInsert.
   Status Write(WriteKind kind, const WordList& list, const CallOptions& options,
                std::vector<Written>* done);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
@@ -29,6 +32,9 @@ class LocalCoordinator {
                 SearchResult* answer);
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options);
   Result<std::vector<std::string>> ShardRoots(const CallOptions& options);
+  // As replication::ApplyInserts and replication::WriteRecords.
+  Status Insert(std::span<const replication::WordInsert> words, std::vector<bool>* inserted);
+  Status WriteRecords(std::span<const replication::NamedRecord> records);
 
   // Adds to weights in this node's store; the replica uses it too.
   replication::Incrementer* incrementer() { return &incrementer_; }

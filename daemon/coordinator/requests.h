@@ -93,6 +93,8 @@ enum class WriteKind {
   kDelete,
   kIncrement,          // adds to the weights of the words, and adds words that are absent
   kIncrementExisting,  // leaves those out
+  kInsert,             // adds words that are neither live nor blocked; always by quorum
+  kBlock,              // the flag alone: use BlockList
 };
 constexpr bool IsIncrement(WriteKind kind) {
   return kind == WriteKind::kIncrement || kind == WriteKind::kIncrementExisting;
@@ -100,15 +102,21 @@ constexpr bool IsIncrement(WriteKind kind) {
 
 // The words of a write, not owned. `weights` is empty where none is given one, else has one for
 // each word, kNoWeight for those without; increments add them, 1 for kNoWeight. Deletes have none.
+// `values` is empty or has one for each word; only adds and inserts use them.
 struct WordList {
   std::span<const std::string_view> words;
   std::span<const uint64_t> weights = {};
+  std::span<const Value> values = {};
+
+  uint64_t weight(size_t i) const { return weights.empty() ? kNoWeight : weights[i]; }
+  Value value(size_t i) const { return values.empty() ? Value() : values[i]; }
 };
 
 // What a write has met at a word, and made of it.
 struct Written {
-  bool existed = false;  // a live word was there
+  bool existed = false;  // a live word was there; for an insert, or a blocked one
   uint64_t weight = 0;   // after an increment; else 0
+  bool blocked = false;  // the word is blocked, so an increment has left it out
 };
 
 // Receives the outcome of a write and, if that is ok, one result per word. A word that is given
@@ -129,13 +137,15 @@ struct SearchRequest {
   bool auto_typos = false;
   // Skips what cannot be read instead of failing.
   bool partial = false;
+  // The result must have the words' values.
+  bool values = false;
 };
 
 struct SearchResult {
-  storage::Page page;  // words and weights; versions may be absent
+  storage::Page page;  // keys and weights; versions and values may be absent
   unsigned typos = 0;  // how many were allowed
   // The lower bounds of what a partial search skipped: partitions or, on a single node, key
-  // prefixes.
+  // prefixes. They have no lead.
   std::vector<std::string> missing;
 };
 

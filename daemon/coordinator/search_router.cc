@@ -8,10 +8,20 @@
 
 #include "daemon/replication/agreed_search.h"
 #include "daemon/replication/search_operation.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
 #include "storage/match/deadline.h"
 #include "storage/match/query.h"
 
 namespace trifecta::daemon {
+namespace {
+
+bool BeginsWithBlank(std::string_view key) {
+  const std::string_view text = TextOf(key);
+  return storage::WithoutLeadingBlanks(text) != text;
+}
+
+}  // namespace
 
 // A search in progress. One step at a time uses it.
 struct SearchRouter::Pending {
@@ -24,7 +34,7 @@ struct SearchRouter::Pending {
             .after_weight = request.after_weight,
             .fold = request.fold,
             .typos = result.typos,
-            .weights_alone = true,
+            .weights_alone = !request.values,
             .deadline = options.deadline};
   }
 
@@ -32,16 +42,17 @@ struct SearchRouter::Pending {
   // enough. Returns whether there is such an attempt.
   bool AllowAnotherTypo() {
     if (!result.page.empty() || !request.auto_typos || !request.after.empty()) return false;
-    if (result.typos >= storage::TyposWorthTrying(request.prefix)) return false;
+    if (result.typos >= storage::TyposWorthTrying(TextOf(request.prefix))) return false;
     ++result.typos;
     return true;
   }
 
-  bool HasBlanksToDrop() const {
-    return request.fold && storage::WithoutLeadingBlanks(request.prefix) != request.prefix;
-  }
+  bool HasBlanksToDrop() const { return request.fold && BeginsWithBlank(request.prefix); }
 
-  void DropBlanks() { request.prefix = std::string(storage::WithoutLeadingBlanks(request.prefix)); }
+  void DropBlanks() {
+    request.prefix =
+        StrCat(LeadOf(request.prefix), storage::WithoutLeadingBlanks(TextOf(request.prefix)));
+  }
 
   SearchRequest request;
   CallOptions options;
@@ -69,7 +80,9 @@ void SearchRouter::Search(SearchRequest request, const CallOptions& options, OnF
   }
   // The store needs room for the longest possible word to decode each one.
   constexpr size_t kUsualWordBytes = 24;
-  search->result.page.Reserve(asked.limit + 1, asked.limit * kUsualWordBytes + kWordBytesMax);
+  search->result.page.Reserve(
+      asked.limit + 1,
+      asked.limit * (LeadOf(asked.prefix).size() + kUsualWordBytes) + kKeyBytesMax);
   ReadLocally(search);
 }
 
@@ -150,7 +163,7 @@ void SearchRouter::Finish(const PendingPtr& search, const Status& status) {
   // meant.
   const storage::Page& page = search->result.page;
   if (status.ok() && search->request.after.empty() && search->HasBlanksToDrop() &&
-      (page.empty() || storage::WithoutLeadingBlanks(page.word(0)) == page.word(0))) {
+      (page.empty() || !BeginsWithBlank(page.word(0)))) {
     search->DropBlanks();
     search->result.missing.clear();
     return Resume(search, &SearchRouter::ReadLocally);

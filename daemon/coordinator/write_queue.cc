@@ -90,9 +90,11 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
   options.client = nullptr;  // RefuseLate has asked for each
   group->words.reserve(group->writes.size());
   group->weights.reserve(group->writes.size());
+  group->values.reserve(group->writes.size());
   for (const One& one : group->writes) {
     group->words.push_back(one.word);
     group->weights.push_back(one.weight);
+    group->values.push_back(one.value);
     options.deadline = std::min(options.deadline, one.options.deadline);
   }
   {
@@ -100,7 +102,7 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
     ++line->under_way;
     line->pace.Began(group->writes.size(), group->began);
   }
-  run_(kind, {group->words, group->weights}, options,
+  run_(kind, {group->words, group->weights, group->values}, options,
        std::bind_front(&WriteQueue::EndGroup, this, group));
 }
 

@@ -31,7 +31,7 @@ class WriteQueue {
   struct Key {
     WriteKind kind = WriteKind::kAdd;
     Consistency consistency = Consistency::kQuorum;
-    std::vector<net::NodeNumber> owners;  // of the word, ascending
+    std::vector<net::NodeNumber> owners;  // of the word; ascending, except for inserts
     uint32_t time = 0;                    // the queue's: that until the deadline, see TimeClass
     auto operator<=>(const Key&) const = default;
   };
@@ -40,6 +40,7 @@ class WriteQueue {
     uint64_t weight = kNoWeight;
     CallOptions options;
     OnWritten done;
+    Value value{};
     std::chrono::steady_clock::time_point added{};  // the queue's
   };
 
@@ -83,6 +84,7 @@ class WriteQueue {
     std::vector<One> writes;
     std::vector<std::string_view> words;
     std::vector<uint64_t> weights;
+    std::vector<Value> values;
     Clock::time_point began;
     net::RequestTrace trace;
   };

@@ -69,6 +69,15 @@ std::vector<Entry> EntriesOf(const Page& page) {
   return entries;
 }
 
+std::span<const Entry> FirstBatchOf(std::span<const Entry> entries) {
+  const size_t most = std::min(kRepairBatchEntries, entries.size());
+  size_t count = 0;
+  for (size_t bytes = 0; count < most && bytes <= kMessageEntryBytesMax; ++count) {
+    bytes += entries[count].word.size() + entries[count].value.size();
+  }
+  return entries.first(count);
+}
+
 Status CompareWithOwn(const storage::Store& store, const WordRange& range, const MissingRule& rule,
                       const Page& theirs, Page* pull, Page* push) {
   Comparison comparison(rule, theirs, pull, push);
@@ -85,9 +94,10 @@ Status CompareWithOwn(const storage::Store& store, const WordRange& range, const
 
 Status WriteInBatches(storage::Store* store, const Page& page) {
   const std::vector<Entry> entries = EntriesOf(page);
-  for (size_t begin = 0; begin < entries.size(); begin += kRepairBatchEntries) {
-    const size_t count = std::min(kRepairBatchEntries, entries.size() - begin);
-    TRIFECTA_RETURN_IF_ERROR(store->Write(std::span(entries).subspan(begin, count), {}));
+  for (std::span<const Entry> rest = entries; !rest.empty();) {
+    const std::span<const Entry> batch = FirstBatchOf(rest);
+    TRIFECTA_RETURN_IF_ERROR(store->Write(batch, {}));
+    rest = rest.subspan(batch.size());
   }
   return Status::Ok();
 }

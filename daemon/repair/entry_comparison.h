@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "storage/base/entry.h"
@@ -19,6 +20,9 @@ inline constexpr size_t kRepairBatchEntries = 4096;
 
 // The page's entries; they point into it.
 std::vector<Entry> EntriesOf(const storage::Page& page);
+
+// The first of `entries` that make a batch: at most kRepairBatchEntries, and one message's worth.
+std::span<const Entry> FirstBatchOf(std::span<const Entry> entries);
 
 // What an entry that one side lacks means.
 struct MissingRule {
@@ -36,7 +40,7 @@ struct MissingRule {
 Status CompareWithOwn(const storage::Store& store, const WordRange& range, const MissingRule& rule,
                       const storage::Page& theirs, storage::Page* pull, storage::Page* push);
 
-// Writes the entries with the versions they have, kRepairBatchEntries at a time. Returns once they
+// Writes the entries with the versions they have, a batch at a time. Returns once they
 // are durable; errors are the store's.
 Status WriteInBatches(storage::Store* store, const storage::Page& page);
 

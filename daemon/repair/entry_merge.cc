@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "storage/base/entry.h"
+#include "storage/base/key.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -16,8 +17,8 @@ Status CheckPage(const WordRange& range, std::string_view after, const Page& pag
     const std::string_view word = page.word(i);
     if (word <= before || !range.Contains(word)) {
       return {StatusCode::kDataDamaged,
-              StrCat("page out of order: the range starting at '", range.low, "' has '", word,
-                     "' after '", before, "'")};
+              StrCat("page out of order: the range starting at '", DescribeKey(range.low),
+                     "' has '", DescribeKey(word), "' after '", DescribeKey(before), "'")};
     }
     before = word;
   }

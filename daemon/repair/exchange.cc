@@ -241,6 +241,10 @@ void Exchange::OnRepair(Job job, std::string_view bytes, Millis now, Actions* ac
   const Status status = job.repair->OnReply(bytes, &head, &pull_, &push_);
   if (head.refusal != Refusal::kNone) return OnRefusal(std::move(job), head, now, actions);
   fetched_ += job.repair->fetched() - fetched;
+  if (parts_.dead != nullptr) {
+    parts_.dead->RemoveFrom(&pull_);
+    parts_.dead->RemoveFrom(&push_);
+  }
   if (const Status written = WritePulled(kRepairBatchEntries); !written.ok()) return End(written);
   SendPushes(kRepairBatchEntries, now, actions);
   if (status.ok()) {
@@ -272,12 +276,13 @@ void Exchange::SendPushes(size_t at_least, Millis now, Actions* actions) {
   if (options_.though_lost) push_.Clear();
   if (push_.size() < at_least) return;
   const std::vector<Entry> entries = EntriesOf(push_);
-  for (size_t begin = 0; begin < entries.size(); begin += kRepairBatchEntries) {
-    const size_t count = std::min(kRepairBatchEntries, entries.size() - begin);
+  for (std::span<const Entry> rest = entries; !rest.empty();) {
+    const std::span<const Entry> batch = FirstBatchOf(rest);
+    rest = rest.subspan(batch.size());
     Job job;
     job.kind = JobKind::kPush;
-    job.pushed = count;
-    job.request = Encode(WriteOf(std::span(entries).subspan(begin, count)));
+    job.pushed = batch.size();
+    job.request = Encode(WriteOf(batch));
     Send(std::move(job), now, actions);
   }
   push_.Clear();

@@ -19,6 +19,7 @@
 
 #include "daemon/repair/divergence.h"
 #include "daemon/repair/range_repair.h"
+#include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
@@ -60,6 +61,7 @@ struct ExchangeOptions {
 struct ExchangeParts {
   storage::Store* store = nullptr;
   const DigestTable* digests = nullptr;
+  const DeadRanges* dead = nullptr;  // entries there are not copied; may be null
 };
 
 // What an exchange found and did.

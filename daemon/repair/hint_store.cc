@@ -13,7 +13,8 @@ uint64_t DiskBytes(std::span<const Entry> entries) {
   constexpr uint64_t kRecordOverhead = 15;
   uint64_t bytes = (1 + entries.size() / kHintFrameEntries) *
                    (storage::kFrameHeaderBytes + storage::kFrameAlignment);
-  for (const Entry& entry : entries) bytes += entry.word.size() + kRecordOverhead;
+  for (const Entry& entry : entries)
+    bytes += entry.word.size() + entry.value.size() + kRecordOverhead;
   return bytes;
 }
 

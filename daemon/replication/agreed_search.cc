@@ -8,13 +8,15 @@
 #include "daemon/replication/read_context.h"
 #include "net/ring/preference.h"
 #include "net/ring/stable_hash.h"
+#include "storage/base/key.h"
 
 namespace trifecta::replication {
 
-uint64_t PageHash(const storage::Page& page) {
+uint64_t PageHash(const storage::Page& page, bool values) {
   uint64_t hash = page.size();
   for (size_t i = 0; i < page.size(); ++i) {
-    const Entry weighed(page.word(i), Version{page.state(i).weight, 0}, false);
+    Entry weighed(page.word(i), Version{page.state(i).weight, 0}, false);
+    if (values) weighed.value = page.state(i).value;
     hash = net::StableMix(hash ^ EntryHash(weighed));
   }
   return hash;
@@ -29,7 +31,7 @@ storage::SearchOptions LiveWordsOf(const ScanRequest& request) {
   search.typos = request.typos;
   search.limit = request.limit;
   search.order = request.order;
-  search.weights_alone = request.order == storage::Order::kRanked;
+  search.weights_alone = request.order == storage::Order::kRanked && !request.values;
   return search;
 }
 
@@ -66,7 +68,7 @@ std::optional<Agreement> AgreementFor(const ClusterView& view, std::span<const u
 
 // The words up to the end of the page, in the order of bytes.
 WordRange RangeOf(const storage::SearchOptions& search, const storage::Page& page) {
-  WordRange range = RangeOfPrefix(search.prefix);
+  WordRange range = RangeOfSearch(search.prefix);
   const bool down = search.order == storage::Order::kDescending;
   if (!search.after.empty()) {
     range = Intersection(range, down ? WordRange{"", std::string(search.after)}
@@ -74,7 +76,7 @@ WordRange RangeOf(const storage::SearchOptions& search, const storage::Page& pag
   }
   if (page.size() < search.limit) return range;
   const std::string_view last = page.word(page.size() - 1);
-  (down ? range.low : range.end) = down ? std::string(last) : Behind(last);
+  (down ? range.low : range.end) = down ? std::max(range.low, std::string(last)) : Behind(last);
   return range;
 }
 
@@ -100,9 +102,11 @@ std::vector<Digest> DigestsOf(const net::Ring& ring, std::span<const PartitionFe
 
 std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::Store& store,
                                         const LostWords& lost, const DigestTable* digests,
-                                        const storage::SearchOptions& search,
+                                        const storage::SearchOptions& options,
                                         Consistency consistency, storage::Page* page,
                                         FoldPartitions* folded) {
+  storage::SearchOptions search = options;
+  search.after = StartOf(options);
   // Before the search, what can be told without it: here it is about all words that may match.
   page->Clear();
   const bool ranked = search.order == storage::Order::kRanked;
@@ -126,8 +130,10 @@ std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::
     if (!IsEmpty(range)) agreement = AgreementFor(view, view.ring->Within(range), consistency);
   }
   if (!agreement) return std::nullopt;
-  agreement->request.hash = PageHash(*page);
   ScanRequest& scan = agreement->request.scan;
+  scan.values = !search.weights_alone && view.HasCollections();
+  agreement->request.hash = PageHash(*page, scan.values);
+  DropOtherKeySpaces(search.prefix, page);
   scan.prefix = search.prefix;
   scan.after = search.after;
   scan.limit = static_cast<uint32_t>(search.limit);

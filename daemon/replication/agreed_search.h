@@ -26,8 +26,9 @@
 
 namespace trifecta::replication {
 
-// Depends on the words of a page, their weights and their order. DO NOT CHANGE: it is on the wire.
-uint64_t PageHash(const storage::Page& page);
+// Depends on the words of a page, their weights, their order and, if asked, their values. DO NOT
+// CHANGE: it is on the wire.
+uint64_t PageHash(const storage::Page& page, bool values = false);
 
 // What a store is asked for where a replica is asked to agree.
 storage::SearchOptions LiveWordsOf(const ScanRequest& request);
@@ -48,7 +49,7 @@ struct Agreement {
 // fails.
 std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::Store& store,
                                         const LostWords& lost, const DigestTable* digests,
-                                        const storage::SearchOptions& search,
+                                        const storage::SearchOptions& options,
                                         Consistency consistency, storage::Page* page,
                                         FoldPartitions* folded = nullptr);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::replication {
@@ -30,7 +31,7 @@ void CountOperation::Begin(Millis now, Actions* actions) {
   compared_ = refused_ = false;
   to_scan_.clear();
   scans_.clear();
-  std::vector<uint32_t> partitions = view().ring->Within(RangeOfPrefix(prefix_));
+  std::vector<uint32_t> partitions = view().ring->Within(RangeOfSearch(prefix_));
   std::sort(partitions.begin(), partitions.end());
   cover_.Begin(view(), partitions, context().options().consistency);
   digests_.assign(cover_.sources().size(), {});
@@ -54,8 +55,10 @@ void CountOperation::Go(Millis now, Actions* actions) {
     again = cover_.IsAnswered();
     if (again && Compare()) return Proceed(now, actions);
   }
+  const bool default_only = prefix_.empty() && view().HasCollections();
   for (const size_t source : cover_.Choose()) {
-    context().Ask(&cover_, source, Encode(DigestRequest{cover_.FencesOf(source), prefix_}), now,
+    context().Ask(&cover_, source,
+                  Encode(DigestRequest{cover_.FencesOf(source), prefix_, default_only}), now,
                   actions);
   }
 }
@@ -148,6 +151,7 @@ void CountOperation::Proceed(Millis now, Actions* actions) {
     if (to_scan_.empty() || scans_.size() >= kCountScansAtOnce) break;
     ScanSpec spec;
     spec.prefix = prefix_;
+    spec.after = StartOf({.prefix = prefix_, .after = {}});
     spec.partitions = {to_scan_.back()};
     to_scan_.pop_back();
     scans_.push_back(std::make_unique<Scan>(std::move(spec), &context()));

@@ -29,20 +29,25 @@ uint64_t EntryHash(const Entry& entry) {
     const Uint128 product = static_cast<Uint128>(a) * b;
     return static_cast<uint64_t>(product) ^ static_cast<uint64_t>(product >> 64);
   };
-  const char* at = entry.word.data();
-  size_t left = entry.word.size();
-  uint64_t hash = kFirst ^ left;
-  uint64_t chunk;
-  for (; left > 8; left -= 8, at += 8) {
-    std::memcpy(&chunk, at, 8);
-    hash = fold(chunk ^ kSecond, hash ^ kFirst);
-  }
-  chunk = 0;
-  std::memcpy(&chunk, at, left);
-  hash = fold(chunk ^ kSecond, hash ^ kFirst);
+  const auto with_bytes = [fold](uint64_t hash, std::string_view bytes) {
+    const char* at = bytes.data();
+    size_t left = bytes.size();
+    hash ^= left;
+    uint64_t chunk;
+    for (; left > 8; left -= 8, at += 8) {
+      std::memcpy(&chunk, at, 8);
+      hash = fold(chunk ^ kSecond, hash ^ kFirst);
+    }
+    chunk = 0;
+    std::memcpy(&chunk, at, left);
+    return fold(chunk ^ kSecond, hash ^ kFirst);
+  };
+  uint64_t hash = with_bytes(kFirst, entry.word);
+  if (!entry.value.empty()) hash = with_bytes(hash, entry.value.bytes());
   hash = fold(entry.version.time ^ kSecond, hash ^ kFirst);
-  const uint64_t rest = uint64_t{entry.version.node} << 1 | (entry.tombstone ? 1 : 0);
-  if (entry != Entry(entry.word, entry.version, entry.tombstone)) {
+  const uint64_t rest =
+      uint64_t{entry.blocked} << 17 | uint64_t{entry.version.node} << 1 | (entry.tombstone ? 1 : 0);
+  if (entry.weight != 0 || entry.weight_version != (entry.tombstone ? entry.version : Version())) {
     hash = fold(entry.weight ^ kSecond, hash ^ kFirst);
     hash = fold(entry.weight_version.time ^ kSecond, hash ^ entry.weight_version.node);
   }
@@ -94,9 +99,11 @@ void DigestTable::OnApplied(std::span<const storage::AppliedEntry> entries) {
     if (partition.count != Count::kDone && !was_read) continue;
     if (applied.before.known && !IsForgotten(applied.before, horizon_)) {
       RemoveEntry({applied.entry.word, applied.before}, &partition.digest);
+      partition.bytes -= applied.before.value.size();
     } else {
       partition.bytes += applied.entry.word.size() + kEntryBytes;
     }
+    partition.bytes += applied.entry.value.size();
     AddEntry(applied.entry, horizon_, &partition.digest);
   }
   busy_.store(false, std::memory_order_relaxed);
@@ -158,7 +165,7 @@ Status DigestTable::CountPartition(const storage::Store& store, const WordRange&
           continue;
         }
         AddEntry(page.entry(i), horizon_, &counted.digest);
-        counted.bytes += page.word(i).size() + kEntryBytes;
+        counted.bytes += page.word(i).size() + page.state(i).value.size() + kEntryBytes;
       }
       if (!page.empty()) {
         counted_to_ = page.word(page.size() - 1);

@@ -63,7 +63,7 @@ class DigestTable : public storage::EntryObserver {
   // The same, and nothing while entries are being taken in: of a bulk load that takes milliseconds,
   // for which no search is to wait.
   std::optional<Digest> OfUnlessBusy(const WordRange& partition) const;
-  // What it holds, in bytes: words, and kEntryBytes for each entry besides.
+  // What it holds, in bytes: words, values, and kEntryBytes for each entry besides.
   std::optional<uint64_t> BytesOf(const WordRange& partition) const;
   // Partitions that hold live words.
   size_t filled() const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "daemon/replication/quorum_scan.h"
+#include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/match/query.h"
 
@@ -23,8 +24,13 @@ bool HaveSameReplicas(const net::Ring& ring, const std::vector<uint32_t>& partit
 }  // namespace
 
 std::vector<uint32_t> FoldPartitions::Of(const net::RingPtr& ring, std::string_view prefix) {
-  const std::string_view two = ShardRoot(prefix, 2);
-  const std::string key(two.empty() ? prefix : two);
+  const std::string_view lead = LeadOf(prefix);
+  if (!lead.empty()) {
+    std::vector<uint32_t> all = ring->Within(RangeOfPrefix(lead));
+    if (all.size() == 1) return all;  // as for most collections, which would crowd the cache
+  }
+  const std::string_view two = ShardRoot(TextOf(prefix), 2);
+  const std::string key(two.empty() ? prefix : prefix.substr(0, lead.size() + two.size()));
   MutexLock lock(&mutex_);
   if (ring != ring_ || cached_.size() == kCachedKeysMax) cached_.clear();
   ring_ = ring;
@@ -32,7 +38,7 @@ std::vector<uint32_t> FoldPartitions::Of(const net::RingPtr& ring, std::string_v
   if (found == cached_.end()) {
     std::vector<uint32_t> wide = PartitionsToSearch(*ring, key, true, 0);
     // A key that folds to nothing is matched literally, unlike the prefixes that extend it.
-    const bool is_useful = storage::SkeletonOfMatches(key, 0) != 0 &&
+    const bool is_useful = storage::SkeletonOfMatches(TextOf(key), 0) != 0 &&
                            wide.size() <= kCachedPartitionsMax && HaveSameReplicas(*ring, wide);
     found = cached_.emplace(key, is_useful ? wide : std::vector<uint32_t>()).first;
   }

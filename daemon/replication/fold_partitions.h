@@ -1,8 +1,8 @@
 // Caches the partitions that a folded search must read. Computing them takes longer than most
 // searches, because a folded prefix has matches in several places of the byte order.
 //
-// The key is the first two characters of the prefix. They match every word that the whole prefix
-// matches, so the cached partitions are a superset, which is safe to read or compare.
+// The key is the lead and the next two characters of the prefix. They match every word that the
+// whole prefix matches, so the cached partitions are a superset, which is safe to read or compare.
 #pragma once
 
 #include <cstdint>

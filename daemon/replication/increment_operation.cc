@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "daemon/replication/insert_fence.h"
 #include "daemon/replication/write_operation.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"
@@ -16,10 +17,6 @@ namespace {
 constexpr Millis kAwayPause = 250;
 // The same where an owner says that another one adds: that takes a few messages between nodes.
 constexpr Millis kTurnPause = 50;
-
-Status MayBeCounted(std::string_view why) {
-  return {StatusCode::kUnavailable, StrCat("some words may have been counted: ", why)};
-}
 
 }  // namespace
 
@@ -45,7 +42,7 @@ IncrementOperation::IncrementOperation(std::span<const WordIncrement> words, boo
   for (const WordIncrement& one : words) {
     const size_t begin = bytes_.size();
     bytes_.append(one.word);
-    words_.push_back({std::string_view(bytes_).substr(begin), one.by, one.known});
+    words_.push_back({std::string_view(bytes_).substr(begin), one.by, one.known, one.insert});
   }
 }
 
@@ -67,7 +64,16 @@ void IncrementOperation::Send(std::span<const uint32_t> words,
   for (const uint32_t word : words) {
     const std::string_view text = words_[word].word;
     const auto partition = view_->PartitionOfWord(text);
-    const NodeNumber adder = AdderOf(*view_, view_->partition(partition), passed_by);
+    NodeNumber adder = AdderOf(*view_, view_->partition(partition), passed_by);
+    if (inserts()) {
+      // While the role passes to another replica, whichever is asked refuses.
+      const NodeNumber inserter = InserterOf(view_->partition(partition));
+      if (inserter != net::kNoNodeNumber && !view_->IsLive(inserter)) {
+        return Fail(StrCat("node ", inserter, ", which decides conditional inserts of partition ",
+                           partition, ", is down"));
+      }
+      if (inserter != net::kNoNodeNumber) adder = inserter;
+    }
     if (adder == net::kNoNodeNumber) {
       return Fail(passed_by.empty() ? "no replica of the word is up"
                                     : "no replica of the word is up and has free disk space");
@@ -77,7 +83,8 @@ void IncrementOperation::Send(std::span<const uint32_t> words,
     Request& request = requests.back();
     request.words.push_back(word);
     request.partitions.push_back(partition);
-    request.bytes += text.size();
+    request.bytes +=
+        text.size() + words_[word].known.value.size() + words_[word].insert.value.size();
   }
   for (auto& [node, requests] : by_node) {
     for (Request& request : requests) {
@@ -203,6 +210,9 @@ void IncrementOperation::OnTick(Millis now, Actions* actions) {
   if (answered_) return;
   if (now >= deadline_) {
     const bool pauses = pause_end_ != kNever && under_way_ == 0;
+    if (pauses && inserts()) {
+      return Fail("the replica that decides conditional inserts is unreachable or being replaced");
+    }
     return Fail(pauses ? "the replica that applies increments to the word is unreachable but not "
                          "yet marked down"
                        : "a replica did not respond in time");
@@ -223,6 +233,11 @@ Millis IncrementOperation::next_due() const {
 void IncrementOperation::AnswerIfDone(Millis now) {
   if (answered_ || under_way_ > 0 || !again_.empty()) return;
   if (pause_end_ == kNever || now >= pause_end_) Answer(Status::Ok());
+}
+
+Status IncrementOperation::MayBeCounted(std::string_view why) const {
+  return {StatusCode::kUnavailable,
+          StrCat("some words may have been ", inserts() ? "inserted: " : "counted: ", why)};
 }
 
 void IncrementOperation::Fail(std::string why, StatusCode code) {

@@ -16,6 +16,8 @@
 // and its caller begins anew with them. Where an owner that was asked is taken for dead, the
 // operation ends. Every other failure ends the operation: what was sent may have been counted, and
 // is never sent twice.
+//
+// Conditional inserts (inserts.h) use it too, but go to the first owner alone.
 #pragma once
 
 #include <cstdint>
@@ -84,6 +86,8 @@ class IncrementOperation : public Operation {
   // Answers where nothing is to be waited for any more.
   void AnswerIfDone(Millis now);
   void Answer(Status status);
+  bool inserts() const { return !words_.empty() && words_.front().insert.known; }
+  Status MayBeCounted(std::string_view why) const;
   // Answers without the words that are left. `code` stands where no word can have been counted.
   void Fail(std::string why, StatusCode code = StatusCode::kUnavailable);
 

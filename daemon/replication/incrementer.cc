@@ -79,8 +79,26 @@ Status Incrementer::Apply(std::span<const WordIncrement> words, bool existing,
   return call.status;
 }
 
+void Incrementer::OnRing(const net::Ring& ring) {
+  constexpr uint64_t kBackdateMs = 120'000;  // twice kWriteTimeMax
+  backdate_ = std::min(kBackdateMs, ring.tombstone_grace_ms / 4) << 16;
+  created_after_ = ring.horizon;
+}
+
+Version Incrementer::CreatedVersion(Version now, const Lookup& absent) const {
+  const uint64_t backdate = backdate_;
+  if (backdate == 0) return now;
+  // The lower bound has no node number: if two replicas use it, the greater weight stays.
+  const Version least{std::max<uint64_t>(absent.version.time, created_after_) + 1, 0};
+  return std::max(least, Version{now.time - std::min(now.time, backdate), now.node});
+}
+
 Result<bool> Incrementer::Answer(const IncrementRequest& request, const net::Ring& ring,
                                  net::Millis now, IncrementReply* reply) {
+  if (request.inserts()) {
+    TRIFECTA_RETURN_IF_ERROR(Apply(request.words, true, &reply->before, &reply->after));
+    return true;
+  }
   bool has_others = false;  // a lone owner is asked once, and stores the sums at once
   bool may_pass = true;     // the owners that are left make a quorum
   for (const PartitionFence& fence : request.fences) {
@@ -311,11 +329,16 @@ Status Incrementer::Store(Calls calls) {
       const uint32_t word = distinct.place_of[place++];
       Lookup& state = states[word];
       call->before->push_back(state);
-      if (state.live()) {
+      if (one.insert.known) {
+        if (!state.live() && !state.blocked && one.insert.version > state.version) {
+          state = Lookup(Merged(state, one.insert));
+          changed[word] = true;
+        }
+      } else if (state.live()) {
         state = Added(state, one.by);
         changed[word] = true;
-      } else if (!call->existing) {
-        state = Lookup(WordState::Added(added, one.by));
+      } else if (!call->existing && !state.blocked) {
+        state = Lookup(WordState::Added(CreatedVersion(added, state), one.by));
         changed[word] = true;
       }
       call->after->push_back(state);

@@ -3,7 +3,8 @@
 //
 // An increment leaves presence and versions as it read them (storage/base/entry.h), so every later
 // set or delete wins over it, and of two that read the same the greater weight stays. A word that
-// is absent is added under a new version.
+// is absent is added under a version that is dated back (OnRing), and a blocked one is left out.
+// Conditional inserts (inserts.h) are decided here too, under the same locks.
 //
 // Any thread. Calls that arrive while another one is stored go together: a word that many nodes add
 // to at once is read, written and synced once for all of them, and each gets the states that its
@@ -24,6 +25,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -64,6 +66,11 @@ class Incrementer {
   // counted.
   Status Apply(std::span<const WordIncrement> words, bool existing, std::vector<Lookup>* before,
                std::vector<Lookup>* after);
+
+  // From now on, words that increments create are dated back by longer than a write can take, but
+  // stay above the ring's horizon. A block, delete or add that runs concurrently therefore wins,
+  // although the increment did not see it.
+  void OnRing(const net::Ring& ring);
 
   // Answers a coordinator, whose fences are those of `ring`: passes the words on, or does AddAhead
   // or else Apply, and has their errors. `now` is of a steady clock. False: nothing was done, since
@@ -119,6 +126,8 @@ class Incrementer {
   // What this node holds of a word, with what was added ahead.
   Result<Lookup> StateOf(std::string_view word) const;
   Status Store(Calls calls);
+  // The version of a word that an increment creates at `now` in place of `absent`.
+  Version CreatedVersion(Version now, const Lookup& absent) const;
   Status Pass(std::span<const WordIncrement> words, net::Millis now, IncrementReply* reply);
   // Asked under the stripes of a call's words, so that Pass tells all that was added to these.
   bool HasPassed() const;
@@ -151,6 +160,7 @@ class Incrementer {
   std::optional<net::Millis> passed_at_ TRIFECTA_GUARDED_BY(mutex_);  // the last time
   bool passed_ TRIFECTA_GUARDED_BY(mutex_) = false;                   // within kPassedTime
   bool ended_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  std::atomic<uint64_t> backdate_ = 0, created_after_ = 0;  // times of versions; see OnRing
 };
 
 }  // namespace trifecta::replication

@@ -43,6 +43,11 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
       return counted ? read : read.WithNothingDone();
     }
 
+    // Words whose values did not fit the read are left for further rounds.
+    std::vector<uint32_t> again(left.begin() + std::ssize(reading->states()), left.end());
+    const bool is_part = !again.empty();
+    left.resize(reading->states().size());
+
     std::vector<WordIncrement> adds;
     for (size_t i = 0; i < left.size(); ++i) {
       adds.push_back({names[i], words[left[i]].by, reading->states()[i]});
@@ -53,9 +58,9 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
     counted |= !adding->holders().empty();
     // An owner that is away is waited for until the deadline, or until the others have its place
     // taken.
-    rounds += !adding->met_unreachable();
+    rounds += !adding->met_unreachable() && !is_part;
     std::vector<Entry> entries;
-    std::vector<uint32_t> stored, again;
+    std::vector<uint32_t> stored;
     for (const uint32_t undone : adding->undone()) again.push_back(left[undone]);
     for (size_t i = 0; i < left.size(); ++i) {
       (*before)[left[i]] = adding->before()[i];

@@ -7,8 +7,6 @@
 // the older weight is lost by then.
 #pragma once
 
-#include <functional>
-#include <memory>
 #include <span>
 #include <vector>
 
@@ -17,9 +15,6 @@
 #include "daemon/replication/stamper.h"
 
 namespace trifecta::replication {
-
-// Runs an operation until it is answered. An error: it was not run, or not to its answer.
-using RunOperation = std::function<Status(const std::shared_ptr<Operation>& operation)>;
 
 // Fills for each word its states before and after, as Incrementer::Apply. The words are distinct,
 // at most kWriteEntriesMax, without a known state. `deadline` is absolute. kDiskFull, and

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/base/key.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -57,10 +58,13 @@ Status CheckNotLost(const LostRanges& lost, const WordRange& range) {
   if (lost == nullptr || IsEmpty(range)) return Status::Ok();
   for (const WordRange& one : *lost) {
     if (!Overlap(one, range)) continue;
+    // The message reaches clients, so it must not quote a word of another collection.
+    const bool is_own = LeadOf(one.low) == LeadOf(range.low);
+    const std::string where = is_own ? StrCat(" starting at '", TextOf(one.low), "'") : "";
     const std::string why = HoldsAllWords(*lost)
                                 ? "this node has a stale data directory"
-                                : StrCat("this node has lost words starting at '", one.low,
-                                         "' because of a corrupt file or a stale data directory");
+                                : StrCat("this node has lost words", where,
+                                         " because of a corrupt file or a stale data directory");
     return {StatusCode::kUnavailable,
             why + ", and is fetching the missing words from other replicas"};
   }

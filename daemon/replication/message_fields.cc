@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -23,14 +24,20 @@ Refusal RefusalOf(uint8_t number) {
 // weight that was set with its word shares the word's version.
 void FieldWriter::PutState(size_t bytes, const WordState& state, Version* before) {
   const bool other = state.version != *before;
-  const bool weight = state != WordState(state.version, state.tombstone);
+  const bool weight =
+      state.weight != 0 || state.weight_version != (state.tombstone ? state.version : Version());
   Varint(bytes << kEntryFlagBits | (other ? kEntryOtherVersion : 0) | (weight ? kEntryWeight : 0) |
-         (state.tombstone ? kEntryTombstone : 0));
+         (state.tombstone ? kEntryTombstone : 0) | (state.blocked ? kEntryBlocked : 0) |
+         (state.value.empty() ? 0 : kEntryValue));
   if (other) PutVersion(*before = state.version);
-  if (!weight) return;
-  const bool own_version = state.weight_version != state.version;
-  Varint(state.weight << 1 | (own_version ? 1 : 0));
-  if (own_version) PutVersion(state.weight_version);
+  if (weight) {
+    const bool own_version = state.weight_version != state.version;
+    Varint(state.weight << 1 | (own_version ? 1 : 0));
+    if (own_version) PutVersion(state.weight_version);
+  }
+  if (state.value.empty()) return;
+  Varint(state.value.size());
+  Bytes(state.value.bytes());
 }
 
 uint64_t FieldReader::ReadState(WordState* state, Version* before) {
@@ -43,7 +50,14 @@ uint64_t FieldReader::ReadState(WordState* state, Version* before) {
     if (state->weight > kWeightMax) Fail("a weight is too high");
     state->weight_version = (weight & 1) != 0 ? ReadVersion() : state->version;
   }
-  return head >> kEntryFlagBits;
+  state->blocked = (head & kEntryBlocked) != 0;
+  if (state->blocked && !state->tombstone) Fail("a live entry is blocked");
+  if ((head & kEntryValue) != 0) {
+    const std::string_view value = Bytes(kValueBytesMax, "a value is too long");
+    if (value.empty() || state->tombstone) Fail("a value is empty or belongs to a tombstone");
+    if (ok()) state->value = Value(value);
+  }
+  return (head & ~(kEntryValue | kEntryBlocked)) >> kEntryFlagBits;
 }
 
 void PutBytes(std::string* to, std::string_view bytes) {
@@ -57,7 +71,7 @@ void PutVersion(std::string* to, const Version& version) {
 }
 
 void PutLookup(std::string* to, const Lookup& lookup) {
-  FieldWriter writer(to, 1 + kEntryOverheadMax);
+  FieldWriter writer(to, 1 + kEntryOverheadMax + lookup.value.size());
   writer.Byte(lookup.known ? 1 : 0);
   Version none;
   if (lookup.known) writer.PutState(0, lookup, &none);
@@ -166,14 +180,14 @@ std::string_view FieldReader::Text(size_t most) {
 }
 
 std::string_view FieldReader::Prefix() {
-  const std::string_view prefix = Bytes(kWordBytesMax, "a prefix is too long");
-  if (!ValidatePrefix(prefix).ok()) Fail("invalid prefix");
+  const std::string_view prefix = Bytes(kKeyBytesMax, "a prefix is too long");
+  if (!ValidateKeyPrefix(prefix).ok()) Fail("invalid prefix");
   return prefix;
 }
 
 std::string_view FieldReader::Word() {
-  const std::string_view word = Bytes(kWordBytesMax, "a word is too long");
-  if (!ValidateWord(word).ok()) Fail("invalid word");
+  const std::string_view word = Bytes(kKeyBytesMax, "a word is too long");
+  if (!ValidateKey(word).ok()) Fail("invalid word");
   return word;
 }
 

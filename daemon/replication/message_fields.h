@@ -20,10 +20,13 @@ inline constexpr uint64_t kEntryTombstone = 1;
 inline constexpr uint64_t kEntryOtherVersion = 2;  // a version follows; else it is the one before
 inline constexpr uint64_t kEntryWeight = 4;        // a weight follows, else it has its usual one
 inline constexpr int kEntryFlagBits = 3;
+// Protocol 2 adds two flags above the length, which has 11 bits.
+inline constexpr uint64_t kEntryValue = 1 << 14;  // a value follows the weight, with its length
+inline constexpr uint64_t kEntryBlocked = 1 << 15;
 
-// What an entry takes besides its word, at most: two varints below 8,192, a weight of 54 bits and
-// two versions.
-inline constexpr size_t kEntryOverheadMax = 2 + 2 + 8 + 10 + 10;
+// What an entry takes besides its word and value, at most: the head, two lengths, a weight of 54
+// bits and two versions.
+inline constexpr size_t kEntryOverheadMax = 3 + 2 + 2 + 8 + 10 + 10;
 
 // Appends to a string whose growth is settled beforehand: a bulk batch is written at memory speed.
 class FieldWriter {

@@ -1,15 +1,15 @@
 #include "daemon/replication/messages.h"
 
 #include "daemon/replication/message_fields.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 #include "storage/match/pattern.h"
 
 namespace trifecta::replication {
 namespace {
 
-constexpr uint8_t kDescending = 1, kRanked = 2;
+constexpr uint8_t kDescending = 1, kRanked = 2, kValues = 4;
 
 // A word's length and a byte of it.
 constexpr size_t kEntryBytesMin = 2;
@@ -17,7 +17,8 @@ constexpr size_t kEntryBytesMin = 2;
 void PutEntries(std::string* to, std::span<const Entry> entries) {
   PutVarint(to, entries.size());
   size_t bound = 0;
-  for (const Entry& entry : entries) bound += entry.word.size() + kEntryOverheadMax;
+  for (const Entry& entry : entries)
+    bound += entry.word.size() + entry.value.size() + kEntryOverheadMax;
   FieldWriter writer(to, bound);
   Version version;
   for (const Entry& entry : entries) {
@@ -35,7 +36,7 @@ std::vector<Entry> ReadEntries(FieldReader* from) {
   for (uint64_t i = 0; i < count && from->ok(); ++i) {
     WordState state;
     const std::string_view word = from->Raw(from->ReadState(&state, &version));
-    if (!ValidateWord(word).ok()) from->Fail("invalid word");
+    if (!ValidateKey(word).ok()) from->Fail("invalid word");
     if (version == Version()) from->Fail("an entry has no version");
     entries.emplace_back(word, state);
   }
@@ -49,7 +50,8 @@ void PutScan(std::string* to, const ScanRequest& request) {
   PutVarint(to, request.limit);
   const bool ranked = request.order == storage::Order::kRanked;
   const bool down = request.order == storage::Order::kDescending;
-  PutFixed(to, static_cast<uint8_t>((down ? kDescending : 0) | (ranked ? kRanked : 0)));
+  PutFixed(to, static_cast<uint8_t>((down ? kDescending : 0) | (ranked ? kRanked : 0) |
+                                    (request.values ? kValues : 0)));
   if (ranked) {
     PutVarint(to, request.after_weight);
     PutFixed(to, static_cast<uint8_t>(request.fold));
@@ -60,14 +62,15 @@ void PutScan(std::string* to, const ScanRequest& request) {
 void ReadScan(FieldReader* from, ScanRequest* request) {
   request->fences = from->Fences();
   request->prefix = from->Prefix();
-  request->after = from->Bytes(kWordBytesMax, "the cursor is too long");
+  request->after = from->Bytes(kKeyBytesMax, "the cursor is too long");
   request->limit = static_cast<uint32_t>(from->Number(kPageEntriesMax, "the limit is too high"));
   if (request->limit == 0) from->Fail("the limit is 0");
-  const uint8_t flags = from->Flags(kDescending | kRanked);
+  const uint8_t flags = from->Flags(kDescending | kRanked | kValues);
+  request->values = (flags & kValues) != 0;
   request->order =
       (flags & kDescending) != 0 ? storage::Order::kDescending : storage::Order::kAscending;
   if ((flags & kRanked) != 0) {
-    if (flags != kRanked) from->Fail("conflicting sort orders");
+    if ((flags & kDescending) != 0) from->Fail("conflicting sort orders");
     request->order = storage::Order::kRanked;
     request->after_weight = from->Number(kWeightMax, "a weight is too high");
     request->fold = from->Bool();
@@ -116,7 +119,8 @@ std::string Encode(const StatesRequest& request) {
 }
 
 std::string Encode(const IncrementRequest& request) {
-  std::string bytes = BeginRequest(RequestKind::kIncrement);
+  std::string bytes =
+      BeginRequest(request.inserts() ? RequestKind::kInsert : RequestKind::kIncrement);
   PutFences(&bytes, request.fences);
   PutFixed(&bytes, static_cast<uint8_t>(request.existing));
   PutVarint(&bytes, request.words.size());
@@ -124,6 +128,7 @@ std::string Encode(const IncrementRequest& request) {
     PutBytes(&bytes, one.word);
     PutVarint(&bytes, one.by);
     PutLookup(&bytes, one.known);
+    if (request.inserts()) PutLookup(&bytes, one.insert);
   }
   PutVarint(&bytes, request.passed_by.size());
   for (const net::NodeNumber node : request.passed_by) PutVarint(&bytes, node);
@@ -153,6 +158,7 @@ std::string Encode(const DigestRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kDigest);
   PutFences(&bytes, request.fences);
   PutBytes(&bytes, request.prefix);
+  if (request.default_only) PutFixed(&bytes, uint8_t{1});
   return bytes;
 }
 
@@ -186,7 +192,9 @@ Status Decode(std::string_view bytes, StatesRequest* request) {
 }
 
 Status Decode(std::string_view bytes, IncrementRequest* request) {
-  FieldReader from = ReadRequest(RequestKind::kIncrement, bytes);
+  const Result<RequestKind> kind = KindOf(bytes);
+  const bool inserts = kind.ok() && *kind == RequestKind::kInsert;
+  FieldReader from = ReadRequest(inserts ? RequestKind::kInsert : RequestKind::kIncrement, bytes);
   request->fences = from.Fences();
   request->existing = from.Bool();
   request->words.resize(from.Count(kWriteEntriesMax, 4, "too many words"));
@@ -194,7 +202,10 @@ Status Decode(std::string_view bytes, IncrementRequest* request) {
     one.word = from.Word();
     one.by = from.Number(kWeightMax, "an increment is too high");
     one.known = from.ReadLookup();
+    one.insert = inserts ? from.ReadLookup() : Lookup();
+    if (inserts && !one.insert.live()) from.Fail("an insert has no live state");
   }
+  if (inserts && request->words.empty()) from.Fail("no inserts");
   request->passed_by.resize(from.Count(net::kCopiesMax, 1, "too many replicas"));
   for (net::NodeNumber& node : request->passed_by) {
     node = static_cast<net::NodeNumber>(from.Number(UINT16_MAX, "invalid node number"));
@@ -225,6 +236,8 @@ Status Decode(std::string_view bytes, DigestRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kDigest, bytes);
   request->fences = from.Fences();
   request->prefix = from.Prefix();
+  request->default_only = from.left() > 0;
+  if (request->default_only && from.Byte() != 1) from.Fail("trailing bytes");
   return from.End();
 }
 

@@ -43,8 +43,9 @@ enum class RequestKind : uint8_t {
   kStates = 9,      // the entries of many words
   kIncrement = 10,  // add to the weights of words
   kAgree = 11,      // whether a search finds the same here
+  kInsert = 12,     // store entries whose words are absent; protocol 2
 };
-inline constexpr RequestKind kLastRequestKind = RequestKind::kAgree;
+inline constexpr RequestKind kLastRequestKind = RequestKind::kInsert;
 
 struct PartitionFence {
   uint32_t partition = 0;
@@ -88,7 +89,10 @@ struct StatesRequest {
   std::vector<PartitionFence> fences;  // of all partitions that the words are in
   std::vector<std::string_view> words;
 };
-// One for each word, in order.
+// A reply ends early, after the state with which its values exceed this many bytes. An increment
+// carries them twice in one reply.
+inline constexpr size_t kStatesValueBytesMax = size_t{2} << 20;
+// One for each word, in order, up to that limit.
 struct StatesReply {
   std::vector<Lookup> states;
 };
@@ -99,6 +103,9 @@ struct WordIncrement {
   std::string_view word;
   uint64_t by = 1;  // at most kWeightMax; a weight stays at that
   Lookup known;     // what is known of the word elsewhere: merged first
+  // If known, this is a conditional insert and no increment: the state is stored unless the word is
+  // live or blocked, or has a newer tombstone.
+  Lookup insert{};
 };
 struct IncrementRequest {
   std::vector<PartitionFence> fences;  // of all partitions that the words are in
@@ -106,6 +113,9 @@ struct IncrementRequest {
   std::vector<WordIncrement> words;
   // Owners that come first, and have passed these words on (IncrementReply); at most kCopiesMax.
   std::vector<net::NodeNumber> passed_by = {};
+
+  // Either all words are inserts, and the request is of kind kInsert, or none is.
+  bool inserts() const { return !words.empty() && words.front().insert.known; }
 };
 // The states before and after, one for each word; the same state twice: the word was left out.
 struct IncrementReply {
@@ -134,6 +144,8 @@ struct ScanRequest {
   uint64_t after_weight = 0;
   bool fold = false;
   unsigned typos = 0;
+  // Protocol 2, any order: ranked entries come with their values, and PageHash covers values.
+  bool values = false;
 };
 // The entries, and whether they end what there is; if not, the last of them is as far as was
 // scanned.
@@ -172,6 +184,7 @@ struct StampReply {
 struct DigestRequest {
   std::vector<PartitionFence> fences;
   std::string_view prefix;
+  bool default_only = false;  // protocol 2: the empty prefix means the default collection alone
 };
 // One for each fence, in order: of all that the partition holds, but that `live` counts only words
 // that begin with the prefix.

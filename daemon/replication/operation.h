@@ -9,7 +9,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <limits>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -75,5 +77,8 @@ class Operation {
   virtual bool answered() const = 0;
   virtual bool done() const = 0;
 };
+
+// Runs an operation until it is answered. An error: it was not run, or not to its answer.
+using RunOperation = std::function<Status(const std::shared_ptr<Operation>& operation)>;
 
 }  // namespace trifecta::replication

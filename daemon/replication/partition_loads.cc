@@ -5,6 +5,7 @@
 
 #include "daemon/topology/topology_messages.h"
 #include "net/ring/preference.h"
+#include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/base/word_head.h"
 
@@ -28,7 +29,12 @@ std::string Completed(std::string place) {
     place += static_cast<char>(first == 0xe0 ? 0xa0 : first == 0xf0 ? 0x90 : 0x80);
   }
   while (place.size() < lead + length) place += static_cast<char>(0x80);
-  return ValidateWord(place).ok() ? place : std::string();
+  return ValidateKeyPrefix(place).ok() ? place : std::string();
+}
+
+// Whether `byte` can follow `prefix` in a key. Bytes below kFirstByte occur only in leads.
+bool MayFollow(const std::string& prefix, unsigned byte) {
+  return byte >= kFirstByte || ValidateKeyPrefix(prefix + static_cast<char>(byte)).ok();
 }
 
 // The first live word of the range, or the last; "" where there is none.
@@ -57,7 +63,8 @@ Result<std::string> FindMiddle(const storage::Store& store, const WordRange& ran
 
   // The middle word begins with `shared`, which grows by a byte a turn.
   std::string shared = first->substr(0, SharedLength(*first, *last));
-  while (shared.size() < net::kBorderBytesMax) {
+  if (shared.starts_with(kCatalogLead)) return std::string();
+  while (TextOf(shared).size() < net::kBorderBytesMax) {
     // The last byte before which less than half of the words are.
     unsigned low = 0, high = kEndByte;
     while (high - low > 1) {
@@ -73,8 +80,9 @@ Result<std::string> FindMiddle(const storage::Store& store, const WordRange& ran
     uint64_t best_share = 0;
     for (const unsigned byte : {low, high}) {
       if (byte == kEndByte) continue;
-      const std::string place = Completed(shared + static_cast<char>(std::max(byte, kFirstByte)));
-      if (place.empty() || place.size() > net::kBorderBytesMax || place == range.low ||
+      const std::string place =
+          Completed(shared + static_cast<char>(MayFollow(shared, byte) ? byte : kFirstByte));
+      if (place.empty() || !net::IsValidBorder(place) || place == range.low ||
           !range.Contains(place)) {
         continue;
       }
@@ -85,11 +93,12 @@ Result<std::string> FindMiddle(const storage::Store& store, const WordRange& ran
       best_share = share;
       best = place;
     }
-    const bool is_short = CountCharacters(best) <= k_factor;
+    const bool is_short = CountCharacters(TextOf(best)) <= k_factor;
     if (best_share * 8 >= *all * (is_short ? 2 : 3) && best_share > 0) return best;
     // No word in the middle goes on: this is as good as it gets.
-    if (low < kFirstByte) return best_share > 0 ? best : std::string();
+    if (!MayFollow(shared, low)) return best;
     shared += static_cast<char>(low);
+    if (shared == kCatalogLead) return best;
   }
   return std::string();
 }

@@ -17,8 +17,9 @@ namespace trifecta::replication {
 
 // The place with about as many of the live words of `range` on either side, in as few characters as
 // will do: at least a quarter of the words is on either side, and three eighths where the place has
-// more than `k_factor` characters. "" where there is none, as in a range of one word. Takes a
-// millisecond or so, however many words there are; errors are the store's.
+// more than `k_factor` characters. "" where there is none, as in a range of one word. The catalog
+// is never split, so that one request reads any of its records. Takes a millisecond or so, however
+// many words there are; errors are the store's.
 Result<std::string> FindMiddle(const storage::Store& store, const WordRange& range,
                                unsigned k_factor);
 

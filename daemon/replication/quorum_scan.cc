@@ -1,12 +1,20 @@
 #include "daemon/replication/quorum_scan.h"
 
+#include "storage/base/key.h"
 #include "storage/match/query.h"
 
 namespace trifecta::replication {
 
+void DropOtherKeySpaces(std::string_view prefix, storage::Page* page) {
+  if (!prefix.empty()) return;
+  size_t size = page->size();
+  while (size > 0 && HasLead(page->word(size - 1))) --size;
+  if (size < page->size()) page->Resize(size);
+}
+
 std::vector<uint32_t> PartitionsToSearch(const net::Ring& ring, std::string_view prefix, bool fold,
                                          unsigned typos) {
-  if (!fold && typos == 0) return ring.Within(RangeOfPrefix(prefix));
+  if (!fold && typos == 0) return ring.Within(RangeOfSearch(prefix));
   const storage::Query query(prefix, fold, typos);
   const auto begin = [&ring](size_t at) -> std::string_view {
     return at < ring.order.size() ? ring.partitions[ring.order[at]].begin : std::string_view();

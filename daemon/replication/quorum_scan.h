@@ -56,10 +56,21 @@ struct ScanSpec {
   uint64_t after_weight = 0;
   bool fold = false;
   unsigned typos = 0;
+  bool values = false;               // the entries must have their values
   std::vector<uint32_t> partitions;  // only words of these; by ascending number
   bool partial = false;              // goes on without partitions that R owners cannot answer for
   size_t repairs_max = 0;            // words whose stale owners are noted
 };
+
+// Where a search in byte order begins. The empty prefix matches every key, so an ascending search
+// of the whole default collection starts after the keys that have a lead.
+inline std::string_view StartOf(const storage::SearchOptions& search) {
+  const bool skips =
+      search.prefix.empty() && search.after.empty() && search.order == storage::Order::kAscending;
+  return skips ? "\x1f" : search.after;
+}
+// A descending one runs into those keys instead: this removes them from the end of its page.
+void DropOtherKeySpaces(std::string_view prefix, storage::Page* page);
 
 // The partitions that may have words which begin like `prefix`, in the order of words. With fold or
 // typos words begin in several ways, which lie apart: "iph" is in some 15 of 1,000 partitions then,

@@ -25,8 +25,7 @@ void PutBound(std::string* to, std::string_view before, std::string_view bound) 
 std::string ReadBound(FieldReader* from, std::string_view before) {
   std::string bound(
       before.substr(0, from->Number(before.size(), "a bound's shared prefix is too long")));
-  bound +=
-      from->Bytes(kWordBytesMax - std::min(bound.size(), kWordBytesMax), "a bound is too long");
+  bound += from->Bytes(kKeyBytesMax - std::min(bound.size(), kKeyBytesMax), "a bound is too long");
   return bound;
 }
 
@@ -65,7 +64,7 @@ Status Decode(std::string_view bytes, RangesRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kRanges, bytes);
   if (from.Varint() != 1) from.Fail("expected exactly one fence");
   request->fence = from.Fence();
-  request->low = from.Bytes(kWordBytesMax, "a bound is too long");
+  request->low = from.Bytes(kKeyBytesMax, "a bound is too long");
   request->ends = ReadEnds(&from, request->low);
   return from.End();
 }

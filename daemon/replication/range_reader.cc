@@ -1,6 +1,7 @@
 #include "daemon/replication/range_reader.h"
 
 #include "daemon/replication/digest_table.h"
+#include "storage/base/limits.h"
 
 namespace trifecta::replication {
 
@@ -18,6 +19,17 @@ Status ReadRange(const storage::Store& store, const WordRange& range, size_t lim
   TRIFECTA_RETURN_IF_ERROR(store.Search(search, page));
   *end = page->size() < limit;
   return Status::Ok();
+}
+
+bool CutToMessageSize(storage::Page* page) {
+  if (page->size() * (kKeyBytesMax + kValueBytesMax) <= kMessageEntryBytesMax) return false;
+  size_t bytes = 0, fitting = 0;
+  for (; fitting < page->size() && bytes <= kMessageEntryBytesMax; ++fitting) {
+    bytes += page->word(fitting).size() + page->state(fitting).value.size();
+  }
+  if (fitting == page->size()) return false;
+  page->Resize(fitting);
+  return true;
 }
 
 void AddEntry(const Entry& entry, uint64_t horizon, Digest* to) {

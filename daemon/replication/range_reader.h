@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "daemon/replication/messages.h"
+#include "storage/base/key.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
 #include "storage/store.h"
@@ -28,15 +29,27 @@ inline bool IsUpTo(std::string_view word, std::string_view high) {
 Status ReadRange(const storage::Store& store, const WordRange& range, size_t limit,
                  storage::Page* page, bool* end);
 
+// The keys and values that one message carries, in bytes: half of what it may have, so that a
+// coordinator that merges the pages of many replicas holds some MB for each.
+inline constexpr size_t kMessageEntryBytesMax = size_t{4} << 20;
+
+// Cuts the page after the entry with which it exceeds that. Returns whether it removed any.
+bool CutToMessageSize(storage::Page* page);
+
 // Whether all owners have had the entry, by the horizon of the ring document.
 inline bool IsUpToHorizon(const WordState& state, uint64_t horizon) {
   return std::max(state.version, state.weight_version).time <= horizon;
+}
+// The constant version of a catalog record says nothing of its age.
+inline bool IsUpToHorizon(const Entry& entry, uint64_t horizon) {
+  return !entry.word.starts_with(kCatalogLead) &&
+         IsUpToHorizon(static_cast<const WordState&>(entry), horizon);
 }
 
 // Whether it is a deletion that all owners have had. Some stores hold it still and others not, so
 // whoever compares them passes over it.
 inline bool IsForgotten(const WordState& state, uint64_t horizon) {
-  return state.tombstone && IsUpToHorizon(state, horizon);
+  return state.tombstone && !state.blocked && IsUpToHorizon(state, horizon);
 }
 
 // Takes an entry into a digest, unless it is forgotten.

@@ -3,11 +3,15 @@
 namespace trifecta::replication {
 namespace {
 
-// Whether both name the same words with the same weights.
-bool AreSame(const storage::Page& a, const storage::Page& b) {
+// So many states always fit one reply.
+constexpr size_t kQuestionWordsMax = kStatesValueBytesMax / kValueBytesMax;
+
+// Whether both name the same words with the same weights, and `values` if those matter.
+bool AreSame(const storage::Page& a, const storage::Page& b, bool values) {
   if (a.size() != b.size()) return false;
   for (size_t i = 0; i < a.size(); ++i) {
     if (a.state(i).weight != b.state(i).weight || a.word(i) != b.word(i)) return false;
+    if (values && a.state(i).value != b.state(i).value) return false;
   }
   return true;
 }
@@ -71,7 +75,8 @@ bool RankedScan::TakeSame() {
     if (cover_.source(i).state != SourceState::kAnswered) continue;
     if (cover_.source(i).at.size() < cover_.partitions().size()) return false;
     if (first == nullptr) first = &told_[i];
-    if (told_[i].end != first->end || !AreSame(told_[i].page, first->page)) return false;
+    if (told_[i].end != first->end || !AreSame(told_[i].page, first->page, spec_.values))
+      return false;
   }
   if (first == nullptr || (!first->end && first->page.size() < sink_->wanted())) return false;
   if (spec_.fold && !IsInOrder(first->page)) return false;
@@ -119,7 +124,7 @@ uint64_t RankedScan::WeightOf(const Candidate& candidate) const {
 // and the word is live.
 std::vector<size_t> RankedScan::Doubtful(const Candidate& candidate) const {
   std::vector<size_t> untold;
-  bool same = candidate.told.empty();
+  bool same = candidate.told.empty() && !spec_.values;
   for (size_t source = 0; source < told_.size(); ++source) {
     if (cover_.source(source).state != SourceState::kAnswered ||
         !cover_.AnswersFor(source, candidate.index) || candidate.IsToldBy(source)) {
@@ -182,6 +187,7 @@ void RankedScan::AskForMore(Millis now, Actions* actions) {
   request.after_weight = asked_after_.last_weight;
   request.fold = spec_.fold;
   request.typos = spec_.typos;
+  request.values = spec_.values;
   request.order = storage::Order::kRanked;
   // Equal replicas need no spare words, and files have the first ten or so written down.
   request.limit = rounds_ == 0 ? static_cast<uint32_t>(std::min(sink_->wanted(), kPageEntriesMax))
@@ -220,8 +226,8 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
   std::map<size_t, Question> ask;
   for (const Best& one : best) {
     for (const size_t source : Doubtful(*one.candidate)) {
-      ask.try_emplace(source, Question{source, {}})
-          .first->second.words.emplace_back(one.place.word);
+      Question& question = ask.try_emplace(source, Question{source, {}}).first->second;
+      if (question.words.size() < kQuestionWordsMax) question.words.emplace_back(one.place.word);
     }
   }
   if (!ask.empty()) {
@@ -242,7 +248,9 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
     NoteStale(one.place.word, *one.candidate);
     // A word whose weight has changed since the page before may rank before its end: it was there.
     if (!settled_.last.empty() && !ComesFirst(settled_.place(), one.place)) continue;
-    if (!sink_->Take({one.place.word, WordState({}, false, one.place.weight, {})})) {
+    Entry entry(one.place.word, WordState::Weighing(one.place.weight));
+    if (spec_.values) entry.value = one.candidate->merged.value;
+    if (!sink_->Take(entry)) {
       running_ = false;
       return false;
     }

@@ -9,6 +9,7 @@
 #include "daemon/replication/range_server.h"
 #include "daemon/replication/replica_scan.h"
 #include "net/ring/preference.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/match/deadline.h"
@@ -190,6 +191,7 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
     case RequestKind::kStates:
       return Decoded(index, request, &Batch::States);
     case RequestKind::kIncrement:
+    case RequestKind::kInsert:
       return Decoded(index, request, &Batch::Increment);
     case RequestKind::kScan:
       return Decoded(index, request, &Batch::Scan);
@@ -385,12 +387,15 @@ void Batch::States(size_t index, const StatesRequest& request) {
   }
   const LostRanges before = lost();
   StatesReply reply;
+  size_t value_bytes = 0;
   for (const std::string_view word : request.words) {
+    if (value_bytes > kStatesValueBytesMax) break;
     const auto found = parts_.store->Get(word);
     if (!found.ok()) return Refuse(index, Refused(found.status()));
     const std::string text(word);
     if (!KnowsAll(index, before, {text, text + '\0'})) return;
     reply.states.push_back(*found);
+    value_bytes += found->value.size();
   }
   replies_[index] = Encode(head(), reply);
 }
@@ -405,10 +410,16 @@ void Batch::Increment(size_t index, const IncrementRequest& request) {
   const Status known = CheckKnown(before, request.words);
   if (!known.ok()) return Refuse(index, Refused(known));
   const auto is_own = [&](const PartitionFence& fence) {
+    if (request.inserts()) return InserterOf(ring_->partitions[fence.partition]) == self_;
     return !parts_.adds || parts_.adds(fence.partition, request.passed_by);
   };
+  const auto is_held_back = [this](const WordIncrement& one) {
+    return one.insert.known && parts_.insert_fence != nullptr &&
+           !parts_.insert_fence->Admits(ring_->epoch, one.insert.version, parts_.now());
+  };
   IncrementReply reply;
-  Result<bool> answered = std::ranges::all_of(request.fences, is_own);
+  Result<bool> answered = std::ranges::all_of(request.fences, is_own) &&
+                          std::ranges::none_of(request.words, is_held_back);
   if (*answered) answered = parts_.incrementer->Answer(request, *ring_, parts_.now(), &reply);
   if (!answered.ok()) return Refuse(index, Refused(answered.status()));
   if (!*answered)
@@ -442,7 +453,8 @@ void Batch::Agree(size_t index, const AgreeRequest& request) {
   const Status status = parts_.store->Search(search, &page_);
   if (!status.ok()) return Refuse(index, Refused(status));
   if (!KnowsAll(index, before, {})) return;
-  replies_[index] = Encode(head(), AgreeReply{PageHash(page_) == request.hash});
+  replies_[index] =
+      Encode(head(), AgreeReply{PageHash(page_, request.scan.values) == request.hash});
 }
 
 // Digests ----------------------------------------------------------------------------------------
@@ -450,7 +462,8 @@ void Batch::Agree(size_t index, const AgreeRequest& request) {
 // Sums tell nothing of which words are in them: with any lost, none are given.
 void Batch::Digests(size_t index, const DigestRequest& request) {
   if (!Admits(index, request.fences) || !KnowsAll(index, lost(), {})) return;
-  const WordRange below = RangeOfPrefix(request.prefix);
+  const WordRange below =
+      request.default_only ? RangeOfSearch(request.prefix) : RangeOfPrefix(request.prefix);
   DigestReply reply;
   for (const PartitionFence& fence : request.fences) {
     const WordRange range = ring_->RangeOf(fence.partition);

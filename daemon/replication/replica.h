@@ -13,6 +13,7 @@
 
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/incrementer.h"
+#include "daemon/replication/insert_fence.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/recent_writes.h"
@@ -41,6 +42,8 @@ class Replica {
     std::function<bool(uint32_t partition, std::span<const net::NodeNumber> passed_by)> adds = {};
     // A steady clock; only increments ask it.
     std::function<net::Millis()> now = [] { return net::Millis{0}; };
+    // Null: conditional inserts are never held back after a change of the ring.
+    const InsertFence* insert_fence = nullptr;
   };
   explicit Replica(Parts parts) : parts_(std::move(parts)) {}
 

@@ -1,28 +1,9 @@
 #include "daemon/replication/replica_scan.h"
 
-#include <utility>
-
 #include "daemon/replication/agreed_search.h"
-#include "storage/base/limits.h"
+#include "daemon/replication/range_reader.h"
 
 namespace trifecta::replication {
-namespace {
-
-using storage::Page;
-
-// Cuts the page where its words come to more than kScanBytesMax; gives whether it did.
-bool CutPage(Page* page) {
-  if (page->size() * kWordBytesMax <= kScanBytesMax) return false;
-  size_t bytes = 0, fitting = 0;
-  while (fitting < page->size() && bytes <= kScanBytesMax) bytes += page->word(fitting++).size();
-  if (fitting == page->size()) return false;
-  Page cut;
-  for (size_t i = 0; i < fitting; ++i) cut.Add(page->entry(i));
-  *page = std::move(cut);
-  return true;
-}
-
-}  // namespace
 
 Status Scan(const storage::Store& store, const WordRange& within, const ScanRequest& request,
             ScanReply* reply, storage::Deadline::TimePoint deadline, bool legacy_fold) {
@@ -37,7 +18,7 @@ Status Scan(const storage::Store& store, const WordRange& within, const ScanRequ
   }
   TRIFECTA_RETURN_IF_ERROR(store.Search(search, &reply->page));
   reply->end = reply->page.size() < request.limit;
-  if (CutPage(&reply->page)) reply->end = false;
+  if (CutToMessageSize(&reply->page)) reply->end = false;
   return Status::Ok();
 }
 

@@ -1,8 +1,6 @@
 // A replica's reading of its store for kScan. Any thread; errors are the store's.
 #pragma once
 
-#include <cstddef>
-
 #include "daemon/replication/messages.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
@@ -10,10 +8,6 @@
 #include "storage/store.h"
 
 namespace trifecta::replication {
-
-// Words of one ScanReply, in bytes: half of what a reply may have, so that a coordinator that
-// merges the pages of many replicas holds some MB for each. Pages of longer words end earlier.
-inline constexpr size_t kScanBytesMax = size_t{4} * 1024 * 1024;
 
 // Fills the reply to a request whose fences have been compared. `within`: from the first to the
 // last of the partitions that it names. `legacy_fold`: the coordinator runs release 0.1.0

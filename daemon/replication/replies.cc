@@ -2,8 +2,8 @@
 
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/messages.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
-#include "storage/base/word.h"
 #include "storage/base/word_head.h"
 
 namespace trifecta::replication {
@@ -65,7 +65,9 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
 void PutPage(std::string* to, const storage::Page& page) {
   PutVarint(to, page.size());
   size_t bound = 0;
-  for (size_t i = 0; i < page.size(); ++i) bound += page.word(i).size() + kEntryOverheadMax;
+  for (size_t i = 0; i < page.size(); ++i) {
+    bound += page.word(i).size() + page.state(i).value.size() + kEntryOverheadMax;
+  }
   FieldWriter writer(to, bound);
   std::string_view before;
   Version version;
@@ -93,7 +95,7 @@ void ReadPage(FieldReader* from, storage::Page* page) {
     const std::string_view rest = from->Raw(bytes);
     if (!from->ok()) return;
     word.append(rest);
-    if (!ValidateWord(word).ok()) return from->Fail("invalid word");
+    if (!ValidateKey(word).ok()) return from->Fail("invalid word");
     page->Add({word, state});
   }
 }

@@ -6,14 +6,17 @@
 #include <utility>
 
 #include "daemon/replication/ranked_scan.h"
+#include "storage/base/key.h"
 
 namespace trifecta::replication {
 
 SearchOperation::SearchOperation(const storage::SearchOptions& options, bool partial,
                                  Consistency consistency, Millis deadline, Millis hedge)
-    : ReadOperation({consistency, deadline, hedge}), limit_(options.limit) {
+    : ReadOperation({consistency, deadline, hedge}),
+      limit_(options.limit),
+      wants_values_(!options.weights_alone) {
   spec_.prefix = options.prefix;
-  spec_.after = options.after;
+  spec_.after = StartOf(options);
   spec_.after_weight = options.after_weight;
   spec_.fold = options.fold;
   spec_.typos = options.typos;
@@ -27,12 +30,13 @@ void SearchOperation::Begin(Millis now, Actions* actions) {
   missing_.clear();
   stale_.clear();
   scans_ = 0;
+  spec_.values = wants_values_ && view().HasCollections();
   const net::Ring& ring = *view().ring;
   if (spec_.order == storage::Order::kRanked) {
     left_ = PartitionsToSearch(ring, spec_.prefix, spec_.fold, spec_.typos);
     return BeginScan(now, actions);
   }
-  WordRange range = RangeOfPrefix(spec_.prefix);
+  WordRange range = RangeOfSearch(spec_.prefix);
   if (!spec_.after.empty() && spec_.order == storage::Order::kAscending) {
     range = Intersection(range, {Behind(spec_.after), ""});
   } else if (!spec_.after.empty()) {
@@ -85,6 +89,7 @@ void SearchOperation::Tick(Millis now, Actions* actions) {
 }
 
 bool SearchOperation::Take(const Entry& entry) {
+  if (spec_.prefix.empty() && HasLead(entry.word)) return false;  // past the default collection
   if (!entry.tombstone) page_.Add(entry);
   return page_.size() < limit_;
 }
@@ -93,7 +98,8 @@ void SearchOperation::Proceed(Millis now, Actions* actions) {
   if (scan_->running()) return;
   if (!scan_->status().ok()) return Answer(scan_->status());
   for (const uint32_t partition : scan_->missing()) {
-    missing_.push_back(view().partition(partition).begin);
+    const std::string& begin = view().partition(partition).begin;
+    missing_.emplace_back(LeadOf(begin) == LeadOf(spec_.prefix) ? TextOf(begin) : "");
   }
   std::copy(scan_->stale().begin(), scan_->stale().end(), std::back_inserter(stale_));
   if (page_.size() == limit_) return AnswerAndRepair(now, actions);

@@ -41,7 +41,8 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
 
   // Once answered with an ok status. A page shorter than the limit is the end.
   const storage::Page& page() const { return page_; }
-  // Where the partitions begin that the page lacks, ascending. Empty: the page is complete.
+  // Where the partitions begin that the page lacks, ascending, as words of the collection that
+  // is searched. Empty: the page is complete.
   const std::vector<std::string>& missing() const { return missing_; }
 
  private:
@@ -65,6 +66,7 @@ class SearchOperation : public ReadOperation, private QuorumScanSink {
 
   ScanSpec spec_;  // but for its partitions
   const size_t limit_;
+  const bool wants_values_;
   storage::Page page_;
   std::vector<uint32_t> left_;  // partitions to be scanned still, in the order of the search
   size_t scans_ = 0;            // begun by this ring

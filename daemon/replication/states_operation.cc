@@ -3,9 +3,21 @@
 #include <algorithm>
 
 namespace trifecta::replication {
+namespace {
 
-StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis deadline)
-    : ReadOperation({Consistency::kQuorum, deadline, kHedgeDefault}) {
+// Whether the reply has a state for each of `asked` words, or ends early with reason.
+bool IsComplete(const StatesReply& reply, size_t asked) {
+  if (reply.states.size() >= asked) return reply.states.size() == asked;
+  size_t bytes = 0;
+  for (const Lookup& state : reply.states) bytes += state.value.size();
+  return bytes > kStatesValueBytesMax;
+}
+
+}  // namespace
+
+StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis deadline,
+                                 Consistency consistency)
+    : ReadOperation({consistency, deadline, kHedgeDefault}) {
   size_t bytes = 0;
   for (const std::string_view word : words) bytes += word.size();
   bytes_.reserve(bytes);
@@ -55,7 +67,7 @@ void StatesOperation::TakeReply(uint32_t id, const Result<std::string_view>& rep
   const size_t source = cover_.Find(id);
   if (source == ReadCover::kNone) return;
   const bool taken = context().Accept(reply, &cover_, source, now, actions, &replies_[source]);
-  if (taken && replies_[source].states.size() != words_of_[source].size()) cover_.Lost(source);
+  if (taken && !IsComplete(replies_[source], words_of_[source].size())) cover_.Lost(source);
   if (!context().awaits_view()) Go(now, actions);
 }
 
@@ -65,15 +77,44 @@ void StatesOperation::Tick(Millis now, Actions* actions) {
 
 void StatesOperation::Merge() {
   states_.assign(words_.size(), {});
+  std::vector<bool> told(words_.size()), differs(words_.size());
+  size_t count = words_.size();
   for (size_t source = 0; source < replies_.size(); ++source) {
     if (cover_.source(source).state != SourceState::kAnswered) continue;
-    for (size_t i = 0; i < words_of_[source].size(); ++i) {
-      const Lookup& told = replies_[source].states[i];
-      Lookup& state = states_[words_of_[source][i]];
-      if (told.known) state = state.known ? Lookup(Merged(state, told)) : told;
+    const std::vector<Lookup>& held = replies_[source].states;
+    const std::vector<uint32_t>& words = words_of_[source];
+    if (held.size() < words.size()) count = std::min<size_t>(count, words[held.size()]);
+    for (size_t i = 0; i < held.size(); ++i) {
+      Lookup& state = states_[words[i]];
+      if (told[words[i]] && held[i] != state) differs[words[i]] = true;
+      told[words[i]] = true;
+      if (held[i].known) state = state.known ? Lookup(Merged(state, held[i])) : held[i];
     }
   }
+  size_t kept = 0;
+  for (size_t bytes = 0; kept < count && bytes <= kStatesValueBytesMax; ++kept) {
+    bytes += states_[kept].value.size();
+    if (differs[kept]) divergent_.push_back(static_cast<uint32_t>(kept));
+  }
+  states_.resize(kept);
   Answer(Status::Ok());
+}
+
+Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,
+                  const RunOperation& run, std::vector<Lookup>* states,
+                  std::vector<uint32_t>* divergent) {
+  states->clear();
+  while (states->size() < words.size()) {
+    const auto first = static_cast<uint32_t>(states->size());
+    const auto read =
+        std::make_shared<StatesOperation>(words.subspan(first), deadline, consistency);
+    TRIFECTA_RETURN_IF_ERROR(run(read));
+    TRIFECTA_RETURN_IF_ERROR(read->status());
+    states->insert(states->end(), read->states().begin(), read->states().end());
+    if (divergent == nullptr) continue;
+    for (const uint32_t place : read->divergent()) divergent->push_back(first + place);
+  }
+  return Status::Ok();
 }
 
 }  // namespace trifecta::replication

@@ -14,10 +14,14 @@ namespace trifecta::replication {
 class StatesOperation : public ReadOperation {
  public:
   // The words are valid and copied, at most kWriteEntriesMax. `deadline` is absolute.
-  StatesOperation(std::span<const std::string_view> words, Millis deadline);
+  StatesOperation(std::span<const std::string_view> words, Millis deadline,
+                  Consistency consistency = Consistency::kQuorum);
 
-  // Once answered with an ok status: one for each word, in order.
+  // Once answered with an ok status: one for each word, in order. If the values exceed
+  // kStatesValueBytesMax, only for the first words, but for at least one.
   const std::vector<Lookup>& states() const { return states_; }
+  // The places of those states that a replica which answered lacks in part or altogether.
+  const std::vector<uint32_t>& divergent() const { return divergent_; }
 
   // When it was first started.
   Millis began() const { return began_; }
@@ -38,7 +42,14 @@ class StatesOperation : public ReadOperation {
   std::vector<std::vector<uint32_t>> words_of_;  // by source: those that it is asked for
   std::vector<StatesReply> replies_;             // by source
   std::vector<Lookup> states_;
+  std::vector<uint32_t> divergent_;
   Millis began_ = kNever;
 };
+
+// Replaces `states` with one for each word, by as many operations as the size of their values
+// requires. `divergent`, unless null, gets the places as StatesOperation::divergent.
+Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,
+                  const RunOperation& run, std::vector<Lookup>* states,
+                  std::vector<uint32_t>* divergent = nullptr);
 
 }  // namespace trifecta::replication

@@ -6,7 +6,8 @@
 
 namespace trifecta::replication {
 
-WordBatch::WordBatch(std::span<const std::string_view> words, std::span<const uint64_t> weights) {
+WordBatch::WordBatch(std::span<const std::string_view> words, std::span<const uint64_t> weights,
+                     std::span<const Value> values) {
   size_t bytes = 0;
   for (const std::string_view word : words) bytes += word.size();
   bytes_.reserve(bytes);
@@ -22,9 +23,11 @@ WordBatch::WordBatch(std::span<const std::string_view> words, std::span<const ui
     if (table[at] != 0) {
       given_.push_back(table[at] - 1);
       if (!weights.empty() && weights[i] != kNoWeight) weights_[table[at] - 1] = weights[i];
+      if (!values.empty()) values_[table[at] - 1] = values[i];
       continue;
     }
     if (!weights.empty()) weights_.push_back(weights[i]);
+    if (!values.empty()) values_.push_back(values[i]);
     bytes_.append(given);
     ends_.push_back(static_cast<uint32_t>(bytes_.size()));
     given_.push_back(static_cast<uint32_t>(ends_.size() - 1));

@@ -22,7 +22,8 @@ class WriteFindings {
   // A replica's outcome of a word that was sent in this version.
   void Note(uint32_t word, Version sent, const EntryOutcome& outcome) {
     Found& found = words_[word];
-    if (outcome.before > found.before && outcome.before != own_[0] && outcome.before != own_[1]) {
+    if (outcome.before > found.before && outcome.before != own_[0] && outcome.before != own_[1] &&
+        outcome.before != sent) {
       found.before = outcome.before;
       found.live = outcome.existed;
     }
@@ -60,6 +61,8 @@ class WriteFindings {
     }
     return outweighed;
   }
+  // The newest version that a replica had before, other than the write's own.
+  Version before(uint32_t word) const { return words_[word].before; }
   // Whether the word was live before.
   bool existed(uint32_t word) const { return words_[word].live; }
 

@@ -35,7 +35,9 @@ void WriteGroups::AddRound(const ClusterView& view, std::span<const uint32_t> wo
     uint32_t first = begin[partition];
     size_t bytes = 0;
     for (uint32_t i = first; i < end; ++i) {
-      bytes += batch_.word(order_[i]).size();
+      const uint32_t word = order_[i];
+      bytes += batch_.word(word).size() +
+               (is_given() ? states_[word].value.size() : batch_.value(word).size());
       if (bytes < kWriteGroupBytes && i + 1 < end) continue;
       WriteGroup& group = groups_.emplace_back();
       group.partition = partition;

@@ -17,15 +17,15 @@
 
 namespace trifecta::replication {
 
-// Words of one group and of one call, in bytes: three calls fit what the transport holds for a node
-// while one is under way.
+// Words and values of one group and of one call, in bytes: three calls fit what the transport holds
+// for a node while one is under way.
 inline constexpr size_t kWriteGroupBytes = size_t{1} << 20;
 inline constexpr size_t kWriteCallBytes = size_t{4} << 20;
 
 struct WriteGroup {
   uint32_t partition = 0;
   uint32_t first = 0, count = 0;  // see WriteGroups::words
-  size_t bytes = 0;               // of the words
+  size_t bytes = 0;               // of the words and values
   unsigned round = 0;
   net::Epoch changed = 0;  // the fence
   bool waits_for_ring = false;
@@ -48,10 +48,14 @@ struct GroupHolder {
 
 class WriteGroups {
  public:
-  // `weights` as for a WordBatch.
+  // `weights` and `values` as for a WordBatch. `blocked` makes the tombstones blocks.
   WriteGroups(std::span<const std::string_view> words, std::span<const uint64_t> weights,
-              bool tombstone, Consistency consistency)
-      : batch_(words, weights), tombstone_(tombstone), consistency_(consistency) {}
+              bool tombstone, Consistency consistency, std::span<const Value> values = {},
+              bool blocked = false)
+      : batch_(words, weights, values),
+        tombstone_(tombstone),
+        blocked_(blocked),
+        consistency_(consistency) {}
 
   // Entries of distinct words, stored as they are.
   WriteGroups(std::span<const Entry> entries, Consistency consistency)
@@ -74,7 +78,12 @@ class WriteGroups {
   // What this write makes of a word.
   WordState StateOf(uint32_t word, Version version) const {
     if (is_given()) return states_[word];
-    return tombstone_ ? WordState(version, true) : WordState::Added(version, batch_.weight(word));
+    if (tombstone_) return blocked_ ? WordState::Blocked(version) : WordState(version, true);
+    return WordState::Added(version, batch_.weight(word), batch_.value(word));
+  }
+  // The version under which a word is sent in a round that has `version`.
+  Version VersionOf(uint32_t word, Version version) const {
+    return is_given() ? states_[word].version : version;
   }
 
   // Groups of these words, behind those that there are.
@@ -100,6 +109,7 @@ class WriteGroups {
 
   const WordBatch batch_;
   const bool tombstone_;
+  const bool blocked_ = false;
   const Consistency consistency_;
   const std::vector<WordState> states_;  // by word; empty: StateOf makes them
   std::vector<uint32_t> order_;          // words, by group

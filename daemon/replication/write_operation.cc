@@ -19,11 +19,12 @@ using State = WriteQuorum::State;
 
 WriteOperation::WriteOperation(std::span<const std::string_view> words, bool tombstone,
                                Consistency consistency, Millis deadline, Stamper* stamper,
-                               std::span<const uint64_t> weights)
+                               std::span<const uint64_t> weights, std::span<const Value> values,
+                               bool blocked)
     : tombstone_(tombstone),
       deadline_(deadline),
       stamper_(stamper),
-      groups_(words, weights, tombstone, consistency),
+      groups_(words, weights, tombstone, consistency, values, blocked),
       findings_(groups_.batch().size()) {}
 
 WriteOperation::WriteOperation(std::span<const Entry> entries, std::vector<GroupHolder> holders,
@@ -225,7 +226,7 @@ void WriteOperation::TakeOutcomes(const Sent& call) {
     group.may_be_stored = true;
     for (const uint32_t word : groups_.words(group)) {
       if (may_be_lost && !outcome->applied) findings_.SetOutweighed(word);
-      findings_.Note(word, versions_[group.round], *outcome++);
+      findings_.Note(word, groups_.VersionOf(word, versions_[group.round]), *outcome++);
     }
     if (WriteGroup* current = Current(index)) current->quorum.Set(call.to, State::kStored);
   }
@@ -418,6 +419,9 @@ void WriteOperation::Answer(Status status, Millis now) {
   answered_ = true;
   status_ = std::move(status);
   outweighed_ = findings_.Outweighed();
+  for (uint32_t word = 0; groups_.is_given() && word < groups_.batch().size(); ++word) {
+    preceded_by_.push_back(findings_.before(word));
+  }
   uint32_t met = 0;  // words given so far, each once
   for (const uint32_t word : groups_.batch().given()) {
     existed_.push_back(word == met ? findings_.existed(met++) : !tombstone_);

@@ -62,9 +62,11 @@ class WriteOperation : public Operation {
  public:
   // The words are valid ones, at most kWriteEntriesMax, and copied; one that is given twice is
   // written once. `deadline` is absolute, or kNever. `stamper` is this node's and outlives the
-  // operation. `weights` as for a WordBatch; deleted words have none.
+  // operation. `weights` and `values` as for a WordBatch; deleted words have none. `blocked` makes
+  // the tombstones blocks.
   WriteOperation(std::span<const std::string_view> words, bool tombstone, Consistency consistency,
-                 Millis deadline, Stamper* stamper, std::span<const uint64_t> weights = {});
+                 Millis deadline, Stamper* stamper, std::span<const uint64_t> weights = {},
+                 std::span<const Value> values = {}, bool blocked = false);
 
   // Stores these entries as they are, copied, in one round: states that come of what an owner has
   // read, and that `holders` have already. Who has them in memory alone must store them, too: it
@@ -89,6 +91,10 @@ class WriteOperation : public Operation {
   const std::vector<bool>& existed() const { return existed_; }
   // Entries given of which an owner holds a newer weight, by their place in the order given.
   const std::vector<uint32_t>& outweighed() const { return outweighed_; }
+  // For each entry given, the newest presence other than its own that a replica had before it, by
+  // the replies up to the answer; existed() tells whether it was live. The version is zero if there
+  // was none.
+  const std::vector<Version>& preceded_by() const { return preceded_by_; }
 
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
@@ -168,6 +174,7 @@ class WriteOperation : public Operation {
   Status status_;
   std::vector<bool> existed_;
   std::vector<uint32_t> outweighed_;
+  std::vector<Version> preceded_by_;
   bool answered_ = false, done_ = false;
   Millis replies_end_ = kNever;   // kRepliesPatience, once it has begun
   Millis patience_end_ = kNever;  // kLastOwnersPatience, once the client has its answer

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <tuple>
 
+#include "storage/base/text.h"
+
 namespace trifecta::replication {
 namespace {
 
@@ -28,6 +30,23 @@ const NodeView* ClusterView::Find(NodeNumber number) const {
 bool ClusterView::IsLive(NodeNumber number) const {
   const NodeView* node = Find(number);
   return node != nullptr && node->live;
+}
+
+Status ClusterView::CheckHasCollections() const {
+  if (HasCollections()) return Status::Ok();
+  std::vector<std::string> behind;
+  for (const NodeView& node : nodes) {
+    if (node.number == self || (node.live && node.protocol >= net::kCollectionsProtocol)) continue;
+    behind.push_back(node.live ? node.address : StrCat(node.address, " (down)"));
+  }
+  const std::string remedy =
+      behind.empty() ? "every node is upgraded and the cluster is about to switch; retry"
+                     : StrCat("upgrade and start these nodes: ", StrJoin(behind, ", "));
+  return Status(StatusCode::kUnavailable,
+                StrCat("collections, values, blocks and conditional inserts are unavailable while "
+                       "the cluster uses the protocol of an older release; ",
+                       remedy))
+      .WithNothingDone();
 }
 
 size_t ClusterView::ReadsNeeded(size_t copies, Consistency consistency) const {

@@ -33,6 +33,7 @@ struct NodeView {
   bool live = true;          // alive or suspect, as the membership has it; this node itself always
   Millis round_trip = 0;     // 0: not measured yet
   bool legacy_fold = false;  // it runs release 0.1.0 (storage::SearchOptions::legacy_fold)
+  net::ProtocolVersion protocol = 0;  // the latest that it speaks; 0: unknown
 };
 
 struct ClusterView {
@@ -50,6 +51,11 @@ struct ClusterView {
   // True when every partition is this node's alone and none moves: no other node has to be asked.
   bool IsSole() const { return sole; }
   bool sole = false;  // kept by Finish
+
+  // Whether the cluster's protocol has named collections, values, blocks and conditional inserts.
+  bool HasCollections() const { return ring->protocol >= net::kCollectionsProtocol; }
+  // The same as a status: kUnavailable names the nodes that hold the protocol back.
+  Status CheckHasCollections() const;
 
   // How many of `copies` owners a read or a write needs: a majority, or the configured number, but
   // never more than there are copies.

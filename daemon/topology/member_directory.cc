@@ -80,7 +80,8 @@ ViewPtr MemberDirectory::View(std::string given_up) const {
     const net::KnownNode* known = gossip_.Find(member.id);
     view->nodes.push_back({member.number, member.id, AddressOf(member.id, ring_), member.zone,
                            IsLive(member.id), known == nullptr ? 0 : known->round_trip,
-                           known != nullptr && known->record.version == "0.1.0"});
+                           known != nullptr && known->record.version == "0.1.0",
+                           known != nullptr ? known->record.protocol : net::ProtocolVersion{0}});
   }
   view->Finish();
   return view;

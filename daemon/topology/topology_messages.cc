@@ -53,7 +53,8 @@ class Reader {
       PartitionLoad load;
       load.partition = static_cast<uint32_t>(Number(net::kPartitionsMax - 1));
       load.bytes = Number(UINT64_MAX);
-      load.middle = Text(net::kBorderBytesMax);
+      load.middle = from_.LengthPrefixed().substr(0, net::kKeyBorderBytesMax + 1);
+      Check(net::IsValidBorder(load.middle));
       load.full = Byte(0, 1) == 1;
       Check(loads.empty() || loads.back().partition < load.partition);
       loads.push_back(std::move(load));
@@ -148,7 +149,7 @@ std::string EncodeTopologyMessage(const TopologyMessage& message) {
       for (const PartitionLoad& load : message.loads) {
         PutVarint(&bytes, load.partition);
         PutVarint(&bytes, load.bytes);
-        PutText(&bytes, load.middle, net::kBorderBytesMax);
+        PutText(&bytes, load.middle, net::kKeyBorderBytesMax);
         PutFixed(&bytes, static_cast<uint8_t>(load.full));
       }
       break;

@@ -24,6 +24,7 @@ constexpr StatusTitle kTitles[] = {
     {408, "Request Timeout", "Request timeout"},
     {409, "Conflict", "Conflict"},
     {411, "Length Required", "Length required"},
+    {412, "Precondition Failed", "Precondition failed"},
     {413, "Payload Too Large", "Content too large"},
     {414, "URI Too Long", "URI too long"},
     {415, "Unsupported Media Type", "Unsupported media type"},
@@ -93,7 +94,7 @@ Response ProblemResponse(int status, std::string_view code, std::string_view det
   return response;
 }
 
-Response ResponseFor(const Status& status) {
+Response ResponseFor(const Status& status, std::string_view extra) {
   struct Mapping {
     StatusCode from;
     int status;
@@ -103,6 +104,14 @@ Response ResponseFor(const Status& status) {
       {StatusCode::kInvalidArgument, 400, "bad_request"},
       {StatusCode::kInvalidWord, 422, "invalid_word"},
       {StatusCode::kInvalidWeight, 422, "invalid_weight"},
+      {StatusCode::kInvalidValue, 422, "invalid_value"},
+      {StatusCode::kInvalidCollection, 422, "invalid_collection"},
+      {StatusCode::kInvalidGeneration, 422, "invalid_generation"},
+      {StatusCode::kCollectionNotFound, 404, "collection_not_found"},
+      {StatusCode::kWrongCollectionType, 409, "wrong_collection_type"},
+      {StatusCode::kStaleGeneration, 409, "stale_generation"},
+      {StatusCode::kConflict, 409, "conflict"},
+      {StatusCode::kAlreadyExists, 412, "already_exists"},
       {StatusCode::kNotFound, 404, "not_found"},
       {StatusCode::kTooLarge, 413, "too_large"},
       {StatusCode::kUnavailable, 503, "unavailable"},
@@ -112,14 +121,14 @@ Response ResponseFor(const Status& status) {
       {StatusCode::kIoError, 500, "io_error"},
   };
   if (status.code() == StatusCode::kDataDamaged) {
-    return ProblemResponse(503, "unavailable", status.message(), {}, Retry::kNever);
+    return ProblemResponse(503, "unavailable", status.message(), extra, Retry::kNever);
   }
   for (const Mapping& mapping : kMappings) {
     if (mapping.from == status.code()) {
-      return ProblemResponse(mapping.status, mapping.code, status.message());
+      return ProblemResponse(mapping.status, mapping.code, status.message(), extra);
     }
   }
-  return ProblemResponse(500, "internal", status.message());
+  return ProblemResponse(500, "internal", status.message(), extra);
 }
 
 }  // namespace trifecta::net

@@ -127,6 +127,7 @@ struct Route {
   // connection ends: else a stranger sends a million in a second, and answering takes half a
   // minute.
   bool for_anybody = false;
+  bool needs_no_body = false;  // a POST may then omit Content-Length, as `curl -X POST` does
 
   // Whether cpp-httplib serves it (net/http/peer_server.h). Such a route is a POST to a literal
   // path, with a buffered body; its handler neither streams nor defers the response.
@@ -151,6 +152,6 @@ Response ProblemResponse(int status, std::string_view code, std::string_view det
 // and kUnreachable 503 unavailable with Retry-After, kDataDamaged 503 unavailable that is not
 // retryable, kTimeout 504 timeout, kDiskFull 507 disk_full, others 500 internal (kIoError:
 // io_error).
-Response ResponseFor(const Status& status);
+Response ResponseFor(const Status& status, std::string_view extra = {});
 
 }  // namespace trifecta::net

@@ -124,7 +124,7 @@ bool RefuseHead(const Router& router, const HttpHead& head, const Route** route,
     *refusal =
         ProblemResponse(400, "bad_request",
                         StrCat(name, ": not supported in internode requests; remove the header"));
-  } else if (!head.chunked && !head.content_length &&
+  } else if (!head.chunked && !head.content_length && !match.route->needs_no_body &&
              (head.method == "POST" || match.route->streams_body)) {
     *refusal = ProblemResponse(411, "length_required",
                                "send the body with Content-Length or Transfer-Encoding: chunked");

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "net/ring/preference.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -72,7 +73,7 @@ Status CheckPartition(const Ring& ring, size_t i) {
   const auto wrong = [&](const char* part, const char* text) {
     return InvalidArgument(StrCat("partition ", i, ": ", part, " ", text));
   };
-  if (partition.begin.size() > kBorderBytesMax || !ValidatePrefix(partition.begin).ok()) {
+  if (!IsValidBorder(partition.begin, ring.protocol)) {
     return wrong("its lower bound", "is not a valid boundary");
   }
   if (const char* text = WrongOwners(ring, partition.owners))
@@ -225,6 +226,11 @@ std::vector<uint32_t> Ring::Within(const WordRange& range) const {
   const size_t first = PlaceOf(*this, range.low);
   return {order.begin() + static_cast<ptrdiff_t>(first),
           order.begin() + static_cast<ptrdiff_t>(std::max(first, last))};
+}
+
+bool IsValidBorder(std::string_view border, ProtocolVersion protocol) {
+  if (HasLead(border) && protocol < kCollectionsProtocol) return false;
+  return TextOf(border).size() <= kBorderBytesMax && ValidateKeyPrefix(border).ok();
 }
 
 Status CheckQuorums(unsigned copies, unsigned reads, unsigned writes) {

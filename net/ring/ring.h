@@ -36,6 +36,8 @@ inline constexpr unsigned kPartitionsMax = 8192;
 // Where a partition begins is told in the fewest bytes that divide its words; 8,192 of the longest
 // take 1 MB.
 inline constexpr size_t kBorderBytesMax = 128;
+// The same with the lead of a collection (storage/base/key.h), which adds up to 0.5 MB.
+inline constexpr size_t kKeyBorderBytesMax = kBorderBytesMax + 64;
 // Copies of a partition. More than a few only slow writes down; 16 is what an owner list holds.
 inline constexpr unsigned kCopiesMax = 16;
 // The largest k_factor: with more characters nearly every word would be a shard of its own.
@@ -187,6 +189,9 @@ inline bool TakesOut(RingChangeKind kind) {
   return kind == RingChangeKind::kLeave || kind == RingChangeKind::kRemove;
 }
 
+// Whether a partition may begin at `border` in a ring of this protocol version.
+bool IsValidBorder(std::string_view border, ProtocolVersion protocol = kProtocolVersion);
+
 // Takes part in the agreement on the next document.
 inline bool Votes(const Member& member) {
   return member.state == MemberState::kActive || member.state == MemberState::kLeaving;
@@ -214,7 +219,7 @@ std::string EncodeRing(const Ring& ring);
 Result<Ring> DecodeRing(std::string_view bytes, ProtocolVersion speaks = kProtocolVersion);
 
 // A document is never longer: 4,096 live members at their longest names take 2.2 MB, 61,439 left
-// ones 1.3 MB, 8,192 partitions with borders, owners and targets 2.1 MB, and a lexicon 16 KB.
+// ones 1.3 MB, 8,192 partitions with borders, owners and targets 2.6 MB, and a lexicon 16 KB.
 inline constexpr size_t kRingBytesMax = 6u << 20;
 
 }  // namespace trifecta::net

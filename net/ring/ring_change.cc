@@ -381,6 +381,8 @@ Result<Ring> RaiseProtocol(const Ring& ring) {
   TRIFECTA_RETURN_IF_ERROR(CheckIdle(ring));
   Ring next = Next(ring);
   ++next.protocol;
+  // New fences make every node fetch this ring before it stores or reads anything that is new.
+  for (Partition& partition : next.partitions) partition.changed = next.epoch;
   return Checked(std::move(next));
 }
 

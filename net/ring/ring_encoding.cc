@@ -86,7 +86,7 @@ Member ReadMember(Decoder* from) {
 Partition ReadPartition(Decoder* from, std::string_view before) {
   Partition partition;
   partition.begin = before.substr(0, from->Varint());
-  partition.begin += from->LengthPrefixed().substr(0, kBorderBytesMax + 1);
+  partition.begin += from->LengthPrefixed().substr(0, kKeyBorderBytesMax + 1);
   partition.bytes = from->Varint();
   partition.changed = from->Varint();
   partition.step = ReadEnum(from, MoveStep::kNone, MoveStep::kCleanUp);

@@ -156,7 +156,7 @@ Status CheckPartitions(const Ring& ring, const Ring& next) {
     Partition before = ring.partitions[i];
     const Partition& after = next.partitions[i];
     before.bytes = after.bytes;
-    if (split[i]) before.changed = next.epoch;
+    if (split[i] || next.protocol != ring.protocol) before.changed = next.epoch;
     if (before == after) continue;
     if (before.begin != after.begin)
       return InvalidArgument(StrCat("partition ", i, " has a different lower bound"));

@@ -178,7 +178,8 @@ TEST_CASE("Anything but one string member named word is refused") {
     CHECK(CodeOfWord(text) == StatusCode::kInvalidArgument);
   }
   CHECK(ParseWordObject("{\"wrod\":\"a\"}").status().message() ==
-        "unknown member \"wrod\": expected \"word\", \"weight\" or \"increment\"");
+        "unknown member \"wrod\": expected \"word\", \"weight\", \"increment\", \"value\" or "
+        "\"blocked\"");
 }
 
 TEST_CASE("A word's object may have a weight, as any number whose value is whole") {

@@ -392,10 +392,10 @@ TEST_CASE("A node that was given up takes no words, and still gives those that i
   CHECK(api.Call("GET", "/api/v1/words/trial").status == 200);
 }
 
-TEST_CASE("A write with a precondition is rejected and changes nothing") {
+TEST_CASE("A write with an unsupported precondition is rejected and changes nothing") {
   Api api;
   api.Call("PUT", "/api/v1/words/a?weight=5");
-  for (const Headers& condition : std::vector<Headers>{{{"if-none-match", "*"}},
+  for (const Headers& condition : std::vector<Headers>{{{"if-none-match", "\"5\""}},
                                                        {{"If-Match", "*"}},
                                                        {{"if-match", "\"5\""}},
                                                        {{"If-Match", ""}}}) {
@@ -403,7 +403,7 @@ TEST_CASE("A write with a precondition is rejected and changes nothing") {
       const auto response = api.Call(method, target, body, condition);
       INFO(method << " " << target);
       CHECK(ProblemOf(response) == "400 bad_request");
-      CHECK(response.body.find("Match: conditional writes are not supported") != std::string::npos);
+      CHECK(response.body.find("Match: the only condition that is supported") != std::string::npos);
     };
     rejects("PUT", "/api/v1/words/a?weight=9");
     rejects("PUT", "/api/v1/words?word=b");

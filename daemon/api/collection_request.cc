@@ -1,0 +1,31 @@
+#include "daemon/api/collection_request.h"
+
+namespace trifecta::daemon {
+
+ApiRoute InCollection(ApiRoute route, std::string_view pattern) {
+  route.pattern = pattern;
+  route.parameters.emplace_back("generation");
+  return route;
+}
+
+Result<CollectionRef> CollectionOf(const net::Request& request) {
+  if (!request.path.starts_with(kCollectionsPath)) return CollectionRef();
+  CollectionRef collection{request.segments.at(0)};
+  TRIFECTA_RETURN_IF_ERROR(ValidateCollectionName(collection.name));
+  if (const auto token = request.Query("generation")) {
+    const Result<Generation> generation =
+        replication::ParseGenerationToken(collection.name, *token);
+    if (!generation.ok()) return generation.status();
+    collection.generation = *generation;
+  }
+  return collection;
+}
+
+Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collection,
+                        std::string_view word, const CallOptions& options) {
+  return context.coordinator->collections().Read(
+      collection, Access::kReadWords, options,
+      [&](const Scope& scope) { return context.coordinator->Find(scope.KeyOf(word), options); });
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,22 @@
+// What the routes of words share with their counterparts under /api/v1/collections/NAME.
+#pragma once
+
+#include <string_view>
+
+#include "daemon/api/routes.h"
+#include "daemon/coordinator/collections.h"
+
+namespace trifecta::daemon {
+
+inline constexpr std::string_view kCollectionsPath = "/api/v1/collections/";
+
+// `route` under `pattern`, whose first wildcard is the name of a collection.
+ApiRoute InCollection(ApiRoute route, std::string_view pattern);
+
+// The collection and generation that the request names; the default collection on other routes.
+Result<CollectionRef> CollectionOf(const net::Request& request);
+
+Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collection,
+                        std::string_view word, const CallOptions& options);
+
+}  // namespace trifecta::daemon

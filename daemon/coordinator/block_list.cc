@@ -1,0 +1,174 @@
+#include "daemon/coordinator/block_list.h"
+
+#include <algorithm>
+#include <unordered_set>
+
+#include "daemon/coordinator/coordinator.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// Index entries that are read at a time: at most 5 MB.
+constexpr size_t kBlockPageEntries = 1'000;
+
+std::vector<std::string_view> ViewsOf(const std::vector<std::string>& keys) {
+  return {keys.begin(), keys.end()};
+}
+
+// The weights and values of a write: those that a list gives, or else those of earlier states.
+struct Contents {
+  void Add(const WordList& list, size_t i, const Lookup& earlier) {
+    const bool keeps_weight = list.weight(i) == kNoWeight && earlier.live();
+    weights.push_back(keeps_weight ? earlier.weight : list.weight(i));
+    values.push_back(list.value(i).empty() ? earlier.value : list.value(i));
+  }
+
+  std::vector<uint64_t> weights;
+  std::vector<Value> values;
+};
+
+}  // namespace
+
+std::string BlockList::IndexKey(std::string_view key) const {
+  return StrCat(LeadOfBlocks(lead_), TextOf(key));
+}
+
+Status BlockList::Block(const WordList& list, std::vector<Written>* written) {
+  std::vector<std::string> index;
+  for (const std::string_view key : list.words) index.push_back(IndexKey(key));
+  const Result<std::vector<Lookup>> states = coordinator_->States(list.words, options_);
+  if (!states.ok()) return states.status();
+  const Result<std::vector<Lookup>> remembered = coordinator_->States(ViewsOf(index), options_);
+  if (!remembered.ok()) return remembered.status();
+  Contents contents;
+  for (size_t i = 0; i < index.size(); ++i) {
+    contents.Add(list, i, (*states)[i].blocked ? (*remembered)[i] : (*states)[i]);
+    if (contents.weights.back() == kNoWeight) contents.weights.back() = 0;
+  }
+  TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
+      WriteKind::kAdd, {ViewsOf(index), contents.weights, contents.values}, options_, written));
+  TRIFECTA_RETURN_IF_ERROR(
+      coordinator_->WriteAndWait(WriteKind::kBlock, {list.words}, options_, written));
+  for (Written& one : *written) one.blocked = true;
+  return Status::Ok();
+}
+
+Status BlockList::Unblock(const WordList& list, std::vector<Written>* written) {
+  std::vector<std::string> index;
+  for (const std::string_view key : list.words) index.push_back(IndexKey(key));
+  const Result<std::vector<Lookup>> states = coordinator_->States(list.words, options_);
+  if (!states.ok()) return states.status();
+  const Result<std::vector<Lookup>> remembered = coordinator_->States(ViewsOf(index), options_);
+  if (!remembered.ok()) return remembered.status();
+  Contents contents;
+  for (size_t i = 0; i < index.size(); ++i) {
+    // A live word keeps its value, so that repeating the request does not lose what it restored.
+    contents.Add(list, i, (*states)[i].blocked ? (*remembered)[i] : (*states)[i]);
+    if ((*states)[i].live()) contents.weights.back() = list.weight(i);
+  }
+  return coordinator_->WriteAndWait(
+      WriteKind::kAdd, {list.words, contents.weights, contents.values}, options_, written);
+}
+
+Result<std::vector<bool>> BlockList::Find(std::span<const std::string_view> keys) {
+  std::vector<bool> blocked;
+  if (!coordinator_->CheckHasCollections().ok()) return blocked;
+  CallOptions options = options_;
+  options.consistency = std::min(options.consistency, Consistency::kQuorum);
+  const Result<SearchResult> index = coordinator_->SearchAndWait(
+      {.prefix = LeadOfBlocks(lead_), .limit = kBlockPageEntries}, options);
+  if (index.ok() && index->page.empty()) return blocked;
+
+  // If the index is long or unavailable, the words' own partitions are asked about all of them.
+  const bool is_whole = index.ok() && index->page.size() < kBlockPageEntries;
+  std::unordered_set<std::string_view> listed;
+  for (size_t i = 0; is_whole && i < index->page.size(); ++i) {
+    listed.insert(TextOf(index->page.word(i)));
+  }
+  std::vector<size_t> places;
+  std::vector<std::string_view> candidates;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (is_whole && !listed.contains(TextOf(keys[i]))) continue;
+    places.push_back(i);
+    candidates.push_back(keys[i]);
+  }
+  const Result<std::vector<Lookup>> states = coordinator_->States(candidates, options);
+  if (!states.ok()) return states.status();
+  for (size_t i = 0; i < places.size(); ++i) {
+    if (!(*states)[i].blocked) continue;
+    blocked.resize(keys.size());
+    blocked[places[i]] = true;
+  }
+  return blocked;
+}
+
+Result<storage::Page> BlockList::List(std::string_view prefix, std::string after, size_t limit) {
+  storage::Page blocks;
+  if (!coordinator_->CheckHasCollections().ok()) return blocks;
+  for (bool end = false; !end && blocks.size() < limit;) {
+    const Result<SearchResult> index =
+        coordinator_->SearchAndWait({.prefix = IndexKey(prefix),
+                                     .after = after.empty() ? "" : IndexKey(after),
+                                     .limit = kBlockPageEntries,
+                                     .values = true},
+                                    options_);
+    if (!index.ok()) return index.status();
+    const storage::Page& page = index->page;
+    end = page.size() < kBlockPageEntries;
+    std::vector<std::string> keys;
+    for (size_t i = 0; i < page.size(); ++i) keys.push_back(StrCat(lead_, TextOf(page.word(i))));
+    const Result<std::vector<Lookup>> states = coordinator_->States(ViewsOf(keys), options_);
+    if (!states.ok()) return states.status();
+    for (size_t i = 0; i < page.size() && blocks.size() < limit; ++i) {
+      if ((*states)[i].blocked) blocks.Add({keys[i], page.state(i)});
+    }
+    if (!end) after = TextOf(keys.back());
+  }
+  return blocks;
+}
+
+template <typename Visit>
+Status BlockList::VisitBlocksOf(const std::string& other_lead, const Visit& visit) {
+  BlockList other(coordinator_, other_lead, options_);
+  for (std::string after;;) {
+    const Result<storage::Page> page = other.List("", after, kBlockPageEntries);
+    if (!page.ok() || page->empty()) return page.status();
+    std::vector<std::string> keys;
+    for (size_t i = 0; i < page->size(); ++i) keys.push_back(StrCat(lead_, TextOf(page->word(i))));
+    TRIFECTA_RETURN_IF_ERROR(visit(ViewsOf(keys), *page));
+    after = TextOf(keys.back());
+  }
+}
+
+Status BlockList::CopyFrom(const std::string& other_lead) {
+  return VisitBlocksOf(
+      other_lead, [this](const std::vector<std::string_view>& keys, const storage::Page& page) {
+        const Result<std::vector<Lookup>> states = coordinator_->States(keys, options_);
+        if (!states.ok()) return states.status();
+        // What the new generation says of a word replaces what the old block remembers.
+        std::vector<uint64_t> weights;
+        std::vector<Value> values;
+        for (size_t i = 0; i < page.size(); ++i) {
+          const bool is_known = (*states)[i].live() || (*states)[i].blocked;
+          weights.push_back(is_known ? kNoWeight : page.state(i).weight);
+          values.push_back(is_known ? Value() : page.state(i).value);
+        }
+        std::vector<Written> written;
+        return Block({keys, weights, values}, &written);
+      });
+}
+
+Result<uint64_t> BlockList::CountCopiesOf(const std::string& other_lead) {
+  uint64_t count = 0;
+  TRIFECTA_RETURN_IF_ERROR(VisitBlocksOf(
+      other_lead, [&](const std::vector<std::string_view>& keys, const storage::Page&) {
+        const Result<std::vector<Lookup>> states = coordinator_->States(keys, options_);
+        if (states.ok()) count += std::ranges::count(*states, true, &Lookup::blocked);
+        return states.status();
+      }));
+  return count;
+}
+
+}  // namespace trifecta::daemon

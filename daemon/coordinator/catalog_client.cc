@@ -1,0 +1,179 @@
+#include "daemon/coordinator/catalog_client.h"
+
+#include <algorithm>
+#include <ctime>
+#include <exception>
+#include <map>
+#include <utility>
+
+#include "storage/base/limits.h"
+
+namespace trifecta::daemon {
+namespace {
+
+using replication::Millis;
+
+constexpr size_t kCatalogThreadsMax = 16;
+
+Status WithCatalogContext(const Status& status) {
+  return status.WithContext("cannot read the catalog of collections").WithNothingDone();
+}
+
+}  // namespace
+
+Millis LeaseNow() {
+  timespec now{};
+  clock_gettime(CLOCK_BOOTTIME, &now);
+  return static_cast<Millis>(now.tv_sec) * 1'000 + static_cast<Millis>(now.tv_nsec) / 1'000'000;
+}
+
+CatalogClient::CatalogClient(const CoordinatorParts& parts)
+    : parts_(parts), threads_("catalog", kCatalogThreadsMax) {}
+
+bool CatalogClient::IsOnlyMember() const {
+  const replication::ViewPtr view = parts_.gate->view();
+  return view->IsSole() && view->nodes.size() == 1;
+}
+
+void CatalogClient::Get(const std::string& name, bool create, const CallOptions& options,
+                        OnRecord done) {
+  const Millis now = LeaseNow();
+  const bool is_local = IsOnlyMember();
+  if (is_local) {
+    const Result<CatalogRecord> record = Read(name, options);
+    if (!record.ok()) return done(record.status());
+    if (record->exists || !create)
+      return done(LeasedRecord{*record, now + replication::kCatalogLease});
+  }
+  MutexLock lock(&mutex_);
+  const std::optional<LeasedRecord> leased = leases_.Find(name);
+  if (is_local || !leased || now >= leased->until) {
+    return Enqueue({name, create, options.DeadlineMillis(), std::move(done)});
+  }
+  if (leases_.BeginRenewal(name, now)) Enqueue({name, false, CallOptions().DeadlineMillis(), {}});
+  lock.Unlock();
+  done(*leased);
+}
+
+std::optional<CatalogRecord> CatalogClient::LastKnown(const std::string& name) const {
+  const MutexLock lock(&mutex_);
+  const std::optional<LeasedRecord> leased = leases_.Find(name);
+  return leased ? std::optional(leased->record) : std::nullopt;
+}
+
+// A waiter joins the next batch unless those in flight could outlast its deadline.
+void CatalogClient::Enqueue(Waiter waiter) {
+  const bool starts = in_flight_.empty() || waiter.deadline < *in_flight_.begin();
+  waiting_.push_back(std::move(waiter));
+  if (starts || waiting_.size() == kPageEntriesMax) StartBatch();
+}
+
+void CatalogClient::StartBatch() {
+  const Millis deadline = std::ranges::min_element(waiting_, {}, &Waiter::deadline)->deadline;
+  in_flight_.insert(deadline);
+  threads_.Post([this, deadline, batch = std::exchange(waiting_, {})]() mutable {
+    RunBatch(std::move(batch), deadline);
+  });
+}
+
+void CatalogClient::RunBatch(std::vector<Waiter> batch, Millis deadline) {
+  const Millis began = LeaseNow();
+  Status creation;
+  const Result<std::vector<CatalogRecord>> records = Fetch(batch, deadline, &creation);
+  const bool was_cut_short = (!records.ok() || !creation.ok()) && NowMillis() >= deadline;
+  const bool is_leased = records.ok() && !IsOnlyMember();
+  {
+    const MutexLock lock(&mutex_);
+    in_flight_.erase(in_flight_.find(deadline));
+    for (size_t i = 0; i < batch.size(); ++i) {
+      if (is_leased) leases_.Note(batch[i].name, (*records)[i], began);
+      // Another request's timeout must not fail one that has time left.
+      if (was_cut_short && batch[i].deadline > NowMillis()) {
+        waiting_.push_back(std::exchange(batch[i], {}));
+      }
+    }
+    if (!waiting_.empty()) StartBatch();
+  }
+  for (size_t i = 0; i < batch.size(); ++i) {
+    if (!batch[i].done) continue;
+    if (!records.ok()) {
+      batch[i].done(records.status());
+    } else if (batch[i].create && !(*records)[i].exists) {
+      batch[i].done(creation.WithContext("cannot create the collection").WithNothingDone());
+    } else {
+      batch[i].done(LeasedRecord{(*records)[i], began + replication::kCatalogLease});
+    }
+  }
+}
+
+Result<std::vector<CatalogRecord>> CatalogClient::Fetch(std::span<const Waiter> batch,
+                                                        Millis deadline, Status* creation) try {
+  std::map<std::string_view, size_t> places;
+  std::vector<std::string_view> names;
+  for (const Waiter& waiter : batch) {
+    if (places.emplace(waiter.name, names.size()).second) names.push_back(waiter.name);
+  }
+  const Result<std::vector<CatalogRecord>> read = ReadAll(names, deadline);
+  if (!read.ok()) return read.status();
+
+  std::vector<CatalogRecord> created = *read;
+  std::vector<replication::NamedRecord> writes;
+  for (const Waiter& waiter : batch) {
+    CatalogRecord& record = created[places[waiter.name]];
+    if (!waiter.create || record.exists) continue;
+    record = {record.generation, true, {}};
+    writes.push_back({waiter.name, record});
+  }
+  *creation = WriteAll(writes, deadline);
+
+  std::vector<CatalogRecord> records;
+  for (const Waiter& waiter : batch) {
+    records.push_back((creation->ok() ? created : *read)[places[waiter.name]]);
+  }
+  return records;
+} catch (const std::exception& exception) {
+  return Status(StatusCode::kInternal, exception.what());
+}
+
+Result<CatalogRecord> CatalogClient::Read(const std::string& name, const CallOptions& options) {
+  const std::string_view names[] = {name};
+  const Result<std::vector<CatalogRecord>> records = ReadAll(names, options.DeadlineMillis());
+  if (!records.ok()) return records.status();
+  return records->front();
+}
+
+Status CatalogClient::Write(const replication::NamedRecord& record, const CallOptions& options) {
+  return WriteAll({&record, 1}, options.DeadlineMillis());
+}
+
+Result<std::vector<CatalogRecord>> CatalogClient::ReadAll(std::span<const std::string_view> names,
+                                                          Millis deadline) {
+  if (const auto alone = parts_.EnterIfAlone()) {
+    std::vector<CatalogRecord> records;
+    for (const std::string_view name : names) {
+      const Result<Lookup> state = parts_.store->Get(replication::CatalogKey(name));
+      const auto record = state.ok() ? replication::DecodeRecord(*state) : state.status();
+      if (!record.ok()) return WithCatalogContext(record.status());
+      records.push_back(*record);
+    }
+    return records;
+  }
+  auto records =
+      replication::ReadRecords(names, deadline, std::bind_front(&CatalogClient::Run, this));
+  if (!records.ok()) return WithCatalogContext(records.status());
+  return records;
+}
+
+Status CatalogClient::WriteAll(std::span<const replication::NamedRecord> records, Millis deadline) {
+  if (records.empty()) return Status::Ok();
+  if (const auto alone = parts_.EnterIfAlone()) return parts_.local->WriteRecords(records);
+  return replication::WriteRecords(records, deadline, parts_.stamper,
+                                   std::bind_front(&CatalogClient::Run, this));
+}
+
+Status CatalogClient::Run(const std::shared_ptr<replication::Operation>& operation) const {
+  parts_.runner->Run(operation);
+  return CheckAnswered(*operation);
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,77 @@
+// A coordinator's access to the catalog (daemon/replication/catalog.h): leased reads, and writes.
+//
+// Names whose lease has expired are read in batches: while one read is in flight the next one
+// accumulates, so many rarely used collections cost one round trip per batch, not per request.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <set>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "daemon/coordinator/coordinator_parts.h"
+#include "daemon/coordinator/requests.h"
+#include "daemon/coordinator/task_pool.h"
+#include "daemon/replication/catalog_leases.h"
+
+namespace trifecta::daemon {
+
+using replication::CatalogRecord;
+using replication::LeasedRecord;
+
+// The clock of leases. Unlike the steady clock, it keeps running while the machine is suspended.
+replication::Millis LeaseNow();
+
+// Thread-safe. Must not be destroyed while a request is in progress.
+class CatalogClient {
+ public:
+  using OnRecord = std::function<void(const Result<LeasedRecord>& record)>;
+
+  explicit CatalogClient(const CoordinatorParts& parts);
+
+  // Calls `done` once: before returning if the record is leased or local, otherwise on a thread
+  // that may read the store. With `create`, a collection that does not exist is created first.
+  void Get(const std::string& name, bool create, const CallOptions& options, OnRecord done);
+
+  // The record that this node saw last, however long ago.
+  std::optional<CatalogRecord> LastKnown(const std::string& name) const;
+
+  // The following methods block.
+
+  // Bypasses the lease.
+  Result<CatalogRecord> Read(const std::string& name, const CallOptions& options);
+  Status Write(const replication::NamedRecord& record, const CallOptions& options);
+
+  // Whether this node is the only member, so that nobody holds a lease.
+  bool IsOnlyMember() const;
+
+ private:
+  struct Waiter {
+    std::string name;
+    bool create = false;
+    replication::Millis deadline = 0;
+    OnRecord done;  // empty for a renewal
+  };
+
+  void Enqueue(Waiter waiter) TRIFECTA_REQUIRES(mutex_);
+  void StartBatch() TRIFECTA_REQUIRES(mutex_);
+  void RunBatch(std::vector<Waiter> batch, replication::Millis deadline);
+  // One record per waiter.
+  Result<std::vector<CatalogRecord>> Fetch(std::span<const Waiter> batch,
+                                           replication::Millis deadline, Status* creation);
+  Result<std::vector<CatalogRecord>> ReadAll(std::span<const std::string_view> names,
+                                             replication::Millis deadline);
+  Status WriteAll(std::span<const replication::NamedRecord> records, replication::Millis deadline);
+  Status Run(const std::shared_ptr<replication::Operation>& operation) const;
+
+  const CoordinatorParts parts_;
+  mutable Mutex mutex_;
+  replication::CatalogLeases leases_ TRIFECTA_GUARDED_BY(mutex_);
+  std::vector<Waiter> waiting_ TRIFECTA_GUARDED_BY(mutex_);
+  std::multiset<replication::Millis> in_flight_ TRIFECTA_GUARDED_BY(mutex_);  // batches' deadlines
+  TaskPool threads_;  // last, so that its threads exit before the other members are destroyed
+};
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,233 @@
+#include "daemon/coordinator/collections.h"
+
+#include <exception>
+#include <future>
+#include <thread>
+#include <utility>
+
+#include "daemon/coordinator/block_list.h"
+#include "daemon/coordinator/coordinator.h"
+#include "storage/base/clock.h"
+#include "storage/base/limits.h"
+#include "storage/base/random.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon {
+namespace {
+
+Status StaleGeneration(std::string_view name) {
+  return {
+      StatusCode::kStaleGeneration,
+      StrCat("collection '", name, "' was dropped or replaced by a later generation; start again")};
+}
+
+Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const LeasedRecord& leased) {
+  const CatalogRecord& record = leased.record;
+  const Generation generation = collection.generation.value_or(record.generation);
+  if (generation < record.generation) return StaleGeneration(collection.name);
+  if (!record.exists && !collection.generation) {
+    return Status(StatusCode::kCollectionNotFound,
+                  StrCat("collection '", collection.name, "' does not exist"));
+  }
+  if (access != Access::kInspect && record.settings.type != CollectionType::kWords) {
+    return Status(StatusCode::kWrongCollectionType,
+                  StrCat("collection '", collection.name, "' is of type items and has no words"));
+  }
+  return Scope{collection.name, LeadOfWords(collection.name, generation), generation,
+               record.settings, leased.until};
+}
+
+Generation GenerationAfter(const CatalogRecord& record) {
+  return replication::NextGeneration(record.generation, SystemClock()->WallMilliseconds(),
+                                     RandomSeed());
+}
+
+}  // namespace
+
+struct Collections::PendingSearch {
+  CollectionRef collection;
+  SearchRequest request;
+  CallOptions options;
+  OnFound done;
+  // A result that arrived after its scope's safe time, and the generation that it is from.
+  std::optional<std::pair<Generation, SearchResult>> unconfirmed{};
+};
+
+Collections::Collections(const CoordinatorParts& parts, Coordinator* coordinator)
+    : coordinator_(coordinator), catalog_(parts), timer_("lease-timer", 1) {}
+
+void Collections::Resolve(const CollectionRef& collection, Access access,
+                          const CallOptions& options, OnScope done) {
+  if (collection.name.empty()) return done(Scope());
+  if (Status ready = coordinator_->CheckHasCollections(); !ready.ok()) return done(ready);
+  const bool may_be_stale = options.consistency == Consistency::kOne &&
+                            (access == Access::kInspect || access == Access::kReadWords);
+  const bool create = access == Access::kAddWords && !collection.generation;
+  catalog_.Get(collection.name, create, options,
+               [this, collection, access, may_be_stale,
+                done = std::move(done)](const Result<LeasedRecord>& leased) {
+                 if (leased.ok()) return done(ScopeOf(collection, access, *leased));
+                 const auto known =
+                     may_be_stale ? catalog_.LastKnown(collection.name) : std::nullopt;
+                 if (!known) return done(leased.status());
+                 done(ScopeOf(collection, access, {*known, replication::kNever}));
+               });
+}
+
+Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,
+                                          const CallOptions& options) {
+  if (collection.name.empty()) return Scope();
+  // Shared, because set_value may still be running when this thread returns.
+  const auto scope = std::make_shared<std::promise<Result<Scope>>>();
+  auto future = scope->get_future();
+  Resolve(collection, access, options,
+          [scope](Result<Scope> resolved) { scope->set_value(std::move(resolved)); });
+  return future.get();
+}
+
+Status Collections::Confirm(Scope* scope, const CallOptions& options) {
+  if (scope->name.empty()) return Status::Ok();
+  // A single node acknowledges a drop at once, so it has to look each time.
+  if (LeaseNow() < scope->safe_until && !catalog_.IsOnlyMember()) return Status::Ok();
+  const Result<Scope> current =
+      ResolveAndWait({scope->name, scope->generation}, Access::kInspect, options);
+  if (current.ok()) scope->safe_until = current->safe_until;
+  return current.status();
+}
+
+void Collections::Search(CollectionRef collection, SearchRequest request,
+                         const CallOptions& options, OnFound done) {
+  if (collection.name.empty()) {
+    return coordinator_->Search(std::move(request), options, std::move(done));
+  }
+  ResolveSearch(std::make_shared<PendingSearch>(
+      PendingSearch{std::move(collection), std::move(request), options, std::move(done)}));
+}
+
+void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
+  Resolve(search->collection, Access::kInspect, search->options,
+          [this, search](const Result<Scope>& scope) {
+            if (!scope.ok()) return search->done(scope.status(), {});
+            if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
+              return search->done(Status::Ok(), std::move(search->unconfirmed->second));
+            }
+            try {
+              SearchScope(search, *scope);
+            } catch (const std::exception& exception) {
+              search->done({StatusCode::kInternal, exception.what()}, {});
+            }
+          });
+}
+
+void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, const Scope& scope) {
+  SearchRequest request = search->request;
+  request.prefix.insert(0, scope.lead);
+  if (!request.after.empty()) request.after.insert(0, scope.lead);
+  coordinator_->Search(std::move(request), search->options,
+                       [this, search, generation = scope.generation, safe_until = scope.safe_until](
+                           const Status& status, SearchResult&& result) {
+                         if (!status.ok() || LeaseNow() < safe_until) {
+                           return search->done(status, std::move(result));
+                         }
+                         search->unconfirmed.emplace(generation, std::move(result));
+                         ResolveSearch(search);
+                       });
+}
+
+void Collections::AfterLeases(std::function<void()> done) {
+  if (catalog_.IsOnlyMember()) return done();
+  const auto end =
+      std::chrono::steady_clock::now() + std::chrono::milliseconds(replication::kCatalogLeaseWait);
+  timer_.Post([end, done = std::move(done)] {
+    std::this_thread::sleep_until(end);
+    done();
+  });
+}
+
+Result<CatalogRecord> Collections::ReadRecord(const std::string& name, const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckHasCollections());
+  TRIFECTA_RETURN_IF_ERROR(options.CheckTime());
+  return catalog_.Read(name, options);
+}
+
+Result<bool> Collections::Create(const std::string& name, const CollectionSettings& settings,
+                                 const CallOptions& options) {
+  Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record.status();
+  const bool created = !record->exists;
+  if (created) {
+    TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, {record->generation, true, settings}}, options));
+    record = catalog_.Read(name, options);  // a concurrent creation may have won
+    if (!record.ok()) return AfterPartStored(record.status());
+  }
+  if (!record->exists || record->settings == settings) return created;
+  return Status(StatusCode::kConflict,
+                StrCat("collection '", name, "' exists with other settings (type ",
+                       NameOf(record->settings.type), "); drop it first, or use another name"));
+}
+
+Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view prefix,
+                                                                std::string_view after,
+                                                                size_t limit,
+                                                                const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckHasCollections());
+  std::vector<replication::NamedRecord> found;
+  SearchRequest request{.prefix = replication::CatalogKey(prefix), .limit = limit, .values = true};
+  if (!after.empty()) request.after = replication::CatalogKey(after);
+  while (true) {
+    const Result<SearchResult> result = coordinator_->SearchAndWait(request, options);
+    if (!result.ok()) return result.status();
+    const storage::Page& page = result->page;
+    for (size_t i = 0; i < page.size() && found.size() < limit; ++i) {
+      const Result<CatalogRecord> record = replication::DecodeRecord(Lookup(page.state(i)));
+      if (!record.ok()) return record.status();
+      if (record->exists) found.push_back({std::string(TextOf(page.word(i))), *record});
+    }
+    if (found.size() == limit || page.size() < request.limit) return found;
+    // Dropped collections keep their records, and there may be many.
+    request.after = page.word(page.size() - 1);
+    request.limit = kPageEntriesMax;
+  }
+}
+
+Result<bool> Collections::Drop(const std::string& name, const CallOptions& options) {
+  const Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record.status();
+  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, {GenerationAfter(*record), false, {}}}, options));
+  return record->exists;
+}
+
+Result<Generation> Collections::NewGeneration(const std::string& name, const CallOptions& options) {
+  const Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record.status();
+  return GenerationAfter(*record);
+}
+
+Status Collections::Publish(const std::string& name, Generation generation,
+                            std::optional<uint64_t> expected, const CallOptions& options) {
+  Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record.status();
+  if (record->generation > generation) return StaleGeneration(name);
+  if (record->generation < generation) {
+    BlockList blocks(coordinator_, LeadOfWords(name, generation), options);
+    const std::string current = LeadOfWords(name, record->generation);
+    if (expected) {
+      const Result<uint64_t> count = coordinator_->Count(LeadOfWords(name, generation), options);
+      if (!count.ok()) return count.status().WithNothingDone();
+      // An earlier attempt may have hidden some of the words by copying blocks.
+      const Result<uint64_t> hidden = *count < *expected ? blocks.CountCopiesOf(current) : 0;
+      if (!hidden.ok()) return hidden.status().WithNothingDone();
+      if (*count > *expected || *count + *hidden < *expected) {
+        return {StatusCode::kConflict, StrCat("the generation has ", *count, " words instead of ",
+                                              *expected, "; nothing was published")};
+      }
+    }
+    TRIFECTA_RETURN_IF_ERROR(blocks.CopyFrom(current));
+  }
+  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, {generation, true, record->settings}}, options));
+  record = catalog_.Read(name, options);  // a concurrent drop or publish may have won
+  if (!record.ok()) return AfterPartStored(record.status());
+  return record->generation == generation ? Status::Ok() : StaleGeneration(name);
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,124 @@
+// Named collections as clients see them: resolves a name to the lead of its keys, and creates,
+// lists, drops and publishes collections. The default collection has the empty name and the empty
+// lead, and never needs the catalog.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/coordinator/catalog_client.h"
+#include "daemon/coordinator/requests.h"
+
+namespace trifecta::daemon {
+
+class Coordinator;
+using replication::CollectionSettings;
+using replication::CollectionType;
+
+// What a request names.
+struct CollectionRef {
+  std::string name{};                      // valid, or empty for the default collection
+  std::optional<Generation> generation{};  // none: the published one
+};
+
+enum class Access {
+  kInspect,      // a collection of any type that exists
+  kReadWords,    // a words collection that exists
+  kChangeWords,  // the same, but never by a record whose lease has expired
+  kAddWords,     // the same, and creates it
+};
+
+constexpr Access AccessFor(WriteKind kind) {
+  const bool creates = kind != WriteKind::kDelete && kind != WriteKind::kIncrementExisting;
+  return creates ? Access::kAddWords : Access::kChangeWords;
+}
+
+// One generation of a collection.
+struct Scope {
+  std::string name{};
+  std::string lead{};
+  Generation generation = 0;
+  CollectionSettings settings{};
+  // Nothing of the generation is purged before this time of LeaseNow().
+  replication::Millis safe_until = replication::kNever;
+
+  std::string KeyOf(std::string_view word) const { return lead + std::string(word); }
+};
+
+// Thread-safe. Must not be destroyed while a request is in progress.
+class Collections {
+ public:
+  using OnScope = std::function<void(Result<Scope> scope)>;
+
+  // `coordinator` outlives the object.
+  Collections(const CoordinatorParts& parts, Coordinator* coordinator);
+
+  // Never waits for another node. Calls `done` once, on any thread, possibly before returning.
+  void Resolve(const CollectionRef& collection, Access access, const CallOptions& options,
+               OnScope done);
+
+  // Coordinator::Search within a collection. The request has words, and the result has keys.
+  void Search(CollectionRef collection, SearchRequest request, const CallOptions& options,
+              OnFound done);
+
+  // Calls `done` once no node trusts a record from before a Drop or Publish that has just returned.
+  // Only then may the change be acknowledged.
+  void AfterLeases(std::function<void()> done);
+
+  // The following methods block.
+
+  Result<Scope> ResolveAndWait(const CollectionRef& collection, Access access,
+                               const CallOptions& options);
+  // Extends the scope's safe time if it is over. kStaleGeneration: the generation is dead, and what
+  // was read since the last success may be incomplete.
+  Status Confirm(Scope* scope, const CallOptions& options);
+
+  // Returns `read(scope)`, which gives a Result, from one generation: it is repeated if the
+  // collection is replaced meanwhile.
+  template <typename ReadScope>
+  auto Read(const CollectionRef& collection, Access access, const CallOptions& options,
+            const ReadScope& read) -> decltype(read(Scope())) {
+    while (true) {
+      Result<Scope> scope = ResolveAndWait(collection, access, options);
+      if (!scope.ok()) return scope.status();
+      auto result = read(*scope);
+      const Status confirmed = result.ok() ? Confirm(&*scope, options) : Status::Ok();
+      if (confirmed.ok()) return result;
+      if (confirmed.code() != StatusCode::kStaleGeneration) return confirmed;
+    }
+  }
+
+  // Returns whether it was created. kConflict: it exists with other settings.
+  Result<bool> Create(const std::string& name, const CollectionSettings& settings,
+                      const CallOptions& options);
+  // Up to `limit` collections whose names begin with `prefix` and sort after `after`.
+  Result<std::vector<replication::NamedRecord>> List(std::string_view prefix,
+                                                     std::string_view after, size_t limit,
+                                                     const CallOptions& options);
+  // Returns whether it existed. See AfterLeases.
+  Result<bool> Drop(const std::string& name, const CallOptions& options);
+  // A generation for a hidden replacement. Nothing is stored.
+  Result<Generation> NewGeneration(const std::string& name, const CallOptions& options);
+  // Carries the blocks over and switches to `generation`. kConflict: it does not have `expected`
+  // words. See AfterLeases.
+  Status Publish(const std::string& name, Generation generation, std::optional<uint64_t> expected,
+                 const CallOptions& options);
+
+ private:
+  struct PendingSearch;
+  void SearchScope(const std::shared_ptr<PendingSearch>& search, const Scope& scope);
+  void ResolveSearch(const std::shared_ptr<PendingSearch>& search);
+  Result<CatalogRecord> ReadRecord(const std::string& name, const CallOptions& options);
+
+  Coordinator* const coordinator_;
+  CatalogClient catalog_;
+  TaskPool timer_;  // one thread, whose tasks come in the order of their times
+};
+
+}  // namespace trifecta::daemon

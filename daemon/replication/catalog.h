@@ -1,0 +1,76 @@
+// The catalog of named collections: one ordinary entry per name, replicated and repaired like any
+// other. A record only ever increases, so the merge of entries is all the agreement it needs.
+//
+//   create    sets `exists` for the generation that was read, so concurrent creators share a lead
+//   drop      a later generation without `exists`
+//   publish   a later generation with `exists`
+//
+// Records are never deleted. All generations below the record's are dead, and stay so.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/replication/operation.h"
+#include "daemon/replication/stamper.h"
+#include "storage/base/entry.h"
+#include "storage/base/key.h"
+
+namespace trifecta::replication {
+
+// DO NOT CHANGE: the letters are stored. When two creations race, the greater one wins, which keeps
+// the words that an implicit creation has acknowledged.
+enum class CollectionType : char { kItems = 'i', kWords = 'w' };
+std::string_view NameOf(CollectionType type);
+
+struct CollectionSettings {
+  CollectionType type = CollectionType::kWords;
+  uint32_t half_life_seconds = 0;  // 0: weights do not decay
+
+  auto operator<=>(const CollectionSettings&) const = default;
+};
+
+// The default is the record of a name that was never used. Records merge to the greater one.
+struct CatalogRecord {
+  Generation generation = 0;
+  bool exists = false;
+  CollectionSettings settings{};
+
+  auto operator<=>(const CatalogRecord&) const = default;
+};
+
+struct NamedRecord {
+  std::string name;
+  CatalogRecord record;
+};
+
+std::string CatalogKey(std::string_view name);
+// The version is constant, and the value sorts like the record.
+WordState EncodeRecord(const CatalogRecord& record);
+// kDataDamaged if the state is not a record.
+Result<CatalogRecord> DecodeRecord(const Lookup& state);
+
+// A generation above `current`: the time in milliseconds, then 18 bits of `random`.
+Generation NextGeneration(Generation current, uint64_t wall_milliseconds, uint64_t random);
+
+// How clients name a generation: its number and a checksum that includes the collection's name, so
+// that a mistyped or misdirected one cannot publish an empty collection.
+std::string GenerationToken(std::string_view name, Generation generation);
+// Fails with kInvalidGeneration.
+Result<Generation> ParseGenerationToken(std::string_view name, std::string_view token);
+
+// Reads a quorum of each record, and repairs those that differ before it returns, so that no later
+// read sees an older one. `deadline` is absolute.
+Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view> names,
+                                               Millis deadline, const RunOperation& run);
+// Merges the records, whose names are distinct, into a write quorum. After a failure they may still
+// take effect.
+Status WriteRecords(std::span<const NamedRecord> records, Millis deadline, Stamper* stamper,
+                    const RunOperation& run);
+
+}  // namespace trifecta::replication

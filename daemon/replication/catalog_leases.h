@@ -1,0 +1,53 @@
+// A coordinator's cache of catalog records, kept coherent by leases (Gray and Cheriton, 1989).
+//
+// A record is trusted for kCatalogLease from the moment its read began. A drop or publish is
+// acknowledged, and a dead generation purged, only kCatalogLeaseWait after the new record has
+// reached a quorum. Only the rates of clocks matter, not their offsets.
+//
+// Collections that do not exist are not cached, so a creation is visible at once.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <unordered_map>
+
+#include "daemon/replication/catalog.h"
+
+namespace trifecta::replication {
+
+inline constexpr Millis kCatalogLease = 2'000;
+inline constexpr Millis kCatalogLeaseWait = 2'500;
+
+struct LeasedRecord {
+  CatalogRecord record;
+  Millis until = 0;  // it may be used before this time
+};
+
+// Pure; one caller at a time.
+class CatalogLeases {
+ public:
+  // The last known record, whose lease may have expired.
+  std::optional<LeasedRecord> Find(const std::string& name) const;
+
+  // Whether the lease is about to expire. True once per lease, so that one caller renews it.
+  bool BeginRenewal(const std::string& name, Millis now);
+
+  // Takes the result of a quorum read that began at `began`.
+  void Note(const std::string& name, const CatalogRecord& record, Millis began);
+
+  size_t size() const { return leases_.size(); }
+
+ private:
+  static constexpr size_t kFirstEviction = 1024;
+
+  struct Lease : LeasedRecord {
+    bool renewing = false;
+  };
+
+  std::unordered_map<std::string, Lease> leases_;
+  size_t evict_at_ = kFirstEviction;  // the size at which unused names are next evicted
+};
+
+}  // namespace trifecta::replication
