@@ -262,6 +262,14 @@ inline std::string ProblemOf(const net::Response& response) {
   return std::to_string(response.status) + " " + std::string(json["code"].string());
 }
 
+// The body of a streamed response, which must be complete.
+inline std::string Streamed(const net::Response& response) {
+  REQUIRE(response.stream);
+  CollectingWriter out;
+  CHECK(response.stream(out));
+  return out.text;
+}
+
 inline std::string HeaderOf(const net::Response& response, std::string_view name) {
   for (const auto& [key, value] : response.headers) {
     if (key == name) return value;

@@ -8,10 +8,7 @@ namespace {
 std::string Exported(Api& api, const std::string& target, Headers headers = {}) {
   const auto response = api.Call("GET", target, "", std::move(headers));
   CHECK(response.status == 200);
-  REQUIRE(response.stream);
-  CollectingWriter out;
-  CHECK(response.stream(out));
-  return out.text;
+  return Streamed(response);
 }
 
 std::string TypeFor(Api& api, const std::string& accept) {

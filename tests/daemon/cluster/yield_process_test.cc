@@ -74,5 +74,28 @@ TEST_CASE(
   CHECK(joined->Stop().status == 0);
 }
 
+TEST_CASE("A node that was alone merges its collections by name, and its drops count for nothing") {
+  const auto cluster = StartNode("a");
+  const auto tried = StartNode("b");
+  const auto send = [](DaemonProcess& node, const char* method, const std::string& target,
+                       const std::string& body = "") {
+    const std::string head = StrCat("Content-Length: ", body.size(), "\r\n");
+    CHECK(RawClient(node.port()).Ask(method, "/api/v1/collections/" + target, head, body).status ==
+          200);
+  };
+  send(*cluster, "PUT", "shop/words/lamp");
+  send(*tried, "PUT", "shop/words/dropped");
+  send(*tried, "DELETE", "shop");
+  send(*tried, "PUT", "shop/words/desk", R"({"value":7})");
+  send(*tried, "PUT", "shop/words/rude", R"({"blocked":true})");
+  send(*tried, "PUT", "empty", R"({"type":"items"})");
+  const auto joined = JoinLater(tried.get(), cluster->address());
+  CHECK(Get(*cluster, "/api/v1/collections/shop/search?values=true") ==
+        R"({"results":["desk","lamp"],"values":[7,null]})");
+  CHECK(Get(*cluster, "/api/v1/collections/shop/export?blocked=true") == "rude\n");
+  CHECK(Has(Get(*cluster, "/api/v1/collections/empty"), "items"));
+  CHECK(joined->Stop().status == 0);
+}
+
 }  // namespace
 }  // namespace trifecta::test
