@@ -121,8 +121,9 @@ Status BulkWriter::Wait() {
   totals_ = {totals_.words + stored->words, totals_.existed + stored->existed,
              totals_.blocked + stored->blocked, storing_.last_line};
   if (!scope_) return Status::Ok();
-  return failure_ = AfterPartStored(
-             coordinator_->collections().Confirm(&*scope_, options_.ForPart(batch_time_)));
+  CallOptions options = options_.ForPart(batch_time_);
+  options.consistency = Consistency::kQuorum;  // a write never goes by a stale record
+  return failure_ = AfterPartStored(coordinator_->collections().Confirm(&*scope_, options));
 }
 
 }  // namespace trifecta::daemon

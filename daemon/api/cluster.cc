@@ -62,8 +62,12 @@ void WriteNodes(const ClusterSnapshot& cluster, JsonWriter* json) {
 void WriteCount(const ApiContext& context, const Request& request, JsonWriter* json) {
   const CallOptions options = CallOptionsOf(request, Consistency::kOne).ForPart(kSnapshotTime);
   const Result<uint64_t> count = context.coordinator->Count("", options);
+  // Includes block lists, and dropped generations until they are purged.
+  const Result<uint64_t> named = context.coordinator->CheckHasCollections().ok()
+                                     ? context.coordinator->Count(kCollectionsLead, options)
+                                     : 0;
   json->Key("words");
-  count.ok() ? json->Number(*count) : json->Null();
+  count.ok() && named.ok() ? json->Number(*count + *named) : json->Null();
 }
 
 std::string_view NameOf(net::RingChangeKind kind) {

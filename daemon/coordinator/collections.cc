@@ -63,15 +63,15 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
   const bool may_be_stale = options.consistency == Consistency::kOne &&
                             (access == Access::kInspect || access == Access::kReadWords);
   const bool create = access == Access::kAddWords && !collection.generation;
-  catalog_.Get(collection.name, create, options,
-               [this, collection, access, may_be_stale,
-                done = std::move(done)](const Result<LeasedRecord>& leased) {
-                 if (leased.ok()) return done(ScopeOf(collection, access, *leased));
-                 const auto known =
-                     may_be_stale ? catalog_.LastKnown(collection.name) : std::nullopt;
-                 if (!known) return done(leased.status());
-                 done(ScopeOf(collection, access, {*known, replication::kNever}));
-               });
+  catalog_.Get(
+      collection.name, create, options,
+      [this, collection, access, may_be_stale,
+       done = std::move(done)](const Result<LeasedRecord>& leased) {
+        if (leased.ok()) return done(ScopeOf(collection, access, *leased));
+        const auto known = may_be_stale ? catalog_.LastKnown(collection.name) : std::nullopt;
+        if (!known) return done(leased.status());
+        done(ScopeOf(collection, access, {*known, LeaseNow() + replication::kCatalogLease}));
+      });
 }
 
 Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,

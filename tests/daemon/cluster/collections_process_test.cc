@@ -38,6 +38,7 @@ TEST_CASE("Every node sees a drop once it is acknowledged, and the space returns
   const CollectionsCluster cluster;
   CHECK(cluster.Send(1, "GET", "shop").status == 404);
   REQUIRE(cluster.Send(0, "POST", "shop/bulk", "lamp\nlantern\nladder\n").status == 200);
+  CHECK(GetUntil(*cluster.nodes[1], "/api/v1/cluster", R"("lexicon":"","words":3,)"));
   std::atomic<bool> dropped = false;
   std::thread drop([&] {
     (void)cluster.Send(0, "DELETE", "shop");
