@@ -242,7 +242,14 @@ NodeNumber WriteOperation::SecondAdder(const WriteGroup& group) const {
       group.partition >= view_->ring->partitions.size()) {
     return net::kNoNodeNumber;
   }
-  return AdderOf(*view_, view_->partition(group.partition));
+  const NodeNumber adder = AdderOf(*view_, view_->partition(group.partition));
+  // After a split the same replica still adds, and what it holds includes these increments.
+  const WriteGroup* first = &group;
+  while (first->in_place_of != WriteGroup::kNone) first = &groups_[first->in_place_of];
+  const bool has_added = std::ranges::any_of(holders_, [&](const GroupHolder& holder) {
+    return holder.node == adder && holder.partition == first->partition;
+  });
+  return has_added ? net::kNoNodeNumber : adder;
 }
 
 uint64_t WriteOperation::LifetimeAt(NodeNumber node) const {

@@ -345,6 +345,26 @@ TEST_CASE("Where another owner adds by a later ring, equal sums of both are noti
   CHECK(write.outweighed() == (both_counted ? std::vector<uint32_t>{0} : std::vector<uint32_t>()));
 }
 
+TEST_CASE("Increments count once if the ring changes but the same replica goes on adding") {
+  MiniCluster cluster({4, 8, 3, {}});
+  const std::string word = "trial";
+  const net::Ring old = *cluster.node(1).ring;
+  net::Ring ring = old;
+  const auto partition = static_cast<uint32_t>(old.PartitionOf(word));
+  const NodeNumber adder = ring.partitions[partition].owners.front();
+  ring.partitions[partition].changed = ++ring.epoch;
+  cluster.InstallEverywhere(ring);
+  const Entry eleven(word, WordState({10, 1}, false, 11, {10, 1}));
+  REQUIRE(cluster.node(adder).store->Write({&eleven, 1}, {}).ok());
+  cluster.Install(adder, old);
+  WriteOperation write({&eleven, 1}, {{partition, old.partitions[partition].changed, adder}},
+                       Consistency::kQuorum, cluster.now() + 1'000,
+                       cluster.node(adder).stamper.get());
+  cluster.Run(&write, adder);
+  REQUIRE(write.status().ok());
+  CHECK(write.outweighed().empty());
+}
+
 TEST_CASE("A weight stays at the greatest there is") {
   MiniCluster cluster;
   Increment(&cluster, "trial", kWeightMax - 1);
