@@ -89,8 +89,8 @@ TEST_CASE("nodes are upgraded one after the other while words are written and re
     if (i == 0) {
       CHECK(GetUntil(other, "/api/v1/cluster",
                      "different versions of Trifecta: " TRIFECTA_VERSION
-                     " (protocol 1) on 2 nodes, " TRIFECTA_VERSION " "
-                     "(protocol 2) on 1 node"));
+                     " (protocol 2) on 2 nodes, " TRIFECTA_VERSION " "
+                     "(protocol 3) on 1 node"));
     }
     // On another port: whoever stops next has to know it when it starts again.
     for (const auto& node : nodes) {
@@ -112,7 +112,7 @@ TEST_CASE("nodes are upgraded one after the other while words are written and re
   CHECK(refused.status == 77);
   CHECK(Has(refused.error,
             "/ring: ring file: this node is too old for the cluster of this ring: it supports "
-            "protocol version 1 at most, but the cluster uses version 2; install the release that "
+            "protocol version 2 at most, but the cluster uses version 3; install the release that "
             "the other nodes run"));
   nodes[2]->Start(kNext);
   CHECK(nodes[2]->running());

@@ -71,6 +71,7 @@ TEST_CASE("the bytes are those of the example in docs/internals/wire-protocol.md
   message.records[0].accuser = IdOf(3);
   message.records[0].address = "10.0.0.2:8000";
   message.records[0].zone = message.records[0].version = "";
+  message.sender.protocol = message.records[0].protocol = 1;
 
   const auto id = [](uint64_t number) { return std::string(IdOf(number).bytes()); };
   const std::string head = id(0xffff) + id(2) + "\xe8\x07\x31" + id(1) + "\x01\xe8\x07\x0d" +

@@ -29,6 +29,7 @@ TEST_CASE("a document reads back as it was written") {
 
 TEST_CASE("the bytes of a document are those that docs/internals/wire-protocol.md shows") {
   Ring ring = SampleFounding(3);
+  ring.protocol = 1;
   ring.epoch = 300;
   ring.partitions[2].bytes = 5'000;
   const std::string expected =
