@@ -4,7 +4,6 @@
 
 #include "storage/base/file_system.h"
 #include "storage/base/text.h"
-#include "storage/tablet/tablet_merger.h"
 
 namespace trifecta::daemon {
 
@@ -12,8 +11,8 @@ std::string FullDisk(const std::string& data_dir) {
   // The next segment of the log fits then, if it is not there yet, and the reserve is left.
   const storage::StoreOptions store;
   const uint64_t enough = store.reserved_bytes + store.log_segment_bytes;
-  const uint64_t with_values =
-      storage::kValueDiscount * store.reserved_bytes + store.log_segment_bytes;
+  // Values make a tablet, and so the reserve, up to four times as large.
+  const uint64_t with_values = 4 * store.reserved_bytes + store.log_segment_bytes;
   const Result<uint64_t> free = PosixFileSystem()->FreeBytes(data_dir);
   return StrCat("the disk of ", data_dir,
                 " is full: ", free.ok() ? StrCat(*free >> 20, " MiB are free, ") : "", enough >> 20,

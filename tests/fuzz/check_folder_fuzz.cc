@@ -5,6 +5,7 @@
 #include <string>
 
 #include "storage/base/file_names.h"
+#include "storage/base/key.h"
 #include "storage/check/check.h"
 #include "tests/support/folder_image.h"
 #include "tests/support/memory_file_system.h"
