@@ -21,7 +21,8 @@ endforeach()
 target_link_libraries(bench_days PRIVATE trifecta_replication)
 
 # They start the real programs.
-foreach(name bench_cluster bench_daemon bench_scale bench_search_box bench_tls bench_topology)
+foreach(name bench_cluster bench_collections bench_daemon bench_scale bench_search_box bench_tls
+             bench_topology)
   if(TARGET ${name})
     add_dependencies(${name} trifecta trifectad)
   endif()

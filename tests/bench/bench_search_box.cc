@@ -1,7 +1,6 @@
 // The headline benchmark: search-box traffic against real daemons over HTTP, compared in one run
 // with plain queries, with a cluster, and with another build.
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <csignal>
 #include <cstdio>
@@ -13,9 +12,11 @@
 
 #include "tests/bench/common/die.h"
 #include "tests/bench/common/flags.h"
+#include "tests/bench/common/positive_flags.h"
 #include "tests/bench/common/table.h"
 #include "tests/bench/common/tool_load.h"
 #include "tests/bench/http_workloads.h"
+#include "tests/bench/round_tables.h"
 #include "tests/support/await.h"
 
 namespace trifecta::bench {
@@ -61,13 +62,7 @@ struct Series {
   const Workload* workload;
   size_t nodes;
   bool baseline;
-  std::vector<RoundResult> rounds = {};
-
-  std::vector<double> Values(double RoundResult::*figure) const {
-    std::vector<double> values;
-    for (const RoundResult& round : rounds) values.push_back(round.*figure);
-    return values;
-  }
+  Rounds rounds = {};
 
   // Searches during writes get a cluster of their own, so that the others find no recent writes.
   std::string ClusterName() const {
@@ -75,32 +70,6 @@ struct Series {
            (workload->increments_per_second > 0 ? "-mixed" : "");
   }
 };
-
-template <typename T>
-T ParsePositive(const std::string& flag, const std::string& text) {
-  T value{};
-  const char* end = text.data() + text.size();
-  if (std::from_chars(text.data(), end, value).ptr != end || !(value > 0)) {
-    Die("invalid --" + flag + ": '" + text + "' is not a positive number in range");
-  }
-  return value;
-}
-
-template <typename T>
-T Positive(const Flags& flags, const std::string& flag, const std::string& otherwise) {
-  return ParsePositive<T>(flag, flags.Text(flag, otherwise));
-}
-
-template <typename T>
-std::vector<T> Positives(const Flags& flags, const std::string& flag,
-                         const std::string& otherwise) {
-  std::vector<T> values;
-  for (const std::string& text : flags.List(flag, otherwise)) {
-    values.push_back(ParsePositive<T>(flag, text));
-  }
-  if (values.empty()) Die("invalid --" + flag + ": the list is empty");
-  return values;
-}
 
 std::vector<Series> ChooseSeries(const Flags& flags) {
   const bool beside = flags.Has("beside"), running = flags.Has("ports");
@@ -175,27 +144,15 @@ void Hold(unsigned seconds) {
   test::Await([] { return interrupted != 0; }, std::chrono::seconds(seconds));
 }
 
-std::string Range(const std::vector<double>& values, int decimals) {
-  const auto [low, high] = std::ranges::minmax(values);
-  return Figure(low, decimals) + " to " + Figure(high, decimals);
-}
-
 void PrintResults(const std::vector<Series>& all) {
-  Table table({"Workload", "Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs",
-               "Peer requests"});
+  RateTable table;
   for (const Series& series : all) {
-    const auto median = [&](double RoundResult::*figure, int decimals) {
-      return Figure(Median(series.Values(figure)), decimals);
-    };
     std::string title(series.workload->title);
     if (series.baseline) title += " (baseline)";
     if (series.workload->increments_per_second > 0) {
-      title += " (" + median(&RoundResult::increment_rate, 0) + "/s)";
+      title += " (" + Figure(Median(Values(series.rounds, &RoundResult::increment_rate))) + "/s)";
     }
-    table.Add({title, std::to_string(series.nodes), median(&RoundResult::rate, 0),
-               Range(series.Values(&RoundResult::rate), 0), median(&RoundResult::p50_ms, 2),
-               median(&RoundResult::p99_ms, 2), median(&RoundResult::cpu_us, 1),
-               median(&RoundResult::peer_requests, 2)});
+    table.Add(title, series.nodes, series.rounds);
   }
   table.Print();
 }
@@ -207,18 +164,11 @@ void PrintRatios(const std::vector<Series>& all) {
     });
     return found == all.end() ? nullptr : &*found;
   };
-  Table table({"Ratio", "Nodes", "Median", "Range", "Target", "Met"});
-  // A rate must reach its target, and a latency must not exceed it.
+  RatioTable table;
   const auto add = [&](const std::string& title, const Series* top, const Series* bottom,
                        double target, double RoundResult::*figure = &RoundResult::rate) {
     if (top == nullptr || bottom == nullptr) return;
-    std::vector<double> ratios = top->Values(figure);
-    for (size_t i = 0; i < ratios.size(); ++i) ratios[i] /= bottom->rounds[i].*figure;
-    const double median = Median(ratios);
-    const bool is_rate = figure == &RoundResult::rate;
-    table.Add({title, std::to_string(top->nodes), Figure(median, 2), Range(ratios, 2),
-               (is_rate ? "≥ " : "≤ ") + Figure(target, 2),
-               (is_rate ? median >= target : median <= target) ? "yes" : "NO"});
+    table.Add(title, top->nodes, top->rounds, bottom->rounds, target, figure);
   };
   for (const Series& series : all) {
     const std::string_view name = series.workload->name;

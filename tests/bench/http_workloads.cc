@@ -30,6 +30,26 @@ LoadResult GenerateOrDie(const LoadPlan& plan) {
 
 }  // namespace
 
+RoundResult MeasureRound(const LoadedCluster& cluster, const LoadPlan& plan,
+                         const std::function<void(const LoadResult&)>& check) {
+  const ClusterMetrics before = cluster.ReadMetrics();
+  const LoadResult result = GenerateOrDie(plan);
+  const ClusterMetrics after = cluster.ReadMetrics();
+  if (result.answers == 0) Die("no request completed within a round; raise --seconds");
+  check(result);
+
+  const auto requests = static_cast<double>(result.answers);
+  RoundResult round;
+  round.rate = result.rate();
+  round.p50_ms = result.latencies.Percentile(0.5) / 1e6;
+  round.p99_ms = result.latencies.Percentile(0.99) / 1e6;
+  round.cpu_us = (after.cpu_seconds - before.cpu_seconds) * 1e6 / requests;
+  if (cluster.ports().size() > 1) {
+    round.peer_requests = (after.peer_requests - before.peer_requests) / requests;
+  }
+  return round;
+}
+
 WorkloadClient::WorkloadClient(const Workload& workload, const LoadedCluster& cluster,
                                size_t coordinators, bool unmodified, const PhraseList& list,
                                const PhraseSampler& sampler)
@@ -52,28 +72,16 @@ RoundResult WorkloadClient::Run(double seconds) {
   const bool hot = workload_.kind == Workload::Kind::kIncrement;
   const uint64_t weight = hot ? HotWordWeight() : 0;
 
-  RoundResult round;
-  const ClusterMetrics before = cluster_.ReadMetrics();
   std::future<LoadResult> increments;
   if (workload_.increments_per_second > 0) {
     increments = std::async(std::launch::async, [&] { return IncrementDrawnPhrases(seconds); });
   }
-  const LoadResult result = GenerateOrDie(plan);
+  RoundResult round = MeasureRound(cluster_, plan, [&](const LoadResult& result) {
+    CheckResponses(list_, result.samples, expect_);
+    if (workload_.parameters.ends_with(kValuesParameter)) CheckValues(result.samples);
+    if (hot && HotWordWeight() < weight + result.answers) Die("acknowledged increments were lost");
+  });
   if (increments.valid()) round.increment_rate = increments.get().rate();
-  const ClusterMetrics after = cluster_.ReadMetrics();
-
-  if (result.answers == 0) Die("no request completed within a round; raise --seconds");
-  CheckResponses(list_, result.samples, expect_);
-  if (hot && HotWordWeight() < weight + result.answers) Die("acknowledged increments were lost");
-
-  const auto requests = static_cast<double>(result.answers);
-  round.rate = result.rate();
-  round.p50_ms = result.latencies.Percentile(0.5) / 1e6;
-  round.p99_ms = result.latencies.Percentile(0.99) / 1e6;
-  round.cpu_us = (after.cpu_seconds - before.cpu_seconds) * 1e6 / requests;
-  if (cluster_.ports().size() > 1) {
-    round.peer_requests = (after.peer_requests - before.peer_requests) / requests;
-  }
   return round;
 }
 
@@ -88,13 +96,17 @@ LoadPlan WorkloadClient::Plan(double seconds) const {
 
 void WorkloadClient::AppendRequest(std::string* text) {
   if (workload_.kind == Workload::Kind::kSearch) {
-    target_ = "/search?q=";
+    target_.assign(workload_.search_route).append("?q=");
     target_.append(net::PercentEncode(keystrokes_.Next())).append(workload_.parameters);
     AppendGet(target_, text);
   } else if (workload_.kind == Workload::Kind::kAdd) {
     // The process ID keeps the words new to nodes that served an earlier run.
     static const std::string kBegin = R"({"word":"added )" + std::to_string(getpid()) + " ";
     AppendPost(kWordsRoute, kBegin + std::to_string(++added_) + R"("})", text);
+  } else if (workload_.kind == Workload::Kind::kInsert) {
+    static const std::string kBegin = R"({"word":"inserted )" + std::to_string(getpid()) + " ";
+    AppendPost(kWordsRoute, kBegin + std::to_string(++added_) + R"("})", text,
+               "If-None-Match: *\r\n");
   } else {
     AppendIncrement(kHotWord, text);
   }

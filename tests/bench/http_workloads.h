@@ -1,9 +1,10 @@
-// The workloads of bench_search_box, and the client that runs one of them against a cluster.
+// The HTTP workloads of the benchmarks, and the client that runs one of them against a cluster.
 #pragma once
 
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <random>
 #include <string>
 #include <string_view>
@@ -16,7 +17,7 @@
 namespace trifecta::bench {
 
 struct Workload {
-  enum class Kind { kSearch, kAdd, kIncrement, kLoad };
+  enum class Kind { kSearch, kAdd, kInsert, kIncrement, kLoad };
 
   std::string_view name;  // in --workloads
   std::string_view title;
@@ -26,9 +27,12 @@ struct Workload {
   Expect expect = Expect::kTop;
   size_t connections = 64;
   double increments_per_second = 0;  // concurrent with the searches
+  std::string_view search_route = "/search";
 };
 
 inline constexpr std::string_view kSearchBoxParameters = "&fold=true&typos=auto";
+// If the parameters end with this, each result must have the value that ValueOf() gives it.
+inline constexpr std::string_view kValuesParameter = "&values=true";
 
 inline constexpr std::array<Workload, 9> kWorkloads = {{
     {"box", "Search-box query", Workload::Kind::kSearch, false, kSearchBoxParameters,
@@ -54,6 +58,11 @@ struct RoundResult {
   double peer_requests = -1;   // per request
   double increment_rate = -1;  // of the concurrent increments
 };
+
+// Runs a plan against a cluster, and passes the sampled responses to `check`. Exits if a request
+// fails.
+RoundResult MeasureRound(const LoadedCluster& cluster, const LoadPlan& plan,
+                         const std::function<void(const LoadResult&)>& check);
 
 // Each round continues the request stream of the one before, so no cache sees a replay.
 class WorkloadClient {

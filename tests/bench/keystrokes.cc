@@ -1,7 +1,10 @@
 #include "tests/bench/keystrokes.h"
 
+#include <algorithm>
+
 #include "net/json.h"
 #include "net/url.h"
+#include "storage/base/random.h"
 #include "storage/match/query.h"
 #include "tests/bench/common/die.h"
 
@@ -99,6 +102,28 @@ void CheckResponses(const PhraseList& list, const std::vector<LoadSample>& sampl
   if (expect == Expect::kCorrected && unmatched >= kUnmatchedMin && corrected < unmatched / 2) {
     Die("typos are not corrected: only " + std::to_string(corrected) + " of " +
         std::to_string(unmatched) + " mistyped queries had results");
+  }
+}
+
+std::string ValueOf(std::string_view phrase) {
+  Random random(std::hash<std::string_view>()(phrase));
+  std::string value = "\"";
+  while (value.size() + 1 < kValueBytes) {
+    const auto character = static_cast<char>(' ' + random.Below('~' - ' ' + 1));
+    if (character != '"' && character != '\\') value += character;
+  }
+  return value + '"';
+}
+
+void CheckValues(const std::vector<LoadSample>& samples) {
+  for (const LoadSample& sample : samples) {
+    const net::JsonValue json = Must(net::ParseJson(sample.body));
+    const auto same = [](const net::JsonValue& word, const net::JsonValue& value) {
+      return ValueOf(word.string()) == JsonString(value.string());
+    };
+    if (!std::ranges::equal(json["results"].array(), json["values"].array(), same)) {
+      Die("wrong values in the response to " + sample.target + ": " + sample.body);
+    }
   }
 }
 

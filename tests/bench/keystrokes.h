@@ -53,4 +53,11 @@ enum class Expect {
 // Exits if a response is not as expected. The query must be the first parameter of each target.
 void CheckResponses(const PhraseList& list, const std::vector<LoadSample>& samples, Expect expect);
 
+inline constexpr size_t kValueBytes = 100;
+// The value of a phrase: a JSON string of random printable characters, kValueBytes long with its
+// quotes.
+std::string ValueOf(std::string_view phrase);
+// Exits unless every result has its value.
+void CheckValues(const std::vector<LoadSample>& samples);
+
 }  // namespace trifecta::bench

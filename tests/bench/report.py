@@ -49,13 +49,15 @@ class Section:
     quick_flags: str
     tables: tuple[str, ...]  # the first heading of each table to keep
     seconds: int  # the part of the time limit that earlier sections must leave for this one
-    baseline: str = ""  # the release whose daemon is passed with --beside
+    baseline: str = ""  # the commit whose daemon is passed with --beside
 
 
 SECTIONS = (
     Section("search-box", "search-box", {"--phrases": "phrases 3000000"},
             "--workloads all --rounds 7", "--workloads all --quick", ("Workload", "Ratio"), 330,
             baseline="bcc00388"),
+    Section("collections", "collections", {"--phrases": "phrases 1000000"}, "--rounds 7",
+            "--quick", ("Workload", "Ratio", "Size or time"), 480, baseline="bb8d40cb"),
     Section("ranked", "ranked", {"--phrases": "phrases 1000000"}, "--rounds 3", "--quick",
             ("Mean µs, by prefix length in bytes", "Mistyped prefix", "Index"), 190),
     Section("typos", "typos", {"--counts": "counts", "--misspelt": "misspelt"}, "", "--every 50",

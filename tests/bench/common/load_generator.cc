@@ -196,9 +196,13 @@ void AppendGet(std::string_view target, std::string* text) {
   text->append("GET ").append(target).append(" HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
 }
 
-void AppendPost(std::string_view target, std::string_view body, std::string* text) {
-  text->append("POST ").append(target).append(
-      " HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: ");
+void AppendPost(std::string_view target, std::string_view body, std::string* text,
+                std::string_view headers) {
+  text->append("POST ")
+      .append(target)
+      .append(" HTTP/1.1\r\n")
+      .append(headers)
+      .append("Host: 127.0.0.1\r\nContent-Type: application/json\r\nContent-Length: ");
   text->append(std::to_string(body.size())).append("\r\n\r\n").append(body);
 }
 

@@ -50,8 +50,10 @@ struct LoadResult {
 
 LoadResult GenerateLoad(const LoadPlan& plan);
 
-// "GET TARGET" and "POST TARGET" with a body, as requests on a kept-alive connection.
+// "GET TARGET" and "POST TARGET" with a body, as requests on a kept-alive connection. Each of
+// `headers` ends with CR LF.
 void AppendGet(std::string_view target, std::string* text);
-void AppendPost(std::string_view target, std::string_view body, std::string* text);
+void AppendPost(std::string_view target, std::string_view body, std::string* text,
+                std::string_view headers = "");
 
 }  // namespace trifecta::bench

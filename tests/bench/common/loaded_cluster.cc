@@ -2,10 +2,12 @@
 
 #include <cstdio>
 #include <cstdlib>
+#include <filesystem>
 #include <sstream>
 #include <utility>
 
 #include "tests/bench/common/die.h"
+#include "tests/bench/common/free_port.h"
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/table.h"
 #include "tests/bench/common/tool_load.h"
@@ -14,18 +16,26 @@
 
 namespace trifecta::bench {
 
-LoadedCluster::LoadedCluster(const std::string& program, size_t nodes, const std::string& file,
-                             const WorkFolder& work, const std::string& name) {
-  for (size_t i = 0; i < nodes; ++i) {
-    test::DaemonProcessOptions options;
-    options.program = program;
-    options.data_dir = work.Fresh(name + "-" + std::to_string(i));
-    options.flags = {"--zone", "z" + std::to_string(i)};
-    if (i > 0) options.flags.insert(options.flags.end(), {"--seeds", daemons_[0]->address()});
-    auto& daemon = *daemons_.emplace_back(std::make_unique<test::DaemonProcess>(options));
-    if (!daemon.running()) Die("cannot start " + program + ": " + daemon.Wait().error);
+LoadedCluster::LoadedCluster(const ClusterOptions& options, const WorkFolder& work)
+    : token_(options.token) {
+  for (size_t i = 0; i < options.nodes; ++i) {
+    test::DaemonProcessOptions node;
+    node.program = options.program;
+    node.data_dir = work.Fresh(options.name + "-" + std::to_string(i));
+    node.flags = options.flags;
+    // The node keeps this port when it restarts.
+    node.flags.insert(node.flags.end(), {"--zone", "z" + std::to_string(i), "--listen",
+                                         "127.0.0.1:" + std::to_string(FreePort())});
+    if (i > 0) node.flags.insert(node.flags.end(), {"--seeds", daemons_[0]->address()});
+    auto& daemon = *daemons_.emplace_back(std::make_unique<test::DaemonProcess>(node));
+    if (!daemon.running()) Die("cannot start " + options.program + ": " + daemon.Wait().error);
     ports_.push_back(daemon.port());
   }
+}
+
+LoadedCluster::LoadedCluster(const std::string& program, size_t nodes, const std::string& file,
+                             const WorkFolder& work, const std::string& name)
+    : LoadedCluster({program, nodes, name}, work) {
   const Timer timer;
   LoadByTool(daemons_.at(0)->address(), file);
   load_seconds_ = timer.Seconds();
@@ -34,8 +44,9 @@ LoadedCluster::LoadedCluster(const std::string& program, size_t nodes, const std
 
 ClusterMetrics LoadedCluster::ReadMetrics() const {
   ClusterMetrics metrics;
+  const std::string headers = token_.empty() ? "" : "Authorization: Bearer " + token_ + "\r\n";
   for (const uint16_t port : ports_) {
-    const test::RawAnswer response = test::RawClient(port).Get("/metrics");
+    const test::RawAnswer response = test::RawClient(port).Ask("GET", "/metrics", headers);
     if (response.status != 200) {
       Die("cannot read /metrics on port " + std::to_string(port) + ": " + response.body);
     }
@@ -73,6 +84,40 @@ void LoadedCluster::WaitUntilIdle() const {
   if (!test::Await(idle, test::kPatience)) {
     std::fputs("bench: the nodes are still busy after 30 s; measuring anyway\n", stderr);
   }
+}
+
+double LoadedCluster::Restart() {
+  WaitUntilIdle();
+  double bytes = 0;
+  for (const auto& daemon : daemons_) {
+    if (const auto exit = daemon->Stop(); exit.status != 0) Die("a node failed: " + exit.error);
+    bytes += static_cast<double>(SizeOfFolder(daemon->data_dir()).bytes);
+    daemon->Start();
+    if (!daemon->running()) Die("cannot restart a node: " + daemon->Wait().error);
+  }
+  WaitUntilIdle();
+  return bytes / static_cast<double>(daemons_.size());
+}
+
+double LoadedCluster::BaseFileBytes() const {
+  double bytes = 0;
+  for (const auto& daemon : daemons_) {
+    for (const auto& file : std::filesystem::directory_iterator(daemon->data_dir())) {
+      if (!file.path().filename().string().starts_with("base-")) continue;
+      std::error_code removed;
+      const uintmax_t size = file.file_size(removed);
+      if (!removed) bytes += static_cast<double>(size);
+    }
+  }
+  return bytes / static_cast<double>(daemons_.size());
+}
+
+double LoadedCluster::MemoryBytes() const {
+  double bytes = 0;
+  for (const auto& daemon : daemons_) {
+    bytes += static_cast<double>(AnonymousBytes(daemon->process().pid()));
+  }
+  return bytes / static_cast<double>(daemons_.size());
 }
 
 }  // namespace trifecta::bench

@@ -19,16 +19,26 @@ struct ClusterMetrics {
   double memtable_entries = 0;
 };
 
+struct ClusterOptions {
+  std::string program;
+  size_t nodes = 1;
+  std::string name;                     // node N uses the directory NAME-N
+  std::vector<std::string> flags = {};  // of every node
+  std::string token = {};               // that the flags make the nodes require
+};
+
 class LoadedCluster {
  public:
-  // Starts `nodes` daemons, each in its own zone and in a directory NAME-N of `work`, and loads
-  // `file` with the CLI. Returns when the background work after the load has finished.
+  // Starts empty nodes, each in its own zone.
+  LoadedCluster(const ClusterOptions& options, const WorkFolder& work);
+  // Also loads `file` with the CLI. Returns when the background work after the load has finished.
   LoadedCluster(const std::string& program, size_t nodes, const std::string& file,
                 const WorkFolder& work, const std::string& name);
   // Uses nodes that are already running and loaded.
   explicit LoadedCluster(std::vector<uint16_t> ports) : ports_(std::move(ports)) {}
 
   const std::vector<uint16_t>& ports() const { return ports_; }
+  const std::string& token() const { return token_; }
   double load_seconds() const { return load_seconds_; }
   ClusterMetrics ReadMetrics() const;
   // The ports, process IDs and memtable size, as one line.
@@ -36,9 +46,17 @@ class LoadedCluster {
   // Waits until the nodes use almost no CPU, for 30 s at most.
   void WaitUntilIdle() const;
 
+  // Restarts the nodes one by one, which moves all entries into base files. Returns the mean size
+  // of a data directory while its node was stopped.
+  double Restart();
+  // Means over the nodes, in bytes.
+  double BaseFileBytes() const;
+  double MemoryBytes() const;
+
  private:
   std::vector<std::unique_ptr<test::DaemonProcess>> daemons_;
   std::vector<uint16_t> ports_;
+  std::string token_;
   double load_seconds_ = 0;
 };
 

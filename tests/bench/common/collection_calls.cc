@@ -1,0 +1,64 @@
+#include "tests/bench/common/collection_calls.h"
+
+#include <atomic>
+#include <thread>
+#include <vector>
+
+#include "net/client/http_client.h"
+#include "storage/base/text.h"
+#include "tests/bench/common/die.h"
+
+namespace trifecta::bench {
+namespace {
+
+class ApiConnection {
+ public:
+  ApiConnection(const LoadedCluster& cluster, size_t node)
+      : token_(cluster.token()), client_({"127.0.0.1", cluster.ports().at(node)}, {}) {}
+
+  std::string Send(const ApiRequest& request) {
+    net::HttpCall call;
+    call.method = request.method;
+    call.target = request.target;
+    call.body = request.body;
+    call.timeout = std::chrono::minutes(1);
+    if (!request.body.empty()) call.headers.emplace_back("Content-Type", request.content_type);
+    if (!token_.empty()) call.headers.emplace_back("Authorization", "Bearer " + token_);
+    net::HttpReply reply = Must(client_.Send(call));
+    if (reply.status != 200) Die(StrCat(call.method, " ", call.target, " failed: ", reply.body));
+    return std::move(reply.body);
+  }
+
+ private:
+  const std::string token_;
+  net::HttpClient client_;
+};
+
+}  // namespace
+
+std::string CollectionRoute(std::string_view name) { return StrCat("/api/v1/collections/", name); }
+
+net::JsonValue Send(const LoadedCluster& cluster, const ApiRequest& request) {
+  return Must(net::ParseJson(ApiConnection(cluster, 0).Send(request)));
+}
+
+void SendAll(const LoadedCluster& cluster, size_t count, size_t connections,
+             const std::function<ApiRequest(size_t)>& request) {
+  std::atomic<size_t> next = 0;
+  std::vector<std::jthread> threads;
+  for (size_t i = 0; i < connections; ++i) {
+    threads.emplace_back([&, i] {
+      ApiConnection connection(cluster, i % cluster.ports().size());
+      for (size_t number = next++; number < count; number = next++) {
+        connection.Send(request(number));
+      }
+    });
+  }
+}
+
+void CheckCount(const LoadedCluster& cluster, const std::string& target, uint64_t count) {
+  const uint64_t found = Send(cluster, {"GET", target})["count"].number();
+  if (found != count) Die(StrCat(target, " counts ", found, " entries, not ", count));
+}
+
+}  // namespace trifecta::bench
