@@ -3,6 +3,8 @@
 The clients are plain HTTP, the old CLI and the new CLI. Each writer has its own words and knows the
 state that each must be in. A request may fail only if it overlaps with a node's shutdown, and only
 if it was sent to that node or is an increment, which that node may have been applying.
+
+Until the last node is upgraded, the new features are refused and a node can be rolled back.
 """
 import contextlib
 import json
@@ -16,6 +18,8 @@ from urllib.parse import urlencode
 
 from cluster import (CONNECTION_ERRORS, Cluster, Failure, Node, Programs, main, output_of, require,
                      require_same_lines, temporary_cluster, wait_until)
+from new_features import (DEFAULT_WORDS, require_features_kept, require_features_off,
+                          require_old_release_refuses, use_features)
 
 ROUNDS_PER_PHASE = 3
 # Words that never change, with distinct weights, for the readers.
@@ -356,29 +360,54 @@ def rolling_upgrade(old: Programs, new: Programs) -> None:
         readers = [Reader(client, balancer) for client in clients]
         rounds = [writer.round for writer in writers] + [reader.round for reader in readers]
         with contextlib.closing(Workload(rounds)) as workload:
-            workload.run_phase(f"all nodes run {old.name}")
-            for node in cluster.nodes:
+            def check_features_off() -> None:
+                old_nodes = [node for node in cluster.nodes if node not in upgraded]
+                for node in upgraded:
+                    require_features_off(node, old_nodes)
+
+            def restart(node: Node, programs: Programs) -> None:
                 balancer.stop(node)
                 workload.run_phase(f"{node.name} is down")
+                if programs is new:
+                    check_features_off()  # an old node counts while it is down
                 folded.delete_heaviest(balancer.serving()[0], new)
-                node.start(new)
+                node.start(programs)
                 node.wait_until_ready()
                 balancer.readmit()
                 cluster.wait_until_healthy()
-                upgraded.append(node)
+                if programs is new:
+                    upgraded.append(node)
+                else:
+                    upgraded.remove(node)
                 for coordinator in cluster.nodes:
                     folded.check(coordinator, coordinator in upgraded)
-                workload.run_phase(f"{node.name} is upgraded")
+                if len(upgraded) < len(cluster.nodes):
+                    check_features_off()
+                else:
+                    use_features(cluster, old)
+                workload.run_phase(f"{node.name} runs {programs.name}")
+
+            workload.run_phase(f"all nodes run {old.name}")
+            first, second, third = cluster.nodes
+            restart(first, new)
+            restart(second, new)
+            restart(first, old)
+            restart(first, new)
+            restart(third, new)
 
         folded.check_upgraded_cluster(cluster.nodes[0])
         states: dict[str, set[State]] = {
-            word: {weight} for word, weight in (CATALOG | folded.words).items()}
+            word: {weight} for word, weight in (CATALOG | DEFAULT_WORDS | folded.words).items()}
         acknowledged: Counter[str] = Counter()
         for writer in writers:
             states.update(writer.states)
             acknowledged.update(writer.acknowledged)
         verify(cluster, old, new, states)
         cluster.stop_and_check(new)
+        require_old_release_refuses(first, old, new)
+        cluster.start(new)
+        cluster.wait_until_healthy()
+        require_features_kept(cluster)
         print(f"every node has all {acknowledged.total()} acknowledged writes "
               f"({', '.join(f'{name} {count}' for name, count in acknowledged.items())}); "
               f"{sum(reader.searches for reader in readers)} searches were exact; "
