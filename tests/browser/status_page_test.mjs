@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { Browser, signal, start, stopAll, until } from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN;
@@ -29,16 +30,24 @@ function trifecta(node, ...args) {
 }
 
 // Serves what the first node has under /some/path, with a slash at the end or without, but for what is
-// in `pretended`: documents by their path.
+// in `pretended`: documents by their path. One with a `status` is a problem.
 let pretended = null;
 async function pass(request, response) {
   const path = request.url.replace(/^\/some\/path\/?/, '/');
-  const document = pretended?.[path];
-  const answer = document ? Response.json(document) : await fetch(`http://${nodes[0]}${path}`);
+  const document = pretended?.[path.split('?')[0]];
+  const answer = document ? Response.json(document, { status: document.status })
+    : await fetch(`http://${nodes[0]}${path}`);
   response.writeHead(answer.status, Object.fromEntries(
     ['Content-Type', 'Content-Security-Policy'].filter(name => answer.headers.has(name))
       .map(name => [name, answer.headers.get(name)])));
   response.end(await answer.text());
+}
+
+// Creates or fills a collection with lines of "word TAB weight".
+async function load(node, collection, lines, headers = {}) {
+  const response = await fetch(`http://${node}/api/v1/collections/${collection}/bulk`,
+    { method: 'POST', body: lines.join('\n'), headers });
+  assert.equal(response.status, 200, await response.text());
 }
 
 before(async () => {
@@ -47,6 +56,8 @@ before(async () => {
     n => startNode(n, ['--zone', zones[n % 3], '--seeds', nodes[0]]))));
   trifecta(nodes[0], '-q', 'load', process.env.TRIFECTA_PHRASES);
   trifecta(nodes[0], 'add', '--weight', '7', '<b>bold</b>');
+  await load(nodes[0], 'cities', ['Weimar\t65', 'Wellington\t215', '<i>Wels</i>']);
+  for (let n = 1; n <= 120; ++n) await load(nodes[0], 'tenant-' + n, ['web user ' + n]);
   await new Promise(listening => proxy.listen(0, '127.0.0.1', listening));
   browser = await Browser.open();
   page = `http://${nodes[0]}/`;
@@ -74,7 +85,11 @@ const says = (selector, pattern) => until(`${pattern} in ${selector}`,
 const isWhole = () => until('the picture',
   () => browser.run("return document.querySelectorAll('#rows svg').length > 0"));
 
+const lists = (selector, expected) => until(`${expected} in ${selector}`, async () =>
+  isDeepStrictEqual(await textsOf(`${selector}:not([hidden]) > li > :first-child`), expected));
+
 async function open(url = page) {
+  await browser.visit('about:blank');  // or a change of the fragment alone would not load the page
   await browser.visit(url);
   await isWhole();
 }
@@ -140,6 +155,102 @@ test('words are shown as text, whatever they are', async () => {
   await browser.type('#search', '<b>');
   await until('<b>bold</b>', async () => (await textsOf('[role=option]'))[0]?.startsWith('<b>bold</b>'));
   assert.deepEqual(await textsOf('main b'), []);
+});
+
+test('a collection is found by a prefix of its name, and shows its size and only its words', async () => {
+  await open();
+  await says('#collection-size', /^1,000,001 words in the default collection$/);
+  await browser.click('#collection');
+  await lists('#collections', ['(default)', 'cities', 'tenant-1', 'tenant-10',
+    ...[0, 1, 2, 3, 4, 5, 6].map(n => 'tenant-10' + n), 'type to find more']);
+  assert.deepEqual(await accessibilityFaults(), []);
+  await keepPicture('collections');
+  await browser.type('#collection', 'tenant-12');
+  await lists('#collections', ['tenant-12', 'tenant-120']);
+  await browser.type('#collection', UP + ENTER);
+  await says('#collection-size', /^1 word in tenant-120$/);
+  await browser.type('#search', 'web');
+  await lists('#words', ['web user 120']);
+
+  await browser.type('#collection', ESCAPE);
+  await says('#collection-size', /in the default collection$/);
+  await says('#found', /^[\d,]{3,} words$/);
+});
+
+test('the chosen collection survives a reload, and its size follows writes', async () => {
+  await open();
+  await browser.type('#collection', 'cit');
+  await lists('#collections', ['cities']);
+  await browser.click('#collection-0');
+  await says('#collection-size', /^3 words in cities$/);
+  await browser.call('POST', '/refresh', {});
+  await says('#collection-size', /^3 words in cities$/);
+  await browser.type('#search', 'we');
+  await lists('#words', ['Wellington', 'Weimar']);
+  await says('#range', /^Partition 1, /);
+  await keepPicture('one collection');
+  await load(nodes[1], 'cities', ['Zug']);
+  await says('#collection-size', /^4 words in cities$/);
+});
+
+test("a collection's words and mistyped names are text, and never search another collection", async () => {
+  await open(page + '#collection=cities');
+  await browser.type('#search', '<i>');
+  await lists('#words', ['<i>Wels</i>']);
+  assert.deepEqual(await textsOf('main i'), []);
+  for (const name of ['..', 'cities/../tenant-1', '<i>x</i>', 'cities?']) {
+    await open(page + '#collection=' + encodeURIComponent(name));
+    await browser.type('#search', 'we');
+    await says('#found', /^a collection name is /);
+    await says('#collection-size', /^a collection name is /);
+    assert.deepEqual(await textsOf('#words li, main i'), []);
+  }
+  await open();
+  await browser.type('#collection', 'Towns');
+  await lists('#collections', ['no name begins with this']);
+  await browser.type('#search', 'we');  // leaving the field chooses what was typed
+  await says('#collection-size', /towns.* does not exist/);
+  await says('#found', /towns.* does not exist/);
+  assert.deepEqual((await browser.complaints()).filter(text => !/towns.* 404 /.test(text)), []);
+});
+
+test("a search points out the partition of the chosen collection's words", async () => {
+  const begins = ['', '[cities] M', '[cities-2]', '[tenant-1] a', '[catalog] m', 'A', '[cities] z', 'x'];
+  const partitions = begins.map((begin, partition) => ({
+    partition, bytes: 1e6, owners: nodes.slice(0, 3),
+    ...partition >= 1 && partition <= 4 ? { begin: '', collection_begin: begin } : { begin } }));
+  pretended = { '/api/v1/ring': { ring_epoch: 1e9, partitions } };
+  try {
+    for (const [name, typed, partition] of [['cities', 'Basel', 1], ['cities', 'Weimar', 2], ['tenant-1', 'web', 4],
+                                            ['', '1', 5], ['', 'Basel', 6], ['', 'web', 7]]) {
+      await open(`http://127.0.0.1:${proxy.address().port}/some/path/#collection=${name}`);
+      await browser.type('#search', typed);
+      await says('#range', new RegExp(`^Partition ${partition}, `));
+    }
+  } finally {
+    pretended = null;
+  }
+});
+
+test('during an upgrade it says why collections are unavailable, and searches the default one', async () => {
+  const detail = 'collections need protocol 2; upgrade <b>10.0.0.3:8000</b>';
+  try {
+    for (const [problem, shown] of [
+      [{ status: 503, code: 'unavailable', detail }, detail],
+      [{ status: 404, code: 'not_found', detail: 'no such route' },
+       'collections are unavailable until every node is upgraded']]) {
+      pretended = { '/api/v1/collections': problem };
+      await open(`http://127.0.0.1:${proxy.address().port}/some/path/`);
+      await browser.click('#collection');
+      await lists('#collections', ['(default)', shown]);
+      await browser.type('#search', 'web server');
+      await until('web server', async () => (await textsOf('#words li'))[0]?.startsWith('web server'));
+      await says('#state', /every word can be read and written/);
+    }
+  } finally {
+    pretended = null;
+  }
+  assert.deepEqual((await browser.complaints()).filter(text => !/collections\?.* (503|404) /.test(text)), []);
 });
 
 test('it works under any path of a proxy', async () => {
@@ -225,6 +336,13 @@ test('it asks for the token where one is set, and keeps it out of every address'
   await browser.type('#token', 's3cret-of-the-cluster' + ENTER);
   await says('#state', /every word can be read and written/);
   await isWhole();
+  await load(node, 'private', ['plan'], { Authorization: 'Bearer s3cret-of-the-cluster' });
+  await browser.type('#collection', 'p');
+  await lists('#collections', ['private']);
+  await browser.type('#collection', DOWN + ENTER);
+  await says('#collection-size', /^1 word in private$/);
+  await browser.type('#search', 'p');
+  await lists('#words', ['plan']);
   const addresses = await browser.run(`return [location.href,
     ...performance.getEntriesByType('resource').map(entry => entry.name)]`);
   assert.ok(addresses.length > 1 && addresses.every(address => !address.includes('s3cret')));

@@ -36,7 +36,7 @@ async function ask(path, signal) {
   const answer = await fetch(root + path, { headers, signal }).catch(fail);
   if (answer.status === 401) throw new Locked('invalid token');
   const body = await answer.json().catch(fail);
-  if (!answer.ok) throw new Error(body.detail || answer.statusText);
+  if (!answer.ok) throw Object.assign(new Error(body.detail || answer.statusText), { code: body.code });
   return body;
 }
 
@@ -209,7 +209,19 @@ function draw(cell, paths) {
   cell.replaceChildren(strip(paths));
 }
 
+const leadOf = collection => collection ? `\x01${collection}\x01w` : '';
+
+// A string that sorts like the partition's first key (storage/base/key.h). Outside the default collection
+// that key is described as "[NAME] text", "[NAME blocks] text", "[catalog] NAME" or "[blocks] text".
+function keyOf({ begin, collection_begin }) {
+  if (!collection_begin) return begin;
+  const [, name, blocks, text] = collection_begin.match(/^\[([^\] ]*)( blocks)?\] ?(.*)/s);
+  if (blocks) return `\x01${name}\x01b${text}`;
+  return (name === 'catalog' ? '\x02' : name === 'blocks' ? '\x03' : leadOf(name)) + text;
+}
+
 function takeRing(ring) {
+  const begins = ring.partitions.map(range => range.collection_begin ?? range.begin);
   // A byte more for each, so that those of an empty cluster can be seen.
   const all = sum(ring.partitions, 'bytes') + ring.partitions.length;
   let bytes = 0;
@@ -217,7 +229,7 @@ function takeRing(ring) {
     const from = Math.floor(COLUMNS * bytes / all);
     bytes += range.bytes + 1;
     const to = Math.max(from + 1, Math.floor(COLUMNS * bytes / all));
-    return { ...range, i, from, to, end: ring.partitions[i + 1]?.begin };
+    return { ...range, i, from, to, key: keyOf(range), begin: begins[i], end: begins[i + 1] };
   });
   shares = new Map();
   const shareOf = owner => {
@@ -237,7 +249,7 @@ function takeRing(ring) {
     if (range.from < COLUMNS * 0.93) axis.push(range);
   }
   $('axis').replaceChildren(...axis.slice(1).map(range => {
-    const mark = make('span', {}, [...range.begin].slice(0, 3).join(''));
+    const mark = make('span', {}, [...range.begin].slice(0, range.collection_begin ? 4 : 3).join(''));
     mark.style.left = 100 * range.from / COLUMNS + '%';
     return mark;
   }));
@@ -312,17 +324,18 @@ function point(first, last = first) {
 
 // Shows where the words are that begin so. Ranges are in the order of bytes, which is that of code
 // points.
-function pointTo(prefix) {
+function pointTo(text, collection) {
+  const prefix = leadOf(collection) + text;
   const pointsOf = text => [...text].map(character => character.codePointAt(0));
   const typed = pointsOf(prefix);
   // Where the range begins: before all such words (-1), among them (0), or after them (1).
-  const side = ({ begin }) => {
-    const points = pointsOf(begin), i = typed.findIndex((point, at) => point !== points[at]);
+  const side = ({ key }) => {
+    const points = pointsOf(key), i = typed.findIndex((point, at) => point !== points[at]);
     return i < 0 ? 0 : points[i] > typed[i] ? 1 : -1;
   };
   const last = ranges.findLastIndex(range => side(range) <= 0);
-  const first = ranges.findLastIndex(range => side(range) < 0 || range.begin === prefix);
-  prefix ? point(Math.max(first, 0), last) : point(-1);
+  const first = ranges.findLastIndex(range => side(range) < 0 || range.key === prefix);
+  text ? point(Math.max(first, 0), last) : point(-1);
 }
 
 function pointAt(event) {
@@ -408,6 +421,7 @@ async function refresh() {
     $('open').hidden = false;
     showCluster();
     linkDocument();
+    document.dispatchEvent(new Event('refreshed'));
     await refreshRing();
     showRanges(cluster);
   } catch (error) {
