@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Usage: manual_test.sh [PAGE...]
+# Usage: manual_test.sh [PAGE[=CHECK]...]
 # Runs the examples in the user manual. Each page gets one shell, an empty directory and its own
 # network and PID namespaces, so that its ports are free and its nodes cannot outlive it.
 #
 #   ```sh       every command must succeed
 #   ```console  each "$ " line must succeed and print exactly the lines below it to standard output
 #
+# CHECK is a program that runs after the page's examples, in its directory and with its nodes.
 # In a man page, the EXAMPLES section is read like a console block. TRIFECTA_BIN is the directory of
 # the programs. Exits with 77 if namespaces are not available.
 set -euo pipefail
@@ -30,7 +31,10 @@ if [[ ${1-} != --inside ]]; then
   isolate=(unshare --net --pid --fork --kill-child)
   ((EUID == 0)) || isolate+=(--map-root-user)
   "${isolate[@]}" true 2>/dev/null || exit 77
-  (($#)) || set -- README.md docs/{getting-started,concepts,search,search-keys,guarantees,operations}.md man/trifecta.7
+  (($#)) || set -- README.md man/trifecta.7 \
+    docs/{getting-started,concepts,collections,search,search-keys,guarantees,operations}.md \
+    docs/recipes/mentions.md=tests/recipes/test_mentions.py \
+    docs/recipes/url-shortener.md=tests/recipes/test_url_shortener.py
   scratch=$(mktemp -d)
   trap 'rm -rf "$scratch"' EXIT
   for page; do
@@ -40,7 +44,7 @@ if [[ ${1-} != --inside ]]; then
   exit
 fi
 
-page=$2
+IFS='=' read -r page check <<<"$2"
 bin=$TRIFECTA_BIN
 unset "${!TRIFECTA_@}" "${!TRIFECTAD_@}"
 export TRIFECTA_CONFIG=/dev/null TRIFECTAD_CONFIG=/dev/null
@@ -103,3 +107,4 @@ for line in "${lines[@]}"; do
   esac
 done </dev/null
 ((blocks > 0)) || fail "no examples found"
+[[ -z $check ]] || "$root/$check"

@@ -271,4 +271,12 @@ test('a page of any origin searches with a key signed as the manual shows, and d
   assert.equal(await ask('/search?q=tri'), 'blocked by the browser');
   assert.equal(await ask('/search?q=tri', { Authorization: 'Bearer full' }), 'blocked by the browser');
   assert.equal(await ask('/api/v1/count?key=' + key), 'blocked by the browser');
+
+  await fetch(`http://${address}/api/v1/collections/cities/words/trieste`,
+    { method: 'PUT', headers: { Authorization: 'Bearer full' } });
+  const cities = '/api/v1/collections/cities/search?q=tri', citiesKey = searchKey(secret, 3600, 'cities');
+  assert.deepEqual(await ask(`${cities}&key=${citiesKey}`), ['trieste']);
+  assert.deepEqual(await ask(cities, { Authorization: 'Bearer ' + citiesKey }), ['trieste']);
+  assert.equal(await ask(`${cities}&key=${key}`), 'search_key_forbidden');
+  assert.equal(await ask('/search?q=tri&key=' + citiesKey), 'search_key_forbidden');
 });
