@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "net/http_text.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 
@@ -27,16 +28,22 @@ struct Operation {
 constexpr std::string_view kText = "text/plain", kHtml = "text/html",
                            kList = "text/plain application/x-ndjson";
 
+constexpr std::string_view kApiPath = "/api/v1", kCollectionPath = "/api/v1/collections/{name}";
+
+// Operations with the same path must be adjacent. One that also has a route under kCollectionPath
+// is described there too.
 constexpr Operation kOperations[] = {
-    {"POST", "/api/v1/words", "addWord", "Add a word, or increment its weight", "Word", "Added"},
+    {"POST", "/api/v1/words", "addWord", "Add or block a word, or increment its weight", "Word",
+     "Added"},
     {"DELETE", "/api/v1/words", "deleteWord", "Delete the word in the query or the body", "Word",
      "Deleted", "", true},
     {"PUT", "/api/v1/words", "putWord", "Add the word in the query", "Weight", "Added", "word",
      true},
-    {"GET", "/api/v1/words", "getWord", "Look up a word and its weight", "", "Found", "word"},
+    {"GET", "/api/v1/words", "getWord", "Look up a word's weight and value", "", "Found", "word"},
     {"PUT", "/api/v1/words/{word}", "putWordByPath", "Add the word in the path", "Weight", "Added",
      "", true},
-    {"GET", "/api/v1/words/{word}", "getWordByPath", "Look up a word and its weight", "", "Found"},
+    {"GET", "/api/v1/words/{word}", "getWordByPath", "Look up a word's weight and value", "",
+     "Found"},
     {"DELETE", "/api/v1/words/{word}", "deleteWordByPath", "Delete the word in the path", "",
      "Deleted"},
     {"GET", "/search", "searchForPages", "Search by prefix, ignoring unknown parameters", "",
@@ -45,6 +52,17 @@ constexpr Operation kOperations[] = {
     {"GET", "/api/v1/count", "count", "Count the words with a prefix", "", "Count"},
     {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words", kList, "Counters"},
     {"GET", "/api/v1/export", "export", "Stream all words with a prefix, in byte order", "", kList},
+    {"GET", "/api/v1/collections", "listCollections", "List the collections by name", "",
+     "Collections"},
+    {"PUT", kCollectionPath, "createCollection", "Create an empty collection", "CollectionSettings",
+     "CollectionCreated", "", true},
+    {"GET", kCollectionPath, "getCollection", "Get the settings and size of a collection", "",
+     "Collection"},
+    {"DELETE", kCollectionPath, "dropCollection", "Drop a collection", "", "CollectionDropped"},
+    {"POST", "/api/v1/collections/{name}/generations", "createGeneration",
+     "Start a hidden replacement for the contents of a collection", "", "Generation"},
+    {"POST", "/api/v1/collections/{name}/publish", "publishGeneration",
+     "Switch a collection to a generation in one step", "PublishRequest", "Generation"},
     {"GET", "/api/v1/cluster", "cluster", "Get the status of the cluster", "", "Cluster"},
     {"GET", "/api/v1/ring", "ring", "List the partitions and their replicas", "", "Ring"},
     {"GET", "/nodes", "nodes", "List the nodes of the cluster", "", "Nodes"},
@@ -100,6 +118,9 @@ constexpr Parameter kParameters[] = {
     {"order", R"({"type":"string","enum":["weight","asc","desc"],"default":"weight"})",
      "Rank by weight, or sort in ascending or descending byte order."},
     {"weights", kFlag, "Include the weights in the response."},
+    {"values", kFlag, "Include the values in the response."},
+    {"blocked", kFlag, "List the blocked words instead of the stored ones."},
+    {"generation", kString, "The generation of the collection to use instead of the current one."},
     {"fold", kFlag, "Ignore case and accents."},
     {"typos", R"({"type":"string","enum":["0","1","2","auto"],"default":"0"})",
      "Maximum number of typos in the prefix."},
@@ -110,6 +131,21 @@ constexpr Parameter kParameters[] = {
     {"on_error", R"({"type":"string","enum":["skip","stop"],"default":"skip"})",
      "Whether to skip an invalid line or to stop at it."},
 };
+
+// These take the place of their namesakes above in the list of collections.
+constexpr Parameter kListParameters[] = {
+    {"q", kString, "The prefix of the names."},
+    {"limit", R"({"type":"integer","minimum":1,"maximum":1000,"default":100})",
+     "Maximum number of collections."},
+    {"after", kString, "Continue after this name, the previous page's \"next\"."},
+};
+
+constexpr std::string_view kCollectionName =
+    R"({"type":"string","pattern":"^[a-z0-9][a-z0-9_.-]{0,47}$"})";
+constexpr std::string_view kCollectionType = R"({"type":"string","enum":["words","items"]})";
+constexpr std::string_view kIfNoneMatch =
+    R"({"name":"If-None-Match","in":"header","schema":{"type":"string","enum":["*"]},)"
+    R"("description":"Add the word only if it is neither stored nor blocked."})";
 
 // A property of an object. `type` is a JSON Schema type, the name of a schema, or a schema as JSON;
 // the suffix "[]" makes it an array, and "?" nullable.
@@ -126,20 +162,35 @@ struct ObjectSchema {
 std::vector<ObjectSchema> Schemas() {
   // clang-format off
   return {
-    {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false}}},
-    {"Weight", {{"weight", "integer", false}, {"increment", "integer", false}}},
-    {"Added", {{"message", "string"}, {"word", "string"}, {"created", "boolean"},
-               {"weight", "integer", false}}},
+    {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false},
+              {"value", "Value", false}, {"blocked", "boolean", false}}},
+    {"Weight", {{"weight", "integer", false}, {"increment", "integer", false},
+                {"value", "Value", false}, {"blocked", "boolean", false}}},
+    {"Added", {{"message", "string"}, {"word", "string"}, {"created", "boolean", false},
+               {"weight", "integer", false}, {"blocked", "boolean", false}}},
     {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean"}}},
-    {"Found", {{"word", "string"}, {"weight", "integer"}}},
+    {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false}}},
     {"Results", {{"results", "string[]"}, {"weights", "integer[]", false},
-                 {"next", "string?", false}, {"complete", "boolean", false},
-                 {"missing", "string[]", false}}},
+                 {"values", "Value[]", false}, {"next", "string?", false},
+                 {"complete", "boolean", false}, {"missing", "string[]", false}}},
     {"Count", {{"prefix", "string"}, {"count", "integer"}}},
     {"Counters", {{"lines", "integer"}, {"added", "integer", false}, {"existing", "integer", false},
                   {"deleted", "integer", false}, {"missing", "integer", false},
-                  {"rejected", "integer"}, {"errors", "LineError[]"}}},
+                  {"blocked", "integer", false}, {"rejected", "integer"},
+                  {"errors", "LineError[]"}}},
     {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
+
+    {"Collections", {{"collections", "CollectionSummary[]"}, {"next", "string?"}}},
+    {"CollectionSummary", {{"name", "string"}, {"type", kCollectionType},
+                           {"half_life", "string", false}}},
+    {"CollectionSettings", {{"type", kCollectionType, false}, {"half_life", "string", false}}},
+    {"CollectionCreated", {{"name", "string"}, {"type", kCollectionType},
+                           {"half_life", "string", false}, {"created", "boolean"}}},
+    {"Collection", {{"name", "string"}, {"type", kCollectionType}, {"count", "integer"},
+                    {"half_life", "string", false}}},
+    {"CollectionDropped", {{"name", "string"}, {"existed", "boolean"}}},
+    {"Generation", {{"name", "string"}, {"generation", "string"}}},
+    {"PublishRequest", {{"generation", "string"}, {"expect", "integer", false}}},
 
     {"Cluster", {{"cluster", "string"}, {"id", "string"},
                  {"health", R"({"type":"string","enum":["healthy","degraded"]})"},
@@ -166,7 +217,7 @@ std::vector<ObjectSchema> Schemas() {
     {"Ring", {{"ring_epoch", "integer"}, {"partitions", "Partition[]"}}},
     {"Partition", {{"partition", "integer"}, {"begin", "string"}, {"bytes", "integer"},
                    {"owners", "string[]"}, {"moving_to", "string[]", false},
-                   {"step", "string", false}}},
+                   {"step", "string", false}, {"collection_begin", "string", false}}},
     {"Nodes", {{"nodes", "NodeSummary[]"}}},
     {"NodeSummary", {{"id", "string"}, {"host", "string"}, {"zone", "string"},
                      {"status", "NodeStatus"}, {"version", "string"}, {"words", "integer"}}},
@@ -209,6 +260,8 @@ std::vector<ObjectSchema> Schemas() {
                  {"added", "integer", false}, {"existing", "integer", false},
                  {"deleted", "integer", false}, {"missing", "integer", false},
                  {"rejected", "integer", false}, {"errors", "LineError[]", false},
+                 // True for a lookup of a blocked word; a counter for a bulk request.
+                 {"blocked", R"({"oneOf":[{"type":"boolean"},{"type":"integer"}]})", false},
                  {"change_under_way", "boolean", false}, {"reasons", "string[]", false},
                  {"drained", "boolean", false}}},
   };
@@ -244,6 +297,8 @@ void WriteSchemas(JsonWriter* json) {
   json->Key("schemas").BeginObject();
   json->Key("Object").Raw(R"({"type":"object","additionalProperties":true})");
   json->Key("Live").Raw(kString);
+  json->Key("Value").Raw(
+      R"({"nullable":true,"description":"Any JSON of up to 4,096 bytes; null means none."})");
   for (const auto& [name, properties] : Schemas()) {
     json->Key(name).BeginObject().Key("type").String("object");
     if (std::ranges::any_of(properties, &Property::required)) {  // the list may not be empty
@@ -267,11 +322,14 @@ void WriteParameter(JsonWriter* json, const Parameter& parameter, bool required)
   json->Key("schema").Raw(parameter.schema).EndObject();
 }
 
-// "/api/v1/words/{word}" as the pattern of a route: "/api/v1/words/*".
-std::string PatternOf(std::string_view path) {
-  const size_t open = path.find('{'), close = path.find('}');
-  if (open == std::string_view::npos) return std::string(path);
-  return StrCat(path.substr(0, open), "*", path.substr(close + 1));
+// The names in braces: "name" and "word" for "/api/v1/collections/{name}/words/{word}".
+std::vector<std::string_view> VariablesOf(std::string_view path) {
+  std::vector<std::string_view> names;
+  for (size_t open = path.find('{'); open != std::string_view::npos;
+       open = path.find('{', open + 1)) {
+    names.push_back(path.substr(open + 1, path.find('}', open) - open - 1));
+  }
+  return names;
 }
 
 // `what`: the name of a schema, or media types with a blank between them.
@@ -294,13 +352,11 @@ void WriteContent(JsonWriter* json, std::string_view what) {
   json->EndObject();
 }
 
-void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute& route) {
-  json->BeginObject().Key("operationId").String(operation.id);
-  json->Key("summary").String(operation.summary).Key("parameters").BeginArray();
-  if (const size_t open = operation.path.find('{'); open != std::string_view::npos) {
-    const size_t close = operation.path.find('}');
-    json->BeginObject().Key("name").String(operation.path.substr(open + 1, close - open - 1));
-    json->Key("in").String("path").Key("required").Bool(true).Key("schema").Raw(kString);
+void WriteParametersOf(JsonWriter* json, const Operation& operation, const ApiRoute& route) {
+  json->Key("parameters").BeginArray();
+  for (const std::string_view name : VariablesOf(operation.path)) {
+    json->BeginObject().Key("name").String(name).Key("in").String("path");
+    json->Key("required").Bool(true).Key("schema").Raw(name == "name" ? kCollectionName : kString);
     json->EndObject();
   }
   std::vector<std::string_view> parameters = route.parameters;
@@ -312,9 +368,28 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   }
   for (const std::string_view name : parameters) {
     if (name == operation.required_parameter) continue;
-    json->BeginObject().Key("$ref").String(StrCat("#/components/parameters/", name)).EndObject();
+    const auto* own = std::ranges::find(kListParameters, name, &Parameter::name);
+    if (operation.id == "listCollections" && own != std::end(kListParameters)) {
+      WriteParameter(json, *own, false);
+    } else {
+      json->BeginObject().Key("$ref").String(StrCat("#/components/parameters/", name)).EndObject();
+    }
   }
+  if (route.inserts) json->Raw(kIfNoneMatch);
   json->EndArray();
+}
+
+void WriteProblemResponse(JsonWriter* json, std::string_view status, std::string_view description) {
+  json->Key(status).BeginObject().Key("description").String(description);
+  json->Key("content").BeginObject().Key("application/problem+json").BeginObject();
+  json->Key("schema").Raw(R"({"$ref":"#/components/schemas/Problem"})");
+  json->EndObject().EndObject().EndObject();
+}
+
+void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute& route) {
+  json->BeginObject().Key("operationId").String(operation.id);
+  json->Key("summary").String(operation.summary);
+  WriteParametersOf(json, operation, route);
   if (!operation.body.empty()) {
     json->Key("requestBody").BeginObject().Key("required").Bool(!operation.body_optional);
     WriteContent(json, operation.body);
@@ -331,13 +406,18 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   if (operation.method == "POST" && operation.path.starts_with("/api/v1/cluster/")) {
     success("202", "Accepted; the operation continues in the background");
   }
-  json->Key("default")
-      .BeginObject()
-      .Key("description")
-      .String("An error (RFC 9457 problem details)");
-  json->Key("content").BeginObject().Key("application/problem+json").BeginObject();
-  json->Key("schema").Raw(R"({"$ref":"#/components/schemas/Problem"})");
-  json->EndObject().EndObject().EndObject().EndObject();
+  if (route.inserts) {
+    WriteProblemResponse(json, "412",
+                         "already_exists: If-None-Match was sent, and the word exists");
+  }
+  if (operation.path.starts_with(kCollectionPath)) {
+    WriteProblemResponse(
+        json, "4XX",
+        "A rejected request, such as collection_not_found (404), conflict, wrong_collection_type "
+        "or stale_generation (409), invalid_collection or invalid_generation (422)");
+  }
+  WriteProblemResponse(json, "default", "An error (RFC 9457 problem details)");
+  json->EndObject();
   // A token is needed only where the node was given one.
   json->Key("security").Raw(route.gated ? R"([{},{"token":[]}])" : "[]").EndObject();
 }
@@ -350,19 +430,50 @@ void WriteParameters(JsonWriter* json) {
   json->EndObject();
 }
 
-const Operation* FindOperation(const ApiRoute& route) {
-  const auto found =
-      std::find_if(std::begin(kOperations), std::end(kOperations), [&](const Operation& operation) {
-        return operation.method == route.method && PatternOf(operation.path) == route.pattern;
-      });
-  return found == std::end(kOperations) ? nullptr : found;
-}
+// Writes the members of "paths". An operation without a route is left out.
+class PathWriter {
+ public:
+  PathWriter(JsonWriter* json, const std::vector<ApiRoute>& routes)
+      : json_(json), routes_(routes) {}
+
+  void Add(const Operation& operation) {
+    const std::string pattern = RoutePatternOf(operation.path);
+    const auto route = std::ranges::find_if(routes_, [&](const ApiRoute& candidate) {
+      return candidate.method == operation.method && candidate.pattern == pattern;
+    });
+    if (route == routes_.end()) return;
+    if (operation.path != open_path_) {
+      Close();
+      json_->Key(operation.path).BeginObject();
+      open_path_ = operation.path;
+    }
+    WriteOperation(&json_->Key(net::LowerCase(operation.method)), operation, *route);
+  }
+
+  void Close() {
+    if (!open_path_.empty()) json_->EndObject();
+    open_path_.clear();
+  }
+
+ private:
+  JsonWriter* json_;
+  const std::vector<ApiRoute>& routes_;
+  std::string open_path_;
+};
 
 void OpenApi(const ApiContext& context, const net::Request&, net::Response& response) {
   response.body = OpenApiDocument(PublicRoutes(), context.version);
 }
 
 }  // namespace
+
+std::string RoutePatternOf(std::string_view path) {
+  std::string pattern(path);
+  for (const std::string_view name : VariablesOf(path)) {
+    pattern.replace(pattern.find('{'), name.size() + 2, "*");
+  }
+  return pattern;
+}
 
 std::string OpenApiDocument(const std::vector<ApiRoute>& routes, std::string_view version) {
   JsonWriter json;
@@ -372,23 +483,18 @@ std::string OpenApiDocument(const std::vector<ApiRoute>& routes, std::string_vie
       .String("A distributed autocomplete database. See trifecta-api(7) for the full reference.");
   // Relative to this document, so that it is right behind a proxy, too.
   json.EndObject().Key("servers").Raw(R"([{"url":"."}])").Key("paths").BeginObject();
-  std::string_view path;
-  for (const Operation& operation : kOperations) {
-    const auto route = std::find_if(routes.begin(), routes.end(), [&](const ApiRoute& candidate) {
-      return FindOperation(candidate) == &operation;
-    });
-    if (route == routes.end()) continue;
-    if (operation.path != path) {
-      if (!path.empty()) json.EndObject();
-      json.Key(operation.path).BeginObject();
-      path = operation.path;
-    }
-    std::string method(operation.method);
-    for (char& c : method) c = static_cast<char>(c | 0x20);
-    json.Key(method);
-    WriteOperation(&json, operation, *route);
+  PathWriter paths(&json, routes);
+  for (const Operation& operation : kOperations) paths.Add(operation);
+  for (Operation operation : kOperations) {
+    if (!operation.path.starts_with(kApiPath)) continue;
+    const std::string path = StrCat(kCollectionPath, operation.path.substr(kApiPath.size()));
+    const std::string id = StrCat(operation.id, "InCollection");
+    operation.path = path;
+    operation.id = id;
+    paths.Add(operation);
   }
-  json.EndObject().EndObject().Key("components").BeginObject();
+  paths.Close();
+  json.EndObject().Key("components").BeginObject();
   WriteParameters(&json);
   WriteSchemas(&json);
   json.Key("securitySchemes").Raw(R"({"token":{"type":"http","scheme":"bearer"}})");

@@ -41,6 +41,14 @@ inline std::string SchemaViolations(const net::JsonValue& schema, const net::Jso
   if (schema.boolean()) return "";
   if (value.is_null()) return schema["nullable"].boolean() ? "" : StrCat(path, " is null\n");
   if (!schema["allOf"].is_null()) return SchemaViolations(schema["allOf"].array()[0], value, path);
+  if (const auto& options = schema["oneOf"].array(); !options.empty()) {
+    const auto matches = [&](const net::JsonValue& option) {
+      return SchemaViolations(option, value, path).empty();
+    };
+    return std::ranges::count_if(options, matches) == 1 ? ""
+                                                        : StrCat(path, " has the wrong type\n");
+  }
+  if (schema["type"].is_null()) return "";  // any JSON
   if (schema["type"].string() != SchemaTypeOf(value)) return StrCat(path, " has the wrong type\n");
   const auto& choices = schema["enum"].array();
   if (!choices.empty() &&
@@ -67,11 +75,7 @@ inline void CheckAgainstOpenApi(const net::Route& route, const net::Response& re
   const std::string_view type = response.content_type.substr(0, response.content_type.find(';'));
   if (!type.ends_with("json") || response.stream) return;
   for (const auto& [path, operations] : OpenApi()["paths"].object()) {
-    std::string pattern = path;
-    if (const size_t open = path.find('{'); open != std::string::npos) {
-      pattern.replace(open, path.find('}') - open + 1, "*");
-    }
-    if (pattern != route.pattern) continue;
+    if (daemon::RoutePatternOf(path) != route.pattern) continue;
     const net::JsonValue& responses = operations[net::LowerCase(route.method)]["responses"];
     const std::string status = response.status < 400 ? std::to_string(response.status) : "default";
     const Result<net::JsonValue> body = net::ParseJson(response.body);

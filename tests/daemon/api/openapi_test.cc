@@ -11,13 +11,10 @@ namespace {
 using net::JsonValue;
 
 // "GET /api/v1/words/*"
-std::string NameOf(std::string_view method, std::string path) {
-  if (const size_t open = path.find('{'); open != std::string::npos) {
-    path.replace(open, path.find('}') - open + 1, "*");
-  }
+std::string NameOf(std::string_view method, std::string_view path) {
   std::string name(method);
   for (char& c : name) c = static_cast<char>(c & ~0x20);
-  return name + " " + path;
+  return name + " " + daemon::RoutePatternOf(path);
 }
 
 // What "$ref" leads to.
@@ -74,7 +71,7 @@ TEST_CASE("The document has the operations and parameters that the routes have")
     CHECK(has(paths["/api/v1/bulk"]["post"]["requestBody"]));
   }
   for (const daemon::ApiRoute& route : daemon::PublicRoutes()) {
-    auto& names = served[NameOf(route.method, std::string(route.pattern))];
+    auto& names = served[NameOf(route.method, route.pattern)];
     names.insert(route.parameters.begin(), route.parameters.end());
     if (route.gated) {
       names.insert(std::begin(daemon::kGatedParameters), std::end(daemon::kGatedParameters));
@@ -111,9 +108,59 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
   for (const auto& [path, operations] : paths.object()) {
     INFO(path);
     CHECK_FALSE(operations["put"]["requestBody"]["required"].boolean());
-    if (operations["post"].is_null()) continue;
+    if (operations["post"].is_null() || path.ends_with("/generations")) continue;
     CHECK(operations["post"]["requestBody"]["required"].boolean());
   }
+}
+
+TEST_CASE("Each variable of a path is a required parameter of its operations") {
+  CHECK(daemon::RoutePatternOf("/a/{name}/b/{word}") == "/a/*/b/*");
+  for (const auto& [path, operations] : OpenApi()["paths"].object()) {
+    for (const auto& [method, operation] : operations.object()) {
+      INFO(method << " " << path);
+      std::ptrdiff_t declared = 0;
+      for (const JsonValue& parameter : operation["parameters"].array()) {
+        if (parameter["in"].string() != "path") continue;
+        CHECK(parameter["required"].boolean());
+        CHECK(path.find(StrCat("{", parameter["name"].string(), "}")) != std::string::npos);
+        ++declared;
+      }
+      CHECK(declared == std::ranges::count(path, '{'));
+    }
+  }
+}
+
+TEST_CASE("If-None-Match and its 412 are described for single adds and nothing else") {
+  std::set<std::string> conditional;
+  for (const auto& [path, operations] : OpenApi()["paths"].object()) {
+    for (const auto& [method, operation] : operations.object()) {
+      const bool has_header = std::ranges::any_of(
+          operation["parameters"].array(),
+          [](const JsonValue& parameter) { return parameter["name"].string() == "If-None-Match"; });
+      CHECK(has_header != operation["responses"]["412"].is_null());
+      if (has_header) conditional.insert(NameOf(method, path));
+    }
+  }
+  CHECK(conditional ==
+        std::set<std::string>{"POST /api/v1/words", "PUT /api/v1/words", "PUT /api/v1/words/*",
+                              "POST /api/v1/collections/*/words", "PUT /api/v1/collections/*/words",
+                              "PUT /api/v1/collections/*/words/*"});
+}
+
+TEST_CASE("The schemas accept any JSON as a value, and describe the bodies of collection routes") {
+  const auto violations = [](const char* method, const std::string& route, std::string_view body) {
+    const JsonValue& operation = OpenApi()["paths"]["/api/v1/collections/{name}" + route][method];
+    return SchemaViolations(operation["requestBody"]["content"]["application/json"]["schema"],
+                            *net::ParseJson(body), "body");
+  };
+  for (const std::string_view value : {"null", "1.5", R"("text")", "[1,{}]", R"({"id":null})"}) {
+    CHECK(violations("post", "/words", StrCat(R"({"word":"a","value":)", value, "}")).empty());
+  }
+  CHECK(violations("put", "/words/{word}", R"({"blocked":true})").empty());
+  CHECK(violations("put", "", R"({"type":"items","half_life":"7d"})").empty());
+  CHECK(violations("put", "", R"({"type":"rows"})") == "body.type is not in its enum\n");
+  CHECK(violations("post", "/publish", R"({"generation":"g","expect":3})").empty());
+  CHECK(violations("post", "/publish", "{}") == "body lacks generation\n");
 }
 
 TEST_CASE("The schema of a cluster change describes the body that its route takes") {
