@@ -3,9 +3,12 @@
 #include <chrono>
 
 #include "cmd/backup/backup_writer.h"
+#include "cmd/backup/collection_export.h"
 #include "cmd/backup/whole_file.h"
+#include "cmd/cli/client_pool.h"
 #include "cmd/cli/command.h"
 #include "cmd/cluster_document.h"
+#include "cmd/load/load_summary.h"
 #include "cmd/load/progress.h"
 #include "net/json.h"
 #include "storage/base/clock.h"
@@ -15,6 +18,16 @@ namespace trifecta::cmd {
 namespace {
 
 using std::chrono::steady_clock;
+
+// The first protocol version with collections, values and blocks.
+constexpr uint64_t kCollectionsProtocol = 2;
+
+// Small collections are read concurrently, into at most 64 MiB.
+constexpr size_t kPrefetchThreads = 8;
+constexpr uint64_t kPrefetchCollections = 64;
+constexpr size_t kPrefetchBytes = size_t{1024} * 1024;
+
+constexpr int kCollectionAttemptsMax = 3;
 
 class Backup {
  public:
@@ -34,42 +47,174 @@ class Backup {
     const auto cluster = ParseCluster(*document);
     if (!cluster.ok()) return FailAnswer(cluster.status());
     context_.client().LearnNodes();
+    head_ = {cluster->name, context_.client().options().cluster, Now()};
+    const std::string& selected = context_.settings().collection;
+    words_in_all_ = selected.empty() ? cluster->words.value_or(0) : 0;
+    has_features_ = cluster->protocol_version >= kCollectionsProtocol;
+    const Result<bool> extended = NeedsFormat2();
+    if (!extended.ok()) return FailRead(0);
+    head_.format = *extended ? 2 : 1;
+    int status = Attempt();
+    if (outgrown_ && !is_output()) {
+      head_.format = 2;
+      outgrown_ = false;
+      taken_ = Status::Ok();
+      status = Attempt();
+    }
+    return status;
+  }
+
+ private:
+  // A collection, read ahead by another thread.
+  struct Prefetched {
+    std::vector<net::WordObject> entries;
+    bool complete = false;  // false: it is large, or a request failed
+  };
+
+  // Format 1, which older releases read, is used if it holds everything. Only reading all words
+  // shows whether one has a value: a file is begun again then, but standard output cannot be.
+  Result<bool> NeedsFormat2() {
+    if (!context_.settings().collection.empty()) return true;
+    if (!has_features_) return false;
+    net::Client& client = context_.client();
+    const auto page = client.ListCollections("", "", 1);
+    if (!page.ok()) return page.status();
+    bool needed = !page->collections.empty();
+    for (const bool blocked : {true, false}) {
+      if (needed || (!blocked && !is_output())) break;
+      const auto look = [&](const net::WordObject& word) {
+        needed = blocked || !word.value.empty();
+        return needed ? Status(StatusCode::kCancelled, "") : Status::Ok();
+      };
+      const Status read = client.ExportAll("", false, look, blocked);
+      if (!read.ok() && !needed) return read;
+    }
+    return needed;
+  }
+
+  int Attempt() {
     if (!is_output()) {
+      file_.reset();
       auto file = WholeFile::Create(PosixFileSystem(), path_);
       if (!file.ok()) return out_.Fail({kExitUsage, "file", Escaped(file.status().message()), ""});
       file_ = std::move(*file);
     }
-
-    const BackupHead head{cluster->name, context_.client().options().cluster, Now()};
-    BackupWriter writer(head, [this](std::string_view bytes) { return written_ = Write(bytes); });
-    const auto start = steady_clock::now();
+    BackupWriter writer(head_, [this](std::string_view bytes) { return written_ = Write(bytes); });
     const auto seconds = [&] {
-      return std::chrono::duration<double>(steady_clock::now() - start).count();
+      return std::chrono::duration<double>(steady_clock::now() - start_).count();
     };
     Progress progress(&out_, ParseProgress(context_.arguments().Value("progress")), [&] {
       return ProgressState{.name = is_output() ? "standard output" : path_,
                            .words = writer.words(),
                            .bytes = writer.bytes(),
                            .seconds = seconds(),
-                           .words_in_all = cluster->words.value_or(0)};
+                           .words_in_all = words_in_all_};
     });
-    // Each page of words is read by quorum, and after the start: so of every word the backup has
-    // what was acknowledged when it began, or something newer.
-    const Status read = context_.client().ExportAll("", true, [&](const net::WordObject& word) {
-      return taken_ = writer.Add(word.word, word.weight.value_or(0));
-    });
+    const Status read = WriteAll(&writer);
     if (read.ok()) taken_ = writer.Finish(Now());
     if (read.ok() && taken_.ok() && file_) written_ = file_->Publish();
     progress.Stop();
+    if (outgrown_ && !is_output()) return kExitServerError;  // the caller begins again
     if (is_output() && written_.ok() && !out_.Flush()) written_ = out_.status();
     if (!written_.ok()) return FailWrite();
     if (!taken_.ok()) return FailAnswer(taken_);
     if (!read.ok()) return FailRead(writer.words());
-    Report(head, writer, seconds());
+    Report(writer, seconds());
     return kExitDone;
   }
 
- private:
+  Status WriteEntry(BackupWriter* writer, const net::WordObject& entry) {
+    const bool blocked = entry.blocked.value_or(false);
+    outgrown_ = head_.format == 1 && (blocked || !entry.value.empty());
+    if (outgrown_) {
+      return taken_ = {StatusCode::kUnavailable,
+                       "the first value or block was written during the backup; run it again"};
+    }
+    return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked);
+  }
+
+  // Each page of words is read by quorum, and after the start: so of every word the backup has
+  // what was acknowledged when it began, or something newer.
+  Status WriteAll(BackupWriter* writer) {
+    net::Client& client = context_.client();
+    if (const std::string& selected = context_.settings().collection; !selected.empty()) {
+      const auto shown = client.ShowCollection(selected);
+      return shown.ok() ? StreamCollection(writer, *shown) : shown.status();
+    }
+    const auto write = [&](const net::WordObject& entry) { return WriteEntry(writer, entry); };
+    if (!has_features_) return client.ExportAll("", true, write);
+    TRIFECTA_RETURN_IF_ERROR(ExportCollection(&client, "", write));
+    if (head_.format == 1) return Status::Ok();
+    ClientPool pool(&context_, kPrefetchThreads);
+    std::string after;
+    do {
+      const auto page = client.ListCollections("", after, kPrefetchCollections);
+      if (!page.ok()) return page.status();
+      std::vector<Prefetched> fetched(page->collections.size());
+      // After a failure the rest is streamed, which retries and reports it.
+      pool.ForEach(fetched.size(), [&](net::Client& worker, size_t i) {
+        return Prefetch(&worker, page->collections[i], &fetched[i]);
+      });
+      for (size_t i = 0; i < fetched.size(); ++i) {
+        TRIFECTA_RETURN_IF_ERROR(WriteCollection(writer, page->collections[i], fetched[i]));
+      }
+      after = page->next;
+    } while (!after.empty());
+    return Status::Ok();
+  }
+
+  // False if a request failed.
+  static bool Prefetch(net::Client* client, const net::CollectionInfo& listed, Prefetched* to) {
+    if (listed.type != "words") return true;
+    size_t bytes = 0;
+    const Status read = ExportCollection(client, listed.name, [&](const net::WordObject& entry) {
+      to->entries.push_back(entry);
+      bytes += sizeof entry + entry.word.size() + entry.value.size();
+      return bytes <= kPrefetchBytes ? Status::Ok() : Status(StatusCode::kTooLarge, "");
+    });
+    to->complete = read.ok();
+    return read.ok() || bytes > kPrefetchBytes || IsCollectionGone(client->problem());
+  }
+
+  Status WriteCollection(BackupWriter* writer, const net::CollectionInfo& listed,
+                         const Prefetched& fetched) {
+    if (fetched.complete) {
+      TRIFECTA_RETURN_IF_ERROR(taken_ = writer->BeginCollection({listed.name}));
+      for (const auto& entry : fetched.entries) TRIFECTA_RETURN_IF_ERROR(WriteEntry(writer, entry));
+      return Status::Ok();
+    }
+    // Until its first line is written, a collection may still be replaced, or dropped and omitted.
+    net::Client& client = context_.client();
+    const uint64_t before = writer->collections();
+    for (int attempt = 1;; ++attempt) {
+      const auto shown = client.ShowCollection(listed.name);
+      const Status read = shown.ok() ? StreamCollection(writer, *shown) : shown.status();
+      if (read.ok() || !taken_.ok() || writer->collections() > before) return read;
+      if (client.problem().code == "collection_not_found") return Status::Ok();
+      if (!IsCollectionGone(client.problem()) || attempt == kCollectionAttemptsMax) return read;
+    }
+  }
+
+  Status StreamCollection(BackupWriter* writer, const net::CollectionInfo& info) {
+    bool begun = false;
+    const auto begin = [&] {
+      if (std::exchange(begun, true)) return Status::Ok();
+      return taken_ = writer->BeginCollection({info.name, info.type, info.half_life});
+    };
+    const auto write = [&](const net::WordObject& entry) {
+      TRIFECTA_RETURN_IF_ERROR(begin());
+      return WriteEntry(writer, entry);
+    };
+    if (info.type == "words") {
+      TRIFECTA_RETURN_IF_ERROR(ExportCollection(&context_.client(), info.name, write));
+    } else if (info.count > 0) {
+      return taken_ = {StatusCode::kInternal,
+                       StrCat("collection '", info.name, "' has entries of type ", info.type,
+                              "; use a newer trifecta")};
+    }
+    return begin();
+  }
+
   bool is_output() const { return path_ == "-"; }
 
   static std::string Now() { return UtcText(SystemClock()->WallMilliseconds()); }
@@ -113,7 +258,8 @@ class Backup {
                   access(path_.c_str(), F_OK) == 0 ? " is unchanged." : " was not written.");
   }
 
-  void Report(const BackupHead& head, const BackupWriter& writer, double seconds) {
+  void Report(const BackupWriter& writer, double seconds) {
+    const BackupHead& head = head_;
     const uint64_t words = writer.words();
     const double rate = seconds > 0 ? static_cast<double>(words) / seconds : 0;
     if (out_.json()) {
@@ -121,18 +267,26 @@ class Backup {
       json.BeginObject().Key("file").String(Escaped(path_)).Key("cluster").String(head.cluster);
       json.Key("cluster_id").String(head.cluster_id).Key("started").String(head.started);
       json.Key("words").Number(words).Key("bytes").Number(writer.bytes());
+      if (head.format > 1) {
+        json.Key("blocks").Number(writer.blocks()).Key("collections").Number(writer.collections());
+      }
       json.Key("seconds").Number(seconds, 3).Key("words_per_second").Number(rate, 0);
       out_.Data(json.EndObject().Take() + "\n");
     } else {
-      out_.Note(StrCat("backed up ", Thousands(words), words == 1 ? " word in " : " words in ",
-                       Seconds(seconds), " (", Rounded(rate), " words/s): ", Bytes(writer.bytes()),
-                       is_output() ? "" : StrCat(" in ", Escaped(path_))));
+      out_.Note(StrCat("backed up ", ContentsText(words, writer.blocks(), writer.collections()),
+                       " in ", Seconds(seconds), " (", Rounded(rate), " words/s): ",
+                       Bytes(writer.bytes()), is_output() ? "" : StrCat(" in ", Escaped(path_))));
     }
   }
 
   Context& context_;
   Output& out_;
   const std::string path_;
+  const steady_clock::time_point start_ = steady_clock::now();
+  BackupHead head_;
+  uint64_t words_in_all_ = 0;
+  bool has_features_ = false;        // the cluster supports collections, values and blocks
+  bool outgrown_ = false;            // an entry did not fit into format 1
   std::unique_ptr<WholeFile> file_;  // null: standard output
   Status written_, taken_;           // by the file, and by the writer
 };

@@ -95,6 +95,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
 int RunLoad(Context& context) {
   auto options = ReadOptions(context.arguments());
   if (!options.ok()) return context.FailUsage(options.status());
+  options->atomic = options->replace && !options->dry_run && !context.settings().collection.empty();
   return RunLoadJob(context, *options);
 }
 

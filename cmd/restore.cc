@@ -5,7 +5,8 @@
 #include "cmd/cli/command.h"
 #include "cmd/load/backup_reader.h"
 #include "cmd/load/load_failure.h"
-#include "cmd/load/load_job.h"
+#include "cmd/load/load_summary.h"
+#include "cmd/load/restore_job.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 
@@ -20,7 +21,6 @@ class Restore {
     const Arguments& arguments = context->arguments();
     options_.files = arguments.positional;
     options_.format = LoadFormat::kBackup;
-    options_.merge = arguments.Has("merge");
     options_.progress = ParseProgress(arguments.Value("progress"));
     // What an interrupted restore has stored is there when it goes on.
     options_.command = CommandOf(arguments, {"merge"}) + " --merge";
@@ -31,17 +31,15 @@ class Restore {
       const auto refused = Verify();
       return refused ? out_.Fail(*refused) : Tell();
     }
-    if (const auto refused = CheckCluster()) return out_.Fail(*refused);
-    if (!IsPipe()) {
-      if (auto refused = Verify()) {
-        refused->hint = "Nothing was sent.";
-        return out_.Fail(*refused);
-      }
-    } else if (!out_.json()) {
-      out_.Note(
-          "note: piped input is restored as it is read; its integrity is verified only at the end");
+    if (!context_.client().Ping().ok()) return context_.FailCall();
+    context_.client().LearnNodes();
+    const bool merge = context_.arguments().Has("merge");
+    if (IsPipe()) return RunRestoreJob(context_, options_, merge, std::nullopt);
+    if (auto refused = Verify()) {
+      refused->hint = StrCat("Nothing was sent.", refused->hint.empty() ? "" : " ", refused->hint);
+      return out_.Fail(*refused);
     }
-    return RunLoadJob(context_, options_);
+    return RunRestoreJob(context_, options_, merge, contents_);
   }
 
  private:
@@ -52,20 +50,6 @@ class Restore {
     struct stat file = {};
     return path() == "-" ||
            (stat(path().c_str(), &file) == 0 && !S_ISREG(file.st_mode) && !S_ISDIR(file.st_mode));
-  }
-
-  std::optional<Error> CheckCluster() {
-    if (options_.merge) return std::nullopt;
-    const auto words = context_.client().Count("");
-    if (!words.ok()) {
-      return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
-    }
-    if (*words == 0) return std::nullopt;
-    return Error{
-        kExitRefused, "not_empty",
-        StrCat("the cluster already has ", Thousands(*words), *words == 1 ? " word" : " words"),
-        "Nothing was sent. Use --merge to add only the missing words; existing words stay "
-        "unchanged."};
   }
 
   // Reads the whole backup. Why it is none, or not whole.
@@ -87,11 +71,24 @@ class Restore {
     });
     LineReader lines(input->get(), '\n');
     BackupReader backup((*input)->name(), &lines);
-    for (Line line; backup.Next(&line);) ++words;
+    const std::string& selected = context_.settings().collection;
+    bool counts = selected.empty();
+    for (BackupItem item; backup.Next(&item);) {
+      if (item.kind == BackupItem::Kind::kCollection) {
+        counts = selected.empty() || item.collection.name == selected;
+        if (counts) contents_.push_back(item.collection);
+        if (counts) ++end_.collections;
+      } else if (counts) {
+        if (contents_.empty()) contents_.emplace_back();
+        ++(item.kind == BackupItem::Kind::kBlock ? end_.blocks : end_.words);
+        ++words;
+      }
+    }
     progress.Stop();
     head_ = backup.head();
-    end_ = backup.end();
+    end_.finished = backup.end().finished;
     const Status& status = backup.status();
+    if (status.ok() && !selected.empty() && contents_.empty()) return NotInBackup(context_);
     if (status.ok()) return std::nullopt;
     if (status.code() == StatusCode::kCancelled) {
       return Error{kExitInterrupted, "interrupted", "interrupted", ""};
@@ -108,10 +105,17 @@ class Restore {
       json.BeginObject().Key("cluster").String(head_.cluster);
       json.Key("cluster_id").String(head_.cluster_id).Key("started").String(head_.started);
       json.Key("finished").String(end_.finished).Key("words").Number(end_.words);
+      if (head_.format > 1) {
+        json.Key("blocks").Number(end_.blocks).Key("collections").BeginArray();
+        for (const BackupCollection& collection : contents_) {
+          if (!collection.name.empty()) json.String(collection.name);
+        }
+        json.EndArray();
+      }
       out_.Data(json.EndObject().Take() + "\n");
     } else {
-      out_.Data(StrCat("a complete backup of ", Thousands(end_.words),
-                       end_.words == 1 ? " word" : " words", " from cluster '",
+      out_.Data(StrCat("a complete backup of ",
+                       ContentsText(end_.words, end_.blocks, end_.collections), " from cluster '",
                        Escaped(head_.cluster), "' (", Escaped(head_.cluster_id), "), taken from ",
                        Escaped(head_.started), " to ", Escaped(end_.finished), "\n"));
     }
@@ -122,7 +126,8 @@ class Restore {
   Output& out_;
   LoadOptions options_;
   BackupHead head_;
-  BackupEnd end_;
+  BackupEnd end_;  // with -C, the counts are those of that collection
+  BackupContents contents_;
 };
 
 }  // namespace

@@ -4,13 +4,14 @@
 
 #include "net/json.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/key.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
 
 constexpr std::string_view kVersionKey = "trifecta_backup";
-constexpr uint64_t kVersion = 1;
+constexpr uint64_t kFormatMax = 2;
 
 // What stands around the eight digits of the checksum, which covers everything before them.
 constexpr std::string_view kBeforeCrc = R"(,"crc32c":")", kBehindCrc = R"("})";
@@ -24,15 +25,24 @@ std::string Seal(std::string_view line, uint32_t crc) {
 
 std::string HeadLine(const BackupHead& head) {
   net::JsonWriter json;
-  json.BeginObject().Key(kVersionKey).Number(kVersion);
+  json.BeginObject().Key(kVersionKey).Number(head.format);
   json.Key("cluster").String(head.cluster).Key("cluster_id").String(head.cluster_id);
   json.Key("started").String(head.started).EndObject();
   return json.Take() + "\n";
 }
 
-std::string EndLine(const BackupEnd& end, uint32_t crc) {
+std::string CollectionLine(const BackupCollection& collection) {
   net::JsonWriter json;
-  json.BeginObject().Key("words").Number(end.words).Key("finished").String(end.finished);
+  json.BeginObject().Key("collection").String(collection.name).Key("type").String(collection.type);
+  if (!collection.half_life.empty()) json.Key("half_life").String(collection.half_life);
+  return json.EndObject().Take() + "\n";
+}
+
+std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format) {
+  net::JsonWriter json;
+  json.BeginObject().Key("words").Number(end.words);
+  if (format > 1) json.Key("blocks").Number(end.blocks).Key("collections").Number(end.collections);
+  json.Key("finished").String(end.finished);
   const std::string line = json.Take().append(kBeforeCrc);
   return StrCat(line, Seal(line, crc), "\n");
 }
@@ -42,14 +52,35 @@ Result<BackupHead> ParseHeadLine(std::string_view line) {
   if (!json.ok() || (*json)[kVersionKey].is_null()) {
     return InvalidArgument("not a Trifecta backup");
   }
-  if (const uint64_t version = (*json)[kVersionKey].number(); version != kVersion) {
+  const uint64_t version = (*json)[kVersionKey].number();
+  if (version < 1 || version > kFormatMax) {
     return InvalidArgument(StrCat("the backup has format ", version,
-                                  ", but this version supports only format ", kVersion,
+                                  ", but this version supports only formats 1 to ", kFormatMax,
                                   "; restore it with a newer trifecta"));
   }
   return BackupHead{std::string((*json)["cluster"].string()),
                     std::string((*json)["cluster_id"].string()),
-                    std::string((*json)["started"].string())};
+                    std::string((*json)["started"].string()), version};
+}
+
+Result<BackupCollection> ParseCollectionLine(std::string_view line) {
+  constexpr size_t kHalfLifeBytesMax = 32;
+  const Status corrupt(StatusCode::kDataDamaged, "invalid collection");
+  const auto json = net::ParseJson(line);
+  if (!json.ok()) return corrupt;
+  BackupCollection collection{std::string((*json)["collection"].string()),
+                              std::string((*json)["type"].string()),
+                              std::string((*json)["half_life"].string())};
+  const bool has_settings =
+      collection.type == "words"
+          ? collection.half_life.empty()
+          : collection.type == "items" && collection.half_life.size() <= kHalfLifeBytesMax;
+  // An unknown member would be a setting that a restore loses.
+  if (!ValidateCollectionName(collection.name).ok() || !has_settings ||
+      CollectionLine(collection) != StrCat(line, "\n")) {
+    return corrupt;
+  }
+  return collection;
 }
 
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
@@ -62,7 +93,8 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
   if (line.substr(covered) != Seal(line.substr(0, covered), crc)) {
     return Status(StatusCode::kDataDamaged, "checksum mismatch");
   }
-  return BackupEnd{(*json)["words"].number(), std::string((*json)["finished"].string())};
+  return BackupEnd{(*json)["words"].number(), std::string((*json)["finished"].string()),
+                   (*json)["blocks"].number(), (*json)["collections"].number()};
 }
 
 std::string UtcText(uint64_t milliseconds_since_1970) {

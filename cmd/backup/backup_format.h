@@ -1,6 +1,5 @@
-// The first and the last line of a backup, as docs/internals/disk-format.md has them: what it is
-// of, and what says that it is whole. Between them stands a word, a tab and its weight on each
-// line.
+// The lines of a backup that are not entries: the first, the last, and those that begin a section
+// (docs/internals/disk-format.md).
 #pragma once
 
 #include <cstdint>
@@ -14,20 +13,37 @@ namespace trifecta::cmd {
 struct BackupHead {
   std::string cluster, cluster_id;
   std::string started;  // UTC, as UtcText gives it
+  // Format 1 holds only the words and weights of the default collection.
+  uint64_t format = 1;
 };
+
+struct BackupCollection {
+  std::string name{};  // empty: the default collection
+  std::string type = "words";
+  std::string half_life{};  // empty: none
+};
+
+// Precedes the blocks of a collection.
+inline constexpr std::string_view kBlocksLine = R"({"blocked":true})";
+// How the line begins that precedes the entries of a named collection.
+inline constexpr std::string_view kCollectionLineBegin = R"({"collection":)";
 
 struct BackupEnd {
   uint64_t words = 0;
-  std::string finished;  // UTC, as UtcText gives it
+  std::string finished;                  // UTC, as UtcText gives it
+  uint64_t blocks = 0, collections = 0;  // named ones
 };
 
-// Both with their newline. `crc` is that of everything before the last line.
+// With their newline. `crc` is that of everything before the last line.
 std::string HeadLine(const BackupHead& head);
-std::string EndLine(const BackupEnd& end, uint32_t crc);
+std::string CollectionLine(const BackupCollection& collection);
+std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format = 1);
 
 // Without their newline. kInvalidArgument when `line` does not begin a backup, or is of an unknown
 // version.
 Result<BackupHead> ParseHeadLine(std::string_view line);
+// kDataDamaged unless the name and the settings are valid.
+Result<BackupCollection> ParseCollectionLine(std::string_view line);
 // kDataDamaged when `line`, or anything before it, is not as it was written.
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
 

@@ -3,6 +3,7 @@
 #include <zstd.h>
 
 #include <new>
+#include <utility>
 
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
@@ -26,7 +27,10 @@ struct BackupWriter::Zstd {
 };
 
 BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
-    : sink_(std::move(sink)), zstd_(std::make_unique<Zstd>()), text_(HeadLine(head)) {
+    : format_(head.format),
+      sink_(std::move(sink)),
+      zstd_(std::make_unique<Zstd>()),
+      text_(HeadLine(head)) {
   if (zstd_->context == nullptr) throw std::bad_alloc();
   ZSTD_CCtx_setParameter(zstd_->context, ZSTD_c_compressionLevel, kZstdLevel);
   // So that `zstd -t` finds damage, too.
@@ -35,16 +39,41 @@ BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
 
 BackupWriter::~BackupWriter() = default;
 
-Status BackupWriter::Add(std::string_view word, uint64_t weight) {
-  if (word <= last_) return {StatusCode::kInternal, "the node returned words out of order"};
+Status BackupWriter::Add(std::string_view word, uint64_t weight, std::string_view value,
+                         bool blocked) {
+  if (blocked && !std::exchange(in_blocks_, true)) {
+    StrAppend(&text_, kBlocksLine, '\n');
+    last_.clear();
+  }
+  if (word <= last_ || blocked != in_blocks_)
+    return {StatusCode::kInternal, "the node returned words out of order"};
   last_ = word;
-  StrAppend(&text_, word, '\t', weight, '\n');
-  ++words_;
+  StrAppend(&text_, word, '\t', weight, value.empty() ? "" : "\t", value, '\n');
+  ++(blocked ? blocks_ : words_);
+  return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);
+}
+
+Status BackupWriter::BeginCollection(const BackupCollection& collection) {
+  if (collection.name <= collection_) {
+    return {StatusCode::kInternal, "the node returned collections out of order"};
+  }
+  // A backup must not be written if it cannot be restored.
+  const std::string line = CollectionLine(collection);
+  if (!ParseCollectionLine(std::string_view(line).substr(0, line.size() - 1)).ok()) {
+    return {StatusCode::kInternal, StrCat("collection '", collection.name,
+                                          "' has unknown settings; use a newer trifecta")};
+  }
+  collection_ = collection.name;
+  last_.clear();
+  in_blocks_ = false;
+  ++collections_;
+  text_ += line;
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);
 }
 
 Status BackupWriter::Finish(std::string finished) {
-  text_ += EndLine({words_, std::move(finished)}, Crc32c(text_, crc_));
+  text_ +=
+      EndLine({words_, std::move(finished), blocks_, collections_}, Crc32c(text_, crc_), format_);
   return Flush(true);
 }
 

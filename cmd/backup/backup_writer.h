@@ -22,12 +22,18 @@ class BackupWriter {
   BackupWriter(const BackupHead& head, Sink sink);
   ~BackupWriter();
 
-  // Words come in the order of their bytes, each once; kInternal for one that does not.
-  Status Add(std::string_view word, uint64_t weight);
+  // A collection's words come in byte order, each once, and then its blocks likewise; kInternal
+  // otherwise. Values, blocks and named collections need format 2.
+  Status Add(std::string_view word, uint64_t weight, std::string_view value = {},
+             bool blocked = false);
+  // The following entries belong to this collection. Names come in byte order.
+  Status BeginCollection(const BackupCollection& collection);
   // Writes the last line, without which a backup is not whole, and all that was not written yet.
   Status Finish(std::string finished);
 
   uint64_t words() const { return words_; }
+  uint64_t blocks() const { return blocks_; }
+  uint64_t collections() const { return collections_; }
   uint64_t bytes() const { return bytes_; }  // compressed
 
  private:
@@ -36,12 +42,15 @@ class BackupWriter {
   // Compresses `text_`; with `end` the compressed data ends with it.
   Status Flush(bool end);
 
+  const uint64_t format_;
   const Sink sink_;
   const std::unique_ptr<Zstd> zstd_;
   std::string text_;  // not compressed yet
   std::string last_;  // word
+  std::string collection_;
+  bool in_blocks_ = false;
   uint32_t crc_ = 0;  // of all text before text_
-  std::atomic<uint64_t> words_ = 0, bytes_ = 0;
+  std::atomic<uint64_t> words_ = 0, blocks_ = 0, collections_ = 0, bytes_ = 0;
 };
 
 }  // namespace trifecta::cmd

@@ -1,29 +1,41 @@
 #include "cmd/load/backup_reader.h"
 
 #include "cmd/cli/output.h"
+#include "net/json.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/entry.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
 namespace trifecta::cmd {
-bool BackupReader::Next(Line* line) {
+bool BackupReader::Next(BackupItem* item) {
   if (!begun_) {
     begun_ = true;
     status_ = ReadHead();
   }
-  if (!status_.ok()) return false;
-  if (!lines_.Next(line)) {
-    status_ = lines_.status();
-    if (status_.ok()) {
-      status_ = Damaged(StrCat("the backup is truncated after ", Thousands(words_), " words"));
+  const Line& line = item->line;
+  while (status_.ok() && lines_.Next(&item->line)) {
+    // Only entries have a tab.
+    const bool is_entry = line.text.find('\t') != std::string_view::npos;
+    const bool begins_blocks = head_.format > 1 && line.text == kBlocksLine;
+    const bool begins_collection = head_.format > 1 && line.text.starts_with(kCollectionLineBegin);
+    if (!is_entry && !begins_blocks && !begins_collection) {
+      status_ = CheckEnd(line);
+      return false;
     }
-    return false;
+    crc_ = Crc32c("\n", Crc32c(line.text, crc_));
+    if (!begins_blocks) {
+      status_ = is_entry ? ReadEntry(item) : ReadCollection(item);
+      return status_.ok();
+    }
+    if (std::exchange(in_blocks_, true)) status_ = Corrupt(line);
+    last_.clear();
   }
-  // Every word has a tab behind it, and the last line has none.
-  const bool is_word = line->text.find('\t') != std::string_view::npos;
-  status_ = is_word ? CheckWord(*line) : CheckEnd(*line);
-  return is_word && status_.ok();
+  if (status_.ok()) status_ = lines_.status();
+  if (status_.ok()) {
+    status_ = Damaged(StrCat("the backup is truncated after ", Thousands(words_), " words"));
+  }
+  return false;
 }
 
 Status BackupReader::Damaged(const std::string& what) const {
@@ -40,16 +52,41 @@ Status BackupReader::ReadHead() {
   return Status::Ok();
 }
 
-Status BackupReader::CheckWord(const Line& line) {
-  const size_t tab = line.text.find('\t');
-  const std::string_view word = line.text.substr(0, tab), number = line.text.substr(tab + 1);
-  const uint64_t weight = ParseDecimal<uint64_t>(number).value_or(UINT64_MAX);
-  if (word <= last_ || weight > kWeightMax || !ValidateWord(word).ok()) {
-    return Damaged(StrCat("line ", Thousands(line.number), " is corrupt"));
+Status BackupReader::Corrupt(const Line& line) const {
+  return Damaged(StrCat("line ", Thousands(line.number), " is corrupt"));
+}
+
+Status BackupReader::ReadEntry(BackupItem* item) {
+  const std::string_view text = item->line.text;
+  const size_t tab = text.find('\t');
+  std::string_view number = text.substr(tab + 1);
+  item->word = text.substr(0, tab);
+  item->value = {};
+  if (const size_t end = number.find('\t'); head_.format > 1 && end != std::string_view::npos) {
+    item->value = number.substr(end + 1);
+    number = number.substr(0, end);
+    const Result<std::string> value = net::ParseValue(item->value);
+    if (!value.ok() || *value != item->value) return Corrupt(item->line);
   }
-  last_ = word;
-  crc_ = Crc32c("\n", Crc32c(line.text, crc_));
-  ++words_;
+  item->weight = ParseDecimal<uint64_t>(number).value_or(UINT64_MAX);
+  if (item->word <= last_ || item->weight > kWeightMax || !ValidateWord(item->word).ok() ||
+      collection_.type != "words") {
+    return Corrupt(item->line);
+  }
+  item->kind = in_blocks_ ? BackupItem::Kind::kBlock : BackupItem::Kind::kWord;
+  last_ = item->word;
+  ++(in_blocks_ ? blocks_ : words_);
+  return Status::Ok();
+}
+
+Status BackupReader::ReadCollection(BackupItem* item) {
+  Result<BackupCollection> collection = ParseCollectionLine(item->line.text);
+  if (!collection.ok() || collection->name <= collection_.name) return Corrupt(item->line);
+  item->kind = BackupItem::Kind::kCollection;
+  item->collection = collection_ = std::move(*collection);
+  last_.clear();
+  in_blocks_ = false;
+  ++collections_;
   return Status::Ok();
 }
 
@@ -61,6 +98,10 @@ Status BackupReader::CheckEnd(const Line& line) {
   if (end_.words != words_) {
     return Damaged(StrCat("the backup has ", Thousands(words_),
                           " words, but its last line records ", Thousands(end_.words)));
+  }
+  if (end_.blocks != blocks_ || end_.collections != collections_) {
+    return Damaged(
+        "the last line records other numbers of blocks or collections than the backup has");
   }
   Line more;
   if (lines_.Next(&more)) return Damaged("unexpected data after the end of the backup");

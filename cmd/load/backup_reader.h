@@ -1,5 +1,5 @@
-// The words of a backup (docs/internals/disk-format.md), checked as they are read. Only the end of
-// the backup says that it is whole, so who must know that first reads it twice.
+// The contents of a backup (docs/internals/disk-format.md), checked as they are read. Only the end
+// of the backup says that it is whole, so who must know that first reads it twice.
 #pragma once
 
 #include <cstdint>
@@ -12,16 +12,25 @@
 
 namespace trifecta::cmd {
 
+// A word, a block, or the beginning of a named collection.
+struct BackupItem {
+  enum class Kind { kWord, kBlock, kCollection };
+  Kind kind = Kind::kWord;
+  Line line;
+  std::string_view word, value;  // the value is JSON; empty: none
+  uint64_t weight = 0;
+  BackupCollection collection;  // only of kCollection
+};
+
 class BackupReader {
  public:
   // `lines` cuts the backup's text, and outlives this. Failures name it `name`.
   BackupReader(std::string name, LineReader* lines) : name_(std::move(name)), lines_(*lines) {}
 
-  // The next line that has a word: the word, a tab and its weight, with its number in the text.
-  // Each word comes behind the one before, by its bytes. Valid until the next call. False at the
+  // The next item, in the order that BackupWriter requires. Valid until the next call. False at the
   // end, and on a failure, see status(): kInvalidArgument when this is no backup, kDataDamaged when
   // it is not as it was written, or was cut off.
-  bool Next(Line* line);
+  bool Next(BackupItem* item);
   const Status& status() const { return status_; }
 
   // After the first Next.
@@ -32,7 +41,9 @@ class BackupReader {
  private:
   Status Damaged(const std::string& what) const;
   Status ReadHead();
-  Status CheckWord(const Line& line);
+  Status Corrupt(const Line& line) const;
+  Status ReadEntry(BackupItem* item);
+  Status ReadCollection(BackupItem* item);
   // `line` is the last one, if this is a whole backup.
   Status CheckEnd(const Line& line);
 
@@ -42,7 +53,9 @@ class BackupReader {
   BackupEnd end_;
   bool begun_ = false;
   uint32_t crc_ = 0;  // of what was read
-  uint64_t words_ = 0;
+  uint64_t words_ = 0, blocks_ = 0, collections_ = 0;
+  BackupCollection collection_;
+  bool in_blocks_ = false;
   std::string last_;  // word
   Status status_;
 };

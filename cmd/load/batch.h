@@ -4,9 +4,12 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "net/client/client.h"
 
 namespace trifecta::cmd {
 
@@ -21,12 +24,14 @@ struct Batch {
   size_t input = 0;         // which of the inputs, from 0
   uint64_t first_line = 0;  // of the input; the next batch begins at `end_line`
   uint64_t end_line = 0;
-  bool ndjson = false;  // the body's format
-  uint64_t empty = 0;   // lines that were skipped
-  uint64_t kept = 0;    // and those whose words are left as the cluster has them
-  std::string body;     // the others, a newline after each
-  uint64_t words = 0;   // lines of the body
-  bool begun = false;   // a request that failed may have stored a part of it
+  std::optional<net::Scope> scope;  // none: that of the sender's clients
+  bool blocks = false;              // of a restore: the lines are blocks
+  bool ndjson = false;              // the body's format
+  uint64_t empty = 0;               // lines that were skipped
+  uint64_t kept = 0;                // and those whose words are left as the cluster has them
+  std::string body;                 // the others, a newline after each
+  uint64_t words = 0;               // lines of the body
+  bool begun = false;               // a request that failed may have stored a part of it
   std::vector<RejectedLine> rejected;
   size_t rejected_bytes = 0;
 

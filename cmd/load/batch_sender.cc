@@ -36,6 +36,7 @@ void AddRejects(Batch* batch, uint64_t first, std::string_view body,
 // Whether the same batch may be stored later, or by another node.
 bool MayComeRight(const net::Problem& problem) {
   if (problem.code == "unknown") return false;  // it may have been counted
+  if (problem.NeedsUpgrade()) return false;
   return problem.code == "unreachable" || problem.http_status == 429 ||
          (problem.http_status >= 500 && problem.retryable);
 }
@@ -152,6 +153,7 @@ void BatchSender::HandBack() {
 BatchSender::Sent BatchSender::Send(net::Client* client, bool alone, Batch* batch,
                                     net::BulkSummary* summary) {
   if (batch->words == 0) return Sent::kStored;
+  if (batch->scope) client->Use(*batch->scope);
   const uint64_t stored_before = stored_;
   auto answer = client->Bulk(options_.op, batch->body, batch->ndjson, options_.stop,
                              alone ? options_.patience : std::chrono::milliseconds(0));

@@ -19,6 +19,10 @@
 
 namespace trifecta::cmd {
 
+// A batch that cannot be stored is repeated for this many times --timeout: long enough for a node
+// to restart, not much longer.
+inline constexpr int kPatienceTimeouts = 2;
+
 struct SendOptions {
   net::BulkOp op = net::BulkOp::kAdd;
   bool stop = false;         // end at the first line that the node rejects; one batch at a time

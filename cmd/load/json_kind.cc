@@ -187,6 +187,10 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const LoadOptions& o
         JudgeObject(std::string(line), options, Ndjson("JSON objects, one per line"));
     return kind.refused ? JudgeRows(text).value_or(kind) : kind;
   }
+  // A value may hold what ParseJson refuses, such as \u0000.
+  if (options.field.empty() && net::ParseWordObject(line).ok()) {
+    return Ndjson("JSON objects, one per line");
+  }
   if (const std::vector<std::string> values = FirstValues(text, ""); !values.empty()) {
     const ListKind kind = JudgeObject(values[0], options, Json("JSON objects"));
     return kind.refused ? JudgeRows(text).value_or(kind) : kind;

@@ -195,4 +195,18 @@ Result<net::WordObject> WordOfJson(std::string_view value, const std::string& fi
   return found;
 }
 
+bool HasJsonMember(std::string_view value, std::string_view name) {
+  if (value.find(StrCat("\"", name, "\"")) == std::string_view::npos) return false;
+  const auto json = net::ParseJson(value);
+  return json.ok() && !(*json)[name].is_null();
+}
+
+bool HasForeignMember(std::string_view value) {
+  const auto json = net::ParseJson(value);
+  return json.ok() && std::ranges::any_of(json->object(), [](const auto& member) {
+           const std::string& name = member.first;
+           return name != "word" && name != "weight" && name != "value" && name != "blocked";
+         });
+}
+
 }  // namespace trifecta::cmd

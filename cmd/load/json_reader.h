@@ -86,4 +86,9 @@ class JsonReader {
 // kInvalidWeight where the weight is none.
 Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field);
 
+// Whether `value` is an object with the member `name`.
+bool HasJsonMember(std::string_view value, std::string_view name);
+// Whether it is an object with a member that the lines of a bulk request cannot have.
+bool HasForeignMember(std::string_view value);
+
 }  // namespace trifecta::cmd

@@ -35,7 +35,8 @@ constexpr KnownBeginning kKnownBeginnings[] = {
     {{"]\0\0", 3}, "legacy lzma data", "xz -dc %"},
     {"%pdf-", "a PDF document", "pdftotext % -"},
     {"sqlite format 3", "an SQLite database", "sqlite3 % 'SELECT word FROM words'"},
-    {R"({"trifecta_backup":)", "a backup, which 'trifecta restore' reads", "sed '1d;$d' %"},
+    {R"({"trifecta_backup":1,)", "a backup, which 'trifecta restore' reads", "sed '1d;$d' %"},
+    {R"({"trifecta_backup":)", "a backup, which 'trifecta restore' reads", ""},
     {"redis0", "a Redis dump", ""},
     {"pgdmp", "a PostgreSQL dump", ""},
     {"-- postgresql database dump", "a PostgreSQL dump", ""},
@@ -458,8 +459,7 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
                        const LoadOptions& options) {
   ListKind as_told;
   as_told.format = options.format;
-  if (options.format == LoadFormat::kLines || options.format == LoadFormat::kNdjson ||
-      options.format == LoadFormat::kBackup) {
+  if (options.format == LoadFormat::kLines || options.format == LoadFormat::kNdjson) {
     return as_told;
   }
   if (sample.empty()) return {};

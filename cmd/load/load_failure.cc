@@ -34,6 +34,9 @@ std::string CommandHint(const LoadOptions& options, const LoadPosition& position
 
 // For an input that could not be read to its end.
 std::string HowFarHint(const LoadOptions& options, const LoadPosition& position) {
+  if (options.atomic) {
+    return "The collection is unchanged. Fix the input and run the same command again.";
+  }
   if (options.replace && !options.dry_run) {
     return "No word was deleted. Fix the input and run the same command again.";
   }
@@ -50,6 +53,7 @@ std::string HowFarHint(const LoadOptions& options, const LoadPosition& position)
 std::string GoOnHint(const LoadOptions& options, const LoadPosition& position) {
   if (options.dry_run) return "";
   if (options.terse) return AgainHint(options, position);
+  if (options.atomic) return "Nothing was published. Run the same command again.";
   if (options.replace) {
     return "No word was deleted. Run the same command again: adding a word twice is harmless.";
   }

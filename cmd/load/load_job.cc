@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <atomic>
 
-#include "cmd/load/backup_reader.h"
 #include "cmd/load/batch.h"
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/inputs.h"
@@ -14,9 +13,9 @@
 #include "cmd/load/line_reader.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
+#include "cmd/load/publication.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
-#include "cmd/load/stored_words.h"
 #include "cmd/load/text_line.h"
 #include "net/json.h"
 #include "storage/base/limits.h"
@@ -27,10 +26,6 @@ namespace trifecta::cmd {
 namespace {
 
 using std::chrono::steady_clock;
-
-// A batch that cannot be stored is repeated for this many times --timeout: long enough for a node
-// to restart, not much longer.
-constexpr int kPatienceTimeouts = 2;
 
 // Words that a dry run shows.
 constexpr size_t kShownWords = 10;
@@ -75,18 +70,21 @@ class LoadJob {
     if (const auto refused = inputs_.Check(Inputs::Which::kPipes, &out_))
       return out_.Fail(*refused);
     if (Status begun = rejects_.Begin(options_.continues); !begun.ok()) return FailRejects(begun);
+    if (options_.atomic && !publication_.emplace(&context_, options_).Begin().ok()) {
+      return context_.FailCall();
+    }
     start_ = steady_clock::now();
     progress_.emplace(&out_, options_.progress, [this] { return State(); });
     sender_.emplace(
         MakeSendOptions(options_.op), [this](size_t worker) { return MakeClient(worker); },
         [this](Batch& batch, const net::BulkSummary& summary) { Done(batch, summary); });
-    if (options_.merge) stored_words_.emplace(&context_.client());
-    if (options_.replace) {
+    if (options_.replace && !options_.atomic) {
       replacement_.emplace(&context_, options_, MakeSendOptions(net::BulkOp::kDelete));
     }
     ReadAll();
     sender_->Drain();
     if (replacement_ && IsStored()) Replace();
+    if (publication_ && IsStored()) not_replaced_ = publication_->Publish(rejected_, &totals_);
     progress_->Stop();
     return Report();
   }
@@ -118,6 +116,7 @@ class LoadJob {
   std::unique_ptr<net::Client> MakeClient(size_t worker) {
     auto client = context_.MakeClient();
     client->PreferNode(worker);
+    if (publication_) client->Use(publication_->scope());
     return client;
   }
 
@@ -170,10 +169,6 @@ class LoadJob {
     count_behind_ = begun.kind.count_behind;
     if (format_ != LoadFormat::kJson) {
       LineReader reader(input_, Terminator(), begun.begin);
-      if (format_ == LoadFormat::kBackup) {
-        BackupReader backup(input_->name(), &reader);
-        return ReadLines(&backup, first);
-      }
       reader.on_overlong = [this](std::string_view piece) { TakePiece(piece); };
       sample_.clear();
       if (!ReadLines(&reader, first)) return false;
@@ -277,18 +272,9 @@ class LoadJob {
   }
 
   void TakeText(const Line& line, std::string_view text) {
-    if (replacement_ && sample_.size() < kSampleBytes) StrAppend(&sample_, text, '\n');
+    if (options_.replace && sample_.size() < kSampleBytes) StrAppend(&sample_, text, '\n');
     const auto parsed = ParseTextLine(text, format_, count_behind_);
     if (!parsed.ok()) return Reject(line, parsed.status());
-    if (stored_words_) {
-      const Result<bool> stored = stored_words_->Has(parsed->word);
-      failure_ = stored.status();
-      if (!stored.ok()) not_compared_ = context_.client().problem();
-      if (!stored.ok() || *stored) {
-        ++batch_->kept;
-        return;
-      }
-    }
     const uint64_t weight = parsed->weight == kNoWeight ? options_.weight : parsed->weight;
     if (weight == kNoWeight) {
       batch_->Add(line.text, line.number);
@@ -299,27 +285,43 @@ class LoadJob {
   }
 
   void TakeJson(const Line& line, std::string_view text) {
-    // What is {"word":"..."} on a line of its own is sent as it stands.
+    // Only an object that a bulk request could hold has a value or a block. Of any other, the word
+    // and the weight are taken.
     Result<net::WordObject> object = InvalidArgument("");
-    if (format_ == LoadFormat::kNdjson && options_.field.empty()) {
-      object = net::ParseWordObject(text);
-    }
-    const bool as_it_stands = object.ok() && !object->increment;
-    if (!as_it_stands) {
+    if (options_.field.empty()) object = net::ParseWordObject(text);
+    const bool adds = options_.op == net::BulkOp::kAdd;
+    const bool is_entry = object.ok() && !object->increment;
+    if (!is_entry) {
+      if (adds && object.status().code() == StatusCode::kInvalidValue && !HasForeignMember(text)) {
+        return Reject(line, object.status());
+      }
       if (net::ParseExportEnd(text)) return;  // it holds no word
       object = WordOfJson(text, options_.field);
+      if (object.ok() && adds && options_.field.empty()) NoteIgnoredMembers(line, text);
     }
     const Status valid = object.ok() ? ValidateWord(object->word) : object.status();
     if (!valid.ok()) return Reject(line, valid);
-    if (as_it_stands) {
+    const bool has_extras = !object->value.empty() || object->blocked;
+    if (!adds) {
+      object->value.clear();
+      object->blocked.reset();
+    }
+    // --rejects gets the line that was sent, so that is the original if possible.
+    if (is_entry && format_ == LoadFormat::kNdjson && (adds || !has_extras)) {
       batch_->Add(line.text, line.number);
     } else {
-      net::JsonWriter json;
-      json.BeginObject().Key("word").String(object->word);
-      if (object->weight) json.Key("weight").Number(*object->weight);
-      batch_->Add(json.EndObject().Take(), line.number);
+      batch_->Add(net::WordJson(*object), line.number);
     }
-    Took(object->word, object->weight.value_or(kNoWeight));
+    if (object->blocked != true) Took(object->word, object->weight.value_or(kNoWeight));
+  }
+
+  void NoteIgnoredMembers(const Line& line, std::string_view text) {
+    if (noted_members_ || out_.json() || out_.quiet()) return;
+    noted_members_ = HasJsonMember(text, "value") || HasJsonMember(text, "blocked");
+    if (!noted_members_) return;
+    progress_->Print(StrCat("note: ", Escaped(input_->name()), ":", line.number,
+                            ": \"value\" and \"blocked\" are ignored unless the only other "
+                            "members are \"word\" and a numeric \"weight\""));
   }
 
   void Took(std::string_view word, uint64_t weight) {
@@ -328,12 +330,14 @@ class LoadJob {
       shown_.push_back({std::string(word), deletes ? kNoWeight : weight});
     }
     if (replacement_ && failure_.ok()) failure_ = replacement_->Keep(word);
+    if (publication_) publication_->Keep(word);
   }
 
   void Reject(const Line& line, const Status& reason) {
     const char* code = "bad_request";
     if (reason.code() == StatusCode::kInvalidWord) code = "invalid_word";
     if (reason.code() == StatusCode::kInvalidWeight) code = "invalid_weight";
+    if (reason.code() == StatusCode::kInvalidValue) code = "invalid_value";
     RejectedLine rejected{line.number, "", code, reason.message()};
     if (line.overlong() && format_ == LoadFormat::kJson) {
       rejected.written = true;  // a part of a JSON value is of no use in the file
@@ -382,10 +386,11 @@ class LoadJob {
     totals_.empty += batch.empty;
     totals_.changed += summary.changed;
     totals_.repeated |= summary.repeated;
-    totals_.unchanged += summary.unchanged + batch.kept;
+    totals_.unchanged += summary.unchanged;
+    totals_.blocked += summary.blocked;
     totals_.missing += summary.missing;
     rejected_ += batch.rejected.size() + unlisted;
-    words_ += taken + batch.kept;
+    words_ += taken;
     position_ = {batch.input, end_line};
   }
 
@@ -421,8 +426,7 @@ class LoadJob {
   }
 
   LoadFailure Failure() const {
-    return {failure_, not_compared_ ? not_compared_ : sender_->problem(), sender_->failed(),
-            position_};
+    return {failure_, sender_->problem(), sender_->failed(), position_};
   }
 
   int ExitStatusOf() const {
@@ -450,6 +454,7 @@ class LoadJob {
   std::vector<ShownWord> shown_;            // the first words of a dry run
   bool in_pieces_ = false;                  // an overlong line is being written to the rejects
   bool rejected_stop_ = false;              // a bad line was met that ends the load
+  bool noted_members_ = false;
   bool complete_ = false;
   Status failure_;  // of reading
   std::atomic<size_t> reading_ = 0;
@@ -461,10 +466,9 @@ class LoadJob {
   Rejects rejects_;
   std::atomic<uint64_t> words_ = 0, rejected_ = 0;
 
-  std::optional<StoredWords> stored_words_;   // of a backup that is merged
-  std::optional<net::Problem> not_compared_;  // why they cannot be read
-  std::optional<Replacement> replacement_;    // with --replace
-  std::optional<Error> not_replaced_;         // why other words are still there
+  std::optional<Publication> publication_;  // with an atomic --replace
+  std::optional<Replacement> replacement_;  // with any other
+  std::optional<Error> not_replaced_;       // why other words are still there
   std::atomic<bool> replacing_ = false;
 
   std::optional<Progress> progress_;

@@ -38,7 +38,7 @@ struct LoadOptions {
   bool replace = false;     // delete every other word at the end
   bool yes = false;         // with `replace`: even if the list is empty
   bool skip_named = false;  // with `replace`: even if lines were rejected
-  bool merge = false;       // of a backup: leave alone the words that the cluster has
+  bool atomic = false;      // with `replace`: through a hidden generation
   bool stop = false;        // at the first bad line
   std::string rejects;      // a file for rejected lines; empty: none
   bool continues = false;   // the file has those of the lines before `start_line`: keep them

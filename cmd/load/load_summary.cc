@@ -14,26 +14,44 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
   const bool adding = options.op != net::BulkOp::kDelete;
   const std::string_view least = totals.repeated ? "at least " : "";
   const std::string_view most = totals.repeated ? "at most " : "";
-  std::string text = options.dry_run
-                         ? "nothing was sent"
-                         : StrCat(least, Thousands(totals.changed), adding ? " added" : " deleted");
+  if (options.atomic && !totals.published) {
+    return StrCat("not published",
+                  totals.rejected > 0 ? StrCat(", ", Thousands(totals.rejected), " rejected") : "");
+  }
+  // Blocked words are listed on their own.
+  uint64_t unchanged = totals.unchanged, missing = totals.missing;
+  uint64_t& with_blocked = options.op == net::BulkOp::kIncrementExisting ? missing : unchanged;
+  with_blocked -= std::min(with_blocked, totals.blocked);
+  const char* const changed = options.atomic ? " published" : adding ? " added" : " deleted";
+  const char* const same = options.atomic ? " repeated"
+                           : adding       ? " already present"
+                                          : " not found";
+  std::string text =
+      options.dry_run ? "nothing was sent" : StrCat(least, Thousands(totals.changed), changed);
   if (const auto& replaced = totals.replaced) {
     const std::string rest =
         StrCat(Thousands(replaced->deleted), " deleted, ", most, Thousands(totals.kept()), " kept");
     text += options.dry_run ? StrCat("; a real run would report ", Thousands(replaced->listed),
                                      " added, ", rest)
                             : StrCat(", ", rest);
-  } else if (totals.unchanged > 0) {
-    text +=
-        StrCat(", ", most, Thousands(totals.unchanged), adding ? " already present" : " not found");
+  } else if (unchanged > 0) {
+    text += StrCat(", ", most, Thousands(unchanged), same);
   }
-  if (totals.missing > 0) text += StrCat(", ", Thousands(totals.missing), " not found");
+  if (missing > 0) text += StrCat(", ", Thousands(missing), " not found");
+  if (totals.blocked > 0) text += StrCat(", ", Thousands(totals.blocked), " skipped as blocked");
   if (totals.rejected > 0) text += StrCat(", ", Thousands(totals.rejected), " rejected");
   if (totals.empty > 0) text += StrCat(", ", Plural(totals.empty, "empty line", "empty lines"));
   return text;
 }
 
 }  // namespace
+
+std::string ContentsText(uint64_t words, uint64_t blocks, uint64_t collections) {
+  std::string text = Plural(words, "word", "words");
+  if (blocks > 0) text += (collections > 0 ? ", " : " and ") + Plural(blocks, "block", "blocks");
+  if (collections > 0) text += " and " + Plural(collections, "collection", "collections");
+  return text;
+}
 
 std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
   if (options.terse) return Outcome(totals, options);
@@ -43,8 +61,9 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
   if (options.format == LoadFormat::kBackup) verb = "restored ";
   if (options.dry_run) verb = "checked ";
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
-  return StrCat(verb, Plural(totals.words, "word", "words"), " in ", Seconds(totals.seconds), " (",
-                Rounded(rate), " words/s): ", Outcome(totals, options));
+  return StrCat(verb, ContentsText(totals.words, totals.blocks, totals.collections), " in ",
+                Seconds(totals.seconds), " (", Rounded(rate),
+                " words/s): ", Outcome(totals, options));
 }
 
 std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
@@ -62,6 +81,10 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
     json.Key(adding ? "existing" : "missing").Number(totals.unchanged);
   }
   if (options.op == net::BulkOp::kIncrementExisting) json.Key("missing").Number(totals.missing);
+  if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
+  if (totals.blocks > 0) json.Key("blocks").Number(totals.blocks);
+  if (totals.collections > 0) json.Key("collections").Number(totals.collections);
+  if (options.atomic) json.Key("published").Bool(totals.published);
   json.Key("exact").Bool(!totals.repeated);
   json.Key("rejected").Number(totals.rejected).Key("empty").Number(totals.empty);
   json.Key("seconds").Number(totals.seconds, 3).Key("words_per_second").Number(rate, 0);

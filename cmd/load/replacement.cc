@@ -69,7 +69,9 @@ bool Replacement::Compare() {
         // Why it ends is known to failure_, or to the sender.
         return TakeStored(word.word) ? Status::Ok() : Status(StatusCode::kCancelled, "");
       });
-  if (!exported.ok()) return false;
+  // Only a dry run compares a named collection, which a real run would create.
+  const bool absent = !exported.ok() && context_.client().problem().code == "collection_not_found";
+  if (!exported.ok() && !absent) return false;
   while (!listed_.empty()) {
     ++replaced_.listed;
     if (!Advance()) return false;

@@ -47,12 +47,28 @@ TEST_CASE("key --expires limits the key's lifetime, and --json says when it ends
   CHECK_FALSE(keys.Verify((*json)["key"].string(), expires).ok());
 }
 
+TEST_CASE("key restricts the key to the collection and the tags") {
+  const std::string secret = "first";
+  const ToolResult result =
+      RunKeyWith(secret, {"-C", "shop", "--tag", "a=\"1\"", "--tag", "b=2", "--json"});
+  const auto json = net::ParseJson(result.output);
+  REQUIRE(json.ok());
+  const auto scope = net::SearchKeys({&secret, 1}).Verify((*json)["key"].string(), 0);
+  REQUIRE(scope.ok());
+  CHECK(scope->collection == "shop");
+  CHECK(scope->tags == std::vector<std::string>{"a=\"1\"", "b=2"});
+}
+
 TEST_CASE("key prints no key if the file or the lifetime is unusable") {
   for (const auto& [result, cause] :
        {std::pair{RunTool({"key"}), "--key-file is required"},
         {RunTool({"key", "--key-file", "/no/such/file"}), "/no/such/file"},
         {RunKeyWith("\n"), "contains no secret"},
         {RunKeyWith("two words\n"), "without spaces"},
+        {RunKeyWith("first\ntwo words\n"), "without spaces"},
+        {RunKeyWith("first", {"-C", "Shop"}), "invalid collection name"},
+        {RunKeyWith("first", {"--tag", "\xff"}), "--tag"},
+        {RunKeyWith("first", {"--tag", std::string(65, 'x')}), "--tag"},
         {RunKeyWith("first", {"--expires", "0s"}), "expected a duration"},
         {RunKeyWith("first", {"--expires", "3600"}), "expected a duration"}}) {
     INFO(result.error);

@@ -43,8 +43,8 @@ ToolResult RunTool(std::vector<std::string> arguments, const ToolOptions& option
   signal(SIGPIPE, SIG_IGN);  // as main.cc does
   const MemoryFile in(options.input), out, err;
   Process process;
-  process.in_fd = in.fd();
-  process.out_fd = out.fd();
+  process.in_fd = options.terminal_fd < 0 ? in.fd() : options.terminal_fd;
+  process.out_fd = options.terminal_fd < 0 ? out.fd() : options.terminal_fd;
   process.err_fd = err.fd();
   process.cancel_fd = options.cancel_fd;
   process.system_settings = options.system_settings;

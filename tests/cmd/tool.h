@@ -20,7 +20,12 @@ struct ToolOptions {
   std::string input = {};                     // standard input
   int cancel_fd = -1;                         // readable: the user has interrupted
   std::string system_settings = "/dev/null";  // instead of /etc/trifecta/trifecta.toml
+  int terminal_fd = -1;                       // replaces standard input and output
 };
+
+inline bool Mentions(const std::string& text, const std::string& part) {
+  return text.find(part) != std::string::npos;
+}
 
 ToolResult RunTool(std::vector<std::string> arguments, const ToolOptions& options = {});
 // The same, with the server as the node to ask.

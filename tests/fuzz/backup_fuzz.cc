@@ -18,6 +18,13 @@ void Read(const std::string& text) {
   const cmd::ReadBackup again = cmd::ReadPlainBackup(text, 1);
   if (again.lines != read.lines || again.status.ToString() != read.status.ToString()) std::abort();
   if (!read.status.ok()) return;
+  const cmd::ReadBackup rewritten = cmd::ReadPlainBackup(cmd::RewrittenBackup(text));
+  if (!rewritten.status.ok() || rewritten.end.words != read.end.words ||
+      rewritten.end.blocks != read.end.blocks ||
+      rewritten.end.collections != read.end.collections) {
+    std::abort();
+  }
+  if (read.head.format > 1) return;
   cmd::WeightedWords words;
   for (std::string_view left = read.lines; !left.empty();) {
     const size_t tab = left.find('\t'), end = left.find('\n');
@@ -39,5 +46,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string text = cmd::HeadLine(cmd::kSomeHead) + bytes;
   const auto lines = static_cast<uint64_t>(std::count(bytes.begin(), bytes.end(), '\n'));
   Read(text + cmd::EndLine({lines, ""}, Crc32c(text)));
+  Read(cmd::SealedBackup(bytes));
   return 0;
 }

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "net/client/json_parts.h"
 #include "net/json.h"
 
 using trifecta::net::AppendJsonString;
@@ -35,5 +36,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 
   const auto word = trifecta::net::ParseWordObject(text);
   if (word.ok() && json.ok() && (*json)["word"].string() != word->word) std::abort();
+
+  (void)trifecta::net::JsonMember(text, "value");
+  const auto minified = trifecta::net::ParseValue(text);
+  if (json.ok() && minified.ok() &&
+      trifecta::net::JsonParts(*minified).size() != json->array().size() + json->object().size()) {
+    std::abort();
+  }
   return 0;
 }

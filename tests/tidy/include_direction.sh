@@ -31,7 +31,7 @@ daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/confi
 daemon/api: $store net net/http net/ring daemon/coordinator daemon/admin daemon/cluster
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
-cmd/backup: storage/base net
+cmd/backup: storage/base net net/client
 cmd/load: storage/base net net/client cmd/cli cmd/backup
 cmd: storage/base storage/check net net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "

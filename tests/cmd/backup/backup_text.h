@@ -8,6 +8,7 @@
 #include "cmd/backup/backup_writer.h"
 #include "cmd/load/backup_reader.h"
 #include "net/zstd_decompressor.h"
+#include "storage/base/crc32c.h"
 
 namespace trifecta::cmd {
 
@@ -28,9 +29,7 @@ inline std::string PackedBackup(const WeightedWords& words) {
   return writer.Finish("2026-12-23T16:30:02Z").ok() ? bytes : "";
 }
 
-// The same without its compression.
-inline std::string PlainBackup(const WeightedWords& words) {
-  const std::string packed = PackedBackup(words);
+inline std::string Unpacked(const std::string& packed) {
   std::string_view left = packed;
   net::ZstdDecompressor zstd;
   std::string plain, piece(4096, '\0');
@@ -41,6 +40,9 @@ inline std::string PlainBackup(const WeightedWords& words) {
   }
   return zstd.CheckEnd().ok() ? plain : "";
 }
+
+// A backup without its compression.
+inline std::string PlainBackup(const WeightedWords& words) { return Unpacked(PackedBackup(words)); }
 
 // Plain text as an input, in pieces of a size.
 class TextInput final : public Input {
@@ -71,11 +73,52 @@ inline ReadBackup ReadPlainBackup(std::string_view text, size_t piece = 4096) {
   LineReader lines(&input, '\n');
   BackupReader reader("text", &lines);
   ReadBackup read;
-  for (Line line; reader.Next(&line);) read.lines.append(line.text).push_back('\n');
+  for (BackupItem item; reader.Next(&item);) read.lines.append(item.line.text).push_back('\n');
   read.status = reader.status();
   read.head = reader.head();
   read.end = reader.end();
   return read;
+}
+
+// What the writer makes of the items that the reader finds in `text`; "" if either fails.
+inline std::string RewrittenBackup(std::string_view text) {
+  const ReadBackup read = ReadPlainBackup(text);
+  if (!read.status.ok()) return "";
+  std::string packed;
+  BackupWriter writer(read.head, [&](std::string_view piece) {
+    packed += piece;
+    return Status::Ok();
+  });
+  TextInput input(text);
+  LineReader lines(&input, '\n');
+  BackupReader reader("text", &lines);
+  for (BackupItem item; reader.Next(&item);) {
+    const Status written =
+        item.kind == BackupItem::Kind::kCollection
+            ? writer.BeginCollection(item.collection)
+            : writer.Add(item.word, item.weight, item.value, item.kind == BackupItem::Kind::kBlock);
+    if (!written.ok()) return "";
+  }
+  return writer.Finish(read.end.finished).ok() ? Unpacked(packed) : "";
+}
+
+// `lines` between a first and a last line of format 2 that fit them.
+inline std::string SealedBackup(std::string_view lines) {
+  BackupHead head = kSomeHead;
+  head.format = 2;
+  const std::string text = HeadLine(head).append(lines);
+  BackupEnd end;
+  for (bool in_blocks = false; !lines.empty();) {
+    const std::string_view line = lines.substr(0, lines.find('\n'));
+    lines.remove_prefix(std::min(lines.size(), line.size() + 1));
+    if (line.find('\t') != std::string_view::npos) {
+      ++(in_blocks ? end.blocks : end.words);
+    } else {
+      in_blocks = line == kBlocksLine;
+      end.collections += in_blocks ? 0 : 1;
+    }
+  }
+  return text + EndLine(end, Crc32c(text), 2);
 }
 
 }  // namespace trifecta::cmd

@@ -36,6 +36,52 @@ TEST_CASE("a backup is the text that its format was decided to be") {
   CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
 }
 
+std::string BackupOfCollections() {
+  std::string packed;
+  BackupHead head = kSomeHead;
+  head.format = 2;
+  BackupWriter writer(head, [&](std::string_view piece) {
+    packed += piece;
+    return Status::Ok();
+  });
+  for (const Status& status :
+       {writer.Add("trial", 120), writer.Add(kBlocksLine, 1, R"({"n":1.50,"s":"\t\u0000"})"),
+        writer.Add("spam", 3, "[]", true), writer.BeginCollection({"empty"}),
+        writer.BeginCollection({"links"}), writer.Add("sale", 0, R"("https://example.org/x")"),
+        writer.Add("a", 0, "", true), writer.BeginCollection({"shop", "items", "7d"}),
+        writer.Finish("2026-12-23T16:30:02Z")}) {
+    REQUIRE(status.ok());
+  }
+  return Unpacked(packed);
+}
+
+TEST_CASE("a backup of format 2 is the golden file, and is read without loss") {
+  const std::string path = std::string(TRIFECTA_SOURCE) + "/tests/golden/backup-2";
+  const std::string text = BackupOfCollections();
+  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
+  std::ifstream file(path);
+  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
+  CHECK(RewrittenBackup(text) == text);
+}
+
+TEST_CASE("a backup of format 2 refuses invalid values, sections and order despite its checksum") {
+  const std::string a = R"({"collection":"a","type":"words"})"
+                        "\n";
+  const std::string blocks = std::string(kBlocksLine) + "\n";
+  REQUIRE(
+      ReadPlainBackup(SealedBackup("b\t1\t2\n" + blocks + "a\t1\n" + a + "a\t1\n")).status.ok());
+  for (const std::string& lines : std::vector<std::string>{
+           "a\t1\t\n", "a\t1\tnull\n", "a\t1\t{\n", "a\t1\t[ 1]\n", "a\t1\t1\t1\n",
+           "a\t1\t\"" + std::string(4095, 'x') + "\"\n", a + a, blocks + blocks,
+           blocks + "b\t1\na\t1\n", "{\"collection\":\"../a\",\"type\":\"words\"}\n",
+           "{\"collection\":\"a\",\"type\":\"other\"}\n",
+           "{\"collection\":\"a\",\"type\":\"words\",\"more\":1}\n",
+           "{\"collection\":\"a\",\"type\":\"items\"}\na\t1\n"}) {
+    INFO(lines);
+    CHECK(ReadPlainBackup(SealedBackup(lines)).status.code() == StatusCode::kDataDamaged);
+  }
+}
+
 TEST_CASE("what is written is read again, whatever the words are") {
   const WeightedWords words = GENERATE(true, false) ? kOddWords : WeightedWords{};
   const size_t piece = GENERATE(1, 7, 4096);
@@ -50,7 +96,7 @@ TEST_CASE("what is written is read again, whatever the words are") {
 }
 
 TEST_CASE("a backup that is cut anywhere is not whole") {
-  const std::string text = PlainBackup(kOddWords);
+  const std::string text = GENERATE(PlainBackup(kOddWords), BackupOfCollections());
   // Without its last newline nothing is missing.
   REQUIRE(ReadPlainBackup(text.substr(0, text.size() - 1)).status.ok());
   for (size_t size = 0; size < text.size() - 1; ++size) {
@@ -60,7 +106,7 @@ TEST_CASE("a backup that is cut anywhere is not whole") {
 }
 
 TEST_CASE("a backup in which any bit is another is not whole") {
-  const std::string text = PlainBackup(kOddWords);
+  const std::string text = GENERATE(PlainBackup(kOddWords), BackupOfCollections());
   for (size_t bit = 0; bit < (text.size() - 1) * 8; ++bit) {
     std::string other = text;
     other[bit / 8] = static_cast<char>(other[bit / 8] ^ (1 << bit % 8));
@@ -87,8 +133,9 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":2}\n").status.message() ==
-        "text: the backup has format 2, but this version supports only format 1; restore it with a "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":3}\n").status.message() ==
+        "text: the backup has format 3, but this version supports only formats 1 to 2; restore it "
+        "with a "
         "newer trifecta");
 }
 

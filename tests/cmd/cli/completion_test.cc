@@ -90,6 +90,29 @@ TEST_CASE("bash completes words and nodes, as the cluster that the line names ha
                 line + " --node=127") == address + "\n");
 }
 
+TEST_CASE("completion offers collections, and the words of the collection on the line") {
+  CHECK(Offered({"trifecta", "collection", ""}) == "list\ncreate\nshow\ndrop\n");
+  CHECK(Offered({"trifecta", "-C", "a", "unb"}) == "unblock\n");
+  CHECK(Offered({"trifecta", "collection", "create", "a", "--type", "i"}) == "items\n");
+  test::CannedServer node([](const test::CannedRequest& request) {
+    if (request.target.starts_with("/api/v1/collections?q=ci&")) {
+      return test::Answer(200, R"({"collections":[{"name":"cities"}],"next":null})");
+    }
+    const bool named = request.target.starts_with("/api/v1/collections/cities/search?");
+    return test::Answer(200, named ? R"({"results":["Bern"]})" : R"({"results":[]})");
+  });
+  const auto offered = [&](std::vector<std::string> words) {
+    words.insert(words.begin(), {"trifecta", "--node", node.address()});
+    return Offered(words);
+  };
+  CHECK(offered({"-C", "ci"}) == "cities\n");
+  CHECK(offered({"search", "--collection", "ci"}) == "cities\n");
+  CHECK(offered({"collection", "drop", "ci"}) == "cities\n");
+  CHECK(offered({"-C", "cities", "get", "--value", "B"}) == "Bern\n");
+  CHECK(offered({"-Ccities", "get", "B"}) == "Bern\n");
+  CHECK(offered({"get", "B"}) == "\n");
+}
+
 // Types `trifecta get KEYS` and Enter into an interactive bash, at a node whose every search finds
 // `words`. Returns the arguments that the command then receives after `get`, one per line.
 std::string ArgumentsAfterTyping(const std::string& keys, const std::vector<std::string>& words,

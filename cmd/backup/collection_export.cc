@@ -1,0 +1,30 @@
+#include "cmd/backup/collection_export.h"
+
+#include <map>
+
+namespace trifecta::cmd {
+
+Status ExportCollection(net::Client* client, const std::string& name,
+                        const std::function<Status(const net::WordObject& entry)>& sink) {
+  // The blocks are read before and after the words. With either read alone, a word that is blocked
+  // or unblocked in between would be in neither list.
+  std::map<std::string, net::WordObject> blocks;
+  const auto keep = [&blocks](const net::WordObject& block) {
+    blocks.insert_or_assign(block.word, block).first->second.blocked = true;
+    return Status::Ok();
+  };
+  client->Use({name});
+  TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, keep, true));
+  client->Use({name, client->exported_generation()});
+  TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, sink));
+  const Status again = client->ExportAll("", true, keep, true);
+  if (!again.ok() && !IsCollectionGone(client->problem())) return again;
+  for (const auto& [word, block] : blocks) TRIFECTA_RETURN_IF_ERROR(sink(block));
+  return Status::Ok();
+}
+
+bool IsCollectionGone(const net::Problem& problem) {
+  return problem.code == "collection_not_found" || problem.code == "stale_generation";
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,67 @@
+#include "cmd/load/publication.h"
+
+#include <algorithm>
+
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+
+Status Publication::Begin() {
+  net::Client& client = context_.client();
+  const auto keep = [this](const net::WordObject& block) {
+    unlisted_blocks_.insert(block.word);
+    return Status::Ok();
+  };
+  const Status read = client.ExportAll("", false, keep, true);
+  if (!read.ok() && client.problem().code != "collection_not_found") return read;
+  Result<net::Scope> scope = client.CreateGeneration(context_.settings().collection);
+  if (scope.ok()) scope_ = std::move(*scope);
+  return scope.status();
+}
+
+void Publication::Keep(std::string_view word) {
+  empty_ = false;
+  if (const auto block = unlisted_blocks_.find(word); block != unlisted_blocks_.end()) {
+    unlisted_blocks_.erase(block);
+    ++listed_blocks_;
+  }
+}
+
+std::optional<Error> Publication::Refusal(uint64_t rejected) const {
+  if (rejected > 0 && !options_.skip_named) {
+    return Error{
+        kExitPartial, "rejected",
+        StrCat("the collection is unchanged because ", Thousands(rejected),
+               rejected == 1 ? " line" : " lines", " of the list could not be stored"),
+        "Fix the list and run the command again, or add --on-error skip to ignore such lines."};
+  }
+  if (empty_ && !options_.yes) {
+    return Error{kExitUsage, "empty_list", "the list is empty, so every word would be deleted",
+                 "The collection is unchanged. If that is what you want, add --yes."};
+  }
+  if (context_.interrupted()) {
+    return Error{kExitInterrupted, "interrupted", "interrupted", "The collection is unchanged."};
+  }
+  return std::nullopt;
+}
+
+std::optional<Error> Publication::Publish(uint64_t rejected, LoadTotals* totals) {
+  if (auto refusal = Refusal(rejected)) return refusal;
+  net::Client& client = context_.client();
+  if (!client.Publish(scope_, context_.switch_patience()).ok()) {
+    Error error = ExplainProblem(client.problem(), context_.settings().nodes_named);
+    error.hint += StrCat(error.hint.empty() ? "" : "\n",
+                         client.unsure() ? "The list may or may not have been published."
+                                         : "The list was not published.",
+                         " Run the same command again.");
+    return error;
+  }
+  const uint64_t blocked = std::min(listed_blocks_, totals->changed);
+  totals->changed -= blocked;
+  totals->unchanged += blocked;
+  totals->blocked += blocked;
+  totals->published = true;
+  return std::nullopt;
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,46 @@
+// `load --replace` of a named collection: the list is stored in a hidden generation, which then
+// replaces the current one atomically.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "cmd/cli/command.h"
+#include "cmd/load/load_job.h"
+#include "cmd/load/load_summary.h"
+
+namespace trifecta::cmd {
+
+class Publication {
+ public:
+  // Both outlive this.
+  Publication(Context* context, const LoadOptions& options)
+      : context_(*context), options_(options) {}
+
+  // A failure is that of the context's client.
+  Status Begin();
+  // Where the list is to be stored.
+  const net::Scope& scope() const { return scope_; }
+
+  // Each word of the list.
+  void Keep(std::string_view word);
+
+  // Publishes the stored list, unless it is empty or lines were rejected, and completes `totals`.
+  std::optional<Error> Publish(uint64_t rejected, LoadTotals* totals);
+
+ private:
+  std::optional<Error> Refusal(uint64_t rejected) const;
+
+  Context& context_;
+  const LoadOptions& options_;
+  net::Scope scope_;
+  bool empty_ = true;
+  // Nodes apply the blocks only when they publish, so their bulk responses cannot count them.
+  std::set<std::string, std::less<>> unlisted_blocks_;
+  uint64_t listed_blocks_ = 0;
+};
+
+}  // namespace trifecta::cmd

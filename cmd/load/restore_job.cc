@@ -1,0 +1,358 @@
+#include "cmd/load/restore_job.h"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "cmd/cli/client_pool.h"
+#include "cmd/load/backup_reader.h"
+#include "cmd/load/batch_sender.h"
+#include "cmd/load/load_failure.h"
+#include "cmd/load/load_summary.h"
+#include "cmd/load/rejects.h"
+#include "cmd/load/stored_words.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+// Small collections take a request each, so latency and not bandwidth limits their rate.
+constexpr size_t kRestoreSendersMax = 8;
+// A publish mostly waits for leases to expire.
+constexpr size_t kPublishersMax = 16;
+
+class RestoreJob {
+ public:
+  RestoreJob(Context* context, const LoadOptions& options, bool merge)
+      : context_(*context),
+        client_(context->client()),
+        out_(context->out()),
+        options_(options),
+        selected_(context->settings().collection),
+        merge_(merge),
+        rejects_([this](std::string_view line) {
+          if (!out_.json() && progress_) progress_->Print(StrCat("trifecta: ", line));
+        }) {}
+
+  int Run(const std::optional<BackupContents>& contents) {
+    const Process& process = context_.process();
+    auto input = Input::Open(options_.files[0], process.in_fd, process.cancel_fd);
+    if (!input.ok()) return out_.Fail({kExitUsage, "input", Escaped(input.status().message()), ""});
+    input_ = std::move(*input);
+    LineReader lines(input_.get(), '\n');
+    BackupReader backup(input_->name(), &lines);
+    BackupItem item;
+    bool more = backup.Next(&item);
+    has_sections_ = backup.head().format > 1;
+    if (backup.status().ok() && !Prepare(contents)) return FailEarly();
+    if (!contents && !out_.json()) {
+      out_.Note(
+          "note: piped input is restored as it is read; its integrity is verified only at the end");
+    }
+
+    progress_ = std::make_unique<Progress>(&out_, options_.progress, [this] { return State(); });
+    StartSender();
+    while (more && Take(item)) more = backup.Next(&item);
+    if (!more && (backup.status().ok() || !has_sections_)) EndCollection();
+    sender_->Drain();
+    reading_ = backup.status();
+    if (!problem_) problem_ = sender_->problem();
+    if (reading_.ok() && !problem_ && !refusal_) Finish();
+    progress_->Stop();
+    return Report();
+  }
+
+ private:
+  // What remains to be done when all batches are stored.
+  struct Pending {
+    BackupCollection collection;
+    std::string generation;  // to publish; empty: the collection is only created
+  };
+
+  bool IsSelected(const BackupCollection& collection) const {
+    return selected_.empty() || collection.name == selected_;
+  }
+
+  // Always false, like the functions below when the restore cannot continue.
+  bool FailCall() {
+    problem_ = client_.problem();
+    return false;
+  }
+
+  bool Prepare(const std::optional<BackupContents>& contents) {
+    if (!has_sections_) {
+      if (!selected_.empty()) refusal_ = NotInBackup(context_);
+      checked_ = true;
+      return !refusal_ && CheckTarget({});
+    }
+    // This also fails, before anything is sent, if the cluster is too old for format 2.
+    std::string after;
+    do {
+      const auto page = client_.ListCollections(selected_, after);
+      if (!page.ok()) return FailCall();
+      for (const auto& collection : page->collections) existing_.insert(collection.name);
+      after = page->next;
+    } while (!after.empty());
+    if (!contents) return true;
+    checked_ = true;
+    return std::ranges::all_of(*contents, [this](const BackupCollection& collection) {
+      return !IsSelected(collection) || CheckTarget(collection);
+    });
+  }
+
+  bool CheckTarget(const BackupCollection& collection) {
+    const std::string& name = collection.name;
+    std::string subject = has_sections_ ? "the default collection" : "the cluster";
+    uint64_t words = 0;
+    if (existing_.contains(name)) {
+      subject = StrCat("collection '", name, "'");
+      const auto shown = client_.ShowCollection(name);
+      if (!shown.ok()) return FailCall();
+      if (shown->type != collection.type || shown->half_life != collection.half_life) {
+        refusal_ = {kExitRefused, "conflict",
+                    StrCat(subject, " exists with other settings than in the backup"),
+                    "Drop it first, or restore other collections with -C."};
+        return false;
+      }
+      words = shown->count;
+    } else if (name.empty() && !merge_) {
+      client_.Use({});
+      const Result<uint64_t> count = client_.Count("");
+      if (!count.ok()) return FailCall();
+      words = *count;
+    }
+    if (merge_ || words == 0) return true;
+    refusal_ = {kExitRefused, "not_empty",
+                StrCat(subject, " already has ", Thousands(words), words == 1 ? " word" : " words"),
+                "Use --merge to add only the missing words; existing words stay unchanged."};
+    return false;
+  }
+
+  int FailEarly() {
+    if (!refusal_) return context_.FailCall();
+    refusal_->hint.insert(0, "Nothing was sent. ");
+    return out_.Fail(*refusal_);
+  }
+
+  void StartSender() {
+    SendOptions send;
+    if (has_sections_) send.parallel = kRestoreSendersMax;
+    send.patience = context_.settings().timeout * kPatienceTimeouts;
+    sender_ = std::make_unique<BatchSender>(
+        send,
+        [this](size_t worker) {
+          auto client = context_.MakeClient();
+          client->PreferNode(worker);
+          return client;
+        },
+        [this](Batch& batch, const net::BulkSummary& summary) { Done(batch, summary); });
+    NewBatch(1);
+  }
+
+  double Elapsed() const {
+    return std::chrono::duration<double>(std::chrono::steady_clock::now() - start_).count();
+  }
+
+  ProgressState State() const {
+    return {.name = input_->name(),
+            .words = words_,
+            .rejected = rejected_,
+            .bytes = input_->consumed(),
+            .size = input_->size(),
+            .seconds = Elapsed()};
+  }
+
+  bool Take(const BackupItem& item) {
+    if (item.kind == BackupItem::Kind::kCollection) {
+      return EndCollection() && BeginCollection(item.collection);
+    }
+    if (!begun_ && !BeginCollection({})) return false;
+    if (!IsSelected(collection_)) return true;
+    const bool blocked = item.kind == BackupItem::Kind::kBlock;
+    const std::string line = !has_sections_
+                                 ? std::string(item.line.text)
+                                 : net::WordJson({std::string(item.word),
+                                                  item.weight,
+                                                  {},
+                                                  std::string(item.value),
+                                                  blocked ? std::optional(true) : std::nullopt});
+    const bool full = batch_->words + batch_->kept >= options_.batch_lines ||
+                      batch_->body.size() + line.size() + 1 >= net::kBulkBatchBytes;
+    if (full && !BeginGeneration()) return false;
+    if ((full || blocked != batch_->blocks) && !Submit()) return false;
+    batch_->blocks = blocked;
+    const Result<bool> stored = IsStored(item.word, blocked);
+    if (!stored.ok()) return FailCall();
+    if (*stored) {
+      ++batch_->kept;
+    } else {
+      batch_->Add(line, item.line.number);
+    }
+    batch_->end_line = item.line.number + 1;
+    return true;
+  }
+
+  // Whether --merge leaves this entry as the cluster has it.
+  Result<bool> IsStored(std::string_view word, bool blocked) {
+    if (stored_words_ == nullptr) return false;
+    if (!blocked) return stored_words_->Has(word);
+    const auto entry = client_.Get(word);
+    if (!entry.ok()) return entry.status();
+    return entry->found || entry->blocked;
+  }
+
+  bool BeginCollection(const BackupCollection& collection) {
+    begun_ = true;
+    collection_ = collection;
+    scope_ = {collection.name};
+    written_ = false;
+    if (!IsSelected(collection)) return true;
+    if (!checked_ && !CheckTarget(collection)) return false;
+    if (!collection.name.empty()) ++collections_;
+    client_.Use(scope_);
+    const bool exists = collection.name.empty() || existing_.contains(collection.name);
+    stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
+    return true;
+  }
+
+  bool BeginGeneration() {
+    if (merge_ || written_ || collection_.name.empty()) return true;
+    Result<net::Scope> scope = client_.CreateGeneration(collection_.name);
+    if (!scope.ok()) return FailCall();
+    scope_ = std::move(*scope);
+    pending_.push_back({collection_, scope_.generation});
+    return true;
+  }
+
+  bool EndCollection() {
+    if (!Submit()) return false;
+    const std::string& name = collection_.name;
+    if (!written_ && !name.empty() && IsSelected(collection_) && !existing_.contains(name)) {
+      pending_.push_back({collection_, ""});
+    }
+    return true;
+  }
+
+  void NewBatch(uint64_t first_line) {
+    batch_ = std::make_unique<Batch>();
+    batch_->first_line = batch_->end_line = first_line;
+    batch_->ndjson = has_sections_;
+  }
+
+  bool Submit() {
+    if (batch_->words + batch_->kept == 0) return true;
+    written_ = true;
+    batch_->scope = scope_;
+    const uint64_t next_line = batch_->end_line;
+    const bool queued = sender_->Submit(std::move(batch_));
+    NewBatch(next_line);
+    return queued;
+  }
+
+  // Called by the sender, in order, one at a time.
+  void Done(const Batch& batch, const net::BulkSummary& summary) {
+    for (const RejectedLine& line : batch.rejected) rejects_.Take(input_->name(), line);
+    rejected_ += summary.rejected;
+    totals_.lines += batch.end_line - batch.first_line;
+    stored_.line = batch.end_line;
+    const uint64_t taken = summary.changed + summary.unchanged + batch.kept;
+    if (batch.blocks) {
+      totals_.blocks += taken;
+      return;
+    }
+    words_ += taken;
+    totals_.changed += summary.changed;
+    totals_.unchanged += summary.unchanged + batch.kept;
+    totals_.blocked += summary.blocked;
+    totals_.repeated |= summary.repeated;
+  }
+
+  void Finish() {
+    if (!selected_.empty() && collections_ == 0) refusal_ = NotInBackup(context_);
+    const auto finish = [this](net::Client& client, size_t index) {
+      const auto& [collection, generation] = pending_[index];
+      if (generation.empty()) {
+        return client.CreateCollection({collection.name, collection.type, collection.half_life})
+            .ok();
+      }
+      return client.Publish({collection.name, generation}, context_.switch_patience()).ok();
+    };
+    problem_ = ClientPool(&context_, kPublishersMax).ForEach(pending_.size(), finish);
+  }
+
+  int Report() {
+    const bool complete = reading_.ok() && !problem_ && !refusal_;
+    totals_.words = words_;
+    totals_.rejected = rejected_;
+    totals_.collections = collections_;
+    totals_.seconds = Elapsed();
+    if (out_.json()) {
+      out_.Data(SummaryJson(totals_, options_, stored_, rejects_, complete, {}));
+    } else {
+      out_.Note(SummaryText(totals_, options_));
+    }
+    if (complete) return totals_.rejected > 0 ? kExitPartial : kExitDone;
+    if (refusal_) return out_.Fail(*refusal_);
+    // With hidden generations, no line number says what is restored.
+    Error error = ExplainLoad({reading_, problem_, {}, has_sections_ ? LoadPosition{} : stored_},
+                              options_, context_.settings().nodes_named);
+    if (has_sections_ && error.code == "input" && stored_.line > 1) {
+      error.hint = "Part of the backup may be stored; some of that may be corrupt.";
+    }
+    return out_.Fail(error);
+  }
+
+  Context& context_;
+  net::Client& client_;
+  Output& out_;
+  const LoadOptions& options_;
+  const std::string selected_;  // empty: all collections
+  const bool merge_;
+  const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
+  std::unique_ptr<Input> input_;
+  bool has_sections_ = false;       // the backup has format 2
+  bool checked_ = false;            // all target collections were checked in advance
+  std::set<std::string> existing_;  // named collections of the cluster, before the restore
+  std::vector<Pending> pending_;
+  uint64_t collections_ = 0;
+
+  // The collection that is being read.
+  bool begun_ = false;
+  BackupCollection collection_;
+  net::Scope scope_;
+  bool written_ = false;                       // a batch of it was submitted
+  std::unique_ptr<StoredWords> stored_words_;  // null: nothing to merge with
+  std::unique_ptr<Batch> batch_;
+
+  Status reading_;
+  std::optional<net::Problem> problem_;
+  std::optional<Error> refusal_;
+
+  // Written by Done, and read once the sender is drained; the counters at any time.
+  LoadTotals totals_;
+  LoadPosition stored_;
+  Rejects rejects_;
+  std::atomic<uint64_t> words_ = 0, rejected_ = 0;
+
+  std::unique_ptr<Progress> progress_;
+  std::unique_ptr<BatchSender> sender_;  // last: its threads end before what they use
+};
+
+}  // namespace
+
+int RunRestoreJob(Context& context, const LoadOptions& options, bool merge,
+                  const std::optional<BackupContents>& contents) {
+  return RestoreJob(&context, options, merge).Run(contents);
+}
+
+Error NotInBackup(const Context& context) {
+  return {kExitUsage, "not_in_backup",
+          StrCat("the backup has no collection '", context.settings().collection, "'"),
+          "Without -C and TRIFECTA_COLLECTION, all of the backup is restored."};
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,216 @@
+// Collections, values and blocks against nodes that fail or are too old, with canned responses.
+#include <algorithm>
+#include <string>
+#include <vector>
+
+#include "tests/cmd/backup/backup_text.h"
+#include "tests/cmd/bulk_node.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::cmd {
+namespace {
+
+const test::CannedAnswer kLostResponse{"", true};
+
+test::CannedAnswer CannedProblem(int status, const std::string& code,
+                                 const std::string& detail = "x") {
+  net::JsonWriter json;
+  json.BeginObject().Key("code").String(code).Key("detail").String(detail).EndObject();
+  return test::Answer(status, json.Take());
+}
+
+auto CountRequests(test::CannedServer& server, const std::string& method) {
+  return std::ranges::count(server.requests(), method, &test::CannedRequest::method);
+}
+
+TEST_CASE("-C overrides TRIFECTA_COLLECTION, which commands without a collection ignore") {
+  test::CannedServer node([](const auto&) { return test::Answer(200, R"({"count":1})"); });
+  const ToolOptions in_a{.environment = {{"TRIFECTA_COLLECTION", "a"}}};
+  CHECK(RunAt(node, {"count"}, in_a).status == 0);
+  CHECK(node.requests().back().target == "/api/v1/collections/a/count?q=");
+  CHECK(RunAt(node, {"-C", "b", "count", "--consistency", "one"}, in_a).status == 0);
+  CHECK(node.requests().back().target == "/api/v1/collections/b/count?q=&consistency=one");
+  const ToolOptions invalid{.environment = {{"TRIFECTA_COLLECTION", "A/b"}}};
+  CHECK(RunAt(node, {"ping", "-c", "1"}, invalid).status == 0);
+  CHECK(RunAt(node, {"version"}, invalid).status == 0);
+  CHECK(Mentions(RunAt(node, {"count"}, invalid).error,
+                 "TRIFECTA_COLLECTION: invalid collection name"));
+}
+
+TEST_CASE("invalid collections, values and combinations of options send nothing") {
+  test::CannedServer node([](const auto&) { return test::Answer(200, "{}"); });
+  using Line = std::vector<std::string>;
+  for (const Line& line : std::vector<Line>{{"-C", "", "load", "--replace", "--yes"},
+                                            {"-C", "../words", "add", "a"},
+                                            {"-C", "a", "cluster", "repair"},
+                                            {"-C", "a", "collection", "drop", "b", "--yes"},
+                                            {"collection", "drop", "a"},
+                                            {"add", "a", "--value", "1", "--value-json", "1"},
+                                            {"add", "-", "--if-absent"},
+                                            {"block", "-"},
+                                            {"get", "a", "--value", "-w"},
+                                            {"dump", "--ndjson", "--json"}}) {
+    CHECK(RunAt(node, line).status == 2);
+  }
+  for (const Line& line : std::vector<Line>{{"collection", "drop", "a/words", "--yes"},
+                                            {"collection", "create", std::string(49, 'a')},
+                                            {"add", "a", "--value-json", "{"},
+                                            {"add", "a", "--value-json", ""},
+                                            {"add", "a", "--value", "\xff"},
+                                            {"add", "a", "--value", std::string(4095, 'x')}}) {
+    CHECK(RunAt(node, line).status == 4);
+  }
+  CHECK(node.requests().empty());
+}
+
+TEST_CASE("add --if-absent and unblock are not resent after a lost response") {
+  test::CannedServer node([](const test::CannedRequest& request) {
+    return request.method == "POST"
+               ? kLostResponse
+               : test::Answer(404, R"({"code":"word_not_found","blocked":true})");
+  });
+  const ToolResult added = RunAt(node, {"add", "--if-absent", "a"});
+  CHECK(added.status == 6);
+  CHECK(Mentions(added.error, "'a' may or may not have been added"));
+  CHECK(RunAt(node, {"unblock", "a"}).status == 6);
+  CHECK(CountRequests(node, "POST") == 2);
+}
+
+TEST_CASE("a drop is repeated until it is acknowledged") {
+  int drops = 0;
+  test::CannedServer node([&](const test::CannedRequest& request) {
+    if (request.method != "DELETE") return test::Answer(200, "{}");
+    if (++drops == 1) return CannedProblem(503, "unavailable");
+    return drops < 5 ? kLostResponse : test::Answer(200, R"({"name":"a","existed":false})");
+  });
+  const ToolResult result = RunAt(node, {"collection", "drop", "a", "--yes"});
+  CHECK(result.status == 0);
+  CHECK(result.error == "collection 'a' dropped\n");
+  CHECK(drops == 5);
+}
+
+TEST_CASE("a node of release 0.1.0 is named as such, and stores no part of a request") {
+  int stored = 0;
+  test::CannedServer node([&](const test::CannedRequest& request) {
+    if (request.target.starts_with("/api/v1/collections")) return CannedProblem(404, "not_found");
+    for (const std::string name : {"value", "blocked"}) {
+      if (request.body.find(name) == std::string::npos) continue;
+      return CannedProblem(400, "bad_request", "request body: unknown member \"" + name + "\"");
+    }
+    if (request.target.find("blocked=") != std::string::npos) {
+      return CannedProblem(400, "bad_request", "unknown query parameter 'blocked'; known are q");
+    }
+    stored += request.method == "POST" ? 1 : 0;
+    return test::Answer(200, "{}");
+  });
+  const ToolOptions backup{.input = SealedBackup("a\t1\nb\t1\t2\n")};
+  using Line = std::vector<std::string>;
+  for (const Line& line : std::vector<Line>{{"-C", "a", "add", "a"},
+                                            {"collection", "list"},
+                                            {"add", "a", "--if-absent"},
+                                            {"block", "a"},
+                                            {"dump", "--blocked"},
+                                            {"restore", "-"}}) {
+    const ToolResult result = RunAt(node, line, backup);
+    CHECK(result.status == 4);
+    CHECK(Mentions(result.error, "it runs an older release"));
+  }
+  CHECK(stored == 0);
+}
+
+TEST_CASE("a cluster of protocol 1 is backed up without any request that it lacks") {
+  test::CannedServer node([](const test::CannedRequest& request) {
+    if (request.target == "/api/v1/cluster") {
+      return test::Answer(200, R"({"health":"healthy","protocol_version":1,"nodes":[]})");
+    }
+    if (request.target != "/api/v1/export?q=&weights=true")
+      return CannedProblem(400, "bad_request");
+    return test::Answer(200, "{\"word\":\"a\",\"weight\":2}\n{\"end\":true,\"count\":1}\n");
+  });
+  const ReadBackup read = ReadPlainBackup(Unpacked(RunAt(node, {"backup", "-"}).output));
+  CHECK(read.status.ok());
+  CHECK(read.head.format == 1);
+  CHECK(read.lines == "a\t2\n");
+}
+
+TEST_CASE("a backup omits a dropped collection, but fails if it cannot read one") {
+  int failure = 404;
+  bool lists = true;
+  test::CannedServer node([&](const test::CannedRequest& request) {
+    if (request.target == "/api/v1/cluster") {
+      return test::Answer(200, R"({"health":"healthy","protocol_version":2,"nodes":[]})");
+    }
+    if (request.target.starts_with("/api/v1/export")) {
+      return test::Answer(200, "{\"end\":true,\"count\":0}\n");
+    }
+    if (lists && request.target.starts_with("/api/v1/collections?")) {
+      return test::Answer(200, R"({"collections":[{"name":"a","type":"words"}],"next":null})");
+    }
+    return CannedProblem(failure, failure == 404 ? "collection_not_found" : "internal");
+  });
+  const ReadBackup read = ReadPlainBackup(Unpacked(RunAt(node, {"backup", "-"}).output));
+  CHECK(read.status.ok());
+  CHECK(read.lines.empty());
+  failure = 500;
+  CHECK(RunAt(node, {"backup", "-"}).status == 5);
+  lists = false;
+  CHECK(RunAt(node, {"backup", "-"}).status == 5);
+}
+
+TEST_CASE("a dump that is cut does not continue in another generation") {
+  test::CannedServer node([](const test::CannedRequest& request) {
+    if (request.target.find("generation=abc") != std::string::npos) {
+      return CannedProblem(409, "stale_generation");
+    }
+    if (request.target.find("after=") != std::string::npos) {
+      return test::Answer(200, "{\"word\":\"new\"}\n{\"end\":true,\"count\":1}\n");
+    }
+    return test::Answer(200, "{\"word\":\"a\"}\n", "Trifecta-Generation: abc\r\n");
+  });
+  const ToolResult result = RunAt(node, {"-C", "a", "dump"});
+  CHECK(result.status == 5);
+  CHECK(result.output == "a\n");
+  CHECK(Mentions(result.error, "dropped or replaced"));
+}
+
+TEST_CASE("load --replace publishes nothing after a failed batch or an interrupt") {
+  const bool interrupts = GENERATE(false, true);
+  int fds[2];
+  REQUIRE(pipe(fds) == 0);
+  test::CannedServer node([&](const test::CannedRequest& request) {
+    if (request.target.ends_with("/generations")) return test::Answer(200, R"({"generation":"g"})");
+    if (request.target.find("/export") != std::string::npos) {
+      return CannedProblem(404, "collection_not_found");
+    }
+    if (request.target.find("/bulk") == std::string::npos) return test::Answer(200, "{}");
+    if (!interrupts) return CannedProblem(507, "disk_full");
+    (void)!write(fds[1], "x", 1);
+    return test::Answer(200, R"({"lines":1,"added":1})");
+  });
+  const ToolResult result =
+      RunAt(node, {"-C", "a", "load", "--replace"}, {.input = "a\n", .cancel_fd = fds[0]});
+  close(fds[0]);
+  close(fds[1]);
+  CHECK(result.status == (interrupts ? 130 : 5));
+  CHECK(Mentions(node.requests().back().target, "/a/bulk?"));
+  CHECK(Mentions(node.requests().back().target, "generation=g"));
+}
+
+TEST_CASE("requests with large values stay below the size that proxies accept") {
+  const std::string value = "\"" + std::string(4094, 'v') + "\"";
+  std::string ndjson, lines;
+  for (int i = 1000; i < 1600; ++i) {
+    ndjson += net::WordJson({std::to_string(i), {}, {}, value}) + "\n";
+    lines += std::to_string(i) + "\t0\t" + value + "\n";
+  }
+  BulkNode node;
+  const bool restores = GENERATE(false, true);
+  CHECK((restores ? node.Run({"restore", "-"}, {.input = SealedBackup(lines)})
+                  : node.Run({"load"}, {.input = ndjson}))
+            .status == 0);
+  CHECK(node.words.size() == 600);
+  for (const auto& request : node.server().requests()) CHECK(request.body.size() < 1'000'000);
+}
+
+}  // namespace
+}  // namespace trifecta::cmd

@@ -1,0 +1,290 @@
+// Collections, values and blocks, with real daemons.
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
+#include <cstdlib>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/base/text.h"
+#include "tests/cmd/backup/backup_text.h"
+#include "tests/cmd/bulk_node.h"
+#include "tests/support/catch.h"
+#include "tests/support/daemon_process.h"
+
+namespace trifecta::cmd {
+namespace {
+
+class LiveNode {
+ public:
+  ToolResult Run(std::vector<std::string> arguments, ToolOptions options = {}) {
+    options.environment["TRIFECTA_NODES"] = daemon_.address();
+    return RunTool(std::move(arguments), options);
+  }
+
+  // The output of a command that must succeed.
+  std::string Ok(std::vector<std::string> arguments, std::string input = "") {
+    const ToolResult result = Run(std::move(arguments), {.input = std::move(input)});
+    INFO(result.error);
+    REQUIRE(result.status == 0);
+    return result.output;
+  }
+
+  // Runs a command on a terminal at which `typed` is entered; the output includes its echo.
+  ToolResult OnTerminal(std::vector<std::string> arguments, const std::string& typed = "") {
+    const int master = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
+    REQUIRE((master >= 0 && unlockpt(master) == 0));
+    const int slave = open(ptsname(master), O_RDWR | O_NOCTTY | O_CLOEXEC);
+    REQUIRE(write(master, typed.data(), typed.size()) == static_cast<ssize_t>(typed.size()));
+    ToolResult result = Run(std::move(arguments), {.terminal_fd = slave});
+    close(slave);
+    std::array<char, 1024> piece{};
+    for (ssize_t size = 0; (size = read(master, piece.data(), piece.size())) > 0;) {
+      result.output.append(piece.data(), static_cast<size_t>(size));
+    }
+    close(master);
+    return result;
+  }
+
+  // The lines of a backup between its first and its last.
+  std::string Contents() {
+    const std::string text = Unpacked(Ok({"backup", "-"}));
+    const size_t begin = text.find('\n') + 1;
+    return text.substr(begin, text.rfind("{\"words\":") - begin);
+  }
+
+ private:
+  test::DaemonProcess daemon_;
+};
+
+TEST_CASE("collections are created, listed, shown and dropped, and stay apart") {
+  LiveNode node;
+  node.Ok({"add", "default"});
+  node.Ok({"-C", "cities", "add", "Bern", "Berlin"});
+  node.Ok({"-C", "cities", "increment", "Bern", "2"});
+  node.Ok({"collection", "create", "shop", "--type", "items", "--half-life", "7d"});
+  node.Ok({"collection", "create", "cities"});
+  CHECK(node.Run({"collection", "create", "shop"}).status == 4);
+  CHECK(node.Run({"-C", "shop", "add", "a"}).status == 4);
+  CHECK(node.Ok({"dump"}) == "default\n");
+  CHECK(node.Ok({"-C", "cities", "search", ""}) == "Bern\nBerlin\n");
+  CHECK(node.Ok({"collection", "list"}) == "cities\nshop\n");
+  CHECK(node.Ok({"collection", "list", "s", "--json"}) ==
+        "{\"collections\":[{\"name\":\"shop\",\"type\":\"items\"}]}\n");
+  CHECK(Mentions(node.OnTerminal({"collection", "list"}).output, "cities  words      2"));
+  CHECK(node.Ok({"collection", "show", "shop"}) ==
+        "name       shop\ntype       items\nhalf-life  7d\ncount      0\n");
+
+  CHECK(node.OnTerminal({"collection", "drop", "cities"}, "no\n").status == 1);
+  CHECK(node.Ok({"-C", "cities", "count"}) == "2\n");
+  CHECK(node.OnTerminal({"collection", "drop", "cities"}, "yes\n").status == 0);
+  CHECK(node.Run({"collection", "show", "cities"}).status == 1);
+  CHECK(node.Run({"-C", "cities", "search", "B"}).status == 4);
+  CHECK(node.Run({"collection", "drop", "cities", "--yes"}).error ==
+        "collection 'cities' does not exist\n");
+}
+
+TEST_CASE("values are printed as they were written, and escaped on a terminal") {
+  LiveNode node;
+  const std::string json = "{\"n\":1.50,\"n\":123456789012345678901234567890,\"s\":\"\xc2\x9b,]\"}";
+  node.Ok({"add", "a", "--value", "say \"\x1b[2J\""});
+  node.Ok({"add", "b", "--value-json", " " + json});
+  node.Ok({"add", "c", "--value-json", R"("\u0000")"});
+  node.Ok({"add", "d"});
+  CHECK(node.Ok({"get", "--value", "a", "b", "c", "d"}) ==
+        StrCat("say \"\x1b[2J\"\n", json, "\n", '\0', "\n"));
+  CHECK(Mentions(node.Ok({"get", "b", "--json"}), "\"value\":" + json));
+  CHECK(Mentions(node.Ok({"search", "", "--values", "--json"}), json + R"(,"\u0000",null])"));
+  CHECK(node.Ok({"search", "c", "--values", "-w"}) == "c\t0\t\"\\u0000\"\n");
+  CHECK(node.Ok({"dump", "--json", "a"}) == "{\"words\":[\"a\"],\"count\":1}\n");
+  for (const auto& line : std::vector<std::vector<std::string>>{
+           {"get", "--value", "a", "b"}, {"search", "", "--values"}, {"dump", "--ndjson"}}) {
+    const std::string shown = node.OnTerminal(line).output;
+    CHECK(Mentions(shown, "\\u009b"));
+    CHECK_FALSE(Mentions(shown, "\x1b"));
+    CHECK_FALSE(Mentions(shown, "\xc2\x9b"));
+  }
+}
+
+TEST_CASE("add --if-absent exits with 1 and changes nothing if the word exists") {
+  LiveNode node;
+  node.Ok({"-C", "links", "add", "sale", "--value", "first", "--if-absent"});
+  CHECK(node.Run({"-C", "links", "add", "sale", "--weight", "5", "--if-absent"}).status == 1);
+  CHECK(node.Ok({"-C", "links", "dump", "--ndjson"}) ==
+        "{\"word\":\"sale\",\"weight\":0,\"value\":\"first\"}\n");
+}
+
+TEST_CASE("a block hides a word until unblock, which adds no other word") {
+  LiveNode node;
+  node.Ok({"add", "spam", "--weight", "3", "--value", "v"});
+  node.Ok({"block", "spam"});
+  CHECK(node.Run({"get", "spam"}).error == "'spam' is blocked\n");
+  CHECK(node.Run({"increment", "spam"}).error == "'spam' is blocked and was not counted\n");
+  CHECK(Mentions(node.Run({"load"}, {.input = "spam\nham\n"}).error,
+                 ": 1 added, 1 skipped as blocked\n"));
+  node.Ok({"load", "--replace"}, "spam\n");
+  CHECK(node.Ok({"dump", "--blocked"}) == "spam\n");
+  CHECK(node.Run({"unblock", "other"}).status == 1);
+  node.Ok({"unblock", "spam"});
+  CHECK(node.Run({"unblock", "spam"}).status == 1);
+  CHECK(node.Ok({"dump", "--ndjson"}) == "{\"word\":\"spam\",\"weight\":3,\"value\":\"v\"}\n");
+
+  // Enough arguments for a bulk request, which by itself would keep the block.
+  node.Ok({"block", "a"});
+  CHECK(node.Run({"add", "a", "b", "c", "d", "e"}).error == "5 added\n");
+  CHECK(node.Ok({"dump", "--blocked"}).empty());
+}
+
+TEST_CASE("load reads dump --ndjson back without loss") {
+  LiveNode node;
+  const std::string words = R"({"word":"a","weight":7,"value":{"k":"\u0000\/","k":1e400}})"
+                            "\n"
+                            R"({"word":"b","weight":0,"value":{"end":true,"results":["x"]}})"
+                            "\n";
+  const std::string blocks = R"({"word":"c","weight":2,"value":[],"blocked":true})"
+                             "\n";
+  node.Ok({"-C", "a", "load"}, words + blocks);
+  CHECK(node.Ok({"-C", "a", "dump", "--ndjson"}) == words);
+  CHECK(node.Ok({"-C", "a", "dump", "--ndjson", "--blocked"}) == blocks);
+  node.Ok({"-C", "a", "load", "--increment"}, words);
+  CHECK(node.Ok({"-C", "a", "get", "-w", "a"}) == "a\t14\n");
+  node.Ok({"-C", "a", "load", "--delete"}, words + blocks);
+  CHECK(node.Ok({"-C", "a", "count"}) == "0\n");
+}
+
+TEST_CASE("load rejects a value that is too large, but ignores that of a foreign object") {
+  LiveNode node;
+  const std::string large = "\"" + std::string(5000, 'x') + "\"";
+  const ToolResult result = node.Run(
+      {"load"},
+      {.input = StrCat(R"({"word":"a","value":)", large, ",\"id\":1}\n", R"({"word":"b","value":)",
+                       large, "}\n", R"({"word":"c","blocked":"no"})", "\n")});
+  CHECK(result.status == 6);
+  CHECK(Mentions(result.error, ":1: \"value\" and \"blocked\" are ignored"));
+  CHECK(Mentions(result.error, ":2: the value has 5002 bytes"));
+  node.Ok({"load", "--field", "word"}, R"({"word":"d","value":1})");
+  CHECK(node.Ok({"search", "", "--values"}) == "a\tnull\nc\tnull\nd\tnull\n");
+}
+
+TEST_CASE("load --replace of a collection changes everything or nothing, and keeps blocks") {
+  LiveNode node;
+  const auto replace = [&](const std::string& list, std::vector<std::string> options = {}) {
+    options.insert(options.begin(), {"-C", "a", "load", "--replace"});
+    return node.Run(options, {.input = list});
+  };
+  node.Ok({"add", "default"});
+  CHECK(Mentions(replace("old\n", {"--dry-run"}).error, "1 added, 0 deleted"));
+  CHECK(replace("").status == 2);
+  CHECK(node.Ok({"collection", "list"}).empty());
+  REQUIRE(replace("old\n").status == 0);
+  node.Ok({"-C", "a", "block", "spam"});
+
+  CHECK(replace("new\nbad\x01\n", {"--format", "lines"}).status == 6);
+  CHECK(replace("[\"new\",\"cut").status == 6);
+  CHECK(replace("name;id\nBern;1\nRome;2\nOslo;3\n").status == 2);
+  CHECK(node.Ok({"-C", "a", "dump"}) == "old\n");
+
+  CHECK(Mentions(replace("new\nspam\n").error, ": 1 published, 1 skipped as blocked\n"));
+  CHECK(node.Ok({"-C", "a", "dump"}) == "new\n");
+  CHECK(replace("", {"--yes"}).status == 0);
+  CHECK(node.Ok({"-C", "a", "count"}) == "0\n");
+  CHECK(node.Ok({"-C", "a", "dump", "--blocked"}) == "spam\n");
+  CHECK(node.Ok({"dump"}) == "default\n");
+}
+
+TEST_CASE("a backup has format 1 unless there is a value, a block or a collection") {
+  LiveNode node;
+  Files files;
+  const auto format = [&] {
+    node.Ok({"backup", files.dir.File("backup")});
+    const ReadBackup file = ReadPlainBackup(Unpacked(files.Read("backup")));
+    const ReadBackup piped = ReadPlainBackup(Unpacked(node.Ok({"backup", "-"})));
+    CHECK((file.status.ok() && piped.status.ok()));
+    CHECK(file.lines == piped.lines);
+    CHECK(file.head.format == piped.head.format);
+    return file.head.format;
+  };
+  node.Ok({"add", "a"});
+  CHECK(format() == 1);
+  node.Ok({"add", "b", "--value", "v"});
+  CHECK(format() == 2);
+  node.Ok({"block", "b"});
+  CHECK(format() == 2);
+  node.Ok({"del", "b"});
+  CHECK(format() == 1);
+  node.Ok({"collection", "create", "c"});
+  CHECK(format() == 2);
+}
+
+std::string SectionOf(const std::string& name, const std::string& entries) {
+  return CollectionLine({name}) + entries;
+}
+
+// More than fits into one batch.
+std::string LargeEntries() {
+  std::string entries;
+  for (int i = 100; i < 400; ++i) entries += StrCat(i, "\t1\t\"", std::string(4000, 'v'), "\"\n");
+  return entries;
+}
+
+TEST_CASE("restore and backup keep every collection with its settings, values and blocks") {
+  const std::string blocks = StrCat(kBlocksLine, "\nspam\t3\t[1.0]\n");
+  std::string lines = "a\t1\t\"v\"\n" + blocks + SectionOf("blocks", blocks) +
+                      SectionOf("empty", "") + SectionOf("large", LargeEntries() + blocks) +
+                      CollectionLine({"shop", "items", "7d"});
+  for (int i = 100; i < 170; ++i) lines += SectionOf(StrCat("t", i), StrCat("w", i, "\t0\n"));
+  LiveNode node;
+  Files files;
+  const std::string path = files.Write("backup", SealedBackup(lines));
+  CHECK(
+      Mentions(node.Ok({"restore", "--dry-run", path}), "371 words, 3 blocks and 74 collections"));
+  CHECK(Mentions(node.Run({"restore", path}).error,
+                 "restored 371 words, 3 blocks and 74 collections"));
+  CHECK(node.Contents() == lines);
+  CHECK(ReadPlainBackup(Unpacked(node.Ok({"-C", "t100", "backup", "-"}))).lines ==
+        SectionOf("t100", "w100\t0\n"));
+  CHECK(node.Run({"-C", "other", "backup", "-"}).status == 4);
+}
+
+TEST_CASE("restore checks each collection first, and -C and --merge touch nothing else") {
+  LiveNode node;
+  Files files;
+  const std::string a = SectionOf("a", "x\t1\n");
+  const std::string path =
+      files.Write("backup", SealedBackup("d\t1\n" + a +
+                                         SectionOf("b", StrCat("x\t1\t1\ny\t1\t1\nz\t1\n",
+                                                               kBlocksLine, "\ns\t0\nt\t0\n"))));
+  node.Ok({"-C", "b", "add", "x", "s", "--value-json", "2"});
+  node.Ok({"-C", "b", "block", "z"});
+  const std::string before = node.Contents();
+  const ToolResult refused = node.Run({"restore", path});
+  CHECK(refused.status == 4);
+  CHECK(Mentions(refused.error, "collection 'b' already has 2 words"));
+  CHECK(node.Run({"-C", "c", "restore", path}).status == 2);
+  CHECK(node.Run({"-C", "c", "restore", "-"}, {.input = files.Read("backup")}).status == 2);
+  CHECK(node.Run({"-C", "c", "restore", "-"}, {.input = PlainBackup({{"a", 1}})}).status == 2);
+  const std::string items = SealedBackup(CollectionLine({"b", "items"}));
+  CHECK(node.Run({"restore", "--merge", "-"}, {.input = items}).status == 4);
+  CHECK(node.Contents() == before);
+
+  node.Ok({"-C", "a", "restore", path});
+  CHECK(node.Contents() == a + before);
+  node.Ok({"restore", "--merge", path});
+  CHECK(node.Contents() ==
+        "d\t1\n" + a +
+            SectionOf("b", StrCat("s\t0\t2\nx\t0\t2\ny\t1\t1\n", kBlocksLine, "\nt\t0\nz\t0\n")));
+}
+
+TEST_CASE("a large collection of a truncated, piped backup does not appear") {
+  LiveNode node;
+  const std::string lines = SectionOf("large", LargeEntries()), text = SealedBackup(lines);
+  CHECK(node.Run({"restore", "-"}, {.input = text.substr(0, text.size() - 10)}).status == 6);
+  CHECK(node.Ok({"collection", "list"}).empty());
+  node.Ok({"restore", "--merge", "-"}, text);
+  CHECK(node.Contents() == lines);
+}
+
+}  // namespace
+}  // namespace trifecta::cmd
