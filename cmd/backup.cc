@@ -11,6 +11,7 @@
 #include "cmd/load/load_summary.h"
 #include "cmd/load/progress.h"
 #include "net/json.h"
+#include "net/protocol_version.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -18,9 +19,6 @@ namespace trifecta::cmd {
 namespace {
 
 using std::chrono::steady_clock;
-
-// The first protocol version with collections, values and blocks.
-constexpr uint64_t kCollectionsProtocol = 2;
 
 // Small collections are read concurrently, into at most 64 MiB.
 constexpr size_t kPrefetchThreads = 8;
@@ -50,7 +48,7 @@ class Backup {
     head_ = {cluster->name, context_.client().options().cluster, Now()};
     const std::string& selected = context_.settings().collection;
     words_in_all_ = selected.empty() ? cluster->words.value_or(0) : 0;
-    has_features_ = cluster->protocol_version >= kCollectionsProtocol;
+    has_features_ = cluster->protocol_version >= net::kCollectionsProtocol;
     const Result<bool> extended = NeedsFormat2();
     if (!extended.ok()) return FailRead(0);
     head_.format = *extended ? 2 : 1;

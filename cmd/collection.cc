@@ -7,6 +7,7 @@
 #include "net/json.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta::cmd {
 namespace {

@@ -70,7 +70,7 @@ std::string AnswerHint(const net::Problem& problem) {
   if (problem.code == "collection_not_found") {
     return "'trifecta collection list' lists the collections.";
   }
-  if (problem.code == "wrong_collection_type" || problem.code == "conflict") {
+  if (problem.code == "wrong_collection_type") {
     return "'trifecta collection show NAME' shows the collection's settings.";
   }
   if (problem.code == "stale_generation") {

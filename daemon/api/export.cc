@@ -171,6 +171,8 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
       *collection, Access::kInspect, options->ForPart(kPageTime));
   if (Refuses(&response, scope.status())) return;
+  const std::string generation =
+      scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
   auto words = std::make_shared<Export>(context, std::move(*scope), *prefix, *after, *weights == 1,
                                         *blocked == 1, *options, *format);
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
@@ -179,6 +181,8 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
     return;
   }
   response.headers.emplace_back("Vary", "Accept");
+  // Lets a client resume an export that was cut without mixing two generations.
+  if (!generation.empty()) response.headers.emplace_back("Trifecta-Generation", generation);
   response.content_type =
       *format == ExportFormat::kLines ? "text/plain; charset=utf-8" : "application/x-ndjson";
   response.stream = [words](net::BodyWriter& out) { return words->Stream(out); };

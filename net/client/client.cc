@@ -131,8 +131,10 @@ bool IsUnsupported(const HttpCall& call, const Problem& problem) {
 }  // namespace
 
 bool Problem::NeedsUpgrade() const {
+  // After the last upgrade the cluster still takes a moment to switch, and asks for a retry.
   return code == "unsupported" ||
-         (code == "unavailable" && detail.find("older release") != std::string::npos);
+         (code == "unavailable" && detail.find("older release") != std::string::npos &&
+          !detail.ends_with("retry"));
 }
 
 Client::Client(ClientOptions options) : options_(std::move(options)) {}
@@ -152,7 +154,11 @@ HttpCall Client::MakeCall(
   call.method = method;
   call.target = path;
   for (const auto& [name, value] : query) AddParameter(&call, name, value);
-  if (!options_.consistency.empty() && path.starts_with("/api/v1/") &&
+  // Changes of a collection itself take no consistency level.
+  const std::string_view within = path.substr(std::min(path.size(), kCollectionsPath.size() + 1));
+  const bool changes_collection = method != "GET" && path.starts_with(kCollectionsPath) &&
+                                  !within.ends_with("/words") && !within.ends_with("/bulk");
+  if (!options_.consistency.empty() && !changes_collection && path.starts_with("/api/v1/") &&
       !path.starts_with("/api/v1/cluster") && path != "/api/v1/ring") {
     AddParameter(&call, "consistency", options_.consistency);
   }
@@ -329,7 +335,8 @@ bool Client::TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply)
   if (options_.cluster.empty()) options_.cluster = reply->Header("trifecta-cluster");
   if (reply->status < 400 || attempts.any_status) return true;
   RecordAnswer(*call, *reply);
-  const bool unknown = reply->body.find(R"("outcome":"unknown")") != std::string::npos;
+  const bool unknown =
+      !problem_.NeedsUpgrade() && reply->body.find(R"("outcome":"unknown")") != std::string::npos;
   // A proxy's error page cannot say that nothing was stored.
   unsure_ |= writes && (unknown || (IsProxyFailure(*reply) && problem_.body.empty()));
   // Though the node says that nobody should try again: some of it may be done.

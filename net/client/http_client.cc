@@ -107,17 +107,21 @@ class HttpClient::Transfer {
     TRIFECTA_RETURN_IF_ERROR(failure_);
     // libcurl reports success if the connection closes within the header section.
     if (*code != CURLE_OK || reply_.status == 0) return Explain(*code);
+    ReadHeaders(&reply_);
+    return std::move(reply_);
+  }
+
+ private:
+  void ReadHeaders(HttpReply* to) const {
     for (curl_header* header = nullptr;
          (header = curl_easy_nextheader(easy_, CURLH_HEADER, -1, header)) != nullptr;) {
       std::string value = header->value;
       // libcurl 7.88 leaves the line ending in an empty value.
       std::erase_if(value, [](char c) { return c == '\r' || c == '\n'; });
-      reply_.headers.emplace_back(LowerCase(header->name), Trim(value));
+      to->headers.emplace_back(LowerCase(header->name), Trim(value));
     }
-    return std::move(reply_);
   }
 
- private:
   template <typename Value>
   void Set(CURLoption option, Value value) {
     const CURLcode code = curl_easy_setopt(easy_, option, value);
@@ -298,7 +302,10 @@ class HttpClient::Transfer {
     auto& self = *static_cast<Transfer*>(data);
     if (self.call_.download && self.reply_.status < 300) {
       HttpReply* const head = self.call_.download_head;
-      if (head != nullptr && head->status == 0) *head = self.reply_;
+      if (head != nullptr && head->status == 0) {
+        head->status = self.reply_.status;
+        self.ReadHeaders(head);
+      }
       self.failure_ = self.call_.download({bytes, size});
     } else if (self.reply_.body.size() + size > kReplyBytesMax) {
       self.failure_ = {StatusCode::kTooLarge,

@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "net/client/client.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/support/catch.h"

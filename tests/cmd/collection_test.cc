@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "net/client/client.h"
 #include "storage/base/text.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/bulk_node.h"
@@ -19,6 +20,8 @@ namespace {
 
 class LiveNode {
  public:
+  uint16_t port() const { return daemon_.port(); }
+
   ToolResult Run(std::vector<std::string> arguments, ToolOptions options = {}) {
     options.environment["TRIFECTA_NODES"] = daemon_.address();
     return RunTool(std::move(arguments), options);
@@ -71,8 +74,8 @@ TEST_CASE("collections are created, listed, shown and dropped, and stay apart") 
   CHECK(node.Ok({"dump"}) == "default\n");
   CHECK(node.Ok({"-C", "cities", "search", ""}) == "Bern\nBerlin\n");
   CHECK(node.Ok({"collection", "list"}) == "cities\nshop\n");
-  CHECK(node.Ok({"collection", "list", "s", "--json"}) ==
-        "{\"collections\":[{\"name\":\"shop\",\"type\":\"items\"}]}\n");
+  CHECK(node.Ok({"collection", "list", "c", "--json"}) ==
+        "{\"collections\":[{\"name\":\"cities\",\"type\":\"words\"}]}\n");
   CHECK(Mentions(node.OnTerminal({"collection", "list"}).output, "cities  words      2"));
   CHECK(node.Ok({"collection", "show", "shop"}) ==
         "name       shop\ntype       items\nhalf-life  7d\ncount      0\n");
@@ -84,6 +87,30 @@ TEST_CASE("collections are created, listed, shown and dropped, and stay apart") 
   CHECK(node.Run({"-C", "cities", "search", "B"}).status == 4);
   CHECK(node.Run({"collection", "drop", "cities", "--yes"}).error ==
         "collection 'cities' does not exist\n");
+}
+
+TEST_CASE("--consistency works with every command that changes a collection") {
+  LiveNode node;
+  node.Ok({"--consistency", "all", "collection", "create", "words"});
+  node.Ok({"--consistency", "all", "-C", "words", "load", "--replace"}, "a\n");
+  CHECK(node.Ok({"--consistency", "all", "-C", "words", "dump"}) == "a\n");
+  node.Ok({"--consistency", "all", "collection", "drop", "words", "--yes"});
+}
+
+TEST_CASE("an export names its generation, which a replacement makes stale") {
+  LiveNode node;
+  node.Ok({"-C", "a", "add", "old"});
+  net::ClientOptions options;
+  options.nodes = {{"127.0.0.1", node.port()}};
+  options.scope.collection = "a";
+  net::Client client(options);
+  const auto ignore = [](const net::WordObject&) { return Status::Ok(); };
+  REQUIRE(client.ExportAll("", false, ignore).ok());
+  client.Use({"a", client.exported_generation()});
+  CHECK(client.ExportAll("", false, ignore).ok());
+  node.Ok({"-C", "a", "load", "--replace"}, "new\n");
+  CHECK_FALSE(client.ExportAll("", false, ignore).ok());
+  CHECK(client.problem().code == "stale_generation");
 }
 
 TEST_CASE("values are printed as they were written, and escaped on a terminal") {
@@ -212,7 +239,7 @@ TEST_CASE("a backup has format 1 unless there is a value, a block or a collectio
   CHECK(format() == 2);
   node.Ok({"block", "b"});
   CHECK(format() == 2);
-  node.Ok({"del", "b"});
+  node.Ok({"add", "b"});
   CHECK(format() == 1);
   node.Ok({"collection", "create", "c"});
   CHECK(format() == 2);
