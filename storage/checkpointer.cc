@@ -261,7 +261,11 @@ Status Checkpointer::MergeAll(unsigned threads) {
       MutexLock changing_tablets(files_->mutex());
       if (files_->covered() >= written) return Status::Ok();
     }
-    TRIFECTA_RETURN_IF_ERROR(Run(Next::kOldest, threads));
+    if (Status status = Run(Next::kOldest, threads); !status.ok()) {
+      // Writes are refused until a checkpoint succeeds, and only the background task retries.
+      if (status.code() == StatusCode::kDiskFull) Request();
+      return status;
+    }
   }
 }
 
