@@ -7,6 +7,8 @@
 #include <csignal>
 #include <filesystem>
 #include <fstream>
+#include <set>
+#include <sstream>
 #include <stdexcept>
 
 #include "net/client/client.h"
@@ -191,14 +193,18 @@ void FaultCluster::KillAll() {
   }
 }
 
-net::JsonValue FaultCluster::Status(size_t node) {
+// The body of a successful response, or "".
+std::string FaultCluster::Get(size_t node, const std::string& target) {
   net::HttpClient client(endpoint(node), {});
   net::HttpCall call;
-  call.target = "/api/v1/cluster";
+  call.target = target;
   call.timeout = kStatusPatience;
   const auto reply = client.Send(call);
-  if (!reply.ok() || reply->status != 200) return {};
-  auto document = net::ParseJson(reply->body);
+  return reply.ok() && reply->status == 200 ? reply->body : "";
+}
+
+net::JsonValue FaultCluster::Status(size_t node) {
+  auto document = net::ParseJson(Get(node, "/api/v1/cluster"));
   return document.ok() ? std::move(*document) : net::JsonValue();
 }
 
@@ -241,7 +247,53 @@ std::string FaultCluster::MissingAt(size_t node, size_t members, uint64_t* epoch
   if (status["copies"].number() != of_each) {
     return StrCat(name, status["copies"].number(), " copies");
   }
-  return copies == expected ? "" : StrCat(name, copies, " copies of words, not ", expected);
+  if (has_collections_ || copies == expected) return "";  // see MissingBesideCollections
+  return StrCat(name, copies, " copies of words, not ", expected);
+}
+
+// Dropped generations cannot be counted, and each node purges them at its own time. So the word
+// count is exact only on nodes without a partition of named collections. Every node must also
+// export the same words from its own replicas.
+std::string FaultCluster::MissingBesideCollections() {
+  std::string words;
+  size_t asked = 0;
+  for (size_t node = 0; node < kNodesMax; ++node) {
+    if (!nodes_[node].started) continue;
+    const std::string own = Get(node, "/api/v1/export?consistency=one");
+    if (own.empty() || (!words.empty() && own != words))
+      return StrCat("node ", node, ": other words");
+    words = own;
+    asked = node;
+  }
+  const auto ring = net::ParseJson(Get(asked, "/api/v1/ring"));
+  if (!ring.ok()) return StrCat("node ", asked, ": no ring");
+  const net::JsonValue::Array& partitions = (*ring)["partitions"].array();
+  std::map<std::string_view, uint64_t> expected;
+  std::set<std::string_view> with_collections;
+  std::istringstream lines(words);
+  std::string word;
+  std::getline(lines, word);
+  for (size_t i = 0; i < partitions.size(); ++i) {
+    const bool last = i + 1 == partitions.size();
+    uint64_t count = 0;
+    for (; lines && (last || word < partitions[i + 1]["begin"].string()); ++count) {
+      std::getline(lines, word);
+    }
+    for (const net::JsonValue& owner : partitions[i]["owners"].array()) {
+      expected[owner.string()] += count;
+      if (partitions[i]["begin"].string().empty()) with_collections.insert(owner.string());
+    }
+  }
+  const net::JsonValue status = Status(asked);
+  if (status.is_null()) return StrCat("node ", asked, ": no answer");
+  for (const net::JsonValue& one : status["nodes"].array()) {
+    const std::string_view address = one["address"].string();
+    const uint64_t stored = one["words"].number(), owned = expected[address];
+    if (with_collections.contains(address) ? stored < owned : stored != owned) {
+      return StrCat(address, " has ", stored, " words, not ", owned);
+    }
+  }
+  return "";
 }
 
 std::string FaultCluster::Missing() {
@@ -252,7 +304,7 @@ std::string FaultCluster::Missing() {
     if (!nodes_[node].started) continue;
     if (std::string missing = MissingAt(node, members, &epoch); !missing.empty()) return missing;
   }
-  return "";
+  return has_collections_ ? MissingBesideCollections() : "";
 }
 
 std::string FaultCluster::AwaitWhole(std::chrono::seconds patience) {

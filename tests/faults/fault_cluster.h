@@ -97,6 +97,8 @@ class FaultCluster {
   // Waits until every node that was started finds the cluster healthy, with all nodes up, by the
   // same ring, and every copy of every word is there. No client writes. "", or what is missing.
   std::string AwaitWhole(std::chrono::seconds patience = kPatience);
+  // From now on, the nodes also store named collections, which their word counts include.
+  void ExpectCollections() { has_collections_ = true; }
   // Waits until `asked` finds `node` to be "up", "suspect", "down".
   bool AwaitState(size_t asked, size_t node, std::string_view state,
                   std::chrono::seconds patience = kPatience);
@@ -119,12 +121,15 @@ class FaultCluster {
 
   std::string Missing();
   std::string MissingAt(size_t node, size_t members, uint64_t* epoch);
+  std::string MissingBesideCollections();
+  std::string Get(size_t node, const std::string& target);
   void Disturb(size_t node, bool serves);
 
   const FaultClusterOptions options_;
   std::unique_ptr<test::TempDir> own_folder_;
   std::string folder_;
   std::array<Node, kNodesMax> nodes_;
+  bool has_collections_ = false;
 };
 
 }  // namespace trifecta::faults

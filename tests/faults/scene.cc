@@ -1,5 +1,6 @@
 #include "tests/faults/scene.h"
 
+#include <iostream>
 #include <thread>
 
 #include "tests/support/catch.h"
@@ -25,6 +26,7 @@ Scene::Scene(FaultClusterOptions options, CrowdOptions clients,
   if (prepare) prepare(&cluster_);
   cluster_.StartAll();
   Fill(&cluster_, &recorder_, kFilledWords);
+  collections_ = std::make_unique<CollectionCrowd>(&cluster_, clients.seed);
   crowd_ = std::make_unique<Crowd>(&cluster_, &recorder_, std::move(clients));
   ServesAt(AllNodes());
 }
@@ -65,7 +67,11 @@ void Scene::EndAnswered() {
 
 void Scene::End() {
   crowd_->Stop();
+  collections_->Stop();
   Judge(&cluster_, &recorder_);
+  const std::string violations = collections_->Verify();
+  if (!violations.empty()) FAIL(violations << cluster_.Logs());
+  std::cout << "collections: " << collections_->Summary() << "\n";
 }
 
 }  // namespace trifecta::faults

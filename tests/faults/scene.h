@@ -1,4 +1,5 @@
-// What every scenario begins with: a cluster that has some words, and a crowd at work on it.
+// What every scenario begins with: a cluster that has some words, and a crowd at work on it and
+// another on named collections.
 #pragma once
 
 #include <functional>
@@ -6,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "tests/faults/collection_crowd.h"
 #include "tests/faults/verdict.h"
 
 namespace trifecta::faults {
@@ -42,6 +44,7 @@ class Scene {
   FaultCluster cluster_;
   Recorder recorder_;
   std::unique_ptr<Crowd> crowd_;
+  std::unique_ptr<CollectionCrowd> collections_;
 };
 
 }  // namespace trifecta::faults

@@ -1,0 +1,154 @@
+#include "tests/faults/value_workload.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "storage/base/text.h"
+
+namespace trifecta::faults {
+
+ValueWorkload::ValueWorkload(std::string collection, Violations* violations)
+    : collection_(std::move(collection)), violations_(violations) {
+  constexpr size_t kActiveWords = 6;
+  while (active_.size() < kActiveWords) active_.push_back(NewWord());
+}
+
+// The words of all collections start alike, so the same searches match them.
+std::string ValueWorkload::NewWord() {
+  std::string word = StrCat("trial", states_.size(), "-", collection_);
+  states_[word] = {State()};
+  return word;
+}
+
+void ValueWorkload::Step(size_t /*thread*/, CollectionClient* client) {
+  Random& random = client->random();
+  std::string& word = active_[random.Below(active_.size())];
+  const std::string written = word;
+  Write(&word, client);
+  Lookup(written, client);
+  if (random.Below(4) == 0) Search(client);
+  // A word that is left alone shows a write that is lost later.
+  if (random.Below(4) == 0) word = NewWord();
+}
+
+void ValueWorkload::Write(std::string* word, CollectionClient* client) {
+  constexpr uint64_t kPaddingMax = 3'000;
+  Random& random = client->random();
+  const State before = *states_[*word].begin();
+  State after = before;
+  CollectionRequest request{"POST", collection_ + "/words", StrCat(R"({"word":")", *word, "\",")};
+  const uint64_t choice = random.Below(6);
+  const bool increment = choice == 0 && !before.value.empty();
+  if (increment) {
+    request.body += R"("increment":1})";
+  } else if (choice <= 2 && !before.value.empty()) {
+    after.blocked = !before.blocked;
+    request.body += StrCat(R"("blocked":)", after.blocked ? "true" : "false", "}");
+  } else if (choice == 3 && !before.value.empty()) {
+    after = State();
+    request = {"DELETE", StrCat(collection_, "/words/", *word)};
+  } else {
+    const std::string padding(random.Below(4) == 0 ? random.Below(kPaddingMax) : 0, '.');
+    after = {StrCat(collection_, "#", ++attempts_, padding)};
+    request.body += StrCat(R"("value":")", after.value, "\"}");
+  }
+
+  const CollectionResponse response = client->Send(request);
+  // Deleting a blocked word lifts the block, and reports that there was no word.
+  const bool deleted_block = request.method == "DELETE" && before.blocked;
+  if (deleted_block ? response.Is("word_not_found") : response.ok()) {
+    states_[*word] = {after};
+    values_ += after.value != before.value && !after.value.empty() ? 1 : 0;
+    blocks_ += after.blocked && !before.blocked ? 1 : 0;
+    if (increment && response.json["blocked"].boolean() != before.blocked) {
+      violations_->Add("an increment misreports a block: " + response.description);
+    }
+    return;
+  }
+  if (!response.failed()) violations_->Add("unexpected response: " + response.description);
+  if (response.unknown()) {
+    states_[*word].insert(after);
+    *word = NewWord();
+  }
+}
+
+void ValueWorkload::Expect(const std::string& word, const State& seen,
+                           const CollectionResponse& response) {
+  constexpr size_t kShownBytes = 24;
+  const auto describe = [](const State& state) {
+    return state.blocked         ? " blocked"
+           : state.value.empty() ? " absent"
+                                 : " " + state.value.substr(0, kShownBytes);
+  };
+  const auto found = states_.find(word);
+  if (found == states_.end()) {
+    return violations_->Add(StrCat("crossed collections: ", word, "; ", response.description));
+  }
+  std::string expected;
+  for (const State& state : found->second) {
+    // A lookup does not show the value of a blocked word.
+    if (state == seen || (state.blocked && seen.blocked && seen.value.empty())) return;
+    expected += describe(state);
+  }
+  violations_->Add(StrCat("lost a write: ", word, " is", describe(seen), ", expected", expected,
+                          "; ", response.description));
+}
+
+void ValueWorkload::Lookup(const std::string& word, CollectionClient* client) {
+  const CollectionResponse response = client->Send({"GET", StrCat(collection_, "/words/", word)});
+  if (response.failed()) return;
+  const std::string value(response.json["value"].string());
+  if (response.ok() ? value.empty() : response.status != 404) {
+    return violations_->Add("unexpected response: " + response.description);
+  }
+  Expect(word, {value, response.json["blocked"].boolean()}, response);
+}
+
+void ValueWorkload::Search(CollectionClient* client) {
+  constexpr const char* kQueries[] = {"", "t", "TRI&fold=true", "trail&fold=true&typos=auto",
+                                      "trial1&typos=2"};
+  const CollectionResponse response =
+      client->Send({"GET", StrCat(collection_, "/search?values=true&limit=50&q=",
+                                  kQueries[client->random().Below(std::size(kQueries))])});
+  if (response.failed() || (values_ == 0 && response.Is("collection_not_found"))) return;
+  const net::JsonValue::Array& words = response.json["results"].array();
+  const net::JsonValue::Array& values = response.json["values"].array();
+  if (!response.ok() || words.size() != values.size() ||
+      std::ranges::any_of(values, &net::JsonValue::is_null)) {
+    return violations_->Add("unexpected response: " + response.description);
+  }
+  for (size_t i = 0; i < words.size(); ++i) {
+    Expect(std::string(words[i].string()), {std::string(values[i].string())}, response);
+  }
+}
+
+bool ValueWorkload::Finish(CollectionClient* client) {
+  if (blocks_ == 0) Step(0, client);
+  return blocks_ > 0;
+}
+
+void ValueWorkload::Verify(size_t node, CollectionClient* client) {
+  std::set<std::string> seen;
+  CollectionResponse response;
+  for (const bool blocked : {false, true}) {
+    response = client->Read(node, StrCat(collection_, "/export", blocked ? "?blocked=true" : ""));
+    if (!response.ok()) return violations_->Add("cannot export: " + response.description);
+    std::istringstream lines(response.body);
+    for (std::string line; std::getline(lines, line) && !net::ParseExportEnd(line);) {
+      const auto json = net::ParseJson(line);
+      if (!json.ok()) return violations_->Add("malformed export: " + response.description);
+      const std::string word((*json)["word"].string());
+      Expect(word, {std::string((*json)["value"].string()), blocked}, response);
+      seen.insert(word);
+    }
+  }
+  for (const auto& [word, states] : states_) {
+    if (!seen.contains(word)) Expect(word, State(), response);
+  }
+}
+
+std::string ValueWorkload::Summary() const {
+  return StrCat(values_, " values, ", blocks_, " blocks");
+}
+
+}  // namespace trifecta::faults
