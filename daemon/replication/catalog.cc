@@ -34,6 +34,22 @@ std::vector<std::string> CatalogKeys(std::span<const std::string_view> names) {
   return keys;
 }
 
+// For writing back records that were read. Their version is constant, so no clock is involved.
+class NoStamper : public Stamper {
+ public:
+  Result<Version> Stamp() override { return kRecordVersion; }
+  void Observe(const Version&) override {}
+};
+
+Status StoreRecords(std::span<const Entry> entries, Millis deadline, Stamper* stamper,
+                    const RunOperation& run) {
+  if (entries.empty()) return Status::Ok();
+  const auto write = std::make_shared<WriteOperation>(entries, std::vector<GroupHolder>(),
+                                                      Consistency::kQuorum, deadline, stamper);
+  TRIFECTA_RETURN_IF_ERROR(run(write));
+  return write->status();
+}
+
 }  // namespace
 
 std::string_view NameOf(CollectionType type) {
@@ -98,12 +114,17 @@ Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view>
   std::vector<uint32_t> divergent;
   TRIFECTA_RETURN_IF_ERROR(
       ReadStates(views, Consistency::kQuorum, deadline, run, &states, &divergent));
-  for (const uint32_t place : divergent) {
-    const auto read =
-        std::make_shared<LookupOperation>(keys[place], Consistency::kQuorum, deadline);
-    TRIFECTA_RETURN_IF_ERROR(run(read));
-    TRIFECTA_RETURN_IF_ERROR(read->status());
-    states[place] = read->lookup();
+  std::vector<Entry> entries;
+  for (const uint32_t place : divergent) entries.emplace_back(keys[place], states[place]);
+  // Read repair would count a replica whose disk is full, and words could then be acknowledged in a
+  // generation that other readers do not see. Without a write quorum, every replica has to answer.
+  if (static NoStamper stamper; !StoreRecords(entries, deadline, &stamper, run).ok()) {
+    for (const uint32_t place : divergent) {
+      const auto read = std::make_shared<LookupOperation>(keys[place], Consistency::kAll, deadline);
+      TRIFECTA_RETURN_IF_ERROR(run(read));
+      TRIFECTA_RETURN_IF_ERROR(read->status());
+      states[place] = read->lookup();
+    }
   }
   std::vector<CatalogRecord> records;
   records.reserve(states.size());
@@ -117,17 +138,13 @@ Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view>
 
 Status WriteRecords(std::span<const NamedRecord> records, Millis deadline, Stamper* stamper,
                     const RunOperation& run) {
-  if (records.empty()) return Status::Ok();
   std::vector<std::string> keys;
   keys.reserve(records.size());
   std::vector<Entry> entries;
   for (const NamedRecord& one : records) {
     entries.emplace_back(keys.emplace_back(CatalogKey(one.name)), EncodeRecord(one.record));
   }
-  const auto write = std::make_shared<WriteOperation>(entries, std::vector<GroupHolder>(),
-                                                      Consistency::kQuorum, deadline, stamper);
-  TRIFECTA_RETURN_IF_ERROR(run(write));
-  return write->status();
+  return StoreRecords(entries, deadline, stamper, run);
 }
 
 }  // namespace trifecta::replication

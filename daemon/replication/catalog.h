@@ -64,8 +64,8 @@ std::string GenerationToken(std::string_view name, Generation generation);
 // Fails with kInvalidGeneration.
 Result<Generation> ParseGenerationToken(std::string_view name, std::string_view token);
 
-// Reads a quorum of each record, and repairs those that differ before it returns, so that no later
-// read sees an older one. `deadline` is absolute.
+// Reads a quorum of each record, and writes those that differ to a quorum before it returns, so
+// that no later read sees an older one. `deadline` is absolute.
 Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view> names,
                                                Millis deadline, const RunOperation& run);
 // Merges the records, whose names are distinct, into a write quorum. After a failure they may still

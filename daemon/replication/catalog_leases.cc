@@ -29,9 +29,10 @@ void CatalogLeases::Note(const std::string& name, const CatalogRecord& record, M
   }
   if (!record.exists) return;
   if (leases_.size() >= evict_at_) {
-    static constexpr Millis kUnusedTime = 3'600'000;
-    std::erase_if(leases_,
-                  [began](const auto& one) { return one.second.until + kUnusedTime < began; });
+    std::erase_if(leases_, [began](const auto& one) {
+      constexpr Millis kUnusedTime = 3'600'000;
+      return one.second.until + kUnusedTime < began;
+    });
     evict_at_ = std::max(kFirstEviction, 2 * leases_.size());
   }
   leases_.emplace(name, Lease{{record, began + kCatalogLease}});
