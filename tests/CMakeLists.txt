@@ -73,7 +73,7 @@ if(TRIFECTA_TESTS)
   trifecta_add_tests(net "${net_folders}" trifecta_client ${test_timeout_seconds})
   trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair"
                      trifecta_replication ${test_timeout_seconds})
-  trifecta_add_tests(sim sim trifecta_replication ${test_timeout_seconds})
+  trifecta_add_tests(sim "sim;sim/collections" trifecta_replication ${test_timeout_seconds})
   # Simulated nodes have the daemon's clock; nothing else of it that is not replication.
   target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/coordinator/hybrid_clock.cc)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"

@@ -25,6 +25,15 @@ constexpr std::string_view kRuleNames[] = {
     "the cluster does not serve",
     "a node does not start",
     "a version was given twice",
+    "an acknowledged value is lost",
+    "an acknowledged block is undone",
+    "two inserts of a word succeed",
+    "the winner of an insert is overwritten",
+    "a collection is lost",
+    "a dropped generation is in use",
+    "a reader sees a part of a generation",
+    "a result crosses collections",
+    "a dead generation is not purged",
 };
 
 // Writes of a word that a violation lists, at most.

@@ -31,6 +31,16 @@ enum class Rule : uint8_t {
   kNotServing,      // a request fails although every node is well
   kDoesNotStart,    // a node does not start from what it has left on its disk
   kVersionTwice,    // two writes were given the same version
+  // Rules for named collections; tests/sim/collections/collection_checker.h finds these.
+  kValueLost,           // a word lacks the value that was acknowledged, or is missing
+  kBlockUndone,         // a word is not blocked, although its block was acknowledged
+  kTwoWinners,          // two conditional inserts of a word succeeded, with no delete between
+  kWinnerOverwritten,   // a word has the value of an insert that did not succeed
+  kCollectionLost,      // not found, although a write or publish was acknowledged
+  kDroppedReturns,      // a generation is in use after its drop or replacement was acknowledged
+  kPartialGeneration,   // a read during a drop or publish found only a part of the old words
+  kCollectionsCross,    // a result has an entry of another collection or generation
+  kDeadGenerationKept,  // a node stores a dead generation, long after all healed
 };
 std::string_view RuleName(Rule rule);
 

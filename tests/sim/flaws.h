@@ -23,6 +23,18 @@ struct Flaws {
   bool one_source = false;       // a partition is streamed from one of its old owners
   bool trusts_copies = false;    // an older copy of the disk counts as having everything
   bool no_ceiling = false;  // a clock begins with the machine's time, whatever was given before
+
+  // Of named collections, values, blocks and conditional inserts.
+  bool no_lease_wait = false;      // a drop or publish is acknowledged while leases are running
+  bool early_purge = false;        // a dead generation is purged while leases are running
+  bool no_sweep = false;           // dead generations are never purged
+  bool no_creation = false;        // a first write does not store the catalog record
+  bool short_names = false;        // leads have only the first four characters of a name
+  bool increment_adds = false;     // an increment adds its word again, without the value
+  bool no_backdate = false;        // a word that an increment creates gets the current time
+  bool forgets_blocks = false;     // blocks are garbage-collected like other tombstones
+  bool unordered_inserts = false;  // an insert is a lookup followed by an add
+  bool blind_retry = false;        // an insert whose outcome is unknown is retried as an add
 };
 
 // A write request with versions that replace whatever the store holds; others as they are.

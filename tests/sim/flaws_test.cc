@@ -1,28 +1,9 @@
 // A check that cannot fail is no check: each mistake that the protocol is there to prevent is made
 // on purpose here, and must be found, by name, within some seeds.
-#include <functional>
-#include <string>
-
-#include "storage/base/text.h"
-#include "tests/sim/simulation.h"
-#include "tests/support/catch.h"
+#include "tests/sim/must_break.h"
 
 namespace trifecta::sim {
 namespace {
-
-// Within `seeds` seeds `rule` is broken with the flaws that `spoil` adds, and never without them.
-void MustBreak(Rule rule, const Scenario& scenario, const std::function<void(Flaws*)>& spoil,
-               uint64_t seeds = 300) {
-  Scenario spoilt = scenario;
-  spoil(&spoilt.cluster.flaws);
-  uint64_t seed = 1;
-  while (seed <= seeds && !Has(Simulate(seed, spoilt).violations, rule)) ++seed;
-  INFO(RuleName(rule) << ": not within " << seeds << " seeds");
-  REQUIRE(seed <= seeds);
-  const Verdict verdict = Simulate(seed, scenario);
-  INFO("seed " << seed << ", without the flaw\n" << ToText(verdict.violations));
-  CHECK_FALSE(Has(verdict.violations, rule));
-}
 
 // Nodes join while links are bad, so that some know of it late.
 Scenario Joins() {

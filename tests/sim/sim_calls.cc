@@ -15,7 +15,8 @@ constexpr Millis kResetMin = 20, kResetMax = 500;
 
 }  // namespace
 
-void SimCalls::Call(NodeIndex from, NodeIndex to, std::string request, Millis deadline, Done done) {
+void SimCalls::Call(NodeIndex from, NodeIndex to, std::string request, Millis deadline, Done done,
+                    bool once) {
   const uint64_t call = ++next_;
   pending_.emplace(call, Pending{from, std::move(done)});
   const Millis now = network_->now();
@@ -36,6 +37,7 @@ void SimCalls::Call(NodeIndex from, NodeIndex to, std::string request, Millis de
   network_->Carry(from, to, bytes, [=, this, request = std::move(request)] {
     Reply reply;
     if (std::exchange(*came_before, true)) {
+      if (once) return;
       reply = [](const std::string&) {};
     } else {
       reply = [=, this](std::string answer) {

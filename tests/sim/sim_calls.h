@@ -28,8 +28,10 @@ class SimCalls {
   // `network` outlives it.
   SimCalls(SimNetwork* network, Server serve) : network_(network), serve_(std::move(serve)) {}
 
-  // Calls `done` once, later, but never if `from` crashes first.
-  void Call(NodeIndex from, NodeIndex to, std::string request, Millis deadline, Done done);
+  // Calls `done` once, later, but never if `from` crashes first. With `once`, a
+  // duplicate of the request is not served.
+  void Call(NodeIndex from, NodeIndex to, std::string request, Millis deadline, Done done,
+            bool once = false);
   // The node has crashed: its calls are nobody's.
   void Forget(NodeIndex from);
 

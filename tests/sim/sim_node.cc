@@ -7,6 +7,7 @@
 
 #include "daemon/replication/messages.h"
 #include "net/ring/preference.h"
+#include "tests/sim/collections/sim_collections.h"
 
 namespace trifecta::sim {
 
@@ -128,19 +129,23 @@ Status SimNode::StartProcess() {
       std::move(stamper), [this](uint64_t time) { given_twice_ += !given_.insert(time).second; });
   process->incrementer =
       std::make_unique<replication::Incrementer>(process->store.get(), process->stamper.get());
-  process->replica =
-      std::make_unique<replication::Replica>(replication::Replica::Parts{process->store.get(),
-                                                                         process->digests.get(),
-                                                                         process->stamper.get(),
-                                                                         process->incrementer.get(),
-                                                                         {},
-                                                                         &process->lost});
+  process->replica = std::make_unique<replication::Replica>(
+      replication::Replica::Parts{.store = process->store.get(),
+                                  .digests = process->digests.get(),
+                                  .stamper = process->stamper.get(),
+                                  .incrementer = process->incrementer.get(),
+                                  .status = {},
+                                  .lost = &process->lost,
+                                  .now = [this] { return network_->now(); },
+                                  .insert_fence = &process->insert_fence});
   const auto view = [process] { return process->view; };
   process->runner = MakeRunner(view, true);
   process->read_runner = MakeRunner(view, !options_.flaws.no_repair);
   process->stream_runner = MakeRunner(options_.flaws.one_source ? OneSource(view) : view, true);
   process->upkeep = MakeUpkeep();
   process->rebuild = MakeRebuild();
+  process->collections = std::make_unique<SimCollections>(SimCollections::Parts{
+      network_, this, &process->dead, std::bind_front(&SimNode::PurgeDead, this)});
   FillDigestsLater();
   CheckpointLater();
   if (!options_.topology) return Status::Ok();
@@ -235,6 +240,7 @@ std::unique_ptr<SimUpkeep> SimNode::MakeUpkeep() {
   parts.node = options_.index;
   parts.store = process->store.get();
   parts.digests = process->digests.get();
+  parts.dead = &process->dead;
   parts.hints = process->hints.get();
   parts.clock = &clock_;
   parts.view = [process] { return process->view; };
@@ -276,6 +282,9 @@ void SimNode::TakeView(ViewPtr view) {
   process_->view = std::move(view);
   process_->digests->SetRing(*process_->view->ring);
   process_->hybrid_clock->Observe(process_->view->ring->horizon);
+  if (!options_.flaws.no_backdate) process_->incrementer->OnRing(*process_->view->ring);
+  process_->insert_fence.OnRing(process_->view->ring, process_->view->self,
+                                clock_.WallMilliseconds(), network_->now());
   if (!process_->digests->ready()) FillDigestsLater();
   for (SimRunner* const runner :
        {process_->runner.get(), process_->read_runner.get(), process_->stream_runner.get()}) {
@@ -302,7 +311,7 @@ std::unique_ptr<SimMember> SimNode::MakeMember() {
   options.process = network_->random()->Next() | 1;
   options.address = options_.address;
   options.zone = options_.zone;
-  options.version = "0.1.0";
+  options.version = "0.2.0";
   options.seeds = options_.seeds;
   options.constants = options_.constants;
   options.detector = options_.detector;
@@ -469,7 +478,7 @@ void SimNode::Call(const replication::ClusterView& view, replication::Call call,
   const auto target = to == nullptr ? std::nullopt : network_->Listener(to->address);
   if (target && *target != options_.index) {
     return calls_->Call(options_.index, *target, std::move(call.request), call.deadline,
-                        std::move(done));
+                        std::move(done), call.once);
   }
   if (!target) {
     network_->After(options_.index, 0, [done = std::move(done)] {

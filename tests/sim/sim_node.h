@@ -14,6 +14,7 @@
 
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/repair/hint_store.h"
+#include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/replica.h"
@@ -33,6 +34,8 @@
 #include "tests/sim/sim_upkeep.h"
 
 namespace trifecta::sim {
+
+class SimCollections;
 
 // How long a node's parts take, in milliseconds of virtual time: evenly up to these.
 struct SimNodePace {
@@ -113,6 +116,7 @@ class SimNode {
   SimRunner& runner() { return *process_->runner; }
   // The same, for lookups, searches and counts.
   SimRunner& read_runner() { return *process_->read_runner; }
+  SimCollections& collections() { return *process_->collections; }
 
   // A peer's request, or its own.
   void Serve(NodeIndex from, std::string request, Millis patience, SimCalls::Reply reply);
@@ -134,10 +138,13 @@ class SimNode {
     std::unique_ptr<replication::Replica> replica;
     std::unique_ptr<replication::HintStore> hints;
     replication::LostWords lost;
+    replication::InsertFence insert_fence;
+    replication::DeadRanges dead;
     std::unique_ptr<SimRunner> runner, read_runner, stream_runner;
     std::unique_ptr<SimMember> member;
     std::unique_ptr<SimUpkeep> upkeep;
     std::unique_ptr<SimRebuild> rebuild;
+    std::unique_ptr<SimCollections> collections;
     replication::ViewPtr view;
     bool ready = false;
     bool purging = false;          // it has still what others own
@@ -157,6 +164,7 @@ class SimNode {
   void NoteLoss();
   void Purge(const net::RingPtr& ring);
   void PurgeForgottenLater();
+  void PurgeDead(const std::vector<WordRange>& ranges);
   void Work();
   void Answer(std::vector<Waiting> waiting);
   // True when the reply is that this node's ring is older than the request's, and a later one may

@@ -36,10 +36,20 @@ void SimNode::Purge(const net::RingPtr& ring) {
 void SimNode::PurgeForgottenLater() {
   network_->After(options_.index, Within(options_.pace.checkpoint_max), [this] {
     const uint64_t horizon = process_->view->ring->horizon;
-    (void)process_->store->Purge(
-        [horizon](const Entry& entry) { return !replication::IsForgotten(entry, horizon); });
+    (void)process_->store->Purge([&](Entry entry) {
+      if (options_.flaws.forgets_blocks) entry.blocked = false;
+      return !replication::IsForgotten(entry, horizon);
+    });
     (void)Survived();
   });
+}
+
+// After a failure the next survey finds the ranges again.
+void SimNode::PurgeDead(const std::vector<WordRange>& ranges) {
+  (void)process_->store->PurgeRanges(ranges);
+  if (!Survived()) return;
+  for (const WordRange& range : ranges) process_->digests->Forget(range);
+  FillDigestsLater();
 }
 
 }  // namespace trifecta::sim

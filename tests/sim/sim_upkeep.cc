@@ -28,7 +28,7 @@ replication::StreamParts StreamPartsOf(const SimUpkeep::Parts& parts) {
 
 SimUpkeep::SimUpkeep(Parts parts)
     : parts_(std::move(parts)),
-      anti_entropy_({parts_.store, parts_.digests}, parts_.network->random()->Next()),
+      anti_entropy_({parts_.store, parts_.digests, parts_.dead}, parts_.network->random()->Next()),
       streams_(StreamPartsOf(parts_)),
       loads_(parts_.store, parts_.digests, parts_.shape) {
   TellLoadsLater();

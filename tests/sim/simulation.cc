@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/base/text.h"
+#include "tests/sim/collections/collection_checker.h"
 
 namespace trifecta::sim {
 namespace {
@@ -26,16 +27,22 @@ class SimulationRun {
     for (size_t i = 0; i < scenario.clients; ++i) {
       clients_.push_back(std::make_unique<SimClient>(&cluster_, &history_, scenario.workload, i));
     }
+    for (size_t i = 0; i < scenario.collections.clients; ++i) {
+      collection_clients_.push_back(std::make_unique<CollectionClient>(
+          &cluster_, &collection_history_, scenario.collections, i));
+    }
   }
 
   Verdict Go() {
     cluster_.StartAll();
     for (const auto& client : clients_) client->Start();
+    for (const auto& client : collection_clients_) client->Start();
     weather_.Begin();
     PlanChanges();
     PlanDeaths();
     cluster_.network().RunFor(scenario_.duration);
     for (const auto& client : clients_) client->Stop();
+    for (const auto& client : collection_clients_) client->Stop();
     weather_.Clear();
     Heal();
     AskEverything();
@@ -71,11 +78,15 @@ class SimulationRun {
     const Millis began = cluster_.now();
     cluster_.network().RunFor(kSettle);
     cluster_.network().RunUntilHolds(scenario_.heal_max, 200, [this] {
-      return !scenario_.must_converge || cluster_.Converged();
+      return !scenario_.must_converge || (cluster_.Converged() && FindDeadEntry(&cluster_).empty());
     });
     healed_after_ = cluster_.now() - began;
     if (!cluster_.AllRun()) cluster_.Report(Rule::kNotServing, "a node does not run\n");
-    if (scenario_.must_converge) cluster_.CheckReplicas();
+    if (!scenario_.must_converge) return;
+    cluster_.CheckReplicas();
+    if (std::string dead = FindDeadEntry(&cluster_); !dead.empty()) {
+      cluster_.Report(Rule::kDeadGenerationKept, std::move(dead));
+    }
   }
 
   // Every node is asked for every word, and for all of them at once.
@@ -95,6 +106,21 @@ class SimulationRun {
       clients_.front()->Ask(node, request);
       request.action = Action::kCount;
       clients_.front()->Ask(node, request);
+      if (!collection_clients_.empty())
+        collection_clients_.front()->ReadEverything(node, kPeacePatience);
+    }
+  }
+
+  void JudgeCollections(Verdict* verdict) const {
+    const Climate& climate = scenario_.climate;
+    const bool strict = climate.jump + climate.drift + climate.damage + climate.rollback == 0;
+    for (Violation& violation : CheckCollections(collection_history_, strict)) {
+      verdict->violations.push_back(std::move(violation));
+    }
+    for (const CollectionRequest& request : collection_history_.requests) {
+      if (request.outcome != Outcome::kOk || (request.verb == Verb::kInsert && !request.inserted))
+        continue;
+      ++verdict->in_collections[request.verb];
     }
   }
 
@@ -111,6 +137,7 @@ class SimulationRun {
       if (record.outcome == Outcome::kOk) continue;
       verdict.violations.push_back({Rule::kNotServing, ToText(record) + "\n"});
     }
+    JudgeCollections(&verdict);
     const auto& faults = cluster_.faults();
     verdict.violations.insert(verdict.violations.end(), faults.begin(), faults.end());
     verdict.history = cluster_.network().history();
@@ -136,6 +163,8 @@ class SimulationRun {
   SimCluster cluster_;
   History history_;
   std::vector<std::unique_ptr<SimClient>> clients_;
+  CollectionHistory collection_history_;
+  std::vector<std::unique_ptr<CollectionClient>> collection_clients_;
   Weather weather_;
   size_t asked_from_ = 0;
   Millis healed_after_ = 0;

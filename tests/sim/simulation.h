@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
 #include "tests/sim/checker.h"
+#include "tests/sim/collections/collection_client.h"
 #include "tests/sim/sim_client.h"
 #include "tests/sim/sim_cluster.h"
 #include "tests/sim/weather.h"
@@ -16,6 +18,7 @@ namespace trifecta::sim {
 struct Scenario {
   ClusterOptions cluster;
   Workload workload;
+  CollectionWorkload collections;
   Climate climate;
   size_t clients = 4;
   // In percent of the working time: by when all nodes that come later have started, and from when
@@ -36,6 +39,7 @@ struct Verdict {
   uint64_t history = 0;  // of the network: equal runs have equal ones
   size_t operations = 0;
   size_t acknowledged = 0;
+  std::map<Verb, size_t> in_collections;  // acknowledged requests; of inserts, the winners
   Millis healed_after = 0;
   net::Epoch epoch = 0;    // of the last ring
   uint64_t horizon = 0;    // the same

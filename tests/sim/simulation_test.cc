@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <functional>
+#include <map>
 #include <string>
 
 #include "storage/base/text.h"
@@ -26,6 +27,7 @@ struct Events {
   size_t rollbacks = 0;  // disks that were put back from older copies
   size_t forgot = 0;     // seeds in which deletions were forgotten
   size_t merged = 0;     // seeds in which partitions were merged
+  std::map<Verb, size_t> in_collections;
 };
 
 // All seeds of the scenarios that `draw` makes are good.
@@ -45,6 +47,9 @@ Events MustBeGood(uint64_t count, const std::function<Scenario(Random*)>& draw) 
     events.rollbacks += verdict.rollbacks;
     events.forgot += verdict.horizon > 0;
     events.merged += verdict.merges > 0;
+    for (const auto& [verb, acknowledged_of_verb] : verdict.in_collections) {
+      events.in_collections[verb] += acknowledged_of_verb;
+    }
     healed_after = std::max(healed_after, verdict.healed_after);
   }
   // Else nothing was tried.
@@ -52,6 +57,14 @@ Events MustBeGood(uint64_t count, const std::function<Scenario(Random*)>& draw) 
   std::printf("%llu seeds: %zu operations, %zu acknowledged; equal after %llu ms at most\n",
               static_cast<unsigned long long>(seeds.count), operations, acknowledged,
               static_cast<unsigned long long>(healed_after));
+  if (!events.in_collections.empty()) {
+    std::printf(
+        "acknowledged in collections: %zu puts, %zu blocks, %zu inserts, %zu searches, %zu drops, "
+        "%zu publishes\n",
+        events.in_collections[Verb::kPut], events.in_collections[Verb::kBlock],
+        events.in_collections[Verb::kInsert], events.in_collections[Verb::kSearch],
+        events.in_collections[Verb::kDrop], events.in_collections[Verb::kPublish]);
+  }
   return events;
 }
 
@@ -129,6 +142,39 @@ Scenario Any(Random* random) {
     scenario.workload = ByQuorum(scenario.workload);
   }
   return scenario;
+}
+
+// Adds clients of named collections. Half of the seeds have good clocks, for the strict checks.
+Scenario WithCollections(Scenario scenario, Random* random) {
+  scenario.clients = 1 + random->Below(2);
+  scenario.workload.think_max += 100;
+  scenario.collections.clients = 2 + random->Below(3);
+  scenario.collections.drops = random->Below(6);
+  scenario.collections.publishes = random->Below(20);
+  scenario.heal_max += 60'000;
+  if (random->Below(2) == 0) scenario.climate.jump = scenario.climate.drift = 0;
+  return scenario;
+}
+
+// Any cluster and weather; in some, nodes also die for good or files are corrupted.
+Scenario AllFaultsMixed(Random* random) {
+  if (random->Below(4) != 0) {
+    Scenario scenario = WithCollections(Any(random), random);
+    scenario.duration = 10'000 + random->Below(20'000);
+    return scenario;
+  }
+  Scenario scenario = InAnyWeather(Growing(random->Below(2), random->Below(2)), random);
+  scenario.duration = 25'000;
+  scenario.cluster.nodes = 5;
+  scenario.heal_max = 240'000;
+  scenario.workload = ByQuorum();
+  if (random->Below(2) == 0) {
+    scenario.deaths = 1;
+  } else {
+    scenario.cluster.pace.checkpoint_max = 2'000;
+    scenario.climate.damage = scenario.climate.sum() / 4 + 1;
+  }
+  return WithCollections(scenario, random);
 }
 
 }  // namespace
@@ -262,9 +308,35 @@ TEST_CASE("partitions are divided and merged while words come and go, in every w
   CHECK(events.merged >= SeedsOr(30).count / 2);
 }
 
+TEST_CASE("collections, values, blocks and inserts hold with all faults mixed", "[seeds]") {
+  Events events = MustBeGood(12, AllFaultsMixed);
+  for (const Verb verb : {Verb::kPut, Verb::kBlock, Verb::kIncrement, Verb::kInsert, Verb::kSearch,
+                          Verb::kCount, Verb::kDrop, Verb::kPublish}) {
+    CAPTURE(static_cast<int>(verb));
+    CHECK(events.in_collections[verb] >= SeedsOr(12).count / 2);
+  }
+}
+
+TEST_CASE("blocks and collections outlive the tombstone horizon, in every weather", "[seeds]") {
+  const Events events = MustBeGood(2, [](Random* random) {
+    Scenario scenario = WithCollections(InAnyWeather(Growing(random->Below(2), 0), random), random);
+    // Created words are dated back by a quarter of the grace, which must exceed any delay.
+    scenario.cluster.tombstone_grace = 60'000;
+    scenario.climate.pause_max = std::min<Millis>(scenario.climate.pause_max, 4'000);
+    scenario.collections.drops = scenario.collections.publishes = random->Below(2);
+    scenario.climate.calm_max = 10'000;
+    scenario.duration = 240'000;
+    scenario.workload = ByQuorum();
+    scenario.workload.think_max = 2'000;
+    scenario.collections.think_max = 1'000;
+    return scenario;
+  });
+  CHECK(events.forgot >= SeedsOr(2).count / 2);
+}
+
 TEST_CASE("the same seed gives the same run of a whole cluster, another seed another one") {
   Random random(5);
-  const Scenario scenario = InAnyWeather(Growing(1, 0), &random);
+  const Scenario scenario = WithCollections(InAnyWeather(Growing(1, 0), &random), &random);
   const Verdict first = Simulate(5, scenario), again = Simulate(5, scenario);
   CHECK(first.history == again.history);
   CHECK(first.operations == again.operations);

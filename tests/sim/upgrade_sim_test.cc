@@ -1,6 +1,7 @@
 // Clusters whose nodes are upgraded one after the other, to releases that speak a later version.
 #include <string_view>
 
+#include "storage/base/text.h"
 #include "tests/sim/topology_steps.h"
 #include "tests/sim/topology_world.h"
 #include "tests/support/catch.h"
@@ -45,6 +46,23 @@ TEST_CASE("a cluster speaks the next version once all nodes can, and not before"
   }
 }
 
+TEST_CASE("the ring that brings collections renews the fence of every partition") {
+  TopologyWorld world(1, kQuick);
+  for (const NodeIndex node : UpTo(3)) {
+    world.Add({0, 1, 2});
+    world.SetProtocol(node, net::kCollectionsProtocol - 1);
+  }
+  for (const NodeIndex node : UpTo(3)) world.Start(node);
+  REQUIRE(world.RunUntilSettled(UpTo(3)));
+  const net::RingPtr before = world.Newest();
+  REQUIRE(before->protocol < net::kCollectionsProtocol);
+  for (const NodeIndex node : UpTo(3)) Restart(&world, node, net::kCollectionsProtocol);
+  REQUIRE(RunUntilSpoken(&world, net::kCollectionsProtocol));
+  for (const net::Partition& partition : world.Newest()->partitions) {
+    CHECK(partition.changed > before->epoch);
+  }
+}
+
 TEST_CASE("a member that is away keeps its cluster at the version that it may come back with") {
   TopologyWorld world(1, kQuick);
   world.AddStarted(3);
@@ -77,9 +95,10 @@ TEST_CASE("a node two releases ahead of a cluster is refused, and both sides say
     world.Start(3);
     world.network().RunFor(3'000);
     INFO(world.fatal(3));
-    CHECK(Says(world.fatal(3), "this node (Trifecta 0.3.0) is too new for the cluster of 10.0.0."));
-    CHECK(
-        world.Warned(0, "the node at 10.0.0.4:8000 (Trifecta 0.3.0) is too new for this cluster"));
+    CHECK(Says(world.fatal(3), StrCat("this node (Trifecta 0.", kAfterNext,
+                                      ".0) is too new for the cluster of 10.0.0.")));
+    CHECK(world.Warned(0, StrCat("the node at 10.0.0.4:8000 (Trifecta 0.", kAfterNext,
+                                 ".0) is too new for this cluster")));
   }
   SECTION("a member that skips a release") {
     Restart(&world, 2, kAfterNext);
@@ -100,14 +119,15 @@ TEST_CASE("a node that is older than what its cluster speaks is refused, and bot
   for (const NodeIndex node : UpTo(3)) Restart(&world, node, kNext);
   REQUIRE(RunUntilSpoken(&world, kNext));
   REQUIRE(world.RunUntilSettled(UpTo(3)));
-  const std::string_view told = "this node (Trifecta 0.1.0) is too old for the cluster of 10.0.0.";
+  const std::string told =
+      StrCat("this node (Trifecta 0.", kOld, ".0) is too old for the cluster of 10.0.0.");
   SECTION("a new one") {
     world.Add({0, 1, 2});
     world.Start(3);
     world.network().RunFor(3'000);
     CHECK(Says(world.fatal(3), told));
-    CHECK(
-        world.Warned(0, "the node at 10.0.0.4:8000 (Trifecta 0.1.0) is too old for this cluster"));
+    CHECK(world.Warned(0, StrCat("the node at 10.0.0.4:8000 (Trifecta 0.", kOld,
+                                 ".0) is too old for this cluster")));
   }
   SECTION("a member that goes back") {
     Restart(&world, 2, kOld);

@@ -1,0 +1,380 @@
+#include "tests/sim/collections/collection_checker.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "daemon/replication/dead_generations.h"
+#include "storage/base/text.h"
+#include "storage/match/query.h"
+
+namespace trifecta::sim {
+namespace {
+
+using Requests = std::vector<const CollectionRequest*>;
+
+bool IsAcknowledged(const CollectionRequest& request) { return request.outcome == Outcome::kOk; }
+
+// The event by which a write has taken effect, if it ever does.
+uint64_t EndOf(const CollectionRequest& write) {
+  return IsAcknowledged(write) ? write.end : std::numeric_limits<uint64_t>::max();
+}
+
+// One that ends at a block may still have created the word in an earlier round.
+bool LeftLive(const CollectionRequest& increment) {
+  return !increment.entries.empty() && !increment.entries.state(0).tombstone;
+}
+
+bool MayTakeEffect(const CollectionRequest& write) {
+  if (write.outcome == Outcome::kFailed || write.not_found) return false;
+  if (!IsAcknowledged(write)) return true;
+  return write.verb != Verb::kInsert || write.inserted;
+}
+
+std::string Describe(const CollectionRequest& request) {
+  constexpr std::string_view kVerbs[] = {"put",    "delete",         "block",  "increment",
+                                         "insert", "lookup",         "search", "count",
+                                         "drop",   "new generation", "publish"};
+  constexpr std::string_view kOutcomes[] = {"open", "ok", "failed", "unknown"};
+  std::string text =
+      StrCat(request.began_at, "..", request.ended_at, " ms #", request.begin, "..", request.end,
+             " node ", request.node, " ", kVerbs[static_cast<size_t>(request.verb)], " ",
+             request.name, "/", request.generation.value_or(0), " '", StrJoin(request.words, " "),
+             "' ", request.value.bytes());
+  if (request.verb == Verb::kSearch) {
+    text += StrCat("order ", static_cast<int>(request.order), " limit ", request.limit, " typos ",
+                   request.typos, request.fold ? " fold" : "");
+  }
+  text += StrCat(": ", kOutcomes[static_cast<size_t>(request.outcome)], " ", request.failure,
+                 request.not_found ? "not found" : "", request.inserted ? "inserted" : "");
+  if (request.verb == Verb::kCount) text += StrCat(request.count);
+  for (size_t i = 0; i < request.entries.size(); ++i) {
+    const WordState& state = request.entries.state(i);
+    const std::string_view gone = state.blocked ? "blocked" : "deleted";
+    text += StrCat(" ", TextOf(request.entries.word(i)), "=",
+                   state.tombstone ? gone : state.value.bytes());
+  }
+  return text + "\n";
+}
+
+// The writes of one word in one generation, and what a read may have found.
+class WordRegister {
+ public:
+  explicit WordRegister(bool strict) : strict_(strict) {}
+
+  // In the order in which they began.
+  void Add(const CollectionRequest& write) { writes_.push_back(&write); }
+  const Requests& writes() const { return writes_; }
+
+  // The last write other than an increment that was acknowledged before `event`; may be null.
+  const CollectionRequest* LastSet(uint64_t event) const {
+    return Last(event, [](const auto& write) { return write.verb != Verb::kIncrement; });
+  }
+
+  bool MayBeAbsent(const CollectionRequest& read) const {
+    const auto is_stored = [](const CollectionRequest& write) {
+      return write.verb != Verb::kIncrement || LeftLive(write);
+    };
+    return WasAbsent(Last(read.begin, is_stored), read.end);
+  }
+  bool MayBeBlocked(const CollectionRequest& read) const {
+    return Any(read, [](const CollectionRequest& write) { return write.verb == Verb::kBlock; });
+  }
+  // With `value`, or with any if it is null.
+  bool MayBeLive(const CollectionRequest& read, const Value* value) const {
+    return Any(read, [&](const CollectionRequest& write) {
+      if (write.verb == Verb::kDelete || write.verb == Verb::kBlock) return false;
+      if (value != nullptr && *value != write.value) return false;
+      return write.verb == Verb::kPut || MayHaveCreated(write, read);
+    });
+  }
+
+  // Whether a delete can have come between the two inserts, in this order.
+  bool HasDeleteBetween(const CollectionRequest& first, const CollectionRequest& second) const {
+    return WasAbsent(&first, second.end);
+  }
+
+ private:
+  template <typename Is>
+  const CollectionRequest* Last(uint64_t event, const Is& is) const {
+    const auto last = std::find_if(writes_.rbegin(), writes_.rend(), [&](const auto* write) {
+      return EndOf(*write) < event && is(*write);
+    });
+    return last == writes_.rend() ? nullptr : *last;
+  }
+
+  // Whether the word can have been absent after the write `since`, and before the event `until`.
+  bool WasAbsent(const CollectionRequest* since, uint64_t until) const {
+    return since == nullptr || std::ranges::any_of(writes_, [&](const auto* write) {
+             return write->verb == Verb::kDelete && write->begin < until &&
+                    EndOf(*write) > since->begin;
+           });
+  }
+
+  // Whether `is` holds for a write that the read may have found.
+  template <typename Is>
+  bool Any(const CollectionRequest& read, const Is& is) const {
+    const CollectionRequest* const last = LastSet(read.begin);
+    return std::ranges::any_of(writes_, [&](const auto* write) {
+      return write->begin < read.end && (last == nullptr || EndOf(*write) > last->begin) &&
+             is(*write);
+    });
+  }
+
+  // Increments and inserts write the presence only of a word that is absent.
+  bool MayHaveCreated(const CollectionRequest& write, const CollectionRequest& read) const {
+    const uint64_t until = std::min(EndOf(write), read.end);
+    if (!WasAbsent(LastSet(write.begin), until)) return false;
+    if (!strict_ || write.inserted) return true;
+    if (write.verb == Verb::kIncrement) return WasAbsent(LastSet(read.begin), until);
+    return WasAbsent(Last(read.begin, [](const auto& one) { return one.verb == Verb::kInsert; }),
+                     until);
+  }
+
+  const bool strict_;
+  Requests writes_;
+};
+
+class CollectionJudge {
+ public:
+  CollectionJudge(const CollectionHistory& history, bool strict) : history_(history) {
+    for (const CollectionRequest& request : history.requests) {
+      if (!request.value.empty()) writers_[request.value.bytes()] = &request;
+      if (!request.generation || !MayTakeEffect(request)) continue;
+      if (ReplacesGeneration(request.verb)) changes_[request.name].push_back(&request);
+      if (!WritesWords(request.verb)) continue;
+      for (const std::string& word : request.words) {
+        WordsOf(request).try_emplace(word, strict).first->second.Add(request);
+      }
+    }
+  }
+
+  std::vector<Violation> Run() {
+    for (const CollectionRequest& request : history_.requests) {
+      if (!IsAcknowledged(request) || request.verb == Verb::kNewGeneration) continue;
+      CheckGeneration(request);
+      if (request.not_found || ReplacesGeneration(request.verb) || MayBePurged(request)) continue;
+      if (CheckOrigins(request)) CheckResult(request);
+    }
+    return std::move(violations_);
+  }
+
+ private:
+  using Words = std::map<std::string_view, WordRegister>;
+
+  static Generation GenerationOf(const CollectionRequest& request) {
+    return request.generation.value_or(0);
+  }
+  Words& WordsOf(const CollectionRequest& request) {
+    return words_[{request.name, GenerationOf(request)}];
+  }
+  const WordRegister& RegisterOf(const CollectionRequest& request, std::string_view word) {
+    static const WordRegister never_written(true);
+    const Words& words = WordsOf(request);
+    const auto found = words.find(word);
+    return found == words.end() ? never_written : found->second;
+  }
+
+  // Whether a drop or publish of a later generation began before the request ended.
+  bool IsSuperseded(const CollectionRequest& request) {
+    return std::ranges::any_of(changes_[request.name], [&](const auto* change) {
+      return change->begin < request.end && GenerationOf(*change) > GenerationOf(request);
+    });
+  }
+  bool MayBePurged(const CollectionRequest& write) {
+    return write.outlived_lease && IsSuperseded(write);
+  }
+
+  void CheckGeneration(const CollectionRequest& request) {
+    const Generation generation = GenerationOf(request);
+    bool is_known = generation == 0 || request.hidden;
+    for (const CollectionRequest* change : changes_[request.name]) {
+      is_known |= GenerationOf(*change) == generation && change->begin < request.end;
+      if (EndOf(*change) < request.begin && GenerationOf(*change) > generation) {
+        return Report(Rule::kDroppedReturns, request, Describe(*change));
+      }
+    }
+    if (!is_known) return Report(Rule::kCollectionLost, request, "nobody began that generation\n");
+    if (!request.not_found && request.verb != Verb::kDrop) return;
+    for (const CollectionRequest& earlier : history_.requests) {
+      if (earlier.begin > request.begin) break;
+      const bool creates =
+          earlier.verb == Verb::kPublish ||
+          (WritesWords(earlier.verb) && earlier.verb != Verb::kDelete && !earlier.hidden);
+      if (!creates || earlier.name != request.name || EndOf(earlier) > request.begin ||
+          GenerationOf(earlier) < generation) {
+        continue;
+      }
+      return Report(request.not_found ? Rule::kCollectionLost : Rule::kDroppedReturns, request,
+                    Describe(earlier));
+    }
+  }
+
+  // Whether all keys and values are from the request's own collection and generation.
+  bool CheckOrigins(const CollectionRequest& request) {
+    const std::string lead = LeadOfWords(request.name, GenerationOf(request));
+    for (size_t i = 0; i < request.entries.size(); ++i) {
+      const auto found = writers_.find(request.entries.state(i).value.bytes());
+      const CollectionRequest& writer = found == writers_.end() ? request : *found->second;
+      if (LeadOf(request.entries.word(i)) == lead && writer.name == request.name &&
+          writer.generation == request.generation) {
+        continue;
+      }
+      Report(Rule::kCollectionsCross, request, Describe(writer));
+      return false;
+    }
+    return true;
+  }
+
+  void CheckResult(const CollectionRequest& request) {
+    if (request.verb == Verb::kSearch) return CheckSearch(request);
+    if (request.verb == Verb::kCount) return CheckCount(request);
+    if (request.verb == Verb::kInsert) return CheckInsert(request);
+    if (request.verb != Verb::kLookup && request.verb != Verb::kIncrement) return;
+    const WordState absent(Version(), true);
+    CheckState(request, request.words.front(),
+               request.entries.empty() ? absent : request.entries.state(0));
+  }
+
+  void CheckState(const CollectionRequest& read, std::string_view word, const WordState& state) {
+    const WordRegister& writes = RegisterOf(read, word);
+    const bool is_possible = !state.tombstone ? writes.MayBeLive(read, &state.value)
+                             : state.blocked  ? writes.MayBeBlocked(read)
+                                              : writes.MayBeAbsent(read);
+    if (!is_possible) ReportWord(read, word, !state.tombstone);
+  }
+
+  void CheckInsert(const CollectionRequest& insert) {
+    const std::string& word = insert.words.front();
+    const WordRegister& writes = RegisterOf(insert, word);
+    if (!insert.inserted) {
+      if (writes.MayBeLive(insert, nullptr) || writes.MayBeBlocked(insert)) return;
+      return ReportWord(insert, word, true);
+    }
+    for (const CollectionRequest* rival : writes.writes()) {
+      if (rival == &insert) break;
+      if (!IsAcknowledged(*rival) || !rival->inserted || MayBePurged(*rival)) continue;
+      if (writes.HasDeleteBetween(*rival, insert) ||
+          (insert.begin < rival->end && writes.HasDeleteBetween(insert, *rival))) {
+        continue;
+      }
+      return Report(Rule::kTwoWinners, insert, Describe(*rival));
+    }
+    if (!writes.MayBeAbsent(insert)) ReportWord(insert, word, false);
+  }
+
+  void CheckSearch(const CollectionRequest& search) {
+    using storage::Closeness;
+    const storage::Page& page = search.entries;
+    const bool is_ranked = search.order == storage::Order::kRanked;
+    const storage::Query query(search.words.front(), search.fold, search.typos);
+    const auto rank = [&](std::string_view word, uint64_t weight) -> storage::RankedWord {
+      if (is_ranked) return {query.ClosenessOf(word), weight, word};
+      return {word.starts_with(search.words.front()) ? Closeness::kBegins : Closeness::kNone, 0,
+              word};
+    };
+    const auto precedes = [&](const storage::RankedWord& a, const storage::RankedWord& b) {
+      return search.order == storage::Order::kDescending ? a.word > b.word : ComesFirst(a, b);
+    };
+    std::vector<storage::RankedWord> listed;
+    for (size_t i = 0; i < page.size(); ++i) {
+      const storage::RankedWord one = rank(TextOf(page.word(i)), page.state(i).weight);
+      if (i >= search.limit || one.closeness == Closeness::kNone || page.state(i).tombstone ||
+          (i > 0 && !precedes(listed.back(), one))) {
+        return Report(Rule::kSearchOutOfOrder, search, "");
+      }
+      listed.push_back(one);
+      CheckState(search, one.word, page.state(i));
+    }
+    for (const auto& entry : WordsOf(search)) {
+      const storage::RankedWord lightest = rank(entry.first, 0);
+      if (lightest.closeness == Closeness::kNone ||
+          (listed.size() == search.limit && !precedes(lightest, listed.back())) ||
+          std::ranges::count(listed, entry.first, &storage::RankedWord::word) != 0) {
+        continue;
+      }
+      if (!MayBeHidden(entry.second, search)) ReportWord(search, entry.first, false);
+    }
+  }
+
+  static bool MayBeHidden(const WordRegister& writes, const CollectionRequest& read) {
+    return writes.MayBeAbsent(read) || writes.MayBeBlocked(read);
+  }
+
+  void CheckCount(const CollectionRequest& count) {
+    uint64_t least = 0, most = 0;
+    for (const auto& [word, writes] : WordsOf(count)) {
+      if (!word.starts_with(count.words.front())) continue;
+      least += MayBeHidden(writes, count) ? 0 : 1;
+      most += writes.MayBeLive(count, nullptr) ? 1 : 0;
+    }
+    if (count.count >= least && count.count <= most) return;
+    Report(Rule::kWrongCount, count, StrCat("there were ", least, " to ", most, "\n"));
+  }
+
+  // Names the fault by the acknowledged write that the read should have found.
+  void ReportWord(const CollectionRequest& read, std::string_view word, bool found_live) {
+    const WordRegister& writes = RegisterOf(read, word);
+    const CollectionRequest* const last = writes.LastSet(read.begin);
+    Rule rule = Rule::kValueLost;
+    if (!found_live && IsSuperseded(read)) {
+      rule = Rule::kPartialGeneration;
+    } else if (last == nullptr) {
+      rule = found_live ? Rule::kWordFromNowhere : Rule::kWordLost;
+    } else if (last->verb == Verb::kBlock) {
+      rule = Rule::kBlockUndone;
+    } else if (found_live && last->verb != Verb::kPut) {
+      rule = last->verb == Verb::kInsert ? Rule::kWinnerOverwritten : Rule::kDeleteUndone;
+    }
+    std::string text = StrCat("writes of '", word, "':\n");
+    for (const CollectionRequest* write : writes.writes()) {
+      if (write->begin < read.end) text += "  " + Describe(*write);
+    }
+    Report(rule, read, text);
+  }
+
+  void Report(Rule rule, const CollectionRequest& request, const std::string& more) {
+    violations_.push_back({rule, Describe(request) + more});
+  }
+
+  const CollectionHistory& history_;
+  std::map<std::string_view, const CollectionRequest*> writers_;  // by value
+  std::map<std::string_view, Requests> changes_;                  // drops and publishes, by name
+  std::map<std::pair<std::string_view, Generation>, Words> words_;
+  std::vector<Violation> violations_;
+};
+
+// The greatest generation that any running node has on record.
+Generation RecordedGeneration(SimCluster* cluster, std::string_view name) {
+  Generation generation = 0;
+  for (NodeIndex node = 0; node < cluster->size(); ++node) {
+    if (!cluster->node(node).running()) continue;
+    const Result<Lookup> state = cluster->node(node).store().Get(replication::CatalogKey(name));
+    const auto record = state.ok() ? replication::DecodeRecord(*state) : state.status();
+    if (record.ok()) generation = std::max(generation, record->generation);
+  }
+  return generation;
+}
+
+}  // namespace
+
+std::vector<Violation> CheckCollections(const CollectionHistory& history, bool strict) {
+  return CollectionJudge(history, strict).Run();
+}
+
+std::string FindDeadEntry(SimCluster* cluster) {
+  for (NodeIndex node = 0; node < cluster->size(); ++node) {
+    if (!cluster->node(node).running()) continue;
+    const auto stored = replication::StoredCollections(cluster->node(node).store(), "", 1'000);
+    if (!stored.ok()) return StrCat("node ", node, ": ", stored.status().ToString(), "\n");
+    for (const replication::StoredCollection& one : *stored) {
+      if (one.oldest >= RecordedGeneration(cluster, one.name)) continue;
+      return StrCat("node ", node, " stores generation ", one.oldest, " of ", one.name, "\n");
+    }
+  }
+  return "";
+}
+
+}  // namespace trifecta::sim

@@ -1,0 +1,28 @@
+// Judges the history of named collections, and what their stores hold in the end.
+//
+// Generations: a request that begins after a drop or publish was acknowledged uses that generation
+// or a later one, a drop or publish supersedes every write acknowledged before it, and a collection
+// exists once a write or publish has been acknowledged.
+//
+// Within a generation each word is a regular register: a read returns the state of a write that no
+// acknowledged write had replaced when the read began. Values are unique, so each names its write.
+// A write with an unknown outcome may take effect at any later time.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tests/sim/checker.h"
+#include "tests/sim/collections/collection_history.h"
+#include "tests/sim/sim_cluster.h"
+
+namespace trifecta::sim {
+
+// `strict`: clocks agreed and no replica lost data. Then an increment that creates a word must also
+// lose to every concurrent write, and an insert that failed must not overwrite the winner.
+std::vector<Violation> CheckCollections(const CollectionHistory& history, bool strict);
+
+// Describes an entry of a dead generation that a running node still stores; empty if there is none.
+std::string FindDeadEntry(SimCluster* cluster);
+
+}  // namespace trifecta::sim

@@ -1,0 +1,59 @@
+// A client of named collections in a simulated cluster. It sends one request after another to any
+// node, and now and then several at once that race for a new word.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "storage/base/random.h"
+#include "tests/sim/collections/collection_history.h"
+#include "tests/sim/sim_cluster.h"
+
+namespace trifecta::sim {
+
+struct CollectionWorkload {
+  size_t clients = 0;
+  // Relative frequencies.
+  uint64_t puts = 50, deletes = 20, blocks = 15, increments = 40, inserts = 15;
+  uint64_t lookups = 60, searches = 60, counts = 15;
+  uint64_t insert_races = 8, block_races = 8;
+  uint64_t drops = 1, publishes = 1;
+  Millis think_max = 100;
+};
+
+class CollectionClient {
+ public:
+  // The cluster and the history outlive it.
+  CollectionClient(SimCluster* cluster, CollectionHistory* history,
+                   const CollectionWorkload& workload, size_t number);
+
+  void Start() { Next(); }
+  void Stop() { is_stopped_ = true; }
+  // Has `node` list and count every collection.
+  void ReadEverything(NodeIndex node, Millis patience);
+
+ private:
+  using Then = std::function<void(const CollectionRequest&)>;
+
+  void Next();
+  void Begin();
+  CollectionRequest Draw(Verb verb);
+  void DrawSearch(CollectionRequest* request);
+  void Race(Verb first, Verb others);
+  void Replace();
+  // Sends the request to any node.
+  void Send(CollectionRequest request, const Then& then);
+  void SendTo(NodeIndex node, Millis patience, CollectionRequest draft, const Then& then);
+
+  SimCluster* const cluster_;
+  CollectionHistory* const history_;
+  const CollectionWorkload workload_;
+  Random random_;
+  const NodeIndex self_;
+  const Then next_ = [this](const CollectionRequest&) { Next(); };
+  bool is_stopped_ = false;
+};
+
+}  // namespace trifecta::sim

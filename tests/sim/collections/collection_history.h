@@ -1,0 +1,73 @@
+// The requests to named collections in one simulation, and their results.
+//
+// Besides what a client sees, a request records the generation to which its coordinator resolved
+// the name. The checker verifies that choice, and then judges each generation by itself.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "storage/base/key.h"
+#include "storage/base/page.h"
+#include "tests/sim/history.h"
+
+namespace trifecta::sim {
+
+enum class Verb : uint8_t {
+  kPut,
+  kDelete,
+  kBlock,
+  kIncrement,
+  kInsert,
+  kLookup,
+  kSearch,
+  kCount,
+  kDrop,
+  kNewGeneration,
+  kPublish,
+};
+
+constexpr bool WritesWords(Verb verb) { return verb <= Verb::kInsert; }
+constexpr bool ReplacesGeneration(Verb verb) {
+  return verb == Verb::kDrop || verb == Verb::kPublish;
+}
+
+struct CollectionRequest {
+  Verb verb = Verb::kLookup;
+  std::string name{};
+  std::vector<std::string> words{};    // several only in a put; the prefix of a search or count
+  std::optional<Generation> hidden{};  // the unpublished generation to load or publish
+  uint64_t weight = kNoWeight;
+  Value value{};  // of a put or insert; no other request has the same
+  storage::Order order = storage::Order::kAscending;
+  size_t limit = 1'000;
+  bool fold = false;
+  unsigned typos = 0;
+  size_t node = 0;
+  Millis deadline = 0;
+
+  // Set by the client, as in Record.
+  uint64_t begin = 0, end = 0;
+  Millis began_at = 0, ended_at = 0;
+  Outcome outcome = Outcome::kOpen;
+
+  // Set by the coordinator, even if its response is lost.
+  std::optional<Generation> generation{};  // that it used, or that a drop or publish began
+  bool not_found = false;                  // the collection does not exist in that generation
+  bool outlived_lease = false;             // a write whose generation may have been purged
+  bool inserted = false;
+  storage::Page entries{};  // what a lookup or search found, or an increment left
+  uint64_t count = 0;
+  std::string failure{};
+};
+
+struct CollectionHistory {
+  std::deque<CollectionRequest> requests;  // in the order in which they began
+  uint64_t events = 0;
+};
+
+}  // namespace trifecta::sim
