@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/replication/catalog.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
 
@@ -41,6 +42,19 @@ void DecodeReply(std::string_view bytes) {
   Expect(Encode(head_again, again) == once);
 }
 
+// Records merge by their bytes, so only one encoding of each may be accepted. So for tokens.
+void DecodeCatalog(std::string_view bytes) {
+  trifecta::Lookup state(EncodeRecord({}));
+  state.value = trifecta::Value(bytes);
+  if (const auto record = DecodeRecord(state); record.ok()) {
+    Expect(EncodeRecord(*record).value.bytes() == bytes);
+  }
+  if (const auto generation = ParseGenerationToken("shop", bytes); generation.ok()) {
+    Expect(*generation <= trifecta::kGenerationMax &&
+           GenerationToken("shop", *generation) == bytes);
+  }
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -52,7 +66,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeRequest<StatesRequest>(bytes);
   DecodeRequest<StampRequest>(bytes);
   DecodeRequest<DigestRequest>(bytes);
-  DecodeRequest<IncrementRequest>(bytes);
+  DecodeRequest<IncrementRequest>(bytes);  // also of kind kInsert
   DecodeRequest<AgreeRequest>(bytes);
   DecodeRequest<RangesRequest>(bytes);
   DecodeReply<WriteReply>(bytes);
@@ -66,5 +80,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeReply<ShardsReply>(bytes);
   DecodeReply<RangesReply>(bytes);
   DecodeReply<StatusReply>(bytes);
+  DecodeCatalog(bytes);
   return 0;
 }

@@ -4,6 +4,7 @@
 
 #include "daemon/replication/write_operation.h"
 #include "storage/base/text.h"
+#include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/support/catch.h"
 #include "tests/support/fake_store.h"
@@ -265,6 +266,20 @@ TEST_CASE("What a write leaves as hints makes its owners equal") {
   for (const std::string_view word : words) {
     CHECK(test.cluster.Held(3, word).version == test.cluster.Held(1, word).version);
   }
+}
+
+TEST_CASE("Hints keep blocks and maximum-size values, and go in messages of legal size") {
+  Hinting test;
+  CheckRequestSizes(&test.cluster);
+  const LargeEntries large(LeadOfWords("shop", 0), kMoreThanAMessage);
+  std::vector<Hint> hints = {{3, "blocked", WordState::Blocked({7, 1})}};
+  for (const Entry& entry : large.entries) hints.push_back({3, std::string(entry.word), entry});
+  test.hints->Add(hints, test.clock.WallMilliseconds());
+  HintReplay replay = test.Replay(3);
+  test.cluster.Run(&replay);
+  CHECK(replay.status().ok());
+  CHECK(test.cluster.Held(3, "blocked").blocked);
+  CHECK(large.CountOn(test.cluster, 3) == kMoreThanAMessage);
 }
 
 }  // namespace trifecta::replication

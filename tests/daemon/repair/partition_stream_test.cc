@@ -7,6 +7,7 @@
 
 #include "daemon/repair/partition_streams.h"
 #include "net/ring/ring_change.h"
+#include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/daemon/replication/scattered_words.h"
 #include "tests/net/ring/ring_samples.h"
@@ -426,6 +427,19 @@ TEST_CASE("Streams run a few at a time, and follow the ring") {
   streams.OnEnded(*second, 0);
   CHECK(streams.fetched().empty());
   CHECK(streams.Next(0) == nullptr);
+}
+
+TEST_CASE("A stream carries blocks, and more maximum-size values than fit one message") {
+  JoiningCluster joining;
+  const std::string prefix = net::WordOf(joining.ring, joining.with_words);
+  const LargeEntries large(prefix, kMoreThanAMessage);
+  large.StoreOn(&joining.cluster, {2, 3});
+  Hold(&joining.cluster, {1, 2}, prefix, WordState::Blocked({7, 1}));
+  const auto stream = joining.Stream(joining.with_words);
+  joining.cluster.Run(stream.get(), kJoining);
+  CHECK(stream->status().ok());
+  CHECK(joining.cluster.Held(kJoining, prefix).blocked);
+  CHECK(large.CountOn(joining.cluster, kJoining) == kMoreThanAMessage);
 }
 
 }  // namespace trifecta::replication

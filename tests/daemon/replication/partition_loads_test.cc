@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "tests/support/catch.h"
@@ -56,6 +57,41 @@ TEST_CASE("the middle of a range has at least a quarter of its words on either s
   });
   CHECK(4 * before >= all);
   CHECK(4 * (all - before) >= all);
+}
+
+TEST_CASE("the middle of keys with leads is a valid boundary, within or between collections") {
+  const std::string shop = LeadOfWords("shop", 0);
+  const std::string longest =
+      LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax);
+  const std::vector<std::string> others[] = {Numbered(shop + "z", 100),
+                                             Numbered(LeadOfWords("shop", 7), 100),
+                                             Numbered(LeadOfWords("shop2", 0), 100),
+                                             Numbered(LeadOfBlocks(shop), 100),
+                                             Numbered(LeadOfBlocks(""), 100),
+                                             Numbered("", 100),
+                                             Numbered(longest + std::string(100, 'w'), 900)};
+  for (const std::vector<std::string>& other : others) {
+    const std::vector<std::string> keys = Joined(Numbered(shop, 100), other);
+    CAPTURE(DescribeKey(other.front()));
+    test::FakeStore store;
+    for (const std::string& key : keys) store.Put({key});
+    const Result<std::string> middle = FindMiddle(store, {}, 2);
+    REQUIRE(middle.ok());
+    CHECK(net::IsValidBorder(*middle));
+    const auto before = std::ranges::count_if(keys, [&](const auto& key) { return key < *middle; });
+    CHECK(4 * before >= std::ssize(keys));
+    CHECK(4 * before <= 3 * std::ssize(keys));
+  }
+}
+
+TEST_CASE("the catalog is never split") {
+  test::FakeStore store;
+  for (const std::string& key : Numbered(kCatalogLead, 100)) store.Put({key});
+  CHECK(FindMiddle(store, {}, 2)->empty());
+  store.Put({LeadOfWords("shop", 0) + "a"});
+  store.Put({"trial"});
+  const std::string middle = *FindMiddle(store, {}, 2);
+  CHECK((middle <= kCatalogLead || !middle.starts_with(kCatalogLead)));
 }
 
 TEST_CASE("a range of one word, or of none, has no middle") {

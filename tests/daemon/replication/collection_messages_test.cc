@@ -1,0 +1,110 @@
+// What protocol 2 adds to the messages between coordinators and replicas.
+#include "daemon/replication/agreed_search.h"
+#include "daemon/replication/digest_table.h"
+#include "daemon/replication/messages.h"
+#include "storage/base/key.h"
+#include "storage/base/limits.h"
+#include "storage/base/text.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::replication {
+namespace {
+
+constexpr Version kGoldenVersion{0x018bcfe568000000, 1};
+constexpr PartitionFence kGoldenFence{253, 300};
+
+std::string HexOfMessage(std::string_view bytes) {
+  std::string hex;
+  for (const char byte : bytes) hex += ToHex(static_cast<uint8_t>(byte), 2);
+  return hex;
+}
+
+// The request has these bytes, is decoded as it was, and is refused if cut off or extended.
+template <typename Request>
+void CheckGolden(const Request& request, std::string hex, size_t optional_bytes = 0) {
+  std::erase(hex, ' ');
+  const std::string bytes = Encode(request);
+  CHECK(HexOfMessage(bytes) == hex);
+  Request decoded;
+  REQUIRE(Decode(bytes, &decoded).ok());
+  CHECK(Encode(decoded) == bytes);
+  for (size_t size = 0; size + optional_bytes < bytes.size(); ++size) {
+    CHECK_FALSE(Decode(std::string_view(bytes).substr(0, size), &decoded).ok());
+  }
+  CHECK_FALSE(Decode(bytes + '\0', &decoded).ok());
+}
+
+template <typename Request>
+bool IsMalformed(const Request& request) {
+  Request decoded;
+  return Decode(Encode(request), &decoded).code() == StatusCode::kDataDamaged;
+}
+
+TEST_CASE("The bytes of values, blocks, inserts and the new flags are fixed") {
+  const WordState valued = WordState::Added(kGoldenVersion, 7, Value("[1]"));
+  CheckGolden(
+      WriteRequest{{kGoldenFence}, 0, {{"a", valued}, {"b", WordState::Blocked(kGoldenVersion)}}},
+      "01 01 01 fd01 ac02 00 00 02 8e8001 00000068e5cf8b01 0100 0e 03 5b315d 61 898002 62");
+  CheckGolden(
+      IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(valued)}}},
+      "01 0c 01 fd01 ac02 01 01 0161 00 00 01 868001 00000068e5cf8b01 0100 0e 03 5b315d 00");
+  CheckGolden(ScanRequest{.fences = {kGoldenFence}, .prefix = "\x02s", .after = "", .values = true},
+              "01 03 01 fd01 ac02 020273 00 0a 04");
+  CheckGolden(DigestRequest{{kGoldenFence}, "", true}, "01 04 01 fd01 ac02 00 01", 1);
+  CHECK(HexOfMessage(Encode(ReplyHead{Refusal::kNone, 300, ""}, Lookup(valued))) ==
+        "0100ac020186800100000068e5cf8b0101000e035b315d");
+}
+
+TEST_CASE("The longest key with the largest value passes through requests and replies") {
+  const std::string key = LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax) +
+                          std::string(kWordBytesMax, 'w');
+  Entry entry(
+      key, WordState::Added(kGoldenVersion, kWeightMax, Value(std::string(kValueBytesMax, 'v'))));
+  entry.weight_version = {1, 1};
+  const std::string bytes = Encode(WriteRequest{{kGoldenFence}, 0, {entry}});
+  WriteRequest write;
+  REQUIRE(Decode(bytes, &write).ok());
+  CHECK(write.entries.at(0).word == key);
+  CHECK(write.entries.at(0) == entry);
+
+  ScanReply scan, decoded;
+  scan.page.Add(entry);
+  ReplyHead head;
+  REQUIRE(Decode(Encode(head, scan), &head, &decoded).ok());
+  CHECK(decoded.page.word(0) == key);
+  CHECK(decoded.page.entry(0) == entry);
+}
+
+TEST_CASE("Values, blocks, keys and inserts that break a rule are refused") {
+  const auto writing = [](std::string_view key, const WordState& state) {
+    return WriteRequest{{kGoldenFence}, 0, {{key, state}}};
+  };
+  WordState live(kGoldenVersion, false), deleted(kGoldenVersion, true);
+  CHECK(IsMalformed(writing("\x01shop", live)));
+  CHECK(IsMalformed(writing(LeadOfWords("shop", 0), live)));
+  CHECK(IsMalformed(writing(
+      "a", WordState::Added(kGoldenVersion, 1, Value(std::string(kValueBytesMax + 1, 'v'))))));
+  CHECK(IsMalformed(IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(deleted)}}}));
+  CHECK(IsMalformed(
+      IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(live)}, {"b", 1, {}}}}));
+  live.blocked = true;
+  deleted.value = Value("1");
+  CHECK(IsMalformed(writing("a", live)));
+  CHECK(IsMalformed(writing("a", deleted)));
+}
+
+TEST_CASE("Digests tell values and blocks apart, and page hashes tell values if asked") {
+  const Entry one("a", WordState::Added(kGoldenVersion, 7, Value("1")));
+  const Entry two("a", WordState::Added(kGoldenVersion, 7, Value("2")));
+  CHECK(EntryHash(one) != EntryHash(two));
+  CHECK(EntryHash({"a", WordState::Blocked(kGoldenVersion)}) !=
+        EntryHash({"a", kGoldenVersion, true}));
+  storage::Page first, second;
+  first.Add(one);
+  second.Add(two);
+  CHECK(PageHash(first) == PageHash(second));
+  CHECK(PageHash(first, true) != PageHash(second, true));
+}
+
+}  // namespace
+}  // namespace trifecta::replication

@@ -1,0 +1,176 @@
+// Reads and increments of values, and of one key space among others.
+#include <algorithm>
+
+#include "daemon/replication/agreed_search.h"
+#include "daemon/replication/count_operation.h"
+#include "daemon/replication/search_operation.h"
+#include "net/ring/ring_change.h"
+#include "tests/daemon/replication/collection_fixture.h"
+#include "tests/daemon/replication/increment_fixture.h"
+
+namespace trifecta::replication {
+namespace {
+
+storage::Page MergedPage(MiniCluster* cluster, const storage::SearchOptions& options) {
+  SearchOperation search(options, false, Consistency::kQuorum, kDeadline);
+  cluster->Run(&search);
+  INFO(search.status().ToString());
+  REQUIRE(search.status().ok());
+  return search.page();
+}
+
+std::vector<std::string> SortedKeys(const storage::Page& page) {
+  std::vector<std::string> keys;
+  for (size_t i = 0; i < page.size(); ++i) keys.emplace_back(page.word(i));
+  std::ranges::sort(keys);
+  return keys;
+}
+
+TEST_CASE("Searches and counts stay in their key space, the default collection included") {
+  MiniCluster cluster;
+  // If the replicas differ, the count has to scan.
+  const Nodes nodes = GENERATE(Nodes{1, 2, 3}, Nodes{2, 3});
+  const std::vector<std::string> leads = {"",
+                                          LeadOfWords("shop", 0),
+                                          LeadOfWords("shop", 7),
+                                          LeadOfWords("shop2", 0),
+                                          LeadOfBlocks(""),
+                                          LeadOfBlocks(LeadOfWords("shop", 0))};
+  for (const std::string& lead : leads) {
+    for (const char* word : {"!", "a", "z"}) Hold(&cluster, nodes, lead + word, {{5, 1}, false});
+  }
+  Hold(&cluster, nodes, CatalogKey("shop"), EncodeRecord({7, true, {}}));
+  for (const std::string& lead : leads) {
+    CAPTURE(DescribeKey(lead));
+    CountOperation count(lead, Consistency::kQuorum, kDeadline);
+    cluster.Run(&count);
+    REQUIRE(count.status().ok());
+    CHECK(count.count() == 3);
+  }
+  for (const std::string& lead : leads) {
+    const std::vector<std::string> expected = {lead + "!", lead + "a", lead + "z"};
+    for (const auto order :
+         {storage::Order::kAscending, storage::Order::kDescending, storage::Order::kRanked}) {
+      CAPTURE(DescribeKey(lead), order);
+      const bool is_ranked = order == storage::Order::kRanked;
+      const storage::SearchOptions search{.prefix = lead,
+                                          .after = {},
+                                          .order = order,
+                                          .fold = is_ranked,
+                                          .typos = is_ranked ? 2U : 0U};
+      CHECK(SortedKeys(MergedPage(&cluster, search)) == expected);
+      storage::Page own;
+      const MiniNode& node = cluster.node(2);
+      REQUIRE(SearchOwnStore(*cluster.ViewOf(2), *node.store, *node.lost, node.digests.get(),
+                             search, Consistency::kQuorum, &own));
+      CHECK(SortedKeys(own) == expected);
+    }
+  }
+}
+
+TEST_CASE("A search returns the latest value, though a replica has the same weight with another") {
+  MiniCluster cluster;
+  Hold(&cluster, {1}, "town", WordState::Added({5, 1}, 3, Value("York")));
+  Hold(&cluster, {2, 3}, "town", WordState::Added({6, 1}, 3, Value("Leeds")));
+  const storage::SearchOptions search{
+      .prefix = "t",
+      .after = {},
+      .order = GENERATE(storage::Order::kAscending, storage::Order::kRanked)};
+  storage::Page own;
+  const MiniNode& node = cluster.node(1);
+  const auto agreement = SearchOwnStore(*cluster.ViewOf(1), *node.store, *node.lost,
+                                        node.digests.get(), search, Consistency::kQuorum, &own);
+  REQUIRE(agreement);
+  AgreedSearch comparison(agreement.value_or(Agreement()), kDeadline);
+  cluster.Run(&comparison);
+  CHECK_FALSE(comparison.agreed());
+  const storage::Page page = MergedPage(&cluster, search);
+  REQUIRE(page.size() == 1);
+  CHECK(page.state(0).value.bytes() == "Leeds");
+}
+
+TEST_CASE("An increment keeps a value, and leaves a block alone, that its replica has missed") {
+  MiniCluster cluster;
+  const NodeNumber stale = GENERATE(1, 2, 3);
+  Nodes others = {1, 2, 3};
+  others.erase(stale);
+  for (const char* word : {"town", "gone"})
+    Hold(&cluster, {stale}, word, WordState::Added({5, 1}, 50, Value("York")));
+  Hold(&cluster, others, "town", WordState::Added({6, 1}, 3, Value("Leeds")));
+  Hold(&cluster, others, "gone", WordState::Blocked({6, 1}));
+  CHECK(Increment(&cluster, "town", 1) == 4);
+  CHECK(cluster.Held(stale, "town").value.bytes() == "Leeds");
+  CHECK(Increment(&cluster, "gone", 1) == 0);
+  CHECK(Read(&cluster, "gone").blocked);
+}
+
+TEST_CASE("Maximum-size values that exceed a message are written, searched and incremented") {
+  MiniCluster cluster;
+  CheckRequestSizes(&cluster);
+  const LargeEntries large("w", kMoreThanAMessage);
+  const Words words(large.keys.begin(), large.keys.end());
+  std::vector<Value> values;
+  for (const Entry& entry : large.entries) values.push_back(entry.value);
+  WriteOperation write(words, false, Consistency::kAll, kDeadline, cluster.node(1).stamper.get(),
+                       {}, values);
+  cluster.Run(&write);
+  REQUIRE(write.status().ok());
+
+  for (const auto order : {storage::Order::kAscending, storage::Order::kRanked}) {
+    const storage::Page page = MergedPage(
+        &cluster, {.prefix = "w", .after = {}, .limit = kPageEntriesMax, .order = order});
+    REQUIRE(page.size() == words.size());
+    CHECK(page.state(page.size() - 1).value == values.back());
+  }
+  std::vector<WordIncrement> increments;
+  for (const std::string_view word : words) increments.push_back({word, 2, {}});
+  const std::vector<Lookup> after = Counters(&cluster).IncrementAll(increments);
+  CHECK(std::ranges::all_of(after, [](const Lookup& state) { return state.weight == 2; }));
+  CHECK(large.CountOn(cluster, 3) == words.size());
+}
+
+TEST_CASE("A states reply that ends early for its values yields a prefix, and is continued") {
+  MiniCluster cluster;
+  const LargeEntries large("w", 3 * kStatesValueBytesMax / kValueBytesMax);
+  // Node 1 has none, so its reply is longer than the other replica's.
+  large.StoreOn(&cluster, {2, 3});
+  const Words words(large.keys.begin(), large.keys.end());
+  StatesOperation first(words, kDeadline);
+  cluster.Run(&first);
+  REQUIRE(first.status().ok());
+  CHECK(first.states().size() == kStatesValueBytesMax / kValueBytesMax + 1);
+
+  std::vector<Lookup> states;
+  std::vector<uint32_t> divergent;
+  REQUIRE(
+      ReadStates(words, Consistency::kAll, kDeadline, RunOn(&cluster), &states, &divergent).ok());
+  CHECK(std::ranges::equal(states, large.entries, {}, &Lookup::value, &Entry::value));
+  REQUIRE(divergent.size() == words.size());
+  CHECK(divergent.back() == words.size() - 1);
+}
+
+TEST_CASE("After the protocol rises, a node with the older ring must fetch the new one") {
+  MiniCluster cluster;
+  net::Ring old_ring = *cluster.node(1).ring;
+  old_ring.protocol = net::kCollectionsProtocol - 1;
+  cluster.InstallEverywhere(old_ring);
+  CHECK(cluster.ViewOf(1)->CheckHasCollections().code() == StatusCode::kUnavailable);
+  const Result<net::Ring> raised = net::RaiseProtocol(old_ring);
+  REQUIRE(raised.ok());
+  for (const NodeNumber node : Nodes{2, 3}) cluster.Install(node, *raised);
+  const std::string key = LeadOfWords("shop", 0) + "a";
+  WriteOperation write(Words{key, "a"}, false, Consistency::kQuorum, kDeadline,
+                       cluster.node(2).stamper.get());
+  cluster.Run(&write, 2);
+  REQUIRE(write.status().ok());
+  CHECK_FALSE(cluster.Held(1, key).known);
+
+  CountOperation count("", Consistency::kQuorum, cluster.now() + 1'000);
+  cluster.Run(&count, 1);
+  REQUIRE(count.status().ok());
+  CHECK(count.count() == 1);
+  CHECK(cluster.ViewOf(1)->HasCollections());
+}
+
+}  // namespace
+}  // namespace trifecta::replication
