@@ -51,9 +51,9 @@ TEST_CASE("Catalog records are decoded as encoded, and their entries merge to th
 
 TEST_CASE("The bytes of a catalog record and of a generation token are fixed") {
   const WordState state = EncodeRecord({0, true, {CollectionType::kItems, 604'800}});
-  CHECK(state.value.bytes() == "00000000001i00093a80");
+  CHECK(state.value.bytes() == "----------1i00093a80");
   CHECK(state.version == Version{1, 0});
-  CHECK(EncodeRecord({1, false, {}}).value.bytes() == "00000000010w");
+  CHECK(EncodeRecord({1, false, {}}).value.bytes() == "---------00w");
   CHECK(CatalogKey("shop") == "\x02shop");
   CHECK(GenerationToken("shop", 0x1234) == "0000000000012349073df");
 }
@@ -145,15 +145,19 @@ TEST_CASE("A drop that reached one replica may take effect later, and then stays
   CHECK(RecordOn(&cluster, 1, "shop") == dropped);
 }
 
-TEST_CASE("A record that a reader has seen stays visible, though the replica it read is full") {
+TEST_CASE("A record is on a quorum before it is used, though a replica that was read is full") {
   MiniCluster cluster;
   Hold(&cluster, {1}, CatalogKey("shop"), EncodeRecord(kFirstRecord));
   const NodeNumber full = 2;
   cluster.node(3).round_trip = 50;  // so node 1 reads itself and node 2
   StoreOf(&cluster, full)->TakeDeletionsOnly();
   REQUIRE(RecordOn(&cluster, 1, "shop") == kFirstRecord);
+  CHECK(cluster.Held(3, CatalogKey("shop")) == Lookup(EncodeRecord(kFirstRecord)));
+  // The other two cannot tell that a quorum has it, and fail rather than return an older record.
   Isolate(&cluster, 1);
-  CHECK(RecordOn(&cluster, 2, "shop") == kFirstRecord);
+  const std::string_view name = "shop";
+  CHECK(ReadRecords({&name, 1}, kDeadline, RunOn(&cluster, 2)).status().code() ==
+        StatusCode::kUnavailable);
 }
 
 TEST_CASE("Records that differ can be read while most disks are full") {

@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "storage/base/limits.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::replication {
@@ -80,7 +81,7 @@ TEST_CASE("Ranges that do not ascend, or are too many or too long, are refused")
   CHECK(Refused(request));
   request.ends.pop_back();
   CHECK_FALSE(Refused(request));
-  request.ends = {"tr" + std::string(1023, 'z')};
+  request.ends = {"tr" + std::string(kKeyBytesMax - 1, 'z')};
   CHECK(Refused(request));
 }
 

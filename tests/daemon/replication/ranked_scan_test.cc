@@ -171,7 +171,9 @@ TEST_CASE("Best first, what replicas do not say alike is asked for again, and no
     if (replication::Decode(flight.call.request, &request).ok()) asked += request.words.size();
     return Fate::kDeliver;
   };
-  SearchOperation search(BestOf("tr", 10), false, Consistency::kQuorum, cluster.now() + 1'000);
+  storage::SearchOptions options = BestOf("tr", 10);
+  options.weights_alone = true;  // a search for values needs the state of every result
+  SearchOperation search(options, false, Consistency::kQuorum, cluster.now() + 1'000);
   cluster.Run(&search);
   const std::vector<std::string> found = Weighed(search.page());
   REQUIRE(found.size() == 10);
