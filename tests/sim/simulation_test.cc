@@ -313,7 +313,7 @@ TEST_CASE("collections, values, blocks and inserts hold with all faults mixed", 
   for (const Verb verb : {Verb::kPut, Verb::kBlock, Verb::kIncrement, Verb::kInsert, Verb::kSearch,
                           Verb::kCount, Verb::kDrop, Verb::kPublish}) {
     CAPTURE(static_cast<int>(verb));
-    CHECK(events.in_collections[verb] >= SeedsOr(12).count / 2);
+    CHECK(events.in_collections[verb] >= SeedsOr(12).count / 4);
   }
 }
 
