@@ -7,6 +7,7 @@
 
 #include "storage/base/check.h"
 #include "storage/base/file_names.h"
+#include "storage/base/key.h"
 #include "storage/base/random.h"
 #include "storage/base/text.h"
 #include "storage/log/log_recovery.h"
@@ -28,7 +29,10 @@ constexpr uint64_t kDeletionShare = 4;
 }  // namespace
 
 bool OnlyDeletions(std::span<const Entry> entries) {
-  return std::ranges::all_of(entries, &Entry::tombstone);
+  // A catalog record is how a whole collection is deleted.
+  return std::ranges::all_of(entries, [](const Entry& entry) {
+    return entry.tombstone || entry.word.starts_with(kCatalogLead);
+  });
 }
 
 Result<std::unique_ptr<Log>> Log::Open(LogOptions options, uint64_t covered, const Replay& replay) {

@@ -290,6 +290,13 @@ TEST_CASE("No segment takes the room that is reserved, but one that deletions ne
   CHECK(*files.FreeBytes(dir.path()) < kReserved / 2);
 }
 
+TEST_CASE("A catalog record counts as a deletion, so that a full disk can drop a collection") {
+  const Entry record("\x02shop", WordState::Added({1, 0}, kNoWeight, Value("record")));
+  const Entry word("shop", WordState::Added({1, 0}, kNoWeight));
+  CHECK(OnlyDeletions(std::vector{record}));
+  CHECK_FALSE(OnlyDeletions(std::vector{record, word}));
+}
+
 TEST_CASE("A failed call during an append leaves the log whole or dead, at every call",
           "[faults]") {
   for (const auto kind : {FaultFileSystem::kCreate, FaultFileSystem::kWrite, FaultFileSystem::kSync,
