@@ -9,6 +9,7 @@
 #include "daemon/coordinator/increment_sums.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/increments.h"
+#include "daemon/replication/insert_fence.h"
 #include "daemon/replication/inserts.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
@@ -42,10 +43,13 @@ void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions&
     return;
   }
   const replication::ViewPtr view = parts_.gate->view();
-  std::vector<net::NodeNumber> replicas =
-      net::PreferenceList(view->partition(view->PartitionOfWord(list.words[0])));
-  // An insert also depends on which replica is the first.
-  if (kind != WriteKind::kInsert) std::sort(replicas.begin(), replicas.end());
+  const net::Partition& partition = view->partition(view->PartitionOfWord(list.words[0]));
+  std::vector<net::NodeNumber> replicas = net::PreferenceList(partition);
+  std::sort(replicas.begin(), replicas.end());
+  // An insert that no live replica can decide must not fail or delay the others of its batch.
+  if (kind == WriteKind::kInsert && !view->IsLive(replication::InserterOf(partition))) {
+    replicas.push_back(replication::InserterOf(partition));
+  }
   queue_.Add({kind, options.consistency, std::move(replicas)},
              {list.words[0], list.weight(0), options, std::move(done), list.value(0)});
 }

@@ -31,7 +31,7 @@ class WriteQueue {
   struct Key {
     WriteKind kind = WriteKind::kAdd;
     Consistency consistency = Consistency::kQuorum;
-    std::vector<net::NodeNumber> owners;  // of the word; ascending, except for inserts
+    std::vector<net::NodeNumber> owners;  // of the word, ascending
     uint32_t time = 0;                    // the queue's: that until the deadline, see TimeClass
     auto operator<=>(const Key&) const = default;
   };
