@@ -15,6 +15,8 @@ bool Unreserved(char c) {
 }
 
 Result<std::string> Decode(std::string_view text, bool plus_is_space) {
+  const auto has = [text](char c) { return text.find(c) != std::string_view::npos; };
+  if (!has('%') && !(plus_is_space && has('+'))) return std::string(text);
   std::string bytes;
   bytes.reserve(text.size());
   for (size_t i = 0; i < text.size(); ++i) {

@@ -38,21 +38,27 @@ bool CatalogClient::IsOnlyMember() const {
 void CatalogClient::Get(const std::string& name, bool create, const CallOptions& options,
                         OnRecord done) {
   const Millis now = LeaseNow();
-  const bool is_local = IsOnlyMember();
-  if (is_local) {
+  MutexLock lock(&mutex_);
+  if (const std::optional<LeasedRecord> leased = leases_.Find(name);
+      leased && now < leased->until) {
+    if (leases_.BeginRenewal(name, now)) Enqueue({name, false, CallOptions().DeadlineMillis(), {}});
+    lock.Unlock();
+    return done(*leased);
+  }
+  const uint64_t writes = writes_;
+  lock.Unlock();
+  if (IsOnlyMember()) {
     const Result<CatalogRecord> record = Read(name, options);
     if (!record.ok()) return done(record.status());
-    if (record->exists || !create)
+    lock.Lock();
+    if (writes_ == writes) leases_.Note(name, *record, now);
+    lock.Unlock();
+    if (record->exists || !create) {
       return done(LeasedRecord{*record, now + replication::kCatalogLease});
+    }
   }
-  MutexLock lock(&mutex_);
-  const std::optional<LeasedRecord> leased = leases_.Find(name);
-  if (is_local || !leased || now >= leased->until) {
-    return Enqueue({name, create, options.DeadlineMillis(), std::move(done)});
-  }
-  if (leases_.BeginRenewal(name, now)) Enqueue({name, false, CallOptions().DeadlineMillis(), {}});
-  lock.Unlock();
-  done(*leased);
+  lock.Lock();
+  Enqueue({name, create, options.DeadlineMillis(), std::move(done)});
 }
 
 std::optional<CatalogRecord> CatalogClient::LastKnown(const std::string& name) const {
@@ -78,15 +84,15 @@ void CatalogClient::StartBatch() {
 
 void CatalogClient::RunBatch(std::vector<Waiter> batch, Millis deadline) {
   const Millis began = LeaseNow();
+  const uint64_t writes = writes_;
   Status creation;
   const Result<std::vector<CatalogRecord>> records = Fetch(batch, deadline, &creation);
   const bool was_cut_short = (!records.ok() || !creation.ok()) && NowMillis() >= deadline;
-  const bool is_leased = records.ok() && !IsOnlyMember();
   {
     const MutexLock lock(&mutex_);
     in_flight_.erase(in_flight_.find(deadline));
     for (size_t i = 0; i < batch.size(); ++i) {
-      if (is_leased) leases_.Note(batch[i].name, (*records)[i], began);
+      if (records.ok() && writes_ == writes) leases_.Note(batch[i].name, (*records)[i], began);
       // Another request's timeout must not fail one that has time left.
       if (was_cut_short && batch[i].deadline > NowMillis()) {
         waiting_.push_back(std::exchange(batch[i], {}));
@@ -143,7 +149,11 @@ Result<CatalogRecord> CatalogClient::Read(const std::string& name, const CallOpt
 }
 
 Status CatalogClient::Write(const replication::NamedRecord& record, const CallOptions& options) {
-  return WriteAll({&record, 1}, options.DeadlineMillis());
+  TRIFECTA_RETURN_IF_ERROR(WriteAll({&record, 1}, options.DeadlineMillis()));
+  const MutexLock lock(&mutex_);
+  ++writes_;
+  leases_.Forget(record.name);
+  return Status::Ok();
 }
 
 Result<std::vector<CatalogRecord>> CatalogClient::ReadAll(std::span<const std::string_view> names,

@@ -4,7 +4,8 @@
 // accumulates, so many rarely used collections cost one round trip per batch, not per request.
 #pragma once
 
-#include <chrono>
+#include <atomic>
+#include <cstdint>
 #include <functional>
 #include <set>
 #include <span>
@@ -42,9 +43,10 @@ class CatalogClient {
 
   // Bypasses the lease.
   Result<CatalogRecord> Read(const std::string& name, const CallOptions& options);
+  // Also ends this node's own lease on the record.
   Status Write(const replication::NamedRecord& record, const CallOptions& options);
 
-  // Whether this node is the only member, so that nobody holds a lease.
+  // Whether this node is the only member, so that no other node holds a lease.
   bool IsOnlyMember() const;
 
  private:
@@ -69,6 +71,8 @@ class CatalogClient {
   const CoordinatorParts parts_;
   mutable Mutex mutex_;
   replication::CatalogLeases leases_ TRIFECTA_GUARDED_BY(mutex_);
+  // Counts calls of Write, under mutex_. A read that overlaps one is not leased.
+  std::atomic<uint64_t> writes_ = 0;
   std::vector<Waiter> waiting_ TRIFECTA_GUARDED_BY(mutex_);
   std::multiset<replication::Millis> in_flight_ TRIFECTA_GUARDED_BY(mutex_);  // batches' deadlines
   TaskPool threads_;  // last, so that its threads exit before the other members are destroyed

@@ -37,6 +37,8 @@ class CatalogLeases {
   // Takes the result of a quorum read that began at `began`.
   void Note(const std::string& name, const CatalogRecord& record, Millis began);
 
+  void Forget(const std::string& name) { leases_.erase(name); }
+
   size_t size() const { return leases_.size(); }
 
  private:
