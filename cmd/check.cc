@@ -104,8 +104,11 @@ std::vector<std::string> CollectionLines(const storage::CheckSummary& summary) {
     if (plain && summary.collections.size() == 1) break;
     std::string line =
         collection.name.empty() ? "default collection" : "collection " + collection.name;
-    line += StrCat(": ", Thousands(collection.words), " words, ", Thousands(collection.values),
-                   " values, ", Thousands(collection.blocks), " blocks");
+    const auto counted = [](uint64_t count, std::string_view noun) {
+      return StrCat(Thousands(count), " ", noun, count == 1 ? "" : "s");
+    };
+    line += StrCat(": ", counted(collection.words, "word"), ", ",
+                   counted(collection.values, "value"), ", ", counted(collection.blocks, "block"));
     if (collection.reclaimable != 0)
       line += StrCat(", ", Thousands(collection.reclaimable), " reclaimable entries");
     if (collection.unpublished != 0)

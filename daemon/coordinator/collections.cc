@@ -162,8 +162,9 @@ Result<bool> Collections::Create(const std::string& name, const CollectionSettin
   }
   if (!record->exists || record->settings == settings) return created;
   return Status(StatusCode::kConflict,
-                StrCat("collection '", name, "' exists with other settings (type ",
-                       NameOf(record->settings.type), "); drop it first, or use another name"));
+                StrCat("collection '", name, "' exists with another ",
+                       record->settings.type != settings.type ? "type" : "half_life",
+                       "; drop it first, or use another name"));
 }
 
 Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view prefix,
@@ -218,8 +219,9 @@ Status Collections::Publish(const std::string& name, Generation generation,
       const Result<uint64_t> hidden = *count < *expected ? blocks.CountCopiesOf(current) : 0;
       if (!hidden.ok()) return hidden.status().WithNothingDone();
       if (*count > *expected || *count + *hidden < *expected) {
-        return {StatusCode::kConflict, StrCat("the generation has ", *count, " words instead of ",
-                                              *expected, "; nothing was published")};
+        return {StatusCode::kConflict,
+                StrCat("the generation's word count is ", *count, " instead of ", *expected,
+                       "; nothing was published")};
       }
     }
     TRIFECTA_RETURN_IF_ERROR(blocks.CopyFrom(current));

@@ -102,7 +102,7 @@ Result<Generation> ParseGenerationToken(std::string_view name, std::string_view 
   }
   return Status(
       StatusCode::kInvalidGeneration,
-      StrCat("invalid generation: it is not one of collection '", name,
+      StrCat("invalid generation: it is missing or does not belong to collection '", name,
              "'; use the value that POST /api/v1/collections/", name, "/generations returned"));
 }
 

@@ -42,7 +42,9 @@ Status ValidateCollectionName(std::string_view name) {
   } else if (name.size() > kCollectionNameBytesMax) {
     cause = StrCat("it has ", name.size(), " bytes");
   } else if (const auto* bad = std::ranges::find_if_not(name, IsNameCharacter); bad != name.end()) {
-    cause = StrCat("byte ", static_cast<size_t>(bad - name.begin()) + 1, " is not allowed");
+    const bool is_printable = *bad >= ' ' && *bad <= '~';
+    cause = is_printable ? StrCat("'", *bad, "' is not allowed")
+                         : StrCat("byte ", bad - name.begin() + 1, " is not allowed");
   }
   return {StatusCode::kInvalidCollection,
           StrCat("invalid collection name: ", cause,

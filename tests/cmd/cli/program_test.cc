@@ -342,7 +342,7 @@ TEST_CASE("check counts per collection, and lists one collection with or without
   ToolResult result = RunTool({"check", golden});
   CHECK(result.status == 0);
   CHECK(result.output.starts_with("default collection: 52 words, 12 values, 9 blocks\n"));
-  CHECK(result.output.find("\ncollection shop: 112 words, 59 values, 1 blocks\n") !=
+  CHECK(result.output.find("\ncollection shop: 112 words, 59 values, 1 block\n") !=
         std::string::npos);
   CHECK(RunTool({"check", "--json", golden})
             .output.find(R"({"name":"shop","words":112,"values":59,"blocks":1,"reclaimable":0,)") !=
