@@ -43,7 +43,7 @@ struct Inserting {
 net::Ring WithNextInserter(net::Ring ring) {
   ++ring.epoch;
   for (net::Partition& partition : ring.partitions) {
-    std::ranges::rotate(partition.owners, partition.owners.begin() + 1);
+    std::rotate(partition.owners.begin(), partition.owners.begin() + 1, partition.owners.end());
     partition.changed = ring.epoch;
   }
   return ring;
