@@ -20,10 +20,7 @@ select_files() {
 lint_cpp() {
   local sources
   select_files sources '\.(cc|h)$'
-  ((${#sources[@]})) || return 0
-  # A header is linted as a file of its own, so findings in the headers it includes stay out.
-  printf '%s\0' "${sources[@]}" | xargs -0 -n 1 -P "$(nproc)" clang-tidy -p build/clang --quiet \
-    --header-filter='^$' 2> >(grep -vE '^[0-9]+ warnings? generated' >&2)
+  ((${#sources[@]} == 0)) || tests/lint_cpp.py "${sources[@]}"
 }
 
 # The build compiles no C, so there is no command to look up.
