@@ -15,6 +15,9 @@ import subprocess
 import sys
 
 BUILD = pathlib.Path("build/clang")
+TESTS = pathlib.Path("tests").absolute()
+# Every assertion doubles the paths of a test, so the analyzer always spends its whole budget there.
+TEST_FLAGS = ["-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000"]
 
 
 @dataclasses.dataclass
@@ -52,8 +55,9 @@ def lint(number: int, unit: Unit) -> bool:
     source = BUILD / f"UnifiedSource{os.getpid()}-{number}.cc"
     source.write_text("".join(f'#include "{file}"  // NOLINT\n' for file in unit.files))
     shown = "|".join(re.escape(str(file)) for file in unit.files)
+    flags = unit.flags + (TEST_FLAGS if unit.files[0].is_relative_to(TESTS) else [])
     result = subprocess.run(
-        ["clang-tidy", "--quiet", f"--header-filter=^({shown})$", source, "--", *unit.flags],
+        ["clang-tidy", "--quiet", f"--header-filter=^({shown})$", source, "--", *flags],
         stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
     source.unlink()
     print(re.sub(r"(?m)^\d+ warnings? generated\.\n", "", result.stdout), end="", flush=True)
