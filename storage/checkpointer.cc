@@ -59,6 +59,13 @@ void Checkpointer::Request() {
   if (task_ != nullptr) task_->Request();
 }
 
+void Checkpointer::Suggest() {
+  constexpr uint64_t kIntervalMs = 10'000;
+  if (SystemClock()->WallMilliseconds() - last_checkpoint() < kIntervalMs) return;
+  MutexLock lock(&mutex_);
+  if (!stopped_) Request();
+}
+
 Status Checkpointer::WaitForRoom(bool deletes) {
   constexpr std::chrono::milliseconds kPaceMax{20};
   constexpr std::chrono::seconds kLookAgain{1};
@@ -218,11 +225,14 @@ Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
 
     // 2. Write their new base files. What was made of the tablets before one that fails is good,
     // and is kept.
-    const MergedBatch merged =
-        MergeBatch({options_.file_system, options_.folder,
-                    TabletBytesFor(CountedBytes(now.tablets.bytes(), now.tablets.value_bytes())),
-                    files_->next_file(), threads},
-                   inputs);
+    // A search of items reads every file of its collection, so those are always of full size.
+    const uint64_t tablet_bytes =
+        frozen->items() != nullptr
+            ? options_.tablet_bytes
+            : TabletBytesFor(CountedBytes(now.tablets.bytes(), now.tablets.value_bytes()));
+    const MergedBatch merged = MergeBatch(
+        {options_.file_system, options_.folder, tablet_bytes, files_->next_file(), threads},
+        inputs);
     files_->CountWritten(merged.written_bytes);
     if (merged.inputs == 0 && !merged.status.ok()) return merged.status;
     const size_t end = begin + (now.tablets.empty() ? 0 : merged.inputs);

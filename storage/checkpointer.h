@@ -43,6 +43,8 @@ class Checkpointer {
   bool IsDue(const View& view) const;
   // Has a checkpoint run in the background. Any thread; not after Stop.
   void Request();
+  // The same for a reader that the memtables slow down, unless one ran lately. Also after Stop.
+  void Suggest();
 
   // Merges everything that was written before the call. Any thread. kDiskFull leaves the store as
   // it was.

@@ -10,6 +10,7 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/deleted_row.h"
+#include "storage/item_search.h"
 #include "storage/live_counts.h"
 #include "storage/ranked_search.h"
 #include "storage/tablet/base_probe.h"
@@ -140,6 +141,13 @@ Status ReadPath::Search(const SearchOptions& options, Page* page) const {
   const size_t limit = std::min(options.limit, kPageEntriesMax);
   Epoch::Guard guard(layers_->epoch());
   const View& now = layers_->view();
+  if (options.items != nullptr) {
+    if (!IsLeadOfNamedWords(options.prefix)) return Status::Ok();
+    ItemSearch search(now, options, limit);
+    Status status = health_->Note(search.Fill(page));
+    if (search.wants_checkpoint()) suggest_checkpoint_();
+    return status;
+  }
   const bool counts_hold = CountsHold(now);
   if (options.order == Order::kRanked && !RankedSearch::IsByBytes(now, options)) {
     return health_->Note(

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,7 +21,8 @@ namespace trifecta::storage {
 class ReadPath {
  public:
   // Both must outlive it.
-  ReadPath(const Layers* layers, StoreHealth* health) : layers_(layers), health_(health) {}
+  ReadPath(const Layers* layers, StoreHealth* health, std::function<void()> suggest_checkpoint)
+      : layers_(layers), health_(health), suggest_checkpoint_(std::move(suggest_checkpoint)) {}
 
   Result<Lookup> Get(std::string_view word) const;
   Status Search(const SearchOptions& options, Page* page) const;
@@ -37,6 +39,7 @@ class ReadPath {
 
   const Layers* const layers_;
   StoreHealth* const health_;
+  const std::function<void()> suggest_checkpoint_;
 };
 
 }  // namespace trifecta::storage

@@ -30,7 +30,7 @@ class StoreOnDisk : public Store {
   explicit StoreOnDisk(StoreOptions options)
       : options_(std::move(options)),
         health_(options_.logger, options_.folder),
-        reads_(&layers_, &health_) {}
+        reads_(&layers_, &health_, [this] { checkpointer_->Suggest(); }) {}
 
   // Once, before all other calls.
   Status Recover();

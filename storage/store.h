@@ -33,6 +33,7 @@
 #include "storage/base/page.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
+#include "storage/match/item_query.h"
 
 namespace trifecta::storage {
 
@@ -119,6 +120,9 @@ struct SearchOptions {
   bool legacy_fold = false;
   // A search that is still running at this time fails with kTimeout.
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
+  // With kRanked: searches the items under the lead `prefix`, with up to `typos` errors per term.
+  // Their states are complete. `fold` and `weights_alone` have no effect.
+  std::shared_ptr<const ItemQuery> items{};
 };
 
 struct StoreStats {

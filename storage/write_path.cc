@@ -37,7 +37,8 @@ const char* DefectOf(const Entry& entry) {
   if (entry.blocked && !entry.tombstone) return "it is both live and blocked";
   if (entry.value.empty()) return nullptr;
   if (entry.tombstone) return "a tombstone cannot have a value";
-  return entry.value.size() > kValueBytesMax ? "its value exceeds the maximum length" : nullptr;
+  return entry.value.size() > kEntryValueBytesMax ? "its value exceeds the maximum length"
+                                                  : nullptr;
 }
 
 // The bytes of the words and values, or why the write is refused.
@@ -75,12 +76,15 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
       checkpointer_(checkpointer),
       health_(health),
       observer_(options.observer),
+      indexer_(layers, options.background),
       queue_(
           layers->mutex(), [this](Queue::Group group) { return Commit(group); },
           [this](Queue::Group group) { Apply(group); }) {
   {
     MutexLock lock(files_->mutex());
     has_log_.store(files_->has_log());
+    MutexLock applying(layers_->mutex());
+    indexer_.OnApplied(layers_->view().active);  // what was replayed
   }
   if (!options.background) return;
   prepare_ = std::make_unique<BackgroundTask>([this] {
@@ -183,6 +187,7 @@ void WritePath::Apply(Queue::Group group) {
     layers_->cache()->Touch(write->entries);
   }
   layers_->cache()->EndGroup();
+  indexer_.OnApplied(active);
   if (!applied_.empty()) observer_->OnApplied(applied_);
   applied_.clear();
   if (applied_.capacity() > kAppliedKept) std::vector<AppliedEntry>().swap(applied_);

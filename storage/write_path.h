@@ -17,6 +17,7 @@
 #include "storage/base/status.h"
 #include "storage/checkpointer.h"
 #include "storage/folder_lock.h"
+#include "storage/item_indexer.h"
 #include "storage/layers.h"
 #include "storage/log/commit_queue.h"
 #include "storage/log/log.h"
@@ -78,6 +79,7 @@ class WritePath {
   // What the group under way changed, for the observer. Kept from group to group: its megabytes,
   // fetched anew from the system for each batch of 10,000 words, cost a fifth of a bulk load.
   std::vector<AppliedEntry> applied_ TRIFECTA_GUARDED_BY(layers_->mutex());
+  ItemIndexer indexer_;
   Queue queue_;
   std::unique_ptr<BackgroundTask> prepare_;  // makes the next log segment; null: Append does
 };

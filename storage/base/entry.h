@@ -74,7 +74,7 @@ struct WordState {
   uint64_t weight = 0;   // at most kWeightMax; 0 of a tombstone
   // Zero: a weight was never given; of a tombstone the presence's.
   [[no_unique_address]] Version weight_version;
-  Value value;  // at most kValueBytesMax; a tombstone has none
+  Value value;  // at most kEntryValueBytesMax; a tombstone has none
 
   WordState() = default;
   // What an add without a weight writes, or a delete.

@@ -97,6 +97,10 @@ bool IsCompleteLead(std::string_view lead) {
   return name_end <= kCollectionNameBytesMax + 1 && lead.size() == name_end + kGenerationBytes + 2;
 }
 
+bool IsLeadOfNamedWords(std::string_view lead) {
+  return lead.starts_with(kCollectionsLead) && lead.back() == kWordsMark && IsCompleteLead(lead);
+}
+
 std::optional<CollectionKey> ParseCollectionKey(std::string_view key) {
   if (!key.starts_with(kCollectionsLead)) return std::nullopt;
   const size_t name_end = key.find(kNameEnd, 1);

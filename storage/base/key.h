@@ -2,7 +2,7 @@
 // by the text that the user gave.
 //
 //   text                            a word of the default collection; its lead is empty
-//   01 NAME 01 GENERATION w text    a word of a named collection
+//   01 NAME 01 GENERATION w text    a word of a named collection, or the id of an item
 //   01 NAME 01 GENERATION b text    an entry of that collection's block list
 //   02 NAME                         the catalog record of a named collection
 //   03 text                         an entry of the default collection's block list
@@ -60,6 +60,9 @@ inline std::string_view TextOf(std::string_view key) {
 
 // Whether a result of LeadOf is long enough to name a key space, and short enough to be stored.
 bool IsCompleteLead(std::string_view lead);
+
+// Whether a result of LeadOf is that of the words or items of a named collection.
+bool IsLeadOfNamedWords(std::string_view lead);
 
 struct CollectionKey {
   std::string_view name;

@@ -13,9 +13,12 @@ inline constexpr size_t kWordBytesMax = 1024;
 // A key: a word and the lead of its collection (storage/base/key.h).
 inline constexpr size_t kKeyBytesMax = 1088;
 
-// The value of an entry. Enough for a URL or a small JSON object, and small enough that a page of
-// results with values fits one message between nodes.
+// The JSON value of a word or item. Enough for a URL or a small object.
 inline constexpr size_t kValueBytesMax = 4096;
+
+// The value of an entry: a JSON value, or the body of an item (storage/base/item.h). Small enough
+// that a page of results with values fits one message between nodes.
+inline constexpr size_t kEntryValueBytesMax = 7424;
 
 // Words of one Store::Write call: one log frame. Keeps a frame below kLogFrameBytesMax and the time
 // that other writers wait for it below some 20 ms.

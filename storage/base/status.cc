@@ -43,6 +43,8 @@ std::string_view StatusCodeName(StatusCode code) {
       return "internal error";
     case StatusCode::kInvalidValue:
       return "invalid value";
+    case StatusCode::kInvalidItem:
+      return "invalid item";
     case StatusCode::kInvalidCollection:
       return "invalid collection";
     case StatusCode::kInvalidGeneration:

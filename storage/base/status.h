@@ -32,6 +32,7 @@ enum class StatusCode {
   kCancelled,            // the other side went away, or we are stopping
   kInternal,             // a defect of Trifecta
   kInvalidValue,         // a value is too large or not allowed (HTTP 422)
+  kInvalidItem,          // an item breaks the rules of storage/base/item.h (HTTP 422)
   kInvalidCollection,    // a collection's name or settings are invalid (HTTP 422)
   kInvalidGeneration,    // not a generation of this collection (HTTP 422)
   kCollectionNotFound,   // HTTP 404

@@ -1,7 +1,7 @@
 // The value of an entry: an immutable byte string that copies share by reference counting.
 //
 // It is one pointer wide, and null for an entry without a value, so that such entries pay only a
-// test when they are copied. Storage and replication do not interpret the bytes.
+// test when they are copied. The bytes are opaque, except for the body of an item (item.h).
 #pragma once
 
 #include <atomic>

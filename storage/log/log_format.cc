@@ -216,7 +216,7 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     entries_.back().blocked = (flags & kBlocked) != 0;
     if ((flags & kHasValue) == 0) continue;
     const std::string_view value = body.LengthPrefixed();
-    if (value.empty() || value.size() > kValueBytesMax) {
+    if (value.empty() || value.size() > kEntryValueBytesMax) {
       return Malformed(frame, "has a value of invalid length");
     }
     entries_.back().value = Value(value);

@@ -28,13 +28,14 @@ enum class Closeness : uint8_t {
   kOneError,      // its beginning is
   kTwoErrorsOff,  // the word is two errors from what was typed
   kTwoErrors,     // its beginning is
-  kNone,          // it is no answer
+  kNone = 0xff,   // it is no answer. Items use the numbers below it (item_query.h)
 };
 
 struct RankedWord {
   Closeness closeness;
   uint64_t weight;
   std::string_view word;
+  uint32_t length = 0;  // of an item's text; at equal weights the shorter one comes first
 };
 // Whether `a` is the better answer; false for equal ones.
 bool ComesFirst(const RankedWord& a, const RankedWord& b);

@@ -7,6 +7,7 @@
 #include <iterator>
 #include <new>
 
+#include "storage/base/item.h"
 #include "storage/base/uint128.h"
 #include "storage/base/weight_class.h"
 #include "storage/base/word_head.h"
@@ -188,7 +189,7 @@ Memtable::Leaf* Memtable::Descend(std::string_view word, Path* path, const Memta
 
 const char* Memtable::StoreValue(std::string_view value, const MemtableRecord* replaced) {
   if (replaced != nullptr && replaced->value() == value) return replaced->StoredValue();
-  auto* const stored = static_cast<char*>(arena_.Allocate(sizeof(uint16_t) + value.size()));
+  auto* const stored = static_cast<char*>(arena_->Allocate(sizeof(uint16_t) + value.size()));
   StoreFixed(stored, static_cast<uint16_t>(value.size()));
   value.copy(stored + sizeof(uint16_t), value.size());
   return stored;
@@ -202,7 +203,7 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
   const uint8_t flags = FlagsOf(entry);
   const size_t before = MemtableRecord::NumbersBefore(flags);
   auto* const numbers = static_cast<uint64_t*>(
-      arena_.Allocate(before * sizeof(uint64_t) + std::max(bytes, sizeof(MemtableRecord))));
+      arena_->Allocate(before * sizeof(uint64_t) + std::max(bytes, sizeof(MemtableRecord))));
   auto* record = reinterpret_cast<MemtableRecord*>(numbers + before);
   if (before > 0) numbers[before - 1] = entry.weight;
   if (before > 1) {
@@ -219,7 +220,19 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
     StoreFixed(reinterpret_cast<char*>(record) + word_end,
                StoreValue(entry.value.bytes(), replaced));
   }
+  if (!entry.value.empty() || owned_items_ != nullptr) [[unlikely]]
+    NoteItem(record, replaced);
   return record;
+}
+
+void Memtable::NoteItem(const MemtableRecord* record, const MemtableRecord* replaced) {
+  const auto is_item = [](const MemtableRecord* one) { return IsItem(one->word(), one->value()); };
+  if (!is_item(record) && (replaced == nullptr || !is_item(replaced))) return;
+  if (owned_items_ == nullptr) {
+    owned_items_ = std::make_shared<RecentItems>(epoch_, arena_);
+    items_.store(owned_items_.get(), std::memory_order_release);
+  }
+  owned_items_->Append(record);
 }
 
 void Memtable::Warm(std::span<const Entry> entries, const Memtable* const* memtables) {
@@ -275,7 +288,7 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older) {
     entries_.store(entries() + 1, std::memory_order_relaxed);
     if (empty()) empty_.store(false, std::memory_order_release);
   }
-  bytes_.store(arena_.bytes(), std::memory_order_relaxed);
+  bytes_.store(arena_->bytes(), std::memory_order_relaxed);
   return {true, merged, before};
 }
 
@@ -300,7 +313,7 @@ void Memtable::Rebase(std::string_view word, const Lookup& older) {
   leaf->live_changes[order.slot(position)].store(static_cast<int8_t>(live_change),
                                                  std::memory_order_relaxed);
   ReplaceRecord(leaf, order.slot(position), MakeRecord(newest, live_change, here), weight_class);
-  bytes_.store(arena_.bytes(), std::memory_order_relaxed);
+  bytes_.store(arena_->bytes(), std::memory_order_relaxed);
 }
 
 void Memtable::Insert(Leaf* leaf, unsigned position, const MemtableRecord* record, const Path& path,
@@ -435,7 +448,7 @@ void Memtable::Replace(const Path& path, Node* left, const MemtableRecord* key, 
 
 template <typename T>
 T* Memtable::Allocate(std::vector<T*>* reusable) {
-  if (reusable->empty()) return new (arena_.Allocate(sizeof(T))) T;
+  if (reusable->empty()) return new (arena_->Allocate(sizeof(T))) T;
   T* node = reusable->back();
   reusable->pop_back();
   return node;

@@ -35,6 +35,7 @@
 #include "storage/base/prefetch.h"
 #include "storage/memtable/arena.h"
 #include "storage/memtable/epoch.h"
+#include "storage/memtable/recent_items.h"
 
 namespace trifecta::storage {
 
@@ -66,6 +67,13 @@ struct MemtableRecord {
     }
     return state;
   }
+  WordState VersionsAndWeight() const {
+    const Version version = {time, node};
+    if ((flags & (kHasWeight | kHasWeightVersion)) == 0) [[likely]]
+      return {version, tombstone()};
+    if ((flags & kHasWeightVersion) == 0) return {version, tombstone(), weight(), version};
+    return {version, tombstone(), weight(), {Before(3), static_cast<uint16_t>(Before(2))}};
+  }
 
   // Numbers of 8 bytes in front of a record with these flags.
   static size_t NumbersBefore(uint8_t flags) {
@@ -76,13 +84,6 @@ struct MemtableRecord {
   friend class Memtable;
   uint64_t Before(size_t i) const { return *(reinterpret_cast<const uint64_t*>(this) - i); }
   const char* StoredValue() const { return LoadFixed<const char*>(word().data() + length); }
-  WordState VersionsAndWeight() const {
-    const Version version = {time, node};
-    if ((flags & (kHasWeight | kHasWeightVersion)) == 0) [[likely]]
-      return {version, tombstone()};
-    if ((flags & kHasWeightVersion) == 0) return {version, tombstone(), weight(), version};
-    return {version, tombstone(), weight(), {Before(3), static_cast<uint16_t>(Before(2))}};
-  }
 };
 
 class Memtable {
@@ -121,7 +122,12 @@ class Memtable {
   void FetchFilter(uint64_t hash) const { Prefetch(&FilterWord(hash)); }
   bool empty() const { return empty_.load(std::memory_order_acquire); }
   uint64_t entries() const { return entries_.load(std::memory_order_relaxed); }
-  uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
+  uint64_t bytes() const {
+    const RecentItems* const indexed = items();
+    return bytes_.load(std::memory_order_relaxed) + (indexed == nullptr ? 0 : indexed->bytes());
+  }
+  // Null until an item is written.
+  RecentItems* items() const { return items_.load(std::memory_order_acquire); }
   // No entry weighs more.
   uint64_t weight_max() const { return weight_max_.load(std::memory_order_acquire); }
   // Whether there is an entry from `begin` on and below `end` (empty: no bound).
@@ -190,6 +196,7 @@ class Memtable {
 
   const MemtableRecord* MakeRecord(const Entry& entry, int live_change,
                                    const MemtableRecord* replaced);
+  void NoteItem(const MemtableRecord* record, const MemtableRecord* replaced);
   const char* StoreValue(std::string_view value, const MemtableRecord* replaced);
   Leaf* Descend(std::string_view word, Path* path, const MemtableRecord** low,
                 const MemtableRecord** high) const;
@@ -222,9 +229,11 @@ class Memtable {
   size_t filter_words_;
   std::atomic<bool> empty_{true};
   std::atomic<Node*> root_;
+  std::atomic<RecentItems*> items_{nullptr};
 
   // The writer's.
-  alignas(kCacheLine) Arena arena_;
+  alignas(kCacheLine) const std::shared_ptr<Arena> arena_ = std::make_shared<Arena>();
+  std::shared_ptr<RecentItems> owned_items_;
   std::atomic<uint64_t> entries_{0}, bytes_{0}, weight_max_{0};
   Path path_;
   struct RetiredNode {

@@ -64,6 +64,9 @@ class BaseFile {
   }
   bool index_in_use() const { return index_ready_.load(std::memory_order_acquire); }
 
+  // The item index, which is checked as a whole when first used. Empty if there are no items.
+  Result<std::string_view> ItemIndexBytes() const;
+
   // Live words below `key`.
   Result<uint64_t> Rank(std::string_view key) const;
   // How many places there are that a cursor can go to by their numbers (BaseCursor::SeekSample),
@@ -125,6 +128,7 @@ class BaseFile {
   // stored, and is read without the lock then: so the analysis cannot guard it.
   mutable Mutex set_up_;
   mutable std::atomic<bool> index_ready_{false};
+  mutable std::atomic<bool> item_index_checked_{false};
   mutable DoubleArray array_;
   mutable SymbolTable symbols_;
   mutable uint32_t dictionary_size_ = 0;

@@ -7,8 +7,10 @@
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/extended_entry.h"
+#include "storage/base/item.h"
 #include "storage/base/weight_class.h"
 #include "storage/base/word_head.h"
+#include "storage/index/index_builder.h"
 #include "storage/tablet/base_format.h"
 #include "storage/tablet/bucket_weights.h"
 #include "storage/tablet/double_array_builder.h"
@@ -23,7 +25,7 @@ namespace {
 // within 10% with each (it is the cache that is waited for).
 constexpr size_t kBucketTarget = 24;
 static_assert(kBucketTarget <= kBucketEntriesMax);
-static_assert(kKeyBytesMax < 1u << kValueWidthShift && kValueBytesMax <= UINT16_MAX);
+static_assert(kKeyBytesMax < 1u << kValueWidthShift && kEntryValueBytesMax <= UINT16_MAX);
 
 unsigned WidthOf(uint64_t value) {
   unsigned width = 1;
@@ -79,7 +81,7 @@ class Builder {
   void PutVersions(size_t begin, size_t end, VersionMode mode);
   VersionMode ModeOf(size_t begin, size_t end) const;
   void PutValueBlock(size_t begin, size_t end, unsigned width);
-  SectionExtent AppendValues(std::string* file) const;
+  SectionExtent AppendValues(size_t item_index_bytes, std::string* file) const;
   void PutWeights(size_t begin, size_t end);
   void PutWeightVersions(size_t begin, uint32_t which);
   void PutEntry(size_t shared_code, std::string_view suffix, bool with_flags, uint8_t flags);
@@ -98,6 +100,7 @@ class Builder {
   std::vector<uint8_t> tops_;
   std::vector<BestSlot> lists_;  // in the order in which they were written
   std::string best_lists_;
+  std::vector<IndexedItem> items_;
   uint64_t min_time_ = UINT64_MAX, max_time_ = 0;
   bool has_weights_ = false;
   uint64_t weight_max_ = 0;
@@ -345,15 +348,20 @@ void Builder::PutEntry(size_t shared_code, std::string_view suffix, bool with_fl
 // The words of a bucket begin with the path of `depth` bytes that leads to it. A reader that comes
 // by the array knows that path; one that comes from the bucket before knows only what its last word
 // shares, so the first entry repeats the path from there; and one that comes by the ranks knows
-// nothing, so the first bucket of a page repeats all of it.
+// nothing, so the first bucket of a page repeats all of it. So does a bucket with items.
 TrieValue Builder::AddBucket(size_t begin, size_t end, size_t depth) {
   const auto offset = static_cast<uint32_t>(buckets_.size());
-  const bool opens_page = SampleRanks();
+  bool repeats_path = SampleRanks();
   bool with_flags = false;
   size_t longest_value = 0;
   for (size_t i = begin; i < end; ++i) {
     with_flags |= entries_[i].tombstone;
-    longest_value = std::max(longest_value, entries_[i].value.size());
+    const std::string_view value = entries_[i].value.bytes();
+    if (value.empty()) continue;
+    longest_value = std::max(longest_value, value.size());
+    if (!IsItem(entries_[i].word, value)) continue;
+    items_.push_back({entries_[i].word, value, entries_[i].weight, ItemPlaceOf(offset, i - begin)});
+    repeats_path = true;
   }
   const unsigned value_width = longest_value == 0 ? 0 : WidthOf(longest_value);
   const VersionMode mode = ModeOf(begin, end);
@@ -366,9 +374,9 @@ TrieValue Builder::AddBucket(size_t begin, size_t end, size_t depth) {
   if (has_weights_) PutWeights(begin, end);
   for (size_t i = begin; i < end; ++i) {
     const std::string_view word = entries_[i].word;
-    const size_t shared = i > begin    ? shared_[i]
-                          : opens_page ? 0
-                                       : std::min<size_t>(shared_[i], depth);
+    const size_t shared = i > begin      ? shared_[i]
+                          : repeats_path ? 0
+                                         : std::min<size_t>(shared_[i], depth);
     PutEntry(i > begin ? shared - depth : depth - shared, word.substr(shared), with_flags,
              (entries_[i].tombstone ? kTombstone : 0) | (entries_[i].blocked ? kBlocked : 0));
     if (!entries_[i].tombstone) ++live_;
@@ -396,11 +404,12 @@ void EndSection(std::string* file) {
   file->resize((file->size() + 15) / 16 * 16);
 }
 
-SectionExtent Builder::AppendValues(std::string* file) const {
+SectionExtent Builder::AppendValues(size_t item_index_bytes, std::string* file) const {
   const SectionExtent extent = {file->size(), value_bytes_};
   // With room for the later sections, so that a reallocation does not hold the values twice.
   const size_t index_bytes = 6 * array_.labels().size() + chains_.size() + best_lists_.size() +
-                             entries_.size() * kVersionBytes + 4 * kBasePageBytes;
+                             entries_.size() * kVersionBytes + item_index_bytes +
+                             4 * kBasePageBytes;
   file->reserve(file->size() + value_bytes_ + value_bytes_ / 512 + index_bytes);
   for (const Entry& entry : entries_) file->append(entry.value.bytes());
   EndSection(file);
@@ -423,7 +432,13 @@ BuiltBaseFile Builder::Build(uint64_t file_number) {
     EndSection(&file);
   };
   add(kEntries, buckets_);
-  if (value_bytes_ != 0) header.entry_values = AppendValues(&file);
+  const std::string item_index = BuildItemIndex(items_);
+  if (value_bytes_ != 0) header.entry_values = AppendValues(item_index.size(), &file);
+  if (!item_index.empty()) {
+    format_ = kIndexedBaseFormat;
+    header.item_index = {file.size(), item_index.size()};
+    EndSection(&file.append(item_index));
+  }
   add(kLabels, AsBytes(array_.labels()));
   add(kValues, AsBytes(array_.values()));
   add(kChains, chains_);

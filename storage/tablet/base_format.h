@@ -11,6 +11,11 @@ inline constexpr uint64_t kBaseMagic = 0x3145534142495254;  // "TRIBASE1"
 inline constexpr uint32_t kBaseFormat = 1;
 // Of a file that holds extended entries (storage/base/extended_entry.h). A superset of format 1.
 inline constexpr uint32_t kExtendedBaseFormat = 2;
+// Of a file that holds items: format 2 with an item index.
+inline constexpr uint32_t kIndexedBaseFormat = 3;
+constexpr bool IsKnownBaseFormat(uint32_t format) {
+  return format >= kBaseFormat && format <= kIndexedBaseFormat;
+}
 
 // A checksum covers a page, the unit in which the system reads a mapped file.
 inline constexpr size_t kBasePageBytes = 4096;
@@ -56,6 +61,8 @@ struct BaseHeader {
   // The values of the entries, in their order, between kEntries and kLabels. Zero if there are
   // none.
   SectionExtent entry_values;
+  // Between the values and kLabels (storage/index/item_index.h). Zero if there are no items.
+  SectionExtent item_index;
 };
 static_assert(sizeof(BaseHeader) <= kBasePageBytes);
 
@@ -65,6 +72,11 @@ inline constexpr unsigned kBucketVersionShift = 5;  // two bits: VersionMode
 inline constexpr uint8_t kBucketHasFlags = 0x80;    // each entry has a flags byte
 
 inline constexpr size_t kBucketEntriesMax = 32;
+
+// Where the item index says that an entry is. The bucket repeats its whole path.
+constexpr uint64_t ItemPlaceOf(uint32_t bucket_offset, size_t position) {
+  return uint64_t{bucket_offset} * kBucketEntriesMax + position;
+}
 
 // The bits of a bucket's depth field from this one on give the width of its values' lengths: 1 or
 // 2, or 0 if it has no value block. So buckets without values pay neither a byte nor a branch.

@@ -96,7 +96,7 @@ Status CheckRules(const Manifest& manifest) {
     if (tablet.low.size() > kKeyBytesMax || (i > 0 && tablet.low <= tablets[i - 1].low)) {
       return Damaged(kHeaderBytes, StrCat("tablet ", i, " is out of order"));
     }
-    if (tablet.format != kBaseFormat && tablet.format != kExtendedBaseFormat) {
+    if (!IsKnownBaseFormat(tablet.format)) {
       return Damaged(kHeaderBytes, StrCat("tablet ", i, " has the unknown format ", tablet.format));
     }
     if (tablet.file_number >= manifest.next_file) {

@@ -28,7 +28,7 @@
 namespace trifecta::storage {
 
 inline constexpr uint32_t kManifestFormat = 1;
-// Of a manifest that names a base file of kExtendedBaseFormat, or has a bound that is an extended
+// Of a manifest that names a base file above kBaseFormat, or has a bound that is an extended
 // key. Release bcc00388 would discard such a base file as corrupt; it refuses this manifest first.
 inline constexpr uint32_t kExtendedManifestFormat = 2;
 

@@ -7,6 +7,8 @@
 #include <optional>
 
 #include "storage/base/file_names.h"
+#include "storage/base/item.h"
+#include "storage/base/key.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file_builder.h"
 #include "storage/tablet/base_salvage.h"
@@ -23,13 +25,21 @@ double CountedBytesOf(const Tablet& tablet) {
   return static_cast<double>(CountedBytes(tablet.record.file_bytes, ValueBytesOf(tablet)));
 }
 
+// What the item index takes for an entry: its place, and about a byte per byte of text.
+double EstimateIndex(const Entry& entry) {
+  if (!IsItemBody(entry.value.bytes())) return 0;
+  const ItemView item({}, entry.value.bytes());
+  const size_t text_is_id = item.text().empty() ? TextOf(entry.word).size() : 0;
+  return static_cast<double>(10 + text_is_id + entry.value.size() - item.value().size());
+}
+
 // What an entry takes behind the word `before`. Weights up to 14 take half a byte, others a byte
 // for each seven bits more.
 double EstimateEntry(std::string_view before, const Entry& entry) {
   const auto suffix = static_cast<double>(entry.word.size() - SharedLength(before, entry.word));
   const double weight = entry.weight == 0 ? 0 : std::bit_width(entry.weight) / 7.0;
   return kEntryBytes + kSuffixShrinks * suffix + weight +
-         static_cast<double>(entry.value.size()) / kValueDiscount;
+         static_cast<double>(entry.value.size()) / kValueDiscount + EstimateIndex(entry);
 }
 
 uint64_t CountRange(const Memtable& memtable, std::string_view low, std::string_view end) {

@@ -39,7 +39,7 @@ void MustBeDamage(const Status& status) {
 
 void MustBeValid(const trifecta::WordState& state) {
   Must(state.tombstone ? state.value.empty() : !state.blocked);
-  Must(state.value.size() <= trifecta::kValueBytesMax);
+  Must(state.value.size() <= trifecta::kEntryValueBytesMax);
 }
 
 // An entry takes a byte at least, and a bucket that the trie leads to can be met again and again

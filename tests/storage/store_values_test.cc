@@ -103,10 +103,10 @@ TEST_CASE("A write with an invalid entry is refused whole, and the store goes on
   test::FaultFileSystem files;
   auto store = test::MustOpen(test::SmallStore(&files, dir.path()));
   std::string key = LeadOfWords("shop", 1) + "word";
-  WordState state = Valued(1, kValueBytesMax);
+  WordState state = Valued(1, kEntryValueBytesMax);
   SECTION("a value on a tombstone") { state.tombstone = true; }
   SECTION("a live block") { state.blocked = true; }
-  SECTION("a value that is too long") { state = Valued(1, kValueBytesMax + 1); }
+  SECTION("a value that is too long") { state = Valued(1, kEntryValueBytesMax + 1); }
   SECTION("a weight that is too high") { state.weight = kWeightMax + 1; }
   SECTION("a key that is too long") { key.resize(kKeyBytesMax + 1, 'x'); }
   SECTION("an empty key") { key.clear(); }
@@ -116,7 +116,7 @@ TEST_CASE("A write with an invalid entry is refused whole, and the store goes on
 
   const test::EntryMap largest = {
       {LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), 1) + std::string(kWordBytesMax, 'x'),
-       Valued(2, kValueBytesMax)}};
+       Valued(2, kEntryValueBytesMax)}};
   REQUIRE(test::WriteAll(store.get(), largest).ok());
   store.reset();
   store = test::MustOpen(test::SmallStore(&files, dir.path()));
@@ -127,7 +127,8 @@ TEST_CASE("Values count toward the size of a write") {
   const test::TempDir dir;
   test::FaultFileSystem files;
   const auto store = test::MustOpen(test::SmallStore(&files, dir.path()));
-  const std::vector<Entry> entries(kWriteEntriesMax / 2, Entry("a", Valued(1, kValueBytesMax)));
+  const std::vector<Entry> entries(kWriteEntriesMax / 2,
+                                   Entry("a", Valued(1, kEntryValueBytesMax)));
   CHECK(store->Write(entries, {}).code() == StatusCode::kTooLarge);
   CHECK(store->Write(std::span(entries).first(1), {}).ok());
 }
@@ -136,19 +137,19 @@ TEST_CASE("A memtable counts the bytes of values, and an increment does not copy
   constexpr size_t kEntries = 500;
   Epoch epoch;
   Memtable distinct(&epoch, 1), incremented(&epoch, 1);
-  for (const auto& [word, state] : ValuedWords(kEntries, kValueBytesMax)) {
+  for (const auto& [word, state] : ValuedWords(kEntries, kEntryValueBytesMax)) {
     distinct.Apply({word, state}, {});
   }
-  CHECK(distinct.bytes() >= kEntries * kValueBytesMax);
+  CHECK(distinct.bytes() >= kEntries * kEntryValueBytesMax);
 
-  Entry entry("a", Valued(1, kValueBytesMax));
+  Entry entry("a", Valued(1, kEntryValueBytesMax));
   entry.weight_version = entry.version;
   while (entry.weight < kEntries) {
     ++entry.weight;
     REQUIRE(incremented.Apply(entry, {}).applied);
   }
   CHECK(incremented.Find("a")->state() == entry);
-  CHECK(incremented.bytes() < kEntries * kValueBytesMax / 10);
+  CHECK(incremented.bytes() < kEntries * kEntryValueBytesMax / 10);
 }
 
 TEST_CASE("Values are replayed over many batches, and count a quarter toward a tablet's size") {

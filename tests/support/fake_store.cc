@@ -76,7 +76,7 @@ Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
     for (size_t i = 0; i < entries.size(); ++i) {
       assert(ValidateKey(entries[i].word).ok());
       assert(entries[i].tombstone ? entries[i].value.empty() : !entries[i].blocked);
-      assert(entries[i].value.size() <= kValueBytesMax);
+      assert(entries[i].value.size() <= kEntryValueBytesMax);
       const WriteOutcome outcome = Apply(entries[i], &applied);
       if (!outcomes.empty()) outcomes[i] = outcome;
     }

@@ -9,9 +9,10 @@ table="
 storage/base:
 storage/log: storage/base
 storage/match: storage/base
-storage/memtable: storage/base storage/match
-storage/tablet: storage/base storage/match storage/memtable
-storage: storage/base storage/log storage/match storage/memtable storage/tablet
+storage/index: storage/base storage/match
+storage/memtable: storage/base storage/match storage/index
+storage/tablet: storage/base storage/match storage/index storage/memtable
+storage: storage/base storage/log storage/match storage/index storage/memtable storage/tablet
 storage/check: storage storage/base storage/log storage/memtable storage/tablet
 net/tls: storage/base
 net: storage/base net/tls

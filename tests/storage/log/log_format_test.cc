@@ -231,7 +231,7 @@ TEST_CASE("Records that break the rules are refused although the checksum is rig
 
 TEST_CASE("Values, blocks and keys with leads come back, and need a segment of version 3") {
   const OwnedFrame extended = {
-      {"a", WordState::Added({1, 1}, 7, Value(std::string(kValueBytesMax, 'v')))},
+      {"a", WordState::Added({1, 1}, 7, Value(std::string(kEntryValueBytesMax, 'v')))},
       {"b", WordState::Added({1, 1}, kNoWeight, Value(std::string(1, '\0')))},
       {"c", WordState::Blocked({2, 1})},
       {"\x03word", {3, 1}}};
@@ -261,7 +261,7 @@ TEST_CASE("Records with an invalid value or block are refused") {
   CHECK_FALSE(accepted(kTombstone | kHasValue, "\x01v"));
   CHECK_FALSE(accepted(kHasValue, std::string(1, '\0')));
   CHECK_FALSE(accepted(kHasValue, "\x02v"));
-  CHECK_FALSE(accepted(kHasValue, "\x81\x20" + std::string(kValueBytesMax + 1, 'v')));
+  CHECK_FALSE(accepted(kHasValue, "\x81\x3a" + std::string(kEntryValueBytesMax + 1, 'v')));
 }
 
 }  // namespace

@@ -1,0 +1,52 @@
+#include "storage/item_indexer.h"
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+#include <vector>
+
+namespace trifecta::storage {
+
+void ItemIndexer::OnApplied(const MemtableSet& active) {
+  constexpr uint64_t kForegroundTailMax = 32;
+  for (const MemtableSet::Part& part : active.parts()) {
+    RecentItems* const items = part.memtable->items();
+    if (items == nullptr) continue;
+    const uint64_t tail = [&] {
+      const Epoch::Guard guard(layers_->epoch());
+      return items->tail_size();
+    }();
+    if (!background_) {
+      if (tail >= kForegroundTailMax) items->Index();
+    } else if (tail > 0) {
+      if (task_ == nullptr) {
+        task_ = std::make_unique<BackgroundTask>([this] {
+          IndexAndPause();
+          return true;
+        });
+      }
+      return task_->Request();
+    }
+  }
+}
+
+// The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.
+void ItemIndexer::IndexAndPause() {
+  using Clock = std::chrono::steady_clock;
+  constexpr Clock::duration kPauseMin = std::chrono::milliseconds(5);
+  constexpr Clock::duration kPauseMax = std::chrono::milliseconds(250);
+  const Clock::time_point began = Clock::now();
+  std::vector<std::shared_ptr<RecentItems>> all;
+  {
+    const Epoch::Guard guard(layers_->epoch());
+    const View& view = layers_->view();
+    for (const MemtableSet::Part& part : view.active.parts()) {
+      if (RecentItems* items = part.memtable->items()) all.push_back(items->shared_from_this());
+    }
+  }
+  for (const std::shared_ptr<RecentItems>& items : all) items->Index();
+  all.clear();
+  std::this_thread::sleep_for(std::clamp(2 * (Clock::now() - began), kPauseMin, kPauseMax));
+}
+
+}  // namespace trifecta::storage

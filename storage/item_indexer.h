@@ -1,0 +1,28 @@
+// Decides when the items that were written to the memtables are indexed
+// (storage/memtable/recent_items.h). Searches are correct whether or not it keeps up.
+#pragma once
+
+#include <memory>
+
+#include "storage/background_task.h"
+#include "storage/layers.h"
+
+namespace trifecta::storage {
+
+class ItemIndexer {
+ public:
+  // `layers` outlives it. Without `background`, the writers do the indexing.
+  ItemIndexer(Layers* layers, bool background) : layers_(layers), background_(background) {}
+
+  // Call it after entries were applied to `active`, with Layers::mutex() held.
+  void OnApplied(const MemtableSet& active);
+
+ private:
+  void IndexAndPause();
+
+  Layers* const layers_;
+  const bool background_;
+  std::unique_ptr<BackgroundTask> task_;  // started by the first item
+};
+
+}  // namespace trifecta::storage

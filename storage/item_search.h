@@ -1,0 +1,84 @@
+// Top-k search of the items of one collection, across all layers of a view.
+//
+// The runs of the memtables, the base files and the tails are read in turn into one list of the
+// best results. An index yields its matches best first, so it is left at the first one that cannot
+// enter the list. A match that a memtable supersedes is skipped. The tails come last, so that they
+// include whatever superseded an item while the search ran.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "storage/index/index_scan.h"
+#include "storage/match/deadline.h"
+#include "storage/store.h"
+#include "storage/view.h"
+
+namespace trifecta::storage {
+
+// One search, inside a guard of the epoch.
+class ItemSearch {
+ public:
+  // `options` has `items`. Both arguments outlive the search.
+  ItemSearch(const View& view, const SearchOptions& options, size_t limit);
+
+  Status Fill(Page* page);
+
+  // Whether so many matches were superseded that a checkpoint would be worth its cost.
+  bool wants_checkpoint() const { return superseded_ > 1'000 + 4 * limit_; }
+
+ private:
+  struct Hit {
+    Closeness closeness;
+    uint32_t length;
+    uint64_t hash;                  // of the key
+    uint32_t key_begin, key_bytes;  // in keys_
+    uint64_t weight;
+    Version version, weight_version;
+    std::string_view body;
+  };
+  using ReadSnapshot = std::pair<const RecentItems*, const RecentItems::Snapshot*>;
+  class RunSource;
+  class FileSource;
+
+  // Calls `visit(items)` for the memtables that may hold items of the collection.
+  template <typename Visit>
+  Status VisitMemtables(const Visit& visit) const;
+  // Adds the results with at least `errors_min` errors.
+  Status SearchLayers(ItemMatcher* matcher, unsigned errors_min);
+  template <typename Source>
+  Status SearchIndex(std::string_view bytes, Source& source, const ItemMatcher& matcher,
+                     unsigned errors_min);
+  // The first rank that follows the cursor among matches with as many errors as it has.
+  template <typename Source>
+  Result<uint32_t> FirstRankAfter(const ItemIndex& index, Source& source) const;
+  // Matches the newest record of the key of `record`, and offers it.
+  void Judge(const MemtableRecord* record, ItemMatcher* matcher);
+
+  RankedWord RankOf(const Hit& hit) const;
+  bool MayEnter(const RankedWord& rank) const {
+    return hits_.size() < limit_ || ComesFirst(rank, RankOf(hits_.back()));
+  }
+  bool Has(std::string_view key, uint64_t hash) const;
+  // The result follows the cursor and may enter. Of two states of a key, the first one stays.
+  void Offer(const RankedWord& rank, uint64_t hash, const WordState& state, std::string_view body);
+
+  const View& view_;
+  const SearchOptions& options_;
+  const std::string_view lead_;
+  const size_t limit_;
+  std::optional<RankedWord> after_;
+  Deadline deadline_;
+  std::vector<ReadSnapshot> snapshots_;  // whose runs were searched
+  IndexScan scan_;
+  std::vector<Hit> hits_;  // best first
+  std::string keys_;
+  size_t superseded_ = 0;
+};
+
+}  // namespace trifecta::storage

@@ -1,0 +1,185 @@
+#include "storage/match/terms.h"
+
+#include <algorithm>
+#include <array>
+
+#include "storage/base/word.h"
+#include "storage/match/fold_table.h"
+#include "storage/match/query.h"
+
+namespace trifecta::storage {
+namespace {
+
+enum class LetterKind : uint8_t {
+  kSpace,
+  kPunctuation,
+  kApostrophe,
+  kLetter,    // or digit
+  kSuffix,    // + and #, as in C++ and C#
+  kUnspaced,  // a letter of a script without spaces, or an emoji
+  kNothing,   // a character that folding removes
+};
+
+struct LetterRange {
+  char32_t first, last;
+  LetterKind kind;
+};
+
+// Of folded letters beyond ASCII, in order. All others are kLetter.
+constexpr auto kLetterRanges = [] {
+  using enum LetterKind;
+  return std::to_array<LetterRange>({
+      {0x80, 0xbf, kPunctuation},      // Latin-1 signs
+      {0xd7, 0xd7, kPunctuation},      // multiplication
+      {0xf7, 0xf7, kPunctuation},      // division
+      {0x55a, 0x55f, kPunctuation},    // Armenian
+      {0x589, 0x58a, kPunctuation},    //
+      {0x60c, 0x60d, kPunctuation},    // Arabic
+      {0x61b, 0x61f, kPunctuation},    //
+      {0x66a, 0x66d, kPunctuation},    //
+      {0x6d4, 0x6d4, kPunctuation},    //
+      {0x964, 0x965, kPunctuation},    // dandas
+      {0xe00, 0xeff, kUnspaced},       // Thai, Lao
+      {0xf04, 0xf14, kPunctuation},    // Tibetan
+      {0x1000, 0x109f, kUnspaced},     // Myanmar
+      {0x1360, 0x1368, kSpace},        // Ethiopic
+      {0x1680, 0x1680, kSpace},        // Ogham
+      {0x1780, 0x17ff, kUnspaced},     // Khmer
+      {0x2000, 0x200a, kSpace},        //
+      {0x200b, 0x25ff, kPunctuation},  // and currencies, arrows, mathematics, shapes
+      {0x2600, 0x27bf, kUnspaced},     // emoji
+      {0x27c0, 0x2bff, kPunctuation},  // arrows, mathematics
+      {0x2e00, 0x2e7f, kPunctuation},  //
+      {0x2e80, 0x2fdf, kUnspaced},     // Han radicals
+      {0x3000, 0x3004, kSpace},        // ideographic space, comma and full stop
+      {0x3005, 0x3007, kUnspaced},     // iteration marks, zero
+      {0x3008, 0x303f, kPunctuation},  // brackets
+      {0x3040, 0x312f, kUnspaced},     // kana, Bopomofo
+      {0x31a0, 0x31ff, kUnspaced},     //
+      {0x3400, 0x9fff, kUnspaced},     // Han
+      {0xf900, 0xfaff, kUnspaced},     //
+      {0xfe10, 0xfe6f, kPunctuation},  //
+      {0x1f000, 0x1faff, kUnspaced},   // emoji
+      {0x20000, 0x3ffff, kUnspaced},   // Han
+  });
+}();
+
+bool IsAsciiDigit(char32_t letter) { return letter >= '0' && letter <= '9'; }
+
+LetterKind KindOfLetter(char32_t letter) {
+  using enum LetterKind;
+  if ((letter >= 'a' && letter <= 'z') || IsAsciiDigit(letter)) return kLetter;
+  if (letter <= ' ') return kSpace;
+  if (letter == '+' || letter == '#') return kSuffix;
+  if (letter < 0x80) return letter == '\'' ? kApostrophe : kPunctuation;
+  const auto* const range = std::ranges::lower_bound(kLetterRanges, letter, {}, &LetterRange::last);
+  return range != kLetterRanges.end() && range->first <= letter ? range->kind : kLetter;
+}
+
+// Calls `visit(letter, kind, begin, end)` for each folded letter, with the bytes of its character.
+// Text that is not valid UTF-8 ends at its first byte beyond ASCII.
+template <typename Visit>
+void VisitLetters(std::string_view text, const Visit& visit) {
+  bool is_validated = false;
+  for (size_t begin = 0; begin < text.size();) {
+    if (const auto byte = static_cast<uint8_t>(text[begin]); byte < 0x80) {
+      const char32_t letter = FoldTable::FoldAscii(byte);
+      visit(letter, KindOfLetter(letter), begin, begin + 1);
+      ++begin;
+      continue;
+    }
+    std::string_view rest = text.substr(begin);
+    if (!std::exchange(is_validated, true) && !IsValidUtf8(rest)) return;
+    const Letters letters = FoldTable::Full().Fold(TakeCharacter(&rest));
+    const size_t end = text.size() - rest.size();
+    if (letters.empty()) visit(0, LetterKind::kNothing, begin, end);
+    for (const char32_t letter : letters) visit(letter, KindOfLetter(letter), begin, end);
+    begin = end;
+  }
+}
+
+void AppendLetter(char32_t letter, std::string* to) {
+  if (letter < 0x80) return to->push_back(static_cast<char>(letter));
+  const int following = letter < 0x800 ? 1 : letter < 0x10000 ? 2 : 3;
+  to->push_back(static_cast<char>(0xff80 >> following | letter >> 6 * following));
+  for (int i = following - 1; i >= 0; --i) {
+    to->push_back(static_cast<char>(0x80 | (letter >> 6 * i & 0x3f)));
+  }
+}
+
+// A + or # that does not follow a part is punctuation.
+LetterKind KindAfter(LetterKind previous, LetterKind kind) {
+  using enum LetterKind;
+  return kind == kSuffix && previous != kLetter && previous != kSuffix ? kPunctuation : kind;
+}
+
+}  // namespace
+
+void ItemTerms::Assign(std::string_view text) {
+  using enum LetterKind;
+  letters_.clear();
+  terms_.clear();
+  sources_.clear();
+  size_t chunk = 0;  // its first term
+  LetterKind previous = kSpace;
+  VisitLetters(text, [&](char32_t letter, LetterKind kind, size_t begin, size_t end) {
+    if (kind == kNothing) {
+      // An accent is highlighted with its letter.
+      if (!sources_.empty() && sources_.back().end == begin) sources_.back().end = end;
+      return;
+    }
+    kind = KindAfter(previous, kind);
+    if (kind == kSpace) {
+      EndChunk(std::exchange(chunk, terms_.size()));
+    } else if (kind != kPunctuation && kind != kApostrophe) {
+      if (kind == kUnspaced || (kind == kLetter && previous != kLetter)) {
+        // Until the chunk ends, `end` holds the number of letters at which the term is cut.
+        const size_t most = kind == kUnspaced ? kUnspacedTermLettersMax : kTermLettersMax;
+        terms_.push_back({static_cast<uint32_t>(letters_.size()), static_cast<uint32_t>(most)});
+      }
+      AppendLetter(letter, &letters_);
+      if (keeps_sources_) {
+        sources_.resize(letters_.size(),
+                        {static_cast<uint32_t>(begin), static_cast<uint32_t>(end)});
+      }
+    }
+    previous = kind;
+  });
+  EndChunk(chunk);
+}
+
+void ItemTerms::EndChunk(size_t first) {
+  for (size_t i = first; i < terms_.size(); ++i) {
+    const std::string_view rest = std::string_view(letters_).substr(terms_[i].begin);
+    const std::string_view cut = rest.size() <= terms_[i].end ? "" : ShardRoot(rest, terms_[i].end);
+    terms_[i].end = terms_[i].begin + static_cast<uint32_t>((cut.empty() ? rest : cut).size());
+  }
+}
+
+std::vector<QueryTerm> TermsOfQuery(std::string_view query) {
+  using enum LetterKind;
+  std::vector<QueryTerm> terms;
+  size_t letters = 0;  // of the last term
+  LetterKind previous = kSpace;
+  VisitLetters(query, [&](char32_t letter, LetterKind kind, size_t, size_t) {
+    if (kind == kNothing) return;
+    kind = KindAfter(previous, kind);
+    const bool is_in_word = previous == kLetter || previous == kApostrophe;
+    if (kind == kApostrophe && !is_in_word) kind = kPunctuation;
+    const bool continues_run = previous == kUnspaced && letters < kUnspacedTermLettersMax;
+    previous = kind;
+    if (kind != kLetter && kind != kSuffix && kind != kUnspaced) return;
+    if ((kind == kLetter && !is_in_word) || (kind == kUnspaced && !continues_run)) {
+      terms.push_back({{}, Pattern::kErrorsMax});
+      letters = 0;
+    }
+    if (kind != kLetter || IsAsciiDigit(letter)) terms.back().typos_max = 0;
+    if (letters++ < kTermLettersMax) AppendLetter(letter, &terms.back().text);
+  });
+  for (QueryTerm& term : terms) {
+    term.typos_max = std::min(term.typos_max, TyposWorthTrying(term.text));
+  }
+  return terms;
+}
+
+}  // namespace trifecta::storage
