@@ -2,6 +2,7 @@
 
 #include <simdjson.h>
 
+#include <algorithm>
 #include <charconv>
 #include <cmath>
 #include <cstdlib>
@@ -281,6 +282,21 @@ Result<std::string> ValueOf(std::string_view source) {
   return value;
 }
 
+// `member` is at `index` in the object `text`.
+Status ReadWeight(const dom::key_value_pair& member, std::string_view text, size_t index,
+                  std::optional<uint64_t>* number) {
+  double value;
+  if (!member.value.is_number() || member.value.get(value) != simdjson::SUCCESS) {
+    return Malformed(StrCat("\"", member.key, "\" is not a number"));
+  }
+  Result<uint64_t> weight = WeightOf(value);
+  if (weight.ok() && member.value.is_double()) {  // which may be whole only since it is rounded
+    weight = ParseWeight(FirstNumber(MemberSource(text, index)));
+  }
+  if (weight.ok()) *number = *weight;
+  return weight.status();
+}
+
 // `root` was parsed from `text`.
 Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_view known) {
   dom::object members;
@@ -326,19 +342,97 @@ Result<WordObject> WordOf(dom::element root, std::string_view text, std::string_
     }
     std::optional<uint64_t>* const number = weighs ? &object.weight : &object.increment;
     if (*number) return Malformed(StrCat("the member \"", member.key, "\" is given twice"));
-    double value;
-    if (!member.value.is_number() || member.value.get(value) != simdjson::SUCCESS) {
-      return Malformed(StrCat("\"", member.key, "\" is not a number"));
-    }
-    Result<uint64_t> weight = WeightOf(value);
-    if (weight.ok() && member.value.is_double()) {  // which may be whole only since it is rounded
-      weight = ParseWeight(FirstNumber(MemberSource(text, index)));
-    }
-    if (!weight.ok()) return weight.status();
-    *number = *weight;
+    TRIFECTA_RETURN_IF_ERROR(ReadWeight(member, text, index, number));
   }
   if (!has_word && known.empty())
     return Malformed("no member \"word\": expected {\"word\": \"...\"}");
+  return object;
+}
+
+Status WrongItemType(std::string_view member, std::string_view expected) {
+  return {StatusCode::kInvalidItem, StrCat("\"", member, "\" must be ", expected)};
+}
+
+Status ReadStrings(const dom::key_value_pair& member, std::vector<std::string>* strings) {
+  dom::array array;
+  if (member.value.get(array) != simdjson::SUCCESS) {
+    return WrongItemType(member.key, "an array of strings");
+  }
+  for (const dom::element element : array) {
+    if (!element.is_string()) return WrongItemType(member.key, "an array of strings");
+    strings->emplace_back(std::string_view(element));
+  }
+  return Status::Ok();
+}
+
+// `member` is at `index` in the object `text`, is not null, and has a known name.
+Status ReadItemMember(const dom::key_value_pair& member, std::string_view text, size_t index,
+                      ItemObject* object) {
+  Item& item = object->item;
+  const std::string_view name = member.key;
+  if (name == "weight") return ReadWeight(member, text, index, &object->weight);
+  if (name == "increment") return ReadWeight(member, text, index, &object->increment);
+  if (name == "aliases") return ReadStrings(member, &item.aliases);
+  if (name == "tags") return ReadStrings(member, &item.tags);
+  if (name == "value") {
+    Result<std::string> value = ValueOf(MemberSource(text, index));
+    if (value.ok()) item.value = std::move(*value);
+    return value.status();
+  }
+  if (name == "blocked") {
+    if (!member.value.is_bool()) return Malformed("\"blocked\" is not true or false");
+    object->blocked = bool(member.value);
+    return Status::Ok();
+  }
+  std::string& field = name == "id" ? item.id : item.text;
+  if (member.value.is_string()) {
+    field = std::string_view(member.value);
+    if (field.empty()) return {StatusCode::kInvalidItem, StrCat(name, " is empty")};
+    return Status::Ok();
+  }
+  if (name == "text") return WrongItemType(name, "a string");
+  // From the source, so that an id beyond 64 bits keeps its digits.
+  if (member.value.is_number()) field = FirstNumber(MemberSource(text, index));
+  if (!field.empty() && field.find_first_of(".eE") == std::string::npos) return Status::Ok();
+  return WrongItemType(name, "a string or an integer");
+}
+
+// `root` was parsed from `text`.
+Result<ItemObject> ItemOf(dom::element root, std::string_view text, std::string_view known_id) {
+  constexpr std::string_view kNames[] = {"id",   "text",  "weight",    "aliases",
+                                         "tags", "value", "increment", "blocked"};
+  dom::object members;
+  if (root.get(members) != simdjson::SUCCESS) {
+    return Malformed("not an object: expected {\"text\": \"...\"}");
+  }
+  ItemObject object;
+  unsigned seen = 0;
+  size_t index = 0;
+  for (dom::key_value_pair member : members) {
+    const auto* const name = std::ranges::find(kNames, member.key);
+    if (name == std::end(kNames)) {
+      return Malformed(StrCat("unknown member \"", member.key, "\": an item has ",
+                              StrJoin(kNames, ", "), "; put other data in \"value\""));
+    }
+    const unsigned bit = 1U << (name - kNames);
+    if ((std::exchange(seen, seen | bit) & bit) != 0) {
+      return Malformed(StrCat("the member \"", member.key, "\" is given twice"));
+    }
+    if (!member.value.is_null()) {
+      TRIFECTA_RETURN_IF_ERROR(ReadItemMember(member, text, index, &object));
+    }
+    ++index;
+  }
+  Item& item = object.item;
+  std::erase(item.aliases, "");
+  if (item.id.empty()) item.id = known_id.empty() ? item.text : known_id;
+  if (!known_id.empty() && item.id != known_id) {
+    return Malformed("\"id\" differs from the id in the path or query");
+  }
+  const bool is_id_alone =
+      !item.id.empty() && item.aliases.empty() && item.tags.empty() && item.value.empty();
+  if (item.text.empty() && !is_id_alone) return MissingItemText();
+  TRIFECTA_RETURN_IF_ERROR(item.text.empty() ? ValidateItemId(item.id) : ValidateItem(item));
   return object;
 }
 
@@ -354,6 +448,24 @@ void AppendJsonString(std::string* to, std::string_view text) {
     text.remove_prefix(plain + 1);
   }
   to->push_back('"');
+}
+
+void AppendJsonStrings(std::string* to, std::span<const std::string_view> texts) {
+  to->push_back('[');
+  for (size_t i = 0; i < texts.size(); ++i) {
+    if (i > 0) to->push_back(',');
+    AppendJsonString(to, texts[i]);
+  }
+  to->push_back(']');
+}
+
+void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight) {
+  AppendJsonString(&to->append(R"("id":)"), item.id());
+  AppendJsonString(&to->append(R"(,"text":)"), item.text());
+  StrAppend(to, R"(,"weight":)", weight);
+  if (!item.aliases().empty()) AppendJsonStrings(&to->append(R"(,"aliases":)"), item.aliases());
+  if (!item.tags().empty()) AppendJsonStrings(&to->append(R"(,"tags":)"), item.tags());
+  if (!item.value().empty()) to->append(R"(,"value":)").append(item.value());
 }
 
 void JsonWriter::Separate() {
@@ -467,6 +579,13 @@ Result<WordObject> ParseWordObject(std::string_view text, std::string_view known
   return WithDocument<WordObject>(text,
                                   [&](dom::element root) { return WordOf(root, text, known); });
 }
+
+Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id) {
+  return WithDocument<ItemObject>(text,
+                                  [&](dom::element root) { return ItemOf(root, text, known_id); });
+}
+
+Status MissingItemText() { return {StatusCode::kInvalidItem, "the item has no \"text\""}; }
 
 Result<std::string> ParseValue(std::string_view text) {
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());

@@ -4,17 +4,23 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
 
+#include "storage/base/item.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
 
 // Appends `text` as a JSON string, quotes included. `text` must be valid UTF-8.
 void AppendJsonString(std::string* to, std::string_view text);
+void AppendJsonStrings(std::string* to, std::span<const std::string_view> texts);
+
+// Appends the members of an item's object, without braces. Empty ones are omitted.
+void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight);
 
 // Writes one document: Begin/End pairs nest, Key comes before each value of an object, commas are
 // put by the writer. Output is compact, on one line.
@@ -83,6 +89,20 @@ struct WordObject {
 // Where the word is known already (`known` is not empty) the object need not have it, and
 // kInvalidArgument is also for one that has another.
 Result<WordObject> ParseWordObject(std::string_view text, std::string_view known = {});
+
+// What an item's body or NDJSON line holds.
+struct ItemObject {
+  // Valid, or with nothing but a valid id: that is enough to count, block or delete an item.
+  Item item;
+  std::optional<uint64_t> weight{}, increment{};
+  std::optional<bool> blocked{};
+};
+
+// Fails like ParseWordObject, and with kInvalidItem. Null members and empty aliases count as
+// absent. The id defaults to `known_id`, then to the text.
+Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id = {});
+// For an object without a text where one is required.
+Status MissingItemText();
 
 // One JSON document as the value of an entry: see WordObject::value. Fails with kInvalidValue.
 Result<std::string> ParseValue(std::string_view text);

@@ -101,6 +101,17 @@ Result<SearchScope> SearchKeys::Verify(std::string_view key, uint64_t now) const
   return ScopeOfClaims(*claims);
 }
 
+std::vector<std::string> TagsOfVerifiedKey(std::string_view key) {
+  if (!HasFormOfSearchKey(key) || key.size() > kSearchKeyBytesMax) return {};
+  const size_t begin = key.find('.') + 1;
+  const std::string text = DecodeBase64Url(key.substr(begin, key.rfind('.') - begin)).value_or("");
+  // Most keys have none. The name of a claim may be written with escapes.
+  if (text.find("tags") == std::string::npos && text.find('\\') == std::string::npos) return {};
+  const Result<JsonValue> claims = ParseJson(text);
+  Result<SearchScope> scope = claims.ok() ? ScopeOfClaims(*claims) : claims.status();
+  return scope.ok() ? std::move(scope->tags) : std::vector<std::string>();
+}
+
 bool HasFormOfSearchKey(std::string_view text) { return std::ranges::count(text, '.') == 2; }
 
 }  // namespace trifecta::net

@@ -42,6 +42,9 @@ class SearchKeys {
   std::vector<HmacSha256> secrets_;
 };
 
+// The tags of a key that Verify has accepted, without verifying it again. None for other text.
+std::vector<std::string> TagsOfVerifiedKey(std::string_view key);
+
 // Whether `text` has the three parts of a key, whatever they contain.
 bool HasFormOfSearchKey(std::string_view text);
 

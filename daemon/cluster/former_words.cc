@@ -109,7 +109,7 @@ Result<std::optional<std::string>> FormerWords::LeadInCluster(const storage::Sto
   if (!record.ok()) return record.status();
   if (!record->exists || record->generation != key.generation) return std::optional<std::string>();
   const Result<Scope> scope = parts_.coordinator->collections().ResolveAndWait(
-      {std::string(key.name)}, Access::kAddWords, {});
+      {std::string(key.name), {}, record->settings.type}, Access::kAddWords, {});
   if (!scope.ok()) return scope.status();
   return std::optional(key.is_block_list ? LeadOfBlocks(scope->lead) : scope->lead);
 }

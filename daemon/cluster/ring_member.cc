@@ -45,7 +45,7 @@ bool MayStore(std::string_view request) {
   using replication::RequestKind;
   const Result<RequestKind> kind = replication::KindOf(request);
   return kind.ok() && (*kind == RequestKind::kWrite || *kind == RequestKind::kIncrement ||
-                       *kind == RequestKind::kInsert);
+                       *kind == RequestKind::kInsert || *kind == RequestKind::kIncrementItems);
 }
 
 // From what a peer answers (net/peer/peer_refusal.h).

@@ -35,41 +35,73 @@ std::string BlockList::IndexKey(std::string_view key) const {
   return StrCat(LeadOfBlocks(lead_), TextOf(key));
 }
 
-Status BlockList::Block(const WordList& list, std::vector<Written>* written) {
+struct BlockList::Earlier {
+  std::vector<std::string> index_keys;
+  std::vector<Lookup> states;
+  std::vector<Lookup> contents;  // the state, or what the block remembers
+};
+
+Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_view> keys) {
   std::vector<std::string> index;
-  for (const std::string_view key : list.words) index.push_back(IndexKey(key));
-  const Result<std::vector<Lookup>> states = coordinator_->States(list.words, options_);
+  for (const std::string_view key : keys) index.push_back(IndexKey(key));
+  Result<std::vector<Lookup>> states = coordinator_->States(keys, options_);
   if (!states.ok()) return states.status();
-  const Result<std::vector<Lookup>> remembered = coordinator_->States(ViewsOf(index), options_);
-  if (!remembered.ok()) return remembered.status();
+  Result<std::vector<Lookup>> contents = coordinator_->States(ViewsOf(index), options_);
+  if (!contents.ok()) return contents.status();
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (!(*states)[i].blocked) (*contents)[i] = (*states)[i];
+  }
+  return Earlier{std::move(index), std::move(*states), std::move(*contents)};
+}
+
+Status BlockList::Block(const WordList& list, std::vector<Written>* written) {
+  const Result<Earlier> earlier = ReadEarlier(list.words);
+  if (!earlier.ok()) return earlier.status();
   Contents contents;
-  for (size_t i = 0; i < index.size(); ++i) {
-    contents.Add(list, i, (*states)[i].blocked ? (*remembered)[i] : (*states)[i]);
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    contents.Add(list, i, earlier->contents[i]);
     if (contents.weights.back() == kNoWeight) contents.weights.back() = 0;
   }
   TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
-      WriteKind::kAdd, {ViewsOf(index), contents.weights, contents.values}, options_, written));
+      WriteKind::kAdd, {ViewsOf(earlier->index_keys), contents.weights, contents.values}, options_,
+      written));
   TRIFECTA_RETURN_IF_ERROR(
       coordinator_->WriteAndWait(WriteKind::kBlock, {list.words}, options_, written));
   for (Written& one : *written) one.blocked = true;
   return Status::Ok();
 }
 
-Status BlockList::Unblock(const WordList& list, std::vector<Written>* written) {
-  std::vector<std::string> index;
-  for (const std::string_view key : list.words) index.push_back(IndexKey(key));
-  const Result<std::vector<Lookup>> states = coordinator_->States(list.words, options_);
-  if (!states.ok()) return states.status();
-  const Result<std::vector<Lookup>> remembered = coordinator_->States(ViewsOf(index), options_);
-  if (!remembered.ok()) return remembered.status();
+Status BlockList::Unblock(const WordList& list, replication::CollectionType type,
+                          std::vector<Written>* written) {
+  const Result<Earlier> earlier = ReadEarlier(list.words);
+  if (!earlier.ok()) return earlier.status();
+  std::vector<std::string_view> added, lifted;
+  std::vector<size_t> places;  // of `added` in the list
   Contents contents;
-  for (size_t i = 0; i < index.size(); ++i) {
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    if (type == replication::CollectionType::kItems && list.value(i).empty() &&
+        earlier->contents[i].value.empty()) {
+      if (earlier->states[i].blocked) lifted.push_back(list.words[i]);
+      continue;
+    }
+    added.push_back(list.words[i]);
+    places.push_back(i);
     // A live word keeps its value, so that repeating the request does not lose what it restored.
-    contents.Add(list, i, (*states)[i].blocked ? (*remembered)[i] : (*states)[i]);
-    if ((*states)[i].live()) contents.weights.back() = list.weight(i);
+    contents.Add(list, i, earlier->contents[i]);
+    if (earlier->states[i].live()) contents.weights.back() = list.weight(i);
   }
-  return coordinator_->WriteAndWait(
-      WriteKind::kAdd, {list.words, contents.weights, contents.values}, options_, written);
+  std::vector<Written> each;
+  if (!lifted.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(
+        coordinator_->WriteAndWait(WriteKind::kDelete, {lifted}, options_, &each));
+  }
+  if (!added.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
+        WriteKind::kAdd, {added, contents.weights, contents.values}, options_, &each));
+  }
+  written->assign(list.words.size(), {.existed = true});
+  for (size_t i = 0; i < places.size(); ++i) (*written)[places[i]] = each[i];
+  return Status::Ok();
 }
 
 Result<std::vector<bool>> BlockList::Find(std::span<const std::string_view> keys) {

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "daemon/coordinator/requests.h"
+#include "daemon/replication/catalog.h"
 
 namespace trifecta::daemon {
 
@@ -28,8 +29,10 @@ class BlockList {
 
   // Blocks the words. Each block remembers the weight and value in the list, or else the word's.
   Status Block(const WordList& list, std::vector<Written>* written);
-  // Adds the words. Those that were blocked get back what the list does not give them.
-  Status Unblock(const WordList& list, std::vector<Written>* written);
+  // Adds the words. Those that were blocked get back what the list does not give them. An item
+  // cannot be added without a body: then only its block is lifted, and it counts as existing.
+  Status Unblock(const WordList& list, replication::CollectionType type,
+                 std::vector<Written>* written);
 
   // Which of the words are blocked; empty if none is.
   Result<std::vector<bool>> Find(std::span<const std::string_view> keys);
@@ -44,6 +47,8 @@ class BlockList {
   Result<uint64_t> CountCopiesOf(const std::string& other_lead);
 
  private:
+  struct Earlier;
+  Result<Earlier> ReadEarlier(std::span<const std::string_view> keys);
   std::string IndexKey(std::string_view key) const;
   // Calls `visit(keys, page)` for each page of the blocks under `other_lead`, with the keys that
   // its words have here.

@@ -35,13 +35,13 @@ bool CatalogClient::IsOnlyMember() const {
   return view->IsSole() && view->nodes.size() == 1;
 }
 
-void CatalogClient::Get(const std::string& name, bool create, const CallOptions& options,
-                        OnRecord done) {
+void CatalogClient::Get(const std::string& name, std::optional<replication::CollectionType> create,
+                        const CallOptions& options, OnRecord done) {
   const Millis now = LeaseNow();
   MutexLock lock(&mutex_);
   if (const std::optional<LeasedRecord> leased = leases_.Find(name);
       leased && now < leased->until) {
-    if (leases_.BeginRenewal(name, now)) Enqueue({name, false, CallOptions().DeadlineMillis(), {}});
+    if (leases_.BeginRenewal(name, now)) Enqueue({name, {}, CallOptions().DeadlineMillis(), {}});
     lock.Unlock();
     return done(*leased);
   }
@@ -127,7 +127,7 @@ Result<std::vector<CatalogRecord>> CatalogClient::Fetch(std::span<const Waiter> 
   for (const Waiter& waiter : batch) {
     CatalogRecord& record = created[places[waiter.name]];
     if (!waiter.create || record.exists) continue;
-    record = {record.generation, true, {}};
+    record = {record.generation, true, {*waiter.create}};
     writes.push_back({waiter.name, record});
   }
   *creation = WriteAll(writes, deadline);

@@ -33,8 +33,10 @@ class CatalogClient {
   explicit CatalogClient(const CoordinatorParts& parts);
 
   // Calls `done` once: before returning if the record is leased or local, otherwise on a thread
-  // that may read the store. With `create`, a collection that does not exist is created first.
-  void Get(const std::string& name, bool create, const CallOptions& options, OnRecord done);
+  // that may read the store. With `create`, a collection that does not exist is first created with
+  // that type.
+  void Get(const std::string& name, std::optional<replication::CollectionType> create,
+           const CallOptions& options, OnRecord done);
 
   // The record that this node saw last, however long ago.
   std::optional<CatalogRecord> LastKnown(const std::string& name) const;
@@ -52,7 +54,7 @@ class CatalogClient {
  private:
   struct Waiter {
     std::string name;
-    bool create = false;
+    std::optional<replication::CollectionType> create;
     replication::Millis deadline = 0;
     OnRecord done;  // empty for a renewal
   };

@@ -29,12 +29,14 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
     return Status(StatusCode::kCollectionNotFound,
                   StrCat("collection '", collection.name, "' does not exist"));
   }
-  if (access != Access::kInspect && record.settings.type != CollectionType::kWords) {
+  if (access != Access::kInspect && record.exists && record.settings.type != collection.type) {
     return Status(StatusCode::kWrongCollectionType,
-                  StrCat("collection '", collection.name, "' is of type items and has no words"));
+                  StrCat("collection '", collection.name, "' is of type ",
+                         NameOf(record.settings.type), " and has no ", NameOf(collection.type)));
   }
-  return Scope{collection.name, LeadOfWords(collection.name, generation), generation,
-               record.settings, leased.until};
+  return Scope{collection.name, LeadOfWords(collection.name, generation),
+               generation,      record.settings,
+               leased.until,    record.exists};
 }
 
 Generation GenerationAfter(const CatalogRecord& record) {
@@ -49,6 +51,7 @@ struct Collections::PendingSearch {
   SearchRequest request;
   CallOptions options;
   OnFound done;
+  AdaptSearch adapt;
   // A result that arrived after its scope's safe time, and the generation that it is from.
   std::optional<std::pair<Generation, SearchResult>> unconfirmed{};
 };
@@ -64,9 +67,19 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
                             (access == Access::kInspect || access == Access::kReadWords);
   const bool create = access == Access::kAddWords && !collection.generation;
   catalog_.Get(
-      collection.name, create, options,
-      [this, collection, access, may_be_stale,
+      collection.name, create ? std::optional(collection.type) : std::nullopt, options,
+      [this, collection, access, options, may_be_stale,
        done = std::move(done)](const Result<LeasedRecord>& leased) {
+        // A hidden generation takes its type from the record, so items need one.
+        if (leased.ok() && !leased->record.exists && access == Access::kAddWords &&
+            collection.type == CollectionType::kItems &&
+            collection.generation >= leased->record.generation) {
+          return catalog_.Get(
+              collection.name, collection.type, options,
+              [collection, access, done](const Result<LeasedRecord>& created) {
+                done(created.ok() ? ScopeOf(collection, access, *created) : created.status());
+              });
+        }
         if (leased.ok()) return done(ScopeOf(collection, access, *leased));
         const auto known = may_be_stale ? catalog_.LastKnown(collection.name) : std::nullopt;
         if (!known) return done(leased.status());
@@ -96,12 +109,12 @@ Status Collections::Confirm(Scope* scope, const CallOptions& options) {
 }
 
 void Collections::Search(CollectionRef collection, SearchRequest request,
-                         const CallOptions& options, OnFound done) {
+                         const CallOptions& options, OnFound done, AdaptSearch adapt) {
   if (collection.name.empty()) {
     return coordinator_->Search(std::move(request), options, std::move(done));
   }
-  ResolveSearch(std::make_shared<PendingSearch>(
-      PendingSearch{std::move(collection), std::move(request), options, std::move(done)}));
+  ResolveSearch(std::make_shared<PendingSearch>(PendingSearch{
+      std::move(collection), std::move(request), options, std::move(done), std::move(adapt)}));
 }
 
 void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
@@ -121,6 +134,10 @@ void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
 
 void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, const Scope& scope) {
   SearchRequest request = search->request;
+  if (search->adapt) {
+    const Status adapted = search->adapt(scope.settings.type, &request);
+    if (!adapted.ok()) return search->done(adapted, {});
+  }
   request.prefix.insert(0, scope.lead);
   if (!request.after.empty()) request.after.insert(0, scope.lead);
   coordinator_->Search(std::move(request), search->options,

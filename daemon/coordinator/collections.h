@@ -23,13 +23,14 @@ using replication::CollectionType;
 
 // What a request names.
 struct CollectionRef {
-  std::string name{};                      // valid, or empty for the default collection
-  std::optional<Generation> generation{};  // none: the published one
+  std::string name{};                            // valid, or empty for the default collection
+  std::optional<Generation> generation{};        // none: the published one
+  CollectionType type = CollectionType::kWords;  // what the route applies to
 };
 
 enum class Access {
   kInspect,      // a collection of any type that exists
-  kReadWords,    // a words collection that exists
+  kReadWords,    // a collection of the named type that exists
   kChangeWords,  // the same, but never by a record whose lease has expired
   kAddWords,     // the same, and creates it
 };
@@ -47,6 +48,7 @@ struct Scope {
   CollectionSettings settings{};
   // Nothing of the generation is purged before this time of LeaseNow().
   replication::Millis safe_until = replication::kNever;
+  bool exists = true;  // false for a hidden generation of a new name, whose type is still open
 
   std::string KeyOf(std::string_view word) const { return lead + std::string(word); }
 };
@@ -63,9 +65,12 @@ class Collections {
   void Resolve(const CollectionRef& collection, Access access, const CallOptions& options,
                OnScope done);
 
+  // Completes or refuses the search of a named collection once its type is known.
+  using AdaptSearch = std::function<Status(CollectionType type, SearchRequest* request)>;
+
   // Coordinator::Search within a collection. The request has words, and the result has keys.
   void Search(CollectionRef collection, SearchRequest request, const CallOptions& options,
-              OnFound done);
+              OnFound done, AdaptSearch adapt = nullptr);
 
   // Calls `done` once no node trusts a record from before a Drop or Publish that has just returned.
   // Only then may the change be acknowledged.

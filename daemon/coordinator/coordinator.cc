@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 #include <future>
+#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
@@ -16,6 +17,7 @@
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "net/ring/preference.h"
+#include "storage/base/item.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -66,10 +68,34 @@ void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOption
   if (status) done(*status, written);
 }
 
-std::optional<Status> Coordinator::Start(WriteKind kind, const WordList& list,
-                                         const CallOptions& options, const OnWritten& done,
-                                         std::vector<Written>* written) {
+Status Coordinator::CompleteWeights(const CallOptions& options, WordList* list,
+                                    std::vector<uint64_t>* weights) {
+  const auto lacks_weight = [list](size_t i) {
+    return list->weight(i) == kNoWeight && IsItemBody(list->values[i].bytes());
+  };
+  std::vector<std::string_view> keys;
+  for (size_t i = 0; i < list->values.size(); ++i) {
+    if (lacks_weight(i)) keys.push_back(list->words[i]);
+  }
+  if (keys.empty()) return Status::Ok();
+  const Result<std::vector<Lookup>> states = States(keys, options);
+  if (!states.ok()) return states.status().WithNothingDone();
+  std::unordered_map<std::string_view, uint64_t> latest;
+  for (size_t i = 0; i < keys.size(); ++i) latest[keys[i]] = (*states)[i].weight;
+  for (size_t i = 0; i < list->words.size(); ++i) {
+    const auto known = latest.find(list->words[i]);
+    weights->push_back(lacks_weight(i) ? known->second : list->weight(i));
+    if (known != latest.end() && weights->back() != kNoWeight) known->second = weights->back();
+  }
+  list->weights = *weights;
+  return Status::Ok();
+}
+
+std::optional<Status> Coordinator::Start(WriteKind kind, WordList list, const CallOptions& options,
+                                         const OnWritten& done, std::vector<Written>* written) {
   if (kind == WriteKind::kInsert) return Insert(list, options, written);
+  std::vector<uint64_t> weights;
+  if (kind == WriteKind::kAdd) TRIFECTA_RETURN_IF_ERROR(CompleteWeights(options, &list, &weights));
   if (const auto alone = parts_.EnterIfAlone()) {
     return parts_.local->Write(kind, list, options, written);
   }

@@ -68,8 +68,12 @@ class Coordinator {
   Status Increment(const WordList& list, bool existing, const CallOptions& options,
                    std::vector<Written>* written);
   // The same, but returns the outcome unless it has left the call of `done` to the runner.
-  std::optional<Status> Start(WriteKind kind, const WordList& list, const CallOptions& options,
+  std::optional<Status> Start(WriteKind kind, WordList list, const CallOptions& options,
                               const OnWritten& done, std::vector<Written>* written);
+  // Gives the items without a weight their current one, stored in `weights`. Searches are exact
+  // only if every write of a body sets the weight (daemon/replication/ranked_scan.h).
+  Status CompleteWeights(const CallOptions& options, WordList* list,
+                         std::vector<uint64_t>* weights);
   Status Insert(const WordList& list, const CallOptions& options, std::vector<Written>* written);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.
   Status Run(const std::shared_ptr<replication::Operation>& operation, const CallOptions& options);

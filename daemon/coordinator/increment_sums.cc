@@ -4,6 +4,8 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "storage/base/item.h"
+
 namespace trifecta::daemon {
 namespace {
 
@@ -22,6 +24,7 @@ IncrementSums::IncrementSums(const WordList& list) {
     const auto [at, fresh] = known.try_emplace(list.words[i], static_cast<uint32_t>(words_.size()));
     if (fresh) words_.push_back({list.words[i], 0, {}});
     words_[at->second].by = Sum(words_[at->second].by, by_.back());
+    if (words_[at->second].value.empty()) words_[at->second].value = list.value(i);
     word_of_.push_back(at->second);
   }
 }
@@ -30,14 +33,20 @@ void IncrementSums::Answer(std::span<const Lookup> before, std::span<const Looku
                            std::vector<Written>* done) const {
   std::vector<Written> words;
   for (size_t i = 0; i < words_.size(); ++i) {
-    words.push_back({before[i].live(), before[i].live() ? before[i].weight : 0, after[i].blocked});
+    words.push_back({before[i].live(), before[i].live() ? before[i].weight : 0, after[i].blocked,
+                     HalfLifeOf(after[i].value.bytes())});
   }
   done->clear();
   done->reserve(by_.size());
   for (size_t i = 0; i < by_.size(); ++i) {
     Written& word = words[word_of_[i]];
     const bool left_out = !after[word_of_[i]].live();
-    if (!left_out) word.weight = Sum(word.weight, by_[i]);
+    // A weight that decays is reported with all increments of the list.
+    if (word.half_life != 0) {
+      word.weight = after[word_of_[i]].weight;
+    } else if (!left_out) {
+      word.weight = Sum(word.weight, by_[i]);
+    }
     done->push_back(word);
     word.existed |= !left_out;
   }

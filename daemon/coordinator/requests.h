@@ -102,7 +102,7 @@ constexpr bool IsIncrement(WriteKind kind) {
 
 // The words of a write, not owned. `weights` is empty where none is given one, else has one for
 // each word, kNoWeight for those without; increments add them, 1 for kNoWeight. Deletes have none.
-// `values` is empty or has one for each word; only adds and inserts use them.
+// `values` is empty or has one for each word; an increment uses one only if it creates the word.
 struct WordList {
   std::span<const std::string_view> words;
   std::span<const uint64_t> weights = {};
@@ -114,9 +114,10 @@ struct WordList {
 
 // What a write has met at a word, and made of it.
 struct Written {
-  bool existed = false;  // a live word was there; for an insert, or a blocked one
-  uint64_t weight = 0;   // after an increment; else 0
-  bool blocked = false;  // the word is blocked, so an increment has left it out
+  bool existed = false;    // a live word was there; for an insert, or a blocked one
+  uint64_t weight = 0;     // after an increment; else 0
+  bool blocked = false;    // the word is blocked, so an increment has left it out
+  uint32_t half_life = 0;  // if not 0, `weight` is that of Decay
 };
 
 // Receives the outcome of a write and, if that is ok, one result per word. A word that is given
@@ -139,6 +140,8 @@ struct SearchRequest {
   bool partial = false;
   // The result must have the words' values.
   bool values = false;
+  // Searches items: `prefix` is only a lead, and `values` is set.
+  std::shared_ptr<const storage::ItemQuery> items{};
 };
 
 struct SearchResult {
@@ -147,6 +150,7 @@ struct SearchResult {
   // The lower bounds of what a partial search skipped: partitions or, on a single node, key
   // prefixes. They have no lead.
   std::vector<std::string> missing;
+  std::shared_ptr<const storage::ItemQuery> items{};  // as requested
 };
 
 // Receives the outcome of a search. Must not block or throw.

@@ -35,14 +35,18 @@ struct SearchRouter::Pending {
             .fold = request.fold,
             .typos = result.typos,
             .weights_alone = !request.values,
-            .deadline = options.deadline};
+            .deadline = options.deadline,
+            .items = request.items};
   }
 
   // With auto_typos, an empty result is retried with one more typo, as far as the prefix is long
   // enough. Returns whether there is such an attempt.
   bool AllowAnotherTypo() {
     if (!result.page.empty() || !request.auto_typos || !request.after.empty()) return false;
-    if (result.typos >= storage::TyposWorthTrying(TextOf(request.prefix))) return false;
+    const unsigned most = request.items != nullptr
+                              ? request.items->typos_max()
+                              : storage::TyposWorthTrying(TextOf(request.prefix));
+    if (result.typos >= most) return false;
     ++result.typos;
     return true;
   }
@@ -72,6 +76,7 @@ void SearchRouter::Search(SearchRequest request, const CallOptions& options, OnF
   search->options = options;
   search->done = std::move(done);
   const SearchRequest& asked = search->request;
+  search->result.items = asked.items;
   // A cursor that does not match the prefix as typed comes from a page for which they were dropped.
   if (!asked.after.empty() && search->HasBlanksToDrop() &&
       storage::Query(asked.prefix, asked.fold, asked.typos).ClosenessOf(asked.after) ==

@@ -29,6 +29,7 @@ storage::SearchOptions LiveWordsOf(const ScanRequest& request) {
   search.after_weight = request.after_weight;
   search.fold = request.fold;
   search.typos = request.typos;
+  search.items = request.items;
   search.limit = request.limit;
   search.order = request.order;
   search.weights_alone = request.order == storage::Order::kRanked && !request.values;
@@ -131,7 +132,7 @@ std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::
   }
   if (!agreement) return std::nullopt;
   ScanRequest& scan = agreement->request.scan;
-  scan.values = !search.weights_alone && view.HasCollections();
+  scan.values = (!search.weights_alone || search.items != nullptr) && view.HasCollections();
   agreement->request.hash = PageHash(*page, scan.values);
   DropOtherKeySpaces(search.prefix, page);
   scan.prefix = search.prefix;
@@ -141,6 +142,7 @@ std::optional<Agreement> SearchOwnStore(const ClusterView& view, const storage::
   scan.after_weight = search.after_weight;
   scan.fold = search.fold;
   scan.typos = search.typos;
+  scan.items = search.items;
   return agreement;
 }
 

@@ -42,7 +42,8 @@ IncrementOperation::IncrementOperation(std::span<const WordIncrement> words, boo
   for (const WordIncrement& one : words) {
     const size_t begin = bytes_.size();
     bytes_.append(one.word);
-    words_.push_back({std::string_view(bytes_).substr(begin), one.by, one.known, one.insert});
+    words_.push_back(
+        {std::string_view(bytes_).substr(begin), one.by, one.known, one.insert, one.value});
   }
 }
 
@@ -83,8 +84,8 @@ void IncrementOperation::Send(std::span<const uint32_t> words,
     Request& request = requests.back();
     request.words.push_back(word);
     request.partitions.push_back(partition);
-    request.bytes +=
-        text.size() + words_[word].known.value.size() + words_[word].insert.value.size();
+    request.bytes += text.size() + words_[word].known.value.size() +
+                     words_[word].insert.value.size() + words_[word].value.size();
   }
   for (auto& [node, requests] : by_node) {
     for (Request& request : requests) {

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "net/ring/preference.h"
+#include "storage/base/decay.h"
 #include "storage/base/hash.h"
+#include "storage/base/item.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::replication {
@@ -40,10 +42,10 @@ class StripeLocks {
   std::vector<size_t> held_;
 };
 
-// What an increment makes of a live word.
-Lookup Added(Lookup state, uint64_t by) {
+// What an increment makes of a live word. `now` matters only if its weight decays.
+Lookup Added(Lookup state, uint64_t by, Version now) {
   if (state.weight == 0) state.weight_version = state.version;
-  state.weight += std::min(by, kWeightMax - state.weight);
+  state.weight = Decay(HalfLifeOf(state.value.bytes())).Add(state.weight, by, now.milliseconds());
   return state;
 }
 
@@ -194,7 +196,7 @@ Result<uint64_t> Incrementer::AddAhead(std::span<const WordIncrement> words, uin
     before->push_back(one.known.known ? Lookup(Merged(*state, one.known)) : *state);
     // A sum counts while the store has the word that it is of.
     if (!state->live() || before->back().version != state->version) return 0;
-    after->push_back(Added(before->back(), one.by));
+    after->push_back(Added(before->back(), one.by, *stamp));
   }
 
   MutexLock lock(&mutex_);
@@ -305,14 +307,17 @@ Status Incrementer::Store(Calls calls) {
     }
   }
 
-  // 2. Words that were deleted are added above their tombstones.
+  // 2. Words that were deleted are added above their tombstones. Decaying weights need the time.
   Version newest, added;
   for (const Lookup& state : states) newest = std::max(newest, state.version);
   const bool adds =
       std::any_of(states.begin(), states.end(), [](const Lookup& state) { return !state.live(); });
   const bool may_add =
       std::any_of(calls.begin(), calls.end(), [](const Call* call) { return !call->existing; });
-  if (adds && may_add) {
+  const bool decays = std::any_of(states.begin(), states.end(), [](const Lookup& state) {
+    return HalfLifeOf(state.value.bytes()) != 0;
+  });
+  if ((adds && may_add) || decays) {
     if (newest != Version()) stamper_->Observe(newest);
     const Result<Version> version = stamper_->Stamp();
     if (!version.ok()) return version.status().WithNothingDone();
@@ -335,10 +340,11 @@ Status Incrementer::Store(Calls calls) {
           changed[word] = true;
         }
       } else if (state.live()) {
-        state = Added(state, one.by);
+        state = Added(state, one.by, added);
         changed[word] = true;
       } else if (!call->existing && !state.blocked) {
-        state = Lookup(WordState::Added(CreatedVersion(added, state), one.by));
+        state = Added(Lookup(WordState::Added(CreatedVersion(added, state), 0, one.value)), one.by,
+                      added);
         changed[word] = true;
       }
       call->after->push_back(state);

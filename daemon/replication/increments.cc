@@ -50,7 +50,7 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
 
     std::vector<WordIncrement> adds;
     for (size_t i = 0; i < left.size(); ++i) {
-      adds.push_back({names[i], words[left[i]].by, reading->states()[i]});
+      adds.push_back({names[i], words[left[i]].by, reading->states()[i], {}, words[left[i]].value});
     }
     const auto adding =
         std::make_shared<IncrementOperation>(adds, existing, deadline, reading->began());

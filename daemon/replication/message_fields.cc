@@ -53,7 +53,7 @@ uint64_t FieldReader::ReadState(WordState* state, Version* before) {
   state->blocked = (head & kEntryBlocked) != 0;
   if (state->blocked && !state->tombstone) Fail("a live entry is blocked");
   if ((head & kEntryValue) != 0) {
-    const std::string_view value = Bytes(kValueBytesMax, "a value is too long");
+    const std::string_view value = Bytes(kEntryValueBytesMax, "a value is too long");
     if (value.empty() || state->tombstone) Fail("a value is empty or belongs to a tombstone");
     if (ok()) state->value = Value(value);
   }

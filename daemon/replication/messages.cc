@@ -1,5 +1,7 @@
 #include "daemon/replication/messages.h"
 
+#include <algorithm>
+
 #include "daemon/replication/message_fields.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
@@ -9,7 +11,7 @@
 namespace trifecta::replication {
 namespace {
 
-constexpr uint8_t kDescending = 1, kRanked = 2, kValues = 4;
+constexpr uint8_t kDescending = 1, kRanked = 2, kValues = 4, kItems = 8;
 
 // A word's length and a byte of it.
 constexpr size_t kEntryBytesMin = 2;
@@ -43,6 +45,43 @@ std::vector<Entry> ReadEntries(FieldReader* from) {
   return entries;
 }
 
+void PutItemQuery(std::string* to, const storage::ItemQuery& query) {
+  PutBytes(to, query.text());
+  PutVarint(to, query.after().errors);
+  PutVarint(to, query.after().length);
+  PutVarint(to, query.filters().size());
+  for (const storage::TagFilter& filter : query.filters()) {
+    PutVarint(to, filter.size());
+    for (const std::string& tag : filter) PutBytes(to, tag);
+  }
+}
+
+std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from) {
+  const std::string_view text = from->Text(kWordBytesMax);
+  storage::ItemCursor after;
+  after.errors = static_cast<unsigned>(from->Number(storage::kQueryErrorsMax, "too many errors"));
+  after.length = static_cast<uint32_t>(from->Number(kItemTextBytesMax, "a text is too long"));
+  std::vector<storage::TagFilter> filters(from->Count(storage::kQueryTagsMax, 1, "too many tags"));
+  size_t tags_left = storage::kQueryTagsMax;
+  for (storage::TagFilter& filter : filters) {
+    filter.resize(from->Count(tags_left, 1, "too many tags"));
+    tags_left -= filter.size();
+    for (std::string& tag : filter) tag = from->Bytes(kTagBytesMax, "a tag is too long");
+  }
+  if (!from->ok()) return nullptr;
+  auto query = storage::ItemQuery::Parse(text, std::move(filters), after);
+  if (query.ok()) return std::move(*query);
+  from->Fail("invalid item query");
+  return nullptr;
+}
+
+RequestKind KindOfIncrement(const IncrementRequest& request) {
+  if (request.inserts()) return RequestKind::kInsert;
+  const auto has_value = [](const WordIncrement& one) { return !one.value.empty(); };
+  return std::ranges::any_of(request.words, has_value) ? RequestKind::kIncrementItems
+                                                       : RequestKind::kIncrement;
+}
+
 void PutScan(std::string* to, const ScanRequest& request) {
   PutFences(to, request.fences);
   PutBytes(to, request.prefix);
@@ -51,12 +90,13 @@ void PutScan(std::string* to, const ScanRequest& request) {
   const bool ranked = request.order == storage::Order::kRanked;
   const bool down = request.order == storage::Order::kDescending;
   PutFixed(to, static_cast<uint8_t>((down ? kDescending : 0) | (ranked ? kRanked : 0) |
-                                    (request.values ? kValues : 0)));
+                                    (request.values ? kValues : 0) | (request.items ? kItems : 0)));
   if (ranked) {
     PutVarint(to, request.after_weight);
     PutFixed(to, static_cast<uint8_t>(request.fold));
     PutFixed(to, static_cast<uint8_t>(request.typos));
   }
+  if (request.items) PutItemQuery(to, *request.items);
 }
 
 void ReadScan(FieldReader* from, ScanRequest* request) {
@@ -65,7 +105,7 @@ void ReadScan(FieldReader* from, ScanRequest* request) {
   request->after = from->Bytes(kKeyBytesMax, "the cursor is too long");
   request->limit = static_cast<uint32_t>(from->Number(kPageEntriesMax, "the limit is too high"));
   if (request->limit == 0) from->Fail("the limit is 0");
-  const uint8_t flags = from->Flags(kDescending | kRanked | kValues);
+  const uint8_t flags = from->Flags(kDescending | kRanked | kValues | kItems);
   request->values = (flags & kValues) != 0;
   request->order =
       (flags & kDescending) != 0 ? storage::Order::kDescending : storage::Order::kAscending;
@@ -76,6 +116,10 @@ void ReadScan(FieldReader* from, ScanRequest* request) {
     request->fold = from->Bool();
     request->typos = from->Byte();
     if (request->typos > storage::Pattern::kErrorsMax) from->Fail("the typo limit is too high");
+  }
+  request->items = (flags & kItems) != 0 ? ReadItemQuery(from) : nullptr;
+  if ((flags & kItems) != 0 && flags != (kRanked | kValues | kItems)) {
+    from->Fail("a search of items is ranked and has values");
   }
 }
 
@@ -119,8 +163,8 @@ std::string Encode(const StatesRequest& request) {
 }
 
 std::string Encode(const IncrementRequest& request) {
-  std::string bytes =
-      BeginRequest(request.inserts() ? RequestKind::kInsert : RequestKind::kIncrement);
+  const RequestKind kind = KindOfIncrement(request);
+  std::string bytes = BeginRequest(kind);
   PutFences(&bytes, request.fences);
   PutFixed(&bytes, static_cast<uint8_t>(request.existing));
   PutVarint(&bytes, request.words.size());
@@ -129,6 +173,7 @@ std::string Encode(const IncrementRequest& request) {
     PutVarint(&bytes, one.by);
     PutLookup(&bytes, one.known);
     if (request.inserts()) PutLookup(&bytes, one.insert);
+    if (kind == RequestKind::kIncrementItems) PutBytes(&bytes, one.value.bytes());
   }
   PutVarint(&bytes, request.passed_by.size());
   for (const net::NodeNumber node : request.passed_by) PutVarint(&bytes, node);
@@ -194,7 +239,8 @@ Status Decode(std::string_view bytes, StatesRequest* request) {
 Status Decode(std::string_view bytes, IncrementRequest* request) {
   const Result<RequestKind> kind = KindOf(bytes);
   const bool inserts = kind.ok() && *kind == RequestKind::kInsert;
-  FieldReader from = ReadRequest(inserts ? RequestKind::kInsert : RequestKind::kIncrement, bytes);
+  const bool items = kind.ok() && *kind == RequestKind::kIncrementItems;
+  FieldReader from = ReadRequest(inserts || items ? *kind : RequestKind::kIncrement, bytes);
   request->fences = from.Fences();
   request->existing = from.Bool();
   request->words.resize(from.Count(kWriteEntriesMax, 4, "too many words"));
@@ -204,6 +250,9 @@ Status Decode(std::string_view bytes, IncrementRequest* request) {
     one.known = from.ReadLookup();
     one.insert = inserts ? from.ReadLookup() : Lookup();
     if (inserts && !one.insert.live()) from.Fail("an insert has no live state");
+    const std::string_view value =
+        items ? from.Bytes(kEntryValueBytesMax, "a value is too long") : "";
+    one.value = Value(from.ok() ? value : "");
   }
   if (inserts && request->words.empty()) from.Fail("no inserts");
   request->passed_by.resize(from.Count(net::kCopiesMax, 1, "too many replicas"));

@@ -32,20 +32,21 @@ inline constexpr size_t kReplyTextBytesMax = 512;
 
 // DO NOT CHANGE the numbers: they are in messages. Only add.
 enum class RequestKind : uint8_t {
-  kWrite = 1,       // store entries
-  kLookup = 2,      // the entry of one word
-  kScan = 3,        // entries in order, tombstones too
-  kDigest = 4,      // digests by partition, and their live words below a prefix
-  kStamp = 5,       // a version of the receiver's clock
-  kRanges = 6,      // digests of parts of a partition (daemon/replication/range_messages.h)
-  kShards = 7,      // how the words begin that a node holds
-  kStatus = 8,      // what cluster-status shows of a node
-  kStates = 9,      // the entries of many words
-  kIncrement = 10,  // add to the weights of words
-  kAgree = 11,      // whether a search finds the same here
-  kInsert = 12,     // store entries whose words are absent; protocol 2
+  kWrite = 1,            // store entries
+  kLookup = 2,           // the entry of one word
+  kScan = 3,             // entries in order, tombstones too
+  kDigest = 4,           // digests by partition, and their live words below a prefix
+  kStamp = 5,            // a version of the receiver's clock
+  kRanges = 6,           // digests of parts of a partition (daemon/replication/range_messages.h)
+  kShards = 7,           // how the words begin that a node holds
+  kStatus = 8,           // what cluster-status shows of a node
+  kStates = 9,           // the entries of many words
+  kIncrement = 10,       // add to the weights of words
+  kAgree = 11,           // whether a search finds the same here
+  kInsert = 12,          // store entries whose words are absent; protocol 2
+  kIncrementItems = 13,  // kIncrement with the values of what it creates; protocol 2
 };
-inline constexpr RequestKind kLastRequestKind = RequestKind::kInsert;
+inline constexpr RequestKind kLastRequestKind = RequestKind::kIncrementItems;
 
 struct PartitionFence {
   uint32_t partition = 0;
@@ -106,6 +107,7 @@ struct WordIncrement {
   // If known, this is a conditional insert and no increment: the state is stored unless the word is
   // live or blocked, or has a newer tombstone.
   Lookup insert{};
+  Value value{};  // of the entry, if the increment creates it: the body of an item
 };
 struct IncrementRequest {
   std::vector<PartitionFence> fences;  // of all partitions that the words are in
@@ -146,6 +148,7 @@ struct ScanRequest {
   unsigned typos = 0;
   // Protocol 2, any order: ranked entries come with their values, and PageHash covers values.
   bool values = false;
+  std::shared_ptr<const storage::ItemQuery> items{};  // protocol 2, with kRanked and `values`
 };
 // The entries, and whether they end what there is; if not, the last of them is as far as was
 // scanned.

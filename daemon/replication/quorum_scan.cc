@@ -14,7 +14,8 @@ void DropOtherKeySpaces(std::string_view prefix, storage::Page* page) {
 
 std::vector<uint32_t> PartitionsToSearch(const net::Ring& ring, std::string_view prefix, bool fold,
                                          unsigned typos) {
-  if (!fold && typos == 0) return ring.Within(RangeOfSearch(prefix));
+  if ((!fold && typos == 0) || (HasLead(prefix) && TextOf(prefix).empty()))
+    return ring.Within(RangeOfSearch(prefix));
   const storage::Query query(prefix, fold, typos);
   const auto begin = [&ring](size_t at) -> std::string_view {
     return at < ring.order.size() ? ring.partitions[ring.order[at]].begin : std::string_view();

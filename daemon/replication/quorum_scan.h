@@ -60,6 +60,7 @@ struct ScanSpec {
   std::vector<uint32_t> partitions;  // only words of these; by ascending number
   bool partial = false;              // goes on without partitions that R owners cannot answer for
   size_t repairs_max = 0;            // words whose stale owners are noted
+  std::shared_ptr<const storage::ItemQuery> items{};  // as in storage::SearchOptions
 };
 
 // Where a search in byte order begins. The empty prefix matches every key, so an ascending search

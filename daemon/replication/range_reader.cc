@@ -22,7 +22,7 @@ Status ReadRange(const storage::Store& store, const WordRange& range, size_t lim
 }
 
 bool CutToMessageSize(storage::Page* page) {
-  if (page->size() * (kKeyBytesMax + kValueBytesMax) <= kMessageEntryBytesMax) return false;
+  if (page->size() * (kKeyBytesMax + kEntryValueBytesMax) <= kMessageEntryBytesMax) return false;
   size_t bytes = 0, fitting = 0;
   for (; fitting < page->size() && bytes <= kMessageEntryBytesMax; ++fitting) {
     bytes += page->word(fitting).size() + page->state(fitting).value.size();

@@ -4,7 +4,7 @@ namespace trifecta::replication {
 namespace {
 
 // So many states always fit one reply.
-constexpr size_t kQuestionWordsMax = kStatesValueBytesMax / kValueBytesMax;
+constexpr size_t kQuestionWordsMax = kStatesValueBytesMax / kEntryValueBytesMax;
 
 // Whether both name the same words with the same weights, and `values` if those matter.
 bool AreSame(const storage::Page& a, const storage::Page& b, bool values) {
@@ -20,10 +20,27 @@ bool AreSame(const storage::Page& a, const storage::Page& b, bool values) {
 
 RankedScan::RankedScan(ScanSpec spec, ReadContext* context, QuorumScanSink* sink)
     : QuorumScan(std::move(spec), context, sink), query_(spec_.prefix, spec_.fold, spec_.typos) {
-  settled_.last = spec_.after;
-  settled_.last_weight = spec_.after_weight;
-  settled_.last_closeness = query_.ClosenessOf(spec_.after);
+  if (spec_.items == nullptr) {
+    settled_.SetPlace({query_.ClosenessOf(spec_.after), spec_.after_weight, spec_.after});
+  } else {
+    matcher_.emplace(spec_.items.get(), spec_.typos);
+    const storage::ItemCursor& after = spec_.items->after();
+    settled_.SetPlace(
+        {storage::ClosenessOfErrors(after.errors), spec_.after_weight, spec_.after, after.length});
+  }
   asked_after_ = settled_;
+}
+
+void RankedScan::Told::SetPlace(const storage::RankedWord& place) {
+  last_closeness = place.closeness;
+  last_weight = place.weight;
+  last_length = place.length;
+  last = place.word;
+}
+
+storage::RankedWord RankedScan::PlaceOf(std::string_view word, const WordState& state) {
+  if (matcher_) return matcher_->RankOf(word, state.weight, state.value.bytes());
+  return {query_.ClosenessOf(word), state.weight, word};
 }
 
 void RankedScan::Begin(Millis now, Actions* actions) {
@@ -45,9 +62,8 @@ bool RankedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
       Told& told = told_[source];
       told.end = words.end;
       if (!words.page.empty()) {
-        told.last = words.page.word(words.page.size() - 1);
-        told.last_weight = words.page.state(words.page.size() - 1).weight;
-        told.last_closeness = query_.ClosenessOf(told.last);
+        const size_t last = words.page.size() - 1;
+        told.SetPlace(PlaceOf(words.page.word(last), words.page.state(last)));
       }
       told.page = std::move(words.page);
     }
@@ -61,8 +77,9 @@ RankedScan::Candidate* RankedScan::CandidateFor(std::string_view word) {
   if (index == ReadCover::kNone) return nullptr;
   auto at = candidates_.find(word);
   if (at == candidates_.end()) {
-    at = candidates_.emplace(word, Candidate{index, query_.ClosenessOf(word), {}, {}, {}, false})
-             .first;
+    at = candidates_.emplace(word, Candidate()).first;
+    at->second.index = index;
+    at->second.word = at->first;
   }
   return &at->second;
 }
@@ -104,27 +121,29 @@ void RankedScan::TakeNamed() {
       Candidate* const candidate = CandidateFor(page.word(i));
       // A node may still have old entries of partitions that others own now.
       if (candidate == nullptr || !cover_.AnswersFor(source, candidate->index)) continue;
-      candidate->named.emplace_back(source, page.state(i).weight);
+      const WordState& state = page.state(i);
+      candidate->named.push_back({source, PlaceOf(candidate->word, state), state.value});
     }
   }
 }
 
-uint64_t RankedScan::WeightOf(const Candidate& candidate) const {
-  uint64_t weight = candidate.merged.live() ? candidate.merged.weight : kNoWeight;
-  for (const auto& [source, named] : candidate.named) {
-    if (cover_.source(source).state != SourceState::kAnswered || candidate.IsToldBy(source)) {
+std::optional<storage::RankedWord> RankedScan::BestPlaceOf(const Candidate& candidate) const {
+  std::optional<storage::RankedWord> best = candidate.merged_place;
+  for (const Naming& naming : candidate.named) {
+    if (cover_.source(naming.source).state != SourceState::kAnswered ||
+        candidate.IsToldBy(naming.source)) {
       continue;
     }
-    if (weight == kNoWeight || named > weight) weight = named;
+    if (!best || storage::ComesFirst(naming.place, *best)) best = naming.place;
   }
-  return weight;
+  return best;
 }
 
-// Equal weights that all have named need no versions: whichever is the newer one, it is the same,
-// and the word is live.
+// Equal weights and values that all have named need no versions: whichever is the newer one, it is
+// the same, and the word is live.
 std::vector<size_t> RankedScan::Doubtful(const Candidate& candidate) const {
   std::vector<size_t> untold;
-  bool same = candidate.told.empty() && !spec_.values;
+  bool same = candidate.told.empty();
   for (size_t source = 0; source < told_.size(); ++source) {
     if (cover_.source(source).state != SourceState::kAnswered ||
         !cover_.AnswersFor(source, candidate.index) || candidate.IsToldBy(source)) {
@@ -132,10 +151,12 @@ std::vector<size_t> RankedScan::Doubtful(const Candidate& candidate) const {
     }
     untold.push_back(source);
     bool names = false;
-    for (const auto& [by, weight] : candidate.named) {
-      if (by != source) continue;
+    for (const Naming& naming : candidate.named) {
+      if (naming.source != source) continue;
       names = true;
-      same = same && weight == candidate.named.front().second;
+      const Naming& first = candidate.named.front();
+      same = same && naming.place.weight == first.place.weight &&
+             (!spec_.values || naming.value == first.value);
     }
     same = same && names;
   }
@@ -156,6 +177,9 @@ void RankedScan::TakeAnswers(const Question& question, const Result<std::string_
       if (held.known) {
         Lookup& merged = candidate->merged;
         merged = merged.known ? Lookup(Merged(merged, held)) : held;
+        const storage::RankedWord place = PlaceOf(candidate->word, merged);
+        const bool matches = !matcher_ || place.closeness != storage::Closeness::kNone;
+        candidate->merged_place = merged.live() && matches ? std::optional(place) : std::nullopt;
       }
     }
   } else if (accepted || now < context_->options().deadline) {
@@ -189,6 +213,10 @@ void RankedScan::AskForMore(Millis now, Actions* actions) {
   request.typos = spec_.typos;
   request.values = spec_.values;
   request.order = storage::Order::kRanked;
+  if (spec_.items != nullptr) {
+    request.items = spec_.items->After(
+        {static_cast<unsigned>(asked_after_.last_closeness), asked_after_.last_length});
+  }
   // Equal replicas need no spare words, and files have the first ten or so written down.
   request.limit = rounds_ == 0 ? static_cast<uint32_t>(std::min(sink_->wanted(), kPageEntriesMax))
                                : EntriesToAsk(sink_->wanted(), rounds_);
@@ -213,10 +241,10 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
   std::vector<Best> best;
   for (auto& [word, candidate] : candidates_) {
     if (candidate.given || cover_.IsGivenUp(candidate.index)) continue;
-    const uint64_t weight = WeightOf(candidate);
-    const storage::RankedWord place{candidate.closeness, weight, word};
-    if (weight == kNoWeight || (bound != nullptr && ComesFirst(bound->place(), place))) continue;
-    best.push_back({place, &candidate});
+    const std::optional<storage::RankedWord> place = BestPlaceOf(candidate);
+    if (!place && matcher_) NoteStale(&candidate);
+    if (!place || (bound != nullptr && ComesFirst(bound->place(), *place))) continue;
+    best.push_back({*place, &candidate});
   }
   std::sort(best.begin(), best.end(),
             [](const Best& a, const Best& b) { return ComesFirst(a.place, b.place); });
@@ -245,11 +273,13 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
 
   for (const Best& one : best) {
     one.candidate->given = true;
-    NoteStale(one.place.word, *one.candidate);
+    NoteStale(one.candidate);
     // A word whose weight has changed since the page before may rank before its end: it was there.
     if (!settled_.last.empty() && !ComesFirst(settled_.place(), one.place)) continue;
     Entry entry(one.place.word, WordState::Weighing(one.place.weight));
-    if (spec_.values) entry.value = one.candidate->merged.value;
+    const Candidate& found = *one.candidate;
+    if (spec_.values)
+      entry.value = found.told.empty() ? found.named.front().value : found.merged.value;
     if (!sink_->Take(entry)) {
       running_ = false;
       return false;
@@ -273,13 +303,15 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
   return true;
 }
 
-void RankedScan::NoteStale(std::string_view word, const Candidate& candidate) {
-  if (stale_.size() >= spec_.repairs_max) return;
+void RankedScan::NoteStale(Candidate* stale) {
+  const Candidate& candidate = *stale;
+  if (stale_.size() >= spec_.repairs_max || !candidate.merged.known) return;
+  if (std::exchange(stale->repaired, true)) return;
   for (const auto& [source, held] : candidate.told) {
     if (held.known && !Adds(candidate.merged, held)) continue;
     if (!cover_.AnswersFor(source, candidate.index)) continue;
     stale_.push_back({cover_.source(source).node, cover_.partitions()[candidate.index],
-                      std::string(word), candidate.merged});
+                      std::string(candidate.word), candidate.merged});
   }
 }
 

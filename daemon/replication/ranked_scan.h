@@ -18,13 +18,16 @@
 //
 // That the newest weight of a word cannot hide behind everybody's lists rests on a rule of entries:
 // no weight is newer than its word (storage/base/entry.h). Whoever holds the newest weight ranks
-// the word by it.
+// the word by it. The rank of an item also depends on its body, but every write of a body sets the
+// weight too, so whoever holds the newest weight holds the newest body. An item is matched again
+// once its states are merged, since a stale replica may have named it for an old text.
 #pragma once
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -53,17 +56,26 @@ class RankedScan : public QuorumScan {
     // Else up to this one.
     storage::Closeness last_closeness = storage::Closeness::kNone;
     uint64_t last_weight = 0;
+    uint32_t last_length = 0;
     std::string last;
 
-    storage::RankedWord place() const { return {last_closeness, last_weight, last}; }
+    storage::RankedWord place() const { return {last_closeness, last_weight, last, last_length}; }
+    void SetPlace(const storage::RankedWord& place);
+  };
+  struct Naming {
+    size_t source;
+    storage::RankedWord place;  // its word is the candidate's key
+    Value value;
   };
   struct Candidate {
-    size_t index = 0;  // of its partition in the cover
-    storage::Closeness closeness = storage::Closeness::kNone;
-    std::vector<std::pair<size_t, uint64_t>> named;  // the weight, by sources that have named it
-    std::vector<std::pair<size_t, Lookup>> told;     // by sources that were asked for it
-    Lookup merged;                                   // of `told`
-    bool given = false;                              // to the sink, or known not to belong there
+    size_t index = 0;       // of its partition in the cover
+    std::string_view word;  // its key in `candidates_`
+    std::vector<Naming> named;
+    std::vector<std::pair<size_t, Lookup>> told;      // by sources that were asked for it
+    Lookup merged;                                    // of `told`
+    std::optional<storage::RankedWord> merged_place;  // none: that is deleted, or does not match
+    bool repaired = false;                            // its stale replicas are noted
+    bool given = false;                               // to the sink, or known not to belong there
 
     bool IsToldBy(size_t source) const {
       return std::any_of(told.begin(), told.end(),
@@ -90,15 +102,17 @@ class RankedScan : public QuorumScan {
   bool Settle(Millis now, Actions* actions);
   // The candidate, new if need be; null where the scan is not about its partition.
   Candidate* CandidateFor(std::string_view word);
-  // The greatest weight that it may have by what is known; kNoWeight: it is deleted.
-  uint64_t WeightOf(const Candidate& candidate) const;
+  storage::RankedWord PlaceOf(std::string_view word, const WordState& state);
+  // The best place that it may have by what is known; none: it is no result.
+  std::optional<storage::RankedWord> BestPlaceOf(const Candidate& candidate) const;
   // The sources that have to be asked for it: none if it is certain.
   std::vector<size_t> Doubtful(const Candidate& candidate) const;
-  void NoteStale(std::string_view word, const Candidate& candidate);
+  void NoteStale(Candidate* candidate);
   void TakeAnswers(const Question& question, const Result<std::string_view>& reply, Millis now,
                    Actions* actions);
 
   const storage::Query query_;
+  std::optional<storage::ItemMatcher> matcher_;  // instead of `query_`, for items
   Told settled_;            // everything up to this place is given out; an empty word: nothing
   Told asked_after_;        // the same, unless such a replica has stopped at an earlier place
   std::vector<Told> told_;  // by source

@@ -191,6 +191,7 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
     case RequestKind::kStates:
       return Decoded(index, request, &Batch::States);
     case RequestKind::kIncrement:
+    case RequestKind::kIncrementItems:
     case RequestKind::kInsert:
       return Decoded(index, request, &Batch::Increment);
     case RequestKind::kScan:

@@ -14,12 +14,13 @@ SearchOperation::SearchOperation(const storage::SearchOptions& options, bool par
                                  Consistency consistency, Millis deadline, Millis hedge)
     : ReadOperation({consistency, deadline, hedge}),
       limit_(options.limit),
-      wants_values_(!options.weights_alone) {
+      wants_values_(!options.weights_alone || options.items != nullptr) {
   spec_.prefix = options.prefix;
   spec_.after = StartOf(options);
   spec_.after_weight = options.after_weight;
   spec_.fold = options.fold;
   spec_.typos = options.typos;
+  spec_.items = options.items;
   spec_.order = options.order;
   spec_.partial = partial;
   spec_.repairs_max = kSearchRepairsMax;

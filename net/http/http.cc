@@ -105,6 +105,7 @@ Response ResponseFor(const Status& status, std::string_view extra) {
       {StatusCode::kInvalidWord, 422, "invalid_word"},
       {StatusCode::kInvalidWeight, 422, "invalid_weight"},
       {StatusCode::kInvalidValue, 422, "invalid_value"},
+      {StatusCode::kInvalidItem, 422, "invalid_item"},
       {StatusCode::kInvalidCollection, 422, "invalid_collection"},
       {StatusCode::kInvalidGeneration, 422, "invalid_generation"},
       {StatusCode::kCollectionNotFound, 404, "collection_not_found"},

@@ -58,8 +58,8 @@ TEST_CASE("The bytes of values, blocks, inserts and the new flags are fixed") {
 TEST_CASE("The longest key with the largest value passes through requests and replies") {
   const std::string key = LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax) +
                           std::string(kWordBytesMax, 'w');
-  Entry entry(
-      key, WordState::Added(kGoldenVersion, kWeightMax, Value(std::string(kValueBytesMax, 'v'))));
+  Entry entry(key, WordState::Added(kGoldenVersion, kWeightMax,
+                                    Value(std::string(kEntryValueBytesMax, 'v'))));
   entry.weight_version = {1, 1};
   const std::string bytes = Encode(WriteRequest{{kGoldenFence}, 0, {entry}});
   WriteRequest write;
@@ -83,7 +83,7 @@ TEST_CASE("Values, blocks, keys and inserts that break a rule are refused") {
   CHECK(IsMalformed(writing("\x01shop", live)));
   CHECK(IsMalformed(writing(LeadOfWords("shop", 0), live)));
   CHECK(IsMalformed(writing(
-      "a", WordState::Added(kGoldenVersion, 1, Value(std::string(kValueBytesMax + 1, 'v'))))));
+      "a", WordState::Added(kGoldenVersion, 1, Value(std::string(kEntryValueBytesMax + 1, 'v'))))));
   CHECK(IsMalformed(IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(deleted)}}}));
   CHECK(IsMalformed(
       IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(live)}, {"b", 1, {}}}}));
