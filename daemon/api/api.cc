@@ -216,9 +216,10 @@ std::string WithOutcomeUnknown(std::string_view extra) {
 
 std::vector<ApiRoute> PublicRoutes() {
   std::vector<ApiRoute> routes;
-  for (const auto& group : {WordRoutes(), SearchRoutes(), BulkRoutes(), ExportRoutes(),
-                            CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(),
-                            HealthRoutes(), OpenApiRoutes(), StatusPageRoutes()}) {
+  for (const auto& group :
+       {WordRoutes(), ItemRoutes(), SearchRoutes(), BulkRoutes(), ExportRoutes(),
+        CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(), HealthRoutes(), OpenApiRoutes(),
+        StatusPageRoutes()}) {
     routes.insert(routes.end(), group.begin(), group.end());
   }
   return routes;

@@ -1,4 +1,4 @@
-// Words by the million: a body of lines, stored in batches as it arrives.
+// Words or items by the million: a body of lines, stored in batches as it arrives.
 #include <algorithm>
 #include <memory>
 #include <utility>
@@ -12,6 +12,8 @@
 #include "daemon/api/routes.h"
 #include "net/json.h"
 #include "net/limits.h"
+#include "storage/base/clock.h"
+#include "storage/base/decay.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -37,6 +39,7 @@ struct RejectedLine {
 std::string_view CodeOf(const Status& reason) {
   if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
   if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
+  if (reason.code() == StatusCode::kInvalidItem) return "invalid_item";
   return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
 }
 
@@ -101,14 +104,15 @@ constexpr std::pair<std::string_view, const char*> kPackedBeginnings[] = {
 // JSON is taken for lines only by who says so: hundreds of words with braces and quotes around them
 // would be acknowledged, and found by nobody.
 std::string OtherThanLines(std::string_view first_line, std::string_view second_line,
-                           NamedType type) {
+                           NamedType type, bool is_named) {
   if (!ValidateWord(first_line).ok()) {
     for (const auto& [beginning, name] : kPackedBeginnings) {
       if (first_line.starts_with(beginning)) return name;
     }
   }
   if (type == NamedType::kLines) return "";
-  if (net::ParseWordObject(first_line).ok()) {
+  if (net::ParseWordObject(first_line).ok() ||
+      (is_named && net::ParseItemObject(first_line).ok())) {
     return "JSON objects: send them with 'Content-Type: application/x-ndjson', or with "
            "'text/plain' to store each line verbatim";
   }
@@ -119,6 +123,17 @@ std::string OtherThanLines(std::string_view first_line, std::string_view second_
            "'Content-Type: text/plain' to store each line verbatim";
   }
   return "";
+}
+
+// What an NDJSON line makes of a collection that does not exist; nothing if it is of neither type.
+std::optional<CollectionSettings> SettingsFor(std::string_view line) {
+  const Result<net::JsonValue> json = net::ParseJson(line);
+  const auto has = [&json](std::string_view name) {
+    return json.ok() && json->object().contains(name);
+  };
+  if (has("word")) return CollectionSettings{CollectionType::kWords};
+  if (has("text") || has("id")) return CollectionSettings{CollectionType::kItems};
+  return std::nullopt;
 }
 
 Response Unsupported(std::string_view detail) {
@@ -164,6 +179,7 @@ class Bulk {
 
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
+    Adopt(writer_.settings());
     Result<bool> more = true;
     while (!stopped_ && (more = reader_.Next()).ok() && *more) {
       // Nothing is stored yet: a batch has more lines than two.
@@ -171,11 +187,17 @@ class Bulk {
         const bool is_first = reader_.line() == 1;
         if (is_first) first_line_ = reader_.text();
         const std::string other =
-            OtherThanLines(first_line_, is_first ? std::string_view() : reader_.text(), type_);
+            OtherThanLines(first_line_, is_first ? std::string_view() : reader_.text(), type_,
+                           !call_.collection.name.empty());
         if (!other.empty()) return Unsupported(StrCat("the body is ", other));
       }
-      // Blocking and unblocking are writes of their own.
-      const bool differs = !batch_.empty() && batch_.blocked != reader_.blocked();
+      if (!settings_) {
+        const bool is_open = type_ == NamedType::kNdjson && !reader_.problem().ok();
+        Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
+      }
+      // Blocking, unblocking and increments that cannot create are writes of their own.
+      const bool differs =
+          !batch_.empty() && (batch_.blocked != reader_.blocked() || batch_.creates != Creates());
       if ((batch_.full() || differs) && !SubmitBefore(reader_.line()).ok()) break;
       TakeLine();
     }
@@ -205,15 +227,33 @@ class Bulk {
     return status.code() == StatusCode::kTimeout && body_.expired();
   }
 
+  void Adopt(const std::optional<CollectionSettings>& settings) {
+    settings_ = settings;
+    has_items_ = settings && settings->type == CollectionType::kItems;
+    if (!has_items_) return;
+    reader_.ReadItems();
+    writer_.ExpectItems();
+  }
+
+  bool Creates() const {
+    return !has_items_ || call_.operation != WriteKind::kIncrement || !reader_.item().text.empty();
+  }
+
   void TakeLine() {
-    Status problem = Problem();
-    if (problem.ok()) {
-      batch_.blocked = reader_.blocked();
-      batch_.Add(reader_.word(), reader_.weight(),
-                 call_.operation == WriteKind::kAdd ? reader_.value() : "");
-    } else {
-      Reject(std::move(problem));
+    if (Status problem = Problem(); !problem.ok()) return Reject(std::move(problem));
+    batch_.blocked = reader_.blocked();
+    batch_.creates = Creates();
+    const bool sets = call_.operation == WriteKind::kAdd;
+    if (!has_items_)
+      return batch_.Add(reader_.word(), reader_.weight(), sets ? reader_.value() : "");
+    const uint32_t half_life = settings_->half_life_seconds;
+    uint64_t weight = reader_.weight();
+    if (sets && half_life != 0 && weight != kNoWeight) {
+      weight = Decay(half_life).WeightOf(weight, SystemClock()->WallMilliseconds());
     }
+    const bool has_body = AddsMissing() && !reader_.item().text.empty();
+    batch_.Add(reader_.word(), weight,
+               has_body ? EncodeItem(reader_.item(), half_life).bytes() : "");
   }
 
   // What is wrong with the line.
@@ -227,7 +267,10 @@ class Bulk {
       return InvalidArgument("\"value\" cannot be combined with op=increment");
     }
     if (call_.operation == WriteKind::kDelete) return Status::Ok();
-    return lexicon_->Check(reader_.word());
+    if (!has_items_) return lexicon_->Check(reader_.word());
+    const std::string& text = reader_.item().text;
+    const bool needs_text = call_.operation == WriteKind::kAdd && !reader_.blocked();
+    return needs_text && text.empty() ? net::MissingItemText() : lexicon_->Check(text);
   }
 
   void Reject(Status reason) {
@@ -264,7 +307,8 @@ class Bulk {
     context_.metrics->CountWords(deletes ? WordResult::kDeleted : WordResult::kExisting,
                                  totals.existed);
     context_.metrics->CountWords(AddsMissing() ? WordResult::kAdded : WordResult::kMissing,
-                                 totals.words - totals.existed);
+                                 totals.words - totals.existed - totals.missing);
+    context_.metrics->CountWords(WordResult::kMissing, totals.missing);
   }
 
   // Whether a word that is not there is added.
@@ -281,8 +325,9 @@ class Bulk {
     if (call_.operation == WriteKind::kDelete) {
       json.Key("deleted").Number(totals.existed).Key("missing").Number(fresh);
     } else {
-      json.Key("added").Number(AddsMissing() ? fresh : 0).Key("existing").Number(totals.existed);
-      if (!AddsMissing()) json.Key("missing").Number(fresh);
+      const uint64_t missing = AddsMissing() ? totals.missing : fresh;
+      json.Key("added").Number(fresh - missing).Key("existing").Number(totals.existed);
+      if (!AddsMissing() || missing > 0) json.Key("missing").Number(missing);
     }
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     json.Key("rejected").Number(rejected_).Key("errors").BeginArray();
@@ -305,7 +350,10 @@ class Bulk {
   Response Stopped() const {
     const RejectedLine& bad = errors_.back();
     const bool is_value = bad.reason.code() == StatusCode::kInvalidValue;
-    return net::ProblemResponse(422, is_value ? "invalid_value" : "invalid_word",
+    return net::ProblemResponse(422,
+                                is_value     ? "invalid_value"
+                                : has_items_ ? "invalid_item"
+                                             : "invalid_word",
                                 StrCat("line ", bad.line, ": ", bad.reason.message(),
                                        "; all earlier lines are stored, and no later ones"),
                                 Counters(true));
@@ -320,6 +368,8 @@ class Bulk {
   std::string first_line_;
   BulkWriter writer_;
   BulkBatch batch_;
+  std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
+  bool has_items_ = false;
   bool stopped_ = false;    // at a bad line, as asked
   bool submitted_ = false;  // a batch, whose increments the same request would count again
   uint64_t rejected_ = 0;

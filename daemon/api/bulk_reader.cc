@@ -41,34 +41,56 @@ Result<bool> BulkReader::Next() {
   }
 }
 
+void BulkReader::ReadItems() {
+  has_items_ = true;
+  if (!text_.empty()) ParseWord(text_);
+}
+
 void BulkReader::ParseWord(std::string_view text) {
   if (!problem_.ok()) problem_ = Status::Ok();
   weight_ = kNoWeight;
-  if (format_ == BulkFormat::kLines) {
-    // No word has a tab.
-    const size_t tab = text.find('\t');
-    word_ = text.substr(0, tab);
-    // Databases print a number that is not there as nothing.
-    if (tab == std::string_view::npos || tab + 1 == text.size()) return;
-    const Result<uint64_t> weight = ParseWeight(text.substr(tab + 1));
-    if (weight.ok()) {
-      weight_ = *weight;
-    } else {
-      problem_ = weight.status();
-    }
+  if (format_ == BulkFormat::kNdjson) {
+    problem_ = ParseObject(text);
     return;
   }
-  Result<net::WordObject> object = net::ParseWordObject(text);
-  if (object.ok() && object->increment) {
-    problem_ = InvalidArgument(
-        "\"increment\" is not allowed in a bulk line; use \"weight\" with op=increment");
-  } else if (object.ok()) {
+  ParseText(text);
+  if (has_items_ && problem_.ok()) {
+    item_.id = item_.text = word_;
+    problem_ = ValidateItem(item_);
+  }
+}
+
+void BulkReader::ParseText(std::string_view text) {
+  // No word has a tab.
+  const size_t tab = text.find('\t');
+  word_ = text.substr(0, tab);
+  // Databases print a number that is not there as nothing.
+  if (tab == std::string_view::npos || tab + 1 == text.size()) return;
+  const Result<uint64_t> weight = ParseWeight(text.substr(tab + 1));
+  if (weight.ok()) {
+    weight_ = *weight;
+  } else {
+    problem_ = weight.status();
+  }
+}
+
+Status BulkReader::ParseObject(std::string_view text) {
+  if (has_items_) {
+    Result<net::ItemObject> object = net::ParseItemObject(text);
+    if (!object.ok()) return object.status();
+    item_ = std::move(object->item);
+    object_ = {{}, object->weight, object->increment, {}, object->blocked};
+    word_ = item_.id;
+  } else {
+    Result<net::WordObject> object = net::ParseWordObject(text);
+    if (!object.ok()) return object.status();
     object_ = std::move(*object);
     word_ = object_.word;
-    weight_ = object_.weight.value_or(kNoWeight);
-  } else {
-    problem_ = object.status();
   }
+  weight_ = object_.weight.value_or(kNoWeight);
+  if (!object_.increment) return Status::Ok();
+  return InvalidArgument(
+      "\"increment\" is not allowed in a bulk line; use \"weight\" with op=increment");
 }
 
 Result<bool> BulkReader::NextLine(std::string_view* text) {

@@ -43,6 +43,10 @@ class BulkReader {
   // Its value, or "", and what it says of blocking; only NDJSON has these.
   std::string_view value() const { return object_.value; }
   std::optional<bool> blocked() const { return object_.blocked; }
+  // From this line on, the body holds items. word() is then the id, and item() has the rest.
+  void ReadItems();
+  // Its text is empty if the line has only an id.
+  const Item& item() const { return item_; }
   // Why the line holds no word: not JSON, a weight that is none, or too long.
   const Status& problem() const { return problem_; }
 
@@ -54,6 +58,8 @@ class BulkReader {
   // Reads more behind what is buffered.
   Status Fill();
   void ParseWord(std::string_view text);
+  void ParseText(std::string_view text);
+  Status ParseObject(std::string_view text);
 
   net::BodyReader* const body_;
   const BulkFormat format_;
@@ -67,6 +73,8 @@ class BulkReader {
   std::string_view word_;
   uint64_t weight_ = kNoWeight;
   net::WordObject object_;  // of an NDJSON line
+  bool has_items_ = false;
+  Item item_;
   Status problem_;
 };
 

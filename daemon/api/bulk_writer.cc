@@ -49,12 +49,21 @@ BulkWriter::BulkWriter(Coordinator* coordinator, CollectionRef collection, Write
       batch_time_(batch_time) {}
 
 Status BulkWriter::Begin() {
-  Result<Scope> scope = coordinator_->collections().ResolveAndWait(
-      collection_, Access::kChangeWords, options_.ForPart(batch_time_));
-  if (scope.ok()) scope_ = std::move(*scope);
+  CallOptions options = options_.ForPart(batch_time_);
+  options.consistency = Consistency::kQuorum;  // a write never goes by a stale record
+  Result<Scope> scope =
+      coordinator_->collections().ResolveAndWait(collection_, Access::kInspect, options);
+  if (scope.ok() && scope->exists) {
+    collection_.type = scope->settings.type;
+    scope_ = std::move(*scope);
+  }
   const bool creates = AccessFor(kind_) == Access::kAddWords &&
                        scope.status().code() == StatusCode::kCollectionNotFound;
   return creates ? Status::Ok() : scope.status();
+}
+
+std::optional<CollectionSettings> BulkWriter::settings() const {
+  return scope_ ? std::optional(scope_->settings) : std::nullopt;
 }
 
 Result<uint64_t> BulkWriter::Prepare(BulkBatch* batch) {
@@ -93,12 +102,14 @@ void BulkWriter::Store(uint64_t skipped) {
   // Shared, because set_value may still be running when Wait returns.
   const auto outcome = std::make_shared<std::promise<Result<Totals>>>();
   outcome_ = outcome->get_future();
-  const auto report = [outcome, skipped, kind = kind_, blocks = storing_.blocked.has_value()](
-                          const Status& status, std::span<const Written> written) {
+  const auto report = [outcome, skipped, kind = kind_, blocks = storing_.blocked.has_value(),
+                       creates = storing_.creates](const Status& status,
+                                                   std::span<const Written> written) {
     Totals totals{.words = skipped + written.size(), .blocked = skipped};
     for (const Written& one : written) {
       totals.existed += one.existed ? 1 : 0;
       totals.blocked += one.blocked && !blocks ? 1 : 0;
+      totals.missing += !creates && !one.existed && !one.blocked ? 1 : 0;
     }
     // A blocked word is not added, so it counts as existing.
     if (AccessFor(kind) == Access::kAddWords) totals.existed += totals.blocked;
@@ -106,11 +117,13 @@ void BulkWriter::Store(uint64_t skipped) {
   };
   const CallOptions options = options_.ForPart(batch_time_);
   if (storing_.empty() || !scope_) return report(Status::Ok(), {});
-  if (!storing_.blocked) return coordinator_->Write(kind_, storing_.List(), options, report);
+  const WriteKind kind = storing_.creates ? kind_ : WriteKind::kIncrementExisting;
+  if (!storing_.blocked) return coordinator_->Write(kind, storing_.List(), options, report);
   BlockList blocks(coordinator_, scope_->lead, options);
   std::vector<Written> written;
-  const Status status = *storing_.blocked ? blocks.Block(storing_.List(), &written)
-                                          : blocks.Unblock(storing_.List(), &written);
+  const Status status = *storing_.blocked
+                            ? blocks.Block(storing_.List(), &written)
+                            : blocks.Unblock(storing_.List(), collection_.type, &written);
   report(status, written);
 }
 
@@ -119,7 +132,8 @@ Status BulkWriter::Wait() {
   const Result<Totals> stored = outcome_.get();
   if (!stored.ok()) return failure_ = stored.status();
   totals_ = {totals_.words + stored->words, totals_.existed + stored->existed,
-             totals_.blocked + stored->blocked, storing_.last_line};
+             totals_.blocked + stored->blocked, storing_.last_line,
+             totals_.missing + stored->missing};
   if (!scope_) return Status::Ok();
   CallOptions options = options_.ForPart(batch_time_);
   options.consistency = Consistency::kQuorum;  // a write never goes by a stale record

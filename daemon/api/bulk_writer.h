@@ -53,6 +53,7 @@ class BulkBatch {
   WordList List();
 
   std::optional<bool> blocked;  // what all of its lines say
+  bool creates = true;          // false: increments of items that have only an id
   uint64_t last_line = 0;  // storing this batch settles every line of the request up to this one
 
  private:
@@ -74,6 +75,7 @@ class BulkWriter {
     uint64_t existed = 0;  // of them live before
     uint64_t blocked = 0;  // of them left unchanged because they are blocked
     uint64_t through_line = 0;
+    uint64_t missing = 0;  // of them unknown, in batches that do not create
   };
 
   // Each batch is a write of its own, which has `batch_time`, but not beyond the deadline of
@@ -86,6 +88,10 @@ class BulkWriter {
 
   // Fails if the collection cannot take the words. Does not create it yet.
   Status Begin();
+  // Those of the collection after Begin; nothing if it does not exist.
+  std::optional<CollectionSettings> settings() const;
+  // Makes it an items collection if it is created. Before the first Submit.
+  void ExpectItems() { collection_.type = CollectionType::kItems; }
   // Waits for the previous batch and returns its failure, if any. Otherwise starts to store
   // `batch`, which may be empty, and leaves an empty one in its place.
   Status Submit(BulkBatch* batch);
@@ -101,7 +107,7 @@ class BulkWriter {
   void Store(uint64_t skipped);
 
   Coordinator* const coordinator_;
-  const CollectionRef collection_;
+  CollectionRef collection_;
   std::optional<Scope> scope_;  // none until the collection exists
   const WriteKind kind_;
   const CallOptions options_;

@@ -5,10 +5,12 @@
 #include <utility>
 
 #include "daemon/api/collection_request.h"
+#include "daemon/api/item_response.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/block_list.h"
 #include "net/json.h"
+#include "storage/base/clock.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -17,7 +19,7 @@ namespace {
 using net::Request;
 using net::Response;
 
-// Words read at once, and one chunk of the answer: some 40 KB; with the largest values, 21 MB.
+// Words read at once, and one chunk of the answer: some 40 KB; with the largest items, 35 MB.
 constexpr size_t kPageWords = 4096;
 // A page is a read of its own, with the time that an ordinary request has.
 constexpr std::chrono::seconds kPageTime{10};
@@ -91,7 +93,8 @@ class Export {
     std::string chunk;
     while (!page_.empty()) {
       chunk.clear();
-      for (size_t i = 0; i < page_.size(); ++i) AppendLine(page_.entry(i), &chunk);
+      const uint64_t now = SystemClock()->WallMilliseconds();
+      for (size_t i = 0; i < page_.size(); ++i) AppendLine(page_.entry(i), now, &chunk);
       if (!out.Write(chunk)) return false;
       count_ += page_.size();
       if (page_.size() < kPageWords) break;
@@ -122,15 +125,27 @@ class Export {
     return BlockList(context_.coordinator, scope_.lead, options).List(prefix_, after_, kPageWords);
   }
 
-  void AppendLine(const Entry& entry, std::string* to) const {
+  void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
+    const std::string_view name = TextOf(entry.word);
+    if (scope_.settings.type == CollectionType::kWords) {
+      net::AppendJsonString(&to->append(R"("word":)"), name);
+      if (weights_) StrAppend(to, R"(,"weight":)", entry.weight);
+      const std::string_view value = JsonValueOf(entry.value);
+      if (!value.empty()) StrAppend(to, R"(,"value":)", value);
+    } else if (blocked_ && entry.value.empty()) {
+      net::AppendJsonString(&to->append(R"("id":)"), name);
+    } else {
+      net::AppendItemMembers(to, ItemView(name, entry.value.bytes()), CurrentWeight(entry, now));
+    }
+  }
+
+  void AppendLine(const Entry& entry, uint64_t now, std::string* to) const {
     if (format_ == ExportFormat::kLines) {
       to->append(TextOf(entry.word));
       if (weights_) to->append(StrCat("\t", entry.weight));
     } else {
-      to->append(R"({"word":)");
-      net::AppendJsonString(to, TextOf(entry.word));
-      if (weights_) to->append(StrCat(R"(,"weight":)", entry.weight));
-      if (!entry.value.empty()) StrAppend(to, R"(,"value":)", entry.value.bytes());
+      to->push_back('{');
+      AppendMembers(entry, now, to);
       if (blocked_) to->append(R"(,"blocked":true)");
       to->push_back('}');
     }
@@ -159,7 +174,13 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
               blocked.status(), options.status())) {
     return;
   }
-  const std::optional<ExportFormat> format = Negotiate(net::HeaderList(request.headers, "accept"));
+  Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
+      *collection, Access::kInspect, options->ForPart(kPageTime));
+  if (Refuses(&response, scope.status())) return;
+  const std::optional<ExportFormat> format =
+      scope->settings.type == CollectionType::kItems
+          ? ExportFormat::kNdjson
+          : Negotiate(net::HeaderList(request.headers, "accept"));
   if (!format) {
     response =
         net::ProblemResponse(406, "not_acceptable",
@@ -168,9 +189,6 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
     response.headers.emplace_back("Vary", "Accept");
     return;
   }
-  Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
-      *collection, Access::kInspect, options->ForPart(kPageTime));
-  if (Refuses(&response, scope.status())) return;
   const std::string generation =
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
   auto words = std::make_shared<Export>(context, std::move(*scope), *prefix, *after, *weights == 1,

@@ -73,7 +73,7 @@ std::string ViolationOf(const net::SearchScope& scope, const net::HttpHead& head
   const auto named =
       collection->empty() ? std::nullopt : std::optional(DecodedOrAsSent(*collection));
   if (scope.collection != named) return "this search key is for another collection";
-  if (!scope.tags.empty()) return "this search key is restricted to tags, and words have none";
+  if (!scope.tags.empty() && !named) return std::string(kWordsHaveNoTags);
   std::string violation;
   VisitParameters(head.query, [&violation](std::string_view name, std::string_view value) {
     if (name == "after" || name == "order" || name == "generation") {
@@ -107,6 +107,13 @@ KeyVerdict JudgeSearchKey(const AccessToken* tokens, const net::HttpHead& head,
   if (violation.empty()) return KeyVerdict::kAllowed;
   *refusal = net::ProblemResponse(403, "search_key_forbidden", violation);
   return KeyVerdict::kRefused;
+}
+
+std::vector<std::string> TagsOfSearchKey(const AccessToken* tokens, const net::Request& request) {
+  if (tokens == nullptr) return {};
+  if (const auto key = request.Query("key")) return net::TagsOfVerifiedKey(*key);
+  // Whether or not it is a token as well: a reload since admission must not widen a key.
+  return net::TagsOfVerifiedKey(BearerOf(request.Header("authorization")));
 }
 
 std::string SearchKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head) {

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "daemon/cluster/access_token.h"
 #include "net/http/http.h"
@@ -19,6 +20,12 @@ enum class KeyVerdict {
 // `tokens` may be null. The parameter `key` takes precedence over the Authorization header.
 KeyVerdict JudgeSearchKey(const AccessToken* tokens, const net::HttpHead& head,
                           net::Response* refusal);
+
+// The tags to which the key of an admitted request restricts it. The search must apply them, or
+// refuse with kWordsHaveNoTags.
+std::vector<std::string> TagsOfSearchKey(const AccessToken* tokens, const net::Request& request);
+inline constexpr std::string_view kWordsHaveNoTags =
+    "this search key is restricted to tags, and words have none";
 
 // The header lines, each preceded by CR LF, that let a page of any origin send a search with a key
 // and read the response, including a refusal of the key. Empty for other requests.

@@ -56,6 +56,7 @@ Status CheckParameterNames(const net::Request& request, std::span<const std::str
 Status CheckGivenOnce(const net::Request& request, std::span<const std::string_view> known) {
   if (request.query.size() < 2) return Status::Ok();
   for (const std::string_view name : known) {
+    if (name == "tag") continue;  // the only one that repeats
     if (std::count_if(request.query.begin(), request.query.end(),
                       [name](const auto& one) { return one.first == name; }) > 1) {
       return {StatusCode::kInvalidArgument,

@@ -48,6 +48,7 @@ struct ApiRoute {
 };
 
 std::vector<ApiRoute> WordRoutes();           // words.cc: one word
+std::vector<ApiRoute> ItemRoutes();           // items.cc: one item
 std::vector<ApiRoute> SearchRoutes();         // search.cc: search and count
 std::vector<ApiRoute> BulkRoutes();           // bulk.cc
 std::vector<ApiRoute> ExportRoutes();         // export.cc

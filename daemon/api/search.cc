@@ -1,10 +1,14 @@
-// Search by prefix, a page at a time, and exact counts.
+// Search of words by prefix and of items by terms, a page at a time, and exact counts.
+#include <functional>
 #include <utility>
 
 #include "daemon/api/collection_request.h"
+#include "daemon/api/item_response.h"
+#include "daemon/api/key_access.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/json.h"
+#include "storage/base/clock.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -17,6 +21,7 @@ using net::Response;
 
 constexpr uint64_t kLimitDefault = 10;
 constexpr uint64_t kLimitMax = 1000;
+constexpr size_t kTagParametersMax = 32;
 
 // How the result of a search is presented.
 struct ResultFormat {
@@ -28,11 +33,21 @@ struct ResultFormat {
   bool auto_typos = false;
 };
 
+// What matters only once the type of a named collection is known.
+struct TypedParameters {
+  Status for_words;  // what is wrong with the request if it has words
+  bool is_ranked = true;
+  bool has_typos = false;  // the parameter is given
+  std::string after;
+  std::vector<std::string> tags, key_tags;
+};
+
 struct SearchCall {
   CollectionRef collection;
   SearchRequest search;
   CallOptions options;
   ResultFormat format;
+  TypedParameters typed;
 };
 
 // Where the next page begins, as an answer names it and `after` brings it back: in the order of
@@ -121,9 +136,50 @@ Result<SearchCall> ParseSearch(const ApiContext& context, const Request& request
   if (implies_order && IsPlainWord(context, call, after)) {
     call.search.order = storage::Order::kAscending;
   }
-  TRIFECTA_RETURN_IF_ERROR(ParsePlace(after, &call.search));
+  call.typed.for_words = ParsePlace(after, &call.search);
   call.format = {*limit, call.search.order, *weights == 1, *values == 1, paged, auto_typos};
+  if (call.collection.name.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(call.typed.for_words);
+    return call;
+  }
+  call.typed.is_ranked = *order == 0;
+  call.typed.has_typos = request.Query("typos").has_value();
+  call.typed.after = after;
+  for (const auto& [name, value] : request.query) {
+    if (name == "tag") call.typed.tags.push_back(value);
+  }
+  if (call.typed.tags.size() > kTagParametersMax) {
+    return InvalidArgument(StrCat("the search has ", call.typed.tags.size(),
+                                  " tags, and the limit is ", kTagParametersMax));
+  }
+  call.typed.key_tags = TagsOfSearchKey(context.token, request);
   return call;
+}
+
+Status AdaptToType(const TypedParameters& typed, CollectionType type, SearchRequest* search) {
+  if (type == CollectionType::kWords) {
+    if (!typed.key_tags.empty())
+      return {StatusCode::kPermissionDenied, std::string(kWordsHaveNoTags)};
+    if (typed.tags.empty()) return typed.for_words;
+    return {StatusCode::kWrongCollectionType,
+            "tag: this collection has words, and words have no tags"};
+  }
+  if (!typed.is_ranked) return InvalidArgument("items are always ranked; omit order");
+  search->order = storage::Order::kRanked;
+  search->auto_typos = search->auto_typos || !typed.has_typos;
+  search->fold = false;
+  search->values = true;
+  const Result<storage::ItemCursor> cursor = ParseItemCursor(typed.after, search);
+  if (!cursor.ok()) return cursor.status();
+  // The key's filters are separate from the request's, which can therefore only narrow them.
+  std::vector<storage::TagFilter> filters;
+  storage::AppendTagFilters(typed.key_tags, &filters);
+  storage::AppendTagFilters(typed.tags, &filters);
+  auto query = storage::ItemQuery::Parse(search->prefix, std::move(filters), *cursor);
+  if (!query.ok()) return query.status();
+  search->items = std::move(*query);
+  search->prefix.clear();
+  return Status::Ok();
 }
 
 void AppendStrings(const std::vector<std::string>& strings, std::string* to) {
@@ -147,31 +203,40 @@ void WriteResult(const ResultFormat& format, const SearchResult& result, std::st
   const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
   for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + page.state(i).value.size() + 4;
-  body->reserve(bytes);
+  const bool has_items = result.items != nullptr;
+  body->reserve(has_items ? 3 * bytes : bytes);
 
-  body->append(R"({"results":[)");
-  AppendWords(page, shown, body);
-  body->push_back(']');
+  const uint64_t now = has_items ? SystemClock()->WallMilliseconds() : 0;
+  body->push_back('{');
+  if (has_items) {
+    AppendFoundItems(result, shown, now, body);
+  } else {
+    body->append(R"("results":[)");
+    AppendWords(page, shown, body);
+    body->push_back(']');
+  }
   if (format.weights) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {
-      body->append(StrCat(i > 0 ? "," : "", page.state(i).weight));
+      const WordState& state = page.state(i);
+      StrAppend(body, i > 0 ? "," : "", has_items ? CurrentWeight(state, now) : state.weight);
     }
     body->push_back(']');
   }
   if (format.values) {
     body->append(R"(,"values":[)");
     for (size_t i = 0; i < shown; ++i) {
-      const Value& value = page.state(i).value;
-      StrAppend(body, i > 0 ? "," : "", value.empty() ? "null" : value.bytes());
+      const std::string_view value = JsonValueOf(page.state(i).value);
+      StrAppend(body, i > 0 ? "," : "", value.empty() ? "null" : value);
     }
     body->push_back(']');
   }
   // A prefix that was corrected automatically has only one page.
-  const bool corrected = format.auto_typos && result.typos > 0;
+  const bool corrected = format.auto_typos && result.typos > 0 && !has_items;
   if (format.paged && shown < page.size() && !corrected) {
     body->append(R"(,"next":)");
-    net::AppendJsonString(body, PlaceOf(page.entry(shown - 1), format.order));
+    net::AppendJsonString(body, has_items ? ItemCursorOf(result, shown - 1)
+                                          : PlaceOf(page.entry(shown - 1), format.order));
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
@@ -190,14 +255,20 @@ void Search(const ApiContext& context, const Request& request, Response& respons
   }
   response.later = [&context,
                     call = std::move(*call)](const net::ResponseCallback& respond) mutable {
+    Collections::AdaptSearch adapt;
+    if (!call.collection.name.empty()) adapt = std::bind_front(AdaptToType, std::move(call.typed));
     context.coordinator->collections().Search(
         std::move(call.collection), std::move(call.search), call.options,
         [format = call.format, respond](const Status& status, SearchResult&& result) {
+          if (status.code() == StatusCode::kPermissionDenied) {
+            return respond(net::ProblemResponse(403, "search_key_forbidden", status.message()));
+          }
           if (!status.ok()) return respond(net::ResponseFor(status));
           Response found;
           WriteResult(format, result, &found.body);
           respond(std::move(found));
-        });
+        },
+        std::move(adapt));
   };
 }
 
@@ -229,10 +300,12 @@ std::vector<ApiRoute> SearchRoutes() {
   ApiRoute for_pages{"GET", "/search", Search, parameters};
   for_pages.any_parameters = true;
   const ApiRoute count{"GET", "/api/v1/count", Count, {"q", "consistency"}};
+  ApiRoute named = InCollection(for_pages, "/api/v1/collections/*/search");
+  named.parameters.emplace_back("tag");
   return {for_pages,
           {"GET", "/api/v1/search", Search, parameters},
           count,
-          InCollection(for_pages, "/api/v1/collections/*/search"),
+          named,
           InCollection(count, "/api/v1/collections/*/count")};
 }
 

@@ -6,10 +6,9 @@
 
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/collection_request.h"
-#include "daemon/api/metrics.h"
+#include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
-#include "daemon/coordinator/block_list.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -48,8 +47,9 @@ Response Blocked(std::string_view word) {
   return response;
 }
 
-Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view word,
+Response AnswerTo(const ApiContext& context, const SingleWrite& write, std::string_view word,
                   const Status& status, const Written& done) {
+  const WriteKind kind = write.kind;
   const bool adds_up = IsIncrement(kind);
   if (!status.ok()) return WriteProblem(status, adds_up || kind == WriteKind::kInsert);
   if (done.blocked) return Blocked(word);
@@ -60,9 +60,7 @@ Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view wo
         {StatusCode::kAlreadyExists,
          StrCat("the word ", Shown(word), " exists or is blocked; nothing was changed")});
   }
-  const WordResult results[] = {deletes ? WordResult::kMissing : WordResult::kAdded,
-                                deletes ? WordResult::kDeleted : WordResult::kExisting};
-  context.metrics->CountWords(results[done.existed ? 1 : 0], 1);
+  CountSingleWrite(context, kind, done);
   if (!done.existed && deletes) return NotFound(word);
   Response response;
   const std::string_view created = done.existed ? R"(,"created":false)" : R"(,"created":true)";
@@ -74,77 +72,6 @@ Response AnswerTo(const ApiContext& context, WriteKind kind, std::string_view wo
     AnswerWritten("Added", "to", word, &response, created);
   }
   return response;
-}
-
-struct PendingWrite {
-  WriteKind kind;
-  CallOptions options;
-  CollectionRef collection;
-  std::string key;  // the word, until the collection's lead is put before it
-  uint64_t weight = kNoWeight;
-  Value value{};
-  std::string_view view{};
-};
-
-void Store(const ApiContext& context, const std::shared_ptr<PendingWrite>& write,
-           const net::ResponseCallback& respond) {
-  write->view = write->key;
-  context.coordinator->Write(
-      write->kind, {{&write->view, 1}, {&write->weight, 1}, {&write->value, 1}}, write->options,
-      [&context, write, respond](const Status& status, std::span<const Written> done) {
-        respond(AnswerTo(context, write->kind, TextOf(write->key), status,
-                         status.ok() ? done[0] : Written()));
-      });
-}
-
-// Responds when the coordinator reports. Nothing here blocks, so the event loop may run it.
-void Write(const ApiContext& context, PendingWrite&& pending, Response& response) {
-  const auto write = std::make_shared<PendingWrite>(std::move(pending));
-  response.later = [&context, write](const net::ResponseCallback& respond) {
-    if (write->collection.name.empty()) return Store(context, write, respond);
-    context.coordinator->collections().Resolve(
-        write->collection, AccessFor(write->kind), write->options,
-        [&context, write, respond](const Result<Scope>& scope) {
-          if (!scope.ok())
-            return respond(AnswerTo(context, write->kind, write->key, scope.status(), {}));
-          write->key.insert(0, scope->lead);
-          Store(context, write, respond);
-        });
-  };
-}
-
-// Blocks or unblocks the word. It takes several steps, for which the worker waits.
-Response SetBlocked(const ApiContext& context, const PendingWrite& write, bool blocked) {
-  const Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
-      write.collection, Access::kAddWords, write.options);
-  if (!scope.ok()) return WriteProblem(scope.status(), false);
-  const std::string key = scope->KeyOf(write.key);
-  const std::string_view view = key;
-  const WordList list{{&view, 1}, {&write.weight, 1}, {&write.value, 1}};
-  BlockList blocks(context.coordinator, scope->lead, write.options);
-  std::vector<Written> written;
-  const Status status = blocked ? blocks.Block(list, &written) : blocks.Unblock(list, &written);
-  return AnswerTo(context, WriteKind::kAdd, write.key, status,
-                  status.ok() ? written[0] : Written());
-}
-
-// The kind of write that the members and parameters of an add ask for.
-Result<WriteKind> KindOfAdd(const Request& request, const WordObject& given) {
-  const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
-  if (!existing.ok()) return existing.status();
-  if (given.increment && given.weight)
-    return InvalidArgument("weight and increment cannot be combined");
-  if (given.increment && (!given.value.empty() || given.blocked)) {
-    return InvalidArgument("increment cannot be combined with value or blocked");
-  }
-  if (*existing == 1 && !given.increment)
-    return InvalidArgument("existing=true requires an increment");
-  if (!request.Header("if-none-match").empty()) {
-    if (!given.increment && !given.blocked) return WriteKind::kInsert;
-    return InvalidArgument("If-None-Match cannot be combined with increment or blocked");
-  }
-  if (!given.increment) return WriteKind::kAdd;
-  return *existing == 1 ? WriteKind::kIncrementExisting : WriteKind::kIncrement;
 }
 
 void Add(const ApiContext& context, const Request& request, WordObject&& given,
@@ -159,17 +86,11 @@ void Add(const ApiContext& context, const Request& request, WordObject&& given,
   }
   const bool is_extended = !given.value.empty() || given.blocked || *kind == WriteKind::kInsert;
   if (is_extended && Refuses(&response, context.coordinator->CheckHasCollections())) return;
-  PendingWrite write{*kind,
-                     *options,
-                     std::move(*collection),
-                     std::move(given.word),
-                     given.increment.value_or(given.weight.value_or(kNoWeight)),
-                     Value(given.value)};
-  if (given.blocked) {
-    response = SetBlocked(context, write, *given.blocked);
-  } else {
-    Write(context, std::move(write), response);
-  }
+  RunSingleWrite(context,
+                 {AnswerTo, *kind, *options, std::move(*collection), std::move(given.word),
+                  given.increment.value_or(given.weight.value_or(kNoWeight)), given.blocked,
+                  Value(given.value)},
+                 response);
 }
 
 void Delete(const ApiContext& context, const Request& request, WordObject&& given,
@@ -177,8 +98,10 @@ void Delete(const ApiContext& context, const Request& request, WordObject&& give
   Result<CollectionRef> collection = CollectionOf(request);
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), CheckTakesWords(context), options.status())) return;
-  Write(context, {WriteKind::kDelete, *options, std::move(*collection), std::move(given.word)},
-        response);
+  RunSingleWrite(
+      context,
+      {AnswerTo, WriteKind::kDelete, *options, std::move(*collection), std::move(given.word)},
+      response);
 }
 
 void Get(const ApiContext& context, const Request& request, WordObject&& given,
@@ -194,8 +117,9 @@ void Get(const ApiContext& context, const Request& request, WordObject&& given,
   } else {
     response.body = R"({"word":)";
     net::AppendJsonString(&response.body, given.word);
-    StrAppend(&response.body, R"(,"weight":)", found->weight,
-              found->value.empty() ? "" : R"(,"value":)", found->value.bytes(), '}');
+    const std::string_view value = JsonValueOf(found->value);
+    StrAppend(&response.body, R"(,"weight":)", found->weight, value.empty() ? "" : R"(,"value":)",
+              value, '}');
   }
 }
 
@@ -230,16 +154,6 @@ void ForBody(const ApiContext& context, const Request& request, Response& respon
   if (auto given = ReadWordObject(request, {}, &response)) {
     ForWord(handler, context, request, std::move(*given), response);
   }
-}
-
-// Whether the event loop can read the body of a write: it has no time for long ones, nor to
-// decompress any. A word has 1,024 bytes at most. The write itself keeps nobody waiting, unless
-// it has the member "blocked", whose name may also be written with escapes.
-bool IsShort(std::string_view body) {
-  constexpr size_t kBytesMax = 2048;
-  const auto has = [body](std::string_view text) { return body.find(text) != body.npos; };
-  return body.empty() ||
-         (body.size() <= kBytesMax && body.front() == '{' && !has("blocked") && !has("\\u006"));
 }
 
 // Adds the word, with the weight or increment of the query or the body.
@@ -298,7 +212,7 @@ std::vector<ApiRoute> WordRoutes() {
       {"PUT", "/api/v1/words/*", ForPath<Put>, {"weight", "increment", "existing", "consistency"}},
       {"DELETE", "/api/v1/words/*", ForPath<Delete>, {"consistency"}}};
   for (ApiRoute& write : routes) {
-    write.is_quick = IsShort;
+    write.is_quick = IsShortWrite;
     write.inserts = write.method != "DELETE";
   }
   routes.push_back({"GET", "/api/v1/words", ForQuery<Get>, {"word", "consistency"}});
