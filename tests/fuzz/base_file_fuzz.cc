@@ -9,6 +9,7 @@
 #include <string_view>
 #include <utility>
 
+#include "storage/item_search.h"
 #include "storage/ranked_walk.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
@@ -93,14 +94,31 @@ void SearchBest(const std::shared_ptr<const BaseFile>& file, std::string_view ke
   MustBeDamage(walk.status());
 }
 
+void SearchItems(const std::shared_ptr<const BaseFile>& file, std::string_view lead) {
+  trifecta::storage::View view;
+  trifecta::storage::Epoch epoch;
+  trifecta::storage::Memtable memtable(&epoch, 0);
+  view.active = &memtable;
+  view.tablets = trifecta::storage::TabletMap(
+      {std::make_shared<const trifecta::storage::Tablet>(trifecta::storage::Tablet{{}, file})});
+  const trifecta::storage::SearchOptions options{
+      .prefix = lead,
+      .after = {},
+      .typos = 2,
+      .items = *trifecta::storage::ItemQuery::Parse("itme 1")};
+  trifecta::storage::Page page;
+  MustBeDamage(trifecta::storage::ItemSearch(view, options, 100).Fill(&page));
+}
+
 // The part of a file that a section's bytes, or the header's fields, take up; whole where its
 // header says nothing of use.
 std::pair<size_t, size_t> PartOf(const uint8_t* file, size_t size, unsigned which) {
   BaseHeader header;
   if (size < kBasePageBytes) return {0, size};
   std::memcpy(&header, file, sizeof header);
-  if (which >= kSectionCount) return {0, sizeof header};
-  const SectionExtent& section = header.sections[which];
+  if (which > kSectionCount) return {0, sizeof header};
+  const SectionExtent& section =
+      which == kSectionCount ? header.item_index : header.sections[which];
   if (section.offset >= size || section.bytes > size - section.offset || section.bytes == 0) {
     return {0, size};
   }
@@ -121,7 +139,7 @@ extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t max
   if (size == 0 || seed % kAnythingIn == 0) return LLVMFuzzerMutate(data, size, max_size);
   uint8_t* const file = data + 1 + KeySize(data, size);
   const auto [offset, bytes] = PartOf(file, static_cast<size_t>(data + size - file),
-                                      seed / kAnythingIn % (kSectionCount + 1));
+                                      seed / kAnythingIn % (kSectionCount + 2));
   if (bytes == 0) return size;
   const size_t left = LLVMFuzzerMutate(file + offset, bytes, bytes);
   std::memset(file + offset + left, 0, bytes - left);
@@ -151,5 +169,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::shared_ptr<const BaseFile> shared = std::move(*file);
   SearchBest(shared, key);
   SearchBest(shared, "");
+  SearchItems(shared, key);
   return 0;
 }

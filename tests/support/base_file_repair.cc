@@ -28,7 +28,7 @@ bool RepairChecksums(std::string* file) {
                Crc32c(bytes.substr(page, kBasePageBytes)));
   }
   header.magic = storage::kBaseMagic;
-  if (header.format != storage::kExtendedBaseFormat) header.format = storage::kBaseFormat;
+  if (!storage::IsKnownBaseFormat(header.format)) header.format = storage::kBaseFormat;
   header.file_bytes = file->size();
   header.checksums_crc = Crc32c(bytes.substr(checksums.offset));
   header.header_crc = 0;

@@ -1,0 +1,96 @@
+// Items: their JSON, their bodies, queries, and the index. The input is a query, a line feed, and
+// bytes that are tried as each of the others.
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include "net/json.h"
+#include "storage/base/key.h"
+#include "storage/base/word.h"
+#include "storage/index/index_builder.h"
+#include "storage/index/index_scan.h"
+
+namespace {
+
+using namespace trifecta;
+using namespace trifecta::storage;
+
+void Must(bool holds) {
+  if (!holds) std::abort();
+}
+
+// The errors of the first match, if there is one.
+std::optional<unsigned> ScanAll(std::string_view bytes, std::string_view lead,
+                                const ItemMatcher& matcher) {
+  const std::optional<ItemIndex> index = ItemIndex::Find(bytes, lead);
+  IndexScan scan;
+  if (!index || !scan.Open(*index, matcher)) return std::nullopt;
+  std::optional<unsigned> first;
+  while (scan.NextWindow()) {
+    scan.Intersect();
+    uint32_t rank = 0;
+    for (unsigned errors = 0; scan.NextMatch(&rank, &errors);) {
+      Must(index->PlaceOf(rank) >> 40 == 0 && index->BoundOf(rank).length <= UINT16_MAX);
+      if (!first) first = errors;
+    }
+  }
+  return first;
+}
+
+void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matcher) {
+  const Value body = EncodeItem(item);
+  const ItemView view(item.id, body.bytes());
+  std::string json = "{";
+  net::AppendItemMembers(&json, view, 0);
+  const Result<net::ItemObject> again = net::ParseItemObject(json + "}");
+  Must(again.ok() && again->item.id == item.id && EncodeItem(again->item) == body);
+
+  const std::string key = std::string(lead) + item.id;
+  const IndexedItem indexed{key, body.bytes(), 0, 0};
+  Must(ScanAll(BuildItemIndex({&indexed, 1}), lead, *matcher) == matcher->ErrorsOf(view));
+
+  std::string joined;
+  for (const std::string_view piece : matcher->Highlight(view)) {
+    Must(IsValidUtf8(piece));
+    joined += piece;
+  }
+  Must(std::ranges::count(view.texts(), joined) > 0);
+
+  // An item is found by its own text.
+  if (const auto own = ItemQuery::Parse(item.text); own.ok()) {
+    Must(ItemMatcher(own->get(), 0).ErrorsOf(view) == 0);
+  }
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  const std::string_view input(reinterpret_cast<const char*>(data), size);
+  const std::string_view typed = input.substr(0, input.find('\n'));
+  const std::string_view rest = input.substr(std::min(typed.size() + 1, size));
+  const auto query = ItemQuery::Parse(typed);
+  if (!ValidatePrefix(typed).ok() || !query.ok()) return 0;
+  ItemMatcher matcher(query->get(), 2);
+  const std::string lead = LeadOfWords("a", 0);
+
+  if (const auto object = net::ParseItemObject(rest); object.ok() && !object->item.text.empty()) {
+    CheckValidItem(object->item, lead, &matcher);
+  }
+  if (const Item item{"id", std::string(rest)}; ValidateItem(item).ok()) {
+    CheckValidItem(item, lead, &matcher);
+  }
+
+  // As a body, whose index is then corrupted at places that the last bytes name.
+  const std::string key = lead + "id", body = kItemBodyMark + std::string(rest);
+  (void)matcher.Highlight(ItemView("id", body));
+  const IndexedItem indexed{key, body, 0, 0};
+  std::string index = BuildItemIndex({&indexed, 1});
+  for (size_t i = 0; i + 1 < rest.size() && i < 8; i += 2) {
+    index[static_cast<uint8_t>(rest[rest.size() - 1 - i]) % index.size()] =
+        rest[rest.size() - 2 - i];
+  }
+  (void)ScanAll(index, lead, matcher);
+  return 0;
+}
