@@ -20,7 +20,7 @@ file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc adm
      api/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
-foreach(file status_page.html status_page.css cluster.js search_box.js)
+foreach(file status_page.html status_page.css cluster.js search_box.js trifecta-search.js)
   file(READ api/page/${file} ${file})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS api/page/${file})
 endforeach()

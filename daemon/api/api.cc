@@ -6,6 +6,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
+#include "daemon/api/status_page_files.h"
 #include "daemon/cluster/peer_handler.h"
 #include "net/http_text.h"
 #include "net/url.h"
@@ -234,6 +235,9 @@ std::vector<net::Route> ApiRoutes(const ApiContext& context) {
 }
 
 std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) {
+  if (head.path == kSearchComponentPath) {  // the same for every origin and cluster
+    return "\r\nAccess-Control-Allow-Origin: *\r\nCross-Origin-Resource-Policy: cross-origin";
+  }
   constexpr size_t kRoom = 128;  // for this line, and for those that the server adds
   std::string lines = context.site.CorsHeaders(head);
   if (lines.find("Access-Control-Allow-Origin") == std::string::npos) {

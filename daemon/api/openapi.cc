@@ -89,6 +89,8 @@ constexpr Operation kOperations[] = {
     {"GET", "/metrics", "metrics", "Get Prometheus metrics", "", kText},
     {"GET", "/version", "version", "Get the version of the node", "", "Version"},
     {"GET", "/openapi.json", "openapi", "Get this document", "", "Object"},
+    {"GET", "/trifecta-search.js", "searchComponent", "Get the <trifecta-search> web component", "",
+     "text/javascript"},
     {"GET", "/", "statusPage", "Get the status page", "", kHtml},
 };
 

@@ -121,6 +121,7 @@ void StatusPage(const ApiContext& context, const net::Request& request, net::Res
                    {"version", Escaped(context.version)},
                    {"style", std::string(kStatusPageStyle)},
                    {"cluster-script", std::string(kClusterScript)},
+                   {"component-script", std::string(kSearchComponentScript)},
                    {"search-script", std::string(kSearchBoxScript)}};
   const Status ready = context.readiness->Check();
   const bool locked = context.token != nullptr &&
@@ -148,12 +149,22 @@ void StatusPage(const ApiContext& context, const net::Request& request, net::Res
       {"Cache-Control", "no-cache"}};
 }
 
+// The <trifecta-search> element, for other sites' pages. AnswerHeaders lets any origin load it.
+void SearchComponent(const ApiContext&, const net::Request&, net::Response& response) {
+  response.body = kSearchComponentScript;
+  response.content_type = "text/javascript; charset=utf-8";
+  response.headers = {{"Cache-Control", "public, max-age=3600"}};
+}
+
 }  // namespace
 
 std::vector<ApiRoute> StatusPageRoutes() {
   ApiRoute page{"GET", "/", StatusPage, {}};
   page.gated = false;
-  return {page};
+  ApiRoute component{"GET", kSearchComponentPath, SearchComponent, {}};
+  component.gated = false;
+  component.any_host = true;
+  return {page, component};
 }
 
 }  // namespace trifecta::daemon

@@ -5,9 +5,12 @@
 
 namespace trifecta::daemon {
 
+inline constexpr std::string_view kSearchComponentPath = "/trifecta-search.js";
+
 extern const std::string_view kStatusPageHtml;  // with {{names}} where status_page.cc puts values
 extern const std::string_view kStatusPageStyle;
 extern const std::string_view kClusterScript;
-extern const std::string_view kSearchBoxScript;  // uses what the other one defines
+extern const std::string_view kSearchComponentScript;
+extern const std::string_view kSearchBoxScript;  // uses what the other two define
 
 }  // namespace trifecta::daemon

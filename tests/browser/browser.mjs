@@ -1,10 +1,13 @@
 // A real Chromium without a window, driven through Debian's chromedriver: W3C WebDriver over HTTP, so
 // that nothing has to be installed from npm.
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 // More than anything here ever takes; a busy machine takes its time.
 const PATIENCE_MS = 60_000;
+
+export const DOWN = '\uE015', UP = '\uE013', LEFT = '\uE012', ENTER = '\uE007', ESCAPE = '\uE00C', TAB = '\uE004';
 
 // Calls `look` again and again until it returns something, and returns that.
 export async function until(what, look) {
@@ -99,6 +102,13 @@ export class Browser {
   async complaints() {
     const entries = await this.call('POST', '/se/log', { type: 'browser' });
     return entries.map(entry => entry.message);
+  }
+  // Rules of WCAG 2.2 that a program can check, contrast among them.
+  accessibilityFaults() {
+    return this.run(`${readFileSync(process.env.TRIFECTA_WIDGETS + '/node_modules/axe-core/axe.min.js', 'utf8')}
+      return axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'] })
+        .then(found => found.violations.flatMap(rule =>
+          rule.nodes.map(node => rule.id + ': ' + node.html + ' ' + node.failureSummary)))`);
   }
   async screenshot() { return Buffer.from(await this.call('GET', '/screenshot'), 'base64'); }
   close() { return this.call('DELETE', ''); }

@@ -3,15 +3,14 @@
 // `./dev browser` runs it, with the variables of search_box_test.mjs.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { Browser, signal, start, stopAll, until } from './browser.mjs';
+import { Browser, DOWN, ENTER, ESCAPE, LEFT, UP, signal, start, stopAll, until } from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN;
-const axe = readFileSync(process.env.TRIFECTA_WIDGETS + '/node_modules/axe-core/axe.min.js', 'utf8');
 const folder = mkdtempSync(tmpdir() + '/trifecta-status-page-');
 const zones = ['a', 'b', 'c'];
 const nodes = [];  // their addresses
@@ -57,6 +56,10 @@ before(async () => {
   trifecta(nodes[0], '-q', 'load', process.env.TRIFECTA_PHRASES);
   trifecta(nodes[0], 'add', '--weight', '7', '<b>bold</b>');
   await load(nodes[0], 'cities', ['Weimar\t65', 'Wellington\t215', '<i>Wels</i>']);
+  await load(nodes[0], 'places', [
+    { id: 'nyc', text: 'New York City', weight: 8175133, tags: ['country=US'] },
+    { id: 'york', text: 'York', tags: ['country=GB'] }, { id: 'muc', text: 'Munich' },
+  ].map(item => JSON.stringify(item)), { 'Content-Type': 'application/x-ndjson' });
   for (let n = 1; n <= 120; ++n) await load(nodes[0], 'tenant-' + n, ['web user ' + n]);
   await new Promise(listening => proxy.listen(0, '127.0.0.1', listening));
   browser = await Browser.open();
@@ -72,8 +75,6 @@ after(async () => {
 
 // --- What is seen and done ---
 
-const DOWN = '\uE015', UP = '\uE013', LEFT = '\uE012', ENTER = '\uE007', ESCAPE = '\uE00C';
-
 const textOf = selector => browser.run(
   'return document.querySelector(arguments[0])?.innerText', selector);
 const textsOf = selector => browser.run(
@@ -86,7 +87,8 @@ const isWhole = () => until('the picture',
   () => browser.run("return document.querySelectorAll('#rows svg').length > 0"));
 
 const lists = (selector, expected) => until(`${expected} in ${selector}`, async () =>
-  isDeepStrictEqual(await textsOf(`${selector}:not([hidden]) > li > :first-child`), expected));
+  isDeepStrictEqual(await textsOf(`${selector} ~ :not([hidden]) :is(.trifecta-text, .trifecta-message:not([hidden]))`),
+    expected));
 
 async function open(url = page) {
   await browser.visit('about:blank');  // or a change of the fragment alone would not load the page
@@ -119,8 +121,8 @@ test('words are completed as they are typed, and chosen by keyboard', async () =
   assert.equal(await attribute('#search', 'aria-expanded'), 'true');
   await says('#found', /^[\d,]+ words$/);
   await browser.type('#search', DOWN + DOWN + UP);
-  assert.equal(await attribute('#search', 'aria-activedescendant'), 'word-0');
-  assert.equal(await attribute('#word-0', 'aria-selected'), 'true');
+  assert.equal(await attribute('#search', 'aria-activedescendant'), 'search-results-0');
+  assert.equal(await attribute('#search-results-0', 'aria-selected'), 'true');
   await browser.type('#search', ENTER);
   assert.equal(await browser.run("return document.getElementById('search').value"), 'web server');
   assert.equal(await attribute('#search', 'aria-expanded'), 'false');
@@ -161,32 +163,52 @@ test('a collection is found by a prefix of its name, and shows its size and only
   await open();
   await says('#collection-size', /^1,000,001 words in the default collection$/);
   await browser.click('#collection');
-  await lists('#collections', ['(default)', 'cities', 'tenant-1', 'tenant-10',
-    ...[0, 1, 2, 3, 4, 5, 6].map(n => 'tenant-10' + n), 'type to find more']);
-  assert.deepEqual(await accessibilityFaults(), []);
+  await lists('#collection', ['(default)', 'cities', 'places', 'tenant-1', 'tenant-10',
+    ...[0, 1, 2, 3, 4, 5].map(n => 'tenant-10' + n), 'type to find more']);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
   await keepPicture('collections');
   await browser.type('#collection', 'tenant-12');
-  await lists('#collections', ['tenant-12', 'tenant-120']);
+  await lists('#collection', ['tenant-12', 'tenant-120']);
   await browser.type('#collection', UP + ENTER);
   await says('#collection-size', /^1 word in tenant-120$/);
   await browser.type('#search', 'web');
-  await lists('#words', ['web user 120']);
+  await lists('#search', ['web user 120']);
 
   await browser.type('#collection', ESCAPE);
   await says('#collection-size', /in the default collection$/);
   await says('#found', /^[\d,]{3,} words$/);
 });
 
+test('items are found by any word, with their tags, and a chosen one shows its id and partition', async () => {
+  await open(page + '#collection=places');
+  await says('#collection-size', /^3 items in places$/);
+  await says('[for=search]', /^Items that match$/);
+  await browser.type('#search', 'yrok');
+  await lists('#search', ['New York City', 'York']);
+  assert.deepEqual(await textsOf('.trifecta-detail'), ['country=US \u00b7 8,175,133', 'country=GB']);
+  await browser.type('#search', DOWN);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+  await keepPicture('items');
+  await browser.type('#search', ENTER);
+  await says('#found', /^id nyc$/);
+  await says('#range', /^Partition \d+, /);
+
+  await browser.type('#collection', ESCAPE + ESCAPE + DOWN);
+  await says('[for=search]', /^Words that begin with$/);
+  await browser.type('#collection', 'pl');
+  await says('#collection-results', /^places\s+items$/);
+});
+
 test('the chosen collection survives a reload, and its size follows writes', async () => {
   await open();
   await browser.type('#collection', 'cit');
-  await lists('#collections', ['cities']);
-  await browser.click('#collection-0');
+  await lists('#collection', ['cities']);
+  await browser.click('#collection-results-0');
   await says('#collection-size', /^3 words in cities$/);
   await browser.call('POST', '/refresh', {});
   await says('#collection-size', /^3 words in cities$/);
   await browser.type('#search', 'we');
-  await lists('#words', ['Wellington', 'Weimar']);
+  await lists('#search', ['Wellington', 'Weimar']);
   await says('#range', /^Partition 1, /);
   await keepPicture('one collection');
   await load(nodes[1], 'cities', ['Zug']);
@@ -196,18 +218,18 @@ test('the chosen collection survives a reload, and its size follows writes', asy
 test("a collection's words and mistyped names are text, and never search another collection", async () => {
   await open(page + '#collection=cities');
   await browser.type('#search', '<i>');
-  await lists('#words', ['<i>Wels</i>']);
+  await lists('#search', ['<i>Wels</i>']);
   assert.deepEqual(await textsOf('main i'), []);
   for (const name of ['..', 'cities/../tenant-1', '<i>x</i>', 'cities?']) {
     await open(page + '#collection=' + encodeURIComponent(name));
     await browser.type('#search', 'we');
     await says('#found', /^a collection name is /);
     await says('#collection-size', /^a collection name is /);
-    assert.deepEqual(await textsOf('#words li, main i'), []);
+    assert.deepEqual(await textsOf('#search-results [role=option], main i'), []);
   }
   await open();
   await browser.type('#collection', 'Towns');
-  await lists('#collections', ['no name begins with this']);
+  await lists('#collection', ['no name begins with this']);
   await browser.type('#search', 'we');  // leaving the field chooses what was typed
   await says('#collection-size', /towns.* does not exist/);
   await says('#found', /towns.* does not exist/);
@@ -242,9 +264,9 @@ test('during an upgrade it says why collections are unavailable, and searches th
       pretended = { '/api/v1/collections': problem };
       await open(`http://127.0.0.1:${proxy.address().port}/some/path/`);
       await browser.click('#collection');
-      await lists('#collections', ['(default)', shown]);
+      await lists('#collection', ['(default)', shown]);
       await browser.type('#search', 'web server');
-      await until('web server', async () => (await textsOf('#words li'))[0]?.startsWith('web server'));
+      await until('web server', async () => (await textsOf('#search-results [role=option]'))[0]?.startsWith('web server'));
       await says('#state', /every word can be read and written/);
     }
   } finally {
@@ -338,11 +360,11 @@ test('it asks for the token where one is set, and keeps it out of every address'
   await isWhole();
   await load(node, 'private', ['plan'], { Authorization: 'Bearer s3cret-of-the-cluster' });
   await browser.type('#collection', 'p');
-  await lists('#collections', ['private']);
+  await lists('#collection', ['private']);
   await browser.type('#collection', DOWN + ENTER);
   await says('#collection-size', /^1 word in private$/);
   await browser.type('#search', 'p');
-  await lists('#words', ['plan']);
+  await lists('#search', ['plan']);
   const addresses = await browser.run(`return [location.href,
     ...performance.getEntriesByType('resource').map(entry => entry.name)]`);
   assert.ok(addresses.length > 1 && addresses.every(address => !address.includes('s3cret')));
@@ -354,20 +376,12 @@ test('it asks for the token where one is set, and keeps it out of every address'
   assert.equal(JSON.parse(await textOf('body')).nodes[0].address, node);
 });
 
-// Rules of WCAG 2.2 that a program can check, contrast among them.
-async function accessibilityFaults() {
-  return browser.run(`${axe}
-    return axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'] })
-      .then(found => found.violations.flatMap(rule =>
-        rule.nodes.map(node => rule.id + ': ' + node.html + ' ' + node.failureSummary)))`);
-}
-
 async function looksRight(name) {
   for (const scheme of ['light', 'dark']) {
     for (const width of [360, 800, 1400]) {
       await browser.pretend({ width, scheme });
       await open();
-      assert.deepEqual(await accessibilityFaults(), [], `${width} pixels, ${scheme}`);
+      assert.deepEqual(await browser.accessibilityFaults(), [], `${width} pixels, ${scheme}`);
       assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'),
         `nothing is wider than ${width} pixels`);
       await keepPicture(`${name}, ${width}, ${scheme}`);

@@ -6,7 +6,8 @@ namespace {
 const char* const kGated[] = {"/search?q=a",      "/api/v1/search?q=a", "/api/v1/count",
                               "/api/v1/export",   "/api/v1/cluster",    "/nodes",
                               "/search/nodes?q=", "/api/v1/words/a"};
-const char* const kOpen[] = {"/live", "/ready", "/metrics", "/version", "/openapi.json", "/"};
+const char* const kOpen[] = {"/live",         "/ready", "/metrics",           "/version",
+                             "/openapi.json", "/",      "/trifecta-search.js"};
 
 // An API whose store is not open yet.
 struct Recovering {
@@ -175,7 +176,8 @@ TEST_CASE("The status page is whole in itself, under a policy that lets nothing 
   CHECK(page.body.find("<b>&") == std::string::npos);
   CHECK(page.body.find("{{") == std::string::npos);
   CHECK(page.body.find("healthy: every word can be read and written") != std::string::npos);
-  CHECK(page.body.find("role=\"combobox\"") != std::string::npos);
+  CHECK(page.body.find("<trifecta-search>") != std::string::npos);
+  CHECK(page.body.find(api.Call("GET", "/trifecta-search.js").body) != std::string::npos);
   for (const char* outside : {"src=\"http", "href=\"http", "@import", "url("}) {
     CHECK(page.body.find(outside) == std::string::npos);
   }

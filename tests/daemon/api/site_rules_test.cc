@@ -143,6 +143,25 @@ TEST_CASE("A browser is told to let no page embed an answer, also where it names
   CHECK(daemon::AnswerHeaders(api.context, HeadWith({{"User-Agent", "curl/7.88.1"}})).empty());
 }
 
+TEST_CASE("Any page may load and cache the search component, with one CORS header") {
+  Api api;
+  api.context.site.AllowOrigin("https://shop.example");
+  for (const char* origin : {"https://shop.example", "https://other.example", "null"}) {
+    const Headers headers = {{"origin", origin},
+                             {"host", "search.example"},
+                             {"sec-fetch-site", "cross-site"},
+                             {"user-agent", "Mozilla/5.0 (X11)"}};
+    const net::Response script = api.Call("GET", "/trifecta-search.js?v=2", "", headers);
+    CHECK(script.status == 200);
+    CHECK(script.content_type == "text/javascript; charset=utf-8");
+    CHECK(HeaderOf(script, "Cache-Control") == "public, max-age=3600");
+    net::HttpHead head = HeadWith({{"Origin", origin}, {"User-Agent", "Mozilla/5.0 (X11)"}});
+    head.path = "/trifecta-search.js";
+    CHECK(daemon::AnswerHeaders(api.context, head) ==
+          "\r\nAccess-Control-Allow-Origin: *\r\nCross-Origin-Resource-Policy: cross-origin");
+  }
+}
+
 TEST_CASE("Pages of an allowed origin may write, and read the answers") {
   Api api;
   api.context.site.AllowOrigin("https://shop.example");
