@@ -1,11 +1,11 @@
 # Programs that measure: bench_NAME.cc becomes bench_NAME, what they share lies beside them and in
-# common/ and engines/. `./dev bench` builds and runs them. The stores that ours is compared with
+# common/, engines/ and items/. `./dev bench` builds and runs them. The stores that ours is compared with
 # come from Debian and are used here alone.
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(PEERS REQUIRED IMPORTED_TARGET lmdb marisa rocksdb sqlite3 hiredis)
 find_library(LEVELDB_LIBRARY leveldb REQUIRED)
 
-file(GLOB bench_sources CONFIGURE_DEPENDS *.cc common/*.cc)
+file(GLOB bench_sources CONFIGURE_DEPENDS *.cc common/*.cc items/*.cc)
 file(GLOB engine_sources CONFIGURE_DEPENDS engines/*.cc)
 file(GLOB bench_programs CONFIGURE_DEPENDS bench_*.cc)
 list(REMOVE_ITEM bench_sources ${bench_programs})
@@ -21,8 +21,8 @@ endforeach()
 target_link_libraries(bench_days PRIVATE trifecta_replication)
 
 # They start the real programs.
-foreach(name bench_cluster bench_collections bench_daemon bench_scale bench_search_box bench_tls
-             bench_topology)
+foreach(name bench_cluster bench_collections bench_daemon bench_items bench_scale bench_search_box
+             bench_tls bench_topology)
   if(TARGET ${name})
     add_dependencies(${name} trifecta trifectad)
   endif()

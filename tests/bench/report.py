@@ -58,6 +58,9 @@ SECTIONS = (
             baseline="bcc00388"),
     Section("collections", "collections", {"--phrases": "phrases 1000000"}, "--rounds 7",
             "--quick", ("Workload", "Ratio", "Size or time"), 480, baseline="bb8d40cb"),
+    Section("items", "items", {"--packages": "packages", "--cities": "cities"}, "--rounds 5",
+            "--quick", ("Top 10, mean µs", "Worst query", "Server", "Relevance", "Workload",
+                        "Ratio", "Comparison"), 720),
     Section("ranked", "ranked", {"--phrases": "phrases 1000000"}, "--rounds 3", "--quick",
             ("Mean µs, by prefix length in bytes", "Mistyped prefix", "Index"), 190),
     Section("typos", "typos", {"--counts": "counts", "--misspelt": "misspelt"}, "", "--every 50",
@@ -234,7 +237,7 @@ def parse_arguments() -> argparse.Namespace:
                         help="use tiny samples: a smoke test, not a measurement")
     parser.add_argument("--page", type=Path, default=PAGE, metavar="FILE",
                         help="the page that --update rewrites (default: docs/benchmarks.md)")
-    parser.add_argument("--time-limit", type=int, default=1800, metavar="SECONDS",
+    parser.add_argument("--time-limit", type=int, default=2700, metavar="SECONDS",
                         help="for all sections together, excluding the generation of data sets "
                              "and the build of the baseline (default: %(default)s)")
     arguments = parser.parse_args()

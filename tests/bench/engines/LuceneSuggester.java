@@ -2,14 +2,18 @@
 // typed rightly, and the fuzzy one for what is not. lucene_suggester.cc runs it and reads what it
 // prints.
 //
-//   java -cp JARS LuceneSuggester.java PHRASES QUERIES ROUNDS
+//   java -cp JARS LuceneSuggester.java PHRASES QUERIES ROUNDS [INDEX]
 //
+// With INDEX it measures AnalyzingInfixSuggester instead, and builds its index in that directory.
 // PHRASES: "phrase TAB weight" lines. QUERIES: "group TAB errors TAB typed" lines. For each group it
 // prints its name, nanoseconds a search (the median of all rounds), the median and the 99th
 // percentile of single searches (the median of all rounds for each), and the sum of the weights of all answers to the group's first
 // hundred queries, which tells whether they are the right ones; and for each suggester its bytes.
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
+import java.io.Reader;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,13 +26,21 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.lucene.analysis.Analyzer;
+import org.apache.lucene.analysis.Tokenizer;
 import org.apache.lucene.analysis.core.KeywordAnalyzer;
+import org.apache.lucene.analysis.core.LowerCaseFilter;
+import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
+import org.apache.lucene.analysis.util.CharTokenizer;
+import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.search.suggest.InputIterator;
 import org.apache.lucene.search.suggest.Lookup;
+import org.apache.lucene.search.suggest.analyzing.AnalyzingInfixSuggester;
 import org.apache.lucene.search.suggest.analyzing.AnalyzingSuggester;
 import org.apache.lucene.search.suggest.analyzing.FuzzySuggester;
 import org.apache.lucene.search.suggest.fst.WFSTCompletionLookup;
+import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.Version;
 
 public class LuceneSuggester {
   static final int ANSWERS = 10;
@@ -74,6 +86,36 @@ public class LuceneSuggester {
                               true, 1, 3, false);
   }
 
+  // Terms are runs of letters and digits, in lower case and without accents.
+  static Lookup infixSuggester(File index) throws IOException {
+    Analyzer terms = new Analyzer() {
+      protected TokenStreamComponents createComponents(String field, Reader text) {
+        Tokenizer source = new CharTokenizer(text) {
+          protected boolean isTokenChar(int c) { return Character.isLetterOrDigit(c); }
+        };
+        return new TokenStreamComponents(source,
+                                         new ASCIIFoldingFilter(new LowerCaseFilter(source)));
+      }
+    };
+    return new AnalyzingInfixSuggester(Version.LATEST, new MMapDirectory(index), terms) {
+      // All terms are required, and nothing is highlighted.
+      public List<LookupResult> lookup(CharSequence typed, Set<BytesRef> contexts, boolean popular,
+                                       int count) throws IOException {
+        return lookup(typed, contexts, count, true, false);
+      }
+    };
+  }
+
+  // A search ends early only in segments that are sorted by weight, and only a merge sorts them.
+  // The suggester offers no way to request one. The empty entry ensures a second segment.
+  static void mergeSegments(AnalyzingInfixSuggester suggester) throws Exception {
+    suggester.add(new BytesRef(""), null, 0, null);
+    Field writer = AnalyzingInfixSuggester.class.getDeclaredField("writer");
+    writer.setAccessible(true);
+    ((IndexWriter) writer.get(suggester)).forceMerge(1);
+    suggester.refresh();
+  }
+
   static void round(Lookup suggester, Group group) throws IOException {
     long[] times = new long[group.queries.size()];
     long begin = System.nanoTime(), before = begin;
@@ -111,7 +153,7 @@ public class LuceneSuggester {
                       searches[asked * 99 / 100], group.weights);
   }
 
-  public static void main(String[] args) throws IOException {
+  public static void main(String[] args) throws Exception {
     Map<String, Group> groups = new LinkedHashMap<>();
     for (String line : Files.readAllLines(Path.of(args[1]), StandardCharsets.UTF_8)) {
       String[] parts = line.split("\t", 3);
@@ -122,11 +164,13 @@ public class LuceneSuggester {
     for (int errors = 0; errors <= 2; ++errors) {
       final int wanted = errors;
       if (groups.values().stream().noneMatch(group -> group.errors == wanted)) continue;
-      Lookup suggester = suggester(errors);
+      boolean infix = args.length > 3;
+      Lookup suggester = infix ? infixSuggester(new File(args[3])) : suggester(errors);
       suggester.build(new Phrases(Path.of(args[0])));
+      if (infix) mergeSegments((AnalyzingInfixSuggester) suggester);
       // The first rounds are for the compiler.
       int rounds = Integer.parseInt(args[2]);
-      for (int round = -2; round < rounds; ++round) {
+      for (int round = infix ? -10 : -2; round < rounds; ++round) {
         for (Group group : groups.values()) {
           if (group.errors != errors) continue;
           if (round == 0) group.rounds.clear();

@@ -10,7 +10,7 @@ namespace {
 
 constexpr char kJars[] =
     "/usr/share/java/lucene-core-4.10.4.jar:/usr/share/java/lucene-suggest-4.10.4.jar"
-    ":/usr/share/java/lucene-analyzers-common-4.10.4.jar";
+    ":/usr/share/java/lucene-analyzers-common-4.10.4.jar:/usr/share/java/lucene-misc-4.10.4.jar";
 
 void ReadLine(const char* line, LuceneRun* run) {
   char group[64];
@@ -32,7 +32,8 @@ void ReadLine(const char* line, LuceneRun* run) {
 }  // namespace
 
 LuceneRun MeasureLucene(const std::string& folder, const std::string& phrases,
-                        const std::map<std::string, LuceneQueries>& groups, size_t rounds) {
+                        const std::map<std::string, LuceneQueries>& groups, size_t rounds,
+                        bool infix) {
   const std::string queries = folder + "/queries.tsv";
   std::ofstream file(queries);
   for (const auto& [name, group] : groups) {
@@ -43,7 +44,8 @@ LuceneRun MeasureLucene(const std::string& folder, const std::string& phrases,
   file.close();
   const std::string command = "java -Xmx6g -cp " + std::string(kJars) +
                               " " TRIFECTA_SOURCE "/tests/bench/engines/LuceneSuggester.java '" +
-                              phrases + "' '" + queries + "' " + std::to_string(rounds);
+                              phrases + "' '" + queries + "' " + std::to_string(rounds) +
+                              (infix ? " '" + folder + "/index'" : "");
   LuceneRun run;
   FILE* output = popen(command.c_str(), "r");
   char line[256];

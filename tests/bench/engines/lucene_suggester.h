@@ -31,8 +31,9 @@ struct LuceneRun {
 
 // Builds the suggesters that the groups need from the phrases of a file ("phrase TAB weight"
 // lines), and asks them. `folder` is for the queries on their way. Dies where Java or Lucene is
-// missing.
+// missing. `infix`: use AnalyzingInfixSuggester, which finds any term and allows no errors.
 LuceneRun MeasureLucene(const std::string& folder, const std::string& phrases,
-                        const std::map<std::string, LuceneQueries>& groups, size_t rounds);
+                        const std::map<std::string, LuceneQueries>& groups, size_t rounds,
+                        bool infix = false);
 
 }  // namespace trifecta::bench

@@ -1,0 +1,118 @@
+// Search for items by any term, compared in one run with Meilisearch, Lucene, SQLite FTS5 and the
+// search box on words.
+#include <algorithm>
+#include <cstdio>
+#include <exception>
+#include <filesystem>
+
+#include "tests/bench/common/positive_flags.h"
+#include "tests/bench/items/item_run.h"
+
+namespace trifecta::bench {
+namespace {
+
+constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
+
+  --parts NAMES       some of these (all):
+                        engine     the top 10 in the storage engine, Lucene and SQLite
+                        changed    the same with changed items in the memtables
+                        worst      the most expensive queries within the limits
+                        growth     the engine with more items; on `mixed` only
+                        load       load time, disk and memory of the servers
+                        http       load, then keystroke traffic
+                        relevance  load, then keystrokes to the top 5; on `cities` only
+  --sets NAMES        some of packages,cities,mixed (all)
+  --peers NAMES       some of meilisearch,lucene,sqlite, or none (all)
+  --count N           use at most N items of each set; the size of `mixed` (1m)
+  --grown N           items of the part `growth` (10 times the count)
+  --changes N         changed items of the part `changed` (100k)
+  --searches N        searches of each kind in the part `relevance` (300)
+  --nodes COUNTS      cluster sizes (1,3)
+  --rounds N          report the median of N rounds; the contenders alternate (5)
+  --seconds S         duration of an HTTP round; three times as long for Meilisearch (0.5)
+  --daemon FILE       the trifectad to measure (this build's)
+  --meilisearch FILE  the program (that in build/meilisearch, which ./dev installs)
+  --packages FILE     lines of text, weight, id and tag, separated by tabs (`packages`)
+  --cities FILE       the same (`cities`)
+  --dir DIR           a directory on the disk to measure (the data set cache)
+  --quick             one short round on 3,000 items: a smoke test, not a measurement
+
+docs/benchmarks.md, "Items", explains the method. "NO" marks a missed target.
+)";
+
+// Adds the values of a flag to the chosen names.
+void Choose(const Flags& flags, const std::string& flag, const std::vector<std::string>& known,
+            ItemRun* run) {
+  const std::vector<std::string> names = flags.List(flag, "all");
+  if (names.empty()) Die("invalid --" + flag + ": the list is empty");
+  for (const std::string& name : names) {
+    if (name == "all") {
+      run->chosen.insert(known.begin(), known.end());
+    } else if (std::ranges::count(known, name) > 0) {
+      run->chosen.insert(name);
+    } else {
+      Die(StrCat("invalid --", flag, ": '", name, "' is unknown; --help lists the names"));
+    }
+  }
+}
+
+void Run(const Flags& flags) {
+  const bool quick = flags.Has("quick");
+  const size_t count = flags.Number("count", quick ? 3'000 : 1'000'000);
+  if (count < 1'000) Die("invalid --count: at least 1,000 items are needed");
+  ItemRun run(flags.Text("dir", ""));
+  Choose(flags, "parts", {"engine", "changed", "worst", "growth", "load", "http", "relevance"},
+         &run);
+  Choose(flags, "sets", {"packages", "cities", "mixed"}, &run);
+  Choose(flags, "peers", {"meilisearch", "lucene", "sqlite", "none"}, &run);
+  run.nodes = Positives<size_t>(flags, "nodes", "1,3");
+  run.rounds = Positive<size_t>(flags, "rounds", quick ? "1" : "5");
+  run.seconds = Positive<double>(flags, "seconds", quick ? "0.2" : "0.5");
+  run.searches = Positive<size_t>(flags, "searches", quick ? "30" : "300");
+  run.changes = flags.Number("changes", quick ? 300 : 100'000);
+  run.daemon = std::filesystem::absolute(flags.Text("daemon", test::DaemonProgram()));
+  run.meilisearch = std::filesystem::absolute(
+      flags.Text("meilisearch", TRIFECTA_SOURCE "/build/meilisearch/bin/meilisearch"));
+  if (run.Has("meilisearch") && !std::filesystem::is_regular_file(run.meilisearch)) {
+    if (flags.Has("meilisearch")) Die("cannot start '" + run.meilisearch + "': no such file");
+    run.chosen.erase("meilisearch");
+    run.Progress("Meilisearch is skipped: ./dev bench items installs it if micromamba is present");
+    run.targets.Add({"Meilisearch is not installed", "-", "-", "skipped"});
+  }
+
+  const Items packages = ReadItems(DataSetFile(flags.Text("packages", "packages")), count);
+  const Items cities = ReadItems(DataSetFile(flags.Text("cities", "cities")), count);
+  const auto mix = [&](size_t begin, size_t end) { return MixItems(packages, cities, begin, end); };
+  const auto measure = [&](const std::string& name, Items items, const Growth& growth) {
+    const ItemSet set(name, std::move(items), run.work.Fresh(name));
+    std::printf("%s: %s items, %s phrases\n", name.c_str(),
+                Figure(static_cast<double>(set.items.size())).c_str(),
+                Figure(static_cast<double>(set.phrases.size())).c_str());
+    MeasureItemEngines(set, growth, &run);
+    MeasureItemServers(set, name == "cities", &run);
+  };
+  if (run.Has("packages")) measure("packages", packages, {});
+  if (run.Has("cities")) measure("cities", cities, {});
+  if (run.Has("mixed")) measure("mixed", mix(0, count), {flags.Number("grown", 10 * count), mix});
+
+  run.Progress("done");
+  std::puts("");
+  run.times.Print();
+  run.worst.Print();
+  run.loads.Print();
+  run.relevance.Print();
+  run.rates.Print();
+  run.ratios.Print();
+  run.targets.Print();
+}
+
+}  // namespace
+}  // namespace trifecta::bench
+
+int main(int argc, char** argv) {
+  try {
+    trifecta::bench::Run(trifecta::bench::Flags(argc, argv, trifecta::bench::kUsage));
+  } catch (const std::exception& error) {  // from tests/support
+    trifecta::bench::Die(error.what());
+  }
+}

@@ -1,0 +1,48 @@
+// A Meilisearch server on 127.0.0.1, without analytics, with one index of items ranked by weight.
+#pragma once
+
+#include <sys/types.h>
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "net/json.h"
+#include "tests/support/process.h"
+
+namespace trifecta::bench {
+
+// Any failure ends the benchmark.
+class Meilisearch {
+ public:
+  static constexpr std::string_view kSearchRoute = "/indexes/items/search";
+
+  // Returns when the empty index is configured. `program` is an absolute path.
+  Meilisearch(const std::string& program, const std::string& directory);
+
+  // Both return when the change is searchable.
+  void Configure(std::string_view settings) const;
+  void Load(std::string_view ndjson, size_t count) const;
+
+  // "Meilisearch VERSION"
+  const std::string& title() const { return title_; }
+  uint16_t port() const { return port_; }
+  pid_t pid() const { return process_.pid(); }
+  // Of the index alone, without the task queue.
+  double DiskBytes() const;
+  // Waits until the requests of closed connections have been worked off.
+  void WaitUntilIdle() const;
+
+ private:
+  net::JsonValue Call(const std::string& method, const std::string& target,
+                      std::string_view body = {}, const char* type = "application/json") const;
+  void AwaitTask(const net::JsonValue& enqueued) const;
+
+  const std::string directory_;
+  const uint16_t port_;
+  test::Process process_;
+  std::string title_;
+};
+
+}  // namespace trifecta::bench

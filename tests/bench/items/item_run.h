@@ -1,0 +1,68 @@
+// The parts of the item benchmark, with the settings and result tables that they share.
+#pragma once
+
+#include <cstddef>
+#include <cstdio>
+#include <functional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "storage/base/text.h"
+#include "tests/bench/common/measure.h"
+#include "tests/bench/common/table.h"
+#include "tests/bench/common/work_folder.h"
+#include "tests/bench/items/item_set.h"
+#include "tests/bench/round_tables.h"
+
+namespace trifecta::bench {
+
+struct ItemRun {
+  explicit ItemRun(const std::string& directory) : work(directory, "items") {}
+
+  // Whether a part or peer was chosen.
+  bool Has(const std::string& name) const { return chosen.contains(name); }
+
+  void Progress(const std::string& step) const {
+    std::fprintf(stderr, "bench: %3.0f s: %s\n", timer.Seconds(), step.c_str());
+  }
+
+  // Records a figure that must not exceed `limit`.
+  void AtMost(const std::string& title, double value, double limit, int decimals = 2) {
+    targets.Add({title, Figure(value, decimals), "≤ " + Figure(limit, decimals),
+                 value <= limit ? "yes" : "NO"});
+  }
+  // Records a figure that has no target.
+  void Note(const std::string& title, double value, int decimals = 2) {
+    targets.Add({title, Figure(value, decimals), "-", "-"});
+  }
+
+  const Timer timer;
+  const WorkFolder work;
+  std::set<std::string> chosen;
+  std::string daemon, meilisearch;  // programs
+  std::vector<size_t> nodes;
+  size_t rounds = 0, changes = 0, searches = 0;
+  double seconds = 0;
+
+  Table times{{"Top 10, mean µs", "1 term", "2 terms", "3 terms"}};
+  Table worst{{"Worst query", "Mean, ms", "Slowest, ms", "Slowest with a 1 ms deadline, ms"}};
+  Table loads{{"Server", "Load, s", "Disk, MiB", "Memory at start, MiB", "After searches, MiB"}};
+  Table relevance{{"Relevance", "Keystrokes", "Never found, %"}};
+  Table targets{{"Comparison", "Measured", "Target", "Met"}};
+  RateTable rates;
+  RatioTable ratios;
+};
+
+// A larger data set, which begins with the items of a smaller one.
+struct Growth {
+  size_t count = 0;  // 0: there is none
+  std::function<Items(size_t begin, size_t end)> items;
+};
+
+// The parts `engine`, `changed`, `worst` and `growth`, in the storage engine.
+void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run);
+// The parts `load`, `http` and, if `relevance` is set, `relevance`, on real servers.
+void MeasureItemServers(const ItemSet& set, bool relevance, ItemRun* run);
+
+}  // namespace trifecta::bench

@@ -1,0 +1,43 @@
+// The data sets of the item benchmark, and what users type to find their items.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tests/bench/common/phrase_list.h"
+
+namespace trifecta::bench {
+
+struct WeightedItem {
+  std::string text;
+  uint64_t weight = 0;
+  std::string id;
+  std::string tag;
+};
+using Items = std::vector<WeightedItem>;
+
+// Reads a file of datasets.sh. At most `count` items, spread over the file.
+Items ReadItems(const std::string& path, size_t count);
+
+// Items `begin` to `end` of an endless sequence in id order. Each joins a random package and a
+// random city.
+Items MixItems(const Items& packages, const Items& cities, size_t begin, size_t end);
+
+// The terms of a text as they are typed: in lower case and without accents. Those that need more
+// than ASCII are left out.
+std::vector<std::string> TypedTerms(std::string_view text);
+
+struct ItemSet {
+  // Writes the phrases to `directory`.
+  ItemSet(std::string title, Items all, const std::string& directory);
+
+  std::string name;
+  Items items;
+  // Per item, up to three consecutive terms from a random one on, with the item's weight.
+  PhraseList phrases;
+};
+
+}  // namespace trifecta::bench
