@@ -163,7 +163,7 @@ class Backup {
 
   // False if a request failed.
   static bool Prefetch(net::Client* client, const net::CollectionInfo& listed, Prefetched* to) {
-    if (listed.type != "words") return true;
+    if (listed.type != "words") return true;  // a listing lacks the other types' settings
     size_t bytes = 0;
     const Status read = ExportCollection(client, listed.name, [&](const net::WordObject& entry) {
       to->entries.push_back(entry);
@@ -203,7 +203,7 @@ class Backup {
       TRIFECTA_RETURN_IF_ERROR(begin());
       return WriteEntry(writer, entry);
     };
-    if (info.type == "words") {
+    if (info.type == "words" || info.has_items()) {
       TRIFECTA_RETURN_IF_ERROR(ExportCollection(&context_.client(), info.name, write));
     } else if (info.count > 0) {
       return taken_ = {StatusCode::kInternal,
@@ -271,8 +271,10 @@ class Backup {
       json.Key("seconds").Number(seconds, 3).Key("words_per_second").Number(rate, 0);
       out_.Data(json.EndObject().Take() + "\n");
     } else {
-      out_.Note(StrCat("backed up ", ContentsText(words, writer.blocks(), writer.collections()),
-                       " in ", Seconds(seconds), " (", Rounded(rate), " words/s): ",
+      out_.Note(StrCat("backed up ",
+                       ContentsText(words, writer.items(), writer.blocks(), writer.collections()),
+                       " in ", Seconds(seconds), " (", Rounded(rate),
+                       words > 0 && writer.items() == words ? " items/s): " : " words/s): ",
                        Bytes(writer.bytes()), is_output() ? "" : StrCat(" in ", Escaped(path_))));
     }
   }

@@ -11,6 +11,9 @@
 #include "daemon/upgrade/converted_view.h"
 #include "daemon/upgrade/directory_format.h"
 #include "net/json.h"
+#include "storage/base/clock.h"
+#include "storage/base/decay.h"
+#include "storage/base/item.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -79,7 +82,8 @@ std::string SummaryJson(const storage::CheckSummary& summary, net::JsonWriter* f
     json.BeginObject().Key("name").String(collection.name).Key("words").Number(collection.words);
     json.Key("values").Number(collection.values).Key("blocks").Number(collection.blocks);
     json.Key("reclaimable").Number(collection.reclaimable);
-    json.Key("unpublished").Number(collection.unpublished).EndObject();
+    json.Key("unpublished").Number(collection.unpublished);
+    json.Key("type").String(collection.has_items ? "items" : "words").EndObject();
   }
   json.EndArray();
   json.Key("faults").Raw(faults->EndArray().Take()).Key("notes").BeginArray();
@@ -88,7 +92,12 @@ std::string SummaryJson(const storage::CheckSummary& summary, net::JsonWriter* f
 }
 
 std::string SummaryText(const storage::CheckSummary& summary) {
-  return StrCat(Thousands(summary.words), " words, ", Thousands(summary.tombstones),
+  uint64_t items = 0;
+  for (const storage::CollectionSummary& collection : summary.collections) {
+    if (collection.has_items) items += collection.words;
+  }
+  return StrCat(Thousands(summary.words - items), " words, ",
+                items > 0 ? Thousands(items) + " items, " : "", Thousands(summary.tombstones),
                 " deleted, in ", summary.files, summary.files == 1 ? " file" : " files", " of ",
                 Bytes(summary.bytes), ": ",
                 summary.faults == 0   ? "no fault"
@@ -107,7 +116,8 @@ std::vector<std::string> CollectionLines(const storage::CheckSummary& summary) {
     const auto counted = [](uint64_t count, std::string_view noun) {
       return StrCat(Thousands(count), " ", noun, count == 1 ? "" : "s");
     };
-    line += StrCat(": ", counted(collection.words, "word"), ", ",
+    if (collection.has_items) line += " (type items)";
+    line += StrCat(": ", counted(collection.words, collection.has_items ? "item" : "word"), ", ",
                    counted(collection.values, "value"), ", ", counted(collection.blocks, "block"));
     if (collection.reclaimable != 0)
       line += StrCat(", ", Thousands(collection.reclaimable), " reclaimable entries");
@@ -122,7 +132,7 @@ std::vector<std::string> CollectionLines(const storage::CheckSummary& summary) {
 void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
   if (ndjson) {
     net::WordObject word{std::string(entry.word), entry.weight, std::nullopt,
-                         std::string(entry.value.bytes())};
+                         std::string(JsonValueOf(entry.value))};
     if (entry.blocked) word.blocked = true;
     out->Json(net::WordJson(word) + "\n");
   } else if (!entry.blocked) {
@@ -130,12 +140,36 @@ void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
   }
 }
 
+// The same for an item, with its weight as of now. A plain line holds the text.
+void PrintSalvagedItem(Output* out, const Entry& entry, bool ndjson) {
+  net::ItemObject object;
+  object.item.id = entry.word;
+  if (entry.blocked) object.blocked = true;
+  if (!entry.blocked || !entry.value.empty()) {
+    const ItemView view(entry.word, entry.value.bytes());
+    object.item.text = view.text();
+    object.item.aliases.assign(view.aliases().begin(), view.aliases().end());
+    object.item.tags.assign(view.tags().begin(), view.tags().end());
+    object.item.value = view.value();
+    object.weight = Decay(HalfLifeOf(entry.value.bytes()))
+                        .CountOf(entry.weight, SystemClock()->WallMilliseconds());
+  }
+  if (ndjson) {
+    out->Json(net::ItemJson(object) + "\n");
+  } else if (!entry.blocked) {
+    out->Word(object.item.text, '\n', object.weight.value_or(0));
+  }
+}
+
 // Says what plain lines have left out of the listed collection.
 void WarnOfOmissions(Output* out, const storage::CheckSummary& summary, const std::string& name) {
   const auto listed =
       std::ranges::find(summary.collections, name, &storage::CollectionSummary::name);
-  if (listed == summary.collections.end() || (listed->values == 0 && listed->blocks == 0)) return;
-  out->Warn("values and blocks were not printed; use --ndjson instead of --words to keep them");
+  if (listed == summary.collections.end()) return;
+  if (!listed->has_items && listed->values == 0 && listed->blocks == 0) return;
+  out->Warn(
+      StrCat(listed->has_items ? "ids, aliases, tags, " : "",
+             "values and blocks were not printed; use --ndjson instead of --words to keep them"));
 }
 
 }  // namespace
@@ -165,7 +199,11 @@ int RunCheck(Context& context) {
     }
   };
   storage::WordListing listing{nullptr, context.settings().collection};
-  if (words) listing.take = [&](const Entry& entry) { PrintSalvaged(&out, entry, ndjson); };
+  auto* print = &PrintSalvaged;
+  listing.begin = [&print](const storage::CollectionSummary& collection) {
+    if (collection.has_items) print = &PrintSalvagedItem;
+  };
+  if (words) listing.take = [&](const Entry& entry) { print(&out, entry, ndjson); };
   storage::CheckSummary summary;
   CheckedFiles files(&context, folder);
   Status checked = upgrade::RefuseNewerFormats(folder);

@@ -125,8 +125,10 @@ int RunCollectionDrop(Context& context) {
   // An address at which no node runs is reported at once; from here on, nodes are waited for.
   if (!client.Ping().ok()) return context.FailCall();
   client.LearnNodes();
-  const Result<bool> existed = client.DropCollection(name, context.switch_patience());
   Output& out = context.out();
+  const Result<bool> existed = client.DropCollection(name, context.switch_patience(), [&] {
+    if (!out.json()) out.Note(RetryNote("drop", client.problem(), context.switch_patience()));
+  });
   if (!existed.ok()) {
     Error error = ExplainProblem(client.problem(), context.settings().nodes_named);
     if (client.unsure()) {

@@ -1,6 +1,7 @@
 #include "cmd/cli/completion.h"
 
 #include <algorithm>
+#include <set>
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/shell_line.h"
@@ -60,13 +61,44 @@ std::vector<std::string> MatchingCollections(Context* context, const std::string
   return names;
 }
 
-std::vector<std::string> MatchingWords(Context* context, const std::string& begin) {
+std::vector<std::string> MatchingIds(Context* context, const std::string& begin) {
+  std::vector<std::string> ids;
+  const Status read = context->client().Export(begin, "", false, [&](const net::WordObject& entry) {
+    if (ids.size() == kOfferedWords) return Status(StatusCode::kCancelled, "");
+    ids.push_back(entry.word);
+    return Status::Ok();
+  });
+  // As for collections: the ids that were not read need not share the common prefix.
+  if (!read.ok() && !ids.empty()) ids.push_back(begin);
+  return ids;
+}
+
+// A search also finds items by a later term, but a shell only extends what was typed.
+std::vector<std::string> MatchingTexts(const net::SearchPage& page, const std::string& begin) {
+  std::set<std::string> texts;
+  for (const std::string& text : page.words) {
+    if (text.starts_with(begin)) texts.insert(text);
+  }
+  if (!page.next.empty() && !texts.empty()) texts.insert(begin);
+  return {texts.begin(), texts.end()};
+}
+
+// Whether the arguments of the line's command are texts of items, and not their ids.
+bool TakesTexts(const std::vector<std::string>& line) {
+  Arguments typed;
+  (void)ParseArguments(line, &typed);  // an incomplete line still names its command
+  return typed.command != nullptr &&
+         (typed.command->name == "search" || typed.command->name == "add");
+}
+
+std::vector<std::string> MatchingWords(Context* context, const std::string& begin, bool texts) {
   net::SearchRequest request;
   request.prefix = begin;
   request.limit = kOfferedWords;
   const auto start = std::chrono::steady_clock::now();
   const auto best = context->client().Search(request);
   if (!best.ok()) return {};
+  if (best->items) return texts ? MatchingTexts(*best, begin) : MatchingIds(context, begin);
   const bool quick = std::chrono::steady_clock::now() - start < kQuick;
   if (!best->next.empty() && !quick) return {};
   std::vector<std::string> words = best->words;
@@ -108,7 +140,8 @@ std::optional<std::vector<std::string>> Matches(Context& context, std::string_vi
   Context cluster(process, arguments, *settings, &context.out());
   const std::string begin = line.back().substr(OptionBytes(line.back()));
   if (kind == "collections") return MatchingCollections(&cluster, begin);
-  return kind == "nodes" ? MatchingNodes(&cluster, begin) : MatchingWords(&cluster, begin);
+  return kind == "nodes" ? MatchingNodes(&cluster, begin)
+                         : MatchingWords(&cluster, begin, TakesTexts(line));
 }
 
 // `completion words -- WORD...`, or nodes or collections, is what zsh and fish call. They quote the

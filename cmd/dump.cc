@@ -7,7 +7,7 @@
 namespace trifecta::cmd {
 namespace {
 
-constexpr const char* kJsonBegin = "{\"words\":[";
+const char* DumpJsonBegin(bool items) { return items ? R"({"items":[)" : R"({"words":[)"; }
 
 // Prints every word in order, as they come.
 class Dump {
@@ -22,23 +22,31 @@ class Dump {
   int Run() {
     context_.client().LearnNodes();
     const Status status = context_.client().ExportAll(
-        prefix_, weights_, [this](const net::WordObject& word) { return Print(word); },
+        prefix_, weights_, [this](const net::ExportedEntry& word) { return Print(word); },
         context_.arguments().Has("blocked"));
     if (!out_.status().ok()) return kExitPipeClosed;  // the caller finds out when the disk is full
     if (!status.ok()) return Fail();
-    if (out_.json())
-      out_.Data(StrCat(count_ == 0 ? kJsonBegin : "", "],\"count\":", count_, "}\n"));
+    if (out_.json() && count_ == 0) {
+      const Result<bool> items = context_.HoldsItems();
+      if (!items.ok()) return context_.FailCall();
+      out_.Data(DumpJsonBegin(*items));
+    }
+    if (out_.json()) out_.Data(StrCat("],\"count\":", count_, "}\n"));
     if (count_ == 0) NoteOnPattern(&context_, "dump", prefix_);
     return kExitDone;
   }
 
  private:
-  Status Print(const net::WordObject& word) {
+  Status Print(const net::ExportedEntry& word) {
     bool printed;
-    if (ndjson_) {
+    if (word.item) {
+      const std::string item = net::ItemJson({*word.item, word.weight, {}, word.blocked});
+      printed = out_.json() ? out_.Data((count_ > 0 ? "," : DumpJsonBegin(true)) + item)
+                            : out_.Json(item + terminator_);
+    } else if (ndjson_) {
       printed = out_.Json(net::WordJson(word) + "\n");
     } else if (out_.json()) {
-      std::string text(count_ > 0 ? "," : kJsonBegin);
+      std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
       if (weights_) text += R"({"word":)";
       net::AppendJsonString(&text, word.word);
       if (weights_) text += StrCat(R"(,"weight":)", word.weight.value_or(0), "}");

@@ -19,6 +19,33 @@ void PrintValue(Output* out, const std::string& word, const std::string& value) 
   }
 }
 
+// The text, or on a terminal every part.
+void PrintItem(Output* out, const net::WordLookup& entry, bool weights) {
+  const Item& item = entry.item;
+  if (weights || !out->out_is_terminal()) {
+    out->Word(item.text, '\n', weights ? entry.weight : kNoWeight);
+    return;
+  }
+  out->Data(StrCat(Escaped(item.text), "\n  id      ", Escaped(item.id), "\n  weight  ",
+                   entry.weight, "\n"));
+  for (const std::string& alias : item.aliases) out->Data("  alias   " + Escaped(alias) + "\n");
+  for (const std::string& tag : item.tags) out->Data("  tag     " + Escaped(tag) + "\n");
+  if (!item.value.empty()) out->Json("  value   " + item.value + "\n");
+}
+
+std::string LookupJson(const std::string& word, const net::WordLookup& entry, bool is_item) {
+  if (is_item && entry.found) {
+    std::string json = net::ItemJson({entry.item, entry.weight, {}, {}});
+    return json.insert(json.size() - 1, R"(,"found":true)");
+  }
+  net::JsonWriter json;
+  json.BeginObject().Key(is_item ? "id" : "word").String(word).Key("found").Bool(entry.found);
+  if (entry.found) json.Key("weight").Number(entry.weight);
+  if (!entry.value.empty()) json.Key("value").Raw(entry.value);
+  if (entry.blocked) json.Key("blocked").Bool(true);
+  return json.EndObject().Take();
+}
+
 }  // namespace
 
 int RunGet(Context& context) {
@@ -28,9 +55,9 @@ int RunGet(Context& context) {
   if (weights && only_value) {
     return context.FailUsage(InvalidArgument("--value and --weights cannot be used together"));
   }
-  bool any = false, refused = false;
+  bool any = false, refused = false, items = false;
   net::JsonWriter json;
-  json.BeginObject().Key("words").BeginArray();
+  json.BeginArray();
   for (const std::string& word : context.arguments().positional) {
     if (Status valid = ValidateWord(word); !valid.ok()) {
       out.Fail({kExitRefused, "invalid_word", StrCat(Quoted(word), ": ", valid.message()), ""});
@@ -41,24 +68,27 @@ int RunGet(Context& context) {
     if (!entry.ok()) return context.FailCall();
     const bool found = entry->found;
     any |= found;
+    items = context.client().scope().items;
     if (out.json()) {
-      json.BeginObject().Key("word").String(word).Key("found").Bool(found);
-      if (found) json.Key("weight").Number(entry->weight);
-      if (!entry->value.empty()) json.Key("value").Raw(entry->value);
-      if (entry->blocked) json.Key("blocked").Bool(true);
-      json.EndObject();
+      json.Raw(LookupJson(word, *entry, items));
     } else if (found && only_value) {
       PrintValue(&out, word, entry->value);
+    } else if (found && items) {
+      PrintItem(&out, *entry, weights);
     } else if (found) {
       out.Word(word, '\n', weights ? entry->weight : kNoWeight);
     } else if (entry->blocked) {
       out.Note(StrCat(Quoted(word), " is blocked"));
+    } else if (items) {
+      NoteOnUnknownId(&context, word);
     } else {
       out.Note(StrCat(Quoted(word), " was not found"));
       NoteOnOtherForm(&context, word);
     }
   }
-  if (out.json()) out.Data(json.EndArray().EndObject().Take() + "\n");
+  if (out.json()) {
+    out.Data(StrCat(items ? R"({"items":)" : R"({"words":)", json.EndArray().Take(), "}\n"));
+  }
   if (refused) return any ? kExitPartial : kExitRefused;
   return any ? kExitDone : kExitNo;
 }

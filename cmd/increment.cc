@@ -1,4 +1,5 @@
 #include "cmd/cli/command.h"
+#include "cmd/word_hints.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -27,14 +28,17 @@ int RunIncrement(Context& context) {
   }
   if (!weight.ok()) return context.FailCall();
   const bool found = weight->has_value();
+  const bool items = context.client().scope().items;
   if (out.json()) {
     net::JsonWriter json;
-    json.BeginObject().Key("word").String(word).Key("found").Bool(found);
+    json.BeginObject().Key(items ? "id" : "word").String(word).Key("found").Bool(found);
     if (found) json.Key("weight").Number(**weight);
     if (blocked) json.Key("blocked").Bool(true);
     out.Data(json.EndObject().Take() + "\n");
   } else if (found) {
     out.Word(word, '\n', **weight);
+  } else if (items && !blocked) {
+    NoteOnUnknownId(&context, word);
   } else {
     out.Note(StrCat(Quoted(word), blocked ? " is blocked and was not counted" : " was not found"));
   }

@@ -10,8 +10,8 @@
 #include "net/search_key.h"
 #include "net/secret_file.h"
 #include "storage/base/clock.h"
+#include "storage/base/item.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -29,13 +29,11 @@ Result<uint64_t> ParseKeyLifetime(std::string_view text) {
 }
 
 Result<net::SearchScope> ScopeOfKey(const Context& context) {
-  constexpr size_t kTagBytesMax = 64;
   net::SearchScope scope;
   if (!context.settings().collection.empty()) scope.collection = context.settings().collection;
-  const auto& options = context.arguments().options;
-  if (const auto tags = options.find("tag"); tags != options.end()) scope.tags = tags->second;
+  scope.tags = context.arguments().Values("tag");
   for (const std::string& tag : scope.tags) {
-    if (tag.size() <= kTagBytesMax && ValidateWord(tag).ok()) continue;
+    if (ValidateTag(tag).ok()) continue;
     return InvalidArgument(StrCat("--tag '", tag, "': expected 1 to ", kTagBytesMax,
                                   " bytes of UTF-8 without control characters"));
   }

@@ -81,6 +81,7 @@ class Restore {
       } else if (counts) {
         if (contents_.empty()) contents_.emplace_back();
         ++(item.kind == BackupItem::Kind::kBlock ? end_.blocks : end_.words);
+        if (item.item && item.kind == BackupItem::Kind::kWord) ++items_;
         ++words;
       }
     }
@@ -114,10 +115,10 @@ class Restore {
       }
       out_.Data(json.EndObject().Take() + "\n");
     } else {
-      out_.Data(StrCat("a complete backup of ",
-                       ContentsText(end_.words, end_.blocks, end_.collections), " from cluster '",
-                       Escaped(head_.cluster), "' (", Escaped(head_.cluster_id), "), taken from ",
-                       Escaped(head_.started), " to ", Escaped(end_.finished), "\n"));
+      out_.Data(StrCat(
+          "a complete backup of ", ContentsText(end_.words, items_, end_.blocks, end_.collections),
+          " from cluster '", Escaped(head_.cluster), "' (", Escaped(head_.cluster_id),
+          "), taken from ", Escaped(head_.started), " to ", Escaped(end_.finished), "\n"));
     }
     return kExitDone;
   }
@@ -126,7 +127,8 @@ class Restore {
   Output& out_;
   LoadOptions options_;
   BackupHead head_;
-  BackupEnd end_;  // with -C, the counts are those of that collection
+  BackupEnd end_;       // with -C, the counts are those of that collection
+  uint64_t items_ = 0;  // of its words
   BackupContents contents_;
 };
 

@@ -17,13 +17,26 @@ std::optional<std::string_view> WordOfRankedCursor(std::string_view cursor) {
   return cursor.substr(colon + 1);
 }
 
+// For a terminal: the text, then the alias if that is what matched, with the matches in bold.
+std::string Highlighted(const Output& out, const std::string& text, const net::FoundItem& item) {
+  std::string plain, shown;
+  for (size_t i = 0; i < item.matched.size(); ++i) {
+    plain += item.matched[i];
+    shown += i % 2 == 1 ? out.Colour(Escaped(item.matched[i]), "1") : Escaped(item.matched[i]);
+  }
+  if (plain.empty()) return Escaped(text);
+  return plain == text ? shown : StrCat(Escaped(text), " (", shown, ")");
+}
+
 // Prints pages as they come, so that memory stays flat however many words there are.
 class Search {
  public:
   Search(Context* context, uint64_t limit)
       : context_(*context), out_(context->out()), left_(limit) {
     const Arguments& arguments = context->arguments();
-    request_.prefix = arguments.positional[0];
+    request_.prefix = StrJoin(arguments.positional, " ");
+    request_.tags = arguments.Values("tag");
+    ids_ = arguments.Has("ids");
     request_.after = arguments.Value("after");
     request_.order = arguments.Has("desc") ? "desc" : arguments.Value("order");
     request_.fold = arguments.Has("fold");
@@ -35,11 +48,19 @@ class Search {
     const bool exact = !request_.fold && (request_.typos.empty() || request_.typos == "0");
     order_implied_ = exact && request_.order.empty() && !request_.after.empty() &&
                      !WordOfRankedCursor(request_.after);
-    if (order_implied_) request_.order = "asc";
   }
 
   int Run() {
-    const std::string_view after = WordOfRankedCursor(request_.after).value_or(request_.after);
+    std::string_view after = WordOfRankedCursor(request_.after).value_or(request_.after);
+    if (order_implied_ || !ValidatePrefix(after).ok()) {
+      const Result<bool> items = context_.HoldsItems();
+      if (!items.ok()) return context_.FailCall();
+      if (*items) {  // their cursors are opaque
+        after = {};
+        order_implied_ = false;
+      }
+    }
+    if (order_implied_) request_.order = "asc";
     for (const std::string_view text : {std::string_view(request_.prefix), after}) {
       if (Status valid = ValidatePrefix(text); !valid.ok()) {
         return out_.Fail(
@@ -58,7 +79,7 @@ class Search {
                         "the result is incomplete: part of the cluster did not respond",
                         "See 'trifecta cluster-status'."});
     }
-    if (!any_) {
+    if (!any_ && !of_items_) {
       NoteOnPattern(&context_, "search", request_.prefix);
       if (!request_.fold) NoteOnOtherBeginning(&context_, request_.prefix);
     }
@@ -74,6 +95,7 @@ class Search {
 
   bool Print(const net::SearchPage& page) {
     Begin();
+    of_items_ = page.items.has_value();
     for (size_t i = 0; i < page.words.size(); ++i) {
       const std::string& word = page.words[i];
       const uint64_t weight = i < page.weights.size() ? page.weights[i] : kNoWeight;
@@ -83,10 +105,8 @@ class Search {
         if (!out_.Data(text)) return false;
         if (weight != kNoWeight) weights_ += StrCat(any_ ? "," : "", weight);
         if (request_.values) values_ += StrCat(any_ ? "," : "", page.values[i]);
-      } else if (request_.values) {
-        out_.Word(word, '\t', weight);
-        if (!out_.Json(StrCat(page.values[i], terminator_))) return false;
-      } else if (!out_.Word(word, terminator_, weight)) {
+        if (of_items_) items_ += StrCat(any_ ? "," : "", (*page.items)[i].json);
+      } else if (!PrintLine(page, i, weight)) {
         return false;
       }
       any_ = true;
@@ -98,9 +118,20 @@ class Search {
     return true;
   }
 
+  bool PrintLine(const net::SearchPage& page, size_t index, uint64_t weight) {
+    const std::string& word = page.words[index];
+    const char end = request_.values ? '\t' : terminator_;
+    if (ids_) out_.Word(page.items ? (*page.items)[index].id : word, '\t');
+    const bool highlights = page.items && out_.out_is_terminal();
+    if (highlights) out_.Data(Highlighted(out_, word, (*page.items)[index]));
+    if (!out_.Word(highlights ? std::string_view() : word, end, weight)) return false;
+    return !request_.values || out_.Json(StrCat(page.values[index], terminator_));
+  }
+
   void Finish() {
     if (out_.json()) {
       std::string end = "]";
+      if (of_items_) end += StrCat(",\"items\":[", items_, "]");
       if (request_.weights) end += StrCat(",\"weights\":[", weights_, "]");
       if (request_.values) end += StrCat(",\"values\":[", values_, "]");
       end += ",\"next\":";
@@ -123,14 +154,25 @@ class Search {
   net::SearchRequest request_;
   uint64_t left_;
   char terminator_ = '\n';
-  bool order_implied_ = false;    // by --after
-  std::string weights_, values_;  // for JSON, which has them behind the words
+  bool order_implied_ = false;  // by --after
+  bool ids_ = false, of_items_ = false;
+  std::string items_, weights_, values_;  // for JSON, which has them behind the words
   bool more_ = true, complete_ = true, any_ = false, begun_ = false;
 };
 
 }  // namespace
 
 int RunSearch(Context& context) {
+  if (context.settings().collection.empty()) {
+    if (const auto& terms = context.arguments().positional; terms.size() > 1) {
+      return context.FailUsage(
+          InvalidArgument(StrCat("'search': unexpected argument '", terms[1], "'")));
+    }
+    if (context.arguments().Has("tag")) {
+      return context.FailUsage(InvalidArgument(
+          "--tag filters items, but the default collection holds words; add -C NAME"));
+    }
+  }
   auto limit = context.arguments().Number("limit", 10, 1, UINT64_MAX);
   if (!limit.ok()) return context.FailUsage(limit.status());
   if (context.arguments().Has("all") && context.arguments().Has("limit")) {

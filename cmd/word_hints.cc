@@ -42,6 +42,11 @@ void NoteOnPattern(Context* context, std::string_view command, std::string_view 
                    Escaped(beginning), "'"));
 }
 
+void NoteOnUnknownId(Context* context, std::string_view id) {
+  context->out().Note(
+      StrCat("no item has the id ", Quoted(id), "; 'trifecta search --ids' shows ids"));
+}
+
 void NoteOnOtherForm(Context* context, const std::string& word) {
   const std::string other = FindFolded(context, word);
   const size_t given = CountLetterParts(word), found = CountLetterParts(other);

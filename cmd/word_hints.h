@@ -16,4 +16,7 @@ void NoteOnPattern(Context* context, std::string_view command, std::string_view 
 void NoteOnOtherForm(Context* context, const std::string& word);
 void NoteOnOtherBeginning(Context* context, const std::string& prefix);
 
+// Says that no item has this id, which may have been meant as a text.
+void NoteOnUnknownId(Context* context, std::string_view id);
+
 }  // namespace trifecta::cmd

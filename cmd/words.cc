@@ -51,11 +51,21 @@ Names NamesOf(WordChange change) {
 struct WordWrite {
   WordChange change;
   uint64_t weight = kNoWeight;
-  std::string value{};  // JSON; empty: none
+  std::string value{};          // JSON; empty: none
+  std::optional<Item> parts{};  // of --id, --alias and --tag: each word is the text of an item
+
+  net::ItemObject ItemOf(const std::string& text) const {
+    net::ItemObject object = net::ItemOfWord({text, {}, {}, value});
+    if (weight != kNoWeight) object.weight = weight;
+    if (!parts->id.empty()) object.item.id = parts->id;
+    object.item.aliases = parts->aliases;
+    object.item.tags = parts->tags;
+    return object;
+  }
 
   // What a bulk request of plain lines can do.
   bool IsPlain() const {
-    return value.empty() && (change == WordChange::kAdd || change == WordChange::kDelete);
+    return value.empty() && !parts && (change == WordChange::kAdd || change == WordChange::kDelete);
   }
   net::BulkOp op() const {
     return change == WordChange::kDelete ? net::BulkOp::kDelete : net::BulkOp::kAdd;
@@ -70,8 +80,32 @@ Result<std::string> ValueOfArguments(const Arguments& arguments) {
   return net::ParseValue(net::JsonWriter().String(text).Take());
 }
 
+Result<std::optional<Item>> ItemPartsOf(const Context& context) {
+  const Arguments& arguments = context.arguments();
+  const bool names_one = arguments.Has("id") || arguments.Has("alias");
+  if (!names_one && !arguments.Has("tag")) return std::optional<Item>();
+  if (context.settings().collection.empty()) {
+    return InvalidArgument(
+        "--id, --alias and --tag describe an item, but the default collection holds words; add -C "
+        "NAME");
+  }
+  if (names_one && arguments.positional.size() > 1) {
+    return InvalidArgument(
+        "--id and --alias describe one item, but several texts are given; quote a text that has "
+        "spaces");
+  }
+  Item parts;
+  parts.id = arguments.Value("id");
+  if (arguments.Has("id") && parts.id.empty()) return InvalidArgument("option --id is empty");
+  parts.aliases = arguments.Values("alias");
+  std::erase(parts.aliases, "");
+  parts.tags = arguments.Values("tag");
+  return std::optional(std::move(parts));
+}
+
 // Whether the word was changed, as Tally counts it.
 Result<bool> SendWord(net::Client* client, const WordWrite& write, const std::string& word) {
+  if (write.parts) return client->AddItem(write.ItemOf(word), write.change != WordChange::kAdd);
   switch (write.change) {
     case WordChange::kAdd:
       return client->Add(word, write.weight, write.value);
@@ -89,13 +123,16 @@ Result<bool> SendWord(net::Client* client, const WordWrite& write, const std::st
 }
 
 // The words that may be sent; the others are refused here, with the reason that the server gives.
-std::vector<std::string> ValidWords(const std::vector<std::string>& words, Tally* tally) {
+std::vector<std::string> ValidWords(const WordWrite& write, const std::vector<std::string>& words,
+                                    Tally* tally) {
   std::vector<std::string> valid;
   for (const std::string& word : words) {
-    if (Status status = ValidateWord(word); status.ok()) {
+    const Status status = write.parts ? ValidateItem(write.ItemOf(word).item) : ValidateWord(word);
+    if (status.ok()) {
       valid.push_back(word);
     } else {
-      tally->refused.push_back({word, "invalid_word", status.message()});
+      tally->refused.push_back(
+          {word, write.parts ? "invalid_item" : "invalid_word", status.message()});
     }
   }
   return valid;
@@ -216,6 +253,9 @@ int ChangeWords(Context& context, WordChange change) {
                                StrCat("invalid value: ", Escaped(value.status().message())), ""});
   }
   write.value = std::move(*value);
+  Result<std::optional<Item>> parts = ItemPartsOf(context);
+  if (!parts.ok()) return context.FailUsage(parts.status());
+  write.parts = std::move(*parts);
   const auto dashes = words.begin() + static_cast<ptrdiff_t>(context.arguments().before_dashes);
   if (std::find(words.begin(), dashes, "-") != dashes) {
     if (words.size() > 1) {
@@ -225,7 +265,7 @@ int ChangeWords(Context& context, WordChange change) {
     if (!write.IsPlain()) {
       return context.FailUsage(InvalidArgument(
           "this command cannot read words from standard input; pass them as arguments, or load "
-          "NDJSON with \"value\" or \"blocked\""));
+          "NDJSON with \"value\", \"tags\" or \"blocked\""));
     }
     LoadOptions options;
     options.op = write.op();
@@ -236,7 +276,7 @@ int ChangeWords(Context& context, WordChange change) {
     return RunLoadJob(context, options);
   }
   Tally tally;
-  const std::vector<std::string> valid = ValidWords(words, &tally);
+  const std::vector<std::string> valid = ValidWords(write, words, &tally);
   Status sent;
   if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
     sent = SendSingly(&context.client(), write, valid, &tally);

@@ -2,6 +2,7 @@
 
 #include <ctime>
 
+#include "net/client/client.h"
 #include "net/json.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/key.h"
@@ -95,6 +96,21 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {
   }
   return BackupEnd{(*json)["words"].number(), std::string((*json)["finished"].string()),
                    (*json)["blocks"].number(), (*json)["collections"].number()};
+}
+
+std::string ItemField(const Item& item) {
+  if (item.text.empty()) return "";
+  net::ItemObject object{item, {}, {}, {}};
+  object.item.id.clear();
+  return net::ItemJson(object);
+}
+
+Result<Item> ParseItemField(std::string_view id, std::string_view field) {
+  Result<net::ItemObject> object = net::ParseItemObject(field, id);
+  if (!object.ok() || object->item.text.empty() || ItemField(object->item) != field) {
+    return Status(StatusCode::kDataDamaged, "invalid item");
+  }
+  return std::move(object->item);
 }
 
 std::string UtcText(uint64_t milliseconds_since_1970) {

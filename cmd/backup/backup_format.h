@@ -1,11 +1,12 @@
-// The lines of a backup that are not entries: the first, the last, and those that begin a section
-// (docs/internals/disk-format.md).
+// The parts of a backup that are JSON: the first line, the last, those that begin a section, and
+// the last field of an item (docs/internals/disk-format.md).
 #pragma once
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
+#include "storage/base/item.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
@@ -21,6 +22,8 @@ struct BackupCollection {
   std::string name{};  // empty: the default collection
   std::string type = "words";
   std::string half_life{};  // empty: none
+
+  bool has_items() const { return type == "items"; }
 };
 
 // Precedes the blocks of a collection.
@@ -46,6 +49,12 @@ Result<BackupHead> ParseHeadLine(std::string_view line);
 Result<BackupCollection> ParseCollectionLine(std::string_view line);
 // kDataDamaged when `line`, or anything before it, is not as it was written.
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
+
+// An item is an entry with its id as the word and this as the value: its other parts but the
+// weight. Empty for a block that remembers no item.
+std::string ItemField(const Item& item);
+// kDataDamaged unless `field` is what ItemField makes of a valid item.
+Result<Item> ParseItemField(std::string_view id, std::string_view field);
 
 // "2026-12-23T16:30:00Z"
 std::string UtcText(uint64_t milliseconds_since_1970);

@@ -50,6 +50,7 @@ Status BackupWriter::Add(std::string_view word, uint64_t weight, std::string_vie
   last_ = word;
   StrAppend(&text_, word, '\t', weight, value.empty() ? "" : "\t", value, '\n');
   ++(blocked ? blocks_ : words_);
+  if (in_items_ && !blocked) ++items_;
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);
 }
 
@@ -66,6 +67,7 @@ Status BackupWriter::BeginCollection(const BackupCollection& collection) {
   collection_ = collection.name;
   last_.clear();
   in_blocks_ = false;
+  in_items_ = collection.has_items();
   ++collections_;
   text_ += line;
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);

@@ -31,7 +31,8 @@ class BackupWriter {
   // Writes the last line, without which a backup is not whole, and all that was not written yet.
   Status Finish(std::string finished);
 
-  uint64_t words() const { return words_; }
+  uint64_t words() const { return words_; }  // including items
+  uint64_t items() const { return items_; }
   uint64_t blocks() const { return blocks_; }
   uint64_t collections() const { return collections_; }
   uint64_t bytes() const { return bytes_; }  // compressed
@@ -48,9 +49,9 @@ class BackupWriter {
   std::string text_;  // not compressed yet
   std::string last_;  // word
   std::string collection_;
-  bool in_blocks_ = false;
+  bool in_blocks_ = false, in_items_ = false;
   uint32_t crc_ = 0;  // of all text before text_
-  std::atomic<uint64_t> words_ = 0, blocks_ = 0, collections_ = 0, bytes_ = 0;
+  std::atomic<uint64_t> words_ = 0, items_ = 0, blocks_ = 0, collections_ = 0, bytes_ = 0;
 };
 
 }  // namespace trifecta::cmd

@@ -2,21 +2,35 @@
 
 #include <map>
 
+#include "cmd/backup/backup_format.h"
+
 namespace trifecta::cmd {
+namespace {
+
+net::WordObject EntryOfItem(const net::ExportedEntry& exported) {
+  return {exported.word, exported.weight, {}, ItemField(*exported.item), exported.blocked};
+}
+
+}  // namespace
 
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const net::WordObject& entry)>& sink) {
   // The blocks are read before and after the words. With either read alone, a word that is blocked
   // or unblocked in between would be in neither list.
   std::map<std::string, net::WordObject> blocks;
-  const auto keep = [&blocks](const net::WordObject& block) {
-    blocks.insert_or_assign(block.word, block).first->second.blocked = true;
+  const auto keep = [&blocks](const net::ExportedEntry& block) {
+    net::WordObject& kept = blocks[block.word];
+    kept = block.item ? EntryOfItem(block) : net::WordObject(block);
+    kept.blocked = true;
     return Status::Ok();
+  };
+  const auto pass = [&sink](const net::ExportedEntry& entry) {
+    return entry.item ? sink(EntryOfItem(entry)) : sink(entry);
   };
   client->Use({name});
   TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, keep, true));
   client->Use({name, client->exported_generation()});
-  TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, sink));
+  TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, pass));
   const Status again = client->ExportAll("", true, keep, true);
   if (!again.ok() && !IsCollectionGone(client->problem())) return again;
   for (const auto& [word, block] : blocks) TRIFECTA_RETURN_IF_ERROR(sink(block));

@@ -12,7 +12,8 @@ namespace trifecta::cmd {
 
 // Gives `sink` the words, then the blocks, both in byte order and of one generation. A failure is
 // that of `sink`, or else described by the client's problem(). An empty `name` means the default
-// collection. Changes the client's scope, and keeps the blocks in memory.
+// collection. Changes the client's scope, and keeps the blocks in memory. An item comes as in a
+// backup: see ItemField.
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const net::WordObject& entry)>& sink);
 

@@ -45,6 +45,10 @@ class Context {
   // same as MakeClient.
   std::unique_ptr<net::Client> MakeClientOf(std::string_view address, bool self);
 
+  // Whether the selected collection exists and has type items. Takes a request unless it is the
+  // default collection; a failure is that of client().
+  Result<bool> HoldsItems();
+
   // For how long a drop or publish is repeated.
   std::chrono::milliseconds switch_patience() const { return settings_.timeout * 12; }
 
@@ -75,6 +79,10 @@ class Context {
 // A failed call as message, hint and exit status. `nodes_named`: the user has said which nodes to
 // ask.
 Error ExplainProblem(const net::Problem& problem, bool nodes_named);
+
+// The note that `what`, such as "drop", has failed with `problem` and is repeated for `patience`.
+std::string RetryNote(std::string_view what, const net::Problem& problem,
+                      std::chrono::milliseconds patience);
 
 // The whole program: parses the arguments, resolves the settings, runs the command, and returns the
 // exit status. Never throws.

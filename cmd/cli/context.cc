@@ -71,7 +71,9 @@ std::string AnswerHint(const net::Problem& problem) {
     return "'trifecta collection list' lists the collections.";
   }
   if (problem.code == "wrong_collection_type") {
-    return "'trifecta collection show NAME' shows the collection's settings.";
+    return "Ids, aliases and tags need a collection of type items; 'trifecta collection create "
+           "NAME "
+           "--type items' creates one.";
   }
   if (problem.code == "stale_generation") {
     return "Another client dropped or replaced the collection while this command ran.";
@@ -130,6 +132,12 @@ Error ExplainProblem(const net::Problem& problem, bool nodes_named) {
   return error;
 }
 
+std::string RetryNote(std::string_view what, const net::Problem& problem,
+                      std::chrono::milliseconds patience) {
+  return StrCat("note: the ", what, " is not acknowledged yet (", Escaped(problem.detail),
+                "); retrying for up to ", net::TimeText(patience));
+}
+
 net::ClientOptions Context::MakeOptions() {
   if (client_) return client_->options();
   net::ClientOptions options;
@@ -167,6 +175,13 @@ std::unique_ptr<net::Client> Context::MakeClientOf(std::string_view address, boo
     options.learned = self ? 0 : 1;
   }
   return std::make_unique<net::Client>(std::move(options));
+}
+
+Result<bool> Context::HoldsItems() {
+  if (settings_.collection.empty()) return false;
+  const auto found = client().FindCollection(settings_.collection);
+  if (!found.ok()) return found.status();
+  return found->has_value() && (*found)->has_items();
 }
 
 bool Context::interrupted() const { return !Pause(std::chrono::milliseconds(0)); }

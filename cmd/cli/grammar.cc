@@ -33,6 +33,9 @@ constexpr OptionSpec kAddOptions[] = {
     {"--value", "TEXT", "store this string with the words", ""},
     {"--value-json", "JSON", "store this JSON value with the words", ""},
     {"--if-absent", "", "leave an existing word unchanged, and exit with 1", ""},
+    {"--id", "ID", "id of the item (default: its text)", ""},
+    {"--alias", "TEXT", "another text by which the item is found; may be repeated", ""},
+    {"--tag", "TAG", "NAME=VALUE by which searches can filter the item; may be repeated", ""},
 };
 
 constexpr OptionSpec kIncrementOptions[] = {
@@ -53,15 +56,21 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--after", "NEXT",
      "continue from the cursor of the previous page; a bare word implies --order asc", ""},
     {"-i,--fold", "", "ignore case and accents", ""},
-    {"--typos", "N", "typos to allow: 0 (default), 1, 2, or auto: only if nothing else matches",
+    {"--typos", "N",
+     "typos to allow: 0, 1, 2, or auto: only if nothing else matches (default: 0 for words, auto "
+     "for items)",
      "auto|0|1|2"},
+    {"--tag", "TAG",
+     "only items with this NAME=VALUE; repeated: OR within a name, AND between names", ""},
+    {"--ids", "", "print the item's id and a tab before each text", ""},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--values", "", "print a tab and the value, as JSON, at the end of each line", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
 constexpr OptionSpec kCreateOptions[] = {
-    {"--type", "TYPE", "words (default), or items, which is reserved", "words|items"},
+    {"--type", "TYPE", "words (default), found by prefix, or items, found by any term",
+     "words|items"},
     {"--half-life", "TIME", "with --type items: half-life of weights, such as 7d", ""},
 };
 
@@ -157,22 +166,25 @@ constexpr OptionSpec kRepairOptions[] = {
 };
 
 constexpr CommandSpec kCommands[] = {
-    {"add", "WORD... | -", "add words",
+    {"add", "WORD... | -", "add words or items",
      "With -, words are read from standard input, one per line. For large inputs, use load. An "
      "existing word keeps its weight unless a new one is given. Its value is replaced, or removed "
-     "if "
-     "none is given.",
+     "if none is given. In a collection of items, each WORD is the text of an item, which replaces "
+     "the item of the same id. --id, --alias and --tag need -C, and create a collection of items "
+     "if it does not exist.",
      "trifecta add trial triathlon\n"
      "trifecta add --weight 120 trial\n"
      "trifecta -C links add sale --value https://example.org/x --if-absent\n"
+     "trifecta -C cities add Munich --id 2867714 --alias München --tag country=DE\n"
      "cut -d, -f1 names.csv | trifecta add -",
      1, kManyArguments, ArgumentKind::kWord, kAddOptions, RunAdd},
     {"increment", "WORD [N]", "add 1, or N, to a word's weight",
-     "Prints the new weight. A word that does not exist is added.", "trifecta increment trial", 1,
-     2, ArgumentKind::kWord, kIncrementOptions, RunIncrement},
+     "Prints the new weight. A word that does not exist is added. For an item, WORD is its id, and "
+     "the item must exist.",
+     "trifecta increment trial", 1, 2, ArgumentKind::kWord, kIncrementOptions, RunIncrement},
     {"del",
      "WORD... | -",
-     "delete words",
+     "delete words, or items by id",
      "With -, words are read from standard input, one per line.",
      "trifecta del trial",
      1,
@@ -180,15 +192,18 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kWord,
      {},
      RunDel},
-    {"get", "WORD...", "print the given words that exist",
-     "The exit status is 1 if none of them exists.", "trifecta get trial || echo not found", 1,
-     kManyArguments, ArgumentKind::kWord, kGetOptions, RunGet},
+    {"get", "WORD...", "print the given words, or items by id",
+     "The exit status is 1 if none of them exists, and 4 if the collection does not. Of an item, "
+     "the text is printed; a terminal and --json get all of its parts.",
+     "trifecta get trial || echo not found", 1, kManyArguments, ArgumentKind::kWord, kGetOptions,
+     RunGet},
     {"block",
      "WORD...",
      "hide words, also from later loads",
      "A blocked word is not found or counted, and increments and loads skip it. The block "
      "remembers "
-     "its weight and value. 'trifecta dump --blocked' lists the blocked words.",
+     "its weight and value. 'trifecta dump --blocked' lists the blocked words. For an item, WORD "
+     "is its id.",
      "trifecta block spam",
      1,
      kManyArguments,
@@ -207,40 +222,49 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kNone,
      {},
      RunUnblock},
-    {"search", "PREFIX", "find words by prefix, ranked by weight",
+    {"search", "PREFIX | TERM...", "find words by prefix, or items by any term",
      "An exact match comes first, then the other words by descending weight, with ties in byte "
-     "order. The exit status is 1 if no word matches. An empty prefix ('') matches every word.",
+     "order. An empty prefix ('') matches every word. In a collection of items, each term must "
+     "begin a term of the text or of an alias, in any order and whatever its case and accents; "
+     "fewer typos rank first, then greater weight. The exit status is 1 if nothing matches, and 4 "
+     "if the collection does not exist.",
      "trifecta search tria\n"
      "trifecta search zuri --fold --typos auto\n"
-     "trifecta search '' --all --order desc",
-     1, 1, ArgumentKind::kWord, kSearchOptions, RunSearch},
+     "trifecta search '' --all --order desc\n"
+     "trifecta -C cities search york new --tag country=US",
+     1, kManyArguments, ArgumentKind::kWord, kSearchOptions, RunSearch},
     {"count",
      "[PREFIX]",
      "count the words that start with a prefix",
-     "",
+     "For items, PREFIX applies to their ids.",
      "trifecta count tri",
      0,
      1,
      ArgumentKind::kWord,
      {},
      RunCount},
-    {"load", "[FILE...|-]", "add or delete words in bulk from files",
+    {"load", "[FILE...|-]", "add or delete words or items in bulk",
      "Input is JSON, or one word per line, optionally followed by a tab and a weight. It may be "
      "compressed or in a tar archive. Input that is not a word list is refused before anything is "
      "sent. Without FILE, or with -, standard input is read. Rejected lines are reported with "
      "their line number and the reason. An interrupted load prints the --start-line at which to "
-     "resume. Adding a word twice is harmless; with --increment, a repeated line is counted twice.",
+     "resume. Adding a word twice is harmless; with --increment, a repeated line is counted twice. "
+     "JSON objects with \"text\" are items; they need -C, and create a collection of items if it "
+     "does not exist.",
      "trifecta load words.txt.gz --rejects bad.txt\n"
      "sort queries.log | uniq -c | trifecta load --format counts\n"
      "trifecta load --delete old.txt\n"
-     "trifecta -C cities load --replace today.txt",
+     "trifecta -C cities load --replace cities.ndjson",
      0, kManyArguments, ArgumentKind::kFile, kLoadOptions, RunLoad},
-    {"dump", "[PREFIX]", "print all words with a prefix, in byte order", "",
+    {"dump", "[PREFIX]", "print all words with a prefix, in byte order",
+     "Items are printed as a JSON object per line, which load reads back. For them, PREFIX and the "
+     "order apply to ids.",
      "trifecta dump > words.txt\n"
      "trifecta -C old dump --ndjson | trifecta -C new load",
      0, 1, ArgumentKind::kWord, kDumpOptions, RunDump},
     {"backup", "FILE | -", "write all collections to a file",
-     "The backup holds words, weights, values, blocks and the settings of collections; with -C, "
+     "The backup holds words, items, weights, values, blocks and the settings of collections; with "
+     "-C, "
      "only "
      "those of that collection. The cluster stays online. The backup includes every write "
      "acknowledged before it began, or a "
@@ -270,7 +294,7 @@ constexpr CommandSpec kCommands[] = {
      RunCollectionList},
     {"collection create", "NAME", "create a collection",
      "A name has 1 to 48 characters of a-z, 0-9, '_', '.' and '-', and begins with a letter or "
-     "digit. The first write to a collection also creates it, with type words.",
+     "digit. The first write to a collection also creates it, with the type of what is written.",
      "trifecta collection create cities", 1, 1, ArgumentKind::kNone, kCreateOptions,
      RunCollectionCreate},
     {"collection show",

@@ -74,11 +74,12 @@ std::string Examples(std::string_view lines) {
 constexpr std::string_view kExitStatuses =
     "Exit status:\n"
     "  0    success; for search and get, something was found\n"
-    "  1    negative result: no match, word or collection not found, word\n"
-    "       already present (add --if-absent), cluster degraded\n"
+    "  1    negative result: no match, word or item not found or already present\n"
+    "       (add --if-absent), no such collection (only collection show), cluster\n"
+    "       degraded\n"
     "  2    usage or configuration error\n"
     "  3    no node reachable\n"
-    "  4    the server refused the request\n"
+    "  4    the server refused the request, also if the collection of -C is unknown\n"
     "  5    the server could not complete the request\n"
     "  6    partial success: lines rejected, or incomplete result or output\n"
     "  130  interrupted\n"
@@ -102,14 +103,15 @@ std::string ProgramHelp(bool whole) {
     }
     return text + "\nOptions: --node HOST[:PORT], -C COLLECTION, --json; see --help for all.\n";
   }
-  text += "\nAdd words to a Trifecta cluster, find them by prefix, and manage its nodes:\n\n";
+  text += "\nStore and search words and items in a Trifecta cluster, and manage its nodes:\n\n";
   for (const CommandSpec& command : Commands()) text += CommandRow(command);
   text += StrCat("\nOptions:\n", Rows(GlobalOptions()), "\n", kExitStatuses, "\n", kEnvironment);
   return text + "\nExamples:\n" +
          Examples(
              "trifecta add trial triathlon\n"
              "trifecta search tria\n"
-             "trifecta -C cities search ber\n"
+             "trifecta -C cities add 'New York' --id 5128581 --tag country=US\n"
+             "trifecta -C cities search york\n"
              "trifecta load words.txt.gz --rejects bad.txt\n"
              "trifecta --node db1,db2 cluster-status");
 }

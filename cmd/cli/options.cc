@@ -195,6 +195,11 @@ std::string Arguments::Value(std::string_view key, std::string_view otherwise) c
   return found == options.end() ? std::string(otherwise) : found->second.back();
 }
 
+std::vector<std::string> Arguments::Values(std::string_view key) const {
+  const auto found = options.find(key);
+  return found == options.end() ? std::vector<std::string>() : found->second;
+}
+
 Result<uint64_t> Arguments::Number(std::string_view key, uint64_t otherwise, uint64_t min,
                                    uint64_t max) const {
   if (!Has(key)) return otherwise;

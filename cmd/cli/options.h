@@ -24,7 +24,9 @@ struct Arguments {
   bool Has(std::string_view key) const { return options.contains(key); }
   // The last value given, or `otherwise`.
   std::string Value(std::string_view key, std::string_view otherwise = {}) const;
-  // The same as a number; kInvalidArgument when it is not a number, or out of range.
+  // All values, in the order in which they were given.
+  std::vector<std::string> Values(std::string_view key) const;
+  // The last one as a number; kInvalidArgument when it is not a number, or out of range.
   Result<uint64_t> Number(std::string_view key, uint64_t otherwise, uint64_t min,
                           uint64_t max) const;
 };

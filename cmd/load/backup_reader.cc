@@ -62,15 +62,24 @@ Status BackupReader::ReadEntry(BackupItem* item) {
   std::string_view number = text.substr(tab + 1);
   item->word = text.substr(0, tab);
   item->value = {};
+  item->item.reset();
   if (const size_t end = number.find('\t'); head_.format > 1 && end != std::string_view::npos) {
     item->value = number.substr(end + 1);
     number = number.substr(0, end);
-    const Result<std::string> value = net::ParseValue(item->value);
-    if (!value.ok() || *value != item->value) return Corrupt(item->line);
+    if (collection_.has_items()) {
+      Result<Item> parsed = ParseItemField(item->word, item->value);
+      if (!parsed.ok()) return Corrupt(item->line);
+      item->item = std::move(*parsed);
+    } else if (const auto value = net::ParseValue(item->value);
+               !value.ok() || *value != item->value) {
+      return Corrupt(item->line);
+    }
+  } else if (collection_.has_items()) {
+    if (!in_blocks_) return Corrupt(item->line);
+    item->item.emplace().id = item->word;
   }
   item->weight = ParseDecimal<uint64_t>(number).value_or(UINT64_MAX);
-  if (item->word <= last_ || item->weight > kWeightMax || !ValidateWord(item->word).ok() ||
-      collection_.type != "words") {
+  if (item->word <= last_ || item->weight > kWeightMax || !ValidateWord(item->word).ok()) {
     return Corrupt(item->line);
   }
   item->kind = in_blocks_ ? BackupItem::Kind::kBlock : BackupItem::Kind::kWord;

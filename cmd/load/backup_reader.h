@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -19,6 +20,8 @@ struct BackupItem {
   Line line;
   std::string_view word, value;  // the value is JSON; empty: none
   uint64_t weight = 0;
+  // In a collection of items, where `word` is the id and `value` is what ItemField returns.
+  std::optional<Item> item;
   BackupCollection collection;  // only of kCollection
 };
 

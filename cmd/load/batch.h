@@ -25,15 +25,17 @@ struct Batch {
   uint64_t first_line = 0;  // of the input; the next batch begins at `end_line`
   uint64_t end_line = 0;
   std::optional<net::Scope> scope;  // none: that of the sender's clients
-  bool blocks = false;              // of a restore: the lines are blocks
+  bool blocks = false;              // the lines are blocks
   bool ndjson = false;              // the body's format
   uint64_t empty = 0;               // lines that were skipped
-  uint64_t kept = 0;                // and those whose words are left as the cluster has them
+  uint64_t kept = 0;                // and those whose words the cluster or a later line has
   std::string body;                 // the others, a newline after each
   uint64_t words = 0;               // lines of the body
   bool begun = false;               // a request that failed may have stored a part of it
   std::vector<RejectedLine> rejected;
   size_t rejected_bytes = 0;
+  // Hashes of the lines' ids. Batches that share one are stored in the order of the input.
+  std::vector<size_t> keys;
 
   void Add(std::string_view line, uint64_t number) {
     if (runs_.empty() || runs_.back().line + (words - runs_.back().word) != number) {

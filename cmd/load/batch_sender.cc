@@ -41,6 +41,14 @@ bool MayComeRight(const net::Problem& problem) {
          (problem.http_status >= 500 && problem.retryable);
 }
 
+bool ShareKey(const std::vector<size_t>& sorted, const std::vector<size_t>& other) {
+  for (size_t i = 0, j = 0; i < sorted.size() && j < other.size();) {
+    if (sorted[i] == other[j]) return true;
+    ++(sorted[i] < other[j] ? i : j);
+  }
+  return false;
+}
+
 void SortRejects(Batch* batch) {
   std::stable_sort(batch->rejected.begin(), batch->rejected.end(),
                    [](const RejectedLine& a, const RejectedLine& b) { return a.line < b.line; });
@@ -79,13 +87,23 @@ bool BatchSender::stopped() const {
   return stopped_;
 }
 
+uint64_t BatchSender::OverlapAllowed(std::vector<size_t> keys, uint64_t window) {
+  std::ranges::sort(keys);
+  uint64_t allowed = 0;
+  while (allowed < recent_keys_.size() && !ShareKey(keys, recent_keys_[allowed])) ++allowed;
+  recent_keys_.push_front(std::move(keys));
+  if (recent_keys_.size() >= window) recent_keys_.pop_back();
+  return allowed;
+}
+
 bool BatchSender::Submit(std::unique_ptr<Batch> batch) {
   // As many wait as are under way, so that a worker never waits for the reader; with `stop`, what
   // follows a rejected line must not be under way.
   const uint64_t window = options_.stop ? 1 : 2 * workers_.size();
+  const uint64_t allowed = OverlapAllowed(std::move(batch->keys), window);
   {
     MutexLock lock(&mutex_);
-    while (!Ending() && submitted_ - handed_back_ >= window) changed_.Wait(&mutex_);
+    while (!Ending() && submitted_ - handed_back_ > allowed) changed_.Wait(&mutex_);
     if (Ending()) return false;
     queue_.emplace(submitted_++, std::move(batch));
   }

@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -42,8 +43,9 @@ class BatchSender {
   BatchSender(SendOptions options, const MakeClient& make_client, Done done);
   ~BatchSender();
 
-  // Queues a batch; waits while enough others are queued or under way. False once a batch could not
-  // be stored, or `stop` took effect: nothing more is sent then.
+  // Queues a batch; waits while enough others are queued or under way, or one that shares a key
+  // with it. False once a batch could not be stored, or `stop` took effect: nothing more is sent
+  // then.
   bool Submit(std::unique_ptr<Batch> batch) TRIFECTA_EXCLUDES(mutex_);
 
   // Waits until everything submitted has been handed back; or, where one has failed, until no other
@@ -68,6 +70,8 @@ class BatchSender {
     net::BulkSummary summary;
   };
 
+  // How many of the latest batches may still be unfinished when one with these keys is queued.
+  uint64_t OverlapAllowed(std::vector<size_t> keys, uint64_t window);
   // What each worker does until there is nothing more to send.
   void Work(net::Client* client) TRIFECTA_EXCLUDES(mutex_);
   // Sends a batch. `alone`: no other one is under way.
@@ -82,6 +86,7 @@ class BatchSender {
   const Done done_;
   std::vector<std::unique_ptr<net::Client>> clients_;  // one a worker
   std::vector<std::thread> workers_;
+  std::deque<std::vector<size_t>> recent_keys_;  // the submitter's: sorted, the latest batch first
   std::atomic<uint64_t> stored_ = 0;  // requests that went well: whether there is any progress
 
   // Held while `done_` runs, which may take the lock of a Progress.

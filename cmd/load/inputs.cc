@@ -75,6 +75,7 @@ std::optional<Error> Inputs::Look(Which which) {
     if (!begun.ok()) return FailToBegin(i, begun.status());
     for (;;) {
       if (begun->kind.refused) return Refuse(i, *begun);
+      if (begun->kind.items && with_items_.empty()) with_items_ = NameOf(*begun);
       Tell(*begun);
       if (is_pipe) break;
       const auto more = begun->input->NextFile();
@@ -128,15 +129,18 @@ Result<BegunInput> Inputs::Begin(size_t index) const {
 }
 
 Status Inputs::ReadBegin(BegunInput* begun) const {
-  // Where the format is named, only a byte order mark is looked for.
-  const bool judged = options_.format == LoadFormat::kAuto || options_.format == LoadFormat::kJson;
+  // Where a format of plain text is named, only a byte order mark is looked for.
+  const bool judged =
+      options_.format != LoadFormat::kLines && options_.format != LoadFormat::kCounts;
   const size_t wanted = judged ? kSampleBytes : kByteOrderMark.size();
   std::string& begin = begun->begin;
   begin.clear();
   bool whole = false;
   while (begin.size() < wanted && !whole) {
     // Lines that come slowly through a pipe are judged by those that are there.
-    if (begin.find('\n') != std::string::npos && !begun->input->WaitFor(kPause)) break;
+    const bool has_line = begin.find('\n') != std::string::npos;
+    if (has_line && (options_.format == LoadFormat::kNdjson || !begun->input->WaitFor(kPause)))
+      break;
     auto piece = begun->input->Read();
     // What stands before damage is loaded; reading on will tell of the damage.
     if (!piece.ok() && (begin.empty() || piece.status().code() == StatusCode::kCancelled)) {

@@ -48,6 +48,9 @@ class Inputs {
   // seen only a few of them, if a pipe paused.
   Status CheckNoTable(const BegunInput& begun, std::string_view sample) const;
 
+  // The name of the first input that Check found to hold items; empty if there is none.
+  const std::string& with_items() const { return with_items_; }
+
   // Bytes of all inputs as they are stored; 0 when that is not known. After Check.
   uint64_t size() const { return pipes_ ? 0 : size_; }
 
@@ -70,6 +73,7 @@ class Inputs {
   std::map<size_t, BegunInput> kept_;
   uint64_t size_ = 0;
   bool pipes_ = false;
+  std::string with_items_;
   std::string told_;       // what the last input was said to be
   size_t told_count_ = 0;  // of how many something was said
   std::vector<std::string> told_lines_;

@@ -2,6 +2,7 @@
 
 #include <vector>
 
+#include "cmd/load/item_line.h"
 #include "cmd/load/json_reader.h"
 #include "cmd/load/load_summary.h"
 #include "net/json.h"
@@ -208,6 +209,23 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const LoadOptions& o
       "To load its keys, use jq -r 'keys_unsorted[]'; to load an array field, use --field NAME");
 }
 
+// Items, one per line, in an array or in any other layout.
+std::optional<ListKind> JudgeItems(std::string_view text) {
+  std::string_view rest = text;
+  const auto source = [&rest]() -> Result<std::string_view> { return std::exchange(rest, {}); };
+  JsonReader reader(source, "", text.size());
+  Line first;
+  if (!reader.Next(&first) || !LooksLikeItem(first.text)) return std::nullopt;
+  ListKind kind = Json(text.starts_with('[') ? "a JSON array of items" : "JSON items");
+  const std::string_view line = text.substr(0, text.find('\n'));
+  if (line.starts_with(first.text) &&
+      line.find_first_not_of(" \t\r", first.text.size()) == std::string_view::npos) {
+    kind = Ndjson("JSON items, one per line");
+  }
+  kind.items = true;
+  return kind;
+}
+
 // Strings, one a line, as jq prints them, or several in one line, as redis-cli --csv does.
 std::optional<ListKind> JudgeStrings(std::string_view text) {
   const std::vector<std::string> values = FirstValues(text, "");
@@ -232,6 +250,17 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
 
 }  // namespace
 
+bool HasItemLines(std::string_view sample, const LoadOptions& options) {
+  bool items = false;
+  for (size_t i = 0; i < kJudgedValues && options.field.empty() && !sample.empty(); ++i) {
+    const std::string_view line = sample.substr(0, sample.find('\n'));
+    sample.remove_prefix(std::min(sample.size(), line.size() + 1));
+    if (WordOfJson(line, "").ok()) return false;
+    items = items || LooksLikeItem(line);
+  }
+  return items;
+}
+
 ListKind JsonWithBoth(std::string_view beside, std::string_view member) {
   if (beside == "word") {
     // Either may be what the user wants, and the other would be lost.
@@ -255,6 +284,9 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
   if (text.starts_with("{\"header\":{\"cluster_id\":")) {
     return NotAList("etcdctl JSON with base64-encoded keys", "",
                     "etcdctl get --prefix '' --keys-only prints only the keys.");
+  }
+  if (options.field.empty() && (text.front() == '[' || text.front() == '{')) {
+    if (auto items = JudgeItems(text)) return items;
   }
   switch (text.front()) {
     case '[':

@@ -459,7 +459,9 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
                        const LoadOptions& options) {
   ListKind as_told;
   as_told.format = options.format;
-  if (options.format == LoadFormat::kLines || options.format == LoadFormat::kNdjson) {
+  if (options.format == LoadFormat::kLines) return as_told;
+  if (options.format == LoadFormat::kNdjson) {
+    as_told.items = HasItemLines(sample, options);
     return as_told;
   }
   if (sample.empty()) return {};
@@ -480,6 +482,7 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
     if (json || !options.field.empty()) return NotAList("not JSON", "");
     if (IsNamedNdjson(file_name)) {
       as_told.format = LoadFormat::kNdjson;
+      as_told.items = HasItemLines(sample, options);
       return as_told;
     }
     if (auto kind = JudgeCommented(sample, whole, file_name)) return *kind;

@@ -21,6 +21,7 @@ struct ListKind {
   LoadFormat format = LoadFormat::kLines;  // not kAuto
   std::string json_member;                 // for JsonReader, with kJson
   bool count_behind = false;               // with kCounts: the numbers stand behind the words
+  bool items = false;                      // with kJson or kNdjson: the objects are items
   std::string name;                        // "a JSON array of strings"
   // Why it is not a list of words; empty when it is one. Then `name` says what it is instead.
   bool refused = false;

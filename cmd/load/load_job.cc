@@ -4,10 +4,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <set>
 
 #include "cmd/load/batch.h"
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/inputs.h"
+#include "cmd/load/item_line.h"
 #include "cmd/load/json_kind.h"
 #include "cmd/load/json_reader.h"
 #include "cmd/load/line_reader.h"
@@ -16,6 +18,7 @@
 #include "cmd/load/publication.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
+#include "cmd/load/superseded_items.h"
 #include "cmd/load/text_line.h"
 #include "net/json.h"
 #include "storage/base/limits.h"
@@ -32,6 +35,9 @@ constexpr size_t kShownWords = 10;
 
 // What a value grows by when it becomes {"word":"...","weight":...}.
 constexpr size_t kWordObjectBytes = 16 + 28;
+
+// Unknown members of items that are named.
+constexpr size_t kNotedMembersMax = 20;
 
 class LoadJob {
  public:
@@ -54,6 +60,7 @@ class LoadJob {
     // there is no node, they should not be typed in vain.
     if (const auto refused = inputs_.Check(Inputs::Which::kFiles, &out_))
       return out_.Fail(*refused);
+    if (const auto refused = RefuseItemsWithoutCollection()) return *refused;
     if (!options_.rejects.empty()) {
       const Status opened = rejects_.OpenFile(options_.rejects, options_.files,
                                               context_.process().in_fd, Terminator());
@@ -69,6 +76,8 @@ class LoadJob {
     }
     if (const auto refused = inputs_.Check(Inputs::Which::kPipes, &out_))
       return out_.Fail(*refused);
+    if (const auto refused = RefuseItemsWithoutCollection()) return *refused;
+    if (const auto refused = ResolveType()) return *refused;
     if (Status begun = rejects_.Begin(options_.continues); !begun.ok()) return FailRejects(begun);
     if (options_.atomic && !publication_.emplace(&context_, options_).Begin().ok()) {
       return context_.FailCall();
@@ -84,7 +93,10 @@ class LoadJob {
     ReadAll();
     sender_->Drain();
     if (replacement_ && IsStored()) Replace();
-    if (publication_ && IsStored()) not_replaced_ = publication_->Publish(rejected_, &totals_);
+    if (publication_ && IsStored()) {
+      not_replaced_ =
+          publication_->Publish(rejected_, &totals_, [this](std::string_view line) { Note(line); });
+    }
     progress_->Stop();
     return Report();
   }
@@ -94,6 +106,49 @@ class LoadJob {
 
   int FailRejects(const Status& status) {
     return out_.Fail({kExitUsage, "input", Escaped(status.message()), ""});
+  }
+
+  // These two return the exit status if the load must not begin.
+  std::optional<int> RefuseItemsWithoutCollection() {
+    if (inputs_.with_items().empty() || !context_.settings().collection.empty())
+      return std::nullopt;
+    return out_.Fail({kExitUsage, "not_a_list",
+                      StrCat("cannot load the items of ", inputs_.with_items(),
+                             ": the default collection holds words"),
+                      "Nothing was sent. Add -C NAME to load them into a collection of items, or "
+                      "--field text to load only their texts as words."});
+  }
+
+  // The collection's type decides how lines are sent; that of a new one follows from the inputs.
+  std::optional<int> ResolveType() {
+    const std::string& name = context_.settings().collection;
+    if (name.empty()) return std::nullopt;
+    totals_.of_items = !inputs_.with_items().empty();
+    net::Client& client = context_.client();
+    const auto found = client.FindCollection(name);
+    if (!found.ok()) {
+      const bool offline = options_.dry_run && client.problem().code == "unreachable";
+      return offline ? std::nullopt : std::optional(context_.FailCall());
+    }
+    if (!found->has_value()) {
+      const bool adds = options_.op == net::BulkOp::kAdd || options_.op == net::BulkOp::kIncrement;
+      if (!totals_.of_items || !adds || options_.dry_run) return std::nullopt;
+      if (client.CreateCollection({name, "items"}).ok()) return std::nullopt;
+      return context_.FailCall();
+    }
+    if (totals_.of_items && !(*found)->has_items()) {
+      return out_.Fail({kExitRefused, "wrong_collection_type",
+                        StrCat("cannot load the items of ", inputs_.with_items(), ": collection '",
+                               name, "' holds words"),
+                        "Nothing was sent. Name a new collection with -C, drop this one first, or "
+                        "add --field text to load only their texts as words."});
+    }
+    totals_.of_items = (*found)->has_items();
+    return std::nullopt;
+  }
+
+  void Note(std::string_view line) {
+    if (!out_.json() && !out_.quiet()) progress_->Print(line);
   }
 
   bool IsJson() const { return format_ == LoadFormat::kNdjson || format_ == LoadFormat::kJson; }
@@ -124,6 +179,7 @@ class LoadJob {
     ProgressState state;
     state.name = replacing_ ? "deleting all other words" : InputName(options_, reading_);
     state.words = words_;
+    if (totals_.of_items) state.noun = "items";
     state.rejected = rejected_;
     state.bytes = bytes_;
     state.size = inputs_.size();
@@ -229,7 +285,9 @@ class LoadJob {
 
   // Whether the body stays below kBulkBatchBytes with this line.
   bool HasRoom(const Line& line) const {
-    return batch_->body.size() + line.text.size() + kWordObjectBytes < net::kBulkBatchBytes;
+    const size_t copies = totals_.of_items ? 2 : 1;  // a text may also become the id
+    return batch_->body.size() + copies * line.text.size() + kWordObjectBytes <
+           net::kBulkBatchBytes;
   }
 
   // With eight batches queued or under way, a load holds some 10 MB.
@@ -244,13 +302,21 @@ class LoadJob {
     batch_->ndjson = IsJson();
     bytes_ = bytes_before_ + input_->consumed();
     if (options_.dry_run) {
-      net::BulkSummary none;
-      Done(*batch_, none);
-    } else if (!sender_->Submit(std::move(batch_))) {
-      return false;
+      Done(*batch_, {});
+    } else if (totals_.of_items && options_.op == net::BulkOp::kAdd && !batch_->blocks) {
+      DropSupersededItems(batch_.get());
     }
+    const bool queued = options_.dry_run || sender_->Submit(std::move(batch_));
     NewBatch(input, next_line);
-    return true;
+    return queued;
+  }
+
+  // Blocks go in batches of their own, because a response counts them like added words. After a
+  // failure here, the next Submit fails too.
+  void AddJson(std::string_view json, const Line& line, bool blocks) {
+    if (blocks != std::exchange(in_blocks_, blocks) && Submit()) sender_->Drain();
+    batch_->blocks = blocks;
+    batch_->Add(json, line.number);
   }
 
   void TakeLine(const Line& line) {
@@ -262,8 +328,12 @@ class LoadJob {
       return;
     }
     if (line.overlong()) {
-      Reject(line, {StatusCode::kInvalidWord,
-                    StrCat("longer than ", kWordBytesMax, " bytes (it has ", line.bytes, ")")});
+      const bool item = totals_.of_items;
+      Reject(line, {item ? StatusCode::kInvalidItem : StatusCode::kInvalidWord,
+                    StrCat("longer than ", item ? net::kBulkLineBytesMax : kWordBytesMax,
+                           " bytes (it has ", line.bytes, ")")});
+    } else if (IsJson() && totals_.of_items) {
+      TakeItem(line, text);
     } else if (IsJson()) {
       TakeJson(line, text);
     } else {
@@ -281,7 +351,30 @@ class LoadJob {
     } else {
       batch_->Add(StrCat(parsed->word, "\t", weight), line.number);
     }
-    Took(parsed->word, weight);
+    if (totals_.of_items) batch_->keys.push_back(std::hash<std::string_view>()(parsed->word));
+    Took(parsed->word, parsed->word, weight);
+  }
+
+  void TakeItem(const Line& line, std::string_view text) {
+    if (net::ParseExportEnd(text)) return;
+    const Result<ItemLine> parsed = ParseItemLine(text, options_.field, options_.op);
+    if (!parsed.ok()) return Reject(line, parsed.status());
+    for (const std::string& name : parsed->ignored) {
+      if (ignored_.size() == kNotedMembersMax || !ignored_.insert(name).second) continue;
+      Note(StrCat("note: ", Escaped(input_->name()), ":", line.number, ": ", Escaped(name),
+                  " is not a member of an item and is ignored; put it in \"value\" to keep it"));
+    }
+    const net::ItemObject& object = parsed->object;
+    const Item& item = object.item;
+    const bool blocks = object.blocked == true;
+    if (parsed->verbatim && format_ == LoadFormat::kNdjson) {
+      AddJson(line.text, line, blocks);
+    } else {
+      AddJson(net::ItemJson(object), line, blocks);
+    }
+    batch_->keys.push_back(std::hash<std::string_view>()(item.id));
+    if (blocks) return;
+    Took(item.id, item.text.empty() ? item.id : item.text, object.weight.value_or(kNoWeight));
   }
 
   void TakeJson(const Line& line, std::string_view text) {
@@ -306,13 +399,14 @@ class LoadJob {
       object->value.clear();
       object->blocked.reset();
     }
+    const bool blocks = object->blocked == true;
     // --rejects gets the line that was sent, so that is the original if possible.
     if (is_entry && format_ == LoadFormat::kNdjson && (adds || !has_extras)) {
-      batch_->Add(line.text, line.number);
+      AddJson(line.text, line, blocks);
     } else {
-      batch_->Add(net::WordJson(*object), line.number);
+      AddJson(net::WordJson(*object), line, blocks);
     }
-    if (object->blocked != true) Took(object->word, object->weight.value_or(kNoWeight));
+    if (!blocks) Took(object->word, object->word, object->weight.value_or(kNoWeight));
   }
 
   void NoteIgnoredMembers(const Line& line, std::string_view text) {
@@ -324,10 +418,11 @@ class LoadJob {
                             "members are \"word\" and a numeric \"weight\""));
   }
 
-  void Took(std::string_view word, uint64_t weight) {
+  // For an item, `word` is the id.
+  void Took(std::string_view word, std::string_view text, uint64_t weight) {
     if (options_.dry_run && shown_.size() < kShownWords) {
       const bool deletes = options_.op == net::BulkOp::kDelete;
-      shown_.push_back({std::string(word), deletes ? kNoWeight : weight});
+      shown_.push_back({std::string(text), deletes ? kNoWeight : weight});
     }
     if (replacement_ && failure_.ok()) failure_ = replacement_->Keep(word);
     if (publication_) publication_->Keep(word);
@@ -338,6 +433,7 @@ class LoadJob {
     if (reason.code() == StatusCode::kInvalidWord) code = "invalid_word";
     if (reason.code() == StatusCode::kInvalidWeight) code = "invalid_weight";
     if (reason.code() == StatusCode::kInvalidValue) code = "invalid_value";
+    if (reason.code() == StatusCode::kInvalidItem) code = "invalid_item";
     RejectedLine rejected{line.number, "", code, reason.message()};
     if (line.overlong() && format_ == LoadFormat::kJson) {
       rejected.written = true;  // a part of a JSON value is of no use in the file
@@ -374,8 +470,9 @@ class LoadJob {
       rejects_.Take(InputName(options_, batch.input), line);
     }
     uint64_t end_line = batch.end_line;
-    const uint64_t taken =
-        options_.dry_run ? batch.words : summary.changed + summary.unchanged + summary.missing;
+    const uint64_t taken = options_.dry_run
+                               ? batch.words
+                               : summary.changed + summary.unchanged + summary.missing + batch.kept;
     if (summary.stopped && !batch.rejected.empty()) {
       end_line = batch.rejected.back().line;
     }
@@ -384,14 +481,18 @@ class LoadJob {
                                   : 0;
     totals_.lines += end_line - batch.first_line;
     totals_.empty += batch.empty;
+    rejected_ += batch.rejected.size() + unlisted;
+    position_ = {batch.input, end_line};
+    if (batch.blocks) {
+      totals_.blocks += taken;
+      return;
+    }
     totals_.changed += summary.changed;
     totals_.repeated |= summary.repeated;
-    totals_.unchanged += summary.unchanged;
+    totals_.unchanged += summary.unchanged + batch.kept;
     totals_.blocked += summary.blocked;
     totals_.missing += summary.missing;
-    rejected_ += batch.rejected.size() + unlisted;
     words_ += taken;
-    position_ = {batch.input, end_line};
   }
 
   // Whether every input was read to its end, and all that was sent is stored.
@@ -405,6 +506,7 @@ class LoadJob {
 
   int Report() {
     totals_.words = words_;
+    totals_.items = totals_.of_items ? totals_.words : 0;
     totals_.rejected = rejected_;
     totals_.seconds = std::chrono::duration<double>(steady_clock::now() - start_).count();
     const bool failed = !IsStored();
@@ -454,7 +556,9 @@ class LoadJob {
   std::vector<ShownWord> shown_;            // the first words of a dry run
   bool in_pieces_ = false;                  // an overlong line is being written to the rejects
   bool rejected_stop_ = false;              // a bad line was met that ends the load
+  bool in_blocks_ = false;                  // the last JSON value was a block
   bool noted_members_ = false;
+  std::set<std::string> ignored_;  // members of items that were named
   bool complete_ = false;
   Status failure_;  // of reading
   std::atomic<size_t> reading_ = 0;

@@ -38,6 +38,8 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
     text += StrCat(", ", most, Thousands(unchanged), same);
   }
   if (missing > 0) text += StrCat(", ", Thousands(missing), " not found");
+  if (totals.blocks > 0 && !options.dry_run)
+    text += StrCat(", ", Thousands(totals.blocks), " blocked");
   if (totals.blocked > 0) text += StrCat(", ", Thousands(totals.blocked), " skipped as blocked");
   if (totals.rejected > 0) text += StrCat(", ", Thousands(totals.rejected), " rejected");
   if (totals.empty > 0) text += StrCat(", ", Plural(totals.empty, "empty line", "empty lines"));
@@ -46,11 +48,16 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
 
 }  // namespace
 
-std::string ContentsText(uint64_t words, uint64_t blocks, uint64_t collections) {
-  std::string text = Plural(words, "word", "words");
-  if (blocks > 0) text += (collections > 0 ? ", " : " and ") + Plural(blocks, "block", "blocks");
-  if (collections > 0) text += " and " + Plural(collections, "collection", "collections");
-  return text;
+std::string ContentsText(uint64_t words, uint64_t items, uint64_t blocks, uint64_t collections) {
+  std::vector<std::string> parts;
+  if (words > items) parts.push_back(Plural(words - items, "word", "words"));
+  if (items > 0) parts.push_back(Plural(items, "item", "items"));
+  if (blocks > 0) parts.push_back(Plural(blocks, "block", "blocks"));
+  if (parts.empty()) parts.emplace_back("0 words");
+  if (collections > 0) parts.push_back(Plural(collections, "collection", "collections"));
+  const std::string last = parts.back();
+  parts.pop_back();
+  return parts.empty() ? last : StrCat(StrJoin(parts, ", "), " and ", last);
 }
 
 std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
@@ -61,9 +68,13 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
   if (options.format == LoadFormat::kBackup) verb = "restored ";
   if (options.dry_run) verb = "checked ";
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
-  return StrCat(verb, ContentsText(totals.words, totals.blocks, totals.collections), " in ",
-                Seconds(totals.seconds), " (", Rounded(rate),
-                " words/s): ", Outcome(totals, options));
+  const bool only_items = totals.of_items || (totals.items > 0 && totals.items == totals.words);
+  const std::string contents =
+      totals.of_items && totals.words + totals.blocks == 0
+          ? "0 items"
+          : ContentsText(totals.words, totals.items, totals.blocks, totals.collections);
+  return StrCat(verb, contents, " in ", Seconds(totals.seconds), " (", Rounded(rate),
+                only_items ? " items/s): " : " words/s): ", Outcome(totals, options));
 }
 
 std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,

@@ -58,8 +58,8 @@ std::string ProgressLine(const ProgressState& state, int columns) {
   };
   std::vector<Part> parts = {
       {name, 1},
-      {StrCat(Thousands(state.words), " words"), 6},
-      {StrCat(Rounded(rate), " words/s"), 4},
+      {StrCat(Thousands(state.words), " ", state.noun), 6},
+      {StrCat(Rounded(rate), " ", state.noun, "/s"), 4},
       {Done(state), 5},
       {TimeLeft(state), 3},
       {state.rejected > 0 ? StrCat(Thousands(state.rejected), " rejected") : "", 2},

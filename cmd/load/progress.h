@@ -28,6 +28,7 @@ struct ProgressState {
   double seconds = 0;  // since the start
   // About how many words there are, 0 when that is not known. Counts where the size is not known.
   uint64_t words_in_all = 0;
+  const char* noun = "words";
 };
 
 // The line, at most `columns` wide; the parts that matter least are left out first.

@@ -45,10 +45,13 @@ std::optional<Error> Publication::Refusal(uint64_t rejected) const {
   return std::nullopt;
 }
 
-std::optional<Error> Publication::Publish(uint64_t rejected, LoadTotals* totals) {
+std::optional<Error> Publication::Publish(uint64_t rejected, LoadTotals* totals,
+                                          const std::function<void(std::string_view)>& note) {
   if (auto refusal = Refusal(rejected)) return refusal;
   net::Client& client = context_.client();
-  if (!client.Publish(scope_, context_.switch_patience()).ok()) {
+  const auto patience = context_.switch_patience();
+  const auto on_retry = [&] { note(RetryNote("publication", client.problem(), patience)); };
+  if (!client.Publish(scope_, patience, on_retry).ok()) {
     Error error = ExplainProblem(client.problem(), context_.settings().nodes_named);
     error.hint += StrCat(error.hint.empty() ? "" : "\n",
                          client.unsure() ? "The list may or may not have been published."

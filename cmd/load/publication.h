@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -29,7 +30,9 @@ class Publication {
   void Keep(std::string_view word);
 
   // Publishes the stored list, unless it is empty or lines were rejected, and completes `totals`.
-  std::optional<Error> Publish(uint64_t rejected, LoadTotals* totals);
+  // `note` prints a line for the user.
+  std::optional<Error> Publish(uint64_t rejected, LoadTotals* totals,
+                               const std::function<void(std::string_view)>& note);
 
  private:
   std::optional<Error> Refusal(uint64_t rejected) const;

@@ -25,6 +25,16 @@ constexpr size_t kRestoreSendersMax = 8;
 // A publish mostly waits for leases to expire.
 constexpr size_t kPublishersMax = 16;
 
+std::string BulkLineOf(const BackupItem& entry) {
+  const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
+  if (!entry.item) {
+    return net::WordJson(
+        {std::string(entry.word), entry.weight, {}, std::string(entry.value), blocked});
+  }
+  const auto weight = entry.item->text.empty() ? std::nullopt : std::optional(entry.weight);
+  return net::ItemJson({*entry.item, weight, {}, blocked});
+}
+
 class RestoreJob {
  public:
   RestoreJob(Context* context, const LoadOptions& options, bool merge)
@@ -126,9 +136,12 @@ class RestoreJob {
       words = *count;
     }
     if (merge_ || words == 0) return true;
-    refusal_ = {kExitRefused, "not_empty",
-                StrCat(subject, " already has ", Thousands(words), words == 1 ? " word" : " words"),
-                "Use --merge to add only the missing words; existing words stay unchanged."};
+    const std::string_view noun = collection.has_items() ? "item" : "word";
+    refusal_ = {
+        kExitRefused, "not_empty",
+        StrCat(subject, " already has ", Thousands(words), " ", noun, words == 1 ? "" : "s"),
+        StrCat("Use --merge to add only the missing ", noun, "s; existing ", noun,
+               "s stay unchanged.")};
     return false;
   }
 
@@ -172,14 +185,9 @@ class RestoreJob {
     }
     if (!begun_ && !BeginCollection({})) return false;
     if (!IsSelected(collection_)) return true;
+    if (!CreateIfItems()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
-    const std::string line = !has_sections_
-                                 ? std::string(item.line.text)
-                                 : net::WordJson({std::string(item.word),
-                                                  item.weight,
-                                                  {},
-                                                  std::string(item.value),
-                                                  blocked ? std::optional(true) : std::nullopt});
+    const std::string line = has_sections_ ? BulkLineOf(item) : std::string(item.line.text);
     const bool full = batch_->words + batch_->kept >= options_.batch_lines ||
                       batch_->body.size() + line.size() + 1 >= net::kBulkBatchBytes;
     if (full && !BeginGeneration()) return false;
@@ -208,7 +216,7 @@ class RestoreJob {
   bool BeginCollection(const BackupCollection& collection) {
     begun_ = true;
     collection_ = collection;
-    scope_ = {collection.name};
+    scope_ = {collection.name, "", collection.has_items()};
     written_ = false;
     if (!IsSelected(collection)) return true;
     if (!checked_ && !CheckTarget(collection)) return false;
@@ -219,11 +227,22 @@ class RestoreJob {
     return true;
   }
 
+  // The first write would create the collection, but without its settings.
+  bool CreateIfItems() {
+    if (written_ || !collection_.has_items() || existing_.contains(collection_.name)) return true;
+    if (!client_.CreateCollection({collection_.name, collection_.type, collection_.half_life})
+             .ok()) {
+      return FailCall();
+    }
+    existing_.insert(collection_.name);
+    return true;
+  }
+
   bool BeginGeneration() {
     if (merge_ || written_ || collection_.name.empty()) return true;
     Result<net::Scope> scope = client_.CreateGeneration(collection_.name);
     if (!scope.ok()) return FailCall();
-    scope_ = std::move(*scope);
+    scope_.generation = std::move(scope->generation);
     pending_.push_back({collection_, scope_.generation});
     return true;
   }
@@ -265,6 +284,7 @@ class RestoreJob {
       return;
     }
     words_ += taken;
+    if (batch.scope && batch.scope->items) totals_.items += taken;
     totals_.changed += summary.changed;
     totals_.unchanged += summary.unchanged + batch.kept;
     totals_.blocked += summary.blocked;
@@ -316,7 +336,7 @@ class RestoreJob {
   std::unique_ptr<Input> input_;
   bool has_sections_ = false;       // the backup has format 2
   bool checked_ = false;            // all target collections were checked in advance
-  std::set<std::string> existing_;  // named collections of the cluster, before the restore
+  std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;
   uint64_t collections_ = 0;
 

@@ -1,5 +1,5 @@
 // Which words of an ordered list the cluster has: its words are read beside the list, a page at a
-// time, so that each page is asked for once.
+// time, so that each page is asked for once. In a scope of items, the words are ids.
 #pragma once
 
 #include <string>
@@ -20,6 +20,9 @@ class StoredWords {
   Result<bool> Has(std::string_view word);
 
  private:
+  Status ReadWords();
+  Status ReadIds();
+
   net::Client& client_;
   net::SearchPage page_;
   size_t at_ = 0;      // into the page: the words before are before every word still to come

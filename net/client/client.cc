@@ -157,7 +157,8 @@ HttpCall Client::MakeCall(
   // Changes of a collection itself take no consistency level.
   const std::string_view within = path.substr(std::min(path.size(), kCollectionsPath.size() + 1));
   const bool changes_collection = method != "GET" && path.starts_with(kCollectionsPath) &&
-                                  !within.ends_with("/words") && !within.ends_with("/bulk");
+                                  !within.ends_with("/words") && !within.ends_with("/items") &&
+                                  !within.ends_with("/bulk");
   if (!options_.consistency.empty() && !changes_collection && path.starts_with("/api/v1/") &&
       !path.starts_with("/api/v1/cluster") && path != "/api/v1/ring") {
     AddParameter(&call, "consistency", options_.consistency);
@@ -172,7 +173,7 @@ HttpCall Client::MakeCall(
 HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
-  const auto& [collection, generation] = options_.scope;
+  const auto& [collection, generation, items] = options_.scope;
   if (collection.empty()) return MakeCall(method, StrCat("/api/v1/", route), query);
   HttpCall call = MakeCall(method, StrCat(kCollectionsPath, "/", collection, "/", route), query);
   if (!generation.empty()) AddParameter(&call, "generation", generation);
@@ -399,6 +400,7 @@ Result<HttpReply> Client::Call(HttpCall call, const Attempts& attempts) {
     if (!patient && (problem_.http_status == 0 || round + 1 == kRoundsMax)) return Fail();
     const milliseconds pause = PauseAfter(round, problem_.retry_after);
     if (steady_clock::now() + pause >= end_) return Fail();
+    if (round == 0 && attempts.on_retry) attempts.on_retry();
     if (!Pause(pause)) return Fail();
   }
 }

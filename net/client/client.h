@@ -28,6 +28,7 @@
 #include "net/endpoint.h"
 #include "net/json.h"
 #include "storage/base/entry.h"
+#include "storage/base/item.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -38,6 +39,9 @@ inline constexpr std::string_view kCollectionsPath = "/api/v1/collections";
 struct Scope {
   std::string collection{};  // a valid name; empty: the default collection
   std::string generation{};  // empty: the current one
+  // The collection is known to hold items. If not, a call for one entry tries the route for words,
+  // and sets this when the node responds that the collection has the other type.
+  bool items = false;
 };
 
 struct ClientOptions {
@@ -83,6 +87,8 @@ struct CollectionInfo {
   std::string type = "words";
   std::string half_life{};  // empty: none
   uint64_t count = 0;
+
+  bool has_items() const { return type == "items"; }
 };
 inline constexpr uint64_t kCollectionsLimitMax = 1000;
 
@@ -96,10 +102,21 @@ struct WordLookup {
   bool blocked = false;  // and therefore not found
   uint64_t weight = 0;
   std::string value{};  // JSON; empty: none
+  Item item{};          // if one was found
 };
+
+// A line of an export. Of an item, `word` is the id and `value` is empty.
+struct ExportedEntry : WordObject {
+  std::optional<Item> item{};  // a block that remembers nothing has only the id
+};
+using ExportSink = std::function<Status(const ExportedEntry& entry)>;
 
 // A word as the body of a request or a line of NDJSON, without the newline.
 std::string WordJson(const WordObject& word);
+// The same for an item, without its empty members.
+std::string ItemJson(const ItemObject& object);
+// The item whose id and text are the word.
+ItemObject ItemOfWord(WordObject word);
 
 struct SearchRequest {
   std::string prefix;
@@ -110,15 +127,23 @@ struct SearchRequest {
   std::string typos;  // "auto", "0", "1", "2"; empty: what the node defaults to
   bool weights = false;
   bool values = false;
+  std::vector<std::string> tags{};  // filters, for items
 };
 inline constexpr uint64_t kSearchLimitMax = 1000;
 
+struct FoundItem {
+  std::string id;
+  std::vector<std::string> matched;  // pieces of the text or an alias; those at odd indexes matched
+  std::string json;                  // as the node sent it
+};
+
 struct SearchPage {
-  std::vector<std::string> words;
-  std::vector<uint64_t> weights;    // one for each word, if they were asked for
-  std::vector<std::string> values;  // likewise; JSON, "null" for a word without one
-  std::string next;                 // where the next page begins; empty: there is none
-  bool complete = true;             // false: parts of the cluster did not answer
+  std::vector<std::string> words;               // or the texts of items
+  std::optional<std::vector<FoundItem>> items;  // in the same order; none for a words collection
+  std::vector<uint64_t> weights;                // one for each word, if they were asked for
+  std::vector<std::string> values;              // likewise; JSON, "null" for a word without one
+  std::string next;                             // where the next page begins; empty: there is none
+  bool complete = true;                         // false: parts of the cluster did not answer
 };
 
 enum class BulkOp { kAdd, kDelete, kIncrement, kIncrementExisting };
@@ -150,13 +175,18 @@ class Client {
 
   // Selects the collection of the following calls.
   void Use(Scope scope) { options_.scope = std::move(scope); }
+  const Scope& scope() const { return options_.scope; }
 
+  // In a collection of items, `word` below is an id. Add and AddIfAbsent also take it as the text.
+  //
   // True: it was not there before (Add), it was there before (Delete). A Delete that was repeated
   // after a lost answer counts as done when the word is gone. `weight` may be kNoWeight.
   Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {});
   Result<bool> Delete(std::string_view word);
   // False if the word exists or is blocked. Sent at most once, like Increment.
   Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value);
+  // Like Add or AddIfAbsent; a collection that does not exist is created with type items.
+  Result<bool> AddItem(const ItemObject& item, bool if_absent);
   Status Block(std::string_view word);
   // False if the word was not blocked. Sent at most once: a second request would be an ordinary
   // add, which removes the value.
@@ -166,6 +196,7 @@ class Client {
   Result<std::optional<uint64_t>> Find(std::string_view word);
   // Adds to the word's weight and gives the new one; nothing where `existing` is set and the word
   // is not there. Never repeated once it may have been counted: then problem().code is "unknown".
+  // An item is never created.
   // A blocked word is not counted: the result is nothing, and `*blocked` is set.
   Result<std::optional<uint64_t>> Increment(std::string_view word, uint64_t by, bool existing,
                                             bool* blocked = nullptr);
@@ -187,13 +218,13 @@ class Client {
   // unreachable.
   // With `weights` each word comes with its weight. With `blocked`, the blocked words come instead.
   Status Export(std::string_view prefix, std::string_view after, bool weights,
-                const std::function<Status(const WordObject& word)>& sink, bool blocked = false);
+                const ExportSink& sink, bool blocked = false);
   // Every word that begins with `prefix`: where an answer is cut (the node stopped, or `sink` took
   // longer than the node waits), another one goes on behind the last word, at another node if need
   // be. Ok means that these were all, and of one generation; if that is replaced midway, the code
   // is "stale_generation".
-  Status ExportAll(std::string_view prefix, bool weights,
-                   const std::function<Status(const WordObject& word)>& sink, bool blocked = false);
+  Status ExportAll(std::string_view prefix, bool weights, const ExportSink& sink,
+                   bool blocked = false, std::string_view after = {});
   // The generation that the last export read; empty for the default collection.
   const std::string& exported_generation() const { return exported_generation_; }
 
@@ -201,13 +232,18 @@ class Client {
   Result<CollectionPage> ListCollections(std::string_view prefix, std::string_view after,
                                          uint64_t limit = kCollectionsLimitMax);
   Result<CollectionInfo> ShowCollection(std::string_view name);
+  // Only the name and the type, which takes no count; nothing if it does not exist.
+  Result<std::optional<CollectionInfo>> FindCollection(std::string_view name);
   // False if it already existed with these settings.
   Result<bool> CreateCollection(const CollectionInfo& collection);
   // False if it did not exist. Repeated for `patience` until it is acknowledged, as is Publish.
-  Result<bool> DropCollection(std::string_view name, std::chrono::milliseconds patience);
+  // `on_retry` is called before the first repetition, while problem() says why.
+  Result<bool> DropCollection(std::string_view name, std::chrono::milliseconds patience,
+                              std::function<void()> on_retry = {});
   // An empty, hidden generation, which Publish makes the current one.
   Result<Scope> CreateGeneration(std::string_view name);
-  Status Publish(const Scope& scope, std::chrono::milliseconds patience);
+  Status Publish(const Scope& scope, std::chrono::milliseconds patience,
+                 std::function<void()> on_retry = {});
 
   // The documents as the node sent them, JSON of one line.
   Result<std::string> Cluster();
@@ -253,14 +289,22 @@ class Client {
   // How a call goes on after an attempt that failed.
   struct Attempts {
     std::chrono::milliseconds patience{
-        0};                       // goes on for this long, and waits for unreachable nodes
-    bool any_status = false;      // every answer is one, 503 included
-    bool once = false;            // not repeated once it may have taken effect
-    const bool* began = nullptr;  // set: a part was delivered, so it cannot be repeated
+        0};                            // goes on for this long, and waits for unreachable nodes
+    bool any_status = false;           // every answer is one, 503 included
+    bool once = false;                 // not repeated once it may have taken effect
+    const bool* began = nullptr;       // set: a part was delivered, so it cannot be repeated
+    std::function<void()> on_retry{};  // called before the first pause; may be empty
   };
 
   Result<HttpReply> Call(HttpCall call, const Attempts& attempts);
   Result<JsonValue> CallForJson(HttpCall call, const Attempts& attempts);
+  // Sends the call that `make` builds for the scope, and once more if that turns out to hold items.
+  Result<HttpReply> CallForEntry(const std::function<HttpCall()>& make, const Attempts& attempts);
+  // Posts a word, or in a collection of items the item of that id; `prepare` may add to the call.
+  Result<HttpReply> PostEntry(const WordObject& word, const Attempts& attempts,
+                              const std::function<void(HttpCall*)>& prepare = {});
+  HttpCall MakeEntryCall(std::string_view method, std::string_view word) const;
+  Result<bool> WasCreated(const Result<HttpReply>& reply, bool if_absent);
   // Records a successful response that cannot be understood as the problem.
   Status InvalidResponse(const Status& cause);
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);

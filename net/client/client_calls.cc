@@ -47,18 +47,55 @@ Status NotOurs(const Status& status) {
   return {StatusCode::kInternal, StrCat("invalid response from the node (", status.message(), ")")};
 }
 
-std::string AddBody(std::string_view word, uint64_t weight, std::string_view value) {
+WordObject AddedWord(std::string_view word, uint64_t weight, std::string_view value) {
   WordObject object{std::string(word), {}, {}, std::string(value)};
   if (weight != kNoWeight) object.weight = weight;
-  return WordJson(object);
+  return object;
 }
 
-// Parses `document` with null in place of its substring `part`, which may be empty. Values may hold
-// what ParseJson refuses, such as \u0000.
-Result<JsonValue> ParseJsonWithout(std::string_view document, std::string_view part) {
-  if (part.empty()) return ParseJson(document);
+// `document` with null in place of its substring `part`, which may be empty. Values may hold what
+// ParseJson refuses, such as \u0000.
+std::string WithNullFor(std::string_view document, std::string_view part) {
+  if (part.empty()) return std::string(document);
   const auto begin = static_cast<size_t>(part.data() - document.data());
-  return ParseJson(StrCat(document.substr(0, begin), "null", document.substr(begin + part.size())));
+  return StrCat(document.substr(0, begin), "null", document.substr(begin + part.size()));
+}
+
+bool IsEntryMissing(const Problem& problem) {
+  return problem.code == "word_not_found" || problem.code == "item_not_found";
+}
+
+void RequireAbsent(HttpCall* call) { call->headers.emplace_back("If-None-Match", "*"); }
+
+Result<std::vector<FoundItem>> ParseFoundItems(std::string_view array) {
+  std::vector<FoundItem> items;
+  for (const std::string_view item : JsonParts(array)) {
+    const auto json = ParseJson(WithNullFor(item, JsonMember(item, "value")));
+    if (!json.ok()) return json.status();
+    items.push_back(
+        {std::string((*json)["id"].string()), Strings((*json)["matched"]), std::string(item)});
+  }
+  return items;
+}
+
+Result<ExportedEntry> ParseExportedEntry(std::string_view line) {
+  if (!line.starts_with(R"({"id":)")) {
+    Result<WordObject> word = ParseWordObject(line);
+    if (!word.ok()) return word.status();
+    return ExportedEntry{std::move(*word)};
+  }
+  Result<ItemObject> object = ParseItemObject(line);
+  if (!object.ok()) return object.status();
+  WordObject key{object->item.id, object->weight, {}, "", object->blocked};
+  return ExportedEntry{std::move(key), std::move(object->item)};
+}
+
+void WriteStrings(JsonWriter* json, std::string_view name,
+                  const std::vector<std::string>& strings) {
+  if (strings.empty()) return;
+  json->Key(name).BeginArray();
+  for (const std::string& string : strings) json->String(string);
+  json->EndArray();
 }
 
 // Cuts a stream into lines; what follows the last newline waits for more.
@@ -97,27 +134,94 @@ std::string WordJson(const WordObject& word) {
   return json.EndObject().Take();
 }
 
-Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_view value) {
-  const std::string body = AddBody(word, weight, value);
-  const auto json = CallForJson(WithJson(MakeScopedCall("POST", "words", {}), body), {});
-  if (!json.ok()) return json.status();
+std::string ItemJson(const ItemObject& object) {
+  const Item& item = object.item;
+  JsonWriter json;
+  json.BeginObject();
+  if (!item.id.empty()) json.Key("id").String(item.id);
+  if (!item.text.empty()) json.Key("text").String(item.text);
+  if (object.weight) json.Key("weight").Number(*object.weight);
+  if (object.increment) json.Key("increment").Number(*object.increment);
+  WriteStrings(&json, "aliases", item.aliases);
+  WriteStrings(&json, "tags", item.tags);
+  if (!item.value.empty()) json.Key("value").Raw(item.value);
+  if (object.blocked) json.Key("blocked").Bool(*object.blocked);
+  return json.EndObject().Take();
+}
+
+ItemObject ItemOfWord(WordObject word) {
+  ItemObject object;
+  object.item.id = word.word;
+  object.item.text = std::move(word.word);
+  object.item.value = std::move(word.value);
+  object.weight = word.weight;
+  object.increment = word.increment;
+  object.blocked = word.blocked;
+  return object;
+}
+
+Result<HttpReply> Client::CallForEntry(const std::function<HttpCall()>& make,
+                                       const Attempts& attempts) {
+  Result<HttpReply> reply = Call(make(), attempts);
+  if (reply.ok() || problem_.code != "wrong_collection_type" || options_.scope.items) return reply;
+  options_.scope.items = true;
+  return Call(make(), attempts);
+}
+
+Result<HttpReply> Client::PostEntry(const WordObject& word, const Attempts& attempts,
+                                    const std::function<void(HttpCall*)>& prepare) {
+  std::string body;
+  const auto make = [&] {
+    if (options_.scope.items) {
+      ItemObject object = ItemOfWord(word);
+      // With a text, an increment would create the item and a block would replace it.
+      if (word.increment || word.blocked) object.item.text.clear();
+      body = ItemJson(object);
+    } else {
+      body = WordJson(word);
+    }
+    const std::string_view route = options_.scope.items ? "items" : "words";
+    HttpCall call = WithJson(MakeScopedCall("POST", route, {}), body);
+    if (prepare) prepare(&call);
+    return call;
+  };
+  return CallForEntry(make, attempts);
+}
+
+// The word is in the query, since proxies drop the body of a DELETE, and clean up paths.
+HttpCall Client::MakeEntryCall(std::string_view method, std::string_view word) const {
+  return options_.scope.items ? MakeScopedCall(method, "items", {{"id", word}})
+                              : MakeScopedCall(method, "words", {{"word", word}});
+}
+
+Result<bool> Client::WasCreated(const Result<HttpReply>& reply, bool if_absent) {
+  if (!reply.ok() && if_absent && problem_.code == "already_exists") return false;
+  if (!reply.ok()) return reply.status();
+  if (if_absent) return true;
+  const Result<JsonValue> json = ParseJson(reply->body);
+  if (!json.ok()) return InvalidResponse(json.status());
   return (*json)["created"].boolean();
+}
+
+Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_view value) {
+  return WasCreated(PostEntry(AddedWord(word, weight, value), {}), false);
 }
 
 Result<bool> Client::AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value) {
   // Release 0.1.0 ignores If-None-Match and would overwrite the word, but it refuses any "value".
-  const std::string body = AddBody(word, weight, value.empty() ? "null" : value);
-  HttpCall call = WithJson(MakeScopedCall("POST", "words", {}), body);
-  call.headers.emplace_back("If-None-Match", "*");
-  const auto reply = Call(std::move(call), {.once = true});
-  if (reply.ok()) return true;
-  if (problem_.code == "already_exists") return false;
-  return reply.status();
+  const WordObject added = AddedWord(word, weight, value.empty() ? "null" : value);
+  return WasCreated(PostEntry(added, {.once = true}, RequireAbsent), true);
+}
+
+Result<bool> Client::AddItem(const ItemObject& item, bool if_absent) {
+  const std::string body = ItemJson(item);
+  HttpCall call = WithJson(MakeScopedCall("POST", "items", {}), body);
+  if (if_absent) RequireAbsent(&call);
+  return WasCreated(Call(std::move(call), {.once = if_absent}), if_absent);
 }
 
 Status Client::Block(std::string_view word) {
-  const std::string body = WordJson({std::string(word), {}, {}, "", true});
-  return Call(WithJson(MakeScopedCall("POST", "words", {}), body), {}).status();
+  return PostEntry({std::string(word), {}, {}, "", true}, {}).status();
 }
 
 Result<bool> Client::Unblock(std::string_view word) {
@@ -125,28 +229,31 @@ Result<bool> Client::Unblock(std::string_view word) {
   const Result<WordLookup> before = Get(word);
   if (!before.ok()) return before.status();
   if (!before->blocked) return false;
-  const std::string body = WordJson({std::string(word), {}, {}, "", false});
   TRIFECTA_RETURN_IF_ERROR(
-      Call(WithJson(MakeScopedCall("POST", "words", {}), body), {.once = true}).status());
+      PostEntry({std::string(word), {}, {}, "", false}, {.once = true}).status());
   return true;
 }
 
 Result<bool> Client::Delete(std::string_view word) {
-  // In the query, since proxies drop the body of a DELETE, and clean up paths.
-  auto reply = Call(MakeScopedCall("DELETE", "words", {{"word", word}}), {});
+  const auto reply = CallForEntry([&] { return MakeEntryCall("DELETE", word); }, {});
   if (reply.ok()) return true;
-  if (problem_.code == "word_not_found") return repeated_;
+  if (IsEntryMissing(problem_)) return repeated_;
   return reply.status();
 }
 
 Result<WordLookup> Client::Get(std::string_view word) {
-  const auto reply = Call(MakeScopedCall("GET", "words", {{"word", word}}), {});
-  if (!reply.ok() && problem_.code == "word_not_found") {
+  const auto reply = CallForEntry([&] { return MakeEntryCall("GET", word); }, {});
+  if (!reply.ok() && IsEntryMissing(problem_)) {
     return WordLookup{.blocked = JsonMember(problem_.body, "blocked") == "true"};
   }
   if (!reply.ok()) return reply.status();
+  if (options_.scope.items) {
+    const Result<ItemObject> found = ParseItemObject(reply->body);
+    if (!found.ok()) return InvalidResponse(found.status());
+    return WordLookup{true, false, found->weight.value_or(0), found->item.value, found->item};
+  }
   const std::string_view value = JsonMember(reply->body, "value");
-  const auto json = ParseJsonWithout(reply->body, value);
+  const auto json = ParseJson(WithNullFor(reply->body, value));
   if (!json.ok()) return InvalidResponse(json.status());
   return WordLookup{true, false, (*json)["weight"].number(), std::string(value)};
 }
@@ -160,11 +267,13 @@ Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
 Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by, bool existing,
                                                   bool* blocked) {
   // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
-  HttpCall call = MakeScopedCall("POST", "words", {{"existing", existing ? "true" : "false"}});
-  const std::string body = WordJson({std::string(word), {}, by});
-  const auto json = CallForJson(WithJson(std::move(call), body), {.once = true});
-  if (!json.ok() && problem_.code == "word_not_found") return std::optional<uint64_t>();
-  if (!json.ok()) return json.status();
+  const auto reply = PostEntry({std::string(word), {}, by}, {.once = true}, [&](HttpCall* call) {
+    AddParameter(call, "existing", existing ? "true" : "false");
+  });
+  if (!reply.ok() && IsEntryMissing(problem_)) return std::optional<uint64_t>();
+  if (!reply.ok()) return reply.status();
+  const auto json = ParseJson(reply->body);
+  if (!json.ok()) return InvalidResponse(json.status());
   if (!(*json)["blocked"].boolean()) return std::optional((*json)["weight"].number());
   if (blocked != nullptr) *blocked = true;
   return std::optional<uint64_t>();
@@ -179,10 +288,13 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   if (!request.typos.empty()) call.target += "&typos=" + request.typos;
   if (request.weights) call.target += "&weights=true";
   if (request.values) call.target += "&values=true";
+  for (const std::string& tag : request.tags) AddParameter(&call, "tag", tag);
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
-  auto json = ParseJsonWithout(reply->body, values);
+  const std::string rest = WithNullFor(reply->body, values);
+  const std::string_view items = JsonMember(rest, "items");
+  auto json = ParseJson(WithNullFor(rest, items));
   if (!json.ok()) return InvalidResponse(json.status());
   SearchPage page;
   page.words = Strings((*json)["results"]);
@@ -192,6 +304,14 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   for (const std::string_view value : JsonParts(values)) page.values.emplace_back(value);
   if (request.values && page.values.size() != page.words.size()) {
     return InvalidResponse(InvalidArgument("the values do not match the results"));
+  }
+  if (!items.empty()) {
+    auto found = ParseFoundItems(items);
+    if (!found.ok()) return InvalidResponse(found.status());
+    if (found->size() != page.words.size()) {
+      return InvalidResponse(InvalidArgument("the items do not match the results"));
+    }
+    page.items = std::move(*found);
   }
   page.next = (*json)["next"].string();
   page.complete = (*json)["complete"].is_null() || (*json)["complete"].boolean();
@@ -228,12 +348,12 @@ Result<BulkSummary> Client::Bulk(BulkOp op, std::string_view body, bool ndjson, 
 }
 
 Status Client::Export(std::string_view prefix, std::string_view after, bool weights,
-                      const std::function<Status(const WordObject& word)>& sink, bool blocked) {
+                      const ExportSink& sink, bool blocked) {
   bool began = false, whole = false;
   uint64_t words = 0;
   Status taken;  // by the sink
   LineCutter lines([&](std::string_view line) -> Status {
-    const Result<WordObject> object = ParseWordObject(line);
+    const Result<ExportedEntry> object = ParseExportedEntry(line);
     if (object.ok() && !whole) {
       ++words;
       return taken = sink(*object);
@@ -266,13 +386,13 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   return {StatusCode::kUnavailable, problem_.detail};
 }
 
-Status Client::ExportAll(std::string_view prefix, bool weights,
-                         const std::function<Status(const WordObject& word)>& sink, bool blocked) {
-  std::string last, generation = options_.scope.generation;
+Status Client::ExportAll(std::string_view prefix, bool weights, const ExportSink& sink,
+                         bool blocked, std::string_view after) {
+  std::string last(after), generation = options_.scope.generation;
   Status taken;  // by the sink
   for (int fruitless = 0;;) {
     uint64_t words = 0;
-    const auto take = [&](const WordObject& word) {
+    const auto take = [&](const ExportedEntry& word) {
       taken = sink(word);
       last = word.word;
       ++words;

@@ -39,6 +39,13 @@ Result<CollectionInfo> Client::ShowCollection(std::string_view name) {
   return CollectionOfJson(*json);
 }
 
+Result<std::optional<CollectionInfo>> Client::FindCollection(std::string_view name) {
+  const Result<CollectionPage> page = ListCollections(name, "", 1);
+  if (!page.ok()) return page.status();
+  const bool found = !page->collections.empty() && page->collections[0].name == name;
+  return found ? std::optional(page->collections[0]) : std::nullopt;
+}
+
 Result<bool> Client::CreateCollection(const CollectionInfo& collection) {
   JsonWriter object;
   object.BeginObject().Key("type").String(collection.type);
@@ -50,10 +57,12 @@ Result<bool> Client::CreateCollection(const CollectionInfo& collection) {
   return (*json)["created"].boolean() || unsure_;
 }
 
-Result<bool> Client::DropCollection(std::string_view name, std::chrono::milliseconds patience) {
+Result<bool> Client::DropCollection(std::string_view name, std::chrono::milliseconds patience,
+                                    std::function<void()> on_retry) {
   HttpCall call = MakeCall("DELETE", CollectionPath(name), {});
   call.timeout += kLeaseAllowance;
-  const Result<JsonValue> json = CallForJson(std::move(call), {.patience = patience});
+  const Result<JsonValue> json =
+      CallForJson(std::move(call), {.patience = patience, .on_retry = std::move(on_retry)});
   if (!json.ok()) return json.status();
   return (*json)["existed"].boolean() || unsure_;
 }
@@ -68,12 +77,15 @@ Result<Scope> Client::CreateGeneration(std::string_view name) {
   return Scope{std::string(name), std::string(generation)};
 }
 
-Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience) {
+Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience,
+                       std::function<void()> on_retry) {
   const std::string body =
       JsonWriter().BeginObject().Key("generation").String(scope.generation).EndObject().Take();
   HttpCall call = MakeCall("POST", CollectionPath(scope.collection) + "/publish", {});
   call.timeout += kLeaseAllowance;
-  return Call(WithJson(std::move(call), body), {.patience = patience}).status();
+  return Call(WithJson(std::move(call), body),
+              {.patience = patience, .on_retry = std::move(on_retry)})
+      .status();
 }
 
 }  // namespace trifecta::net

@@ -293,14 +293,14 @@ class FolderCheck {
   Memtable newer_;  // what the log holds above the base files
 };
 
-Result<std::string> FindCurrentLead(FileSystem* file_system, const std::string& folder,
-                                    const std::string& name) {
+Result<CollectionSummary> FindCollection(FileSystem* file_system, const std::string& folder,
+                                         const std::string& name) {
   CheckSummary summary;
   const std::function<void(const Fault&)> ignore = [](const Fault&) {};
   CheckReport report(file_system, folder, ignore, &summary);
   TRIFECTA_RETURN_IF_ERROR(FolderCheck(&report, nullptr, "").Run());
   const auto found = std::ranges::find(summary.collections, name, &CollectionSummary::name);
-  if (found != summary.collections.end()) return LeadOfWords(name, found->generation);
+  if (found != summary.collections.end()) return *found;
   return Status(StatusCode::kNotFound, StrCat("cannot list collection '", name, "': ", folder,
                                               " has no readable entry of it; run 'trifecta check' "
                                               "on the directory to see its collections"));
@@ -314,13 +314,15 @@ Status CheckFolder(FileSystem* file_system, const std::string& folder,
   *summary = {};
   const Result<std::unique_ptr<FolderLock>> lock = FolderLock::AcquireShared(folder);
   if (!lock.ok()) return lock.status();
-  Result<std::string> lead = std::string();
+  std::string lead;
   if (listing.take && !listing.collection.empty()) {
-    lead = FindCurrentLead(file_system, folder, listing.collection);
-    if (!lead.ok()) return lead.status();
+    const auto found = FindCollection(file_system, folder, listing.collection);
+    if (!found.ok()) return found.status();
+    lead = LeadOfWords(found->name, found->generation);
+    if (listing.begin) listing.begin(*found);
   }
   CheckReport check(file_system, folder, report, summary);
-  return FolderCheck(&check, listing.take, *lead).Run();
+  return FolderCheck(&check, listing.take, lead).Run();
 }
 
 }  // namespace trifecta::storage

@@ -33,6 +33,7 @@ struct CollectionSummary {
   uint64_t values = 0, blocks = 0;
   uint64_t reclaimable = 0;  // entries of generations that were dropped or replaced
   uint64_t unpublished = 0;  // entries of later generations
+  bool has_items = false;    // its type; `words` then counts items
 };
 
 struct CheckSummary {
@@ -53,6 +54,8 @@ struct WordListing {
   // comes with the weight and value that it remembers. Null: nothing is listed.
   std::function<void(const Entry&)> take;
   std::string collection{};  // empty: the default collection
+  // Called before the first entry of a named collection. May be null.
+  std::function<void(const CollectionSummary&)> begin{};
 };
 
 // Checks the store in `folder` and the node's own files beside it. Calls `report` for each fault as

@@ -19,16 +19,19 @@ class CollectionTally {
   void Add(const Entry& entry);
 
   // The collections that have entries, by name. The current generation is the one in the catalog
-  // record. If another node holds the record, it is the highest one that has entries here.
+  // record. If another node holds the record, it is the highest one that has entries here, and
+  // these show the type.
   std::vector<CollectionSummary> Summaries() const;
 
  private:
   struct Counts {
     uint64_t entries = 0, words = 0, values = 0, blocks = 0;
+    bool has_items = false;
   };
   struct Collection {
     std::optional<Generation> current;
     std::map<Generation, Counts> generations;
+    bool has_items = false;  // according to its catalog record
   };
 
   static void Count(const Entry& entry, Counts* counts);

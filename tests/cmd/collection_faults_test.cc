@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "net/client/client.h"
+#include "net/time_text.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/bulk_node.h"
 #include "tests/support/catch.h"
@@ -49,6 +50,12 @@ TEST_CASE("invalid collections, values and combinations of options send nothing"
                                             {"add", "a", "--value", "1", "--value-json", "1"},
                                             {"add", "-", "--if-absent"},
                                             {"block", "-"},
+                                            {"add", "a", "--id", "1"},
+                                            {"search", "a", "b"},
+                                            {"search", "a", "--tag", "t"},
+                                            {"-C", "a", "add", "New", "York", "--id", "1"},
+                                            {"-C", "a", "add", "a", "--id", ""},
+                                            {"-C", "a", "add", "-", "--tag", "t"},
                                             {"get", "a", "--value", "-w"},
                                             {"dump", "--ndjson", "--json"}}) {
     CHECK(RunAt(node, line).status == 2);
@@ -57,6 +64,8 @@ TEST_CASE("invalid collections, values and combinations of options send nothing"
                                             {"collection", "create", std::string(49, 'a')},
                                             {"add", "a", "--value-json", "{"},
                                             {"add", "a", "--value-json", ""},
+                                            {"-C", "a", "add", "a", "--alias", "\xff"},
+                                            {"-C", "a", "add", "a", "--tag", std::string(65, 't')},
                                             {"add", "a", "--value", "\xff"},
                                             {"add", "a", "--value", std::string(4095, 'x')}}) {
     CHECK(RunAt(node, line).status == 4);
@@ -77,17 +86,61 @@ TEST_CASE("add --if-absent and unblock are not resent after a lost response") {
   CHECK(CountRequests(node, "POST") == 2);
 }
 
-TEST_CASE("a drop is repeated until it is acknowledged") {
+TEST_CASE("a drop is repeated until it is acknowledged, and says so once") {
   int drops = 0;
   test::CannedServer node([&](const test::CannedRequest& request) {
     if (request.method != "DELETE") return test::Answer(200, "{}");
-    if (++drops == 1) return CannedProblem(503, "unavailable");
+    if (++drops == 1) return CannedProblem(503, "unavailable", "no quorum");
     return drops < 5 ? kLostResponse : test::Answer(200, R"({"name":"a","existed":false})");
   });
   const ToolResult result = RunAt(node, {"collection", "drop", "a", "--yes"});
   CHECK(result.status == 0);
-  CHECK(result.error == "collection 'a' dropped\n");
+  CHECK(result.error == "note: the drop is not acknowledged yet (no quorum); retrying for up to " +
+                            net::TimeText(std::chrono::minutes(1)) + "\ncollection 'a' dropped\n");
   CHECK(drops == 5);
+}
+
+TEST_CASE("words take one request each, and items one more per command") {
+  test::CannedServer node([](const test::CannedRequest& request) {
+    return Mentions(request.target, "/shop/words") ? CannedProblem(409, "wrong_collection_type")
+                                                   : test::Answer(200, "{}");
+  });
+  CHECK(RunAt(node, {"-C", "list", "add", "a", "b"}).status == 0);
+  CHECK(node.requests().size() == 2);
+  CHECK(RunAt(node, {"-C", "shop", "add", "a", "b"}).status == 0);
+  CHECK(node.requests().size() == 5);
+  CHECK(node.requests().back().body == R"({"id":"b","text":"b"})");
+}
+
+TEST_CASE("items without -C are refused with a remedy, and nothing is sent") {
+  BulkNode node;
+  Files files;
+  const std::string input = GENERATE(R"({"id":1,"text":"a"})", R"([{"text":"a","url":"/a"}])");
+  for (const ToolResult& result : {node.Run({"load", files.Write("items", input)}),
+                                   node.Run({"load", "--format", "json"}, {.input = input})}) {
+    CHECK(result.status == 2);
+    CHECK(Mentions(result.error, "Add -C NAME"));
+  }
+  CHECK(node.Run({"load", "--format", "ndjson"}, {.input = R"({"text":"a"})"}).status == 2);
+  CHECK(node.bulk_requests == 0);
+  CHECK(node.Run({"load", "--field", "text"}, {.input = input}).status == 0);
+  CHECK(node.words == std::set<std::string>{"a"});
+}
+
+TEST_CASE("a batch of items is not sent until earlier batches with one of its ids are stored") {
+  std::vector<std::string> stored;
+  int refusals = 0;
+  test::CannedServer node([&](const test::CannedRequest& request) {
+    if (!Mentions(request.target, "/bulk")) return test::Answer(200, "{}");
+    if (Mentions(request.body, "first") && ++refusals < 3) return CannedProblem(503, "unavailable");
+    if (Mentions(request.body, R"("id":1)")) stored.push_back(request.body);
+    return test::Answer(200, R"({"lines":1,"added":1})");
+  });
+  const std::string first = "{\"id\":1,\"text\":\"first\"}\n",
+                    last = "{\"id\":1,\"text\":\"last\"}\n";
+  const ToolOptions input{.input = first + "{\"text\":\"other\"}\n" + last};
+  CHECK(RunAt(node, {"-C", "a", "load", "--batch", "1"}, input).status == 0);
+  CHECK(stored == std::vector{first, last});
 }
 
 TEST_CASE("a node of release 0.1.0 is named as such, and stores no part of a request") {

@@ -1,9 +1,4 @@
 // Collections, values and blocks, with real daemons.
-#include <fcntl.h>
-#include <unistd.h>
-
-#include <array>
-#include <cstdlib>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,55 +7,11 @@
 #include "storage/base/text.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/bulk_node.h"
+#include "tests/cmd/live_node.h"
 #include "tests/support/catch.h"
-#include "tests/support/daemon_process.h"
 
 namespace trifecta::cmd {
 namespace {
-
-class LiveNode {
- public:
-  uint16_t port() const { return daemon_.port(); }
-
-  ToolResult Run(std::vector<std::string> arguments, ToolOptions options = {}) {
-    options.environment["TRIFECTA_NODES"] = daemon_.address();
-    return RunTool(std::move(arguments), options);
-  }
-
-  // The output of a command that must succeed.
-  std::string Ok(std::vector<std::string> arguments, std::string input = "") {
-    const ToolResult result = Run(std::move(arguments), {.input = std::move(input)});
-    INFO(result.error);
-    REQUIRE(result.status == 0);
-    return result.output;
-  }
-
-  // Runs a command on a terminal at which `typed` is entered; the output includes its echo.
-  ToolResult OnTerminal(std::vector<std::string> arguments, const std::string& typed = "") {
-    const int master = posix_openpt(O_RDWR | O_NOCTTY | O_CLOEXEC);
-    REQUIRE((master >= 0 && unlockpt(master) == 0));
-    const int slave = open(ptsname(master), O_RDWR | O_NOCTTY | O_CLOEXEC);
-    REQUIRE(write(master, typed.data(), typed.size()) == static_cast<ssize_t>(typed.size()));
-    ToolResult result = Run(std::move(arguments), {.terminal_fd = slave});
-    close(slave);
-    std::array<char, 1024> piece{};
-    for (ssize_t size = 0; (size = read(master, piece.data(), piece.size())) > 0;) {
-      result.output.append(piece.data(), static_cast<size_t>(size));
-    }
-    close(master);
-    return result;
-  }
-
-  // The lines of a backup between its first and its last.
-  std::string Contents() {
-    const std::string text = Unpacked(Ok({"backup", "-"}));
-    const size_t begin = text.find('\n') + 1;
-    return text.substr(begin, text.rfind("{\"words\":") - begin);
-  }
-
- private:
-  test::DaemonProcess daemon_;
-};
 
 TEST_CASE("collections are created, listed, shown and dropped, and stay apart") {
   LiveNode node;
@@ -70,7 +21,7 @@ TEST_CASE("collections are created, listed, shown and dropped, and stay apart") 
   node.Ok({"collection", "create", "shop", "--type", "items", "--half-life", "7d"});
   node.Ok({"collection", "create", "cities"});
   CHECK(node.Run({"collection", "create", "shop"}).status == 4);
-  CHECK(node.Run({"-C", "shop", "add", "a"}).status == 4);
+  CHECK(node.Run({"-C", "cities", "add", "a", "--id", "1"}).status == 4);
   CHECK(node.Ok({"dump"}) == "default\n");
   CHECK(node.Ok({"-C", "cities", "search", ""}) == "Bern\nBerlin\n");
   CHECK(node.Ok({"collection", "list"}) == "cities\nshop\n");
@@ -162,6 +113,29 @@ TEST_CASE("a block hides a word until unblock, which adds no other word") {
   node.Ok({"block", "a"});
   CHECK(node.Run({"add", "a", "b", "c", "d", "e"}).error == "5 added\n");
   CHECK(node.Ok({"dump", "--blocked"}).empty());
+}
+
+TEST_CASE("load reports lines that block a word as blocked, not as added or already present") {
+  LiveNode node;
+  node.Ok({"add", "spam"});
+  const std::string lines = R"({"word":"ham"}
+{"word":"spam","blocked":true}
+{"word":"eggs"}
+{"word":"eggs","blocked":true}
+)";
+  const std::string summary = node.Run({"load"}, {.input = lines}).error;
+  CHECK(Mentions(summary, "loaded 2 words and 2 blocks in"));
+  CHECK(Mentions(summary, ": 2 added, 2 blocked\n"));
+  CHECK(node.Ok({"dump", "--blocked"}) == "eggs\nspam\n");
+}
+
+TEST_CASE("a read of an unknown collection exits with 4, as the help says") {
+  LiveNode node;
+  for (const char* command : {"search", "get", "count", "dump"}) {
+    CHECK(node.Run({"-C", "unknown", command, "a"}).status == 4);
+  }
+  CHECK(Mentions(node.Ok({"--help"}),
+                 "4    the server refused the request, also if the collection of -C is unknown"));
 }
 
 TEST_CASE("load reads dump --ndjson back without loss") {

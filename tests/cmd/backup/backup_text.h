@@ -96,7 +96,9 @@ inline std::string RewrittenBackup(std::string_view text) {
     const Status written =
         item.kind == BackupItem::Kind::kCollection
             ? writer.BeginCollection(item.collection)
-            : writer.Add(item.word, item.weight, item.value, item.kind == BackupItem::Kind::kBlock);
+            : writer.Add(item.word, item.weight,
+                         item.item ? ItemField(*item.item) : std::string(item.value),
+                         item.kind == BackupItem::Kind::kBlock);
     if (!written.ok()) return "";
   }
   return writer.Finish(read.end.finished).ok() ? Unpacked(packed) : "";

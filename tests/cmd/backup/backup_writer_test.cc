@@ -4,6 +4,7 @@
 #include <fstream>
 
 #include "storage/base/entry.h"
+#include "storage/base/text.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/support/catch.h"
 
@@ -62,6 +63,39 @@ TEST_CASE("a backup of format 2 is the golden file, and is read without loss") {
   std::ifstream file(path);
   CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
   CHECK(RewrittenBackup(text) == text);
+}
+
+TEST_CASE("a backup of items is the golden file, and is read without loss") {
+  Item munich;
+  munich.text = "Munich \"M\"";
+  munich.aliases = {"München", "Monaco"};
+  munich.tags = {"country=DE", "big"};
+  munich.value = R"({"n":1.50,"s":"\t\u0000"})";
+  Item spam;
+  spam.text = "Spam";
+  const std::string text = SealedBackup(
+      StrCat(CollectionLine({"places", "items", "7d"}), "2867714\t1260391\t", ItemField(munich),
+             "\n", kBlocksLine, "\nspam\t3\t", ItemField(spam), "\nunknown\t0\n"));
+  const std::string path = std::string(TRIFECTA_SOURCE) + "/tests/golden/backup-2-items";
+  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
+  std::ifstream file(path);
+  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
+  CHECK(RewrittenBackup(text) == text);
+}
+
+TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
+  const auto read = [](const std::string& field) {
+    return ReadPlainBackup(SealedBackup(CollectionLine({"a", "items"}) + "1\t0\t" + field + "\n"))
+        .status;
+  };
+  REQUIRE(read(R"({"text":"a","tags":["t"]})").ok());
+  for (const char* field :
+       {"", "{}", R"("a")", R"({"text":""})", R"({"text":"a\n"})", R"({"text": "a"})",
+        R"({"id":"2","text":"a"})", R"({"text":"a","weight":1})", R"({"text":"a","tags":[]})",
+        R"({"text":"a","blocked":true})", R"({"text":"a","url":"/"})"}) {
+    INFO(field);
+    CHECK(read(field).code() == StatusCode::kDataDamaged);
+  }
 }
 
 TEST_CASE("a backup of format 2 refuses invalid values, sections and order despite its checksum") {

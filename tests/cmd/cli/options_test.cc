@@ -86,9 +86,9 @@ TEST_CASE("a misspelt command or option is told with what may have been meant") 
 }
 
 TEST_CASE("too few and too many arguments are told") {
-  CHECK(ErrorOf({"search"}) == "'search' needs PREFIX");
+  CHECK(ErrorOf({"search"}) == "'search' needs PREFIX | TERM...");
   CHECK(ErrorOf({"add"}) == "'add' needs WORD... | -");
-  CHECK(ErrorOf({"search", "a", "b"}) == "'search': unexpected argument 'b'");
+  CHECK(ErrorOf({"count", "a", "b"}) == "'count': unexpected argument 'b'");
   CHECK(ErrorOf({"ping", "a"}) == "'ping': unexpected argument 'a'");
   CHECK(ErrorOf({"search", "--help"}).empty());
 }

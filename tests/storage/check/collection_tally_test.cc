@@ -1,6 +1,7 @@
 #include <string>
 #include <vector>
 
+#include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/check/check.h"
@@ -71,6 +72,29 @@ TEST_CASE("The check counts each collection's current generation apart from its 
   }
   CHECK(counts == Lines{": 1 1 1 0 0", "far: 1 0 0 1 0", "gone: 0 0 0 1 0", "shop: 2 1 1 2 1"});
   CHECK(listed.summary.words == 4);
+}
+
+TEST_CASE("The check takes a collection's type from its record, or else from its entries") {
+  const test::TempDir dir;
+  auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), dir.path()));
+  const test::EntryMap entries = {
+      {LeadOfWords("far", 1) + "1", WordState::Added({1, 1}, 0, EncodeItem({"1", "a"}))},
+      {LeadOfWords("far", 1) + "2",
+       WordState::Added({1, 1}, 0, EncodeItem({"2", "b", {}, {}, "7"}))},
+      {LeadOfWords("near", 1) + "1", WordState::Blocked({1, 1})},
+      {StrCat(kCatalogLead, "near"), Live(0, EncodeGeneration(1) + "1i")},
+      {LeadOfWords("words", 1) + "a", Live(1, "7")}};
+  REQUIRE(test::WriteAll(store.get(), entries).ok());
+  REQUIRE(store->Close().ok());
+  store.reset();
+  const Listed listed(dir.path(), "");
+  CHECK(listed.faults.empty());
+  Lines counts;
+  for (const CollectionSummary& one : listed.summary.collections) {
+    counts.push_back(
+        StrCat(one.name, one.has_items ? " items " : " words ", one.words, " ", one.values));
+  }
+  CHECK(counts == Lines{"far items 2 1", "near items 0 0", "words words 1 1"});
 }
 
 TEST_CASE("The check lists the current generation of one collection, without leads") {

@@ -1,0 +1,27 @@
+// A JSON value of a load's input as an item.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/client/client.h"
+#include "net/json.h"
+#include "storage/base/status.h"
+
+namespace trifecta::cmd {
+
+// Whether `value` is meant as an item, valid or not: an object with a string "text" and without
+// words, or one that only refers to an item by its "id".
+bool LooksLikeItem(std::string_view value);
+
+struct ItemLine {
+  net::ItemObject object;            // valid for the operation; the id is set
+  bool verbatim = false;             // a bulk request may hold the value as it is
+  std::vector<std::string> ignored;  // members that items do not have, each in its quotes
+};
+
+// A word, as WordOfJson finds it with `field`, becomes the item with that id and text.
+Result<ItemLine> ParseItemLine(std::string_view value, const std::string& field, net::BulkOp op);
+
+}  // namespace trifecta::cmd
