@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <unordered_map>
 #include <utility>
 
 #include "daemon/coordinator/block_list.h"
@@ -28,6 +29,21 @@ void BulkBatch::Remove(const std::vector<bool>& removed) {
   }
   kept.last_line = last_line;
   *this = std::move(kept);
+}
+
+void BulkBatch::LetLastLineWin() {
+  const WordList list = List();
+  std::unordered_map<std::string_view, size_t> last(size());
+  for (size_t i = 0; i < size(); ++i) {
+    const size_t previous = std::exchange(last.try_emplace(list.words[i], i).first->second, i);
+    if (!weights_.empty() && weights_[i] == kNoWeight) weights_[i] = weights_[previous];
+  }
+  if (last.size() == size()) return;
+  for (size_t i = 0; i < size(); ++i) {
+    const size_t winner = last[list.words[i]];
+    if (!weights_.empty()) weights_[i] = weights_[winner];
+    if (!values_.empty()) values_[i] = values_[winner];
+  }
 }
 
 WordList BulkBatch::List() {
@@ -79,6 +95,8 @@ Result<uint64_t> BulkWriter::Prepare(BulkBatch* batch) {
     scope_ = std::move(*scope);
   }
   batch->Prepend(scope_->lead);
+  if (kind_ == WriteKind::kAdd && collection_.type == CollectionType::kItems)
+    batch->LetLastLineWin();
   // Increments see blocks by themselves.
   if (batch->blocked || IsIncrement(kind_)) return 0;
   const auto blocked = BlockList(coordinator_, scope_->lead, options).Find(batch->List().words);

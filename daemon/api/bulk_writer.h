@@ -49,6 +49,9 @@ class BulkBatch {
   void Prepend(std::string_view lead);
   // Removes the words for which `removed` is true.
   void Remove(const std::vector<bool>& removed);
+  // Gives all lines of a word the value of the last one, and the last weight that was given. A
+  // batch has one version, so its lines would otherwise merge to the greater value and weight.
+  void LetLastLineWin();
   // Valid until the batch is changed or moved.
   WordList List();
 
