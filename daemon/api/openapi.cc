@@ -28,7 +28,9 @@ struct Operation {
 constexpr std::string_view kText = "text/plain", kHtml = "text/html",
                            kList = "text/plain application/x-ndjson";
 
-constexpr std::string_view kApiPath = "/api/v1", kCollectionPath = "/api/v1/collections/{name}";
+constexpr std::string_view kApiPath = "/api/v1", kCollectionPath = "/api/v1/collections/{name}",
+                           kItemsPath = "/api/v1/collections/{name}/items",
+                           kItemPath = "/api/v1/collections/{name}/items/{id}";
 
 // Operations with the same path must be adjacent. One that also has a route under kCollectionPath
 // is described there too.
@@ -48,7 +50,8 @@ constexpr Operation kOperations[] = {
      "Deleted"},
     {"GET", "/search", "searchForPages", "Search by prefix, ignoring unknown parameters", "",
      "Results"},
-    {"GET", "/api/v1/search", "search", "Search by prefix, ranked by weight", "", "Results"},
+    {"GET", "/api/v1/search", "search", "Search words by prefix, or items by any term", "",
+     "Results"},
     {"GET", "/api/v1/count", "count", "Count the words with a prefix", "", "Count"},
     {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words", kList, "Counters"},
     {"GET", "/api/v1/export", "export", "Stream all words with a prefix, in byte order", "", kList},
@@ -63,6 +66,16 @@ constexpr Operation kOperations[] = {
      "Start a hidden replacement for the contents of a collection", "", "Generation"},
     {"POST", "/api/v1/collections/{name}/publish", "publishGeneration",
      "Switch a collection to a generation in one step", "PublishRequest", "Generation"},
+    {"POST", kItemsPath, "addItem", "Add or block an item, or increment its weight", "ItemWrite",
+     "ItemWritten"},
+    {"PUT", kItemsPath, "putItem", "Add the item with the ID in the query", "ItemWrite",
+     "ItemWritten", "id"},
+    {"GET", kItemsPath, "getItem", "Look up an item", "", "Item", "id"},
+    {"DELETE", kItemsPath, "deleteItem", "Delete an item", "", "ItemDeleted", "id"},
+    {"PUT", kItemPath, "putItemByPath", "Add the item with the ID in the path", "ItemWrite",
+     "ItemWritten"},
+    {"GET", kItemPath, "getItemByPath", "Look up an item", "", "Item"},
+    {"DELETE", kItemPath, "deleteItemByPath", "Delete an item", "", "ItemDeleted"},
     {"GET", "/api/v1/cluster", "cluster", "Get the status of the cluster", "", "Cluster"},
     {"GET", "/api/v1/ring", "ring", "List the partitions and their replicas", "", "Ring"},
     {"GET", "/nodes", "nodes", "List the nodes of the cluster", "", "Nodes"},
@@ -99,12 +112,14 @@ struct Parameter {
 };
 
 constexpr std::string_view kString = R"({"type":"string"})";
+constexpr std::string_view kStringOrInteger = R"({"oneOf":[{"type":"integer"},{"type":"string"}]})";
 constexpr std::string_view kFlag = R"({"type":"boolean","default":false})";
 constexpr std::string_view kWeight =
     R"({"type":"integer","format":"int64","minimum":0,"maximum":9007199254740991})";
 
 constexpr Parameter kParameters[] = {
     {"word", kString, "The word. DELETE also accepts it in the body."},
+    {"id", kString, "The ID of the item."},
     {"weight", kWeight, "The weight that ranks the word, such as how often it is searched for."},
     {"increment", kWeight, "Amount to add to the weight. Prefer POST: proxies may repeat a PUT."},
     {"existing", kFlag, "Increment only words that are already stored."},
@@ -112,7 +127,9 @@ constexpr Parameter kParameters[] = {
      "How many replicas must respond."},
     {"timeout", R"({"type":"string","example":"200ms"})", "Time limit for the request."},
     {"timing", kFlag, "Report where the time was spent in a Server-Timing header."},
-    {"q", kString, "The prefix. An empty prefix matches all words."},
+    {"q", kString, "The prefix, or the terms of a search of items. If empty, everything matches."},
+    {"tag", R"({"type":"array","maxItems":32,"items":{"type":"string"}})",
+     "Only items with this tag, such as country=US: OR within a name, AND between names."},
     {"limit", R"({"type":"integer","minimum":1,"maximum":1000,"default":10})",
      "Maximum number of results."},
     {"after", kString,
@@ -124,8 +141,8 @@ constexpr Parameter kParameters[] = {
     {"blocked", kFlag, "List the blocked words instead of the stored ones."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
     {"fold", kFlag, "Ignore case and accents."},
-    {"typos", R"({"type":"string","enum":["0","1","2","auto"],"default":"0"})",
-     "Maximum number of typos in the prefix."},
+    {"typos", R"({"type":"string","enum":["0","1","2","auto"]})",
+     "Maximum number of typos in the prefix (default 0), or per term for items (default auto)."},
     {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},
     {"partial", kFlag, "Skip unavailable partitions instead of failing."},
     {"op", R"({"type":"string","enum":["add","delete","increment"],"default":"add"})",
@@ -147,7 +164,7 @@ constexpr std::string_view kCollectionName =
 constexpr std::string_view kCollectionType = R"({"type":"string","enum":["words","items"]})";
 constexpr std::string_view kIfNoneMatch =
     R"({"name":"If-None-Match","in":"header","schema":{"type":"string","enum":["*"]},)"
-    R"("description":"Add the word only if it is neither stored nor blocked."})";
+    R"("description":"Add the word or item only if it is neither stored nor blocked."})";
 
 // A property of an object. `type` is a JSON Schema type, the name of a schema, or a schema as JSON;
 // the suffix "[]" makes it an array, and "?" nullable.
@@ -163,6 +180,11 @@ struct ObjectSchema {
 
 std::vector<ObjectSchema> Schemas() {
   // clang-format off
+  const std::vector<Property> item = {
+    {"id", "string"}, {"text", "string"}, {"weight", "integer"}, {"aliases", "string[]", false},
+    {"tags", "string[]", false}, {"value", "Value", false}};
+  std::vector<Property> matched_item = item;
+  matched_item.push_back({"matched", "string[]"});
   return {
     {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false},
               {"value", "Value", false}, {"blocked", "boolean", false}}},
@@ -172,7 +194,8 @@ std::vector<ObjectSchema> Schemas() {
                {"weight", "integer", false}, {"blocked", "boolean", false}}},
     {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean"}}},
     {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false}}},
-    {"Results", {{"results", "string[]"}, {"weights", "integer[]", false},
+    {"Results", {{"results", "string[]"}, {"items", "MatchedItem[]", false},
+                 {"weights", "integer[]", false},
                  {"values", "Value[]", false}, {"next", "string?", false},
                  {"complete", "boolean", false}, {"missing", "string[]", false}}},
     {"Count", {{"prefix", "string"}, {"count", "integer"}}},
@@ -181,6 +204,16 @@ std::vector<ObjectSchema> Schemas() {
                   {"blocked", "integer", false}, {"rejected", "integer"},
                   {"errors", "LineError[]"}}},
     {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
+
+    {"ItemWrite", {{"id", kStringOrInteger, false}, {"text", "string", false},
+                   {"weight", "integer", false}, {"aliases", "string[]", false},
+                   {"tags", "string[]", false}, {"value", "Value", false},
+                   {"increment", "integer", false}, {"blocked", "boolean", false}}},
+    {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
+                     {"blocked", "boolean", false}}},
+    {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
+    {"Item", item},
+    {"MatchedItem", matched_item},
 
     {"Collections", {{"collections", "CollectionSummary[]"}, {"next", "string?"}}},
     {"CollectionSummary", {{"name", "string"}, {"type", kCollectionType},
@@ -240,8 +273,7 @@ std::vector<ObjectSchema> Schemas() {
                      {"nodes", "NodeAddress[]"}, {"lost", "NodeAddress[]"},
                      {"partitions", "integer"}, {"partitions_lost", "integer"},
                      {"partitions_incomplete", "integer"}}},
-    {"Setting", {{"key", "string"},
-                 {"value", R"({"oneOf":[{"type":"integer"},{"type":"string"}]})"}}},
+    {"Setting", {{"key", "string"}, {"value", kStringOrInteger}}},
     {"SettingResult", {{"operation", "string"}, {"key", "string"}, {"value", "string"},
                        {"notes", "string[]"}}},
     {"RepairRequest", {{"prefix", "string", false}, {"dry_run", "boolean", false}}},
@@ -410,13 +442,13 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   }
   if (route.inserts) {
     WriteProblemResponse(json, "412",
-                         "already_exists: If-None-Match was sent, and the word exists");
+                         "already_exists: If-None-Match was sent, and the word or item exists");
   }
   if (operation.path.starts_with(kCollectionPath)) {
     WriteProblemResponse(
         json, "4XX",
         "A rejected request, such as collection_not_found (404), conflict, wrong_collection_type "
-        "or stale_generation (409), invalid_collection or invalid_generation (422)");
+        "or stale_generation (409), invalid_collection, invalid_generation or invalid_item (422)");
   }
   WriteProblemResponse(json, "default", "An error (RFC 9457 problem details)");
   json->EndObject();

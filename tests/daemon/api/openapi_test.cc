@@ -107,7 +107,8 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
   }
   for (const auto& [path, operations] : paths.object()) {
     INFO(path);
-    CHECK_FALSE(operations["put"]["requestBody"]["required"].boolean());
+    const bool needs_item = path.find("/items") != std::string::npos;
+    CHECK(operations["put"]["requestBody"]["required"].boolean() == needs_item);
     if (operations["post"].is_null() || path.ends_with("/generations")) continue;
     CHECK(operations["post"]["requestBody"]["required"].boolean());
   }
@@ -141,10 +142,11 @@ TEST_CASE("If-None-Match and its 412 are described for single adds and nothing e
       if (has_header) conditional.insert(NameOf(method, path));
     }
   }
-  CHECK(conditional ==
-        std::set<std::string>{"POST /api/v1/words", "PUT /api/v1/words", "PUT /api/v1/words/*",
-                              "POST /api/v1/collections/*/words", "PUT /api/v1/collections/*/words",
-                              "PUT /api/v1/collections/*/words/*"});
+  CHECK(conditional == std::set<std::string>{
+                           "POST /api/v1/words", "PUT /api/v1/words", "PUT /api/v1/words/*",
+                           "POST /api/v1/collections/*/words", "PUT /api/v1/collections/*/words",
+                           "PUT /api/v1/collections/*/words/*", "POST /api/v1/collections/*/items",
+                           "PUT /api/v1/collections/*/items", "PUT /api/v1/collections/*/items/*"});
 }
 
 TEST_CASE("The schemas accept any JSON as a value, and describe the bodies of collection routes") {
@@ -158,6 +160,8 @@ TEST_CASE("The schemas accept any JSON as a value, and describe the bodies of co
   }
   CHECK(violations("put", "/words/{word}", R"({"blocked":true})").empty());
   CHECK(violations("put", "", R"({"type":"items","half_life":"7d"})").empty());
+  CHECK(violations("post", "/items", R"({"id":1,"text":"a","tags":["b"],"value":{}})").empty());
+  CHECK(violations("put", "/items/{id}", R"({"tags":"b"})") == "body.tags has the wrong type\n");
   CHECK(violations("put", "", R"({"type":"rows"})") == "body.type is not in its enum\n");
   CHECK(violations("post", "/publish", R"({"generation":"g","expect":3})").empty());
   CHECK(violations("post", "/publish", "{}") == "body lacks generation\n");
