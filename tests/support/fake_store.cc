@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <iterator>
+#include <optional>
 #include <set>
 
 #include "storage/base/key.h"
@@ -146,20 +147,30 @@ Status FakeStore::Search(const SearchOptions& options, Page* page) const {
   };
   if (options.order == Order::kRanked) {
     const storage::Query query(options.prefix, options.fold, options.typos, options.legacy_fold);
-    const auto place = [&query](std::string_view word, uint64_t weight) {
-      return storage::RankedWord{query.ClosenessOf(word), weight, word};
+    std::optional<storage::ItemMatcher> matcher;
+    if (options.items) matcher.emplace(options.items.get(), options.typos);
+    const auto place = [&](std::string_view word, const WordState& state) {
+      if (matcher && LeadOf(word) == options.prefix) {
+        return matcher->RankOf(word, state.weight, state.value.bytes());
+      }
+      return storage::RankedWord{matcher ? storage::Closeness::kNone : query.ClosenessOf(word),
+                                 state.weight, word};
     };
-    const storage::RankedWord after = place(options.after, options.after_weight);
+    storage::RankedWord after = place(options.after, WordState::Weighing(options.after_weight));
+    if (options.items) {
+      after.closeness = storage::ClosenessOfErrors(options.items->after().errors);
+      after.length = options.items->after().length;
+    }
     std::vector<Entry> found;
     for (const auto& [word, state] : words_) {
-      const storage::RankedWord one = place(word, state.weight);
+      const storage::RankedWord one = place(word, state);
       const bool behind = options.after.empty() || storage::ComesFirst(after, one);
       if (!state.tombstone && behind && one.closeness != storage::Closeness::kNone) {
         found.emplace_back(word, state);
       }
     }
     std::sort(found.begin(), found.end(), [&](const Entry& a, const Entry& b) {
-      return storage::ComesFirst(place(a.word, a.weight), place(b.word, b.weight));
+      return storage::ComesFirst(place(a.word, a), place(b.word, b));
     });
     found.resize(std::min(found.size(), options.limit));
     for (const Entry& entry : found) page->Add(entry);

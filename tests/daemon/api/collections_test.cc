@@ -105,7 +105,7 @@ TEST_CASE("Creating a collection again succeeds only with the same settings") {
   CHECK(ProblemOf(api.In("PUT", "/cities", R"({"type":"items"})")) == "409 conflict");
   CHECK(ProblemOf(api.In("PUT", "/cities")) == "409 conflict");
   CHECK(ProblemOf(api.In("PUT", "/cities/words/a")) == "409 wrong_collection_type");
-  CHECK(ProblemOf(api.In("POST", "/cities/bulk", "a\n")) == "409 wrong_collection_type");
+  CHECK(Json(api.In("POST", "/cities/bulk", "a\n"))["added"].number() == 1);
   api.In("DELETE", "/cities");
   CHECK(api.In("PUT", "/cities").body == R"({"name":"cities","type":"words","created":true})");
 }
@@ -223,7 +223,8 @@ TEST_CASE("Until the protocol rises, new features name the old nodes and store n
   for (const net::Response& response :
        {api.In("GET", ""), api.In("PUT", "/shop"), api.In("DELETE", "/shop"),
         api.In("PUT", "/shop/words/a"), api.In("GET", "/shop/search"),
-        api.In("POST", "/shop/bulk", "a\n"), api.Call("PUT", "/api/v1/words/a", R"({"value":1})"),
+        api.In("POST", "/shop/items", R"({"text":"a"})"), api.In("POST", "/shop/bulk", "a\n"),
+        api.Call("PUT", "/api/v1/words/a", R"({"value":1})"),
         api.Call("PUT", "/api/v1/words/a", R"({"blocked":true})"),
         api.Call("PUT", "/api/v1/words/a", "", {{"if-none-match", "*"}}),
         api.Call("POST", "/api/v1/bulk", R"({"word":"a","value":1})", ndjson)}) {

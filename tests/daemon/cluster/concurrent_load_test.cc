@@ -37,6 +37,9 @@ std::string MixedLoad(uint16_t port, int client) {
     request("GET", "search?q=word-&order=asc&limit=200");
     request("GET", "search?q=WROD&fold=true&typos=auto");
     request("GET", "count?q=word");
+    request("POST", "collections/hits/items?", StrCat(R"({"text":")", word, "\"}"));
+    request("POST", "collections/hits/items?", R"({"text":"hot news","increment":1})");
+    request("GET", "collections/hits/search?q=wrod");
   }
   return failures;
 }
@@ -53,6 +56,12 @@ TEST_CASE("concurrent adds, increments, deletes and searches all succeed and add
     REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"operation\":null"));
   }
 
+  const std::string settings = R"({"type":"items","half_life":"365d"})";
+  REQUIRE(RawClient(nodes[0]->port())
+              .Ask("PUT", "/api/v1/collections/hits",
+                   StrCat("Content-Length: ", settings.size(), "\r\n"), settings)
+              .status == 200);
+
   std::vector<std::future<std::string>> clients;
   for (int client = 0; client < kLoadClients; ++client) {
     const uint16_t port = nodes[clients.size() % size]->port();
@@ -63,6 +72,8 @@ TEST_CASE("concurrent adds, increments, deletes and searches all succeed and add
   constexpr int kTotal = kLoadClients * kLoadRounds;
   CHECK(Has(Get(*nodes[0], "/api/v1/words/hot"), StrCat("\"weight\":", kTotal, "}")));
   CHECK(Has(Get(*nodes[0], "/api/v1/count?q=word"), StrCat("\"count\":", 2 * kTotal)));
+  CHECK(Has(Get(*nodes[0], "/api/v1/collections/hits/search?q=news"),
+            StrCat("\"weight\":", kTotal, ",")));
   for (const auto& node : nodes) {
     const ProcessResult stopped = node->Stop();
     INFO(stopped.error);

@@ -93,6 +93,48 @@ TEST_CASE("Values, blocks, keys and inserts that break a rule are refused") {
   CHECK(IsMalformed(writing("a", deleted)));
 }
 
+ScanRequest ItemScanRequest() {
+  return {.fences = {kGoldenFence},
+          .prefix = "\x01s",
+          .after = "",
+          .order = storage::Order::kRanked,
+          .values = true,
+          .items = *storage::ItemQuery::Parse("Yo", {{"a", "b"}, {"c"}}, {2, 300})};
+}
+
+TEST_CASE("The bytes of item searches and of increments that create items are fixed") {
+  CheckGolden(ItemScanRequest(),
+              "01 03 01 fd01 ac02 020173 00 0a 0e 00 00 00 02596f 02 ac02 02 02 0161 0162 01 0163");
+  const Value body = EncodeItem({"a", "York"}, 60);
+  CheckGolden(IncrementRequest{{kGoldenFence}, false, {{"a", 2, {}, {}, body}, {"b", 1, {}}}},
+              "01 0d 01 fd01 ac02 00 02 0161 02 00 09 013c04596f726b0000 0162 01 00 00 00");
+}
+
+TEST_CASE("Item searches and increments that break a rule are refused") {
+  ScanRequest scan = ItemScanRequest();
+  scan.values = false;
+  CHECK(IsMalformed(scan));
+  scan = ItemScanRequest();
+  scan.order = storage::Order::kAscending;
+  CHECK(IsMalformed(scan));
+  for (const storage::ItemCursor cursor :
+       {storage::ItemCursor{storage::kQueryErrorsMax + 1, 0}, {0, kItemTextBytesMax + 1}}) {
+    scan = ItemScanRequest();
+    scan.items = scan.items->After(cursor);
+    CHECK(IsMalformed(scan));
+  }
+  // Invalid UTF-8, too many terms, and a control character in a tag.
+  const std::pair<std::string_view, std::string_view> changes[] = {
+      {"Yo", "Y\xff"}, {"\x02Yo", "\x11q r s t u v w x y"}, {"c", "\n"}};
+  for (const auto& [from, to] : changes) {
+    std::string bytes = Encode(ItemScanRequest());
+    bytes.replace(bytes.rfind(from), from.size(), to);
+    CHECK(Decode(bytes, &scan).code() == StatusCode::kDataDamaged);
+  }
+  const Value too_long(std::string(kEntryValueBytesMax + 1, 'v'));
+  CHECK(IsMalformed(IncrementRequest{{kGoldenFence}, false, {{"a", 1, {}, {}, too_long}}}));
+}
+
 TEST_CASE("Digests tell values and blocks apart, and page hashes tell values if asked") {
   const Entry one("a", WordState::Added(kGoldenVersion, 7, Value("1")));
   const Entry two("a", WordState::Added(kGoldenVersion, 7, Value("2")));

@@ -78,6 +78,16 @@ inline Ring RunOperation(
   return ring;
 }
 
+// Partitions begin at these keys too. All have the same size, so that joins spread them.
+inline Ring SplitAt(Ring ring, const std::vector<std::string>& keys) {
+  constexpr uint64_t kBytes = 1 << 20;
+  for (const std::string& key : keys) {
+    const Split split{ring.PartitionOf(key), key};
+    ring = *Reshape(ring, std::vector<uint64_t>(ring.partitions.size(), kBytes), {&split, 1});
+  }
+  return ring;
+}
+
 // Nodes 1 to `members`, all active.
 inline Ring SampleRing(uint16_t members, unsigned partitions = 8, unsigned copies = 3) {
   Ring ring = SampleFounding(partitions, copies);
