@@ -13,9 +13,10 @@ CollectionCrowd::CollectionCrowd(FaultCluster* cluster, uint64_t seed)
     : cluster_(cluster), random_(seed) {
   cluster->ExpectCollections();
   using enum GenerationWorkload::Change;
+  using enum ValueWorkload::Type;
   // The names are prefixes of each other, or one typo apart.
-  workloads_.push_back(std::make_unique<ValueWorkload>("shop", &violations_));
-  workloads_.push_back(std::make_unique<ValueWorkload>("shop1", &violations_));
+  workloads_.push_back(std::make_unique<ValueWorkload>("shop", kWords, &violations_));
+  workloads_.push_back(std::make_unique<ValueWorkload>("shop1", kItems, &violations_));
   workloads_.push_back(std::make_unique<InsertWorkload>("shop2", &violations_));
   // Even a short scenario has a publish and a drop.
   workloads_.push_back(std::make_unique<GenerationWorkload>(

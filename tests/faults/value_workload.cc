@@ -7,8 +7,12 @@
 
 namespace trifecta::faults {
 
-ValueWorkload::ValueWorkload(std::string collection, Violations* violations)
-    : collection_(std::move(collection)), violations_(violations) {
+ValueWorkload::ValueWorkload(std::string collection, Type type, Violations* violations)
+    : collection_(std::move(collection)),
+      has_items_(type == Type::kItems),
+      route_(collection_ + (has_items_ ? "/items" : "/words")),
+      key_member_(has_items_ ? "id" : "word"),
+      violations_(violations) {
   constexpr size_t kActiveWords = 6;
   while (active_.size() < kActiveWords) active_.push_back(NewWord());
 }
@@ -36,7 +40,7 @@ void ValueWorkload::Write(std::string* word, CollectionClient* client) {
   Random& random = client->random();
   const State before = *states_[*word].begin();
   State after = before;
-  CollectionRequest request{"POST", collection_ + "/words", StrCat(R"({"word":")", *word, "\",")};
+  CollectionRequest request{"POST", route_, StrCat("{\"", key_member_, R"(":")", *word, "\",")};
   const uint64_t choice = random.Below(6);
   const bool increment = choice == 0 && !before.value.empty();
   if (increment) {
@@ -46,17 +50,19 @@ void ValueWorkload::Write(std::string* word, CollectionClient* client) {
     request.body += StrCat(R"("blocked":)", after.blocked ? "true" : "false", "}");
   } else if (choice == 3 && !before.value.empty()) {
     after = State();
-    request = {"DELETE", StrCat(collection_, "/words/", *word)};
+    request = {"DELETE", StrCat(route_, "/", *word)};
   } else {
     const std::string padding(random.Below(4) == 0 ? random.Below(kPaddingMax) : 0, '.');
     after = {StrCat(collection_, "#", ++attempts_, padding)};
+    if (has_items_) request.body += StrCat(R"("text":"edit )", attempts_, " of ", *word, "\",");
     request.body += StrCat(R"("value":")", after.value, "\"}");
   }
 
   const CollectionResponse response = client->Send(request);
   // Deleting a blocked word lifts the block, and reports that there was no word.
   const bool deleted_block = request.method == "DELETE" && before.blocked;
-  if (deleted_block ? response.Is("word_not_found") : response.ok()) {
+  if (deleted_block ? response.Is(has_items_ ? "item_not_found" : "word_not_found")
+                    : response.ok()) {
     states_[*word] = {after};
     values_ += after.value != before.value && !after.value.empty() ? 1 : 0;
     blocks_ += after.blocked && !before.blocked ? 1 : 0;
@@ -95,7 +101,7 @@ void ValueWorkload::Expect(const std::string& word, const State& seen,
 }
 
 void ValueWorkload::Lookup(const std::string& word, CollectionClient* client) {
-  const CollectionResponse response = client->Send({"GET", StrCat(collection_, "/words/", word)});
+  const CollectionResponse response = client->Send({"GET", StrCat(route_, "/", word)});
   if (response.failed()) return;
   const std::string value(response.json["value"].string());
   if (response.ok() ? value.empty() : response.status != 404) {
@@ -111,14 +117,15 @@ void ValueWorkload::Search(CollectionClient* client) {
       client->Send({"GET", StrCat(collection_, "/search?values=true&limit=50&q=",
                                   kQueries[client->random().Below(std::size(kQueries))])});
   if (response.failed() || (values_ == 0 && response.Is("collection_not_found"))) return;
-  const net::JsonValue::Array& words = response.json["results"].array();
+  const net::JsonValue::Array& words = response.json[has_items_ ? "items" : "results"].array();
   const net::JsonValue::Array& values = response.json["values"].array();
   if (!response.ok() || words.size() != values.size() ||
       std::ranges::any_of(values, &net::JsonValue::is_null)) {
     return violations_->Add("unexpected response: " + response.description);
   }
   for (size_t i = 0; i < words.size(); ++i) {
-    Expect(std::string(words[i].string()), {std::string(values[i].string())}, response);
+    const net::JsonValue& word = has_items_ ? words[i]["id"] : words[i];
+    Expect(std::string(word.string()), {std::string(values[i].string())}, response);
   }
 }
 
@@ -137,7 +144,7 @@ void ValueWorkload::Verify(size_t node, CollectionClient* client) {
     for (std::string line; std::getline(lines, line) && !net::ParseExportEnd(line);) {
       const auto json = net::ParseJson(line);
       if (!json.ok()) return violations_->Add("malformed export: " + response.description);
-      const std::string word((*json)["word"].string());
+      const std::string word((*json)[key_member_].string());
       Expect(word, {std::string((*json)["value"].string()), blocked}, response);
       seen.insert(word);
     }

@@ -14,7 +14,9 @@ namespace trifecta::faults {
 class ValueWorkload : public CollectionWorkload {
  public:
   // Nothing else may write to the collection.
-  ValueWorkload(std::string collection, Violations* violations);
+  // With kItems, each word is the ID of an item.
+  enum class Type : uint8_t { kWords, kItems };
+  ValueWorkload(std::string collection, Type type, Violations* violations);
 
   size_t threads() const override { return 1; }
   void Step(size_t thread, CollectionClient* client) override;
@@ -36,6 +38,8 @@ class ValueWorkload : public CollectionWorkload {
   void Expect(const std::string& word, const State& seen, const CollectionResponse& response);
 
   const std::string collection_;
+  const bool has_items_;
+  const std::string route_, key_member_;
   Violations* const violations_;
   // Each word has one possible state, or two after a write with an unknown outcome. That write may
   // take effect at any time, so the word is not written again.

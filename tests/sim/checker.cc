@@ -34,6 +34,8 @@ constexpr std::string_view kRuleNames[] = {
     "a reader sees a part of a generation",
     "a result crosses collections",
     "a dead generation is not purged",
+    "a search misses an item",
+    "an item has the wrong weight",
 };
 
 // Writes of a word that a violation lists, at most.

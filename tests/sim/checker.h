@@ -41,6 +41,8 @@ enum class Rule : uint8_t {
   kPartialGeneration,   // a read during a drop or publish found only a part of the old words
   kCollectionsCross,    // a result has an entry of another collection or generation
   kDeadGenerationKept,  // a node stores a dead generation, long after all healed
+  kItemMissed,          // a search omits an item that matches and belongs on its page
+  kWrongWeight,         // an item has a weight that its writes cannot have left
 };
 std::string_view RuleName(Rule rule);
 

@@ -52,7 +52,7 @@ SimCluster::SimCluster(uint64_t seed, ClusterOptions options)
   net::Ring ring;
   for (const auto& one : nodes_) {
     const net::NewMember member{one->options().id, one->options().address, one->options().zone};
-    ring = ring.members.empty() ? *FoundRing(Constants(), member)
+    ring = ring.members.empty() ? net::SplitAt(*FoundRing(Constants(), member), options_.splits)
                                 : net::RunOperation(*BeginJoin(ring, member));
   }
   ring_ = std::make_shared<const net::Ring>(std::move(ring));

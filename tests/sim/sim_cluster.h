@@ -26,6 +26,7 @@ struct ClusterOptions {
   size_t zones = 3;
   unsigned replication_factor = 3;
   unsigned partitions = 16;
+  std::vector<std::string> splits;  // more partition boundaries, without a topology
   unsigned k_factor = 2;
   Millis tombstone_grace = 240 * net::kHourMs;
   // They find each other and agree on rings; else they are told of one ring for ever, and of who is

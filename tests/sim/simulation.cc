@@ -121,6 +121,7 @@ class SimulationRun {
       if (request.outcome != Outcome::kOk || (request.verb == Verb::kInsert && !request.inserted))
         continue;
       ++verdict->in_collections[request.verb];
+      verdict->later_pages += !request.after.empty() && !request.entries.empty() ? 1 : 0;
     }
   }
 

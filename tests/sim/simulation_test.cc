@@ -27,6 +27,7 @@ struct Events {
   size_t rollbacks = 0;  // disks that were put back from older copies
   size_t forgot = 0;     // seeds in which deletions were forgotten
   size_t merged = 0;     // seeds in which partitions were merged
+  size_t later_pages = 0;
   std::map<Verb, size_t> in_collections;
 };
 
@@ -44,6 +45,7 @@ Events MustBeGood(uint64_t count, const std::function<Scenario(Random*)>& draw) 
     operations += verdict.operations;
     acknowledged += verdict.acknowledged;
     events.left += verdict.left;
+    events.later_pages += verdict.later_pages;
     events.rollbacks += verdict.rollbacks;
     events.forgot += verdict.horizon > 0;
     events.merged += verdict.merges > 0;
@@ -175,6 +177,20 @@ Scenario AllFaultsMixed(Random* random) {
     scenario.climate.damage = scenario.climate.sum() / 4 + 1;
   }
   return WithCollections(scenario, random);
+}
+
+// The same with items in several partitions. A topology splits the collection by itself.
+Scenario ItemsWithAllFaultsMixed(Random* random) {
+  Scenario scenario = AllFaultsMixed(random);
+  for (const char* id : {"a", "race", "trail", "w"}) {
+    scenario.cluster.splits.push_back(LeadOfWords(kItemsCollection, 0) + id);
+  }
+  CollectionWorkload& workload = scenario.collections;
+  workload.items = true;
+  workload.lookups = 10;
+  workload.insert_races = workload.block_races = 2;
+  if (random->Below(4) != 0) workload.drops = workload.publishes = 0;
+  return scenario;
 }
 
 }  // namespace
@@ -314,6 +330,15 @@ TEST_CASE("collections, values, blocks and inserts hold with all faults mixed", 
                           Verb::kCount, Verb::kDrop, Verb::kPublish}) {
     CAPTURE(static_cast<int>(verb));
     CHECK(events.in_collections[verb] >= SeedsOr(12).count / 4);
+  }
+}
+
+TEST_CASE("searches of items equal a full scan, page by page, with all faults mixed", "[seeds]") {
+  Events events = MustBeGood(10, ItemsWithAllFaultsMixed);
+  CHECK(events.later_pages >= SeedsOr(10).count);
+  for (const Verb verb : {Verb::kPut, Verb::kDelete, Verb::kIncrement, Verb::kSearch}) {
+    CAPTURE(static_cast<int>(verb));
+    CHECK(events.in_collections[verb] >= SeedsOr(10).count);
   }
 }
 

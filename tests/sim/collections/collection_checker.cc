@@ -3,10 +3,14 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <optional>
+#include <set>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "daemon/replication/dead_generations.h"
+#include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "storage/match/query.h"
 
@@ -33,6 +37,16 @@ bool MayTakeEffect(const CollectionRequest& write) {
   return write.verb != Verb::kInsert || write.inserted;
 }
 
+std::string DescribeValue(const Value& value, uint64_t weight) {
+  if (!IsItemBody(value.bytes())) return std::string(value.bytes());
+  const ItemView item("", value.bytes());
+  return StrCat(item.value(), "(", StrJoin(item.texts(), "/"), ";", StrJoin(item.tags(), ","), ";",
+                weight, ")");
+}
+
+// The order of item results: errors, the complement of the weight, characters of text, ID.
+using ItemRank = std::tuple<unsigned, uint64_t, uint32_t, std::string_view>;
+
 std::string Describe(const CollectionRequest& request) {
   constexpr std::string_view kVerbs[] = {"put",    "delete",         "block",  "increment",
                                          "insert", "lookup",         "search", "count",
@@ -42,7 +56,12 @@ std::string Describe(const CollectionRequest& request) {
       StrCat(request.began_at, "..", request.ended_at, " ms #", request.begin, "..", request.end,
              " node ", request.node, " ", kVerbs[static_cast<size_t>(request.verb)], " ",
              request.name, "/", request.generation.value_or(0), " '", StrJoin(request.words, " "),
-             "' ", request.value.bytes());
+             "' ", DescribeValue(request.value, request.weight));
+  if (request.items) {
+    StrAppend(&text, "'", request.items->text(), "' after '", request.after, "' ",
+              request.after_weight, " ");
+    for (const auto& filter : request.items->filters()) StrAppend(&text, StrJoin(filter, "|"), " ");
+  }
   if (request.verb == Verb::kSearch) {
     text += StrCat("order ", static_cast<int>(request.order), " limit ", request.limit, " typos ",
                    request.typos, request.fold ? " fold" : "");
@@ -54,7 +73,7 @@ std::string Describe(const CollectionRequest& request) {
     const WordState& state = request.entries.state(i);
     const std::string_view gone = state.blocked ? "blocked" : "deleted";
     text += StrCat(" ", TextOf(request.entries.word(i)), "=",
-                   state.tombstone ? gone : state.value.bytes());
+                   state.tombstone ? std::string(gone) : DescribeValue(state.value, state.weight));
   }
   return text + "\n";
 }
@@ -86,9 +105,28 @@ class WordRegister {
   bool MayBeLive(const CollectionRequest& read, const Value* value) const {
     return Any(read, [&](const CollectionRequest& write) {
       if (write.verb == Verb::kDelete || write.verb == Verb::kBlock) return false;
+      if (write.name == kItemsCollection && write.value.empty()) return false;  // cannot create
       if (value != nullptr && *value != write.value) return false;
       return write.verb == Verb::kPut || MayHaveCreated(write, read);
     });
+  }
+
+  // The least and the greatest weight that `read` may have found with the item of `write`.
+  std::pair<uint64_t, uint64_t> WeightsOf(const CollectionRequest& write,
+                                          const CollectionRequest& read) const {
+    uint64_t least = write.verb == Verb::kIncrement ? 1 : write.weight, most = least;
+    for (const CollectionRequest* click : writes_) {
+      if (click->verb != Verb::kIncrement || click == &write || click->begin > read.end ||
+          EndOf(*click) < write.begin) {
+        continue;
+      }
+      ++most;
+      if (click->begin > EndOf(write) && EndOf(*click) < read.begin && LeftLive(*click) &&
+          click->entries.state(0).value == write.value) {
+        least = std::max(least, click->entries.state(0).weight);
+      }
+    }
+    return {least, most};
   }
 
   // Whether a delete can have come between the two inserts, in this order.
@@ -229,6 +267,7 @@ class CollectionJudge {
   }
 
   void CheckResult(const CollectionRequest& request) {
+    if (request.items) return CheckItemSearch(request);
     if (request.verb == Verb::kSearch) return CheckSearch(request);
     if (request.verb == Verb::kCount) return CheckCount(request);
     if (request.verb == Verb::kInsert) return CheckInsert(request);
@@ -243,7 +282,12 @@ class CollectionJudge {
     const bool is_possible = !state.tombstone ? writes.MayBeLive(read, &state.value)
                              : state.blocked  ? writes.MayBeBlocked(read)
                                               : writes.MayBeAbsent(read);
-    if (!is_possible) ReportWord(read, word, !state.tombstone);
+    if (!is_possible) return ReportWord(read, word, !state.tombstone);
+    if (!IsItemBody(state.value.bytes())) return;
+    const auto [least, most] = writes.WeightsOf(*writers_.at(state.value.bytes()), read);
+    if (state.weight >= least && state.weight <= most) return;
+    Report(Rule::kWrongWeight, read,
+           StrCat("expected ", least, " to ", most, "; ", WritesOf(read, word)));
   }
 
   void CheckInsert(const CollectionRequest& insert) {
@@ -299,6 +343,51 @@ class CollectionJudge {
     }
   }
 
+  void CheckItemSearch(const CollectionRequest& search) {
+    storage::ItemMatcher matcher(search.items.get(), search.typos);
+    const auto rank = [&](std::string_view id, const Value& body,
+                          uint64_t weight) -> std::optional<ItemRank> {
+      const std::optional<unsigned> errors = matcher.ErrorsOf({id, body.bytes()});
+      if (!errors) return std::nullopt;
+      return ItemRank(*errors, ~weight, TextLengthOf(id, body.bytes()), id);
+    };
+    std::optional<ItemRank> cursor;
+    if (!search.after.empty()) {
+      cursor = {search.items->after().errors, ~search.after_weight, search.items->after().length,
+                search.after};
+    }
+    // An empty optional is less than every rank.
+    std::optional<ItemRank> last = cursor;
+    std::set<std::string_view> listed;
+    for (size_t i = 0; i < search.entries.size(); ++i) {
+      const Entry entry = search.entries.entry(i);
+      const std::string_view id = TextOf(entry.word);
+      const std::optional<ItemRank> one = rank(id, entry.value, entry.weight);
+      if (i >= search.limit || entry.tombstone || one <= last || !listed.insert(id).second) {
+        return Report(Rule::kSearchOutOfOrder, search, "");
+      }
+      last = one;
+      CheckState(search, id, entry);
+    }
+    for (const auto& entry : WordsOf(search)) {
+      const std::string_view id = entry.first;
+      const WordRegister& writes = entry.second;
+      if (listed.contains(id) || MayBeHidden(writes, search)) continue;
+      std::set<std::optional<ItemRank>> ranks;
+      for (const CollectionRequest* write : writes.writes()) {
+        if (write->value.empty() || !writes.MayBeLive(search, &write->value)) continue;
+        const auto [least, most] = writes.WeightsOf(*write, search);
+        ranks.insert({rank(id, write->value, least), rank(id, write->value, most)});
+      }
+      // A merge reads the replicas in rounds, and an item that moves up between two is in neither.
+      if (ranks.size() != 1) continue;
+      const std::optional<ItemRank>& only = *ranks.begin();
+      if (only <= cursor || (listed.size() == search.limit && only > last)) continue;
+      Report(IsSuperseded(search) ? Rule::kPartialGeneration : Rule::kItemMissed, search,
+             WritesOf(search, id));
+    }
+  }
+
   static bool MayBeHidden(const WordRegister& writes, const CollectionRequest& read) {
     return writes.MayBeAbsent(read) || writes.MayBeBlocked(read);
   }
@@ -328,11 +417,15 @@ class CollectionJudge {
     } else if (found_live && last->verb != Verb::kPut) {
       rule = last->verb == Verb::kInsert ? Rule::kWinnerOverwritten : Rule::kDeleteUndone;
     }
+    Report(rule, read, WritesOf(read, word));
+  }
+
+  std::string WritesOf(const CollectionRequest& read, std::string_view word) {
     std::string text = StrCat("writes of '", word, "':\n");
-    for (const CollectionRequest* write : writes.writes()) {
+    for (const CollectionRequest* write : RegisterOf(read, word).writes()) {
       if (write->begin < read.end) text += "  " + Describe(*write);
     }
-    Report(rule, read, text);
+    return text;
   }
 
   void Report(Rule rule, const CollectionRequest& request, const std::string& more) {

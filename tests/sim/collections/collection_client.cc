@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "daemon/replication/catalog_leases.h"
+#include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "tests/sim/collections/sim_collections.h"
 
@@ -18,6 +19,11 @@ constexpr std::string_view kNames[] = {"shop", "shop2", "shop-", "sho"};
 constexpr std::string_view kWords[] = {"2",     "a",     "ab",    "p", "tri", "trial",
                                        "Trial", "tríal", "trail", "w", "語"};
 constexpr std::string_view kPrefixes[] = {"", "", "", "a", "t", "tri", "TRI", "trial", "race", "2"};
+
+// Few terms, so that edits make items enter and leave results. Some are a typo or two apart.
+constexpr std::string_view kTerms[] = {"York", "Yolk", "new", "Leeds", "leads", "St.Lëeds", "東京"};
+constexpr std::string_view kTyped[] = {"", "y", "york", "yrok", "ne", "le", "leeds", "leadz", "京"};
+constexpr std::string_view kTags[] = {"size=big", "size=small", "size=any", "sale"};
 
 constexpr Millis kPatienceMin = 200, kPatienceMax = 3'000;
 // A response that is this late is taken for lost.
@@ -53,7 +59,7 @@ void CollectionClient::Begin() {
       {workload_.increments, single(Verb::kIncrement)},
       {workload_.inserts, single(Verb::kInsert)},
       {workload_.lookups, single(Verb::kLookup)},
-      {workload_.searches, single(Verb::kSearch)},
+      {workload_.searches, [this] { Search(Draw(Verb::kSearch)); }},
       {workload_.counts, single(Verb::kCount)},
       {workload_.drops, single(Verb::kDrop)},
       {workload_.insert_races, [this] { Race(Verb::kInsert, Verb::kInsert); }},
@@ -68,11 +74,20 @@ void CollectionClient::Begin() {
   }
 }
 
+std::span<const std::string_view> CollectionClient::names() const {
+  if (workload_.items) return {&kItemsCollection, 1};
+  return kNames;
+}
+
 CollectionRequest CollectionClient::Draw(Verb verb) {
   CollectionRequest request{.verb = verb};
-  request.name = kNames[random_.Below(std::size(kNames))];
+  request.name = names()[random_.Below(names().size())];
   request.words.emplace_back(kWords[random_.Below(std::size(kWords))]);
-  if (random_.Below(2) == 0) request.weight = random_.Below(10);
+  if (workload_.items) {
+    request.weight = random_.Below(4);  // many ties
+  } else if (random_.Below(2) == 0) {
+    request.weight = random_.Below(10);
+  }
   if (verb == Verb::kSearch || verb == Verb::kCount) DrawSearch(&request);
   return request;
 }
@@ -80,6 +95,7 @@ CollectionRequest CollectionClient::Draw(Verb verb) {
 void CollectionClient::DrawSearch(CollectionRequest* request) {
   request->words.front() = kPrefixes[random_.Below(std::size(kPrefixes))];
   if (request->verb == Verb::kCount) return;
+  if (workload_.items) return DrawItemSearch(request);
   if (random_.Below(3) == 0) request->limit = 1 + random_.Below(5);
   if (random_.Below(3) == 0) {
     if (random_.Below(2) == 0) request->order = storage::Order::kDescending;
@@ -88,6 +104,49 @@ void CollectionClient::DrawSearch(CollectionRequest* request) {
   request->order = storage::Order::kRanked;
   request->fold = random_.Below(2) == 0;
   request->typos = static_cast<unsigned>(random_.Below(3));
+}
+
+void CollectionClient::DrawItemSearch(CollectionRequest* request) {
+  std::string typed(kTyped[random_.Below(std::size(kTyped))]);
+  if (random_.Below(3) == 0) StrAppend(&typed, " ", kTyped[random_.Below(std::size(kTyped))]);
+  std::vector<std::string> tags;
+  while (random_.Below(4) == 0) tags.emplace_back(kTags[random_.Below(std::size(kTags))]);
+  std::vector<storage::TagFilter> filters;
+  storage::AppendTagFilters(tags, &filters);
+  request->words = {""};
+  request->items = *storage::ItemQuery::Parse(typed, std::move(filters));
+  request->order = storage::Order::kRanked;
+  request->typos = static_cast<unsigned>(random_.Below(3));
+  if (random_.Below(4) != 0) request->limit = 1 + random_.Below(5);
+}
+
+Value CollectionClient::DrawItem(const std::string& unique) {
+  const auto term = [this] { return std::string(kTerms[random_.Below(std::size(kTerms))]); };
+  Item item{.id = {}, .text = term(), .value = unique};
+  while (random_.Below(3) == 0) StrAppend(&item.text, " ", term());
+  if (random_.Below(4) == 0) item.aliases.push_back(term());
+  for (const std::string_view tag : kTags) {
+    if (random_.Below(3) == 0) item.tags.emplace_back(tag);
+  }
+  return EncodeItem(item);
+}
+
+void CollectionClient::Search(CollectionRequest request) {
+  Send(request, [this, request](const CollectionRequest& ended) {
+    const storage::Page& page = ended.entries;
+    if (!ended.items || ended.outcome != Outcome::kOk || page.size() < ended.limit ||
+        random_.Below(4) == 0) {
+      return Next();
+    }
+    const Entry last = page.entry(page.size() - 1);
+    CollectionRequest next = request;
+    next.after = TextOf(last.word);
+    next.after_weight = last.weight;
+    storage::ItemMatcher matcher(ended.items.get(), ended.typos);
+    next.items = ended.items->After({matcher.ErrorsOf({next.after, last.value.bytes()}).value_or(0),
+                                     TextLengthOf(next.after, last.value.bytes())});
+    Search(std::move(next));
+  });
 }
 
 // Nothing else writes the word, so whatever wins has to stay.
@@ -110,6 +169,7 @@ void CollectionClient::Replace() {
     if (made.outcome != Outcome::kOk) return Next();
     CollectionRequest load{.verb = Verb::kPut, .name = made.name, .words = made.words};
     load.hidden = made.generation;
+    if (workload_.items) load.weight = made.weight;
     for (const std::string_view word : kWords) {
       if (word != load.words.front() && random_.Below(2) == 0) load.words.emplace_back(word);
     }
@@ -121,7 +181,7 @@ void CollectionClient::Replace() {
 }
 
 void CollectionClient::ReadEverything(NodeIndex node, Millis patience) {
-  for (const std::string_view name : kNames) {
+  for (const std::string_view name : names()) {
     for (const Verb verb : {Verb::kSearch, Verb::kCount}) {
       SendTo(node, patience, {.verb = verb, .name = std::string(name), .words = {""}},
              [this](const CollectionRequest& read) {
@@ -146,7 +206,10 @@ void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest
   request->began_at = cluster_->now();
   request->deadline = cluster_->now() + patience;
   if (request->verb == Verb::kPut || request->verb == Verb::kInsert) {
-    request->value = Value(StrCat("v", request->begin));
+    const std::string unique = StrCat("v", request->begin);
+    request->value = workload_.items ? DrawItem(unique) : Value(unique);
+  } else if (workload_.items && request->verb == Verb::kIncrement && random_.Below(2) == 0) {
+    request->value = DrawItem(StrCat("v", request->begin));
   }
   const auto end = [this, request, then](Outcome outcome) {
     if (request->outcome != Outcome::kOpen) return;

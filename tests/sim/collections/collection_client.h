@@ -1,11 +1,14 @@
 // A client of named collections in a simulated cluster. It sends one request after another to any
-// node, and now and then several at once that race for a new word.
+// node, and now and then several at once that race for a new word. It uses either collections of
+// words or the one of items.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "storage/base/random.h"
 #include "tests/sim/collections/collection_history.h"
@@ -15,6 +18,7 @@ namespace trifecta::sim {
 
 struct CollectionWorkload {
   size_t clients = 0;
+  bool items = false;
   // Relative frequencies.
   uint64_t puts = 50, deletes = 20, blocks = 15, increments = 40, inserts = 15;
   uint64_t lookups = 60, searches = 60, counts = 15;
@@ -41,6 +45,11 @@ class CollectionClient {
   void Begin();
   CollectionRequest Draw(Verb verb);
   void DrawSearch(CollectionRequest* request);
+  void DrawItemSearch(CollectionRequest* request);
+  Value DrawItem(const std::string& unique);
+  // Sends the search, and for items then those of its further pages.
+  void Search(CollectionRequest request);
+  std::span<const std::string_view> names() const;
   void Race(Verb first, Verb others);
   void Replace();
   // Sends the request to any node.

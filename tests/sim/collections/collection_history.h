@@ -7,15 +7,21 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "storage/base/key.h"
 #include "storage/base/page.h"
+#include "storage/match/item_query.h"
 #include "tests/sim/history.h"
 
 namespace trifecta::sim {
+
+// The others hold words.
+inline constexpr std::string_view kItemsCollection = "stock";
 
 enum class Verb : uint8_t {
   kPut,
@@ -42,11 +48,14 @@ struct CollectionRequest {
   std::vector<std::string> words{};    // several only in a put; the prefix of a search or count
   std::optional<Generation> hidden{};  // the unpublished generation to load or publish
   uint64_t weight = kNoWeight;
-  Value value{};  // of a put or insert; no other request has the same
+  Value value{};  // of a put, an insert, or an increment that may create an item; unique
   storage::Order order = storage::Order::kAscending;
   size_t limit = 1'000;
   bool fold = false;
   unsigned typos = 0;
+  std::shared_ptr<const storage::ItemQuery> items{};  // of a search of items; its prefix is empty
+  std::string after{};  // the last ID of the previous page of items, and its weight
+  uint64_t after_weight = 0;
   size_t node = 0;
   Millis deadline = 0;
 

@@ -87,5 +87,13 @@ TEST_CASE("a failed insert that is retried as an add overwrites the winner") {
             [](Flaws* flaws) { flaws->blind_retry = true; });
 }
 
+TEST_CASE("a replica that searches items alone shows old texts and weights, and misses new ones") {
+  Scenario scenario = OverBadLinks();
+  scenario.collections.items = true;
+  scenario.collections.insert_races = scenario.collections.block_races = 0;
+  MustBreak(GENERATE(Rule::kValueLost, Rule::kWrongWeight, Rule::kItemMissed), scenario,
+            [](Flaws* flaws) { flaws->trusts_own_store = true; });
+}
+
 }  // namespace
 }  // namespace trifecta::sim

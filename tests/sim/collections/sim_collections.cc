@@ -192,10 +192,11 @@ Status SimCollections::Put(const CollectionRequest& request, const std::string& 
 
 Status SimCollections::Increment(CollectionRequest* request, const std::string& lead) {
   const std::string key = lead + request->words.front();
-  const replication::WordIncrement increment{key, 1, {}};
+  const replication::WordIncrement increment{key, 1, {}, {}, request->value};
+  const bool existing = request->name == kItemsCollection && request->value.empty();
   std::vector<Lookup> before, after;
-  TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements({&increment, 1}, false, request->deadline,
-                                                        node_.stamper(), run_, &before, &after));
+  TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
+      {&increment, 1}, existing, request->deadline, node_.stamper(), run_, &before, &after));
   if (after.front().known) request->entries.Add({key, after.front()});
   if (flaws_.increment_adds && after.front().live()) return Put(*request, lead, Verb::kPut);
   return Status::Ok();
@@ -245,16 +246,21 @@ Status SimCollections::Read(CollectionRequest* request, const std::string& lead)
 
 // As daemon/coordinator/search_router.cc does.
 Status SimCollections::Search(CollectionRequest* request, const std::string& prefix) {
+  const std::string after = request->after.empty() ? "" : prefix + request->after;
   const storage::SearchOptions search{.prefix = prefix,
-                                      .after = {},
+                                      .after = after,
                                       .limit = request->limit,
                                       .order = request->order,
+                                      .after_weight = request->after_weight,
                                       .fold = request->fold,
-                                      .typos = request->typos};
+                                      .typos = request->typos,
+                                      .items = request->items};
   const auto agreement =
       replication::SearchOwnStore(*node_.view(), node_.store(), node_.lost(), &node_.digests(),
                                   search, Consistency::kQuorum, &request->entries);
-  if (agreement && ReplicasAgree(*agreement, request->deadline)) return Status::Ok();
+  if (agreement && (flaws_.trusts_own_store || ReplicasAgree(*agreement, request->deadline))) {
+    return Status::Ok();
+  }
   const auto merge = std::make_shared<replication::SearchOperation>(
       search, false, Consistency::kQuorum, request->deadline);
   TRIFECTA_RETURN_IF_ERROR(Await(merge));
