@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: demo.sh BIN_DIR
-# `./dev demo`: starts three nodes, loads phrases, searches them, and kills a node. On a terminal the
-# cluster then runs until Ctrl-C.
+# `./dev demo`: starts three nodes, loads Debian's packages, searches them, and kills a node. On a
+# terminal the cluster then runs until Ctrl-C.
 set -euo pipefail
 bin=$(realpath "${1:?usage: demo.sh BIN_DIR}")
 tests=$(dirname "$(realpath "$0")")
@@ -23,11 +23,11 @@ show() {
 
 # Like show, without the CLI's hint on how to get the next page.
 search() {
-  echo "\$ trifecta search $1"
-  eval "trifecta --quiet search $1"
+  echo "\$ trifecta -C packages search $1"
+  eval "trifecta --quiet -C packages search $1"
 }
 
-say "Start three nodes. Each word is stored on all three."
+say "Start three nodes. Each item is stored on all three."
 start_node 1
 start_node 2 1
 start_node 3 1
@@ -35,33 +35,34 @@ export TRIFECTA_NODES=${addresses[1]},${addresses[2]},${addresses[3]}
 trifecta health --wait 2m >/dev/null
 show "trifecta cluster nodes"
 
-say "Load WordNet's phrases, weighted by how often its definitions use them."
-"$tests/demo_phrases.sh" >phrases.tsv
-show "trifecta load --progress none phrases.tsv"
+say "Load Debian's packages, weighted by how many others depend on them."
+"$tests/demo_packages.sh" >packages.ndjson
+show "trifecta -C packages load --progress none packages.ndjson"
 
-say "Complete a prefix. The highest weights come first."
-search "compu --weights -n 3"
+say "Find them by the beginning of any word of name or description, in any order."
+search "'control revis' -n 2"
 
-say "Ignore case and correct a typo."
-search "'untied st' --fold --typos auto --weights -n 3"
+say "Typos are corrected, and tags filter."
+search "'compresion fast' -n 2"
+search "gnu --tag section=shells -n 1"
 
 say "Kill the first node. Searches and writes continue on the other two."
 echo "\$ kill -9 ${pids[1]}"
 kill_node 1
-search "'south a' --fold --weights -n 3"
-show "trifecta add --weight 500 'South Atlantic Ocean'"
+search "'shell bourne' -n 1"
+show "trifecta -C packages add 'trifecta - distributed autocomplete database' --id trifecta"
 wait_until is_down 1 2
 show "trifecta cluster nodes"
 
-say "Restart it. Its results include the word that was added while it was down."
+say "Restart it. Its results include the package that was added while it was down."
 start_node 1 2
 trifecta health --wait 2m >/dev/null
-search "'south a' --fold --weights -n 3 --node ${addresses[1]}"
+search "'database autocomp' -n 1 --node ${addresses[1]}"
 
 [[ -t 0 && -t 1 ]] || exit 0
 trap 'echo; exit 0' INT
 say "The cluster is running. Press Ctrl-C to stop it and delete its data."
-echo "Status page and search box: http://${addresses[1]}/"
+echo "Status page and search box: http://${addresses[1]}/#collection=packages"
 echo "In another terminal:"
-printf '  %q --node %s search -i new\n' "$bin/trifecta" "${addresses[1]}"
+printf '  %q --node %s -C packages search -i edit\n' "$bin/trifecta" "${addresses[1]}"
 wait

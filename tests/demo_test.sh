@@ -28,13 +28,24 @@ echo "without a terminal, the demo fits two screens and exits"
 TRIFECTA_NODES=unused.invalid TRIFECTAD_LEXICON=x tests/demo.sh "$bin" </dev/null >"$output" 2>&1 ||
   fail "exit status $?"
 (($(wc -l <"$output") <= 50)) || fail "the output is longer than 50 lines"
-[[ $(first_result compu) == $'computer\t'* ]] || fail "the heaviest completion is not first"
-[[ $(first_result untied) == $'United States\t'* ]] || fail "the typo is not corrected"
-grep -q $'^South America\t' <(grep -A2 '^\$ kill -9' "$output") || fail "no result after the kill"
-[[ $(first_result --node) == $'South Atlantic Ocean\t500' ]] || fail "the missed write is not found"
+[[ $(first_result 'compresion fast') == libzstd1* ]] || fail "the typo is not corrected"
+[[ $(first_result section=shells) == bash* ]] || fail "the tag does not filter"
+[[ $(first_result 'shell bourne') == bash* ]] || fail "no result after the kill"
+[[ $(first_result --node) == 'trifecta - '* ]] || fail "the missed write is not found"
 check_cleaned_up
 
-echo "on a terminal, the cluster serves until Ctrl-C"
+echo "without apt's lists, the data set is the installed packages"
+mkdir "$scratch/empty"
+echo "Dir::State::Lists \"$scratch/empty\";" >"$scratch/apt.conf"
+export APT_CONFIG=$scratch/apt.conf
+if dpkg-query --show dpkg >/dev/null 2>&1; then
+  tests/demo_packages.sh >"$output" 2>&1
+  grep -q 'only installed packages' "$output" || fail "the fallback is not reported"
+  grep -q '^{"id":"dpkg",' "$output" || fail "an installed package is missing"
+fi
+
+echo "on a terminal, and without any packages, the cluster serves a sample until Ctrl-C"
+export DPKG_ADMINDIR=$scratch/empty
 mkfifo "$scratch/keyboard"
 exec {keyboard}<>"$scratch/keyboard"
 : >"$output"
@@ -47,7 +58,8 @@ until page=$(grep -oE 'http://127\.0\.0\.1:[0-9]+/' "$output"); do
   sleep 0.1
 done
 [[ $(curl -fsS "$page") == *'<html'* ]] || fail "the status page is not served"
-[[ $(curl -fsS "${page}search?q=compu&limit=1&consistency=all") == *'["computer"]'* ]] ||
+grep -q 'a small sample' "$output" || fail "the fallback is not reported"
+[[ $(curl -fsS "${page}api/v1/collections/packages/search?q=revis&consistency=all") == *'["git - '* ]] ||
   fail "not all nodes are serving"
 printf '\003' >&"$keyboard"
 wait "$terminal" || fail "exit status $? after Ctrl-C"

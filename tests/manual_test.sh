@@ -7,6 +7,7 @@
 #   ```console  each "$ " line must succeed and print exactly the lines below it to standard output
 #
 # CHECK is a program that runs after the page's examples, in its directory and with its nodes.
+# The variable PAGE has the page's path.
 # In a man page, the EXAMPLES section is read like a console block. TRIFECTA_BIN is the directory of
 # the programs. Exits with 77 if namespaces are not available.
 set -euo pipefail
@@ -32,7 +33,10 @@ if [[ ${1-} != --inside ]]; then
   ((EUID == 0)) || isolate+=(--map-root-user)
   "${isolate[@]}" true 2>/dev/null || exit 77
   (($#)) || set -- README.md man/trifecta.7 \
-    docs/{getting-started,concepts,collections,search,search-keys,guarantees,operations}.md \
+    docs/{getting-started,concepts,collections,items,search,search-keys,guarantees,operations}.md \
+    docs/recipes/city-picker.md=tests/recipes/test_city_picker.py \
+    docs/recipes/product-search.md=tests/recipes/test_product_search.py \
+    docs/recipes/trending-queries.md=tests/recipes/test_trending_queries.py \
     docs/recipes/mentions.md=tests/recipes/test_mentions.py \
     docs/recipes/url-shortener.md=tests/recipes/test_url_shortener.py
   scratch=$(mktemp -d)
@@ -47,7 +51,7 @@ fi
 IFS='=' read -r page check <<<"$2"
 bin=$TRIFECTA_BIN
 unset "${!TRIFECTA_@}" "${!TRIFECTAD_@}"
-export TRIFECTA_CONFIG=/dev/null TRIFECTAD_CONFIG=/dev/null
+export TRIFECTA_CONFIG=/dev/null TRIFECTAD_CONFIG=/dev/null PYTHONDONTWRITEBYTECODE=1
 ip link set lo up
 mkdir "$TMPDIR/clone"
 cd "$TMPDIR/clone"
@@ -60,6 +64,7 @@ ${root@Q}/dev help | grep "^  \$1 " >/dev/null || exit
 [[ \$1 != build ]] || { mkdir -p build/release && ln -s ${bin@Q} build/release/bin; }
 END
 chmod +x dev
+ln -s "$root/tests" tests
 # A page that has the reader build the programs must also put them on the PATH.
 grep -q '^\./dev build' "$root/$page" || PATH=$bin:$PATH
 
@@ -107,4 +112,4 @@ for line in "${lines[@]}"; do
   esac
 done </dev/null
 ((blocks > 0)) || fail "no examples found"
-[[ -z $check ]] || "$root/$check"
+[[ -z $check ]] || PAGE=$page "$root/$check"
