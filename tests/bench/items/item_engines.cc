@@ -112,15 +112,20 @@ class ItemStore {
   storage::Page page_;
 };
 
-// Waits until the background threads of this process are idle.
+// Waits until the background threads of this process have been idle for longer than the indexer
+// of recent writes ever pauses.
 void AwaitBackgroundWork() {
-  double before = -1;
-  test::Await(
-      [&] {
-        const double now = static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
-        return now - std::exchange(before, now) < 0.002;
-      },
-      std::chrono::seconds(30));
+  constexpr double kWindowSeconds = 0.5;
+  constexpr std::clock_t kIdleTicks = CLOCKS_PER_SEC / 200;
+  Timer window;
+  std::clock_t before = std::clock();
+  const auto idle = [&] {
+    if (window.Seconds() < kWindowSeconds) return false;
+    window = Timer();
+    const std::clock_t now = std::clock();
+    return now - std::exchange(before, now) < kIdleTicks;
+  };
+  if (!test::Await(idle, std::chrono::seconds(30))) Die("the store is still busy after 30 s");
 }
 
 // `count` random items, each with a slightly greater weight, as after some clicks.

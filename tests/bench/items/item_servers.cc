@@ -231,6 +231,8 @@ void CompareRelevance(const ItemSet& set, const LoadedCluster& cluster,
   const Searches searches = DrawSearches(set.items, run->searches);
   const Relevance ours =
       MeasureRelevance("Trifecta", cluster.ports()[0], TrifectaApi("&limit=5"), searches, run);
+  MeasureRelevance("Trifecta, `typos=2`", cluster.ports()[0], TrifectaApi("&limit=5&typos=2"),
+                   searches, run);
   if (meilisearch == nullptr) return;
   const SearchApi api = MeilisearchApi("&limit=5");
   const Relevance usual = MeasureRelevance("Meilisearch", meilisearch->port(), api, searches, run);
