@@ -34,6 +34,9 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
                   StrCat("collection '", collection.name, "' is of type ",
                          NameOf(record.settings.type), " and has no ", NameOf(collection.type)));
   }
+  if (access >= Access::kChangeWords && !collection.generation) {
+    TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
+  }
   return Scope{collection.name, LeadOfWords(collection.name, generation),
                generation,      record.settings,
                leased.until,    record.exists};
@@ -176,6 +179,8 @@ Result<bool> Collections::Create(const std::string& name, const CollectionSettin
     TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, {record->generation, true, settings}}, options));
     record = catalog_.Read(name, options);  // a concurrent creation may have won
     if (!record.ok()) return AfterPartStored(record.status());
+  } else {
+    TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(*record));
   }
   if (!record->exists || record->settings == settings) return created;
   return Status(StatusCode::kConflict,

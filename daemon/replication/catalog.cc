@@ -56,6 +56,14 @@ std::string_view NameOf(CollectionType type) {
   return type == CollectionType::kItems ? "items" : "words";
 }
 
+Status CheckOnQuorum(const CatalogRecord& record) {
+  if (record.on_quorum) return Status::Ok();
+  return Status(StatusCode::kUnavailable,
+                "cannot store the collection's catalog record on a quorum of its replicas; check "
+                "the nodes for full disks")
+      .WithNothingDone();
+}
+
 std::string CatalogKey(std::string_view name) { return StrCat(kCatalogLead, name); }
 
 WordState EncodeRecord(const CatalogRecord& record) {
@@ -118,13 +126,14 @@ Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view>
   for (const uint32_t place : divergent) entries.emplace_back(keys[place], states[place]);
   // Read repair would count a replica whose disk is full, and words could then be acknowledged in a
   // generation that other readers do not see. Without a write quorum, every replica has to answer.
-  if (static NoStamper stamper; !StoreRecords(entries, deadline, &stamper, run).ok()) {
-    for (const uint32_t place : divergent) {
-      const auto read = std::make_shared<LookupOperation>(keys[place], Consistency::kAll, deadline);
-      TRIFECTA_RETURN_IF_ERROR(run(read));
-      TRIFECTA_RETURN_IF_ERROR(read->status());
-      states[place] = read->lookup();
-    }
+  if (static NoStamper stamper; StoreRecords(entries, deadline, &stamper, run).ok()) {
+    divergent.clear();
+  }
+  for (const uint32_t place : divergent) {
+    const auto read = std::make_shared<LookupOperation>(keys[place], Consistency::kAll, deadline);
+    TRIFECTA_RETURN_IF_ERROR(run(read));
+    TRIFECTA_RETURN_IF_ERROR(read->status());
+    states[place] = read->lookup();
   }
   std::vector<CatalogRecord> records;
   records.reserve(states.size());
@@ -133,6 +142,7 @@ Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view>
     if (!record.ok()) return record.status();
     records.push_back(*record);
   }
+  for (const uint32_t place : divergent) records[place].on_quorum = false;
   return records;
 }
 

@@ -40,9 +40,14 @@ struct CatalogRecord {
   Generation generation = 0;
   bool exists = false;
   CollectionSettings settings{};
+  // Not stored. False if ReadRecords could not write the record to a quorum.
+  bool on_quorum = true;
 
   auto operator<=>(const CatalogRecord&) const = default;
 };
+
+// Fails if a later read might not find `record`, and so not what is written to its generation.
+Status CheckOnQuorum(const CatalogRecord& record);
 
 struct NamedRecord {
   std::string name;
@@ -65,7 +70,8 @@ std::string GenerationToken(std::string_view name, Generation generation);
 Result<Generation> ParseGenerationToken(std::string_view name, std::string_view token);
 
 // Reads a quorum of each record, and writes those that differ to a quorum before it returns, so
-// that no later read sees an older one. `deadline` is absolute.
+// that no later read sees an older one. If that fails, as on full disks, all replicas are read and
+// the records are not `on_quorum`. `deadline` is absolute.
 Result<std::vector<CatalogRecord>> ReadRecords(std::span<const std::string_view> names,
                                                Millis deadline, const RunOperation& run);
 // Merges the records, whose names are distinct, into a write quorum. After a failure they may still

@@ -160,11 +160,14 @@ TEST_CASE("A record is on a quorum before it is used, though a replica that was 
         StatusCode::kUnavailable);
 }
 
-TEST_CASE("Records that differ can be read while most disks are full") {
+TEST_CASE("Records that differ can be read, but allow no write, while most disks are full") {
   MiniCluster cluster;
   Hold(&cluster, {1}, CatalogKey("shop"), EncodeRecord(kFirstRecord));
   for (const NodeNumber node : Nodes{2, 3}) StoreOf(&cluster, node)->TakeDeletionsOnly();
-  CHECK(RecordOn(&cluster, 1, "shop") == kFirstRecord);
+  const CatalogRecord record = RecordOn(&cluster, 1, "shop");
+  CHECK(EncodeRecord(record) == EncodeRecord(kFirstRecord));
+  CHECK(CheckOnQuorum(record).nothing_done());
+  CHECK(CheckOnQuorum(kFirstRecord).ok());
 }
 
 TEST_CASE("A lease runs from the start of its read, and ends before a drop is acknowledged") {

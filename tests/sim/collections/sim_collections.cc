@@ -101,7 +101,7 @@ Result<LeasedRecord> SimCollections::Fetch(const std::string& name, bool create,
   Result<CatalogRecord> record = ReadRecord(name, deadline);
   if (!record.ok()) return record.status();
   if (create && !record->exists) {
-    record->exists = true;
+    record->exists = record->on_quorum = true;
     if (!flaws_.no_creation) TRIFECTA_RETURN_IF_ERROR(WriteRecord({name, *record}, deadline));
   }
   leases_.Note(name, *record, began);
@@ -129,6 +129,9 @@ Result<SimCollections::Scope> SimCollections::Resolve(CollectionRequest* request
   request->generation = generation;
   request->not_found = !leased->record.exists && !request->hidden;
   if (request->not_found) return Status(StatusCode::kCollectionNotFound, "it does not exist");
+  if (WritesWords(request->verb) && !request->hidden) {
+    TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(leased->record));
+  }
   const std::string name = flaws_.short_names ? request->name.substr(0, 4) : request->name;
   return Scope{LeadOfWords(name, generation), leased->until};
 }
