@@ -131,7 +131,7 @@ Value CollectionClient::DrawItem(const std::string& unique) {
   return EncodeItem(item);
 }
 
-void CollectionClient::Search(CollectionRequest request) {
+void CollectionClient::Search(const CollectionRequest& request) {
   Send(request, [this, request](const CollectionRequest& ended) {
     const storage::Page& page = ended.entries;
     if (!ended.items || ended.outcome != Outcome::kOk || page.size() < ended.limit ||
@@ -145,7 +145,7 @@ void CollectionClient::Search(CollectionRequest request) {
     storage::ItemMatcher matcher(ended.items.get(), ended.typos);
     next.items = ended.items->After({matcher.ErrorsOf({next.after, last.value.bytes()}).value_or(0),
                                      TextLengthOf(next.after, last.value.bytes())});
-    Search(std::move(next));
+    Search(next);
   });
 }
 

@@ -48,7 +48,7 @@ class CollectionClient {
   void DrawItemSearch(CollectionRequest* request);
   Value DrawItem(const std::string& unique);
   // Sends the search, and for items then those of its further pages.
-  void Search(CollectionRequest request);
+  void Search(const CollectionRequest& request);
   std::span<const std::string_view> names() const;
   void Race(Verb first, Verb others);
   void Replace();

@@ -254,11 +254,12 @@ TEST_CASE("An I/O error while a manifest is written is passed on as such") {
 }
 
 TEST_CASE(
-    "A manifest has version 2 exactly if it names a file of format 2 or a bound with a lead") {
+    "A manifest has version 2 exactly if it names a file above format 1 or a bound with a lead") {
   Manifest manifest = Sample();
   manifest.tablets[1].low = " ";
   CHECK(EncodeManifest(manifest)[8] == 1);
   SECTION("a base file") { manifest.tablets[1].format = kExtendedBaseFormat; }
+  SECTION("a base file with items") { manifest.tablets[1].format = kIndexedBaseFormat; }
   SECTION("a tablet's bound") { manifest.tablets[1].low = "\x02shop"; }
   SECTION("the start of a lost range") { manifest.lost = {{"\x02", ""}}; }
   SECTION("the end of a lost range") { manifest.lost = {{"", "\x02"}}; }
@@ -267,7 +268,7 @@ TEST_CASE(
   CHECK(*DecodeManifest(bytes) == manifest);
   bytes[8] = 1;
   CHECK_FALSE(DecodeManifest(Sealed(bytes)).ok());
-  manifest.tablets[0].format = 3;
+  manifest.tablets[0].format = kIndexedBaseFormat + 1;
   CHECK_FALSE(DecodeManifest(EncodeManifest(manifest)).ok());
 }
 
