@@ -117,6 +117,11 @@ cron() {
 prepare() {
   case $section:$1 in
     'Three machines:db1# trifectad --check-config') for n in 1 2 3; do configure "db$n"; done ;;
+    'Three machines:$ trifecta cluster-status')
+      # The cluster may have been healthy before the last node asked to join.
+      until (($(trifecta cluster nodes | grep -c ' up') == 3)); do sleep 0.2; done
+      is_healthy
+      ;;
     'Adding a machine:db4# trifectad --check-config') configure db4 ;;
     'A machine is lost:db3# '*)
       lose db3
