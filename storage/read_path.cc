@@ -141,13 +141,7 @@ Status ReadPath::Search(const SearchOptions& options, Page* page) const {
   const size_t limit = std::min(options.limit, kPageEntriesMax);
   Epoch::Guard guard(layers_->epoch());
   const View& now = layers_->view();
-  if (options.items != nullptr) {
-    if (!IsLeadOfNamedWords(options.prefix)) return Status::Ok();
-    ItemSearch search(now, options, limit);
-    Status status = health_->Note(search.Fill(page));
-    if (search.wants_checkpoint()) suggest_checkpoint_();
-    return status;
-  }
+  if (options.items != nullptr) return SearchItems(now, options, limit, page);
   const bool counts_hold = CountsHold(now);
   if (options.order == Order::kRanked && !RankedSearch::IsByBytes(now, options)) {
     return health_->Note(
@@ -155,6 +149,19 @@ Status ReadPath::Search(const SearchOptions& options, Page* page) const {
   }
   return health_->Note((options.order == Order::kDescending ? SearchDown : SearchUp)(
       now, counts_hold, options, limit, page));
+}
+
+Status ReadPath::SearchItems(const View& view, const SearchOptions& options, size_t limit,
+                             Page* page) const {
+  if (!IsLeadOfNamedWords(options.prefix)) return Status::Ok();
+  const std::optional<uint64_t> changes = layers_->cache()->ChangesUnder(options.prefix);
+  std::string key = ItemCache::KeyOf(options, limit, view.freezes);
+  if (changes && item_cache_.Find(key, *changes, page)) return Status::Ok();
+  ItemSearch search(view, options, limit);
+  Status status = health_->Note(search.Fill(page));
+  if (search.wants_checkpoint()) suggest_checkpoint_();
+  if (changes && status.ok()) item_cache_.Keep(std::move(key), *changes, *page);
+  return status;
 }
 
 Result<uint64_t> ReadPath::CountWithin(const WordRange& range) const {

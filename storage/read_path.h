@@ -11,6 +11,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
 #include "storage/base/word_range.h"
+#include "storage/item_cache.h"
 #include "storage/layers.h"
 #include "storage/match/deadline.h"
 #include "storage/store.h"
@@ -32,6 +33,8 @@ class ReadPath {
 
  private:
   Result<Lookup> GetFromAll(const View& view, std::string_view word) const;
+  Status SearchItems(const View& view, const SearchOptions& options, size_t limit,
+                     Page* page) const;
   // Where nothing is known to be wrong with what memtables say of the count of live words.
   bool CountsHold(const View& view) const { return view.counts_hold && !health_->unsure(); }
   // Once the store is unsure (StoreHealth::unsure).
@@ -40,6 +43,7 @@ class ReadPath {
   const Layers* const layers_;
   StoreHealth* const health_;
   const std::function<void()> suggest_checkpoint_;
+  mutable ItemCache item_cache_;
 };
 
 }  // namespace trifecta::storage

@@ -231,6 +231,13 @@ void ResultCache::KeepStates(const Ticket& ticket, const Page& page) {
   kept.busy.clear(kRelease);
 }
 
+std::optional<uint64_t> ResultCache::ChangesUnder(std::string_view lead) const {
+  const uint64_t groups = groups_.load(kAcquire);
+  const uint64_t changes = changes_[CounterOf(HashBytes(lead), 0)].load(kAcquire);
+  if (groups % 2 != 0 || groups_.load(kAcquire) != groups) return std::nullopt;
+  return changes;
+}
+
 void ResultCache::Touch(std::span<const Entry> entries) {
   std::string_view lead;
   uint64_t lead_hash = 0, before = 0;

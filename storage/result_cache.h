@@ -22,6 +22,7 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -68,6 +69,9 @@ class ResultCache {
   // Caches the states that were looked up for the results of that Find, if it was a hit and they
   // fit.
   void KeepStates(const Ticket& ticket, const Page& page);
+
+  // A number that every write under `lead` changes. Nothing while a group is being applied.
+  std::optional<uint64_t> ChangesUnder(std::string_view lead) const;
 
   // Called by the writer, in this order: BeginGroup, Touch for all entries written, EndGroup.
   void BeginGroup() { groups_.fetch_add(1); }

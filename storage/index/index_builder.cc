@@ -105,6 +105,7 @@ class CollectionIndexBuilder {
   // By token, in sorted order.
   std::string token_bytes_;
   std::vector<uint32_t> token_ends_ = {0};
+  std::vector<uint64_t> heads_;
   std::vector<uint8_t> shared_;        // with the previous token
   std::vector<uint32_t> rank_begins_;  // in ranks_
   std::vector<uint32_t> ranks_;
@@ -172,6 +173,7 @@ void CollectionIndexBuilder::Invert(const std::vector<Posting>& postings) {
   std::string_view previous;
   for (const Sorted& one : sorted) {
     const std::string_view token = tokens_[one.token];
+    if (shared_.size() % kTokensPerHead == 0) heads_.push_back(one.head);
     token_ends_.push_back(static_cast<uint32_t>(token_bytes_.append(token).size()));
     shared_.push_back(static_cast<uint8_t>(SharedLength(std::exchange(previous, token), token)));
     tag_count_ += token.front() == kTagTokenMark ? 1 : 0;
@@ -241,6 +243,7 @@ void CollectionIndexBuilder::AppendTo(std::string* index) {
     PutFixed(index, ranked_[rank].weight);
     PutFixed(index, static_cast<uint16_t>(ranked_[rank].length));
   }
+  PutArray(heads_, index);
   PutArray(token_ends_, index);
   PutArray(shared_, index);
   index->append(token_bytes_);

@@ -14,6 +14,10 @@ inline constexpr char kTagTokenMark = '\x01';
 // most this many lists.
 inline constexpr uint32_t kListsPerPrefixMax = 16;
 
+// The first eight bytes of every such token are repeated in a dense array, which a lookup searches
+// first. That saves most of its cache misses.
+inline constexpr uint32_t kTokensPerHead = 16;
+
 // The weight (u64) and text length (u16) of every such rank are stored, to end searches early.
 inline constexpr uint32_t kRanksPerBound = 256;
 inline constexpr size_t kRankBoundBytes = 10;

@@ -60,6 +60,7 @@ std::optional<ItemIndex> ItemIndex::Find(std::string_view bytes, std::string_vie
   const auto token_bytes = from.Fixed<uint32_t>();
   const auto list_bytes = from.Fixed<uint32_t>();
   index.bounds_ = from.Bytes((items + kRanksPerBound - 1) / kRanksPerBound * kRankBoundBytes);
+  index.heads_ = from.Bytes((tokens + kTokensPerHead - 1) / kTokensPerHead * sizeof(uint64_t));
   index.token_ends_ = from.Bytes((tokens + 1) * sizeof(uint32_t));
   index.shared_ = from.Bytes(tokens);
   index.token_bytes_ = from.Bytes(token_bytes);
@@ -86,11 +87,26 @@ std::string_view ItemIndex::Token(uint32_t i) const {
 
 uint32_t ItemIndex::LowerBound(std::string_view token) const {
   const uint64_t head = WordHead(token);
-  return FirstNotBefore(tokens_, [&](uint32_t i) {
-    const std::string_view other = Token(i);
-    const uint64_t other_head = WordHead(other);
-    return other_head != head ? other_head < head : other < token;
-  });
+  const auto head_at = [this](uint32_t i) {
+    return LoadFixed<uint64_t>(heads_.data() + i * sizeof(uint64_t));
+  };
+  const auto heads = static_cast<uint32_t>(heads_.size() / sizeof(uint64_t));
+  const uint32_t low = FirstNotBefore(heads, [&](uint32_t i) { return head_at(i) < head; });
+  uint32_t high = low;
+  if (low < heads && head_at(low) == head) {
+    high += FirstNotBefore(heads - low, [&](uint32_t i) { return head_at(low + i) == head; });
+  }
+  const uint32_t first = low == 0 ? 0 : (low - 1) * kTokensPerHead;
+  const auto end =
+      static_cast<uint32_t>(std::min<uint64_t>(uint64_t{high} * kTokensPerHead, tokens_));
+  // The next steps need these lines too, and their misses can overlap.
+  __builtin_prefetch(shared_.data() + first);
+  __builtin_prefetch(list_ends_.data() + size_t{end} * sizeof(uint32_t));
+  return first + FirstNotBefore(end - first, [&](uint32_t i) {
+           const std::string_view other = Token(first + i);
+           const uint64_t other_head = WordHead(other);
+           return other_head != head ? other_head < head : other < token;
+         });
 }
 
 uint32_t ItemIndex::EndOfPrefix(uint32_t first, uint32_t end, size_t bytes) const {

@@ -61,8 +61,8 @@ class ItemIndex {
   void AppendRange(uint32_t first, size_t bytes, std::vector<PostingList>* lists) const;
 
   uint32_t items_ = 0, tokens_ = 0, unions_ = 0;
-  std::string_view bounds_, token_ends_, shared_, token_bytes_, union_keys_, list_ends_, lists_,
-      places_;
+  std::string_view bounds_, heads_, token_ends_, shared_, token_bytes_, union_keys_, list_ends_,
+      lists_, places_;
 };
 
 }  // namespace trifecta::storage

@@ -64,14 +64,23 @@ constexpr auto kLetterRanges = [] {
   });
 }();
 
-bool IsAsciiDigit(char32_t letter) { return letter >= '0' && letter <= '9'; }
+constexpr bool IsAsciiDigit(char32_t letter) { return letter >= '0' && letter <= '9'; }
+
+constexpr auto kAsciiKinds = [] {
+  using enum LetterKind;
+  std::array<LetterKind, 0x80> kinds{};
+  for (char32_t letter = 0; letter < kinds.size(); ++letter) {
+    const bool is_letter = (letter >= 'a' && letter <= 'z') || IsAsciiDigit(letter);
+    kinds[letter] = is_letter ? kLetter : letter <= ' ' ? kSpace : kPunctuation;
+  }
+  kinds['+'] = kinds['#'] = kSuffix;
+  kinds['\''] = kApostrophe;
+  return kinds;
+}();
 
 LetterKind KindOfLetter(char32_t letter) {
   using enum LetterKind;
-  if ((letter >= 'a' && letter <= 'z') || IsAsciiDigit(letter)) return kLetter;
-  if (letter <= ' ') return kSpace;
-  if (letter == '+' || letter == '#') return kSuffix;
-  if (letter < 0x80) return letter == '\'' ? kApostrophe : kPunctuation;
+  if (letter < kAsciiKinds.size()) return kAsciiKinds[letter];
   const auto* const range = std::ranges::lower_bound(kLetterRanges, letter, {}, &LetterRange::last);
   return range != kLetterRanges.end() && range->first <= letter ? range->kind : kLetter;
 }
@@ -79,12 +88,12 @@ LetterKind KindOfLetter(char32_t letter) {
 // Calls `visit(letter, kind, begin, end)` for each folded letter, with the bytes of its character.
 // Text that is not valid UTF-8 ends at its first byte beyond ASCII.
 template <typename Visit>
-void VisitLetters(std::string_view text, const Visit& visit) {
+void VisitLetters(std::string_view text, Visit visit) {
   bool is_validated = false;
   for (size_t begin = 0; begin < text.size();) {
-    if (const auto byte = static_cast<uint8_t>(text[begin]); byte < 0x80) {
+    if (const auto byte = static_cast<uint8_t>(text[begin]); byte < 0x80) [[likely]] {
       const char32_t letter = FoldTable::FoldAscii(byte);
-      visit(letter, KindOfLetter(letter), begin, begin + 1);
+      visit(letter, kAsciiKinds[letter], begin, begin + 1);
       ++begin;
       continue;
     }
@@ -98,13 +107,20 @@ void VisitLetters(std::string_view text, const Visit& visit) {
   }
 }
 
-void AppendLetter(char32_t letter, std::string* to) {
-  if (letter < 0x80) return to->push_back(static_cast<char>(letter));
-  const int following = letter < 0x800 ? 1 : letter < 0x10000 ? 2 : 3;
-  to->push_back(static_cast<char>(0xff80 >> following | letter >> 6 * following));
-  for (int i = following - 1; i >= 0; --i) {
-    to->push_back(static_cast<char>(0x80 | (letter >> 6 * i & 0x3f)));
+constexpr size_t kLetterBytesMax = 4;
+
+// Writes the letter as UTF-8, and returns its length.
+inline size_t WriteLetter(char32_t letter, char* to) {
+  if (letter < 0x80) [[likely]] {
+    *to = static_cast<char>(letter);
+    return 1;
   }
+  const size_t following = letter < 0x800 ? 1 : letter < 0x10000 ? 2 : 3;
+  *to++ = static_cast<char>(0xff80 >> following | letter >> 6 * following);
+  for (size_t i = following; i > 0; --i) {
+    *to++ = static_cast<char>(0x80 | (letter >> 6 * (i - 1) & 0x3f));
+  }
+  return following + 1;
 }
 
 // A + or # that does not follow a part is punctuation.
@@ -117,40 +133,53 @@ LetterKind KindAfter(LetterKind previous, LetterKind kind) {
 
 void ItemTerms::Assign(std::string_view text) {
   using enum LetterKind;
-  letters_.clear();
+  constexpr size_t kUsualTerms = 16;
   terms_.clear();
-  sources_.clear();
-  size_t chunk = 0;  // its first term
+  terms_.reserve(kUsualTerms);
+  size_t length = 0, chunk = 0;  // of the letters so far; the first term of the current chunk
   LetterKind previous = kSpace;
-  VisitLetters(text, [&](char32_t letter, LetterKind kind, size_t begin, size_t end) {
-    if (kind == kNothing) {
-      // An accent is highlighted with its letter.
-      if (!sources_.empty() && sources_.back().end == begin) sources_.back().end = end;
-      return;
-    }
-    kind = KindAfter(previous, kind);
-    if (kind == kSpace) {
-      EndChunk(std::exchange(chunk, terms_.size()));
-    } else if (kind != kPunctuation && kind != kApostrophe) {
-      if (kind == kUnspaced || (kind == kLetter && previous != kLetter)) {
-        // Until the chunk ends, `end` holds the number of letters at which the term is cut.
-        const size_t most = kind == kUnspaced ? kUnspacedTermLettersMax : kTermLettersMax;
-        terms_.push_back({static_cast<uint32_t>(letters_.size()), static_cast<uint32_t>(most)});
-      }
-      AppendLetter(letter, &letters_);
-      if (keeps_sources_) {
-        sources_.resize(letters_.size(),
-                        {static_cast<uint32_t>(begin), static_cast<uint32_t>(end)});
-      }
-    }
-    previous = kind;
-  });
-  EndChunk(chunk);
+  // Highlighting a page spends most of its time here.
+  VisitLetters(
+      text, [&](char32_t letter, LetterKind kind, size_t begin,
+                size_t end) __attribute__((always_inline)) {
+        if (kind == kNothing) {
+          // An accent is highlighted with its letter.
+          const bool follows_letter =
+              keeps_sources_ && length > 0 && sources_[length - 1].end == begin;
+          if (follows_letter) sources_[length - 1].end = end;
+          return;
+        }
+        kind = KindAfter(previous, kind);
+        if (kind == kSpace) {
+          EndChunk(std::exchange(chunk, terms_.size()), length);
+        } else if (kind != kPunctuation && kind != kApostrophe) {
+          if (kind == kUnspaced || (kind == kLetter && previous != kLetter)) {
+            // Until the chunk ends, `end` holds the number of letters at which the term is cut.
+            const size_t most = kind == kUnspaced ? kUnspacedTermLettersMax : kTermLettersMax;
+            terms_.push_back({static_cast<uint32_t>(length), static_cast<uint32_t>(most)});
+          }
+          if (length + kLetterBytesMax > letters_.size()) Grow(length + text.size());
+          const size_t first = length;
+          length += WriteLetter(letter, &letters_[length]);
+          // SourceOf reads the first and the last byte of a letter.
+          if (keeps_sources_) {
+            sources_[first] =
+                sources_[length - 1] = {static_cast<uint32_t>(begin), static_cast<uint32_t>(end)};
+          }
+        }
+        previous = kind;
+      });
+  EndChunk(chunk, length);
 }
 
-void ItemTerms::EndChunk(size_t first) {
+void ItemTerms::Grow(size_t bytes) {
+  letters_.resize(2 * bytes + kLetterBytesMax);
+  if (keeps_sources_) sources_.resize(letters_.size());
+}
+
+void ItemTerms::EndChunk(size_t first, size_t length) {
   for (size_t i = first; i < terms_.size(); ++i) {
-    const std::string_view rest = std::string_view(letters_).substr(terms_[i].begin);
+    const std::string_view rest(letters_.data() + terms_[i].begin, length - terms_[i].begin);
     const std::string_view cut = rest.size() <= terms_[i].end ? "" : ShardRoot(rest, terms_[i].end);
     terms_[i].end = terms_[i].begin + static_cast<uint32_t>((cut.empty() ? rest : cut).size());
   }
@@ -174,7 +203,9 @@ std::vector<QueryTerm> TermsOfQuery(std::string_view query) {
       letters = 0;
     }
     if (kind != kLetter || IsAsciiDigit(letter)) terms.back().typos_max = 0;
-    if (letters++ < kTermLettersMax) AppendLetter(letter, &terms.back().text);
+    std::array<char, kLetterBytesMax> bytes{};
+    if (letters++ < kTermLettersMax)
+      terms.back().text.append(bytes.data(), WriteLetter(letter, bytes.data()));
   });
   for (QueryTerm& term : terms) {
     term.typos_max = std::min(term.typos_max, TyposWorthTrying(term.text));

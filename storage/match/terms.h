@@ -34,7 +34,7 @@ class ItemTerms {
   std::string_view operator[](size_t i) const {
     return {letters_.data() + terms_[i].begin, terms_[i].end - terms_[i].begin};
   }
-  // Where in the text the first `bytes` (at least 1) of term i begin and end. Requires kKeep.
+  // Where in the text the first `bytes` (whole letters) of term i begin and end. Requires kKeep.
   std::pair<size_t, size_t> SourceOf(size_t i, size_t bytes) const {
     return {sources_[terms_[i].begin].begin, sources_[terms_[i].begin + bytes - 1].end};
   }
@@ -44,11 +44,12 @@ class ItemTerms {
     uint32_t begin, end;
   };
 
-  // Sets the ends of the terms from `first` on.
-  void EndChunk(size_t first);
+  void Grow(size_t bytes);
+  // Sets the ends of the terms from `first` on, for a chunk that ends at `length` in letters_.
+  void EndChunk(size_t first, size_t length);
 
   const bool keeps_sources_;
-  std::string letters_;          // folded, without spaces and punctuation
+  std::string letters_;          // folded, without spaces and punctuation; then room for more
   std::vector<Extent> terms_;    // in letters_
   std::vector<Extent> sources_;  // per byte of letters_: its character in the text
 };

@@ -28,7 +28,8 @@ uint64_t WeightMaxOf(const Tablet& tablet) {
 }
 
 uint64_t ValueBytesOf(const Tablet& tablet) {
-  return tablet.file == nullptr ? 0 : tablet.file->header().entry_values.bytes;
+  if (tablet.file == nullptr) return 0;
+  return tablet.file->header().entry_values.bytes + tablet.file->header().item_index.bytes;
 }
 
 TabletMap::TabletMap(std::vector<TabletPtr> tablets)

@@ -28,7 +28,7 @@ TabletPtr WithLow(const TabletPtr& tablet, std::string_view low);
 // then.
 uint64_t WeightMaxOf(const Tablet& tablet);
 
-// How much of the tablet's file is values. 0 for a file that cannot be read.
+// How much of the tablet's file is values and their index. 0 for a file that cannot be read.
 uint64_t ValueBytesOf(const Tablet& tablet);
 
 // Any thread.

@@ -39,7 +39,7 @@ double EstimateEntry(std::string_view before, const Entry& entry) {
   const auto suffix = static_cast<double>(entry.word.size() - SharedLength(before, entry.word));
   const double weight = entry.weight == 0 ? 0 : std::bit_width(entry.weight) / 7.0;
   return kEntryBytes + kSuffixShrinks * suffix + weight +
-         static_cast<double>(entry.value.size()) / kValueDiscount + EstimateIndex(entry);
+         (static_cast<double>(entry.value.size()) + EstimateIndex(entry)) / kValueDiscount;
 }
 
 uint64_t CountRange(const Memtable& memtable, std::string_view low, std::string_view end) {

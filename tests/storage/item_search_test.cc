@@ -207,6 +207,40 @@ std::string FoundIds(const Store& store, std::string_view text, size_t limit = 3
   return status.ok() ? StrJoin(ids, " ") : std::string(StatusCodeName(status.code()));
 }
 
+TEST_CASE("a cached page of items answers only the same search, and only until the next write") {
+  ItemModel model(1, 1, 1 << 20);
+  uint64_t time = 0;
+  const auto write = [&](size_t collection, const Item& item, uint64_t weight) {
+    const EntryMap batch = {{ItemLead(collection) + item.id, ItemState(++time, weight, item)}};
+    REQUIRE(test::WriteAll(&model.store(), batch).ok());
+  };
+  // The third search is served by the cache.
+  const auto ids = [&](const SearchOptions& options) {
+    std::array<std::string, 3> found;
+    for (std::string& one : found) {
+      Page page;
+      REQUIRE(model.store().Search(options, &page).ok());
+      for (size_t i = 0; i < page.size(); ++i) one += TextOf(page.word(i));
+    }
+    CHECK((found[0] == found[1] && found[1] == found[2]));
+    return found[2];
+  };
+  const std::string lead = ItemLead(), other_lead = ItemLead(1);
+  write(0, {"a", "New York", {}, {"t=1"}}, 2);
+  write(0, {"b", "York", {}, {"t=2"}}, 1);
+  write(1, {"c", "York"}, 1);
+  CHECK(ids(ItemOptions(lead, "york")) == "ab");
+  CHECK(ids(ItemOptions(other_lead, "york")) == "c");
+  CHECK(ids(ItemOptions(lead, "york", 0, {"t=2"})) == "b");
+  CHECK(ids(ItemOptions(lead, "yrok", 1)) == "ab");
+  CHECK(ids(ItemOptions(lead, "yrok", 0)).empty());
+  SearchOptions first = ItemOptions(lead, "york");
+  first.limit = 1;
+  CHECK(ids(first) == "a");
+  write(0, {"b", "York"}, 3);
+  CHECK(ids(ItemOptions(lead, "york")) == "ba");
+}
+
 TEST_CASE("an index of more than 65,536 items finds its last ranks, and obeys a deadline") {
   const test::TempDir dir;
   const auto store = test::MustOpen({.folder = dir.path(), .background = false});

@@ -104,7 +104,18 @@ class ItemStore {
     return weights;
   }
 
+  // The same with a suffix of punctuation, which has no terms and never recurs.
+  uint64_t TopUncached(std::string_view text) {
+    constexpr std::string_view kDigits = "!$%&()*,-./:;<=>";
+    std::string query = StrCat(text, " ");
+    for (size_t rest = ++searches_; rest > 0; rest /= kDigits.size()) {
+      query.push_back(kDigits[rest % kDigits.size()]);
+    }
+    return Top(query);
+  }
+
  private:
+  size_t searches_ = 0;
   const std::string directory_;
   const std::string lead_ = LeadOfWords("items", 1);
   std::unique_ptr<storage::Store> store_;
@@ -246,14 +257,16 @@ Contender MeasureInfixSuggester(const ItemSet& set, const QueryGroups& groups,
   return lucene;
 }
 
-// The first contender is the reference.
+// The first contender is the reference for peers, and the second, without the cache, for the
+// others.
 void Report(const std::string& set, const std::vector<Contender>& all, ItemRun* run) {
   for (const Contender& contender : all) {
     std::vector<std::string> row = {StrCat(set, ": ", contender.title)};
     for (size_t group = 0; group < kGroups; ++group) {
-      const double time = Median(contender.rounds[group]), base = Median(all[0].rounds[group]);
+      const double time = Median(contender.rounds[group]);
+      const double base = Median(all[contender.is_peer ? 0 : 1].rounds[group]);
       row.push_back(Figure(time, 1));
-      if (&contender == all.data()) continue;
+      if (&contender <= &all[1]) continue;
       const std::string title =
           StrCat(set, ", ", group + 1, group == 0 ? " term: time " : " terms: time ",
                  contender.is_peer ? "/ " + contender.title : contender.title + " / without");
@@ -280,11 +293,13 @@ void MeasureWorst(const std::string& title, const ItemSet& set, ItemStore* store
       if (term.size() >= letters) return std::string(term.substr(0, letters));
     }
   };
+  size_t repeats = 0;  // spaces make each run another query to the cache
   const auto milliseconds = [&](const std::string& query, std::chrono::milliseconds limit) {
     double least = kRequestTimeoutMs * 2;
     for (int attempt = 0; attempt < 3; ++attempt) {
       const Timer timer;
-      const Status status = store->Search(query, 2, Clock::now() + limit);
+      const Status status =
+          store->Search(query + std::string(++repeats % 64, ' '), 2, Clock::now() + limit);
       if (status.code() != StatusCode::kTimeout) Must(status);
       least = std::min(least, timer.Milliseconds());
     }
@@ -317,15 +332,18 @@ void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run) 
   const bool grows = growth.count > 0 && run->Has("growth");
   if (!run->Has("engine") && !run->Has("changed") && !run->Has("worst") && !grows) return;
   const QueryGroups groups = DrawKeystrokes(set.phrases, (run->rounds + 1) * kQueriesPerPass);
-  const auto top = [](ItemStore* store) { return std::bind_front(&ItemStore::Top, store); };
+  const auto uncached = [](ItemStore* store) {
+    return std::bind_front(&ItemStore::TopUncached, store);
+  };
 
   run->Progress(set.name + ": loading the storage engine");
   ItemStore store(run->work.Fresh("store"));
   store.Write(set.items);
   store.Settle();
-  const PerGroup weights = CheckedWeights(groups, top(&store));
+  const PerGroup weights = CheckedWeights(groups, uncached(&store));
   std::unique_ptr<Fts5> fts5;  // outlives the statements in `all`
-  std::vector<Contender> all = {{"Trifecta", 0, false, top(&store)}};
+  std::vector<Contender> all = {{"Trifecta", 0, false, std::bind_front(&ItemStore::Top, &store)},
+                                {"without the cache", 0, false, uncached(&store)}};
 
   ItemStore changed(run->work.Fresh("changed"));
   const size_t changes = std::min(run->changes, set.items.size());
@@ -334,7 +352,7 @@ void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run) 
     changed.Settle();
     changed.Write(Clicked(set.items, changes));
     all.push_back({"with " + Figure(static_cast<double>(changes)) + " changed items", 2, false,
-                   top(&changed)});
+                   uncached(&changed)});
   }
   ItemStore large(run->work.Fresh("large"));
   const std::string large_title = Figure(static_cast<double>(growth.count)) + " items";
@@ -344,7 +362,7 @@ void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run) 
       large.Write(growth.items(begin, std::min(begin + kBatchItems, growth.count)));
     }
     large.Settle();
-    all.push_back({"with " + large_title, 0, false, top(&large)});
+    all.push_back({"with " + large_title, 0, false, uncached(&large)});
   }
   if (run->Has("engine") && run->Has("sqlite")) {
     run->Progress(set.name + ": loading SQLite");
