@@ -214,6 +214,18 @@ test("a form gets the chosen item's id, until the text is edited or the form is 
   }
 });
 
+test('after Back, the box shows the item that the form would submit', async () => {
+  // An unload listener keeps the page out of the back/forward cache.
+  await open({ name: 'city' }, { head: '<script>addEventListener("unload", () => {})</script>',
+    headers: { 'Cache-Control': 'no-store' } });
+  await find('spring');
+  await press(UP + ENTER);
+  await browser.visit(origin + '/submitted');
+  await browser.call('POST', '/back', {});
+  await becomes(`[document.querySelector('input').value, [...new FormData(document.forms[0])]]`,
+    ['Springfield', [['city', 'spi']]]);
+});
+
 test("the page's own input is used, and Enter without a highlighted result submits its text", async () => {
   await open({ label: null }, { inside: '<input name="q" aria-label="Where" placeholder="Anywhere">' });
   assert.deepEqual(await evaluate('[box.querySelectorAll("input").length, input.placeholder]'), [1, 'Anywhere']);

@@ -221,6 +221,21 @@
       this.close();
     }
 
+    /**
+     * After Back, the browser restores the form's value, so the input must show it again.
+     * @param {unknown} state
+     * @param {string} reason
+     */
+    formStateRestoreCallback(state, reason) {
+      const item = reason === 'restore' && typeof state === 'string' ? JSON.parse(state) : null;
+      const restore = () => {
+        this.#setChosen(item);
+        if (item) this.#input.value = item.text;
+      };
+      if (this.#built) restore();
+      else document.addEventListener('DOMContentLoaded', restore);
+    }
+
     /** Searches for the input's text. The popup opens only if the input has the focus. */
     async search() {
       const query = this.#input.value;
@@ -438,7 +453,7 @@
     /** @param {Item | null} item */
     #setChosen(item) {
       this.#chosen = item;
-      this.#internals.setFormValue(item?.id ?? null);
+      this.#internals.setFormValue(item?.id ?? null, item && JSON.stringify(item));
     }
 
     /**
