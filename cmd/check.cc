@@ -96,7 +96,8 @@ std::string SummaryText(const storage::CheckSummary& summary) {
   for (const storage::CollectionSummary& collection : summary.collections) {
     if (collection.has_items) items += collection.words;
   }
-  return StrCat(Thousands(summary.words - items), " words, ",
+  return StrCat(Thousands(summary.words - items),
+                summary.words - items == 1 ? " word, " : " words, ",
                 items > 0 ? Thousands(items) + " items, " : "", Thousands(summary.tombstones),
                 " deleted, in ", summary.files, summary.files == 1 ? " file" : " files", " of ",
                 Bytes(summary.bytes), ": ",
@@ -221,6 +222,11 @@ int RunCheck(Context& context) {
     out.Data(SummaryJson(summary, &faults));
   } else {
     for (const std::string& note : summary.notes) out.Note("note: " + Escaped(note));
+    if (words && listing.collection.empty() &&
+        std::ranges::any_of(summary.collections,
+                            [](const auto& one) { return !one.name.empty(); })) {
+      out.Warn("only the default collection was printed; add -C NAME for each of the others");
+    }
     if (words && !ndjson) WarnOfOmissions(&out, summary, listing.collection);
     std::vector<std::string> lines = CollectionLines(summary);
     lines.push_back(SummaryText(summary));

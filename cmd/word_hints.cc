@@ -47,6 +47,18 @@ void NoteOnUnknownId(Context* context, std::string_view id) {
       StrCat("no item has the id ", Quoted(id), "; 'trifecta search --ids' shows ids"));
 }
 
+void NoteOnBlockInAdvance(Context* context, const std::string& word) {
+  Output& out = context->out();
+  const std::string& collection = context->settings().collection;
+  if (collection.empty() || out.json() || out.quiet()) return;
+  const auto found = context->client().Get(word);
+  if (found.ok() && !found->found && !found->blocked) {
+    out.Note(StrCat("note: no word or id is ", Quoted(word), " yet; items are blocked by id"));
+  } else if (!found.ok() && context->client().problem().code == "collection_not_found") {
+    out.Note(StrCat("note: collection '", collection, "' does not exist, and is created"));
+  }
+}
+
 void NoteOnOtherForm(Context* context, const std::string& word) {
   const std::string other = FindFolded(context, word);
   const size_t given = CountLetterParts(word), found = CountLetterParts(other);

@@ -19,4 +19,7 @@ void NoteOnOtherBeginning(Context* context, const std::string& prefix);
 // Says that no item has this id, which may have been meant as a text.
 void NoteOnUnknownId(Context* context, std::string_view id);
 
+// In a named collection, says that a block will hide nothing yet. Costs a lookup.
+void NoteOnBlockInAdvance(Context* context, const std::string& word);
+
 }  // namespace trifecta::cmd

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cmd/load/load_job.h"
+#include "cmd/word_hints.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -277,6 +278,7 @@ int ChangeWords(Context& context, WordChange change) {
   }
   Tally tally;
   const std::vector<std::string> valid = ValidWords(write, words, &tally);
+  if (change == WordChange::kBlock && !valid.empty()) NoteOnBlockInAdvance(&context, valid[0]);
   Status sent;
   if (valid.size() <= kSingleWordsMax || !write.IsPlain()) {
     sent = SendSingly(&context.client(), write, valid, &tally);

@@ -131,6 +131,13 @@ TEST_CASE("a blocked item is hidden, skipped by loads, and restored whole by unb
   CHECK(node.Out({"dump"}) == kCityItems);
 }
 
+TEST_CASE("a block that hides nothing yet, such as one of an item's text, gets a note") {
+  ItemsNode node;
+  CHECK(Mentions(node.In({"block", "Munich"}).error, "items are blocked by id"));
+  CHECK_FALSE(Mentions(node.In({"block", "3"}).error, "note"));
+  CHECK(Mentions(node.Run({"-C", "typo", "block", "x"}).error, "does not exist, and is created"));
+}
+
 TEST_CASE("load reads items in any layout, and what dump prints without loss") {
   ItemsNode node;
   CHECK(node.Out({"dump"}) == kCityItems);

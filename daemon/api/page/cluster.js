@@ -248,8 +248,11 @@ function takeRing(ring) {
     if (axis.length && range.from < axis.at(-1).from + COLUMNS / 9) continue;
     if (range.from < COLUMNS * 0.93) axis.push(range);
   }
-  $('axis').replaceChildren(...axis.slice(1).map(range => {
-    const mark = make('span', {}, [...range.begin].slice(0, range.collection_begin ? 4 : 3).join(''));
+  $('axis').replaceChildren(...axis.slice(1).map((range, i) => {
+    // A collection is named at its first mark only.
+    const name = range.collection_begin?.match(/^\[.*?\] /)?.[0];
+    const label = name && axis[i].begin.startsWith(name) ? range.begin.slice(name.length) : range.begin;
+    const mark = make('span', {}, [...label].slice(0, label.startsWith('[') ? 4 : 3).join(''));
     mark.style.left = 100 * range.from / COLUMNS + '%';
     return mark;
   }));
