@@ -30,6 +30,8 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
   after->assign(words.size(), {});
   std::vector<uint32_t> left(words.size());  // numbers of the words that are to be done
   std::iota(left.begin(), left.end(), 0);
+  std::vector<bool> on_quorum(
+      words.size());  // the sum in `after` is, but a replica had a newer write
   bool counted = false;
   for (int rounds = 0; !left.empty();) {
     if (rounds == kRoundsMax) {
@@ -50,7 +52,17 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
 
     std::vector<WordIncrement> adds;
     for (size_t i = 0; i < left.size(); ++i) {
-      adds.push_back({names[i], words[left[i]].by, reading->states()[i], {}, words[left[i]].value});
+      const uint32_t word = left[i];
+      const Lookup& state = reading->states()[i];
+      // If no quorum has the newer write yet, the sum still stands. Adding again would count twice.
+      if (on_quorum[word] && state.weight_version == (*after)[word].weight_version) continue;
+      left[adds.size()] = word;
+      adds.push_back({names[i], words[word].by, state, {}, words[word].value});
+    }
+    left.resize(adds.size());
+    if (adds.empty()) {
+      left = std::move(again);
+      continue;
     }
     const auto adding =
         std::make_shared<IncrementOperation>(adds, existing, deadline, reading->began());
@@ -63,6 +75,7 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
     std::vector<uint32_t> stored;
     for (const uint32_t undone : adding->undone()) again.push_back(left[undone]);
     for (size_t i = 0; i < left.size(); ++i) {
+      on_quorum[left[i]] = false;
       (*before)[left[i]] = adding->before()[i];
       (*after)[left[i]] = adding->after()[i];
       if (!adding->after()[i].live()) continue;
@@ -74,7 +87,10 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
       const auto write = std::make_shared<WriteOperation>(
           entries, adding->holders(), Consistency::kQuorum, adding->deadline(), stamper);
       TRIFECTA_RETURN_IF_ERROR(RunWith(run, write, counted));
-      for (const uint32_t entry : write->outweighed()) again.push_back(stored[entry]);
+      for (const uint32_t entry : write->outweighed()) {
+        again.push_back(stored[entry]);
+        on_quorum[stored[entry]] = !write->met_second_adder();
+      }
     }
     left = std::move(again);
   }

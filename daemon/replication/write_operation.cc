@@ -223,6 +223,7 @@ void WriteOperation::TakeOutcomes(const Sent& call) {
   for (const uint32_t index : call.groups) {
     WriteGroup& group = groups_[index];
     const bool may_be_lost = call.to == SecondAdder(group);
+    met_second_adder_ |= may_be_lost;
     group.may_be_stored = true;
     for (const uint32_t word : groups_.words(group)) {
       if (may_be_lost && !outcome->applied) findings_.SetOutweighed(word);

@@ -91,6 +91,8 @@ class WriteOperation : public Operation {
   const std::vector<bool>& existed() const { return existed_; }
   // Entries given of which an owner holds a newer weight, by their place in the order given.
   const std::vector<uint32_t>& outweighed() const { return outweighed_; }
+  // Whether some of them may instead have lost to the sum of a second adder.
+  bool met_second_adder() const { return met_second_adder_; }
   // For each entry given, the newest presence other than its own that a replica had before it, by
   // the replies up to the answer; existed() tells whether it was live. The version is zero if there
   // was none.
@@ -175,6 +177,7 @@ class WriteOperation : public Operation {
   std::vector<bool> existed_;
   std::vector<uint32_t> outweighed_;
   std::vector<Version> preceded_by_;
+  bool met_second_adder_ = false;
   bool answered_ = false, done_ = false;
   Millis replies_end_ = kNever;   // kRepliesPatience, once it has begun
   Millis patience_end_ = kNever;  // kLastOwnersPatience, once the client has its answer

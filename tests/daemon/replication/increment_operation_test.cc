@@ -118,6 +118,31 @@ TEST_CASE("A weight that is set, or a delete, wins though the owner that adds ha
   CHECK(counters.Increment("trial", 1) == (deleted ? 1 : 101));
 }
 
+TEST_CASE("An increment counts once if a single replica has a newer write that reads miss") {
+  MiniCluster cluster;
+  Increment(&cluster, "trial", 3);
+  const auto owners =
+      cluster.ViewOf(1)->partition(cluster.ViewOf(1)->PartitionOfWord("trial")).owners;
+  Version newer = Read(&cluster, "trial").version;
+  ++newer.time;
+  const Entry unfinished("trial", WordState::Added(newer, 1));
+  REQUIRE(StoreOf(&cluster, owners[2])->Write({&unfinished, 1}, {}).ok());
+  // Reads miss that replica, and writes need it.
+  const auto run = [&](const std::shared_ptr<Operation>& operation) {
+    const NodeNumber missed =
+        dynamic_cast<WriteOperation*>(operation.get()) ? owners[1] : owners[2];
+    cluster.fate_of = [missed](const MiniCluster::Flight& flight) {
+      return flight.call.to == missed ? Fate::kFail : Fate::kDeliver;
+    };
+    cluster.Run(operation.get(), owners[0]);
+    return Status::Ok();
+  };
+  const WordIncrement one{"trial", 1, {}};
+  std::vector<Lookup> before, after;
+  REQUIRE(Counters(&cluster).Apply({&one, 1}, owners[0], run, &before, &after).ok());
+  CHECK(after[0].weight == 4);
+}
+
 TEST_CASE("A delete wins over increments of what was read before it") {
   MiniCluster cluster;
   Increment(&cluster, "trial", 5);
