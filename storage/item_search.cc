@@ -32,8 +32,9 @@ class ItemSearch::RunSource {
 
   void Offer(const RankedWord& rank) const {
     const uint64_t hash = HashBytes(rank.word);
-    if (search_->view_.FindRecord(rank.word, hash) == record_) {
-      return search_->Offer(rank, hash, record_->VersionsAndWeight(), record_->value());
+    const MemtableRecord* const newest = search_->view_.FindRecord(rank.word, hash);
+    if (newest != nullptr && newest == record_) {
+      return search_->Offer(rank, hash, newest->VersionsAndWeight(), newest->value());
     }
     ++search_->superseded_;
     search_->Judge(record_, matcher_);
