@@ -6,6 +6,7 @@ pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
 pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl>=3.0)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.87)
+find_library(LIBCSV csv REQUIRED)
 file(GLOB net_sources CONFIGURE_DEPENDS *.cc */*.cc)
 file(GLOB client_sources CONFIGURE_DEPENDS client/*.cc)
 list(REMOVE_ITEM net_sources ${client_sources})
@@ -17,7 +18,7 @@ set_source_files_properties(http/peer_server.cc PROPERTIES SKIP_UNITY_BUILD_INCL
 set_source_files_properties(peer/http_reply_parser.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(trifecta_net PUBLIC trifecta_storage
                       PRIVATE PkgConfig::HTTPLIB PkgConfig::SIMDJSON PkgConfig::ZLIB
-                              PkgConfig::ZSTD PkgConfig::OPENSSL)
+                              PkgConfig::ZSTD PkgConfig::OPENSSL ${LIBCSV})
 
 # Separate, so that the daemon does not link libcurl. It must be libcurl's OpenSSL build.
 add_library(trifecta_client STATIC ${client_sources})

@@ -14,9 +14,11 @@ namespace {
 // Longer texts are no numbers that somebody means; an error shows this much of them.
 constexpr size_t kShownBytesMax = 40;
 
-Status Refuse(std::string_view what) {
+Status Refuse(std::string_view what, double number = 0) {
+  const bool is_fraction = number > 0 && std::trunc(number) != number;
   return {StatusCode::kInvalidWeight,
-          StrCat("weight ", what, " is not a whole number from 0 to ", kWeightMax)};
+          StrCat("weight ", what, " is not a whole number from 0 to ", kWeightMax,
+                 is_fraction ? "; multiply all weights by 1000, say, and round them" : "")};
 }
 
 // Whether a decimal number that a double can hold is whole by its digits: the double has rounded
@@ -47,7 +49,7 @@ Result<uint64_t> WeightOf(double number) {
   }
   char digits[32];
   const auto end = std::to_chars(digits, digits + sizeof digits, number);
-  return Refuse({digits, static_cast<size_t>(end.ptr - digits)});
+  return Refuse({digits, static_cast<size_t>(end.ptr - digits)}, number);
 }
 
 Result<uint64_t> ParseWeight(std::string_view text) {
@@ -60,7 +62,7 @@ Result<uint64_t> ParseWeight(std::string_view text) {
   if (!text.empty() && real.ec == std::errc() && real.ptr == end && IsWhole(text)) {
     if (const Result<uint64_t> weight = WeightOf(number); weight.ok()) return weight;
   }
-  return Refuse(StrCat("'", text.substr(0, kShownBytesMax), "'"));
+  return Refuse(StrCat("'", text.substr(0, kShownBytesMax), "'"), real.ptr == end ? number : 0);
 }
 
 }  // namespace trifecta

@@ -20,6 +20,7 @@ net/http: storage/base net net/tls
 net/client: storage/base net net/tls
 net/peer: storage/base net net/tls net/http net/client
 net/ring: storage/base net
+net/table: storage/base net
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology
@@ -29,11 +30,11 @@ daemon/config: storage/base net net/tls net/ring
 daemon/coordinator: $store net net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
-daemon/api: $store net net/http net/ring daemon/coordinator daemon/admin daemon/cluster
+daemon/api: $store net net/table net/http net/ring daemon/coordinator daemon/admin daemon/cluster
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client
-cmd/load: storage/base net net/client cmd/cli cmd/backup
+cmd/load: storage/base net net/table net/client cmd/cli cmd/backup
 cmd: storage/base storage/check net net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 

@@ -1,0 +1,73 @@
+#include "net/table/column_names.h"
+
+#include <algorithm>
+#include <array>
+#include <clocale>
+#include <cstdint>
+#include <cwctype>
+#include <span>
+#include <string>
+
+#include "net/http_text.h"
+
+namespace trifecta::net {
+namespace {
+
+constexpr std::array<std::string_view, 9> kWordNames = {
+    "word", "query", "top queries", "search term", "term", "keyword", "name", "title", "text"};
+constexpr std::array<std::string_view, 8> kWeightNames = {
+    "weight", "count", "clicks", "searches", "frequency", "popularity", "views", "population"};
+
+// In lower case, with a space between the words.
+std::string WordsOfName(std::string_view name) {
+  std::string words;
+  char previous = 0;
+  for (const char c : Trim(name)) {
+    if (c >= 'A' && c <= 'Z' && previous >= 'a' && previous <= 'z') words.push_back(' ');
+    words.push_back(c == '_' ? ' ' : LowerCase(c));
+    previous = c;
+  }
+  return words;
+}
+
+NameMatch MatchName(std::string_view name, std::span<const std::string_view> usual) {
+  const std::string words = WordsOfName(name);
+  const auto is_usual = [usual](std::string_view text) {
+    return std::ranges::find(usual, text) != usual.end();
+  };
+  if (is_usual(words) || is_usual(LowerCase(name))) return NameMatch::kWhole;
+  return is_usual(words.substr(words.rfind(' ') + 1)) ? NameMatch::kLastWord : NameMatch::kNone;
+}
+
+// The alphabets that have letter case take one or two bytes per letter in UTF-8.
+std::wstring LowerLetters(std::string_view text) {
+  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  std::wstring letters;
+  for (size_t i = 0; i < text.size(); ++i) {
+    wint_t letter = static_cast<uint8_t>(LowerCase(text[i]));
+    if (letter >> 5 == 0b110 && i + 1 < text.size()) {
+      letter = (letter & 0x1fU) << 6 | (static_cast<uint8_t>(text[++i]) & 0x3fU);
+      if (locale != nullptr) letter = towlower_l(letter, locale);
+    }
+    letters.push_back(static_cast<wchar_t>(letter));
+  }
+  return letters;
+}
+
+}  // namespace
+
+NameMatch MatchWordName(std::string_view name) { return MatchName(name, kWordNames); }
+NameMatch MatchWeightName(std::string_view name) { return MatchName(name, kWeightNames); }
+
+bool NamesOtherNumbers(std::string_view name) {
+  constexpr std::array<std::string_view, 12> kNames = {"id",   "code",  "zip",      "plz",
+                                                       "rank", "rang",  "position", "year",
+                                                       "jahr", "price", "preis",    "prix"};
+  return MatchName(name, kNames) != NameMatch::kNone;
+}
+
+bool IsSameName(std::string_view a, std::string_view b) {
+  return LowerLetters(a) == LowerLetters(b);
+}
+
+}  // namespace trifecta::net

@@ -1,0 +1,228 @@
+#include "net/table/table_plan.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "net/table/column_names.h"
+#include "net/table/csv_reader.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+
+namespace trifecta::net {
+namespace {
+
+// Text from the table for a message, which may also be JSON.
+std::string Excerpt(std::string_view text) {
+  constexpr size_t kBytesMax = 40;
+  size_t size = std::min(text.size(), kBytesMax);
+  while (!IsValidUtf8(text.substr(0, size))) --size;
+  return StrCat(text.substr(0, size), size < text.size() ? "..." : "");
+}
+
+class Planner {
+ public:
+  Planner(TablePlan* plan, const Fields& fields, TableUse use)
+      : plan_(*plan), columns_(plan->shape.columns), fields_(fields), use_(use) {}
+
+  void ChooseColumns() {
+    if (!fields_.word.empty()) plan_.word = Find(fields_.word).index;
+    if (!fields_.id.empty()) plan_.id = Find(fields_.id).index;
+    if (!fields_.weight.empty() && (fields_.weight != kNoWeightField || Has(kNoWeightField))) {
+      plan_.weight = Find(fields_.weight).index;
+    }
+    for (const std::string& field : fields_.aliases) plan_.aliases.push_back(Find(field));
+    for (const std::string& field : fields_.values) plan_.values.push_back(Find(field));
+    for (const std::string& field : fields_.tags) {
+      const size_t equals = Has(field) ? std::string::npos : field.find('=');
+      plan_.tags.push_back(Find(field.substr(equals + 1)));
+      if (equals != std::string::npos) plan_.tags.back().name = field.substr(0, equals);
+    }
+    if (!plan_.problem.empty()) return;
+    if (fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
+    if (fields_.word.empty()) ChooseWord();
+    if (use_ == TableUse::kDelete) plan_.weight.reset();
+  }
+
+  void SampleWeights(std::string_view sample) {
+    if (!plan_.weight) return;
+    using Point = WeightColumn::Point;
+    plan_.weights = WeightColumn(plan_.is_workbook              ? Point::kLikelyDecimal
+                                 : plan_.shape.separator == ';' ? Point::kLikelyGroups
+                                                                : Point::kUnknown);
+    std::vector<std::string> first;
+    for (CsvReader reader(SourceOf(sample), plan_.shape.separator); reader.Next();) {
+      const CsvRow& row = reader.row();
+      if (row.line < plan_.shape.first_line || *plan_.weight >= row.cells.size()) continue;
+      const std::string_view cell = row.cells[*plan_.weight];
+      plan_.weights.Observe(cell);
+      if (!cell.empty() && first.size() < kJudgedWeights) first.emplace_back(cell);
+    }
+    const Status valid = plan_.weights.CheckMost(first);
+    if (valid.ok() || !plan_.problem.empty()) return;
+    plan_.problem =
+        StrCat("most weights in ", plan_.Label(*plan_.weight), " are invalid: ", valid.message());
+  }
+
+ private:
+  template <typename Predicate>
+  std::vector<size_t> Select(const Predicate& predicate) const {
+    std::vector<size_t> found;
+    for (size_t i = 0; i < columns_.size(); ++i) {
+      if (predicate(columns_[i])) found.push_back(i);
+    }
+    return found;
+  }
+
+  bool Has(std::string_view name) const {
+    return !Select([name](const ColumnSample& one) { return IsSameName(one.name, name); }).empty();
+  }
+
+  NamedColumn Find(const std::string& field) {
+    auto found = Select([&](const ColumnSample& one) { return one.name == field; });
+    if (found.empty()) {
+      found = Select([&](const ColumnSample& one) { return IsSameName(one.name, field); });
+    }
+    if (found.size() == 1) return {field, found[0]};
+    const size_t number = ParseDecimal<size_t>(field).value_or(0);
+    if (found.empty() && number >= 1 && number <= columns_.size()) {
+      const std::string& name = columns_[number - 1].name;
+      return {name.empty() ? field : name, number - 1};
+    }
+    if (plan_.problem.empty()) {
+      plan_.problem = found.empty()
+                          ? StrCat("the table has no column '", field, "'")
+                          : StrCat("several columns are named '", field, "'; use a number");
+    }
+    return {field, 0};
+  }
+
+  void Doubt(std::string problem) {
+    if (plan_.problem.empty()) plan_.problem = std::move(problem);
+    plan_.is_guess = true;
+  }
+
+  // Takes the column with the best name. One that only ends with a usual name must also `fit`.
+  std::optional<size_t> ChooseByName(std::string_view role, NameMatch (*match)(std::string_view),
+                                     bool (ColumnSample::*fit)() const,
+                                     std::optional<size_t> taken) {
+    for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord}) {
+      std::vector<size_t> found = Select([&](const ColumnSample& one) {
+        return match(one.name) == wanted && (wanted == NameMatch::kWhole || (one.*fit)());
+      });
+      std::erase(found, taken);
+      if (found.size() > 1) {
+        Doubt(StrCat("both ", plan_.Label(found[0]), " and ", plan_.Label(found[1]),
+                     " could be the ", role));
+      }
+      if (!found.empty()) return found[0];
+    }
+    return std::nullopt;
+  }
+
+  void ChooseWeight() {
+    plan_.weight = ChooseByName("weight", MatchWeightName, &ColumnSample::has_figures, plan_.word);
+  }
+
+  // "Brand name" is not the word if "Product" stands before it. A code, such as "A1", is no rival.
+  void CheckPartlyNamedWord(size_t word) {
+    if (MatchWordName(columns_[word].name) == NameMatch::kWhole) return;
+    for (size_t i = 0; i < word; ++i) {
+      const bool is_code = columns_[i].example.find_first_of("0123456789") != std::string::npos;
+      if (!columns_[i].has_text() || is_code || i == plan_.id) continue;
+      plan_.word = i;
+      return Doubt(
+          StrCat("both ", plan_.Label(i), " and ", plan_.Label(word), " could be the word"));
+    }
+  }
+
+  void ChooseWord() {
+    if (plan_.id && use_ == TableUse::kDelete) return;
+    plan_.word = ChooseByName("word", MatchWordName, &ColumnSample::has_text, plan_.weight);
+    if (plan_.word) return CheckPartlyNamedWord(*plan_.word);
+    if (plan_.id && use_ == TableUse::kIncrement) return;
+    if (columns_.size() == 1 || (columns_.size() == 2 && plan_.weight)) {
+      plan_.word = columns_.size() == 2 && plan_.weight == 0 ? 1 : 0;
+      return;
+    }
+    const std::vector<size_t> texts = Select([](const auto& one) { return one.has_text(); });
+    size_t most_distinct = 0;
+    for (const size_t i : texts) most_distinct = std::max(most_distinct, columns_[i].distinct);
+    const auto varied = std::ranges::find_if(
+        texts, [&](size_t i) { return columns_[i].distinct * 2 > most_distinct; });
+    plan_.word = varied == texts.end() ? 0 : *varied;
+
+    std::vector<size_t> counts = Select([](const ColumnSample& one) {
+      return one.has_counts() && (one.distinct > 1 || one.example != "0");
+    });
+    std::erase(counts, plan_.word);
+    std::erase(counts, plan_.id);
+    const bool needs_weight = !plan_.weight && fields_.weight.empty() && !counts.empty();
+    if (needs_weight && counts.size() == 1) plan_.weight = counts[0];
+    const TableShape& shape = plan_.shape;
+    // A number before the word, with no header above it, is as likely an id or a rank.
+    const bool is_pair = columns_.size() == 2 && needs_weight &&
+                         !NamesOtherNumbers(columns_[counts[0]].name) &&
+                         (shape.has_header || (plan_.word == 0 && shape.is_regular));
+    const bool is_labeled = !needs_weight && (shape.has_header || !fields_.weight.empty());
+    if (texts.size() == 1 && (is_pair || is_labeled)) return;
+    Doubt(shape.has_header ? "no column has a usual name for words"
+                           : "the table has no header with a usual name for words");
+  }
+
+  TablePlan& plan_;
+  const std::vector<ColumnSample>& columns_;
+  const Fields& fields_;
+  const TableUse use_;
+};
+
+}  // namespace
+
+std::vector<std::string> Fields::Names() const {
+  std::vector<std::string> names = {word, weight == kNoWeightField ? "" : weight, id};
+  names.insert(names.end(), aliases.begin(), aliases.end());
+  names.insert(names.end(), values.begin(), values.end());
+  for (const std::string& tag : tags) names.push_back(tag.substr(tag.find('=') + 1));
+  std::erase_if(names, [](const auto& name) { return name.empty() || ParseDecimal<size_t>(name); });
+  return names;
+}
+
+std::string TablePlan::Label(size_t index) const {
+  const std::string& name = shape.columns[index].name;
+  return name.empty() ? StrCat("column ", index + 1) : StrCat("'", Excerpt(name), "'");
+}
+
+std::vector<size_t> TablePlan::Unused() const {
+  std::vector<size_t> unused;
+  for (size_t i = 0; i < shape.columns.size(); ++i) {
+    const auto has = [i](const std::vector<NamedColumn>& columns) {
+      return std::ranges::count(columns, i, &NamedColumn::index) > 0;
+    };
+    const bool is_empty = shape.columns[i].filled == 0 && shape.columns[i].name.empty();
+    const bool is_used = i == word || i == weight || i == id || has(aliases) || has(tags);
+    if (!is_empty && !is_used && !has(values)) unused.push_back(i);
+  }
+  return unused;
+}
+
+std::string TablePlan::ListColumns() const {
+  constexpr size_t kListedMax = 50;
+  std::vector<std::string> listed;
+  for (size_t i = 0; i < std::min(shape.columns.size(), kListedMax); ++i) {
+    const ColumnSample& column = shape.columns[i];
+    listed.push_back(StrCat(i + 1, column.name.empty() ? "" : " ", Excerpt(column.name), " (",
+                            Excerpt(column.example), ")"));
+  }
+  if (shape.columns.size() > kListedMax) listed.emplace_back("...");
+  return StrJoin(listed, ", ");
+}
+
+TablePlan PlanTable(TableShape shape, std::string_view sample, const Fields& fields, TableUse use,
+                    bool is_workbook) {
+  TablePlan plan{.shape = std::move(shape), .is_workbook = is_workbook};
+  Planner planner(&plan, fields, use);
+  planner.ChooseColumns();
+  planner.SampleWeights(sample);
+  return plan;
+}
+
+}  // namespace trifecta::net

@@ -1,0 +1,62 @@
+// Which columns of a table become which parts of an entry.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/table/table_shape.h"
+#include "net/table/weight_column.h"
+
+namespace trifecta::net {
+
+// The weight field that leaves a table's weights out, unless a column has this name.
+inline constexpr std::string_view kNoWeightField = "none";
+
+// The user's choice: names, or column numbers from 1. Usual names decide what is empty.
+struct Fields {
+  std::string word{}, weight{}, id{};
+  // A tag may also be NAME=FIELD.
+  std::vector<std::string> aliases{}, tags{}, values{};
+
+  bool has_item_parts() const { return !id.empty() || !aliases.empty() || !tags.empty(); }
+  bool empty() const {
+    return word.empty() && weight.empty() && values.empty() && !has_item_parts();
+  }
+  // Those that are not numbers.
+  std::vector<std::string> Names() const;
+};
+
+enum class TableUse { kAdd, kIncrement, kDelete };
+
+struct NamedColumn {
+  std::string name;
+  size_t index = 0;
+};
+
+struct TablePlan {
+  TableShape shape;
+  bool is_workbook = false;  // lines are rows of a sheet, which omit their last empty cells
+  std::optional<size_t> word{}, weight{}, id{};  // there is a word or an id
+  std::vector<NamedColumn> aliases{}, tags{}, values{};
+  WeightColumn weights{};
+
+  // Why the table cannot be read; empty if it can.
+  std::string problem{};
+  // With a problem: the word and the weight are guesses that the user can confirm.
+  bool is_guess = false;
+
+  // How a message names a column: "Clicks" or "column 2".
+  std::string Label(size_t index) const;
+  // The columns that hold something and are not read.
+  std::vector<size_t> Unused() const;
+  // "1 query (lamp), 2 count (900)".
+  std::string ListColumns() const;
+};
+
+TablePlan PlanTable(TableShape shape, std::string_view sample, const Fields& fields, TableUse use,
+                    bool is_workbook);
+
+}  // namespace trifecta::net

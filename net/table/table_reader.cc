@@ -1,0 +1,187 @@
+#include "net/table/table_reader.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "net/http_text.h"
+#include "net/table/column_names.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+
+namespace trifecta::net {
+
+TableReader::TableReader(ByteSource source, TablePlan plan)
+    : plan_(std::move(plan)), csv_(std::move(source), plan_.shape.separator) {
+  if (plan_.is_workbook) return;
+  for (const auto& index : {plan_.word, plan_.weight, plan_.id}) {
+    if (index) cells_needed_ = std::max(cells_needed_, *index + 1);
+  }
+  // A heading or a footer is not a row, even if only the first column is read.
+  cells_needed_ = std::max(cells_needed_, std::min<size_t>(plan_.shape.columns.size(), 2));
+}
+
+bool TableReader::Next() {
+  while (csv_.Next()) {
+    ++rows_;
+    // An overlong row has been passed on already.
+    if (row().overlong || (row().line >= plan_.shape.first_line && !IsSkipped())) return true;
+  }
+  return false;
+}
+
+bool TableReader::IsSkipped() {
+  const CsvRow& row = csv_.row();
+  const TableShape& shape = plan_.shape;
+  const bool is_blank = row.is_blank();
+  const bool is_comment = shape.has_comments && row.text.starts_with('#') &&
+                          (row.text.starts_with("# ") || !CheckWidth().ok());
+  const bool follows_gap = std::exchange(follows_gap_, is_blank || is_comment);
+  if (is_blank) return in_another_table_;
+  if (is_comment) {
+    Note("this comment is skipped, like any others");
+    return true;
+  }
+  // In one column, a word may equal the header.
+  if (shape.has_header && shape.columns.size() > 1 &&
+      std::ranges::equal(row.cells, shape.columns, {}, {}, &ColumnSample::name)) {
+    Note("the header is repeated here; the rows below it are loaded too");
+    in_another_table_ = false;
+    return true;
+  }
+  if (IsTotal()) {
+    Note("this row is a total, and is skipped");
+    return true;
+  }
+  if (follows_gap && BeginsAnotherTable()) {
+    Note("a table with other columns begins here, and is skipped");
+    in_another_table_ = true;
+  }
+  return in_another_table_;
+}
+
+// "total" may also be a word, so its weight must be the sum. Analytics leaves the word empty, and
+// its total includes rows that were not exported.
+bool TableReader::IsTotal() const {
+  constexpr std::array<std::string_view, 6> kNames = {"total", "totals", "grand total",
+                                                      "sum",   "summe",  "gesamt"};
+  const auto is_name = [&kNames](std::string_view cell) {
+    return std::ranges::any_of(kNames,
+                               [cell](auto name) { return EqualsIgnoringCase(cell, name); });
+  };
+  if (!plan_.word || !plan_.weight) return false;
+  const std::string_view word = Cell(*plan_.word);
+  if (!word.empty() && !is_name(word)) return false;
+  if (word.empty() && std::ranges::any_of(row().cells, is_name)) return true;
+  const Result<uint64_t> weight = WeightColumn(plan_.weights).Parse(Cell(*plan_.weight));
+  return weight.ok() && weighted_rows_ > 1 && sum_ > 0 &&
+         (word.empty() ? *weight >= sum_ : *weight == sum_);
+}
+
+// Analytics exports end with a table of totals by day.
+bool TableReader::BeginsAnotherTable() const {
+  const auto& cells = row().cells;
+  if (!plan_.shape.has_header || !plan_.weight || cells.size() < 2) return false;
+  return std::ranges::none_of(cells, IsFigure) &&
+         std::any_of(
+             cells.begin() + 1, cells.end(),
+             [](std::string_view cell) { return MatchWeightName(cell) != NameMatch::kNone; }) &&
+         MatchWordName(Cell(plan_.word.value_or(0))) == NameMatch::kNone;
+}
+
+Status TableReader::CheckWidth() const {
+  const auto& cells = row().cells;
+  const size_t width = plan_.shape.columns.size();
+  if (cells.size() < cells_needed_) {
+    return InvalidArgument(StrCat("the row has only ", cells.size(), " of ", width, " cells"));
+  }
+  // In a workbook, a stray cell cannot shift the others.
+  for (size_t i = width; i < cells.size() && !plan_.is_workbook; ++i) {
+    if (cells[i].empty()) continue;
+    return InvalidArgument(StrCat("the row has ", cells.size(), " cells instead of ", width,
+                                  "; put quotes around a cell that contains the separator"));
+  }
+  return Status::Ok();
+}
+
+std::string_view TableReader::Cell(size_t index) const {
+  return index < row().cells.size() ? row().cells[index] : std::string_view();
+}
+
+Status TableReader::Convert(ItemObject* entry) {
+  TRIFECTA_RETURN_IF_ERROR(row().problem);
+  TRIFECTA_RETURN_IF_ERROR(CheckWidth());
+  for (const auto& index : {plan_.word, plan_.id}) {
+    if (!index || !Cell(*index).empty()) continue;
+    return {index == plan_.word ? StatusCode::kInvalidWord : StatusCode::kInvalidItem,
+            StrCat(plan_.Label(*index), " is empty")};
+  }
+  Item& item = entry->item;
+  item.text = plan_.word ? Cell(*plan_.word) : "";
+  item.id = plan_.id ? Cell(*plan_.id) : "";
+  entry->weight.reset();
+  if (plan_.weight && !Cell(*plan_.weight).empty()) {
+    const Result<uint64_t> weight = plan_.weights.Parse(Trim(Cell(*plan_.weight)));
+    if (!weight.ok()) return weight.status();
+    entry->weight = *weight;
+    sum_ += *weight;
+    ++weighted_rows_;
+    if (const auto note = plan_.weights.TakeNote()) Note(*note);
+  }
+  item.aliases.clear();
+  for (const NamedColumn& column : plan_.aliases) AddAliases(Cell(column.index), &item);
+  item.tags.clear();
+  for (const auto& [name, index] : plan_.tags) {
+    if (!Cell(index).empty()) item.tags.push_back(StrCat(name, "=", Cell(index)));
+  }
+  return SetValue(&item);
+}
+
+// A cell may list aliases, as in "München,Monaco di Baviera". "Washington, D.C." is one.
+void TableReader::AddAliases(std::string_view cell, Item* item) {
+  while (!cell.empty()) {
+    size_t end = cell.find_first_of(",;|");
+    while (end < cell.size() && cell.substr(end).starts_with(", ")) {
+      end = cell.find_first_of(",;|", end + 1);
+    }
+    const std::string_view alias = Trim(cell.substr(0, end));
+    cell.remove_prefix(end < cell.size() ? end + 1 : cell.size());
+    if (alias.empty() || alias == item->text || std::ranges::count(item->aliases, alias) > 0) {
+      continue;
+    }
+    size_t bytes = item->text.size() + alias.size();
+    for (const std::string& other : item->aliases) bytes += other.size();
+    if (item->aliases.size() == kItemAliasesMax || bytes > kItemTextBytesMax) {
+      return Note(StrCat("an item has at most ", kItemAliasesMax, " aliases and ",
+                         kItemTextBytesMax, " bytes of text; further aliases are skipped"));
+    }
+    item->aliases.emplace_back(alias);
+  }
+}
+
+Status TableReader::SetValue(Item* item) const {
+  item->value.clear();
+  const bool is_object = plan_.values.size() > 1;
+  if (plan_.values.empty() || (!is_object && Cell(plan_.values[0].index).empty())) {
+    return Status::Ok();
+  }
+  JsonWriter json;
+  if (is_object) json.BeginObject();
+  for (const auto& [name, index] : plan_.values) {
+    if (!IsValidUtf8(name) || !IsValidUtf8(Cell(index))) {
+      return {StatusCode::kInvalidValue, StrCat(plan_.Label(index), " is not valid UTF-8")};
+    }
+    if (is_object) json.Key(name);
+    json.String(Cell(index));
+  }
+  if (is_object) json.EndObject();
+  Result<std::string> value = ParseValue(json.Take());
+  if (value.ok()) item->value = std::move(*value);
+  return value.status();
+}
+
+void TableReader::Note(std::string_view sentence) {
+  if (on_note && noted_.emplace(sentence).second) on_note(sentence);
+}
+
+}  // namespace trifecta::net

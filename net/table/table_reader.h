@@ -1,0 +1,62 @@
+// Reads the rows of a table as words or items.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "net/json.h"
+#include "net/table/csv_reader.h"
+#include "net/table/table_plan.h"
+#include "storage/base/status.h"
+
+namespace trifecta::net {
+
+// One thread.
+class TableReader {
+ public:
+  // `source` gives the table from its first line. `plan` has no problem.
+  TableReader(ByteSource source, TablePlan plan);
+
+  // Moves to the next row below the header. Comments, a repeated header, a total and a second table
+  // are skipped. False at the end, and after a failure of the source: see status().
+  bool Next();
+  const Status& status() const { return csv_.status(); }
+
+  // These are valid until the next call of Next.
+  const CsvRow& row() const { return csv_.row(); }
+  // In a workbook, these count rows of the sheet.
+  uint64_t line() const { return plan_.is_workbook ? rows_ : row().line; }
+  uint64_t last_line() const { return plan_.is_workbook ? rows_ : row().last_line; }
+
+  // Converts the row, which is not blank. The word is the item's text, and the id is set only if it
+  // has a column. Of the limits of entries, only those of values and aliases are applied.
+  Status Convert(ItemObject* entry);
+
+  CsvReader& csv() { return csv_; }
+  // If set, receives a sentence about the current row. Each kind of note comes once.
+  std::function<void(std::string_view)> on_note;
+
+ private:
+  bool IsSkipped();
+  bool IsTotal() const;
+  bool BeginsAnotherTable() const;
+  Status CheckWidth() const;
+  std::string_view Cell(size_t index) const;
+  void AddAliases(std::string_view cell, Item* item);
+  Status SetValue(Item* item) const;
+  void Note(std::string_view sentence);
+
+  TablePlan plan_;
+  CsvReader csv_;
+  size_t cells_needed_ = 0;
+  uint64_t rows_ = 0;
+  uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows
+  bool follows_gap_ = false;              // the previous row was blank or a comment
+  bool in_another_table_ = false;
+  std::set<std::string, std::less<>> noted_;
+};
+
+}  // namespace trifecta::net
