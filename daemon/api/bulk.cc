@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/admin/cluster_snapshot.h"
+#include "daemon/api/bulk_body.h"
 #include "daemon/api/bulk_reader.h"
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/collection_request.h"
@@ -60,71 +61,6 @@ Result<BulkCall> ParseCall(const Request& request) {
                   *on_error == 1, *options, *collection};
 }
 
-// How the body was said to be written.
-enum class NamedType {
-  kNone,  // not at all
-  kForm,  // as curl says where it is told nothing
-  kLines,
-  kNdjson,
-};
-
-Result<NamedType> TypeOf(const Request& request) {
-  const std::string_view header = request.Header("content-type");
-  const std::string type = MediaType(header);
-  const std::string charset = MediaTypeParameter(header, "charset");
-  if (!charset.empty() && charset != "utf-8" && charset != "utf8" && charset != "us-ascii") {
-    return Status(StatusCode::kInvalidArgument,
-                  StrCat("charset ", Shown(charset), " is not supported; send UTF-8"));
-  }
-  if (type.empty()) return NamedType::kNone;
-  if (type == "application/x-www-form-urlencoded") return NamedType::kForm;
-  if (type == "text/plain") return NamedType::kLines;
-  if (type == "application/x-ndjson" || type == "application/ndjson" ||
-      type == "application/jsonl") {
-    return NamedType::kNdjson;
-  }
-  return Status(StatusCode::kInvalidArgument,
-                StrCat("Content-Type ", Shown(type),
-                       " is not supported; send text/plain (one word per line) or "
-                       "application/x-ndjson (one {\"word\":...} per line)"));
-}
-
-// What begins a file that somebody forgot to unpack, and what to do. No word begins so.
-constexpr std::pair<std::string_view, const char*> kPackedBeginnings[] = {
-    {"\x1f\x8b", "gzip data: send it with 'Content-Encoding: gzip'"},
-    {"\x28\xb5\x2f\xfd", "zstd data: send it with 'Content-Encoding: zstd'"},
-    {"\xfd\x37zXZ", "xz data: decompress it first, or use 'trifecta load'"},
-    {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
-    {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
-    {"PK\x03\x04", "a zip archive: extract it first"},
-};
-
-// What a body is whose first line shows that its lines are no words, with what to do; else "".
-// `second_line` is empty while only the first was read: "[" alone may be a word.
-// JSON is taken for lines only by who says so: hundreds of words with braces and quotes around them
-// would be acknowledged, and found by nobody.
-std::string OtherThanLines(std::string_view first_line, std::string_view second_line,
-                           NamedType type, bool is_named) {
-  if (!ValidateWord(first_line).ok()) {
-    for (const auto& [beginning, name] : kPackedBeginnings) {
-      if (first_line.starts_with(beginning)) return name;
-    }
-  }
-  if (type == NamedType::kLines) return "";
-  if (net::ParseWordObject(first_line).ok() ||
-      (is_named && net::ParseItemObject(first_line).ok())) {
-    return "JSON objects: send them with 'Content-Type: application/x-ndjson', or with "
-           "'text/plain' to store each line verbatim";
-  }
-  second_line.remove_prefix(std::min(second_line.size(), second_line.find_first_not_of(" \t")));
-  if (first_line.starts_with("[\"") || first_line.starts_with("[{\"") ||
-      (first_line == "[" && (second_line.starts_with('"') || second_line.starts_with('{')))) {
-    return "a JSON array: send one word per line (jq -r '.[]') or use 'trifecta load'; send "
-           "'Content-Type: text/plain' to store each line verbatim";
-  }
-  return "";
-}
-
 // What an NDJSON line makes of a collection that does not exist; nothing if it is of neither type.
 std::optional<CollectionSettings> SettingsFor(std::string_view line) {
   const Result<net::JsonValue> json = net::ParseJson(line);
@@ -167,13 +103,15 @@ class DeadlineReader : public net::BodyReader {
 // One bulk request from its first line to its answer.
 class Bulk {
  public:
-  Bulk(const ApiContext& context, const BulkCall& call, NamedType type, net::BodyReader* body)
+  Bulk(const ApiContext& context, const BulkCall& call, BodyType type, net::BodyReader* body)
       : context_(context),
         call_(call),
         type_(type),
         lexicon_(context.members->lexicon()),
         body_(body, call.options.deadline),
-        reader_(&body_, type == NamedType::kNdjson ? BulkFormat::kNdjson : BulkFormat::kLines),
+        reader_(&body_, type == BodyType::kNdjson  ? BulkFormat::kNdjson
+                        : type == BodyType::kTable ? BulkFormat::kTable
+                                                   : BulkFormat::kLines),
         writer_(context.coordinator, call.collection, call.operation, call.options,
                 context.request_timeout) {}
 
@@ -181,18 +119,18 @@ class Bulk {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     Adopt(writer_.settings());
     Result<bool> more = true;
-    while (!stopped_ && (more = reader_.Next()).ok() && *more) {
-      // Nothing is stored yet: a batch has more lines than two.
-      if (reader_.line() <= 2 && type_ != NamedType::kNdjson) {
-        const bool is_first = reader_.line() == 1;
-        if (is_first) first_line_ = reader_.text();
-        const std::string other =
-            OtherThanLines(first_line_, is_first ? std::string_view() : reader_.text(), type_,
-                           !call_.collection.name.empty());
-        if (!other.empty()) return Unsupported(StrCat("the body is ", other));
+    if (type_ == BodyType::kTable) {
+      if (const Status read = reader_.BeginTable(UseOfTable()); !read.ok()) more = read;
+      if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
+    }
+    while (!stopped_ && more.ok() && (more = reader_.Next()).ok() && *more) {
+      if (is_sampling_) StrAppend(&sample_, reader_.text(), '\n');
+      // Nothing is stored before the sample is judged.
+      if (is_sampling_ && (sample_.size() >= kSampleBytes || batch_.full())) {
+        if (auto refusal = JudgeSample()) return std::move(*refusal);
       }
       if (!settings_) {
-        const bool is_open = type_ == NamedType::kNdjson && !reader_.problem().ok();
+        const bool is_open = type_ == BodyType::kNdjson && !reader_.problem().ok();
         Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
       }
       // Blocking, unblocking and increments that cannot create are writes of their own.
@@ -201,6 +139,10 @@ class Bulk {
       if ((batch_.full() || differs) && !SubmitBefore(reader_.line()).ok()) break;
       TakeLine();
     }
+    if (auto refusal = is_sampling_ && more.ok() ? JudgeSample() : std::nullopt) {
+      return std::move(*refusal);
+    }
+    if (more.ok()) AdviseOnCurl();
     if (more.ok() && failure_.ok()) failure_ = Finish();
     (void)writer_.Wait();  // so that the totals are final
     CountWords();
@@ -222,6 +164,28 @@ class Bulk {
   }
 
  private:
+  static constexpr size_t kSampleBytes = 16 * 1024;
+
+  net::TableUse UseOfTable() const {
+    if (IsIncrement(call_.operation)) return net::TableUse::kIncrement;
+    return call_.operation == WriteKind::kAdd ? net::TableUse::kAdd : net::TableUse::kDelete;
+  }
+
+  std::optional<Response> JudgeSample() {
+    is_sampling_ = false;
+    const std::string other = OtherThanLines(sample_, type_, !call_.collection.name.empty());
+    return other.empty() ? std::nullopt : std::optional(Unsupported(StrCat("the body is ", other)));
+  }
+
+  // For a form whose only line is too long or has many weights.
+  void AdviseOnCurl() {
+    if (type_ != BodyType::kForm || reader_.line() != 1 || errors_.empty()) return;
+    if (reader_.problem().ok() && sample_.size() <= kWordBytesMax + 1) return;
+    Status& reason = errors_[0].reason;
+    reason = {reason.code(),
+              StrCat(reason.message(), "; curl -d strips line breaks, so use --data-binary")};
+  }
+
   // Whether the cause is the request's own timeout, not a slow client or a slow batch.
   bool TimedOut(const Status& status) const {
     return status.code() == StatusCode::kTimeout && body_.expired();
@@ -274,11 +238,6 @@ class Bulk {
   }
 
   void Reject(Status reason) {
-    const bool too_long = !reader_.problem().ok() || reader_.word().size() > kWordBytesMax;
-    if (type_ == NamedType::kForm && reader_.line() == 1 && too_long) {
-      reason = {reason.code(),
-                StrCat(reason.message(), "; curl -d strips line breaks, so use --data-binary")};
-    }
     ++rejected_;
     stopped_ = call_.stop_on_error;
     if (errors_.size() < net::kBulkErrorsMax)
@@ -336,6 +295,11 @@ class Bulk {
       json.Key("detail").String(error.reason.message()).EndObject();
     }
     json.EndArray();
+    if (!reader_.ignored_columns().empty()) {
+      json.Key("ignored_columns").BeginArray();
+      for (const std::string& name : reader_.ignored_columns()) json.String(name);
+      json.EndArray();
+    }
     if (cut_short) json.Key("durable_through_line").Number(totals.through_line);
     const std::string object = json.EndObject().Take();
     return object.substr(1, object.size() - 2);
@@ -361,11 +325,12 @@ class Bulk {
 
   const ApiContext& context_;
   const BulkCall call_;
-  const NamedType type_;
+  const BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
   DeadlineReader body_;
   BulkReader reader_;
-  std::string first_line_;
+  bool is_sampling_ = type_ != BodyType::kNdjson && type_ != BodyType::kTable;
+  std::string sample_;  // the first lines
   BulkWriter writer_;
   BulkBatch batch_;
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
@@ -381,7 +346,7 @@ class Bulk {
 std::optional<Response> TypeProblem(const net::HttpHead& head) {
   Request request;
   request.headers = head.headers;
-  const Result<NamedType> type = TypeOf(request);
+  const Result<BodyType> type = BodyTypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);
   if (type.ok() && coding.ok()) return std::nullopt;
   return Unsupported(type.ok() ? coding.status().message() : type.status().message());
@@ -390,7 +355,7 @@ std::optional<Response> TypeProblem(const net::HttpHead& head) {
 void RunBulk(const ApiContext& context, const Request& request, Response& response) {
   const Result<BulkCall> call = ParseCall(request);
   if (Refuses(&response, CheckTakesWords(context), call.status())) return;
-  const Result<NamedType> type = TypeOf(request);
+  const Result<BodyType> type = BodyTypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);  // both are good: TypeProblem
   if (*coding == BodyCoding::kNone) {
     response = Bulk(context, *call, *type, request.body).Run();

@@ -6,6 +6,7 @@
 #include "net/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
+#include "storage/base/word.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -18,7 +19,66 @@ constexpr size_t kReadBytes = 64 * 1024;
 BulkReader::BulkReader(net::BodyReader* body, BulkFormat format)
     : body_(body), format_(format), buffer_(net::kBulkLineBytesMax + kReadBytes) {}
 
+Status BulkReader::BeginTable(net::TableUse use) {
+  constexpr size_t kSampleBytes = 256 * 1024;
+  const net::ByteSource rest = [this]() -> Result<std::string_view> {
+    const Result<size_t> read = ended_ ? Result<size_t>(0) : body_->Read(buffer_);
+    if (!read.ok()) return read.status();
+    ended_ = *read == 0;
+    return std::string_view(buffer_.data(), *read);
+  };
+  while (!ended_ && sample_.size() < kSampleBytes) {
+    const Result<std::string_view> piece = rest();
+    if (!piece.ok()) return piece.status();
+    sample_.append(*piece);
+  }
+  if (sample_.starts_with(kByteOrderMark)) sample_.erase(0, kByteOrderMark.size());
+  if (net::FilledLines(sample_, 1).empty() && ended_) return Status::Ok();
+  const std::string_view lines =
+      std::string_view(sample_).substr(0, ended_ ? sample_.size() : sample_.rfind('\n') + 1);
+  std::optional<net::TableShape> shape =
+      net::DetectTable(lines, {.evidence = net::TableHints::kCertain});
+  if (!shape || !shape->has_header) {
+    problem_ = InvalidArgument(
+        "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a line "
+        "such as word,weight");
+    return Status::Ok();
+  }
+  net::TablePlan plan = net::PlanTable(std::move(*shape), lines, {}, use, false);
+  if (!plan.problem.empty()) {
+    problem_ = InvalidArgument(StrCat(plan.problem, "; the columns are ", plan.ListColumns(),
+                                      "; name them word and weight, or use 'trifecta load'"));
+    return Status::Ok();
+  }
+  for (const size_t index : plan.Unused()) {
+    const std::string& name = plan.shape.columns[index].name;
+    ignored_columns_.push_back(IsValidUtf8(name) ? name : "");
+  }
+  table_.emplace(net::SourceOf(sample_, rest), std::move(plan));
+  return Status::Ok();
+}
+
+Result<bool> BulkReader::NextRow() {
+  while (table_ && table_->Next()) {
+    line_ = table_->last_line();
+    if (table_->row().is_blank()) continue;
+    problem_ = table_->Convert(&row_);
+    word_ = row_.item.text;
+    weight_ = row_.weight.value_or(kNoWeight);
+    if (has_items_ && problem_.ok()) TakeWordAsItem();
+    return true;
+  }
+  if (table_) TRIFECTA_RETURN_IF_ERROR(table_->status());
+  return false;
+}
+
+void BulkReader::TakeWordAsItem() {
+  item_.id = item_.text = word_;
+  problem_ = ValidateItem(item_);
+}
+
 Result<bool> BulkReader::Next() {
+  if (format_ == BulkFormat::kTable) return NextRow();
   while (true) {
     std::string_view text;
     const Result<bool> more = NextLine(&text);
@@ -54,10 +114,7 @@ void BulkReader::ParseWord(std::string_view text) {
     return;
   }
   ParseText(text);
-  if (has_items_ && problem_.ok()) {
-    item_.id = item_.text = word_;
-    problem_ = ValidateItem(item_);
-  }
+  if (has_items_ && problem_.ok()) TakeWordAsItem();
 }
 
 void BulkReader::ParseText(std::string_view text) {

@@ -9,6 +9,7 @@
 
 #include "net/http/http.h"
 #include "net/json.h"
+#include "net/table/table_reader.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
 
@@ -17,6 +18,7 @@ namespace trifecta::daemon {
 enum class BulkFormat {
   kLines,   // text/plain: a word a line, or a word, a tab and its weight
   kNdjson,  // application/x-ndjson: {"word": "...", "weight": 120} a line
+  kTable,   // text/csv with a header; a row counts as the line on which it ends
 };
 
 // Lines end with LF or CRLF; the last one may lack its end. Lines without a character are counted
@@ -26,6 +28,12 @@ class BulkReader {
  public:
   // `body`, decoded, outlives this.
   BulkReader(net::BodyReader* body, BulkFormat format);
+
+  // With kTable, before the first Next: reads the beginning of the body and chooses the columns by
+  // their usual names. A status says that the body broke off; problem() says why it has no words.
+  Status BeginTable(net::TableUse use);
+  // Of a table: the names of the columns that are not read.
+  const std::vector<std::string>& ignored_columns() const { return ignored_columns_; }
 
   // Moves to the next line that holds something. False at the end of the body. A status says that
   // the body broke off; what stood in a line without its end is dropped then.
@@ -57,6 +65,8 @@ class BulkReader {
   void Take(size_t length, size_t dropped, std::string_view* text);
   // Reads more behind what is buffered.
   Status Fill();
+  Result<bool> NextRow();
+  void TakeWordAsItem();
   void ParseWord(std::string_view text);
   void ParseText(std::string_view text);
   Status ParseObject(std::string_view text);
@@ -76,6 +86,10 @@ class BulkReader {
   bool has_items_ = false;
   Item item_;
   Status problem_;
+  std::string sample_;  // the beginning of a table
+  std::optional<net::TableReader> table_;
+  net::ItemObject row_;
+  std::vector<std::string> ignored_columns_;
 };
 
 }  // namespace trifecta::daemon

@@ -1,11 +1,12 @@
 #include "daemon/api/bulk_writer.h"
 
 #include <algorithm>
+#include <bit>
 #include <memory>
-#include <unordered_map>
 #include <utility>
 
 #include "daemon/coordinator/block_list.h"
+#include "storage/base/hash.h"
 
 namespace trifecta::daemon {
 
@@ -32,15 +33,26 @@ void BulkBatch::Remove(const std::vector<bool>& removed) {
 }
 
 void BulkBatch::LetLastLineWin() {
+  if (weights_.empty() && values_.empty()) return;
   const WordList list = List();
-  std::unordered_map<std::string_view, size_t> last(size());
-  for (size_t i = 0; i < size(); ++i) {
-    const size_t previous = std::exchange(last.try_emplace(list.words[i], i).first->second, i);
-    if (!weights_.empty() && weights_[i] == kNoWeight) weights_[i] = weights_[previous];
+  // A hash table with linear probing, which holds one more than the last line of each word.
+  std::vector<uint32_t> last(std::bit_ceil(2 * size()));
+  const auto slot_of = [&](size_t line) -> uint32_t& {
+    size_t at = HashBytes(list.words[line]) & (last.size() - 1);
+    while (last[at] != 0 && list.words[last[at] - 1] != list.words[line]) {
+      at = (at + 1) & (last.size() - 1);
+    }
+    return last[at];
+  };
+  bool has_repeats = false;
+  for (uint32_t i = 0; i < size(); ++i) {
+    const uint32_t previous = std::exchange(slot_of(i), i + 1);
+    if (previous == 0) continue;
+    has_repeats = true;
+    if (!weights_.empty() && weights_[i] == kNoWeight) weights_[i] = weights_[previous - 1];
   }
-  if (last.size() == size()) return;
-  for (size_t i = 0; i < size(); ++i) {
-    const size_t winner = last[list.words[i]];
+  for (size_t i = 0; i < size() && has_repeats; ++i) {
+    const size_t winner = slot_of(i) - 1;
     if (!weights_.empty()) weights_[i] = weights_[winner];
     if (!values_.empty()) values_[i] = values_[winner];
   }
@@ -95,8 +107,7 @@ Result<uint64_t> BulkWriter::Prepare(BulkBatch* batch) {
     scope_ = std::move(*scope);
   }
   batch->Prepend(scope_->lead);
-  if (kind_ == WriteKind::kAdd && collection_.type == CollectionType::kItems)
-    batch->LetLastLineWin();
+  if (kind_ == WriteKind::kAdd) batch->LetLastLineWin();
   // Increments see blocks by themselves.
   if (batch->blocked || IsIncrement(kind_)) return 0;
   const auto blocked = BlockList(coordinator_, scope_->lead, options).Find(batch->List().words);

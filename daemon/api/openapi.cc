@@ -53,7 +53,8 @@ constexpr Operation kOperations[] = {
     {"GET", "/api/v1/search", "search", "Search words by prefix, or items by any term", "",
      "Results"},
     {"GET", "/api/v1/count", "count", "Count the words with a prefix", "", "Count"},
-    {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words", kList, "Counters"},
+    {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words",
+     "text/plain application/x-ndjson text/csv", "Counters"},
     {"GET", "/api/v1/export", "export", "Stream all words with a prefix, in byte order", "", kList},
     {"GET", "/api/v1/collections", "listCollections", "List the collections by name", "",
      "Collections"},
@@ -202,7 +203,7 @@ std::vector<ObjectSchema> Schemas() {
     {"Counters", {{"lines", "integer"}, {"added", "integer", false}, {"existing", "integer", false},
                   {"deleted", "integer", false}, {"missing", "integer", false},
                   {"blocked", "integer", false}, {"rejected", "integer"},
-                  {"errors", "LineError[]"}}},
+                  {"errors", "LineError[]"}, {"ignored_columns", "string[]", false}}},
     {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
 
     {"ItemWrite", {{"id", kStringOrInteger, false}, {"text", "string", false},

@@ -123,7 +123,7 @@ TEST_CASE(
        {"text/plain", "text/plain;charset=\"utf-8\"", "", "application/x-www-form-urlencoded"}) {
     CHECK(api.Call("POST", "/api/v1/bulk", "a\n", {{"content-type", type}}).status == 200);
   }
-  for (const char* type : {"application/json", "text/csv", "text/plain; charset=iso-8859-1"}) {
+  for (const char* type : {"application/json", "text/html", "text/plain; charset=iso-8859-1"}) {
     const auto response = api.Call("POST", "/api/v1/bulk", "a\n", {{"content-type", type}});
     CHECK(ProblemOf(response) == "415 unsupported_media_type");
   }
@@ -161,6 +161,44 @@ TEST_CASE("A file that is packed or JSON is refused whole, unless its lines are 
   CHECK(api.Words() == "BZh [ [a] ] {b}");
 }
 
+TEST_CASE("CSV is read by its header, and a bad row is named by its line") {
+  const Headers csv = {{"content-type", "text/csv; header=present"}};
+  Api api;
+  const auto json =
+      Json(api.Call("POST", "/api/v1/bulk",
+                    "Report\nid,Query,Count\n1,\"a, b\",\"1,234\"\n2,c,x\n3,d,9\n4,d,7\n", csv));
+  CHECK(json["lines"].number() == 6);
+  CHECK(json["errors"].array().at(0)["line"].number() == 4);
+  CHECK(json["ignored_columns"].array().at(0).string() == "id");
+  CHECK(api.Words() == "a, b d");
+  CHECK(api.store.Get("a, b")->weight == 1234);
+  CHECK(api.store.Get("d")->weight == 7);
+  for (const char* body : {"lamp,900\ndesk,70\n", "name,title\nlamp,Lamp\n"}) {
+    CHECK(ProblemOf(api.Call("POST", "/api/v1/bulk", body, csv)) == "400 bad_request");
+  }
+  CHECK(api.Call("POST", "/api/v1/bulk", "", csv).status == 200);
+  CHECK(api.Words() == "a, b d");
+}
+
+TEST_CASE("A table or counted words sent without a type are 415, but a list with commas is not") {
+  const Headers form = {{"content-type", "application/x-www-form-urlencoded"}};
+  std::string rows = "Report\nquery,count\n";
+  for (int i = 0; i < 30'000; ++i) rows += "lamp,900\n";
+  const std::string tables[] = {rows, "lamp,900\ndesk,70\n", "query\tcount\nlamp\t900\n",
+                                "      2 lamp\n      1 desk\n", "word count\nlamp 900\n"};
+  Api api;
+  for (const std::string& body : tables) {
+    const auto response = api.Call("POST", "/api/v1/bulk", body, form);
+    CHECK(ProblemOf(response) == "415 unsupported_media_type");
+    CHECK(response.body.find("--data-binary") == std::string::npos);
+  }
+  CHECK(api.Words() == "");
+  for (const char* body : {"Paris, TX\nAustin, TX\n", "a,1\t5\nb,2\t7\n", "iphone 15\nps 5\n"}) {
+    CHECK(api.Call("POST", "/api/v1/bulk", body, form).status == 200);
+  }
+  CHECK(api.Call("POST", "/api/v1/bulk", "a\tx\nb\t1\nc\t2\n", kText).status == 200);
+}
+
 TEST_CASE("An upload of another type is refused before any of it was sent") {
   Api api;
   auto server = net::HttpServer::Listen(net::QuietOptions(), daemon::ApiRoutes(api.context));
@@ -168,7 +206,7 @@ TEST_CASE("An upload of another type is refused before any of it was sent") {
   (*server)->Serve();
   RawClient client((*server)->port());
   client.Send(
-      "POST /api/v1/bulk HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: text/csv\r\n"
+      "POST /api/v1/bulk HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: text/html\r\n"
       "Content-Length: 1000000000\r\n\r\n");
   CHECK(client.Read().status == 415);
 }

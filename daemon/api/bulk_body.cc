@@ -1,0 +1,100 @@
+#include "daemon/api/bulk_body.h"
+
+#include <algorithm>
+#include <array>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/parameters.h"
+#include "net/http_text.h"
+#include "net/json.h"
+#include "net/table/column_names.h"
+#include "net/table/table_shape.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// What begins a file that was not unpacked, and what to do. No word begins so.
+constexpr std::array<std::pair<std::string_view, const char*>, 6> kPackedBeginnings = {{
+    {"\x1f\x8b", "gzip data: send it with 'Content-Encoding: gzip'"},
+    {"\x28\xb5\x2f\xfd", "zstd data: send it with 'Content-Encoding: zstd'"},
+    {"\xfd\x37zXZ", "xz data: decompress it first, or use 'trifecta load'"},
+    {"BZh", "bzip2 data: decompress it first, or use 'trifecta load'"},
+    {"\x04\x22\x4d\x18", "lz4 data: decompress it first, or use 'trifecta load'"},
+    {"PK\x03\x04", "a workbook or zip archive: use 'trifecta load'"},
+}};
+
+// As uniq -c prints it: "      2 trial".
+bool IsCountedLine(std::string_view line) {
+  const std::string_view rest = net::Trim(line);
+  const size_t space = rest.find(' ');
+  return line.starts_with(' ') && space != std::string_view::npos &&
+         ParseDecimal<uint64_t>(rest.substr(0, space));
+}
+
+}  // namespace
+
+Result<BodyType> BodyTypeOf(const net::Request& request) {
+  const std::string_view header = request.Header("content-type");
+  const std::string type = MediaType(header);
+  const std::string charset = MediaTypeParameter(header, "charset");
+  if (!charset.empty() && charset != "utf-8" && charset != "utf8" && charset != "us-ascii") {
+    return Status(StatusCode::kInvalidArgument,
+                  StrCat("charset ", Shown(charset), " is not supported; send UTF-8"));
+  }
+  if (type.empty()) return BodyType::kNone;
+  if (type == "application/x-www-form-urlencoded") return BodyType::kForm;
+  if (type == "text/plain") return BodyType::kLines;
+  if (type == "text/csv" || type == "text/tab-separated-values") return BodyType::kTable;
+  if (type == "application/x-ndjson" || type == "application/ndjson" ||
+      type == "application/jsonl") {
+    return BodyType::kNdjson;
+  }
+  return Status(StatusCode::kInvalidArgument,
+                StrCat("Content-Type ", Shown(type),
+                       " is not supported; send text/plain (one word per line), text/csv, or "
+                       "application/x-ndjson (one {\"word\":...} per line)"));
+}
+
+std::string OtherThanLines(std::string_view sample, BodyType type, bool is_named) {
+  const std::vector<std::string_view> lines = net::FilledLines(sample);
+  if (lines.empty()) return "";
+  const std::string_view first = lines[0], second = lines.size() > 1 ? net::Trim(lines[1]) : "";
+  if (!ValidateWord(first).ok()) {
+    for (const auto& [beginning, name] : kPackedBeginnings) {
+      if (first.starts_with(beginning)) return name;
+    }
+  }
+  if (type == BodyType::kLines) return "";
+  constexpr std::string_view kVerbatim =
+      "; send 'Content-Type: text/plain' to store each line verbatim";
+  if (net::ParseWordObject(first).ok() || (is_named && net::ParseItemObject(first).ok())) {
+    return StrCat("JSON objects: send them with 'Content-Type: application/x-ndjson'", kVerbatim);
+  }
+  if (first.starts_with("[\"") || first.starts_with("[{\"") ||
+      (first == "[" && (second.starts_with('"') || second.starts_with('{')))) {
+    return StrCat("a JSON array: send one word per line (jq -r '.[]') or use 'trifecta load'",
+                  kVerbatim);
+  }
+  const size_t space = first.rfind(' ');
+  const bool has_header = space != std::string_view::npos &&
+                          net::MatchWordName(first.substr(0, space)) == net::NameMatch::kWhole &&
+                          net::MatchWeightName(first.substr(space + 1)) == net::NameMatch::kWhole &&
+                          ParseDecimal<uint64_t>(second.substr(second.rfind(' ') + 1));
+  if (has_header || std::ranges::count_if(lines, IsCountedLine) * 2 > std::ssize(lines)) {
+    return StrCat("counts and words, as from uniq -c: use 'trifecta load --format counts'",
+                  kVerbatim);
+  }
+  // One line, such as "Paris,1919", is too little to go by.
+  if (lines.size() > 1 && net::DetectTable(sample, {})) {
+    return StrCat(
+        "a table: send it with 'Content-Type: text/csv' and a header, or use 'trifecta "
+        "load'",
+        kVerbatim);
+  }
+  return "";
+}
+
+}  // namespace trifecta::daemon

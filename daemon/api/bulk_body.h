@@ -1,0 +1,27 @@
+// What the body of a bulk request is said to be, and whether its beginning agrees.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "net/http/http.h"
+#include "storage/base/status.h"
+
+namespace trifecta::daemon {
+
+enum class BodyType {
+  kNone,
+  kForm,  // what curl sends unless it is told a type
+  kLines,
+  kNdjson,
+  kTable,
+};
+
+Result<BodyType> BodyTypeOf(const net::Request& request);
+
+// What a body is whose first lines are not words, and what to do; empty if they are. Only a body
+// that is said to be text/plain may look like JSON or a table: its lines would be acknowledged as
+// words that no search finds. `is_named`: the collection may hold items.
+std::string OtherThanLines(std::string_view sample, BodyType type, bool is_named);
+
+}  // namespace trifecta::daemon
