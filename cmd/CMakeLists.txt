@@ -2,6 +2,7 @@
 find_package(PkgConfig REQUIRED)
 pkg_check_modules(LIBARCHIVE REQUIRED IMPORTED_TARGET libarchive)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
+pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
 find_package(CLI11 REQUIRED)
 find_package(tomlplusplus REQUIRED)
 file(GLOB cmd_sources CONFIGURE_DEPENDS *.cc */*.cc)
@@ -10,7 +11,7 @@ add_library(trifecta_cmd STATIC ${cmd_sources})
 trifecta_compile_by_folder(trifecta_cmd)
 target_link_libraries(trifecta_cmd PUBLIC trifecta_client trifecta_storage trifecta_upgrade
                       PRIVATE CLI11::CLI11 tomlplusplus::tomlplusplus PkgConfig::LIBARCHIVE
-                              PkgConfig::ZSTD)
+                              PkgConfig::ZSTD PkgConfig::EXPAT)
 add_executable(trifecta main.cc)
 target_link_libraries(trifecta PRIVATE trifecta_cmd)
 install(TARGETS trifecta DESTINATION bin)

@@ -14,6 +14,9 @@ LoadFormat FormatOf(const Arguments& arguments) {
   if (name == "lines") return LoadFormat::kLines;
   if (name == "counts") return LoadFormat::kCounts;
   if (name == "json") return LoadFormat::kJson;
+  if (name == "csv") return LoadFormat::kCsv;
+  if (name == "tsv") return LoadFormat::kTsv;
+  if (name == "xlsx") return LoadFormat::kXlsx;
   return name == "ndjson" ? LoadFormat::kNdjson : LoadFormat::kAuto;
 }
 
@@ -66,22 +69,28 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.skip_named = arguments.Value("on-error") == "skip";
   if (!arguments.positional.empty()) options.files = arguments.positional;
   options.format = FormatOf(arguments);
-  options.field = arguments.Value("field");
+  options.fields = {arguments.Value("field"),      arguments.Value("weight-field"),
+                    arguments.Value("id-field"),   arguments.Values("alias-field"),
+                    arguments.Values("tag-field"), arguments.Values("value-field")};
+  options.encoding = arguments.Value("encoding");
   options.null = arguments.Has("null");
   options.stop = arguments.Value("on-error") == "stop";
   options.rejects = arguments.Value("rejects");
   options.continues = arguments.Has("start-line");
   options.command = CommandOf(arguments, {"start-line"});
-  options.command_for_text = CommandOf(arguments, {"start-line", "format", "field"});
+  options.command_for_utf8 = CommandOf(arguments, {"start-line", "encoding"});
+  options.command_for_text =
+      CommandOf(arguments, {"start-line", "encoding", "format", "field", "weight-field", "id-field",
+                            "alias-field", "tag-field", "value-field"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (Status read = ReadNumbers(arguments, &options); !read.ok()) return read;
   const bool lines = options.format == LoadFormat::kLines || options.format == LoadFormat::kCounts;
   if (options.null && !lines && options.format != LoadFormat::kAuto) {
-    return Usage("-0 cannot be used with --format json or ndjson");
+    return Usage(StrCat("-0 cannot be used with --format ", arguments.Value("format")));
   }
-  if (!options.field.empty() && (lines || options.null)) {
-    return Usage(StrCat("--field applies only to JSON and cannot be used with ",
+  if (!options.fields.empty() && (lines || options.null)) {
+    return Usage(StrCat("fields apply only to tables and JSON, and cannot be used with ",
                         options.null ? "-0" : "--format lines or counts"));
   }
   if (std::count(options.files.begin(), options.files.end(), "-") > 1) {

@@ -103,10 +103,16 @@ constexpr OptionSpec kLoadOptions[] = {
     {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
     {"--yes", "", "with --replace: delete every word if the list is empty", ""},
     {"--format", "FORMAT",
-     "auto, lines, counts (a number and a word, in either order), json, or ndjson (one "
-     "{\"word\":\"...\"} per line) (default: auto)",
-     "auto|lines|counts|json|ndjson"},
-    {"--field", "NAME", "JSON field that holds the word (default: word)", ""},
+     "auto, lines, counts (a number and a word, in either order), csv, tsv, xlsx, json, or ndjson "
+     "(one {\"word\":\"...\"} per line) (default: auto)",
+     "auto|lines|counts|csv|tsv|xlsx|json|ndjson"},
+    {"--field", "COLUMN", "column (name or number) or JSON member that holds the word or text", ""},
+    {"--weight-field", "COLUMN", "column or member that holds the weight, or none", ""},
+    {"--id-field", "COLUMN", "column or member that holds an item's id", ""},
+    {"--alias-field", "COLUMN", "column or member with aliases of an item; may be repeated", ""},
+    {"--tag-field", "[NAME=]COLUMN", "column or member with a tag of an item; may be repeated", ""},
+    {"--value-field", "COLUMN", "column or member with the value; repeat it for an object", ""},
+    {"--encoding", "NAME", "encoding of the input, such as WINDOWS-1250 (default: UTF-8)", ""},
     {"-0,--null", "", "words end with NUL instead of a newline", ""},
     {"--batch", "N", "lines per request (default: 10000)", ""},
     {"--parallel", "N", "maximum concurrent requests (default: 4)", ""},
@@ -244,17 +250,19 @@ constexpr CommandSpec kCommands[] = {
      {},
      RunCount},
     {"load", "[FILE...|-]", "add or delete words or items in bulk",
-     "Input is JSON, or one word per line, optionally followed by a tab and a weight. It may be "
-     "compressed or in a tar archive. Input that is not a word list is refused before anything is "
-     "sent. Without FILE, or with -, standard input is read. Rejected lines are reported with "
+     "Input is a table (CSV, TSV or xlsx), JSON, or one word per line, optionally followed by a "
+     "tab "
+     "and a weight. It may be compressed or in a tar archive. Usual headers, such as query and "
+     "count, choose a table's columns. Other input is refused before anything is sent. Without "
+     "FILE, or with -, standard input is read. Rejected lines are reported with "
      "their line number and the reason. An interrupted load prints the --start-line at which to "
      "resume. Adding a word twice is harmless; with --increment, a repeated line is counted twice. "
      "JSON objects with \"text\" are items; they need -C, and create a collection of items if it "
      "does not exist.",
      "trifecta load words.txt.gz --rejects bad.txt\n"
      "sort queries.log | uniq -c | trifecta load --format counts\n"
-     "trifecta load --delete old.txt\n"
-     "trifecta -C cities load --replace cities.ndjson",
+     "trifecta load Queries.csv --weight-field Impressions\n"
+     "trifecta -C cities load --id-field id --tag-field country cities.xlsx",
      0, kManyArguments, ArgumentKind::kFile, kLoadOptions, RunLoad},
     {"dump", "[PREFIX]", "print all words with a prefix, in byte order",
      "Items are printed as a JSON object per line, which load reads back. For them, PREFIX and the "

@@ -28,14 +28,17 @@ struct Batch {
   bool blocks = false;              // the lines are blocks
   bool ndjson = false;              // the body's format
   uint64_t empty = 0;               // lines that were skipped
-  uint64_t kept = 0;                // and those whose words the cluster or a later line has
+  uint64_t kept = 0;                // and those whose words the cluster has
   std::string body;                 // the others, a newline after each
   uint64_t words = 0;               // lines of the body
   bool begun = false;               // a request that failed may have stored a part of it
   std::vector<RejectedLine> rejected;
   size_t rejected_bytes = 0;
-  // Hashes of the lines' ids. Batches that share one are stored in the order of the input.
+  // Hashes of the words or ids of lines that set something. Batches that share one are stored in
+  // the order of the input.
   std::vector<size_t> keys;
+  // With --rejects: the lines of the body as they are in the input.
+  std::vector<std::string> originals;
 
   void Add(std::string_view line, uint64_t number) {
     if (runs_.empty() || runs_.back().line + (words - runs_.back().word) != number) {

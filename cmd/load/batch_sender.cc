@@ -28,8 +28,11 @@ void AddRejects(Batch* batch, uint64_t first, std::string_view body,
     }
     if (at >= body.size() || line != error.line) break;
     size_t end = at;
-    batch->Reject({batch->LineOf(first + line - 1), std::string(NextLine(body, &end)), error.code,
-                   error.detail});
+    const uint64_t word = first + line - 1;
+    const std::string_view bytes = word < batch->originals.size()
+                                       ? std::string_view(batch->originals[word])
+                                       : NextLine(body, &end);
+    batch->Reject({batch->LineOf(word), std::string(bytes), error.code, error.detail});
   }
 }
 

@@ -28,9 +28,9 @@ bool HasFlagsOrFields(std::string_view line) {
 }
 
 // The number of words, then the words; most dictionaries have flags behind many of them.
-bool IsHunspell(std::string_view sample, bool whole, std::string_view file_name) {
+bool IsHunspell(std::string_view sample, bool whole, std::string_view file_name, bool sorted) {
   std::string_view first = NextFilledLine(&sample);
-  first = first.substr(0, first.find_first_of(" \t"));
+  if (file_name.ends_with(".dic")) first = first.substr(0, first.find_first_of(" \t"));
   const auto count = ParseDecimal<uint64_t>(first);
   std::string_view rest = sample;
   if (!count || rest.empty() || ParseDecimal<uint64_t>(NextFilledLine(&rest))) return false;
@@ -39,9 +39,10 @@ bool IsHunspell(std::string_view sample, bool whole, std::string_view file_name)
   for (std::string_view line = NextFilledLine(&sample); !line.empty();
        line = NextFilledLine(&sample)) {
     ++lines;
-    flagged += HasFlagsOrFields(line);
+    flagged += sorted ? HasFlags(line) || line.find(" po:") != std::string_view::npos
+                      : HasFlagsOrFields(line);
   }
-  return flagged * 5 > lines || (whole && *count == lines);
+  return (flagged * 5 > lines && *count * 2 > lines) || (whole && !sorted && *count == lines);
 }
 
 bool IsEncodingName(std::string_view line) {
@@ -96,8 +97,8 @@ bool HasFlags(std::string_view line) {
 }
 
 std::optional<ListKind> RecogniseDictionary(std::string_view sample, bool whole,
-                                            std::string_view file_name) {
-  if (IsHunspell(sample, whole, file_name)) {
+                                            std::string_view file_name, bool sorted) {
+  if (IsHunspell(sample, whole, file_name, sorted)) {
     return NotAList("a Hunspell dictionary",
                     R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)");
   }

@@ -2,6 +2,7 @@
 
 #include <iconv.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <limits>
@@ -98,6 +99,12 @@ std::string_view GuessByLetters(const HighBytes& bytes, std::span<const Alphabet
   for (const Alphabet& alphabet : alphabets) {
     for (const char* encoding : alphabet.encodings) {
       if (encoding == nullptr) break;
+      // In ISO 8859 these bytes are control characters.
+      const bool has_controls = std::any_of(bytes.of.begin(), bytes.of.begin() + 0x20,
+                                            [](uint64_t times) { return times > 0; });
+      if (has_controls && std::string_view(encoding).starts_with("ISO") &&
+          alphabet.encodings[1] != nullptr)
+        continue;
       uint64_t letters = 0, missing = 0;
       for (const char letter : Encode(alphabet.letters, encoding)) {
         const uint64_t times = bytes.of[static_cast<uint8_t>(letter) - 0x80];

@@ -1,6 +1,6 @@
 // A file of words, or standard input, as its plain bytes: gzip, zstd, xz, bzip2, lz4 and lzip are
 // recognised by their first bytes, whatever the name, and undone (gzip by net/inflater.h, the
-// others by libarchive, in input.cc alone). A tar archive, packed or not, gives its files, read one
+// others by libarchive). A tar archive, packed or not, gives its files, read one
 // after the other.
 #pragma once
 

@@ -4,38 +4,20 @@
 
 #include <algorithm>
 
-#include "cmd/load/csv_kind.h"
+#include "cmd/load/table_kind.h"
+#include "cmd/load/zip_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
 
-// A program that prints a list hardly ever pauses for this long.
-constexpr std::chrono::milliseconds kPause{500};
-
 // Inputs of which is said what they are.
 constexpr size_t kToldMax = 20;
-
-// Puts `file`, as a shell takes it, in the place of the % of a command; without one, the command
-// reads what a pipe brings.
-std::string WithFile(std::string command, const std::string& file) {
-  size_t at = command.find(" %");  // "grep -v '^%' %" has another one
-  if (at++ == std::string::npos) return command;
-  if (!file.empty()) return command.replace(at, 1, file);
-  const size_t end = command.find_last_not_of(" <", at - 1) + 1;
-  return command.erase(end, at + 1 - end);
-}
 
 // A file as a shell argument that no program takes for an option; "" for standard input.
 std::string FileArgument(const std::string& file) {
   if (file == "-") return "";
   return ShellWord(file.starts_with('-') ? "./" + file : file);
-}
-
-// Whether a suggested converter removes a header row.
-bool DropsFirstLine(std::string_view command) {
-  return command.find("tail -n +2") != std::string_view::npos ||
-         command.find("next(sys.stdin)") != std::string_view::npos;
 }
 
 // A name in the working directory that a suggested command may write without overwriting a file.
@@ -48,8 +30,8 @@ std::string UnusedFileName() {
 
 // The input as messages name it.
 std::string NameOf(const BegunInput& begun) {
-  const std::string file = begun.input->FileName();
-  return Escaped(file.empty() ? begun.input->name() : StrCat(begun.input->name(), ": ", file));
+  const std::string file = begun.input().FileName();
+  return Escaped(file.empty() ? begun.input().name() : StrCat(begun.input().name(), ": ", file));
 }
 
 }  // namespace
@@ -78,14 +60,14 @@ std::optional<Error> Inputs::Look(Which which) {
       if (begun->kind.items && with_items_.empty()) with_items_ = NameOf(*begun);
       Tell(*begun);
       if (is_pipe) break;
-      const auto more = begun->input->NextFile();
+      const auto more = begun->input().NextFile();
       Status read = more.status();
       if (more.ok() && !*more) break;
       if (read.ok()) read = ReadBegin(&*begun);
       // What stands before damage is loaded.
       if (!read.ok()) break;
     }
-    size_ += begun->input->size();
+    size_ += begun->input().size();
     pipes_ |= is_pipe;
     if (is_pipe) kept_.emplace(i, std::move(*begun));
   }
@@ -104,7 +86,10 @@ void Inputs::Tell(const BegunInput& begun) {
     return;
   }
   if (tells) told_lines_.push_back(StrCat(NameOf(begun), ": ", kind));
-  if (!note.empty()) told_lines_.push_back(StrCat("note: ", NameOf(begun), ": ", note));
+  if (tells && begun.kind.is_table) notes_.push_back(told_lines_.back());
+  if (note.empty()) return;
+  notes_.push_back(StrCat(NameOf(begun), ": ", note));
+  told_lines_.push_back("note: " + notes_.back());
 }
 
 Result<BegunInput> Inputs::Take(size_t index) {
@@ -113,7 +98,7 @@ Result<BegunInput> Inputs::Take(size_t index) {
 }
 
 Result<bool> Inputs::Next(BegunInput* begun) const {
-  const auto more = begun->input->NextFile();
+  const auto more = begun->input().NextFile();
   if (!more.ok() || !*more) return more;
   TRIFECTA_RETURN_IF_ERROR(ReadBegin(begun));
   if (!begun->kind.refused) return true;
@@ -123,38 +108,23 @@ Result<bool> Inputs::Next(BegunInput* begun) const {
 Result<BegunInput> Inputs::Begin(size_t index) const {
   auto input = Input::Open(options_.files[index], process_.in_fd, process_.cancel_fd);
   if (!input.ok()) return input.status();
-  BegunInput begun{std::move(*input), "", {}};
+  BegunInput begun(std::move(*input));
   TRIFECTA_RETURN_IF_ERROR(ReadBegin(&begun));
   return begun;
 }
 
 Status Inputs::ReadBegin(BegunInput* begun) const {
-  // Where a format of plain text is named, only a byte order mark is looked for.
-  const bool judged =
-      options_.format != LoadFormat::kLines && options_.format != LoadFormat::kCounts;
-  const size_t wanted = judged ? kSampleBytes : kByteOrderMark.size();
-  std::string& begin = begun->begin;
-  begin.clear();
-  bool whole = false;
-  while (begin.size() < wanted && !whole) {
-    // Lines that come slowly through a pipe are judged by those that are there.
-    const bool has_line = begin.find('\n') != std::string::npos;
-    if (has_line && (options_.format == LoadFormat::kNdjson || !begun->input->WaitFor(kPause)))
-      break;
-    auto piece = begun->input->Read();
-    // What stands before damage is loaded; reading on will tell of the damage.
-    if (!piece.ok() && (begin.empty() || piece.status().code() == StatusCode::kCancelled)) {
-      return piece.status();
-    }
-    whole = !piece.ok() || piece->empty();
-    if (!whole) begin.append(*piece);
-  }
-  if (begin.starts_with(kByteOrderMark)) begin.erase(0, kByteOrderMark.size());
-  const std::string_view sample = std::string_view(begin).substr(0, kSampleBytes);
-  whole = whole && sample.size() == begin.size();
+  TRIFECTA_RETURN_IF_ERROR(begun->ReadBegin(options_, process_));
   ListKind& kind = begun->kind;
-  kind = RecogniseList(sample, whole, begun->input->name(), options_);
-  if (auto table = TableOf(*begun, sample)) kind = std::move(*table);
+  if (auto table = TableOf(*begun, begun->sample())) {
+    kind = std::move(*table);
+  } else if ((kind.refused || kind.is_table) && options_.format == LoadFormat::kAuto &&
+             options_.fields.empty() && !(kind.table && kind.table->shape.has_header) &&
+             IsDumpOfStoredWords(begun->sample(), is_stored_)) {
+    kind = {};
+    kind.name = "a dump of stored words";
+    kind.keeps_marks = true;
+  }
   return Status::Ok();
 }
 
@@ -162,25 +132,22 @@ std::optional<ListKind> Inputs::TableOf(const BegunInput& begun, std::string_vie
   const bool guessed_lines = options_.format == LoadFormat::kAuto && !options_.null &&
                              !begun.kind.refused && begun.kind.format == LoadFormat::kLines;
   if (!options_.replace || !guessed_lines) return std::nullopt;
-  const std::string member = begun.input->FileName();
-  std::optional<ListKind> table = RecogniseIrregularTable(
-      sample, WithoutPacking(member.empty() ? begun.input->name() : member));
+  const std::string member = begun.input().FileName();
+  std::optional<ListKind> table =
+      RefuseRowLikeLines(sample, WithoutPacking(member.empty() ? begun.input().name() : member));
   return table && IsDumpOfStoredWords(sample, is_stored_) ? std::nullopt : table;
 }
 
 Status Inputs::CheckNoTable(const BegunInput& begun, std::string_view sample) const {
   const auto table = TableOf(begun, sample);
   if (!table) return Status::Ok();
-  return InvalidArgument(StrCat(begun.input->name(), ": ", table->name,
+  return InvalidArgument(StrCat(begun.input().name(), ": ", table->name,
                                 "; if each line is a word, add --format lines"));
 }
 
 std::string Inputs::Suggest(size_t index, const std::string& producer, std::string load) const {
   const std::string command = StrCat(options_.files[index] == "-" ? "... | " : "", producer);
-  if (options_.continues) {
-    const bool drops_header = index == 0 && DropsFirstLine(producer) && options_.start_line > 1;
-    load += StrCat(" --start-line ", options_.start_line - (drops_header ? 1 : 0));
-  }
+  if (options_.continues) load += StrCat(" --start-line ", options_.start_line);
   // In a pipe, a converter that fails looks like the end of the list.
   const bool stdin_is_free =
       options_.files[index] == "-" || std::ranges::count(options_.files, "-") == 0;
@@ -189,10 +156,11 @@ std::string Inputs::Suggest(size_t index, const std::string& producer, std::stri
   for (size_t i = 0; i < options_.files.size(); ++i) {
     const std::string& file = options_.files[i];
     load +=
-        StrCat(" ", i == index    ? converted
-                    : file == "-" ? file
+        StrCat(" ", i == index && !producer.empty() ? converted
+                    : file == "-"                   ? file
                                   : FileArgument(IsUrl(file) ? WithoutCredentials(file) : file));
   }
+  if (producer.empty()) return StrCat(" To load it, run:\n  ", command, load);
   if (piped) return StrCat(" To load its words, run:\n  ", command, " | ", load);
   return StrCat(" Write its words to a file first:\n  ", command, " > ", converted, "\n",
                 options_.replace
@@ -222,22 +190,28 @@ Error Inputs::FailToBegin(size_t index, const Status& status) const {
 Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
   const ListKind& kind = begun.kind;
   std::string hint = "Nothing was sent.";
-  if (!kind.command.empty()) {
+  const bool is_zip = kind.command.starts_with("unzip");
+  const bool is_plain_file = begun.input().size() > 0 && options_.files[index] != "-" &&
+                             begun.input().UnpackCommand().empty();
+  if (!kind.flags.empty()) {
+    // Of a repeated option, the last one counts.
+    hint += Suggest(index, "", options_.command + kind.flags);
+  } else if (!kind.command.empty() && (!is_zip || is_plain_file)) {
     // What unpacks the input comes first, then what makes a list of it.
     const std::string path = FileArgument(options_.files[index]);
-    const std::string inner = begun.input->FileName();
-    std::string unpack = WithFile(begun.input->UnpackCommand(), path);
+    const std::string inner = begun.input().FileName();
+    std::string unpack = WithFile(begun.input().UnpackCommand(), path);
     if (!inner.empty()) {
       const std::string member = StrCat(inner.starts_with('-') ? "-- " : "", ShellWord(inner));
       unpack = !path.empty() ? StrCat("tar -xOf ", path, " ", member)
                              : StrCat(unpack, unpack.empty() ? "" : " | ", "tar -xO ", member);
     }
-    const bool increments =
-        options_.op == net::BulkOp::kIncrement || options_.op == net::BulkOp::kIncrementExisting;
-    const std::string& convert =
-        increments && !kind.command_with_counts.empty() ? kind.command_with_counts : kind.command;
-    const std::string command =
-        unpack.empty() ? WithFile(convert, path) : StrCat(unpack, " | ", WithFile(convert, ""));
+    std::vector<std::string> steps = begun.ConversionCommands();
+    steps.push_back(kind.command);
+    std::string command = unpack;
+    for (const std::string& step : steps) {
+      command += command.empty() ? WithFile(step, path) : " | " + WithFile(step, "");
+    }
     if (options_.replace && !inner.empty()) {
       // Replacing with this member alone would delete the words of the others.
       hint += StrCat(
@@ -246,11 +220,14 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
           path.empty() ? "... | " : "", command, " > ", UnusedFileName());
     } else {
       const bool json_to_text = kind.command.starts_with("jq -r");
-      hint += Suggest(index, command, json_to_text ? options_.command_for_text : options_.command);
+      hint += Suggest(index, command,
+                      json_to_text ? options_.command_for_text : options_.command_for_utf8);
     }
   }
   if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
-  if (!options_.null) hint += "\nTo load each line as a word, unchanged, use --format lines";
+  const bool is_text = !begun.begin().starts_with(kZipMagic) && !begun.is_workbook();
+  if (!options_.null && is_text && options_.fields.empty())
+    hint += "\nTo load each line as a word, unchanged, use --format lines";
   return {kExitUsage, "not_a_list", StrCat(NameOf(begun), ": ", kind.name), hint};
 }
 

@@ -11,24 +11,16 @@
 #include <vector>
 
 #include "cmd/cli/command.h"
-#include "cmd/load/input.h"
-#include "cmd/load/list_kind.h"
+#include "cmd/load/begun_input.h"
 #include "cmd/load/load_job.h"
 
 namespace trifecta::cmd {
-
-// An input whose beginning has been read, to see what it is.
-struct BegunInput {
-  std::unique_ptr<Input> input;
-  std::string begin;  // without a byte order mark; input->Read() gives what follows
-  ListKind kind;
-};
 
 class Inputs {
  public:
   using IsStored = std::function<bool(std::string_view word)>;
 
-  // The first two outlive this. `is_stored` is called only with --replace.
+  // The first two outlive this. `is_stored` is called only for input that may be a dump.
   Inputs(const LoadOptions* options, const Process* process, IsStored is_stored)
       : options_(*options), process_(*process), is_stored_(std::move(is_stored)) {}
 
@@ -51,6 +43,9 @@ class Inputs {
   // The name of the first input that Check found to hold items; empty if there is none.
   const std::string& with_items() const { return with_items_; }
 
+  // What Check said about tables, and its notes.
+  const std::vector<std::string>& notes() const { return notes_; }
+
   // Bytes of all inputs as they are stored; 0 when that is not known. After Check.
   uint64_t size() const { return pipes_ ? 0 : size_; }
 
@@ -64,7 +59,7 @@ class Inputs {
   Error Refuse(size_t index, const BegunInput& begun) const;
   Error FailToBegin(size_t index, const Status& status) const;
   // How to load the output of the shell command `producer` in place of input `index`. `load` is the
-  // user's command, without its files.
+  // user's command, without its files. Without a producer, the inputs stay as they are.
   std::string Suggest(size_t index, const std::string& producer, std::string load) const;
 
   const LoadOptions& options_;
@@ -76,7 +71,7 @@ class Inputs {
   std::string with_items_;
   std::string told_;       // what the last input was said to be
   size_t told_count_ = 0;  // of how many something was said
-  std::vector<std::string> told_lines_;
+  std::vector<std::string> told_lines_, notes_;
 };
 
 }  // namespace trifecta::cmd

@@ -5,74 +5,62 @@
 #include <optional>
 #include <utility>
 
+#include "cmd/load/json_fields.h"
 #include "cmd/load/json_reader.h"
-#include "net/client/json_parts.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
 
-constexpr std::string_view kJsonSpace = " \t\r\n";
-
 struct SplitObject {
   std::string item;                  // an object of the members that items have
   std::vector<std::string> foreign;  // the names of the others, in their quotes
 };
 
-// Nothing unless `value` is one object. Its members are not validated.
-std::optional<SplitObject> SplitForeignMembers(std::string_view value) {
+// `value` is valid JSON. Members that `fields` names are neither kept nor foreign.
+SplitObject SplitForeignMembers(std::string_view value, const net::Fields& fields) {
   constexpr std::array<std::string_view, 8> kMembers = {"id",     "text",  "aliases",   "tags",
                                                         "weight", "value", "increment", "blocked"};
-  value.remove_prefix(std::min(value.size(), value.find_first_not_of(kJsonSpace)));
-  const std::vector<std::string_view> members = net::JsonParts(value);
-  if (!value.starts_with('{') || members.empty()) return std::nullopt;
-  const auto end =
-      static_cast<size_t>(members.back().data() - value.data()) + members.back().size();
-  if (value.find_last_not_of(kJsonSpace) != end) return std::nullopt;
+  const std::vector<std::string> named = fields.Names();
   SplitObject split;
-  for (const std::string_view member : members) {
-    const size_t open = member.find_first_not_of(kJsonSpace);
-    if (open == std::string_view::npos || member[open] != '"') return std::nullopt;
-    const std::string_view name = member.substr(open + 1, member.find('"', open + 1) - open - 1);
-    if (std::ranges::find(kMembers, name) == kMembers.end()) {
+  for (const auto& [name, text] : MembersOf(value)) {
+    if (std::ranges::count(named, name) > 0) continue;
+    if (std::ranges::count(kMembers, name) == 0) {
       split.foreign.push_back(StrCat('"', name, '"'));
     } else {
-      StrAppend(&split.item, split.item.empty() ? "" : ",", member);
+      StrAppend(&split.item, split.item.empty() ? "\"" : ",\"", name, "\":", text);
     }
   }
   split.item = StrCat('{', split.item, '}');
   return split;
 }
 
-Result<ItemLine> ItemLineOfWord(Result<net::WordObject> word) {
-  if (!word.ok()) return word.status();
-  ItemLine line{net::ItemOfWord(std::move(*word)), false, {}};
-  TRIFECTA_RETURN_IF_ERROR(ValidateItem(line.object.item));
-  return line;
+Result<ItemLine> ItemLineOf(Result<net::ItemObject> entry, std::vector<std::string> ignored = {}) {
+  if (!entry.ok()) return entry.status();
+  const Item& item = entry->item;
+  TRIFECTA_RETURN_IF_ERROR(item.text.empty() && !item.id.empty() ? ValidateItemId(item.id)
+                                                                 : ValidateItem(item));
+  return ItemLine{std::move(*entry), false, std::move(ignored)};
 }
 
-Result<ItemLine> ReadItemLine(std::string_view value, const std::string& field) {
-  if (!field.empty()) return ItemLineOfWord(WordOfJson(value, field));
-  Result<net::ItemObject> object = net::ParseItemObject(value);
-  if (object.ok()) return ItemLine{std::move(*object), true, {}};
-  Result<net::WordObject> word = net::ParseWordObject(value);
-  if (word.ok()) return ItemLineOfWord(std::move(word));
-  std::optional<SplitObject> split = SplitForeignMembers(value);
-  if (!split) {
-    word = WordOfJson(value, "");
-    return word.ok() ? ItemLineOfWord(std::move(word)) : object.status();
+Result<ItemLine> ReadItemLine(std::string_view value, const net::Fields& fields) {
+  if (!fields.word.empty()) return ItemLineOf(EntryOfJson(value, fields));
+  if (fields.empty()) {
+    Result<net::ItemObject> object = net::ParseItemObject(value);
+    if (object.ok()) return ItemLine{std::move(*object), true, {}};
+    Result<net::WordObject> word = net::ParseWordObject(value);
+    if (word.ok()) return ItemLineOf(net::ItemOfWord(std::move(*word)));
   }
-  if (split->foreign.empty()) return object.status();
-  object = net::ParseItemObject(split->item);
+  TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
+  SplitObject split = SplitForeignMembers(value, fields);
+  Result<net::ItemObject> object = net::ParseItemObject(split.item);
   if (!object.ok() || object->item.text.empty()) {
-    word = WordOfJson(value, "");
-    if (word.ok()) return ItemLineOfWord(std::move(word));
+    Result<net::ItemObject> word = EntryOfJson(value, fields);
+    if (word.ok()) return ItemLineOf(std::move(word));
   }
-  if (!object.ok()) return object.status();
-  // Skipping a member must not hide that the line is not JSON.
-  if (const auto json = net::ParseJson(value); !json.ok()) return json.status();
-  return ItemLine{std::move(*object), false, std::move(split->foreign)};
+  if (object.ok()) TRIFECTA_RETURN_IF_ERROR(ApplyFields(value, fields, &*object));
+  return ItemLineOf(std::move(object), std::move(split.foreign));
 }
 
 // Removes from `line` what `op` does not take.
@@ -104,8 +92,8 @@ bool LooksLikeItem(std::string_view value) {
          (*json)["word"].is_null() && (*json)["results"].is_null();
 }
 
-Result<ItemLine> ParseItemLine(std::string_view value, const std::string& field, net::BulkOp op) {
-  Result<ItemLine> line = ReadItemLine(value, field);
+Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields, net::BulkOp op) {
+  Result<ItemLine> line = ReadItemLine(value, fields);
   if (!line.ok()) return line;
   TRIFECTA_RETURN_IF_ERROR(FitToOperation(op, &*line));
   const net::ItemObject& object = line->object;
@@ -113,6 +101,14 @@ Result<ItemLine> ParseItemLine(std::string_view value, const std::string& field,
     return net::MissingItemText();
   }
   return line;
+}
+
+Status FitEntryToOperation(net::BulkOp op, net::ItemObject* entry) {
+  if (entry->item.id.empty()) entry->item.id = entry->item.text;
+  Result<ItemLine> line = ItemLineOf(std::move(*entry));
+  const Status status = line.ok() ? FitToOperation(op, &*line) : line.status();
+  *entry = status.ok() ? std::move(line->object) : net::ItemObject();
+  return status;
 }
 
 }  // namespace trifecta::cmd

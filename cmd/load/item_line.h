@@ -7,6 +7,7 @@
 
 #include "net/client/client.h"
 #include "net/json.h"
+#include "net/table/table_plan.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
@@ -21,7 +22,10 @@ struct ItemLine {
   std::vector<std::string> ignored;  // members that items do not have, each in its quotes
 };
 
-// A word, as WordOfJson finds it with `field`, becomes the item with that id and text.
-Result<ItemLine> ParseItemLine(std::string_view value, const std::string& field, net::BulkOp op);
+// A word, as EntryOfJson finds it, becomes the item with that id and text.
+Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields, net::BulkOp op);
+
+// Validates a table's row as an item, sets its id, and removes what `op` does not take.
+Status FitEntryToOperation(net::BulkOp op, net::ItemObject* entry);
 
 }  // namespace trifecta::cmd

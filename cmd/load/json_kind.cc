@@ -1,35 +1,42 @@
 #include "cmd/load/json_kind.h"
 
+#include <algorithm>
+#include <map>
 #include <vector>
 
 #include "cmd/load/item_line.h"
+#include "cmd/load/json_fields.h"
 #include "cmd/load/json_reader.h"
 #include "cmd/load/load_summary.h"
 #include "net/json.h"
+#include "net/table/column_names.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
 
 // Values that are looked at.
-constexpr size_t kJudgedValues = 10;
+constexpr size_t kJudgedValues = 100;
 
 // What the tool's own `search --json`, and the API, call their array of words.
 constexpr std::string_view kResults = "results";
 
-// The first values of `text` as JsonReader finds them, each of them sound JSON; none when one is
-// not. With `member` only those that stand in its arrays. `beside`: see JsonReader::found_beside.
+// The first values of `text` as JsonReader finds them, without those that are not JSON; none
+// unless most are. With `member` only those that stand in its arrays. `beside`: see
+// JsonReader::found_beside.
 std::vector<std::string> FirstValues(std::string_view text, std::string_view member,
                                      std::string_view* beside = nullptr) {
   std::string_view rest = text;
   const auto source = [&rest]() -> Result<std::string_view> { return std::exchange(rest, {}); };
   JsonReader reader(source, member, text.size());
   std::vector<std::string> values;
-  for (Line value; values.size() < kJudgedValues && reader.Next(&value);) {
+  size_t count = 0;
+  for (Line value; count < kJudgedValues && reader.Next(&value);) {
     if (!member.empty() && !reader.in_member()) continue;
-    if (!net::ParseJson(value.text).ok()) return {};
-    values.emplace_back(value.text);
+    ++count;
+    if (CheckJson(value.text).ok()) values.emplace_back(value.text);
   }
+  if (values.size() * 2 <= count) values.clear();
   if (beside != nullptr) {
     for (Line value; reader.found_beside().empty() && reader.Next(&value);) {
     }
@@ -74,20 +81,134 @@ std::string AdviceOn(const net::JsonValue& object, const std::string& within = "
   return advice;
 }
 
-// Objects, or an array of them, the first of which is `value`.
-ListKind JudgeObject(const std::string& value, const LoadOptions& options, ListKind words) {
-  const auto word = WordOfJson(value, options.field);
-  if (word.ok()) return words;
-  const auto object = net::ParseJson(value);
-  if (word.status().code() == StatusCode::kInvalidWeight) {
-    return NotAList("JSON objects with an invalid \"weight\"", "",
-                    "A weight must be a non-negative integer.");
+// The first lines that are JSON objects; none unless `few_suffice`, or most lines are.
+std::vector<std::string> ObjectLines(std::string_view text, bool few_suffice) {
+  const std::vector<std::string_view> lines = net::FilledLines(text, kJudgedValues);
+  std::vector<std::string> objects;
+  for (const std::string_view line : lines) {
+    if (line.starts_with('{') && CheckJson(line).ok()) objects.emplace_back(line);
   }
-  // As elasticdump writes them.
-  const bool wrapped = !(*object)["_source"].object().empty();
-  return NotAList(StrCat("JSON objects without a string \"",
-                         options.field.empty() ? "word" : options.field, "\""),
-                  wrapped ? "jq -c ._source %" : "", wrapped ? "" : AdviceOn(*object));
+  if (!few_suffice && objects.size() * 2 <= lines.size()) objects.clear();
+  return objects;
+}
+
+// How many of the first objects have a member, and with what.
+struct MemberUse {
+  size_t all = 0, strings = 0, weights = 0;
+};
+using MemberUses = std::map<std::string, MemberUse>;
+
+MemberUses CountMembers(const std::vector<std::string>& values) {
+  MemberUses uses;
+  for (const std::string& value : values) {
+    for (const auto& [name, text] : MembersOf(value)) {
+      MemberUse& use = uses[name];
+      use.all += text != "null";
+      use.strings += text.starts_with('"');
+      use.weights += net::IsFigure(text) || WeightOfJson(text).ok();
+    }
+  }
+  return uses;
+}
+
+// The only member with a usual name that has `count` in most objects; else "".
+std::string UsualMember(const MemberUses& uses, size_t objects, size_t MemberUse::*count,
+                        net::NameMatch (*match)(std::string_view)) {
+  for (const net::NameMatch wanted : {net::NameMatch::kWhole, net::NameMatch::kLastWord}) {
+    std::vector<std::string> found;
+    for (const auto& [name, use] : uses) {
+      if (use.*count * 2 > objects && match(name) == wanted) found.push_back(name);
+    }
+    if (!found.empty()) return found.size() == 1 ? found[0] : "";
+  }
+  return "";
+}
+
+// Refuses a flag that names a member which no object has, and notes the members that are not used.
+ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& uses,
+                      ListKind kind) {
+  const net::Fields& fields = kind.fields;
+  const std::vector<std::string> named = fields.Names();
+  std::vector<std::string> all, unused;
+  for (const auto& [name, use] : uses) {
+    const auto names_it = [&name = name](std::string_view path) {
+      return net::IsSameName(path, name) || path.starts_with(name + ".");
+    };
+    if (all.size() < kJudgedValues) all.push_back(StrCat('"', Escaped(name), '"'));
+    const bool is_default = (name == "word" && fields.word.empty()) || name == "end" ||
+                            (name == "weight" && fields.weight.empty()) ||
+                            ((name == "value" || name == "blocked") && fields.empty());
+    if (!is_default && unused.size() < kJudgedLines && std::ranges::none_of(named, names_it)) {
+      unused.push_back(all.back());
+    }
+  }
+  for (const std::string& path : named) {
+    const bool exists = std::ranges::any_of(values, [&path](const std::string& value) {
+      const auto member = FindMember(value, path);
+      return !member.ok() || !member->empty();
+    });
+    if (exists || uses.empty() || path == kind.json_member) continue;
+    if (path == fields.weight || path == fields.id) {
+      return NotAList(StrCat("JSON objects without a member \"", Escaped(path), "\""), "",
+                      StrCat("The members are: ", StrJoin(all, ", ")));
+    }
+    kind.note = StrCat("the first objects have no member \"", Escaped(path), "\"");
+  }
+  // Items name what they ignore as they are read.
+  const bool are_items = kind.items && fields.word.empty();
+  if (kind.note.empty() && !unused.empty() && !are_items) {
+    kind.note = StrCat("members that are not loaded: ", StrJoin(unused, ", "));
+  }
+  return kind;
+}
+
+// `values`: the first of an input that is laid out as `kind` says; there are some.
+ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options, ListKind kind) {
+  std::erase_if(values, [](const std::string& value) { return net::ParseExportEnd(value); });
+  net::Fields& fields = kind.fields = options.fields;
+  kind.items = fields.has_item_parts();
+  if (values.empty()) return kind;
+  const auto most = [&values](const auto& predicate) {
+    return predicate(values[0]) ||
+           static_cast<size_t>(std::ranges::count_if(values, predicate)) * 2 >= values.size();
+  };
+  const auto has_word = [&fields](const std::string& value) {
+    return WordOfJson(value, fields.word, false).ok();
+  };
+  const MemberUses uses = CountMembers(values);
+  if (fields.word.empty() && !most(has_word) && most(LooksLikeItem)) {
+    kind.items = true;
+    if (const size_t at = kind.name.find("objects"); at != std::string::npos) {
+      kind.name.replace(at, std::string_view("objects").size(), "items");
+    }
+    return CheckMembers(values, uses, std::move(kind));
+  }
+  if (fields.word.empty() && !most(has_word)) {
+    fields.word = UsualMember(uses, values.size(), &MemberUse::strings, net::MatchWordName);
+    if (!fields.word.empty()) StrAppend(&kind.name, "; word: \"", Escaped(fields.word), "\"");
+  }
+  if (!most(has_word)) {
+    // As elasticdump writes them.
+    const bool wrapped = uses.contains("_source");
+    const auto first = net::ParseJson(values[0]);
+    return NotAList(StrCat("JSON objects without a string \"",
+                           fields.word.empty() ? R"(word" or "text)" : Escaped(fields.word), "\""),
+                    wrapped ? "jq -c ._source %" : "",
+                    wrapped || !first.ok() ? "" : AdviceOn(*first));
+  }
+  if (fields.weight.empty() && options.op != net::BulkOp::kDelete && !uses.contains("weight")) {
+    fields.weight = UsualMember(uses, values.size(), &MemberUse::weights, net::MatchWeightName);
+    if (!fields.weight.empty()) StrAppend(&kind.name, "; weight: \"", Escaped(fields.weight), "\"");
+  }
+  const auto problem = [&fields](const std::string& value) {
+    const Status status = EntryOfJson(value, fields).status();
+    return status.code() == StatusCode::kInvalidWeight ? status : Status::Ok();
+  };
+  if (!most([&](const std::string& value) { return problem(value).ok(); })) {
+    return NotAList(StrCat("most weights are invalid: ", Escaped(problem(values[0]).message())), "",
+                    "To load the words without weights, add --weight-field none.");
+  }
+  return CheckMembers(values, uses, std::move(kind));
 }
 
 std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const LoadOptions& options) {
@@ -97,38 +218,31 @@ std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const Load
     if (!json.ok()) return std::nullopt;
     return Json("an empty JSON array");
   }
-  if (values[0].starts_with('"')) return Json("a JSON array of strings");
-  if (values[0].starts_with('{')) {
-    return JudgeObject(values[0], options, Json("a JSON array of objects"));
+  const auto first = std::ranges::find_if(
+      values, [](const std::string& value) { return value[0] == '"' || value[0] == '{'; });
+  if (first == values.end()) {
+    return NotAList("a JSON array without strings", "jq -r '.. | strings' %", "");
   }
-  return NotAList("a JSON array without strings", "jq -r '.. | strings' %", "");
+  const bool has_strings = first->starts_with('"');
+  return JudgeValues(values, options,
+                     Json(has_strings ? "a JSON array of strings" : "a JSON array of objects"));
 }
 
-// The member of an object that most likely has what people look for.
-std::string_view NameMemberOf(const net::JsonValue& object) {
-  std::string_view found;
-  for (const std::string_view name : {"name", "title", "label", "term", "text"}) {
-    if (!object[name].string().empty()) return name;
+// An object with an array of objects, of any length: {"total":2,"data":[{"name":"Aruba"},...
+std::optional<ListKind> JudgeRows(std::string_view text, const LoadOptions& options) {
+  constexpr std::string_view kSpace = " \t\r\n";
+  size_t tries = 0;
+  for (size_t at = text.find('['); at < text.size() && tries++ < kJudgedLines;
+       at = text.find('[', at + 1)) {
+    const size_t first = text.find_first_not_of(kSpace, at + 1), end = text.rfind('"', at);
+    if (first >= text.size() || text[first] != '{' || end >= at) continue;
+    const size_t begin = text.rfind('"', end - 1) + 1;
+    const std::string key(text.substr(begin, end - begin));
+    const std::vector<std::string> rows = FirstValues(text, key);
+    if (key.empty() || rows.empty()) continue;
+    return JudgeValues(rows, options, Json(StrCat("JSON objects in \"", Escaped(key), "\""), key));
   }
-  for (const auto& [name, value] : object.object()) {
-    if (!value.string().empty() && found.empty()) found = name;
-  }
-  return found;
-}
-
-// An object whose first member is an array of objects, of any length:
-// {"3166-1":[{"name":"Aruba"},...
-std::optional<ListKind> JudgeRows(std::string_view text) {
-  const size_t quote = text.find('"');
-  const std::string_view key = text.substr(quote + 1, text.find('"', quote + 1) - quote - 1);
-  const std::vector<std::string> rows = FirstValues(text, key);
-  if (rows.empty() || !rows[0].starts_with('{')) return std::nullopt;
-  const std::string_view member = NameMemberOf(*net::ParseJson(rows[0]));
-  const std::string name = StrCat("JSON with objects in \"", key, "\"");
-  if (member.empty() || StrCat(key, member).find_first_of("'\\%") != std::string::npos) {
-    return NotAList(name, "", "");
-  }
-  return NotAList(name, StrCat("jq -r '.[\"", key, "\"][][\"", member, "\"] // empty' %"), "");
+  return std::nullopt;
 }
 
 // One object whose members have words for names, and numbers: {"trial":120,"zebra":7,...
@@ -165,38 +279,39 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
       weights ? "To load the words without the numbers: jq -r 'keys_unsorted[]'" : "");
 }
 
-std::optional<ListKind> JudgeObjects(std::string_view text, const LoadOptions& options) {
-  if (options.field.empty()) {
+// `lines`: see ObjectLines.
+std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<std::string>& lines,
+                                     const LoadOptions& options) {
+  const std::string& field = options.fields.word;
+  // A page of results, of any length: its words are found without its end.
+  const std::string member = field.empty() ? std::string(kResults) : field;
+  std::string_view beside;
+  const std::vector<std::string> in_arrays = FirstValues(text, member, &beside);
+  if (field.empty() && lines.size() <= 1 && !LooksLikeItem(text)) {
     if (auto kind = JudgeNames(text)) return kind;
   }
-  // A page of results, of any length: its words are found without its end.
-  const std::string_view member =
-      options.field.empty() ? kResults : std::string_view(options.field);
-  std::string_view beside;
-  const bool in_arrays = !FirstValues(text, member, &beside).empty();
-  if (!beside.empty() && options.field.empty()) return JsonWithBoth(beside, member);
-  if (in_arrays) {
-    return Json(StrCat("JSON with the words in \"", member, "\""), std::string(member));
+  if (!beside.empty() && field.empty()) return JsonWithBoth(beside, member);
+  if (!in_arrays.empty()) {
+    return JudgeValues(in_arrays, options,
+                       Json(StrCat("JSON with the words in \"", member, "\""), member));
   }
-  const std::string_view line = text.substr(0, text.find('\n'));
-  if (const auto object = net::ParseJson(line); object.ok()) {
-    if (net::ParseExportEnd(line)) return Ndjson("");
-    if (std::holds_alternative<net::JsonValue::Array>((*object)[member].value_)) {
-      return Json(StrCat("JSON with no words in \"", member, "\""), std::string(member));
+  if (!lines.empty()) {
+    if (lines.size() == 1 && net::ParseExportEnd(lines[0])) return Ndjson("");
+    if (const auto found = FindMember(lines[0], member); found.ok() && *found == "[]") {
+      return Json(StrCat("JSON with no words in \"", member, "\""), member);
     }
-    const ListKind kind =
-        JudgeObject(std::string(line), options, Ndjson("JSON objects, one per line"));
-    return kind.refused ? JudgeRows(text).value_or(kind) : kind;
   }
-  // A value may hold what ParseJson refuses, such as \u0000.
-  if (options.field.empty() && net::ParseWordObject(line).ok()) {
-    return Ndjson("JSON objects, one per line");
+  const std::vector<std::string> values = lines.empty() ? FirstValues(text, "") : lines;
+  std::optional<ListKind> kind;
+  if (!values.empty()) {
+    kind = JudgeValues(values, options,
+                       lines.empty() ? Json("JSON objects") : Ndjson("JSON objects, one per line"));
+    // One object with a title is more likely the wrapper of its rows than a word.
+    const bool is_guess = values.size() == 1 && kind->fields.word != field;
+    if (!kind->refused && !is_guess) return kind;
   }
-  if (const std::vector<std::string> values = FirstValues(text, ""); !values.empty()) {
-    const ListKind kind = JudgeObject(values[0], options, Json("JSON objects"));
-    return kind.refused ? JudgeRows(text).value_or(kind) : kind;
-  }
-  if (auto rows = JudgeRows(text)) return rows;
+  if (auto rows = JudgeRows(text, options)) return rows;
+  if (kind) return kind;
   // An object that is longer than the sample begins with a name all the same.
   const size_t name = text.find_first_not_of(" \t\r\n", 1);
   const size_t end = name == std::string_view::npos ? name : text.find('"', name + 1);
@@ -209,28 +324,16 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const LoadOptions& o
       "To load its keys, use jq -r 'keys_unsorted[]'; to load an array field, use --field NAME");
 }
 
-// Items, one per line, in an array or in any other layout.
-std::optional<ListKind> JudgeItems(std::string_view text) {
-  std::string_view rest = text;
-  const auto source = [&rest]() -> Result<std::string_view> { return std::exchange(rest, {}); };
-  JsonReader reader(source, "", text.size());
-  Line first;
-  if (!reader.Next(&first) || !LooksLikeItem(first.text)) return std::nullopt;
-  ListKind kind = Json(text.starts_with('[') ? "a JSON array of items" : "JSON items");
-  const std::string_view line = text.substr(0, text.find('\n'));
-  if (line.starts_with(first.text) &&
-      line.find_first_not_of(" \t\r", first.text.size()) == std::string_view::npos) {
-    kind = Ndjson("JSON items, one per line");
-  }
-  kind.items = true;
-  return kind;
-}
-
 // Strings, one a line, as jq prints them, or several in one line, as redis-cli --csv does.
 std::optional<ListKind> JudgeStrings(std::string_view text) {
+  // CSV doubles a quote.
+  for (const std::string_view line : net::FilledLines(text)) {
+    if (line.find("\"\"", 1) != std::string_view::npos && !CheckJson(line).ok())
+      return std::nullopt;
+  }
   const std::vector<std::string> values = FirstValues(text, "");
   size_t lines = 0;
-  for (std::string_view rest = text; !rest.empty() && lines < kJudgedValues;) {
+  for (std::string_view rest = text; !rest.empty() && lines < kJudgedLines;) {
     std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     if (line.ends_with('\r')) line.remove_suffix(1);
@@ -242,7 +345,7 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
       }
       return Json("quoted strings");
     }
-    if (!net::ParseJson(line).ok()) return std::nullopt;
+    if (!CheckJson(line).ok()) return std::nullopt;
     ++lines;
   }
   return Ndjson("quoted strings, one per line");
@@ -250,15 +353,9 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
 
 }  // namespace
 
-bool HasItemLines(std::string_view sample, const LoadOptions& options) {
-  bool items = false;
-  for (size_t i = 0; i < kJudgedValues && options.field.empty() && !sample.empty(); ++i) {
-    const std::string_view line = sample.substr(0, sample.find('\n'));
-    sample.remove_prefix(std::min(sample.size(), line.size() + 1));
-    if (WordOfJson(line, "").ok()) return false;
-    items = items || LooksLikeItem(line);
-  }
-  return items;
+ListKind JudgeNdjson(std::string_view sample, const LoadOptions& options) {
+  ListKind kind = JudgeValues(ObjectLines(sample, true), options, Ndjson("NDJSON"));
+  return kind.refused && options.fields.empty() ? Ndjson("NDJSON") : kind;
 }
 
 ListKind JsonWithBoth(std::string_view beside, std::string_view member) {
@@ -285,16 +382,18 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
     return NotAList("etcdctl JSON with base64-encoded keys", "",
                     "etcdctl get --prefix '' --keys-only prints only the keys.");
   }
-  if (options.field.empty() && (text.front() == '[' || text.front() == '{')) {
-    if (auto items = JudgeItems(text)) return items;
-  }
+  const std::string_view first_line = text.substr(0, text.find('\n'));
+  const bool begins_with_object = text.starts_with('{') && CheckJson(first_line).ok();
+  const std::vector<std::string> lines = ObjectLines(text, begins_with_object);
+  if (!lines.empty() && first_line != "[") return JudgeObjects(text, lines, options);
   switch (text.front()) {
     case '[':
       return JudgeArray(text, whole, options);
     case '{':
-      return JudgeObjects(text, options);
+      return JudgeObjects(text, {}, options);
     case '"':
-      return JudgeStrings(text);
+      // With fields, quoted lines are a table.
+      return options.fields.empty() ? JudgeStrings(text) : std::nullopt;
     default:
       return std::nullopt;
   }

@@ -13,8 +13,8 @@ namespace trifecta::cmd {
 std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
                                       const LoadOptions& options);
 
-// Whether NDJSON holds items: one of its first lines is an item, and none is a word.
-bool HasItemLines(std::string_view sample, const LoadOptions& options);
+// For an input that is said to be NDJSON. It is refused only if a field of `options` is missing.
+ListKind JudgeNdjson(std::string_view sample, const LoadOptions& options);
 
 // The refusal of objects that have both an array `member` and what JsonReader has found beside it.
 ListKind JsonWithBoth(std::string_view beside, std::string_view member);

@@ -2,8 +2,9 @@
 
 #include <algorithm>
 
+#include "cmd/load/json_fields.h"
+#include "net/client/client.h"
 #include "storage/base/text.h"
-#include "storage/base/weight.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -11,25 +12,6 @@ namespace {
 // Ends numbers, true, false and null, and stands between values.
 bool IsJsonDelimiter(char c) {
   return std::string_view(" \t\r\n,:]}").find(c) != std::string_view::npos;
-}
-
-// As a number, as text, or as MongoDB writes a number with its type: {"$numberLong":"120"}.
-Result<uint64_t> WeightOfJson(const net::JsonValue& value) {
-  if (!value.string().empty()) return ParseWeight(value.string());
-  const net::JsonValue::Object& object = value.object();
-  if (object.size() == 1 && object.begin()->first.starts_with("$number")) {
-    return ParseWeight(object.begin()->second.string());
-  }
-  if (!std::holds_alternative<int64_t>(value.value_) &&
-      !std::holds_alternative<uint64_t>(value.value_) &&
-      !std::holds_alternative<double>(value.value_)) {
-    return Status(StatusCode::kInvalidWeight, "\"weight\" is not a number");
-  }
-  // As its digits, for the failure: as a double, a large one is not quite what the text says.
-  if (const auto* whole = std::get_if<int64_t>(&value.value_)) {
-    return ParseWeight(std::to_string(*whole));
-  }
-  return WeightOf(value.real());
 }
 
 }  // namespace
@@ -169,30 +151,36 @@ bool JsonReader::IsWanted() {
   return false;
 }
 
-Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field) {
-  auto json = net::ParseJson(value);
+Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
+                                   bool with_weight) {
+  TRIFECTA_RETURN_IF_ERROR(CheckJson(value));
+  const std::string_view name = field.empty() ? "word" : std::string_view(field);
+  const bool is_object = !MembersOf(value).empty();
+  std::string_view parent;  // the object that has the word
+  const Result<std::string_view> word = is_object ? FindMember(value, name, &parent) : value;
+  if (!word.ok()) return word.status();
+  const auto json = net::ParseJson(word->empty() ? "null" : *word);
   if (!json.ok()) return json.status();
-  if (std::holds_alternative<std::string>(json->value_)) {
-    return net::WordObject{std::string(json->string()), {}, {}};
+  if (!std::holds_alternative<std::string>(json->value_)) {
+    return InvalidArgument(is_object ? StrCat("no string field \"", name, "\"")
+                                     : "neither a string nor an object with a word");
   }
-  if (json->object().empty()) return InvalidArgument("neither a string nor an object with a word");
-  std::string_view name = field.empty() ? "word" : std::string_view(field);
-  const net::JsonValue* object = &*json;  // the one that has the word
-  for (size_t dot; (*object)[name].is_null() && (dot = name.find('.')) != std::string_view::npos;) {
-    object = &(*object)[name.substr(0, dot)];
-    name.remove_prefix(dot + 1);
-  }
-  const net::JsonValue& word = (*object)[name];
-  if (!std::holds_alternative<std::string>(word.value_)) {
-    return InvalidArgument(StrCat("no string field \"", field.empty() ? "word" : field, "\""));
-  }
-  net::WordObject found{std::string(word.string()), {}, {}};
-  const net::JsonValue& number = (*object)["weight"];
-  if (number.is_null()) return found;
-  const Result<uint64_t> weight = WeightOfJson(number);
+  net::WordObject found{std::string(json->string()), {}, {}};
+  const Result<std::string_view> number = FindMember(with_weight ? parent : "", "weight");
+  if (!number.ok()) return number.status();
+  if (number->empty()) return found;
+  const Result<uint64_t> weight = WeightOfJson(*number);
   if (!weight.ok()) return weight.status();
   found.weight = *weight;
   return found;
+}
+
+Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields) {
+  Result<net::WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
+  if (!word.ok()) return word.status();
+  net::ItemObject entry = net::ItemOfWord(std::move(*word));
+  TRIFECTA_RETURN_IF_ERROR(ApplyFields(value, fields, &entry));
+  return entry;
 }
 
 bool HasJsonMember(std::string_view value, std::string_view name) {

@@ -10,6 +10,7 @@
 
 #include "cmd/load/line_reader.h"
 #include "net/json.h"
+#include "net/table/table_plan.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
@@ -84,7 +85,10 @@ class JsonReader {
 // "word"), with the object's "weight". "a.b" is the member b of the object a, where no member has
 // that very name; the weight is then that of a. kInvalidArgument where there is no word,
 // kInvalidWeight where the weight is none.
-Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field);
+Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
+                                   bool with_weight = true);
+// The same with all that `fields` names. The word is the text, and the default of the id.
+Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields);
 
 // Whether `value` is an object with the member `name`.
 bool HasJsonMember(std::string_view value, std::string_view name);

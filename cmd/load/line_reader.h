@@ -16,6 +16,7 @@ struct Line {
   std::string_view text;  // without its end; of an overlong line the first net::kBulkLineBytesMax
   uint64_t number = 0;    // from 1
   uint64_t bytes = 0;     // of the whole line
+  uint64_t more = 0;      // further lines that a table's row takes
   // Longer than any word is in any format: it is handed over in pieces, so that memory stays flat.
   bool overlong() const { return bytes > net::kBulkLineBytesMax; }
 };

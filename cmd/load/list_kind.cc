@@ -5,12 +5,13 @@
 #include <vector>
 
 #include "cmd/cli/output.h"
-#include "cmd/load/csv_kind.h"
 #include "cmd/load/dictionary_kind.h"
 #include "cmd/load/encoding.h"
 #include "cmd/load/json_kind.h"
 #include "cmd/load/store_output_kind.h"
+#include "cmd/load/table_kind.h"
 #include "cmd/load/text_line.h"
+#include "net/table/column_names.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -27,7 +28,8 @@ struct KnownBeginning {
 
 // Files that people take for lists, or get instead of one. Text is compared in lower case.
 constexpr KnownBeginning kKnownBeginnings[] = {
-    {"pk\x03\x04", "a zip archive or an office document", "unzip -p %"},
+    {"\xd0\xcf\x11\xe0", "an xls or encrypted workbook; save it as CSV or xlsx", ""},
+    {"{\\rtf", "an RTF document; save it as plain text", ""},
     {"7z\xbc\xaf\x27\x1c", "a 7z archive", "7z x -so %"},
     {"rar!\x1a\x07", "a RAR archive", "unrar p -inul %"},
     {"\x1f\x8b", "gzip data", "gzip -dc %"},
@@ -76,19 +78,20 @@ bool HasCountBefore(std::string_view line) {
   return end != std::string_view::npos && IsCount(line.substr(0, end)) && end + 1 < line.size();
 }
 
-// "trial 2", but not behind a tab, where a weight stands. Columns may be filled up with blanks.
+// "trial 2", but not behind a tab, where a weight stands, nor "July 4, 1776". Columns may be filled
+// up with blanks.
 bool HasCountBehind(std::string_view line) {
   line = line.substr(0, line.find_last_not_of(' ') + 1);
   const size_t blank = line.find_last_of(" \t");
   return blank != std::string_view::npos && blank > 0 && line[blank] == ' ' &&
-         IsCount(line.substr(blank + 1));
+         line[blank - 1] != ',' && IsCount(line.substr(blank + 1));
 }
 
-// "trial", a tab and "2", or nothing where it has none.
+// "trial", a tab and a figure, or nothing where it has none.
 bool HasWeight(std::string_view line) {
   const size_t tab = line.find('\t');
   if (tab == std::string_view::npos) return false;
-  return tab + 1 == line.size() || IsCount(line.substr(tab + 1));
+  return tab + 1 == line.size() || net::IsFigure(line.substr(tab + 1));
 }
 
 // A number behind the last blank or tab.
@@ -121,14 +124,14 @@ struct Lines {
   uint64_t tabs = 0;                     // that have some
   uint64_t odd_tabs = 0;                 // that have a tab without a weight behind it
   uint64_t blank_before = 0, blank_behind = 0;
+  uint64_t quoted = 0;                          // words
+  uint64_t json = 0;                            // that begin like JSON
+  uint64_t commas = 0;                          // that have a separator and no space after it
   uint64_t decomposed = 0;                      // see CountLetterParts
   uint64_t flagged = 0;                         // see HasFlags
   uint64_t count_before = 0, count_behind = 0;  // see HasCount
-
-  template <typename Predicate>
-  bool EachOfFirst(Predicate predicate) const {
-    return !first.empty() && std::all_of(first.begin(), first.end(), predicate);
-  }
+  uint64_t spaced_count_behind = 0;             // see HasCountBehind
+  uint64_t listed = 0;                          // see IsItem
 };
 
 Lines CountLines(std::string_view sample, bool whole, char terminator) {
@@ -151,8 +154,15 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
     lines.flagged += HasFlags(line);
     lines.count_before += HasCount(line, false);
     lines.count_behind += HasCount(line, true);
+    lines.spaced_count_behind += HasCountBehind(line);
+    lines.listed += IsItem(line);
     lines.blank_before += line.front() == ' ';
     lines.blank_behind += line.back() == ' ';
+    const std::string_view word = line.substr(0, line.find('\t'));
+    lines.quoted += word.size() > 1 && word.starts_with('"') && word.ends_with('"');
+    lines.json += line.front() == '{' || line.front() == '[' || line.front() == '"';
+    const size_t separator = word.find_first_of(",;|");
+    lines.commas += !tab && separator < word.size() - 1 && word[separator + 1] != ' ';
     if (control || std::all_of(line.begin(), line.end(), IsAscii)) continue;
     // Without tabs, and by parts where it is too long, only the encoding can be wrong.
     std::string text(line.substr(0, kWordBytesMax));
@@ -164,16 +174,16 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
   return lines;
 }
 
+ListKind NotUtf8(std::string_view encoding) {
+  ListKind kind = NotAList(StrCat("text that is not UTF-8; it looks like ", encoding), "",
+                           "If it has a different encoding, specify that instead.");
+  kind.flags = StrCat(" --encoding ", encoding);
+  return kind;
+}
+
 // Text in two bytes a character, or four, has a NUL in most of them; words that end with NUL have
 // no newlines; what has both is no text.
 std::optional<ListKind> JudgeNuls(std::string_view sample, bool null) {
-  constexpr std::string_view kUtf32Marks[] = {{"\xff\xfe\0\0", 4}, {"\0\0\xfe\xff", 4}};
-  if (sample.starts_with(kUtf32Marks[0]) || sample.starts_with(kUtf32Marks[1])) {
-    return NotAList("text in UTF-32", "iconv -f UTF-32 -t UTF-8 %");
-  }
-  if (sample.starts_with("\xff\xfe") || sample.starts_with("\xfe\xff")) {
-    return NotAList("text in UTF-16", "iconv -f UTF-16 -t UTF-8 %");
-  }
   uint64_t nuls_of_4[4] = {0, 0, 0, 0}, newlines = 0;
   for (size_t i = 0; i < sample.size(); ++i) {
     nuls_of_4[i % 4] += sample[i] == '\0';
@@ -192,15 +202,12 @@ std::optional<ListKind> JudgeNuls(std::string_view sample, bool null) {
     const uint64_t top = nuls_of_4[little ? 3 : 0], next = nuls_of_4[little ? 2 : 1];
     if (characters > 1 && top >= characters && next * 10 > characters * 9 &&
         nuls_of_4[little ? 0 : 3] * 20 < characters) {
-      return NotAList(little ? "text in UTF-32LE" : "text in UTF-32BE",
-                      little ? "iconv -f UTF-32LE -t UTF-8 %" : "iconv -f UTF-32BE -t UTF-8 %");
+      return NotUtf8(little ? "UTF-32LE" : "UTF-32BE");
     }
   }
   for (const int parity : {0, 1}) {
     if (nuls[parity] * 5 > sample.size() * 2 && nuls[1 - parity] * 20 < sample.size()) {
-      return NotAList(
-          parity == 1 ? "text in UTF-16LE" : "text in UTF-16BE",
-          parity == 1 ? "iconv -f UTF-16LE -t UTF-8 %" : "iconv -f UTF-16BE -t UTF-8 %");
+      return NotUtf8(parity == 1 ? "UTF-16LE" : "UTF-16BE");
     }
   }
   const Lines words = CountLines(sample, true, '\0');
@@ -208,25 +215,6 @@ std::optional<ListKind> JudgeNuls(std::string_view sample, bool null) {
     return NotAList("binary data", "");
   }
   return NotAList("NUL-terminated words, not newline-terminated", "", "Add -0 to load them.");
-}
-
-// The command without its file: for what a pipe brings.
-std::string Piped(std::string command) {
-  const size_t file = command.find(" %");
-  if (file == std::string::npos) return command;
-  command.erase(file, 2);
-  return command.ends_with(" <") ? command.substr(0, command.size() - 2) : command;
-}
-
-// "1,a", "2,b" and so on.
-bool HasLineNumbers(std::span<const std::string_view> lines, char separator) {
-  uint64_t number = 0;
-  for (const std::string_view line : lines) {
-    const auto given = ParseWeight(line.substr(0, line.find(separator)));
-    if (!given.ok() || (number > 0 && *given != number + 1)) return false;
-    number = *given;
-  }
-  return true;
 }
 
 // Many words with one kind of separator between them: more than a name or a title has.
@@ -240,53 +228,44 @@ const char* SplitOneLine(std::string_view line) {
   return many || line.size() > kWordBytesMax ? R"(tr -s '[:space:]' '\n' < %)" : nullptr;
 }
 
-// Something else than words that stands in lines, of which `command` makes a list.
-ListKind JudgeTable(const Lines& lines) {
-  if (auto kind = RecogniseStoreOutput(lines.first)) return *kind;
-  if (auto kind = RecogniseCsv(lines.first)) return *kind;
-  if (lines.EachOfFirst(IsItem)) {
-    return NotAList("a bulleted or numbered list", R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)");
-  }
+// Whether nearly all lines have a count, or all but a title or header. In what may be a dump, all
+// lines must: many words begin or end with a number.
+bool AreCounted(const Lines& lines, uint64_t count, bool behind, bool may_be_dump) {
+  constexpr uint64_t kTitlesMax = 3;
+  const uint64_t others = lines.all - count;
+  if (others == 0 || may_be_dump) return others == 0;
+  const auto has_count = [behind](std::string_view line) { return HasCount(line, behind); };
+  const auto titles = std::ranges::find_if(lines.first, has_count) - lines.first.begin();
+  return others * 10 <= lines.all ||
+         (others <= std::min<uint64_t>(titles, kTitlesMax) && count > others);
+}
+
+// Something else than words or a table that stands in lines, of which `command` makes a list.
+ListKind JudgeLayout(const Lines& lines, bool may_be_dump) {
   // Words may begin with numbers: "7 up", a tab and a weight is what it says. A line with another
   // number, or with none, costs that line alone.
-  if (lines.EachOfFirst(HasWeight)) return {};
-  const std::span<const std::string_view> first = lines.first;
-  const bool names = HasColumnNames(first, '\t');
-  if (names && lines.tabs * 2 > lines.all && (lines.odd_tabs - 1) * 2 <= lines.all - 1) {
-    return NotAList("tab-separated words and weights with a header row", "tail -n +2 %");
-  }
   if (lines.tabs * 2 > lines.all && lines.odd_tabs * 2 <= lines.all) return {};
-  if (lines.EachOfFirst([](std::string_view line) { return HasCount(line, false); }) &&
-      std::any_of(lines.first.begin(), lines.first.end(), HasCountBefore)) {
-    ListKind kind = NotAList("a number and a word per line, as from uniq -c",
-                             R"(sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %)",
-                             "To load the numbers as weights: --format counts");
-    kind.command_with_counts = R"(sed -E 's/^ *([^[:blank:]]+)[[:blank:]](.*)/\2\t\1/' %)";
+  if (lines.all == lines.listed) {
+    return NotAList("a bulleted or numbered list", R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)");
+  }
+  if (AreCounted(lines, lines.count_before, false, may_be_dump) &&
+      std::ranges::any_of(lines.first, HasCountBefore)) {
+    ListKind kind = NotAList("a number and a word per line, as from uniq -c", "",
+                             "The numbers become weights.");
+    kind.flags = " --format counts";
     return kind;
   }
-  if (lines.EachOfFirst(HasCountBehind)) {
-    ListKind kind =
-        NotAList("a word and a number per line", R"(sed -E 's/ +[^ ]+ *$//' %)",
-                 lines.blank_behind > 0 ? "" : "To load the numbers as weights: --format counts");
-    kind.command_with_counts = R"(sed -E 's/ +([^ ]+) *$/\t\1/' %)";
+  if (AreCounted(lines, lines.spaced_count_behind, true, may_be_dump)) {
+    const bool is_padded = lines.blank_behind > 0;
+    ListKind kind = NotAList("a word and a number per line",
+                             is_padded ? R"(sed -E 's/ +([^ ]+) *$/\t\1/' %)" : "",
+                             "The numbers become weights.");
+    kind.flags = is_padded ? "" : " --format counts";
     return kind;
   }
-  if (lines.tabs * 2 > lines.all) {
-    const std::string cut = StrCat("cut -f", WordColumnOf(first, '\t'));
-    return NotAList("tab-separated columns",
-                    names ? StrCat("tail -n +2 % | ", cut) : StrCat(cut, " %"));
-  }
-  if (lines.flagged >= kJudgedLines && lines.flagged * 5 > lines.all) {
+  if (lines.tabs * 2 > lines.all) return NotAList("tab-separated columns", "cut -f1 %");
+  if (lines.flagged >= kJudgedLines && lines.flagged * 5 > lines.all && !may_be_dump) {
     return NotAList("words with dictionary affix flags", "sed 's,/[A-Za-z]*$,,' %");
-  }
-  // Two separators or more in each of ten lines are no accident, as one may be, but not behind
-  // numbers that count the lines.
-  const Separators separators = SeparatorsOf(lines.first);
-  if (separators.count > 0 && lines.first.size() == kJudgedLines &&
-      (separators.count > 1 || HasLineNumbers(lines.first, separators.character))) {
-    return NotAList(StrCat("columns separated by '", separators.character, "'"),
-                    StrCat("cut -d '", separators.character, "' -f",
-                           WordColumnOf(lines.first, separators.character), " %"));
   }
   return {};
 }
@@ -313,16 +292,18 @@ std::string NoteOn(const Lines& lines, bool whole) {
     return share(lines.flagged) +
            "end with dictionary affix flags; sed 's,/[A-Z]*$,,' removes them";
   }
-  if (lines.blank_before * 5 > lines.all) {
-    return share(lines.blank_before) + "begin with a space and are stored unchanged";
+  if (lines.commas * 2 > lines.all) {
+    return share(lines.commas) +
+           "contain a separator and are stored whole; --field 1 reads the "
+           "first column of a table";
   }
-  if (lines.blank_behind * 5 > lines.all) {
-    return share(lines.blank_behind) + "end with a space and are stored unchanged";
+  if (lines.tabs == 0 && lines.spaced_count_behind * 2 > lines.all) {
+    return share(lines.spaced_count_behind) +
+           "end with a number and are stored whole; --format counts reads such numbers as weights";
   }
-  if (const Separators separators = SeparatorsOf(lines.first); separators.count > 0) {
-    const size_t column = WordColumnOf(lines.first, separators.character);
-    return StrCat("each line has a '", separators.character, "' and is stored whole; cut -d '",
-                  separators.character, "' -f", column, " extracts column ", column);
+  if (lines.quoted > 0) {
+    return share(lines.quoted) +
+           "are in quotes and are stored with them; --format csv removes them";
   }
   return "";
 }
@@ -344,49 +325,69 @@ ListKind JudgeCounts(const Lines& lines) {
   return kind;
 }
 
-// `counts`: each line must have a number beside its word.
-ListKind JudgeLines(std::string_view sample, bool whole, std::string_view file_name,
-                    char terminator, bool counts) {
-  const Lines lines = CountLines(sample, whole, terminator);
-  if (lines.all == 0) return {};
-  const uint64_t returns = std::count(sample.begin(), sample.end(), '\r');
-  if (terminator == '\n' && returns > 1 && sample.find('\n') == std::string_view::npos) {
-    return NotAList("lines that end with CR alone", R"(tr '\r' '\n' < %)");
+// The weights of a list, judged by its sample. Fails if most of them are invalid.
+Status SampleWeights(std::string_view sample, ListKind* kind) {
+  std::vector<std::string> first;
+  for (const std::string_view line : net::FilledLines(sample)) {
+    const std::string_view number = SplitTextLine(line, kind->format, kind->count_behind).second;
+    if (number.empty()) continue;
+    kind->weights.Observe(number);
+    if (first.size() < net::kJudgedWeights) first.emplace_back(number);
   }
+  return kind->weights.CheckMost(first);
+}
+
+// By the whole list: a bad line among thousands costs that line alone.
+bool IsNotUtf8(const Lines& lines) {
+  return lines.not_utf8 > 1 && lines.not_utf8 > lines.not_ascii &&
+         lines.not_utf8 * 1000 > lines.all;
+}
+
+// A sample that is not JSON or a table.
+struct ListSample {
+  std::string_view text;
+  bool whole;
+  std::string_view file_name;
+  char terminator;
+  bool counts;       // each line must have a number beside its word
+  bool may_be_dump;  // then the first lines prove nothing
+};
+
+ListKind JudgeLines(const ListSample& sample, const Lines& lines) {
+  if (lines.all == 0) return {};
   if (lines.control > 1 && lines.control * 2 > lines.all) {
     const bool colours = lines.first[0].find("\x1b[") != std::string_view::npos;
     return colours
                ? NotAList("text with terminal color codes", R"(sed 's/\x1b\[[0-9;]*[A-Za-z]//g' %)")
                : NotAList("binary data", "");
   }
+  if (IsNotUtf8(lines)) return NotUtf8(GuessEncoding(sample.text));
+  if (sample.counts) {
+    ListKind kind = JudgeCounts(lines);
+    (void)SampleWeights(sample.text, &kind);
+    return kind;
+  }
   ListKind kind;
-  if (counts) {
-    kind = JudgeCounts(lines);
+  if (sample.terminator == '\n') {
+    kind = JudgeLayout(lines, sample.may_be_dump);
     if (kind.refused) return kind;
-  } else if (terminator == '\n') {
-    const auto dictionary = RecogniseDictionary(sample, whole, file_name);
-    kind = dictionary ? *dictionary : JudgeTable(lines);
-  }
-  // By the whole list: a bad line among thousands costs that line alone.
-  if (lines.not_utf8 > 1 && lines.not_utf8 > lines.not_ascii && lines.not_utf8 * 1000 > lines.all) {
-    const std::string iconv = StrCat("iconv -f ", GuessEncoding(sample), " -t UTF-8 %");
-    if (kind.refused) {
-      if (!kind.command.empty()) kind.command = StrCat(iconv, " | ", Piped(kind.command));
-      return kind;
-    }
-    return NotAList(StrCat("text that is not UTF-8; it looks like ", GuessEncoding(sample)), iconv,
-                    "If the list uses a different encoding, specify that instead.");
-  }
-  if (!kind.refused && terminator == '\n' && lines.all == 1) {
-    if (const char* command = SplitOneLine(lines.first[0])) {
+    const bool is_alone = lines.all == 1 && lines.tabs == 0;
+    if (const char* command = is_alone ? SplitOneLine(lines.first[0]) : nullptr) {
       return NotAList("one long line", command);
     }
+    const Status weights = SampleWeights(sample.text, &kind);
+    if (!weights.ok() && lines.tabs * 2 > lines.all) {
+      return NotAList(StrCat("most weights are invalid: ", Escaped(weights.message())), "",
+                      "To load the words without weights, add --field 1 --weight-field none.");
+    }
   }
-  if (!kind.refused && !counts) {
-    kind.name = terminator == '\0'           ? "NUL-terminated words"
-                : lines.tabs * 2 > lines.all ? "a word, a tab and a weight per line"
-                                             : "one word per line";
-    kind.note = NoteOn(lines, whole);
+  kind.name = sample.terminator == '\0'    ? "NUL-terminated words"
+              : lines.tabs * 2 > lines.all ? "a word, a tab and a weight per line"
+                                           : "one word per line";
+  kind.note = NoteOn(lines, sample.whole);
+  if (kind.note.empty() && lines.all > 1 && !sample.may_be_dump &&
+      net::MatchWordName(lines.first[0]) == net::NameMatch::kWhole) {
+    kind.note = "the first line is stored as a word; if it is a header, add --format csv";
   }
   return kind;
 }
@@ -416,21 +417,38 @@ std::string WithoutComments(std::string_view sample, std::string_view mark) {
 }
 
 // A list that begins with a comment is judged without its comments, which are no words.
-std::optional<ListKind> JudgeCommented(std::string_view sample, bool whole,
-                                       std::string_view file_name) {
-  const std::string_view mark = CommentMarkOf(sample);
+std::optional<ListKind> JudgeCommented(ListSample sample) {
+  const std::string_view mark = CommentMarkOf(sample.text);
   if (mark.empty()) return std::nullopt;
-  const std::string rest = WithoutComments(sample, mark);
+  const std::string rest = WithoutComments(sample.text, mark);
   if (rest.find_first_not_of("\r\n") == std::string::npos) return std::nullopt;
-  ListKind kind = JudgeLines(rest, whole, file_name, '\n', false);
-  if (kind.refused && kind.command.empty()) return kind;
-  // Text in another encoding is binary data to grep.
-  const bool encoded = kind.refused && kind.command.starts_with("iconv");
-  const std::string grep = StrCat("grep ", encoded ? "-av" : "-v", " '^", mark, "' %");
-  if (!kind.refused) return NotAList("a list with comments", grep);
+  sample.text = rest;
+  const Lines lines = CountLines(rest, sample.whole, '\n');
+  const auto dictionary = RecogniseDictionary(rest, sample.whole, sample.file_name, false);
+  ListKind kind = dictionary && !IsNotUtf8(lines) ? *dictionary : JudgeLines(sample, lines);
+  if (IsNotUtf8(lines) || (kind.refused && kind.command.empty() && kind.flags.empty())) return kind;
+  const std::string grep = StrCat("grep -v '^", mark, "' %");
+  if (kind.command.empty()) return NotAList("a list with comments", grep);
   kind.name += ", and comments";
-  kind.command = StrCat(grep, " | ", Piped(kind.command));
+  kind.command = StrCat(grep, " | ", WithFile(kind.command, ""));
   return kind;
+}
+
+// Excel writes CSV in the system's code page. That of Western Europe is read without asking.
+ListKind JudgeEncodingOfTable(ListKind table, std::string_view sample, const Lines& lines,
+                              const TextOrigin& origin) {
+  const bool is_known = !origin.encoding.empty() || origin.has_mark || origin.sheet;
+  if (is_known || lines.not_utf8 <= lines.not_ascii) return table;
+  const std::string_view guess = GuessEncoding(sample);
+  if (guess != "ISO-8859-1" && guess != "ISO-8859-15" && guess != "WINDOWS-1252") {
+    return lines.not_utf8 > 1 ? NotUtf8(guess) : table;
+  }
+  // These are Icelandic letters in Windows-1252, and far more often Turkish ones.
+  if (sample.find_first_of("\xd0\xdd\xde\xf0\xfd\xfe") != std::string_view::npos) {
+    return lines.not_utf8 > 1 ? NotUtf8("WINDOWS-1254") : table;
+  }
+  table.decode_as = "WINDOWS-1252";
+  return table;
 }
 
 bool IsNamedNdjson(std::string_view name) {
@@ -455,39 +473,80 @@ ListKind NotAList(std::string name, std::string command, std::string advice) {
   return kind;
 }
 
+std::string WithFile(std::string command, const std::string& file) {
+  size_t at = command.find(" %");  // "grep -v '^%' %" has another one
+  if (at++ == std::string::npos) return command;
+  if (!file.empty()) return command.replace(at, 1, file);
+  const size_t end = command.find_last_not_of(" <", at - 1) + 1;
+  return command.erase(end, at + 1 - end);
+}
+
 ListKind RecogniseList(std::string_view sample, bool whole, std::string_view file_name,
-                       const LoadOptions& options) {
-  ListKind as_told;
-  as_told.format = options.format;
-  if (options.format == LoadFormat::kLines) return as_told;
-  if (options.format == LoadFormat::kNdjson) {
-    as_told.items = HasItemLines(sample, options);
-    return as_told;
+                       const LoadOptions& options, const TextOrigin& origin) {
+  const LoadFormat format = options.format;
+  const size_t last_end = whole ? std::string_view::npos : sample.rfind('\n');
+  const std::string_view text =
+      last_end == std::string_view::npos ? sample : sample.substr(0, last_end + 1);
+  if (format == LoadFormat::kLines) {
+    ListKind kind;
+    kind.keeps_marks = true;
+    (void)SampleWeights(text, &kind);
+    return kind;
   }
+  if (format == LoadFormat::kNdjson && !origin.sheet) return JudgeNdjson(text, options);
+  if (format == LoadFormat::kXlsx && !origin.sheet) return NotAList("not an xlsx workbook", "");
   if (sample.empty()) return {};
-  const bool json = options.format == LoadFormat::kJson;
   file_name = WithoutPacking(file_name);
   if (file_name.ends_with(".cwl") && sample[0] < ' ') {
     return NotAList("a compressed aspell word list", "prezip-bin -d < %");
   }
-  if (!options.null) {
+  const char terminator = options.null ? '\0' : '\n';
+  const Lines lines = CountLines(sample, whole, terminator);
+  if (origin.sheet) return RecogniseTable(text, file_name, options, origin).value_or(ListKind());
+
+  // Two lines are in order too often by accident.
+  const bool is_sorted = net::LikenessToDump(text) != net::DumpLikeness::kNone;
+  const bool all_weighted = lines.tabs == lines.all && lines.odd_tabs == 0 && lines.control == 0;
+  const bool may_be_dump = all_weighted || (is_sorted && lines.all > 2);
+  if (!options.null && !may_be_dump) {
     for (const KnownBeginning& known : kKnownBeginnings) {
       if (BeginsWith(sample, known.bytes)) return NotAList(known.name, known.command);
     }
   }
   if (auto kind = JudgeNuls(sample, options.null)) return *kind;
-  const bool counts = options.format == LoadFormat::kCounts;
-  if (!options.null && !counts) {
+  const ListSample list{sample,     whole, file_name, terminator, format == LoadFormat::kCounts,
+                        may_be_dump};
+  if (options.null || list.counts) return JudgeLines(list, lines);
+
+  const bool is_told_table = format == LoadFormat::kCsv || format == LoadFormat::kTsv;
+  const bool may_be_json = !all_weighted && (!may_be_dump || lines.json * 2 > lines.all) &&
+                           !(IsNamedTable(file_name) && sample.starts_with('"') && lines.all > 1);
+  if (format == LoadFormat::kJson || (may_be_json && !is_told_table)) {
     if (auto kind = RecogniseJson(sample, whole, options)) return *kind;
-    if (json || !options.field.empty()) return NotAList("not JSON", "");
-    if (IsNamedNdjson(file_name)) {
-      as_told.format = LoadFormat::kNdjson;
-      as_told.items = HasItemLines(sample, options);
-      return as_told;
-    }
-    if (auto kind = JudgeCommented(sample, whole, file_name)) return *kind;
   }
-  return JudgeLines(sample, whole, file_name, options.null ? '\0' : '\n', counts);
+  if (format == LoadFormat::kJson) return NotAList("not JSON", "");
+  if (IsNamedNdjson(file_name) && !is_told_table) return JudgeNdjson(text, options);
+  if (!all_weighted && lines.all > 0) {
+    if (auto kind = RecogniseStoreOutput(lines.first)) return *kind;
+  }
+  const bool may_be_dictionary = !all_weighted && !is_told_table && options.fields.empty();
+  if (may_be_dictionary && lines.control * 2 <= lines.all) {
+    if (auto kind = RecogniseDictionary(sample, whole, file_name, may_be_dump)) {
+      return IsNotUtf8(lines) ? NotUtf8(GuessEncoding(sample)) : *kind;
+    }
+  }
+  if (lines.control * 2 <= lines.all) {
+    if (auto table = RecogniseTable(text, file_name, options, origin)) {
+      return JudgeEncodingOfTable(std::move(*table), sample, lines, origin);
+    }
+  }
+  if (auto kind = may_be_dump ? std::nullopt : JudgeCommented(list)) return *kind;
+  ListKind kind = JudgeLines(list, lines);
+  kind.keeps_marks = is_sorted && !origin.has_mark;
+  if (kind.note.empty() && !all_weighted && !CommentMarkOf(sample).empty()) {
+    kind.note = "the list is sorted like a dump, so lines that look like comments are stored too";
+  }
+  return kind;
 }
 
 }  // namespace trifecta::cmd

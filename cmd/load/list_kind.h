@@ -3,6 +3,7 @@
 // word a line, so these rules keep sentences, tables and archives from being stored as words.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -17,19 +18,32 @@ inline constexpr size_t kSampleBytes = size_t{1024} * 1024;
 // Lines of which each must look alike before a file is taken for a table.
 inline constexpr size_t kJudgedLines = 10;
 
+// What was converted to give a text.
+struct TextOrigin {
+  std::string encoding;              // empty: UTF-8
+  std::optional<std::string> sheet;  // a description; then the text is the sheet as CSV
+  bool has_other_sheets = false;
+  bool has_mark = false;  // it began with a byte order mark
+};
+
 struct ListKind {
   LoadFormat format = LoadFormat::kLines;  // not kAuto
   std::string json_member;                 // for JsonReader, with kJson
   bool count_behind = false;               // with kCounts: the numbers stand behind the words
-  bool items = false;                      // with kJson or kNdjson: the objects are items
+  bool items = false;                      // the objects or rows are items
+  net::Fields fields;                      // with kJson or kNdjson: the user's, or the usual ones
+  std::optional<net::TablePlan> table;     // with kCsv
+  net::WeightColumn weights;               // with kLines or kCounts
+  bool is_table = false;                   // also if it is refused
+  bool keeps_marks = false;                // a word may begin with U+FEFF, as in a dump
+  std::string decode_as;                   // an encoding in which it must be judged again
   std::string name;                        // "a JSON array of strings"
   // Why it is not a list of words; empty when it is one. Then `name` says what it is instead.
   bool refused = false;
   // With a refusal: the shell command that makes a list of it, "cut -f1 %", where % is the file;
   // may be empty.
   std::string command;
-  // The same for --increment, where `command` would drop the counts; empty if it keeps them.
-  std::string command_with_counts;
+  std::string flags;   // or the flags that make it load, each after a space
   std::string advice;  // another way, as a sentence; may be empty
   std::string note;    // on a list that may not be what the user wants; may be empty
 };
@@ -37,12 +51,16 @@ struct ListKind {
 // A file name without its compression suffix, such as ".gz".
 std::string_view WithoutPacking(std::string_view name);
 
+// Puts `file`, as a shell takes it, in the place of the % of a command; without one, the command
+// reads what a pipe brings.
+std::string WithFile(std::string command, const std::string& file);
+
 // The kind of something else, see ListKind::refused.
 ListKind NotAList(std::string name, std::string command, std::string advice = "");
 
 // `sample`: the beginning, without a byte order mark; `whole`: there is no more. `file_name` tells
-// NDJSON by its ending. Of `options` the format, the field and `null` count.
+// NDJSON and tables by its ending.
 ListKind RecogniseList(std::string_view sample, bool whole, std::string_view file_name,
-                       const LoadOptions& options);
+                       const LoadOptions& options, const TextOrigin& origin = {});
 
 }  // namespace trifecta::cmd

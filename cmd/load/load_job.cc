@@ -18,9 +18,9 @@
 #include "cmd/load/publication.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
-#include "cmd/load/superseded_items.h"
 #include "cmd/load/text_line.h"
 #include "net/json.h"
+#include "net/table/table_reader.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -38,6 +38,20 @@ constexpr size_t kWordObjectBytes = 16 + 28;
 
 // Unknown members of items that are named.
 constexpr size_t kNotedMembersMax = 20;
+constexpr size_t kNotesMax = 100;
+
+// The rows of a table as lines.
+struct RowLines {
+  net::TableReader* table;
+
+  bool Next(Line* line) const {
+    if (!table->Next()) return false;
+    *line = {table->row().text, table->line(), table->row().overlong ? UINT64_MAX : 0,
+             table->last_line() - table->line()};
+    return true;
+  }
+  const Status& status() const { return table->status(); }
+};
 
 class LoadJob {
  public:
@@ -78,6 +92,7 @@ class LoadJob {
       return out_.Fail(*refused);
     if (const auto refused = RefuseItemsWithoutCollection()) return *refused;
     if (const auto refused = ResolveType()) return *refused;
+    totals_.notes = inputs_.notes();
     if (Status begun = rejects_.Begin(options_.continues); !begun.ok()) return FailRejects(begun);
     if (options_.atomic && !publication_.emplace(&context_, options_).Begin().ok()) {
       return context_.FailCall();
@@ -108,15 +123,22 @@ class LoadJob {
     return out_.Fail({kExitUsage, "input", Escaped(status.message()), ""});
   }
 
+  std::string_view AsWordsHint() const {
+    return options_.fields.has_item_parts()
+               ? "."
+               : ", or add --field text to load only their texts as words.";
+  }
+
   // These two return the exit status if the load must not begin.
   std::optional<int> RefuseItemsWithoutCollection() {
     if (inputs_.with_items().empty() || !context_.settings().collection.empty())
       return std::nullopt;
-    return out_.Fail({kExitUsage, "not_a_list",
-                      StrCat("cannot load the items of ", inputs_.with_items(),
-                             ": the default collection holds words"),
-                      "Nothing was sent. Add -C NAME to load them into a collection of items, or "
-                      "--field text to load only their texts as words."});
+    return out_.Fail(
+        {kExitUsage, "not_a_list",
+         StrCat("cannot load the items of ", inputs_.with_items(),
+                ": the default collection holds words"),
+         StrCat("Nothing was sent. Add -C NAME to load them into a collection of items",
+                AsWordsHint())});
   }
 
   // The collection's type decides how lines are sent; that of a new one follows from the inputs.
@@ -140,8 +162,9 @@ class LoadJob {
       return out_.Fail({kExitRefused, "wrong_collection_type",
                         StrCat("cannot load the items of ", inputs_.with_items(), ": collection '",
                                name, "' holds words"),
-                        "Nothing was sent. Name a new collection with -C, drop this one first, or "
-                        "add --field text to load only their texts as words."});
+                        StrCat("Nothing was sent. Name a new collection with -C, or drop this one "
+                               "first",
+                               AsWordsHint())});
     }
     totals_.of_items = (*found)->has_items();
     return std::nullopt;
@@ -151,7 +174,17 @@ class LoadJob {
     if (!out_.json() && !out_.quiet()) progress_->Print(line);
   }
 
+  void NoteOnLine(uint64_t line, std::string_view sentence) {
+    if (options_.terse || totals_.notes.size() >= kNotesMax) return;
+    totals_.notes.push_back(StrCat(Escaped(input_->name()), ":", line, ": ", Escaped(sentence)));
+    Note("note: " + totals_.notes.back());
+  }
+
   bool IsJson() const { return format_ == LoadFormat::kNdjson || format_ == LoadFormat::kJson; }
+  bool SendsJson() const {
+    const bool has_parts = totals_.of_items || !fields_.values.empty();
+    return IsJson() || (format_ == LoadFormat::kCsv && has_parts);
+  }
 
   char Terminator() const { return options_.null ? '\0' : '\n'; }
 
@@ -204,7 +237,7 @@ class LoadJob {
       failure_ = begun.status();
       return false;
     }
-    input_ = begun->input.get();
+    input_ = &begun->input();
     bytes_before_ = bytes_;
     lines_before_ = 0;
     const uint64_t first = index == 0 ? options_.start_line : 1;
@@ -223,26 +256,39 @@ class LoadJob {
   bool ReadList(const BegunInput& begun, uint64_t first) {
     format_ = begun.kind.format;
     count_behind_ = begun.kind.count_behind;
+    fields_ = begun.kind.table ? options_.fields : begun.kind.fields;
+    weights_ = begun.kind.weights;
+    keeps_marks_ = begun.kind.keeps_marks;
+    const net::ByteSource source =
+        net::SourceOf(begun.begin(), [&begun] { return begun.text().Read(); });
+    if (begun.kind.table) return ReadTable(source, *begun.kind.table, first);
     if (format_ != LoadFormat::kJson) {
-      LineReader reader(input_, Terminator(), begun.begin);
+      LineReader reader(&begun.text(), Terminator(), begun.begin());
       reader.on_overlong = [this](std::string_view piece) { TakePiece(piece); };
       sample_.clear();
       if (!ReadLines(&reader, first)) return false;
       failure_ = inputs_.CheckNoTable(begun, sample_);
       return failure_.ok();
     }
-    std::string_view begin = begun.begin;
-    const auto source = [&]() -> Result<std::string_view> {
-      return begin.empty() ? input_->Read() : std::exchange(begin, {});
-    };
     JsonReader reader(source, begun.kind.json_member);
     if (!ReadLines(&reader, first)) return false;
     // The beginning, by which the input was judged, had no such object.
-    if (!reader.found_beside().empty() && options_.field.empty()) {
+    if (!reader.found_beside().empty() && options_.fields.word.empty()) {
       const ListKind both = JsonWithBoth(reader.found_beside(), begun.kind.json_member);
       failure_ = InvalidArgument(StrCat(input_->name(), ": ", both.name, "; ", both.advice));
     }
     return failure_.ok();
+  }
+
+  bool ReadTable(const net::ByteSource& source, const net::TablePlan& plan, uint64_t first) {
+    net::TableReader table(source, plan);
+    table.csv().on_overlong = [this](std::string_view piece) { TakePiece(piece); };
+    table.on_note = [&](std::string_view note) { NoteOnLine(lines_before_ + table.line(), note); };
+    table_ = &table;
+    RowLines rows{&table};
+    const bool read = ReadLines(&rows, first);
+    table_ = nullptr;
+    return read;
   }
 
   template <typename Reader>
@@ -253,7 +299,7 @@ class LoadJob {
       if (line.number < first) continue;
       if (!HasRoom(line) && !Submit()) return false;
       TakeLine(line);
-      batch_->end_line = line.number + 1;
+      batch_->end_line = line.number + line.more + 1;
       if (!failure_.ok()) return false;  // the word cannot be kept for the replacement
       if (rejected_stop_) {
         batch_->end_line = line.number;  // where to go on
@@ -264,7 +310,7 @@ class LoadJob {
     }
     if (!Submit()) return false;
     failure_ = reader->status();
-    lines_before_ = std::max(lines_before_, line.number);
+    lines_before_ = std::max(lines_before_, line.number + line.more);
     return failure_.ok();
   }
 
@@ -299,13 +345,9 @@ class LoadJob {
   bool Submit() {
     const size_t input = batch_->input;
     const uint64_t next_line = batch_->end_line;
-    batch_->ndjson = IsJson();
+    batch_->ndjson = SendsJson();
     bytes_ = bytes_before_ + input_->consumed();
-    if (options_.dry_run) {
-      Done(*batch_, {});
-    } else if (totals_.of_items && options_.op == net::BulkOp::kAdd && !batch_->blocks) {
-      DropSupersededItems(batch_.get());
-    }
+    if (options_.dry_run) Done(*batch_, {});
     const bool queued = options_.dry_run || sender_->Submit(std::move(batch_));
     NewBatch(input, next_line);
     return queued;
@@ -316,12 +358,30 @@ class LoadJob {
   void AddJson(std::string_view json, const Line& line, bool blocks) {
     if (blocks != std::exchange(in_blocks_, blocks) && Submit()) sender_->Drain();
     batch_->blocks = blocks;
-    batch_->Add(json, line.number);
+    Add(json, line);
+  }
+
+  void Add(std::string_view text, const Line& line) {
+    batch_->Add(text, line.number);
+    if (!rejects_.has_file()) return;
+    batch_->originals.emplace_back(line.text);
+    batch_->rejected_bytes += table_ != nullptr ? line.text.size() : 0;  // rows may be long
+  }
+
+  void AddWord(std::string_view word, uint64_t weight, const Line& line) {
+    if (weight == kNoWeight) return Add(word, line);
+    text_line_.clear();
+    StrAppend(&text_line_, word, '\t', weight);
+    Add(text_line_, line);
   }
 
   void TakeLine(const Line& line) {
+    if (table_ != nullptr) return TakeRow(line);
     std::string_view text = line.text;
     if (!options_.null && text.ends_with('\r')) text.remove_suffix(1);
+    // Files that were concatenated have a byte order mark each.
+    if (!keeps_marks_ && text.starts_with(kByteOrderMark))
+      text.remove_prefix(kByteOrderMark.size());
     const bool counts = format_ == LoadFormat::kCounts;
     if (text.empty() || (counts && IsEmptyWithCount(text, count_behind_))) {
       ++batch_->empty;
@@ -343,45 +403,77 @@ class LoadJob {
 
   void TakeText(const Line& line, std::string_view text) {
     if (options_.replace && sample_.size() < kSampleBytes) StrAppend(&sample_, text, '\n');
-    const auto parsed = ParseTextLine(text, format_, count_behind_);
+    const auto parsed = ParseTextLine(text, format_, count_behind_, &weights_);
     if (!parsed.ok()) return Reject(line, parsed.status());
+    if (const auto note = weights_.TakeNote()) NoteOnLine(line.number, *note);
     const uint64_t weight = parsed->weight == kNoWeight ? options_.weight : parsed->weight;
-    if (weight == kNoWeight) {
-      batch_->Add(line.text, line.number);
-    } else {
-      batch_->Add(StrCat(parsed->word, "\t", weight), line.number);
+    AddWord(parsed->word, weight, line);
+    Took(line, parsed->word, parsed->word, weight);
+  }
+
+  void TakeRow(const Line& line) {
+    if (table_->row().is_blank()) {
+      ++batch_->empty;
+      return;
     }
-    if (totals_.of_items) batch_->keys.push_back(std::hash<std::string_view>()(parsed->word));
-    Took(parsed->word, parsed->word, weight);
+    Status status = table_->Convert(&row_);
+    if (status.ok()) status = AddEntry(line, &row_);
+    if (!status.ok()) Reject(line, status);
+  }
+
+  // For an entry that fields were chosen for.
+  Status AddEntry(const Line& line, net::ItemObject* entry) {
+    Item& item = entry->item;
+    const uint64_t weight = entry->weight.value_or(kNoWeight);
+    if (totals_.of_items) {
+      TRIFECTA_RETURN_IF_ERROR(FitEntryToOperation(options_.op, entry));
+      AddJson(net::ItemJson(*entry), line, false);
+      Took(line, item.id, item.text.empty() ? item.id : item.text, weight);
+      return Status::Ok();
+    }
+    TRIFECTA_RETURN_IF_ERROR(ValidateWord(item.text));
+    if (options_.op != net::BulkOp::kAdd) item.value.clear();
+    if (SendsJson()) {
+      AddJson(net::WordJson({item.text, entry->weight, {}, item.value}), line, false);
+    } else {
+      AddWord(item.text, weight, line);
+    }
+    Took(line, item.text, item.text, weight);
+    return Status::Ok();
   }
 
   void TakeItem(const Line& line, std::string_view text) {
     if (net::ParseExportEnd(text)) return;
-    const Result<ItemLine> parsed = ParseItemLine(text, options_.field, options_.op);
+    const Result<ItemLine> parsed = ParseItemLine(text, fields_, options_.op);
     if (!parsed.ok()) return Reject(line, parsed.status());
     for (const std::string& name : parsed->ignored) {
       if (ignored_.size() == kNotedMembersMax || !ignored_.insert(name).second) continue;
-      Note(StrCat("note: ", Escaped(input_->name()), ":", line.number, ": ", Escaped(name),
-                  " is not a member of an item and is ignored; put it in \"value\" to keep it"));
+      NoteOnLine(line.number, name +
+                                  " is not a member of an item and is ignored; put it in "
+                                  "\"value\" to keep it");
     }
     const net::ItemObject& object = parsed->object;
     const Item& item = object.item;
     const bool blocks = object.blocked == true;
     if (parsed->verbatim && format_ == LoadFormat::kNdjson) {
-      AddJson(line.text, line, blocks);
+      AddJson(text, line, blocks);
     } else {
       AddJson(net::ItemJson(object), line, blocks);
     }
-    batch_->keys.push_back(std::hash<std::string_view>()(item.id));
     if (blocks) return;
-    Took(item.id, item.text.empty() ? item.id : item.text, object.weight.value_or(kNoWeight));
+    Took(line, item.id, item.text.empty() ? item.id : item.text, object.weight.value_or(kNoWeight));
   }
 
   void TakeJson(const Line& line, std::string_view text) {
+    if (!fields_.empty()) {
+      if (net::ParseExportEnd(text)) return;
+      Result<net::ItemObject> entry = EntryOfJson(text, fields_);
+      const Status status = entry.ok() ? AddEntry(line, &*entry) : entry.status();
+      return status.ok() ? void() : Reject(line, status);
+    }
     // Only an object that a bulk request could hold has a value or a block. Of any other, the word
     // and the weight are taken.
-    Result<net::WordObject> object = InvalidArgument("");
-    if (options_.field.empty()) object = net::ParseWordObject(text);
+    Result<net::WordObject> object = net::ParseWordObject(text);
     const bool adds = options_.op == net::BulkOp::kAdd;
     const bool is_entry = object.ok() && !object->increment;
     if (!is_entry) {
@@ -389,8 +481,8 @@ class LoadJob {
         return Reject(line, object.status());
       }
       if (net::ParseExportEnd(text)) return;  // it holds no word
-      object = WordOfJson(text, options_.field);
-      if (object.ok() && adds && options_.field.empty()) NoteIgnoredMembers(line, text);
+      object = WordOfJson(text, "");
+      if (object.ok() && adds) NoteIgnoredMembers(line, text);
     }
     const Status valid = object.ok() ? ValidateWord(object->word) : object.status();
     if (!valid.ok()) return Reject(line, valid);
@@ -400,26 +492,34 @@ class LoadJob {
       object->blocked.reset();
     }
     const bool blocks = object->blocked == true;
-    // --rejects gets the line that was sent, so that is the original if possible.
     if (is_entry && format_ == LoadFormat::kNdjson && (adds || !has_extras)) {
-      AddJson(line.text, line, blocks);
+      AddJson(text, line, blocks);
     } else {
       AddJson(net::WordJson(*object), line, blocks);
     }
-    if (!blocks) Took(object->word, object->word, object->weight.value_or(kNoWeight));
+    if (!blocks) Took(line, object->word, object->word, object->weight.value_or(kNoWeight));
   }
 
   void NoteIgnoredMembers(const Line& line, std::string_view text) {
-    if (noted_members_ || out_.json() || out_.quiet()) return;
+    if (noted_members_) return;
     noted_members_ = HasJsonMember(text, "value") || HasJsonMember(text, "blocked");
     if (!noted_members_) return;
-    progress_->Print(StrCat("note: ", Escaped(input_->name()), ":", line.number,
-                            ": \"value\" and \"blocked\" are ignored unless the only other "
-                            "members are \"word\" and a numeric \"weight\""));
+    NoteOnLine(line.number,
+               "\"value\" and \"blocked\" are ignored unless the only other members are \"word\" "
+               "and a numeric \"weight\"");
   }
 
   // For an item, `word` is the id.
-  void Took(std::string_view word, std::string_view text, uint64_t weight) {
+  void Took(const Line& line, std::string_view word, std::string_view text, uint64_t weight) {
+    const bool sets = weight != kNoWeight || SendsJson() || totals_.of_items;
+    if (sets && options_.op == net::BulkOp::kAdd) {
+      batch_->keys.push_back(std::hash<std::string_view>()(word));
+    }
+    const bool has_spaces = !totals_.of_items && (text.starts_with(' ') || text.ends_with(' '));
+    if (has_spaces && !std::exchange(noted_spaces_, true)) {
+      NoteOnLine(line.number,
+                 "this word begins or ends with a space; such words are stored unchanged");
+    }
     if (options_.dry_run && shown_.size() < kShownWords) {
       const bool deletes = options_.op == net::BulkOp::kDelete;
       shown_.push_back({std::string(text), deletes ? kNoWeight : weight});
@@ -550,14 +650,20 @@ class LoadJob {
   Input* input_ = nullptr;                  // that is being read
   LoadFormat format_ = LoadFormat::kLines;  // of it
   bool count_behind_ = false;               // see ListKind
-  uint64_t lines_before_ = 0;               // in the files before, of an archive
-  uint64_t bytes_before_ = 0;               // of the inputs before it
-  std::string sample_;                      // with --replace: the first lines of the list
-  std::vector<ShownWord> shown_;            // the first words of a dry run
-  bool in_pieces_ = false;                  // an overlong line is being written to the rejects
-  bool rejected_stop_ = false;              // a bad line was met that ends the load
-  bool in_blocks_ = false;                  // the last JSON value was a block
-  bool noted_members_ = false;
+  bool keeps_marks_ = false;                // likewise
+  net::Fields fields_;                      // likewise
+  net::WeightColumn weights_;               // likewise
+  net::TableReader* table_ = nullptr;       // while a table is read
+  net::ItemObject row_;                     // its current row
+  std::string text_line_;
+  uint64_t lines_before_ = 0;     // in the files before, of an archive
+  uint64_t bytes_before_ = 0;     // of the inputs before it
+  std::string sample_;            // with --replace: the first lines of the list
+  std::vector<ShownWord> shown_;  // the first words of a dry run
+  bool in_pieces_ = false;        // an overlong line is being written to the rejects
+  bool rejected_stop_ = false;    // a bad line was met that ends the load
+  bool in_blocks_ = false;        // the last JSON value was a block
+  bool noted_members_ = false, noted_spaces_ = false;
   std::set<std::string> ignored_;  // members of items that were named
   bool complete_ = false;
   Status failure_;  // of reading

@@ -10,6 +10,7 @@
 #include "cmd/load/progress.h"
 #include "net/client/client.h"
 #include "net/limits.h"
+#include "net/table/table_plan.h"
 
 namespace trifecta::cmd {
 
@@ -19,6 +20,9 @@ enum class LoadFormat {
   kCounts,  // a number and a word a line, or a word and a number
   kNdjson,  // a JSON value with a word a line
   kJson,    // JSON however it is laid out
+  kCsv,     // a table with any separator; also what kTsv and kXlsx are read as
+  kTsv,
+  kXlsx,
   kBackup,  // what `trifecta backup` writes
 };
 
@@ -26,12 +30,14 @@ struct LoadOptions {
   net::BulkOp op = net::BulkOp::kAdd;
   std::vector<std::string> files = {"-"};
   LoadFormat format = LoadFormat::kAuto;
-  std::string field;  // the member of JSON objects that has the word; empty: "word"
-  bool null = false;  // words end with NUL
+  net::Fields fields;    // the columns of tables, or the members of JSON objects
+  std::string encoding;  // of inputs without a byte order mark; empty: UTF-8
+  bool null = false;     // words end with NUL
   // What was typed, quoted for a shell, without --start-line and the files: for the line that says
   // how to go on.
   std::string command = "trifecta load";
-  // The same without --format and --field: for JSON that has been converted to text.
+  // The same without --encoding, and also without --format and the fields: for converted input.
+  std::string command_for_utf8 = "trifecta load";
   std::string command_for_text = "trifecta load";
   uint64_t batch_lines = net::kBulkBatchWords;
   uint64_t parallel = 4;

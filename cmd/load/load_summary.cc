@@ -117,6 +117,11 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
     }
     json.EndArray();
   }
+  if (!totals.notes.empty()) {
+    json.Key("notes").BeginArray();
+    for (const std::string& note : totals.notes) json.String(note);
+    json.EndArray();
+  }
   json.Key("errors").BeginArray();
   for (const Rejects::Listed& line : rejects.listed()) {
     json.BeginObject().Key("file").String(Escaped(line.input)).Key("line").Number(line.line);

@@ -21,17 +21,18 @@ struct Replaced {
 };
 
 struct LoadTotals {
-  uint64_t lines = 0;        // done, all kinds
-  uint64_t words = 0;        // of them taken; in a dry run, to be sent
-  uint64_t items = 0;        // of `words`
-  bool of_items = false;     // the collection of a load holds items
-  uint64_t changed = 0;      // added, or deleted
-  uint64_t unchanged = 0;    // there already, or not there
-  uint64_t missing = 0;      // not there, and therefore not counted
-  uint64_t blocked = 0;      // skipped, and also counted as in net::BulkSummary
-  uint64_t blocks = 0;       // lines that block their word; not among `words`
-  uint64_t collections = 0;  // of a restore
-  bool published = false;    // of an atomic replacement
+  std::vector<std::string> notes;  // on what was assumed or passed over
+  uint64_t lines = 0;              // done, all kinds
+  uint64_t words = 0;              // of them taken; in a dry run, to be sent
+  uint64_t items = 0;              // of `words`
+  bool of_items = false;           // the collection of a load holds items
+  uint64_t changed = 0;            // added, or deleted
+  uint64_t unchanged = 0;          // there already, or not there
+  uint64_t missing = 0;            // not there, and therefore not counted
+  uint64_t blocked = 0;            // skipped, and also counted as in net::BulkSummary
+  uint64_t blocks = 0;             // lines that block their word; not among `words`
+  uint64_t collections = 0;        // of a restore
+  bool published = false;          // of an atomic replacement
   uint64_t rejected = 0;
   uint64_t empty = 0;
   // Something was sent again after a lost answer: at least so many were changed, and at most so

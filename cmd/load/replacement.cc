@@ -1,13 +1,11 @@
 #include "cmd/load/replacement.h"
 
+#include "cmd/load/begun_input.h"
 #include "net/limits.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
-
-// Larger than /tmp, which may be in memory (file-hierarchy(7)).
-constexpr const char* kLargeFilesFolder = "/var/tmp";
 
 std::string LineCount(uint64_t count) {
   return count == 1 ? "1 line" : StrCat(Thousands(count), " lines");
@@ -17,9 +15,7 @@ std::string LineCount(uint64_t count) {
 
 Status Replacement::Keep(std::string_view word) {
   if (words_ == nullptr) {
-    const auto folder = context_.process().environment("TMPDIR");
-    auto words =
-        SortedWords::Begin(folder && !folder->empty() ? *folder : std::string(kLargeFilesFolder));
+    auto words = SortedWords::Begin(TemporaryDirectory(context_.process()));
     if (!words.ok()) return words.status();
     words_ = std::move(*words);
   }

@@ -4,7 +4,6 @@
 #include <cmath>
 
 #include "storage/base/text.h"
-#include "storage/base/weight.h"
 #include "storage/base/word.h"
 
 namespace trifecta::cmd {
@@ -25,7 +24,8 @@ bool IsEmptyWithCount(std::string_view text, bool count_behind) {
   return IsCount(text);
 }
 
-Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool count_behind) {
+std::pair<std::string_view, std::string_view> SplitTextLine(std::string_view text,
+                                                            LoadFormat format, bool count_behind) {
   std::string_view word = text, number;
   if (format == LoadFormat::kCounts && !count_behind) {
     // As uniq -c prints it: blanks, the number, one blank; what follows is the word.
@@ -41,10 +41,16 @@ Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool co
     word = text.substr(0, tab);
     number = text.substr(tab + 1);
   }
+  return {word, number};
+}
+
+Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool count_behind,
+                               net::WeightColumn* weights) {
+  const auto [word, number] = SplitTextLine(text, format, count_behind);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(word));
   // Databases print a number that is not there as nothing.
   if (format != LoadFormat::kCounts && number.empty()) return TextLine{word};
-  const Result<uint64_t> weight = ParseWeight(number);
+  const Result<uint64_t> weight = weights->Parse(number);
   if (!weight.ok()) return weight.status();
   return TextLine{word, *weight};
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <utility>
 
 #include "cmd/load/load_job.h"
 #include "storage/base/status.h"
@@ -20,8 +21,14 @@ struct TextLine {
 // Whether nothing but a count stands in a line of kCounts: uniq -c prints empty lines so.
 bool IsEmptyWithCount(std::string_view text, bool count_behind);
 
-// `format`: kLines or kCounts; `count_behind`: see ListKind. The failure says what is wrong with
+// The word and the number, which may be empty. `format`: kLines or kCounts; `count_behind`: see
+// ListKind.
+std::pair<std::string_view, std::string_view> SplitTextLine(std::string_view text,
+                                                            LoadFormat format, bool count_behind);
+
+// The failure says what is wrong with
 // the word (kInvalidWord) or the number (kInvalidWeight).
-Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool count_behind);
+Result<TextLine> ParseTextLine(std::string_view text, LoadFormat format, bool count_behind,
+                               net::WeightColumn* weights);
 
 }  // namespace trifecta::cmd

@@ -120,6 +120,11 @@ class World(unittest.TestCase):
         for _ in range(4):
             status, _, error = self.run_line(command)
             offered = re.search(r"(?:^  |load it with: )(.*) \| trifecta load -$", error, re.M)
+            flags = re.search(r"^  (?:\.\.\. \| )?trifecta load (.*) \S+$", error, re.M)
+            if status == 2 and flags:
+                options = flags[1] + " "
+                command = f"{producer} | trifecta load {options}-" if producer else f"trifecta load {options}{path}"
+                continue
             if status != 2 or not offered:
                 return error
             producer = offered[1].replace("...", producer or "...", 1)

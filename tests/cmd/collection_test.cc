@@ -184,7 +184,7 @@ TEST_CASE("load --replace of a collection changes everything or nothing, and kee
 
   CHECK(replace("new\nbad\x01\n", {"--format", "lines"}).status == 6);
   CHECK(replace("[\"new\",\"cut").status == 6);
-  CHECK(replace("name;id\nBern;1\nRome;2\nOslo;3\n").status == 2);
+  CHECK(replace("name;title\nBern;a\nRome;b\nOslo;c\n").status == 2);
   CHECK(node.Ok({"-C", "a", "dump"}) == "old\n");
 
   CHECK(Mentions(replace("new\nspam\n").error, ": 1 published, 1 skipped as blocked\n"));

@@ -38,14 +38,14 @@ TEST_CASE("what is not a list of words is refused before anything is sent, with 
   ToolResult result = node.Run({"load", "--delete", good, counts});
   CHECK(result.status == 2);
   CHECK(result.error.starts_with("trifecta: " + counts + ": a number and a word per line"));
-  CHECK(result.error.find("\n  sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' '" + files.dir.File("it") +
-                          "'\\''s' | trifecta load --delete " + good + " -\n") !=
-        std::string::npos);
+  CHECK(result.error.find("\n  trifecta load --delete --format counts " + good + " '" +
+                          files.dir.File("it") + "'\\''s'\n") != std::string::npos);
   CHECK(result.error.ends_with("--format lines\n"));
   CHECK(node.server().requests().empty());
-  result = node.Run({"load"}, {.input = "a\rb\r"});
+  result = node.Run({"load"}, {.input = "# c\rb\ra\r"});
   CHECK(result.status == 2);
-  CHECK(result.error.find("\n  ... | tr '\\r' '\\n' | trifecta load -\n") != std::string::npos);
+  CHECK(result.error.find("\n  ... | tr '\\r' '\\n' | grep -v '^#' | trifecta load -\n") !=
+        std::string::npos);
   CHECK(node.bulk_requests == 0);
   CHECK(node.Run({"load", "--format", "lines", counts}).status == 0);
   CHECK(node.words == std::set<std::string>{"  1 b", "  2 a"});
@@ -89,10 +89,10 @@ TEST_CASE("the files of an archive are lists of their own, and each is looked at
   CHECK(node.words == std::set<std::string>{"b", "c"});
 
   const int requests = node.bulk_requests;
-  const std::string bad = files.Write("bad.tar", Tar({{"a", "a\n"}, {"t", "a\tx\n"}}));
+  const std::string bad = files.Write("bad.tar", Tar({{"a", "a\n"}, {"t", "# c\nb\na\n"}}));
   result = node.Run({"load", bad});
   CHECK(result.status == 2);
-  CHECK(result.error.find("tar -xOf " + bad + " t | cut -f1 | trifecta load -") !=
+  CHECK(result.error.find("tar -xOf " + bad + " t | grep -v '^#' | trifecta load -") !=
         std::string::npos);
   CHECK(node.bulk_requests == requests);
 }

@@ -193,26 +193,32 @@ TEST_CASE("what cannot go with --replace is refused before anything is sent") {
   CHECK(node.server().requests().empty());
 }
 
-TEST_CASE("an input that looks like a table deletes nothing, however irregular its lines") {
-  const std::string rows = "lamp,900\ndesk,70\nchair,5\n";
+TEST_CASE("a table with irregular lines replaces with its words, and never with its rows") {
+  const std::string rows = "lamp,900\ndesk,70\n";
   std::string long_table = "Top queries\nquery,count\n";
-  for (int i = 0; i < 2000; ++i) long_table += "query " + std::to_string(i) + "x,7\n";
+  for (int i = 0; i < 1000; ++i) long_table += rows;
+  for (const std::string& text : std::vector<std::string>{
+           long_table, "sep=,\r\nquery,count\r\n" + rows, "query,count\n   \n" + rows,
+           "query,count\n\"floor\nlamp\",12\n" + rows,
+           "query,note\nlamp,\"one\ntwo\nthree\nfour\"\ndesk,\"five\nsix\nseven\"\n",
+           "Report\nname, colour\nlamp, red\ndesk, blue\n", "\"lamp\"\t900\n\"desk\"\t70\n"}) {
+    INFO(text.substr(0, 80));
+    BulkNode node;
+    node.words = {"chair", "lamp"};
+    node.Run({"load", "--replace", "--on-error", "skip"}, {.input = text});
+    CHECK(node.words == Words{"desk", "lamp"});
+  }
+}
+
+TEST_CASE("rows that cannot be read as a table delete nothing, however irregular their lines") {
   const std::pair<std::string, std::string> tables[] = {
-      {"a", "Top queries\nquery,count\n" + rows},
-      {"a", long_table},
-      {"a", "sep=,\r\nquery,count\r\nlamp,900\r\n"},
-      {"a", "query,count\n   \n" + rows},
-      {"a", "query,count\n\"floor\nlamp\",12\n" + rows},
-      {"a", "query,note\nlamp,\"one\ntwo\nthree\nfour\"\ndesk,\"five\nsix\nseven\"\n"},
       {"a", "Category: All categories\n\nTOP\nlamp,100\ndesk,70\n\nRISING\nchair,Breakout\n"},
       {"a", "Report\nlamp;900\ndesk;70\n"},
       {"a", "Report\nlamp|red\ndesk|blue\n"},
       {"a", "Report\nlamp, 900\ndesk, 70\n"},
-      {"a", "Report\nname, colour\nlamp, red\ndesk, blue\n"},
       {"a", "lamp,red\ndesk,blue\n"},
       {"a", "word count\nlamp 900\ndesk 70\nchair 5\n"},
       {"a", "count word\n 900 lamp\n  70 desk\n"},
-      {"a", "\"lamp\"\t900\n\"desk\"\t70\n"},
       {"a", "query  count  trend\nlamp     900  up\ndesk      70  down\nchair      5  up\n"},
       {"a", "Report\nlamp, 900, up\ndesk, 70, down\nchair, 5, up\n"},
       {"a", "query:count\nlamp:900\ndesk:70\n"},
@@ -221,7 +227,6 @@ TEST_CASE("an input that looks like a table deletes nothing, however irregular i
       {"a", "('lamp', 900)\n('desk', 70)\n"},
       {"a", "lamp 900 n\ndesk 70 n\n"},
       {"a.csv", "Report\nMarch\nAll countries\nlamp,900\n"},
-      {"A.CSV", "lamp\ndesk\n\"shoes, red\"\n"},
       {"a.csv.gz", Compressed("Report\nMarch\nlamp,900\n", Compression::kGzip)},
       {"a.tar", Tar({{"a.csv", "Report\nMarch\nlamp,900\n"}})},
       {"a.tsv", "Report\nMarch\nAll countries\nlamp\t900\tnoun\n"},
@@ -234,7 +239,7 @@ TEST_CASE("an input that looks like a table deletes nothing, however irregular i
     const ToolResult result =
         node.Run({"load", "--replace", "--yes", "--on-error", "skip", files.Write(name, text)});
     CHECK(result.status == 2);
-    CHECK(result.error.find("looks like a table") != std::string::npos);
+    CHECK(result.error.find("Nothing was sent") != std::string::npos);
     if (name == "a") CHECK(node.Run({"load", "--replace"}, {.input = text}).status == 2);
     CHECK(node.bulk_requests == 0);
   }

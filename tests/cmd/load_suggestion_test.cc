@@ -26,7 +26,7 @@ class SuggestionFixture {
   SuggestionFixture() {
     REQUIRE(daemon_.running());
     REQUIRE(Shell("printf 'lamp\\t900\\nold\\t1\\n' | trifecta load" + Node()).status == 0);
-    files_.Write("it's.csv", "query,count\nlamp,2\ndesk,70\n");
+    files_.Write("it's.csv", "2,lamp\n70,desk\n");
   }
 
   Files& files() { return files_; }
@@ -85,21 +85,22 @@ TEST_CASE("the suggested command of an increment keeps counts that spaces separa
 TEST_CASE("a suggested command loads the other inputs too") {
   SuggestionFixture fixture;
   fixture.files().Write("more", "sofa\n");
-  CHECK(fixture.Follow(R"(--increment "it's.csv" more)") ==
-        "desk\t70\nlamp\t902\nold\t1\nsofa\t1\n");
+  fixture.files().Write("list", "# comment\nlamp\t2\ndesk\t70\n");
+  CHECK(fixture.Follow("--increment list more") == "desk\t70\nlamp\t902\nold\t1\nsofa\t1\n");
 }
 
-TEST_CASE("a suggested command starts at the same row after it removes a header") {
+TEST_CASE("a suggested command starts at the same row") {
   SuggestionFixture fixture;
-  fixture.files().Write(
-      "table", GENERATE("query\tcount\nlamp\t9\ndesk\t3\n", "query,count\nlamp,9\ndesk,3\n"));
+  fixture.files().Write("table", GENERATE("name\ttitle\tcount\nlamp\ta\t9\ndesk\tb\t3\n",
+                                          "query,count,views\nlamp,9,1\ndesk,3,1\n"));
   CHECK(fixture.Follow("--increment --start-line 3 table") == "desk\t3\nlamp\t900\nold\t1\n");
 }
 
 TEST_CASE("the suggestion for --replace converts to a new file, and keeps the other inputs") {
   SuggestionFixture fixture;
   fixture.files().Write("converted.txt", "sofa\n");
-  CHECK(fixture.Follow(R"(--replace converted.txt "it's.csv")") == "desk\t70\nlamp\t2\nsofa\t0\n");
+  fixture.files().Write("list", "# comment\nlamp\t2\ndesk\t70\n");
+  CHECK(fixture.Follow("--replace converted.txt list") == "desk\t70\nlamp\t2\nsofa\t0\n");
   CHECK(fixture.files().Read("converted.txt") == "sofa\n");
   CHECK(fixture.files().Read("converted-2.txt") == "lamp\t2\ndesk\t70\n");
 }
@@ -136,8 +137,8 @@ TEST_CASE("every suggested load keeps the options, quoted, and shows no secret")
   const std::string load =
       " | trifecta load --rejects 'a $b' --dry-run --node 127.0.0.1:1 --token-file " + token +
       " --start-line 2 -\n";
-  const std::string table = files.Write("table", "a\tx\n");
-  CHECK(suggested(table) == "cut -f1 " + table + load);
+  const std::string table = files.Write("table", "# comment\na\n");
+  CHECK(suggested(table) == "grep -v '^#' " + table + load);
   const std::string zstd = files.Write("long", std::string("\x28\xb5\x2f\xfd\x04\xa8\x31\0\0", 9));
   CHECK(suggested(zstd) == "zstd -dc --long=31 " + zstd + load);
   CHECK(suggested("https://words.example/a@b") == "curl -fsSL https://words.example/a@b" + load);
@@ -158,9 +159,9 @@ TEST_CASE("JSON options are dropped only from a command that converts the JSON t
 
 TEST_CASE("no command is suggested that replaces all words with one member of an archive") {
   Files files;
-  const std::string tar = files.Write("a.tar", Tar({{"a", "a\n"}, {"-t", "b\tx\n"}}));
+  const std::string tar = files.Write("a.tar", Tar({{"a", "a\n"}, {"-t", "# c\nb\n"}}));
   const std::string commands = SuggestedCommands(RunTool({"load", "--replace", tar}).error);
-  CHECK(commands.starts_with("tar -xOf " + tar + " -- -t | cut -f1 > converted"));
+  CHECK(commands.starts_with("tar -xOf " + tar + " -- -t | grep -v '^#' > converted"));
   CHECK(commands.find("trifecta load") == std::string::npos);
 }
 

@@ -115,7 +115,7 @@ TEST_CASE("add - reads words from standard input, a line each") {
   ToolResult result = RunAt(server, {"add", "-"}, {.input = "a\r\n\n{\"word\":\"b\"}\n"});
   CHECK(result.status == 0);
   CHECK(result.error == "2 added, 1 empty line\n");
-  CHECK(server.requests().back().body == "a\r\n{\"word\":\"b\"}\n");
+  CHECK(server.requests().back().body == "a\n{\"word\":\"b\"}\n");
   result = RunAt(server, {"add", "-"}, {.input = "\x01\n"});
   CHECK(result.status == 4);
   CHECK(result.error.starts_with("trifecta: standard input:1: control character"));

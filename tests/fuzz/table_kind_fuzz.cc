@@ -1,17 +1,29 @@
-// The table check of `load --replace`: any input is safe to judge, and a file name can only make
-// the check stricter.
+// Any input is safe to judge, and a table that is accepted is read to its end, in order.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
-#include "cmd/load/csv_kind.h"
+#include "cmd/load/list_kind.h"
+#include "cmd/load/table_kind.h"
+#include "net/table/table_reader.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-  using trifecta::cmd::RecogniseIrregularTable;
+  using namespace trifecta;  // NOLINT: the target is about nothing else
   const std::string_view sample(reinterpret_cast<const char*>(data), size);
-  const bool table = RecogniseIrregularTable(sample, "words.txt").has_value();
-  for (const char* name : {"words.csv", "words.tsv"}) {
-    if (!RecogniseIrregularTable(sample, name) && table) std::abort();
+  if (cmd::RefuseRowLikeLines(sample, "words.txt") && !cmd::RefuseRowLikeLines(sample, "a.csv")) {
+    std::abort();
+  }
+  cmd::LoadOptions with_fields;
+  with_fields.fields = {"1", "b", "", {"1"}, {"t=1"}, {"1", "1"}};
+  for (const cmd::LoadOptions& options : {cmd::LoadOptions(), with_fields}) {
+    const cmd::ListKind kind = cmd::RecogniseList(sample, true, size % 2 ? "a.csv" : "a", options);
+    if (!kind.table) continue;
+    net::TableReader table(net::SourceOf(sample), *kind.table);
+    net::ItemObject entry;
+    for (uint64_t line = 0; table.Next(); line = table.last_line()) {
+      if (table.line() <= line) std::abort();
+      if (!table.row().is_blank()) (void)table.Convert(&entry);
+    }
   }
   return 0;
 }

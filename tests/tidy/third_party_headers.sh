@@ -24,13 +24,15 @@ only_in 'simdjson' 'net/json\.cc'
 only_in 'CLI/' '(cmd/cli|daemon/config)/options\.cc'
 only_in 'toml' '(cmd/cli|daemon/config)/[a-z_]+_file\.cc'
 only_in 'prometheus/' 'daemon/api/metrics\.cc'
-only_in 'archive' 'cmd/load/input\.cc'
+only_in 'archive' 'cmd/load/(input|zip_file)\.cc'
+only_in 'csv' 'net/table/csv_reader\.cc'
+only_in 'expat' 'cmd/load/xml_parser\.cc'
 only_in 'zlib' 'net/inflater\.cc'
 only_in 'zstd' '(net/zstd_decompressor|net/ring/difference|cmd/backup/backup_writer)\.cc'
 only_in 'catch2/' 'none'
 
 # One place is one file.
-for header in httplib simdjson toml prometheus/ archive boost/; do
+for header in httplib simdjson toml prometheus/ boost/; do
   for folder in storage net daemon cmd; do
     files=$(grep -rlE --include='*.cc' --include='*.h' "^ *#include <$header" "$folder" || true)
     (($(wc -w <<<"$files") <= 1)) && continue

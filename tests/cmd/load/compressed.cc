@@ -47,10 +47,13 @@ std::string Compressed(std::string_view text, Compression compression) {
   return bytes;
 }
 
-std::string Tar(const std::vector<std::pair<std::string, std::string>>& files, bool old) {
+static std::string Archive(const std::vector<std::pair<std::string, std::string>>& files,
+                           int format) {
   std::string bytes;
   archive* const writer = archive_write_new();
-  old ? archive_write_set_format_v7tar(writer) : archive_write_set_format_ustar(writer);
+  if (format == ARCHIVE_FORMAT_ZIP) archive_write_set_bytes_in_last_block(writer, 1);
+  format == ARCHIVE_FORMAT_TAR ? archive_write_set_format_v7tar(writer)
+                               : archive_write_set_format(writer, format);
   bool written = archive_write_open(writer, &bytes, nullptr, Append, nullptr) == ARCHIVE_OK;
   for (const auto& [name, text] : files) {
     archive_entry* const entry = archive_entry_new();
@@ -65,8 +68,16 @@ std::string Tar(const std::vector<std::pair<std::string, std::string>>& files, b
   }
   written = archive_write_close(writer) == ARCHIVE_OK && written;
   archive_write_free(writer);
-  if (!written) throw std::runtime_error("cannot write a tar archive");
+  if (!written) throw std::runtime_error("cannot write an archive");
   return bytes;
+}
+
+std::string Tar(const std::vector<std::pair<std::string, std::string>>& files, bool old) {
+  return Archive(files, old ? ARCHIVE_FORMAT_TAR : ARCHIVE_FORMAT_TAR_USTAR);
+}
+
+std::string Zip(const std::vector<std::pair<std::string, std::string>>& files) {
+  return Archive(files, ARCHIVE_FORMAT_ZIP);
 }
 
 }  // namespace trifecta::cmd

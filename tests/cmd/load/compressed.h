@@ -16,5 +16,6 @@ std::string Compressed(std::string_view text, Compression compression);
 // A tar archive of files with these names and texts; a name that ends with "/" is a folder. `old`:
 // as tar made them before POSIX.
 std::string Tar(const std::vector<std::pair<std::string, std::string>>& files, bool old = false);
+std::string Zip(const std::vector<std::pair<std::string, std::string>>& files);
 
 }  // namespace trifecta::cmd

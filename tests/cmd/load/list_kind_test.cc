@@ -57,24 +57,27 @@ TEST_CASE("lists are recognised with the way in which they hold their words") {
   }
 }
 
-TEST_CASE("what is not a list of words is refused, with the command that makes one") {
+TEST_CASE("what is not a list of words is refused, with the command or flags that load it") {
   struct {
     std::string_view sample, name, command;
   } const rows[] = {
       {"      2 trial\n      1 zebra\n", "a number and a word per line, as from uniq -c",
-       "sed -E 's/^ *[^[:blank:]]+[[:blank:]]//' %"},
-      {"trial 2\nzebra 2.5e+10\n", "a word and a number per line", "sed -E 's/ +[^ ]+ *$//' %"},
+       " --format counts"},
+      {"trial 2\nzebra 2.5e+10\n", "a word and a number per line", " --format counts"},
       {"tri angle  120  \nzebra      7    \n", "a word and a number per line",
-       "sed -E 's/ +[^ ]+ *$//' %"},
-      {"trial\tnoun\nzebra\tnoun\n", "tab-separated columns", "cut -f1 %"},
+       R"(sed -E 's/ +([^ ]+) *$/\t\1/' %)"},
+      {"trial\tnoun\nzebra\tnoun\n", "TSV, but the table has no header with a usual name for words",
+       " --field 1"},
       {"2\ntrial/MS\nzebra/SM\n", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
       {"2\r\n\xe4rger/MS\r\n\xfc"
        "bel/SM\r\n",
-       "a Hunspell dictionary",
-       R"(iconv -f ISO-8859-1 -t UTF-8 % | sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g')"},
-      {"{\"term\":\"trial\",\"count\":3}\n", "JSON objects without a string \"word\"", ""},
-      {"{\"word\":\"trial\",\"weight\":-3}\n", "JSON objects with an invalid \"weight\"", ""},
+       "text that is not UTF-8; it looks like ISO-8859-1", " --encoding ISO-8859-1"},
+      {"{\"city\":\"trial\",\"count\":3}\n", "JSON objects without a string \"word\" or \"text\"",
+       ""},
+      {"{\"word\":\"trial\",\"weight\":-3}\n",
+       "most weights are invalid: weight '-3' is not a whole number from 0 to 9007199254740991",
+       ""},
       {"{\"trial\":120,\"tri angle\":7}", "a JSON object with a number for each word",
        R"~(jq -r 'to_entries[] | "\(.key)\t\(.value)"' %)~"},
       {"{\n  \"trial\": 0.25,\n  \"zebra\": 1\n}\n", "a JSON object with a number for each word",
@@ -93,26 +96,18 @@ TEST_CASE("what is not a list of words is refused, with the command that makes o
       {"VERSION=3\nformat=bytevalue\nHEADER=END\n 61\n \nDATA=END\n", "an LMDB or Berkeley DB dump",
        R"~(perl -ne 'print pack("H*", $1), "\n" if /^ (.*)/ && ($n ^= 1)' %)~"},
       {std::string_view("a\0b c\0", 6), "NUL-terminated words, not newline-terminated", ""},
-      {std::string_view("a\0b\0\r\0\n\0", 8), "text in UTF-16LE", "iconv -f UTF-16LE -t UTF-8 %"},
-      {std::string_view("\xff\xfe"
-                        "a\0\n\0",
-                        6),
-       "text in UTF-16", "iconv -f UTF-16 -t UTF-8 %"},
-      {std::string_view("\xff\xfe\0\0a\0\0\0\n\0\0\0", 12), "text in UTF-32",
-       "iconv -f UTF-32 -t UTF-8 %"},
-      {std::string_view("\0\0\xfe\xff\0\0\0a\0\0\0\n", 12), "text in UTF-32",
-       "iconv -f UTF-32 -t UTF-8 %"},
-      {std::string_view("a\0\0\0b\0\0\0\n\0\0\0", 12), "text in UTF-32LE",
-       "iconv -f UTF-32LE -t UTF-8 %"},
-      {std::string_view("\0\0\0a\0\0\0b\0\0\0\n", 12), "text in UTF-32BE",
-       "iconv -f UTF-32BE -t UTF-8 %"},
+      {std::string_view("a\0b\0\r\0\n\0", 8), "text that is not UTF-8; it looks like UTF-16LE",
+       " --encoding UTF-16LE"},
+      {std::string_view("a\0\0\0b\0\0\0\n\0\0\0", 12),
+       "text that is not UTF-8; it looks like UTF-32LE", " --encoding UTF-32LE"},
+      {std::string_view("\0\0\0a\0\0\0b\0\0\0\n", 12),
+       "text that is not UTF-8; it looks like UTF-32BE", " --encoding UTF-32BE"},
       {"caf\xe9\nna\xefve\nplain\n", "text that is not UTF-8; it looks like ISO-8859-1",
-       "iconv -f ISO-8859-1 -t UTF-8 %"},
+       " --encoding ISO-8859-1"},
       {std::string_view("\x01\x02\0\0\x07\0\0\x03\0\x04", 10), "binary data", ""},
       {std::string_view("]\0\0\x80\0\xff\xff", 7), "legacy lzma data", "xz -dc %"},
-      {"PK\x03\x04\x14", "a zip archive or an office document", "unzip -p %"},
+      {"\xd0\xcf\x11\xe0\xa1", "an xls or encrypted workbook; save it as CSV or xlsx", ""},
       {"<!DOCTYPE html>\n<html>\n", "an HTML page", ""},
-      {"trial\rzebra\r", "lines that end with CR alone", "tr '\\r' '\\n' < %"},
       {"\x1b[0mtrial\x1b[0m\n\x1b[0mzebra\x1b[0m\n", "text with terminal color codes",
        "sed 's/\\x1b\\[[0-9;]*[A-Za-z]//g' %"},
   };
@@ -121,7 +116,7 @@ TEST_CASE("what is not a list of words is refused, with the command that makes o
     const ListKind kind = KindOf(row.sample);
     CHECK(kind.refused);
     CHECK(kind.name == row.name);
-    CHECK(kind.command == row.command);
+    CHECK(kind.command + kind.flags == row.command);
   }
   std::string line;
   for (int i = 0; i < 300; ++i) line += "trial ";
@@ -137,13 +132,13 @@ TEST_CASE(
     std::string sample, file, name, command;
   } const rows[] = {
       // Words alone, words with fields, and multiword entries, which stay whole.
-      {"3\nABC\nGIF\nHK\n", "-", "a Hunspell dictionary",
+      {"3\nABC\nHK\nGIF\n", "-", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
       {"9\t1\nABC\nGIF\n", "vi.dic", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
       {"99\n1er/-- po:adj\n1re/-- po:adj\n", "-", "a Hunspell dictionary",
        R"(sed -E -e 1d -e 's/(^|[^\\])(\/|\t| [a-z]{2}:).*/\1/' -e 's,\\/,/,g' %)"},
-      {"# rules\nSET UTF-8\nTRY abc\n", "-", "a Hunspell affix file", ""},
+      {"# rules\nSET UTF-8\nKEY abc\n", "-", "a Hunspell affix file", ""},
       {licence + "'hood n 1 2 @ ; 1 0 08641944\n", "-", "a WordNet index",
        "sed -e '/^  /d' -e 's/ .*//' -e 'y/_/ /' %"},
       {licence + "00001740 29 v 04 breathe 0\n", "-", "WordNet definitions", ""},
@@ -156,25 +151,14 @@ TEST_CASE(
       {"\n00-database-info\nThis is\n", "-", "dictd definitions", ""},
       {"a, b, c, d, e, f, g, h, i, j, k\n", "-", "one long line", R"(sed 's/, */\n/g' %)"},
       {"// The list\n\nac\ncom.ac\n", "-", "a list with comments", "grep -v '^//' %"},
-      {"# The list\nac\tx\ncom.ac\ty\n", "-", "tab-separated columns, and comments",
-       "grep -v '^#' % | cut -f1"},
-      {"# The list\ncaf\xe9\nna\xefve\n", "-",
-       "text that is not UTF-8; it looks like ISO-8859-1, and comments",
-       "grep -av '^#' % | iconv -f ISO-8859-1 -t UTF-8"},
-      {"word,count\n\"trial\",3\n\"tri, angle\",4\n", "-", "CSV with quoted fields",
-       "python3 -c 'import csv, sys; next(sys.stdin); [print(row[0], row[-1], sep=\"\\t\") for row "
-       "in csv.reader(sys.stdin, delimiter=\",\") if row]' < %"},
-      {"word,weight\ntrial,120\nzebra,\n", "-", "columns separated by ','",
-       "python3 -c 'import csv, sys; next(sys.stdin); [print(row[0], row[-1], sep=\"\\t\") for row "
-       "in csv.reader(sys.stdin, delimiter=\",\") if row]' < %"},
-      {"7;trial;1e+06\n8;zebra;0\n", "-", "columns separated by ';'",
-       "python3 -c 'import csv, sys; [print(row[1], row[-1], sep=\"\\t\") for row in "
-       "csv.reader(sys.stdin, delimiter=\";\") if row]' < %"},
+      {"# The list\nac\tx\ncom.ac\ty\n", "-",
+       "TSV, but the table has no header with a usual name for words", " --field 1"},
+      {"# The list\nna\xefve\ncaf\xe9\n", "-", "text that is not UTF-8; it looks like ISO-8859-1",
+       " --encoding ISO-8859-1"},
+      {"7;trial;1e+06\n8;zebra;0\n", "-",
+       "CSV separated by ';', but the table has no header with a usual name for words",
+       " --field 2"},
       {"+-------+\n| trial |\n+-------+\n", "-", "a table formatted for display", ""},
-      {"id,word\n1,\"trial\"\n2,\"zebra\"\n", "-", "CSV with quoted fields",
-       "python3 -c 'import csv, sys; next(sys.stdin); [print(row[1]) for row in "
-       "csv.reader(sys.stdin, "
-       "delimiter=\",\") if row]' < %"},
       {"INSERT INTO words VALUES ('trial');\n", "-", "SQL statements", ""},
       {"---\n- trial\n- zebra\n", "-", "a bulleted or numbered list",
        R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)"},
@@ -182,18 +166,16 @@ TEST_CASE(
        R"(sed -E 's/^([-*]|[0-9]+[.)]) +//' %)"},
       {"['trial', 'zebra']\n", "-", "a Python list", ""},
       {"{\"_id\":\"1\",\"_source\":{\"word\":\"trial\"}}\n", "-",
-       "JSON objects without a string \"word\"", "jq -c ._source %"},
+       "JSON objects without a string \"word\" or \"text\"", "jq -c ._source %"},
       {std::string("\x02\0A", 3), "en.cwl.gz", "a compressed aspell word list",
        "prezip-bin -d < %"},
-      {"{\"3166-1\":[{\"alpha_2\":\"AW\",\"name\":\"Aruba\"}]}", "-",
-       "JSON with objects in \"3166-1\"", R"(jq -r '.["3166-1"][]["name"] // empty' %)"},
   };
   for (const auto& row : rows) {
     INFO(row.sample);
     const ListKind kind = RecogniseList(row.sample, true, row.file, {});
     CHECK(kind.refused);
     CHECK(kind.name == row.name);
-    CHECK(kind.command == row.command);
+    CHECK(kind.command + kind.flags == row.command);
   }
   // Words all the same.
   for (const char* list : {"#trial\n#zebra\n", "2\ntrial\n", "42\ntrial\nzebra\n", "%s\n%d\n"}) {
@@ -202,28 +184,25 @@ TEST_CASE(
   }
   std::string rows_of_csv;
   for (int i = 0; i < 10; ++i) rows_of_csv += "a;b;c\n";
-  CHECK(KindOf(rows_of_csv).command == "cut -d ';' -f1 %");
+  CHECK(KindOf(rows_of_csv).flags == " --field 1");
   std::string ranked, flagged, paths;
   for (int i = 1; i <= 10; ++i) {
     ranked += StrCat(i, ",example", i, ".org\n");
     flagged += "Absto\u00df/JTp\naardvark/MS\nA's\n";
     paths += "text/css\nEurope/Rome\nusr/bin\n";
   }
-  CHECK(KindOf(ranked).command == "cut -d ',' -f2 %");
+  CHECK(KindOf(ranked).flags == " --field 2");
   CHECK(KindOf(flagged).command == "sed 's,/[A-Za-z]*$,,' %");
   CHECK_FALSE(KindOf(paths).refused);
   CHECK_FALSE(KindOf("The Fellowship of the Ring, or the Hobbits\n").refused);
   rows_of_csv = "id,rank,word,x\n";
   for (int i = 0; i < 10; ++i) rows_of_csv += StrCat(i, ",", 7 * i, ",trial,y\n");
-  CHECK(KindOf(rows_of_csv).command ==
-        "python3 -c 'import csv, sys; next(sys.stdin); [print(row[2]) for row in "
-        "csv.reader(sys.stdin, delimiter=\",\") if row]' < %");
+  CHECK(KindOf(rows_of_csv).name == "CSV; word: 'word'; not loaded: 'id', 'rank', 'x'");
+  CHECK(KindOf(R"({"3166-1":[{"alpha_2":"AW","name":"Aruba"}]})").name ==
+        R"(JSON objects in "3166-1"; word: "name")");
 }
 
-TEST_CASE("a table of products is refused with the column that has their names") {
-  const std::string command =
-      "python3 -c 'import csv, sys; next(sys.stdin); [print(row[1]) for row in "
-      "csv.reader(sys.stdin, delimiter=\",\") if row]' < %";
+TEST_CASE("a table of products is read by the column that has their names") {
   for (const char* table : {
            "id,name,price\n1,Red shoes,12.50\n2,Blue shoes,9.99\n",
            "id,name,price\n1,\"Red shoes\",12.50\n",
@@ -235,13 +214,10 @@ TEST_CASE("a table of products is refused with the column that has their names")
            "brand_name,name,price 2026 ($)\nAcme,Red shoes,$12\nAcme,Blue shoes,$9\n",
        }) {
     INFO(table);
-    const ListKind kind = KindOf(table);
-    CHECK(kind.refused);
-    CHECK(kind.command == command);
+    const auto plan = KindOf(table).table;
+    CHECK((plan && plan->word == 1 && !plan->weight));
   }
-  CHECK(KindOf("1,Red shoes,12.50\n2,Blue shoes,9.99\n").command ==
-        "python3 -c 'import csv, sys; [print(row[1]) for row in "
-        "csv.reader(sys.stdin, delimiter=\",\") if row]' < %");
+  CHECK(KindOf("1,Red shoes,12.50\n2,Blue shoes,9.99\n").flags.starts_with(" --field 2"));
   // Words with numbers before their commas.
   CHECK_FALSE(KindOf("N,N-dimethylaniline\n1,2-dichloroethane\n1,3-butadiene\n").refused);
   CHECK_FALSE(KindOf("1,1-dichloroethane\n1,2-dichloroethane\n").refused);
@@ -249,10 +225,10 @@ TEST_CASE("a table of products is refused with the column that has their names")
 
 TEST_CASE(
     "weights behind tabs are kept where a line has none, or the first one names the columns") {
-  CHECK(KindOf("word\tweight\napple\t12\n").command == "tail -n +2 %");
-  CHECK(KindOf("id\tname\tkind\n1\tapple\tfruit\n").command == "tail -n +2 % | cut -f2");
-  CHECK(KindOf("word\tweight\napple\t12\npear\t2.5\n").command == "tail -n +2 %");
-  CHECK(KindOf("a\t1\nb\t2.5\nc\t3.5\nd\t4\n").note ==
+  CHECK(KindOf("word\tweight\napple\t12\n").name == "TSV; word: 'word', weight: 'weight'");
+  CHECK(KindOf("id\tname\tkind\n1\tapple\tfruit\n").name.starts_with("TSV; word: 'name'; not"));
+  CHECK(KindOf("word\tweight\napple\t12\npear\t2.5\n").table);
+  CHECK(KindOf("a\t1\nb\tx\nc\ty\nd\t4\n").note ==
         "2 of 4 words have an invalid weight after a tab and are rejected");
   // 2.5 alone is rejected.
   for (const char* list :
@@ -264,11 +240,8 @@ TEST_CASE(
 
 TEST_CASE("of columns with numbers at the end, these are loaded as weights") {
   const ListKind kind = KindOf("word,weight\ntrial,120\n");
-  CHECK(kind.command.find("print(row[0], row[-1], sep=\"\\t\")") != std::string::npos);
-  CHECK(kind.advice ==
-        "The last column is used as the weight. To load only the words, remove ', row[-1], "
-        "sep=\"\\t\"'.");
-  CHECK(KindOf("word,kind\n\"trial\",noun\n").advice.empty());
+  CHECK(kind.name == "CSV; word: 'word', weight: 'weight'");
+  CHECK(KindOf("word,kind\n\"trial\",noun\n").name == "CSV; word: 'word'; not loaded: 'kind'");
   // Words that have a comma, but no number alone behind it.
   CHECK_FALSE(KindOf("buta-1,3-diene\nhexa-1,5-diene\n").refused);
 }
@@ -322,7 +295,7 @@ TEST_CASE(
   CHECK(blanks.note.find("the first one is used as the count") != std::string::npos);
 }
 
-TEST_CASE("a named format is believed, and a field or JSON needs JSON") {
+TEST_CASE("a named format is believed, and a field needs JSON or a header") {
   LoadOptions options;
   options.format = LoadFormat::kLines;
   CHECK_FALSE(KindOf("      2 trial\n", options).refused);
@@ -331,7 +304,7 @@ TEST_CASE("a named format is believed, and a field or JSON needs JSON") {
   options.format = LoadFormat::kJson;
   CHECK(KindOf("trial\n", options).refused);
   options = {};
-  options.field = "term";
+  options.fields.word = "term";
   CHECK(KindOf("trial\n", options).refused);
   CHECK(KindOf("{\"term\":\"trial\",\"count\":3}\n", options).format == LoadFormat::kNdjson);
   CHECK(KindOf("{\"term\":[\"trial\"]}\n", options).json_member == "term");
@@ -356,11 +329,11 @@ TEST_CASE("objects with both a word and results are refused until the user names
     CHECK(kind.refused);
     CHECK(kind.advice == "To choose one, use --field word or --field results");
     LoadOptions options;
-    options.field = "results";
+    options.fields.word = "results";
     CHECK(KindOf(text, options).json_member == "results");
   }
   LoadOptions options;
-  options.field = "word";
+  options.fields.word = "word";
   CHECK(KindOf("{\"word\":\"trial\",\"results\":[\"trident\"]}\n", options).format ==
         LoadFormat::kNdjson);
 }
@@ -373,15 +346,15 @@ TEST_CASE(
     CHECK(kind.refused);
     CHECK(kind.command == R"~(jq -r '[.results, .weights] | transpose[] | "\(.[0])\t\(.[1])"' %)~");
     LoadOptions options;
-    options.field = "results";
+    options.fields.word = "results";
     CHECK(KindOf(text, options).json_member == "results");
   }
   CHECK_FALSE(KindOf("{\"results\":[],\"weights\":[],\"next\":null}\n").refused);
 }
 
 TEST_CASE("objects without a word are told with the members that could be it") {
-  CHECK(KindOf("{\"term\":\"trial\",\"count\":3}\n").advice ==
-        "To load a field of the objects, use --field term");
+  CHECK(KindOf("{\"city\":\"trial\",\"count\":3}\n").advice ==
+        "To load a field of the objects, use --field city");
   CHECK(KindOf("{\"items\":[\"trial\"],\"count\":3}\n").advice ==
         "To load a field of the objects, use --field items");
   CHECK(KindOf("{\"name\":{\"common\":\"Aruba\"},\"id\":3}\n").advice ==
@@ -391,14 +364,15 @@ TEST_CASE("objects without a word are told with the members that could be it") {
 }
 
 TEST_CASE("words that are stored as they are though they look odd are noted") {
-  CHECK(KindOf(" word  \n-------\n trial \n zebra \n(2 rows)\n").note ==
-        "3 of 5 words begin with a space and are stored unchanged");
+  CHECK(KindOf("b\n\"Heroes\"\na\n").note.starts_with("1 of 3 words are in quotes"));
+  CHECK(KindOf("ps 5\nlamp\niphone 15\n").note.starts_with("2 of 3 words end with a number"));
+  CHECK(KindOf("word\ntrial\n").note.starts_with("the first line is stored as a word"));
   std::string flagged = "TCP/IP\nand/or\n";  // words
   for (int i = 0; i < 20; ++i) flagged += "trial/MS\nzebra\ntriangle\na\nb\nc\n";
   CHECK(KindOf(flagged).note ==
         "20 of 122 words end with dictionary affix flags; sed 's,/[A-Z]*$,,' removes them");
-  CHECK(KindOf("trial,noun\nzebra,noun\n").note ==
-        "each line has a ',' and is stored whole; cut -d ',' -f1 extracts column 1");
+  CHECK(KindOf("trial,noun\nzebra,noun\n")
+            .note.starts_with("2 of 2 words contain a separator and are stored whole"));
   CHECK(KindOf("a\tb\nc\td\ne\nf\n").note ==
         "2 of 4 words contain a tab and are rejected; cut -f1 extracts the first column");
   CHECK(KindOf("cafe\u0301\nna\u0131\u0308ve\nplain\n")

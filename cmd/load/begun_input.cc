@@ -1,0 +1,113 @@
+#include "cmd/load/begun_input.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "cmd/load/decoded_input.h"
+#include "cmd/load/table_kind.h"
+#include "cmd/load/workbook.h"
+#include "cmd/load/zip_file.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+
+Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process) {
+  conversions_.clear();
+  origin_ = {};
+  kind = {};
+  TRIFECTA_RETURN_IF_ERROR(ReadSample(options));
+  const bool is_verbatim = options.format == LoadFormat::kLines || options.null;
+  if (begin_.starts_with(kZipMagic) && !is_verbatim) {
+    TRIFECTA_RETURN_IF_ERROR(OpenZip(options, process));
+    if (!kind.refused) Judge(options);
+    return Status::Ok();
+  }
+  const std::string_view marked = EncodingOfMark(begin_);
+  if (!marked.empty() || (!options.encoding.empty() && !begin_.starts_with(kByteOrderMark))) {
+    TRIFECTA_RETURN_IF_ERROR(
+        DecodeAs(marked.empty() ? options.encoding : std::string(marked), options));
+  }
+  if (!is_verbatim && begin_.find('\n') == std::string::npos &&
+      std::ranges::count(begin_, '\r') > 1) {
+    TRIFECTA_RETURN_IF_ERROR(Convert(WithNewlines(&text(), std::move(begin_)), options));
+  }
+  Judge(options);
+  if (kind.decode_as.empty()) return Status::Ok();
+  TRIFECTA_RETURN_IF_ERROR(DecodeAs(kind.decode_as, options));
+  Judge(options);
+  return Status::Ok();
+}
+
+std::vector<std::string> BegunInput::ConversionCommands() const {
+  std::vector<std::string> commands;
+  for (const auto& conversion : conversions_) commands.push_back(conversion->UnpackCommand());
+  return commands;
+}
+
+Status BegunInput::ReadSample(const LoadOptions& options) {
+  // A program that prints a list hardly ever pauses for this long.
+  constexpr std::chrono::milliseconds kPause{500};
+  // `add -` looks only for a byte order mark.
+  const size_t wanted = options.terse ? kByteOrderMark.size() : kSampleBytes;
+  begin_.clear();
+  whole_ = false;
+  while (begin_.size() < wanted && !whole_) {
+    // Lines that come slowly through a pipe are judged by those that are there.
+    if (begin_.find('\n') != std::string::npos && !text().WaitFor(kPause)) break;
+    const Result<std::string_view> piece = text().Read();
+    // What precedes damage is loaded, and reading on reports the damage. A workbook is refused.
+    if (!piece.ok() &&
+        (begin_.empty() || origin_.sheet || piece.status().code() == StatusCode::kCancelled)) {
+      return piece.status();
+    }
+    whole_ = !piece.ok() || piece->empty();
+    if (!whole_) begin_.append(*piece);
+  }
+  return Status::Ok();
+}
+
+Status BegunInput::Convert(Result<std::unique_ptr<Input>> converted, const LoadOptions& options) {
+  if (!converted.ok()) return converted.status();
+  conversions_.push_back(std::move(*converted));
+  return ReadSample(options);
+}
+
+Status BegunInput::DecodeAs(std::string encoding, const LoadOptions& options) {
+  origin_.encoding = std::move(encoding);
+  return Convert(Decode(&text(), std::move(begin_), origin_.encoding), options);
+}
+
+Status BegunInput::OpenZip(const LoadOptions& options, const Process& process) {
+  auto zip = ZipFile::Open(input_.get(), begin_, TemporaryDirectory(process));
+  if (!zip.ok()) return zip.status().WithContext(input_->name());
+  if (!IsWorkbook(**zip)) {
+    kind = RefuseZip(**zip);
+    return Status::Ok();
+  }
+  Result<OpenedSheet> sheet = OpenFirstSheet(std::move(*zip), input_->name());
+  if (!sheet.ok()) return sheet.status().WithContext(input_->name());
+  origin_.sheet = StrCat("sheet '", sheet->name, "' of a workbook");
+  if (sheet->other_sheets > 0)
+    StrAppend(&*origin_.sheet, " with ", sheet->other_sheets + 1, " sheets");
+  origin_.has_other_sheets = sheet->other_sheets > 0;
+  return Convert(std::move(sheet->csv), options);
+}
+
+void BegunInput::Judge(const LoadOptions& options) {
+  origin_.has_mark = begin_.starts_with(kByteOrderMark);
+  if (origin_.has_mark) begin_.erase(0, kByteOrderMark.size());
+  const std::string member = input_->FileName();
+  kind = RecogniseList(sample(), whole_ && begin_.size() <= kSampleBytes,
+                       member.empty() ? input_->name() : member, options, origin_);
+  if (!origin_.encoding.empty() && !kind.name.empty()) {
+    kind.name.insert(0, StrCat(Escaped(origin_.encoding), ": "));
+  }
+}
+
+std::string TemporaryDirectory(const Process& process) {
+  const auto directory = process.environment("TMPDIR");
+  return directory && !directory->empty() ? *directory : "/var/tmp";
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,40 @@
+// The members of JSON objects that the column flags name. Members that are not used may hold
+// anything that JSON allows, such as \u0000 or a repeated name.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/json.h"
+#include "net/table/table_plan.h"
+#include "storage/base/status.h"
+
+namespace trifecta::cmd {
+
+// Fails unless `text` is one JSON value.
+Status CheckJson(std::string_view text);
+
+struct MemberText {
+  std::string name;
+  std::string_view value;  // as it is written
+};
+
+// The following take valid JSON.
+
+// None unless `value` is an object.
+std::vector<MemberText> MembersOf(std::string_view value);
+
+// The member `path` as it is written; empty if it is absent or null. "a.b" is member b of object a,
+// unless a member has that very name; `parent` then becomes a. Fails if the member is repeated.
+Result<std::string_view> FindMember(std::string_view value, std::string_view path,
+                                    std::string_view* parent = nullptr);
+
+// A number, a string that has one, or MongoDB's {"$numberLong":"120"}.
+Result<uint64_t> WeightOfJson(std::string_view value);
+
+// Sets the parts of `entry` that `fields` names, apart from the word, from the members of `value`.
+Status ApplyFields(std::string_view value, const net::Fields& fields, net::ItemObject* entry);
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,232 @@
+#include "cmd/load/table_kind.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cmd/cli/output.h"
+#include "cmd/load/zip_file.h"
+#include "net/http_text.h"
+#include "net/table/column_names.h"
+#include "net/table/csv_reader.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+bool HasSuffix(std::string_view name, std::string_view suffix) {
+  return net::LowerCase(name).ends_with(suffix);
+}
+
+std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
+  if (origin.sheet) return *origin.sheet;
+  const char separator = plan.shape.separator;
+  if (separator == '\t') return "TSV";
+  if (separator == ' ') return "columns separated by spaces";
+  const bool is_usual = separator == ',' || separator == net::kNoSeparator;
+  return is_usual ? "CSV" : StrCat("CSV separated by '", separator, "'");
+}
+
+// "word: 'Top queries', weight: 'Clicks'"
+std::string DescribeRoles(const net::TablePlan& plan, bool items) {
+  std::vector<std::string> roles;
+  const auto add = [&](std::string_view role, std::optional<size_t> index) {
+    if (index) roles.push_back(StrCat(role, ": ", plan.Label(*index)));
+  };
+  add("id", plan.id);
+  add(items ? "text" : "word", plan.word);
+  add("weight", plan.weight);
+  for (const net::NamedColumn& column : plan.aliases) add("alias", column.index);
+  for (const net::NamedColumn& column : plan.tags) add("tag", column.index);
+  for (const net::NamedColumn& column : plan.values) add("value", column.index);
+  return StrJoin(roles, ", ");
+}
+
+std::string DescribeSkipped(const net::TablePlan& plan) {
+  constexpr size_t kNamedMax = 30;
+  const net::TableShape& shape = plan.shape;
+  std::string text = shape.has_header ? "" : "; no header";
+  if (shape.lines_above > 0) {
+    StrAppend(&text, "; skipped ", Thousands(shape.lines_above),
+              shape.lines_above == 1 ? " line" : " lines", " above the ",
+              shape.has_header ? "header" : "table");
+  }
+  const std::vector<size_t> unused = plan.Unused();
+  for (size_t i = 0; i < std::min(unused.size(), kNamedMax); ++i) {
+    StrAppend(&text, i == 0 ? "; not loaded: " : ", ", plan.Label(unused[i]));
+  }
+  if (unused.size() > kNamedMax) StrAppend(&text, " and ", unused.size() - kNamedMax, " more");
+  return text;
+}
+
+// A column as the argument of a flag: its name, if that is unique and harmless to print.
+std::string ColumnArgument(const net::TableShape& shape, size_t index) {
+  const std::string& name = shape.columns[index].name;
+  const bool is_usable = !name.empty() && !name.starts_with('-') && Escaped(name) == name &&
+                         std::ranges::count(shape.columns, name, &net::ColumnSample::name) == 1;
+  return is_usable ? ShellWord(name) : StrCat(index + 1);
+}
+
+ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
+                     const net::Fields& fields) {
+  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", plan.problem)), "",
+                           Escaped(StrCat("The columns are: ", plan.ListColumns(), ".")));
+  kind.is_table = true;
+  if (plan.is_guess) {
+    if (fields.word.empty() && plan.word) {
+      kind.flags = StrCat(" --field ", ColumnArgument(plan.shape, *plan.word));
+    }
+    if (fields.weight.empty() && plan.weight) {
+      StrAppend(&kind.flags, " --weight-field ", ColumnArgument(plan.shape, *plan.weight));
+    }
+    kind.advice += "\n--field and --weight-field take a column's name or number.";
+    if (!plan.shape.has_header) kind.advice += " If the first row is a header, use its names.";
+  } else if (plan.weight && plan.word && plan.problem.starts_with("most weights")) {
+    kind.advice += StrCat(
+        "\nName another column with --weight-field, or load no weights with "
+        "--weight-field ",
+        net::kNoWeightField, ".");
+  }
+  return kind;
+}
+
+// Whether a figure follows a gap between columns: "lamp, 900", "lamp   900  up", "lamp，900".
+bool HasFigureAfterGap(std::string_view line) {
+  for (const std::string_view gap : {", ", "  ", "\uff0c"}) {
+    for (size_t at = line.find(gap); at != std::string_view::npos; at = line.find(gap, at + 1)) {
+      constexpr size_t kLookedAtBytes = 64;
+      const std::string_view rest = net::Trim(line.substr(at + gap.size(), kLookedAtBytes));
+      if (net::IsFigure(rest.substr(0, std::min(rest.find_first_of(" )]"), rest.find(gap))))) {
+        return true;
+      }
+    }
+  }
+  return false;
+}
+
+// `pairs`: "lamp:900" and "lamp=900" are rows, and not keys such as "user:123".
+bool LooksLikeRow(std::string_view line, bool pairs) {
+  line = net::Trim(line);
+  if (net::IsFigure(line) && line.find(' ') == std::string_view::npos) return false;
+  // Prose has a space after its commas: "Paris, TX".
+  const size_t separator = line.find_first_of(",;|");
+  if (separator < line.size() - 1 && line[separator + 1] != ' ') return true;
+  const size_t first_end = line.find(' '), last_begin = line.find_last_of(pairs ? " :=" : " ");
+  return (first_end != std::string_view::npos && net::IsFigure(line.substr(0, first_end))) ||
+         (last_begin != std::string_view::npos && net::IsFigure(line.substr(last_begin + 1))) ||
+         HasFigureAfterGap(line);
+}
+
+}  // namespace
+
+bool IsNamedTable(std::string_view file_name) {
+  return HasSuffix(file_name, ".csv") || HasSuffix(file_name, ".tsv");
+}
+
+std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view file_name,
+                                       const LoadOptions& options, const TextOrigin& origin) {
+  const net::Fields& fields = options.fields;
+  net::TableHints hints{.names = fields.Names()};
+  // UTF-16 is what Excel writes for "Unicode Text".
+  if (IsNamedTable(file_name) || origin.encoding == "UTF-16") {
+    hints.evidence = net::TableHints::kFileName;
+  }
+  if (options.format != LoadFormat::kAuto || !fields.empty()) {
+    hints.evidence = net::TableHints::kCertain;
+  }
+  if (options.format == LoadFormat::kTsv) hints.separator = '\t';
+  if (origin.sheet) hints.separator = ',';
+  std::optional<net::TableShape> shape = net::DetectTable(lines, hints);
+  if (!shape) return std::nullopt;
+
+  const net::TableUse use = options.op == net::BulkOp::kAdd      ? net::TableUse::kAdd
+                            : options.op == net::BulkOp::kDelete ? net::TableUse::kDelete
+                                                                 : net::TableUse::kIncrement;
+  net::TablePlan plan =
+      net::PlanTable(std::move(*shape), lines, fields, use, origin.sheet.has_value());
+  const std::string name = NameOfTable(plan, origin);
+  // The first sheet may be a cover.
+  if (origin.has_other_sheets && !plan.shape.has_header && fields.empty()) {
+    plan.problem = "it has no header; if the table is on another sheet, move that one to the front";
+    plan.is_guess = true;
+  }
+  if (!plan.problem.empty()) return RefuseTable(plan, name, fields);
+  ListKind kind;
+  kind.format = LoadFormat::kCsv;
+  kind.is_table = true;
+  kind.items = fields.has_item_parts();
+  kind.name = Escaped(StrCat(name, "; ", DescribeRoles(plan, kind.items), DescribeSkipped(plan)));
+  for (const size_t index : plan.Unused()) {
+    if (plan.weight || !fields.weight.empty() || use == net::TableUse::kDelete) break;
+    if (!plan.shape.columns[index].has_figures()) continue;
+    kind.note = "no weights are loaded; to use a column of numbers, name it with --weight-field";
+  }
+  kind.table = std::move(plan);
+  return kind;
+}
+
+ListKind RefuseZip(const ZipFile& zip) {
+  constexpr size_t kNamedMax = 20;
+  const auto& members = zip.members();
+  if (members.contains("mimetype") || members.contains("[Content_Types].xml")) {
+    return NotAList("an office document that is not an xlsx workbook", "",
+                    "Save the table as CSV or xlsx.");
+  }
+  std::vector<std::string> names;
+  std::string chosen;
+  for (const auto& [path, size] : members) {
+    if (path.starts_with("__MACOSX/") || Escaped(path) != path) continue;
+    if (names.size() < kNamedMax) names.push_back(path);
+    // Search Console exports several tables.
+    if (chosen.empty() || HasSuffix(path, "queries.csv")) chosen = path;
+  }
+  std::string pattern;  // unzip expands wildcards
+  for (const char c : chosen) {
+    const bool is_special = c == '[' || c == '*' || c == '?' || (c == '-' && pattern.empty());
+    pattern += is_special ? StrCat(c == '-' ? "[" : "\\", c, c == '-' ? "]" : "") : StrCat(c);
+  }
+  return NotAList("a zip archive", chosen.empty() ? "" : StrCat("unzip -p % ", ShellWord(pattern)),
+                  StrCat("Load one member at a time. It has: ", StrJoin(names, ", ")));
+}
+
+std::optional<ListKind> RefuseRowLikeLines(std::string_view sample, std::string_view file_name) {
+  const std::vector<std::string_view> lines = net::FilledLines(sample);
+  if (lines.empty()) return std::nullopt;
+  const bool is_named = IsNamedTable(file_name);
+  const bool pairs = is_named || net::MatchWordName(lines[0].substr(
+                                     0, lines[0].find_first_of(":="))) != net::NameMatch::kNone;
+  size_t rows = 0;
+  for (const std::string_view line : lines) {
+    const size_t tab = line.find('\t');
+    if (tab == std::string_view::npos) {
+      rows += LooksLikeRow(line, pairs) ? 1 : 0;
+    } else if (is_named && line.find('\t', tab + 1) != std::string_view::npos) {
+      rows = lines.size();
+    }
+  }
+  if (rows * 2 <= lines.size()) return std::nullopt;
+  ListKind kind = NotAList("looks like a table, not a word list", "",
+                           "--replace would store each row as one word and delete all other "
+                           "words. To read it as a table, name its columns with --field and "
+                           "--weight-field.");
+  kind.is_table = true;
+  return kind;
+}
+
+bool IsDumpOfStoredWords(std::string_view sample,
+                         const std::function<bool(std::string_view word)>& is_stored) {
+  constexpr size_t kLookups = 16;
+  sample = sample.substr(0, sample.rfind('\n') + 1);
+  if (net::LikenessToDump(sample) == net::DumpLikeness::kNone) return false;
+  const std::vector<std::string_view> lines = net::FilledLines(sample);
+  const size_t lookups = std::min(lines.size(), kLookups);
+  size_t missing = 0;
+  for (size_t i = 0; i < lookups && missing * 2 < lookups; ++i) {
+    const std::string_view line = lines[i * lines.size() / lookups];
+    missing += is_stored(line.substr(0, line.find('\t'))) ? 0 : 1;
+  }
+  return missing * 2 < lookups;
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,25 @@
+// The first visible sheet of an xlsx workbook, as CSV.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "cmd/load/input.h"
+#include "cmd/load/zip_file.h"
+#include "storage/base/status.h"
+
+namespace trifecta::cmd {
+
+struct OpenedSheet {
+  std::unique_ptr<Input> csv;
+  std::string name;
+  size_t other_sheets = 0;
+};
+
+bool IsWorkbook(const ZipFile& zip);
+
+// `name` is the file's, which the failures of OpenedSheet::csv begin with. Each part of the
+// workbook may unpack to 100 times the file's size, or to 64 MiB if that is more.
+Result<OpenedSheet> OpenFirstSheet(std::unique_ptr<ZipFile> zip, const std::string& name);
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,23 @@
+// The XML of a workbook's shared strings, a NUL, and that of a sheet: the CSV is well-formed.
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include "cmd/load/sheet_xml.h"
+#include "net/table/csv_reader.h"
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  const size_t end = text.find('\0');
+  trifecta::cmd::SharedStrings strings;
+  (void)strings.Parse(text.substr(0, end));
+  std::string csv;
+  trifecta::cmd::SheetParser sheet(&strings, &csv);
+  (void)sheet.Parse(text.substr(end + 1));
+  csv.erase(0, csv.find_first_not_of('\n'));
+  for (trifecta::net::CsvReader reader(trifecta::net::SourceOf(csv), ','); reader.Next();) {
+    if (!reader.row().problem.ok() && !reader.row().overlong) std::abort();
+  }
+  return 0;
+}
