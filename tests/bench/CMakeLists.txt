@@ -22,7 +22,7 @@ target_link_libraries(bench_days PRIVATE trifecta_replication)
 
 # They start the real programs.
 foreach(name bench_cluster bench_collections bench_daemon bench_items bench_scale bench_search_box
-             bench_tls bench_topology)
+             bench_tables bench_tls bench_topology)
   if(TARGET ${name})
     add_dependencies(${name} trifecta trifectad)
   endif()

@@ -61,6 +61,8 @@ SECTIONS = (
     Section("items", "items", {"--packages": "packages", "--cities": "cities"}, "--rounds 5",
             "--quick", ("Top 10, mean µs", "Worst query", "Server", "Relevance", "Workload",
                         "Ratio", "Comparison"), 720),
+    Section("tables", "tables", {"--phrases": "phrases 1000000"}, "--rounds 7", "--quick",
+            ("Load",), 60),
     Section("ranked", "ranked", {"--phrases": "phrases 1000000"}, "--rounds 3", "--quick",
             ("Mean µs, by prefix length in bytes", "Mistyped prefix", "Index"), 190),
     Section("typos", "typos", {"--counts": "counts", "--misspelt": "misspelt"}, "", "--every 50",
