@@ -1,6 +1,7 @@
 #include "tests/bench/common/collection_calls.h"
 
 #include <atomic>
+#include <cstdio>
 #include <thread>
 #include <vector>
 
@@ -25,6 +26,12 @@ class ApiConnection {
     if (!request.body.empty()) call.headers.emplace_back("Content-Type", request.content_type);
     if (!token_.empty()) call.headers.emplace_back("Authorization", "Bearer " + token_);
     net::HttpReply reply = Must(client_.Send(call));
+    // Nodes that share the CPUs during a load can miss each other's deadlines.
+    constexpr int kRetriesMax = 3;
+    for (int retries = 0; reply.status == 503 && retries < kRetriesMax; ++retries) {
+      std::fprintf(stderr, "bench: retrying after %s\n", reply.body.c_str());
+      reply = Must(client_.Send(call));
+    }
     if (reply.status != 200) Die(StrCat(call.method, " ", call.target, " failed: ", reply.body));
     return std::move(reply.body);
   }
