@@ -339,7 +339,8 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
     if (line.ends_with('\r')) line.remove_suffix(1);
     if (line.empty()) continue;
     const bool alone = lines == 0 && rest.empty();
-    if (alone && values.size() > 1) {
+    // redis-cli escapes bytes in a way that JSON does not have.
+    if (alone && values.size() > 1 && line.find("\\x") == std::string_view::npos) {
       for (const std::string& value : values) {
         if (!value.starts_with('"')) return std::nullopt;
       }

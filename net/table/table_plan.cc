@@ -147,9 +147,10 @@ class Planner {
     const std::vector<size_t> texts = Select([](const auto& one) { return one.has_text(); });
     size_t most_distinct = 0;
     for (const size_t i : texts) most_distinct = std::max(most_distinct, columns_[i].distinct);
-    const auto varied = std::ranges::find_if(
-        texts, [&](size_t i) { return columns_[i].distinct * 2 > most_distinct; });
-    plan_.word = varied == texts.end() ? 0 : *varied;
+    const auto varied = std::ranges::find_if(texts, [&](size_t i) {
+      return columns_[i].distinct * 2 > most_distinct && !IsFigure(columns_[i].example);
+    });
+    plan_.word = varied != texts.end() ? *varied : texts.empty() ? 0 : texts[0];
 
     std::vector<size_t> counts = Select([](const ColumnSample& one) {
       return one.has_counts() && (one.distinct > 1 || one.example != "0");

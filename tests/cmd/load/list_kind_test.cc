@@ -88,6 +88,7 @@ TEST_CASE("what is not a list of words is refused, with the command or flags tha
        "sed -E 's/^ *[0-9]+\\) \"(.*)\"$/\\1/' %"},
       {"1) \"trial\"\n2) \"caf\\xc3\\xa9\"\n", "a numbered redis-cli reply", ""},
       {"\"trial\"\n\"caf\\xc3\\xa9\"\n", "quoted words with \\x.. escapes", ""},
+      {"\"a\",\"b\",\"caf\\xc3\"\n", "quoted words with \\x.. escapes", ""},
       {" word  | count \n-------+-------\n trial |   120\n(1 row)\n",
        "a table formatted for display", ""},
       {"word   count\n-----  -----\ntrial  120\n", "a table formatted for display", ""},
