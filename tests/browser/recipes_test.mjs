@@ -2,7 +2,6 @@
 // Uses the pages of the recipes with <trifecta-search> in Chromium. `./dev browser` has manual_test.sh
 // run this after each recipe's examples, with the node and the backend that they started.
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { Browser, DOWN, ENTER, stopAll, until } from './browser.mjs';
@@ -31,7 +30,6 @@ const recipes = {
     await browser.visit(`file://${process.cwd()}/index.html`);
     await browser.type('[name=from] input', 'spring');
     await lists('Springfield | Missouri', 'Springfield | Illinois');
-    writeFileSync(`${process.env.TRIFECTA_BIN}/../city picker.png`, await browser.screenshot());
     await browser.click('[role=option]:nth-child(2)');
     await browser.type('[name=to] input', 'münchen');
     await lists('Munich (München) | Bavaria, DE');
