@@ -127,7 +127,16 @@ void GenerationWorkload::CheckSearch(size_t collection, size_t oldest,
   for (const net::JsonValue& word : response.json["results"].array()) found.emplace(word.string());
   const std::lock_guard lock(mutex_);
   const std::vector<Contents>& all = histories_[collection].contents;
-  if (std::find(all.begin() + oldest, all.end(), found) != all.end()) return;
+  // A search is not a snapshot: it may see a concurrent block, and miss the add before that.
+  Contents with_unblocked = found;
+  with_unblocked.insert(kBlockedWord);
+  for (auto state = all.begin() + oldest; state != all.end(); ++state) {
+    if (*state == found) return;
+    const auto hides_it_later = [&](const Contents& later) {
+      return !later.contains(kBlockedWord) && std::ranges::includes(later, found);
+    };
+    if (*state == with_unblocked && std::any_of(state + 1, all.end(), hides_it_later)) return;
+  }
   std::string expected;
   for (const std::string& word : all[oldest]) expected += " " + word;
   const bool stale = std::ranges::find(all, found) != all.end();
