@@ -164,6 +164,15 @@ std::string WithNumbersInRange(std::string_view text) {
   }
 }
 
+// Newer versions of simdjson have a separate code for an integer beyond 64 bits.
+template <typename ErrorCode>
+bool IsNumberError(ErrorCode error) {
+  if constexpr (requires { ErrorCode::BIGINT_ERROR; }) {
+    if (error == ErrorCode::BIGINT_ERROR) return true;
+  }
+  return error == ErrorCode::NUMBER_ERROR;
+}
+
 // Parses `text` with the thread's parser and hands the root to `use`; the root is gone afterwards.
 template <typename T, typename Use>
 Result<T> WithDocument(std::string_view text, Use use) {
@@ -178,7 +187,7 @@ Result<T> WithDocument(std::string_view text, Use use) {
       return thread.parser.parse(thread.padded.data(), json.size(), false).get(root);
     };
     simdjson::error_code error = parse(text);
-    if (error == simdjson::NUMBER_ERROR) error = parse(WithNumbersInRange(text));
+    if (IsNumberError(error)) error = parse(WithNumbersInRange(text));
     Result<T> result = error != simdjson::SUCCESS ? Result<T>(MalformedBy(error)) : use(root);
     if (text.size() > kKeptBytesMax) thread = ThreadParser();
     return result;
@@ -239,6 +248,8 @@ Status CopyValue(dom::element from, JsonValue* to) {
       to->value_ = std::string(text);
       break;
     }
+    default:  // simdjson 4 has a type for big integers, which it produces only on request
+      return Malformed("unsupported type of JSON value");
   }
   return Status::Ok();
 }
