@@ -52,7 +52,7 @@ function(trifecta_compile_by_folder target)
   endforeach()
 endfunction()
 
-find_package(Threads REQUIRED)
+include(daemon/packaging/libraries.cmake)
 add_subdirectory(storage)
 add_subdirectory(net)
 add_subdirectory(daemon)

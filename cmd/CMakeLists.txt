@@ -1,10 +1,4 @@
 # The command line tool.
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(LIBARCHIVE REQUIRED IMPORTED_TARGET libarchive)
-pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
-pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat)
-find_package(CLI11 REQUIRED)
-find_package(tomlplusplus REQUIRED)
 file(GLOB cmd_sources CONFIGURE_DEPENDS *.cc */*.cc)
 list(REMOVE_ITEM cmd_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 add_library(trifecta_cmd STATIC ${cmd_sources})

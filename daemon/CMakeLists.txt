@@ -12,10 +12,6 @@ trifecta_compile_by_folder(trifecta_upgrade)
 target_link_libraries(trifecta_upgrade PUBLIC trifecta_net trifecta_storage)
 
 # The daemon: joins the store and the network.
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
-find_package(CLI11 REQUIRED)
-find_package(tomlplusplus REQUIRED)
 file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc admin/*.cc cluster/*.cc
      api/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)

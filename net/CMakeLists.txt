@@ -1,12 +1,4 @@
 # HTTP, JSON and the client. Knows nothing of the store but storage/base.
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib>=0.11.4)
-pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)
-pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib)
-pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd)
-pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl>=3.0)
-pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.87)
-find_library(LIBCSV csv REQUIRED)
 file(GLOB net_sources CONFIGURE_DEPENDS *.cc */*.cc)
 file(GLOB client_sources CONFIGURE_DEPENDS client/*.cc)
 list(REMOVE_ITEM net_sources ${client_sources})

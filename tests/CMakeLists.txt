@@ -1,7 +1,4 @@
 # One test program a layer, one file a module; each test case is a CTest test of its own.
-find_package(Catch2 REQUIRED)
-find_package(PkgConfig REQUIRED)
-pkg_check_modules(OPENSSL REQUIRED IMPORTED_TARGET openssl)
 file(GLOB support_sources CONFIGURE_DEPENDS support/*.cc)
 add_library(trifecta_support STATIC ${support_sources})
 trifecta_compile_by_folder(trifecta_support)
@@ -38,6 +35,7 @@ function(trifecta_add_tests layer folders library timeout)
   add_custom_command(TARGET ${layer}_tests POST_BUILD BYPRODUCTS ${list}
     COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:${layer}_tests> -D LAYER=${layer}
             -D TIMEOUT=${timeout} -D FILE=${list} -D TAG=${ARGV4}
+            -D CATCH_VERSION=${Catch2_VERSION} -D "EMULATOR=${CMAKE_CROSSCOMPILING_EMULATOR}"
             -D ENVIRONMENT=TSAN_OPTIONS=${tsan_options}
             -P ${CMAKE_CURRENT_SOURCE_DIR}/discover_tests.cmake
     VERBATIM)
@@ -125,7 +123,7 @@ if(TRIFECTA_TESTS)
     string(REPLACE "_" " " name ${name})
     add_test(NAME "tidy: ${name}" COMMAND bash ${script} WORKING_DIRECTORY ${CMAKE_SOURCE_DIR})
     set_tests_properties("tidy: ${name}" PROPERTIES
-      LABELS tidy TIMEOUT ${test_timeout_seconds}
+      LABELS tidy TIMEOUT ${test_timeout_seconds} SKIP_REGULAR_EXPRESSION "^skipped: "
       ENVIRONMENT "TRIFECTA_BIN=${CMAKE_RUNTIME_OUTPUT_DIRECTORY}")
   endforeach()
 endif()

@@ -1,7 +1,6 @@
 # Programs that measure: bench_NAME.cc becomes bench_NAME, what they share lies beside them and in
 # common/, engines/ and items/. `./dev bench` builds and runs them. The stores that ours is compared with
 # come from Debian and are used here alone.
-find_package(PkgConfig REQUIRED)
 pkg_check_modules(PEERS REQUIRED IMPORTED_TARGET lmdb marisa rocksdb sqlite3 hiredis)
 find_library(LEVELDB_LIBRARY leveldb REQUIRED)
 

@@ -8,3 +8,11 @@
 #else
 #include <catch2/catch.hpp>
 #endif
+
+#if CATCH_VERSION_MAJOR >= 3
+// Tests use the names of Catch2 2.
+namespace Catch {
+using TestEventListenerBase = EventListenerBase;
+inline auto Contains(const std::string& text) { return Matchers::ContainsSubstring(text); }
+}  // namespace Catch
+#endif
