@@ -37,16 +37,20 @@ stage() {
   return 1
 }
 
-# Runs the CTest tests of a preset, and counts each of them.
+# Runs the CTest tests of a preset, and counts each of them. Further arguments go to CTest.
 ctest_stage() {
-  local preset=$1 log=build/test/$1-tests.log started=$SECONDS total bad
+  local preset=$1 log=build/test/$1-tests.log started=$SECONDS total bad skipped
   local jobs=$(($(nproc) + 2))  # many tests wait for a deadline, a peer or the disk
-  ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure >"$log" 2>&1 </dev/null || true
+  ctest --test-dir "build/$preset" -j "$jobs" --output-on-failure "${@:2}" >"$log" 2>&1 </dev/null ||
+    true
   read -r bad total < <(sed -nE 's/.*tests passed, ([0-9]+) tests failed out of ([0-9]+)/\1 \2/p' \
     "$log") || { bad=1 total=1; }
+  mapfile -t skipped < <(sed -nE 's/^\s+[0-9]+ - (.*) \(Skipped\).*/\1/p' "$log")
+  total=$((total - ${#skipped[@]}))
   count $((total - bad)) "$bad"
   if ((bad == 0)); then
     report "$preset: tests" $((SECONDS - started)) "$total passed"
+    ((${#skipped[@]} == 0)) || printf '  skipped: %s\n' "${skipped[@]}"
     return
   fi
   report "$preset: tests" $((SECONDS - started)) "$bad of $total FAILED"
@@ -57,6 +61,12 @@ ctest_stage() {
 # Builds targets of a preset (all if none are named) and runs the tests among them.
 preset_stages() {
   stage "$1: build" build_preset "$@" && ctest_stage "$1"
+}
+
+# Usage: layer_stages PRESET LAYER
+# Builds and runs the tests of one layer.
+layer_stages() {
+  stage "$1: build" build_preset "$1" "$2_tests" && ctest_stage "$1" -L "^$2\$"
 }
 
 # Runs each fuzz target for a short time, and counts each of them.
@@ -88,7 +98,11 @@ finish() {
 }
 
 run_test_stages() {
-  preset_stages dev || true
+  if (($#)); then
+    layer_stages dev "$1" || true
+  else
+    preset_stages dev || true
+  fi
   finish
 }
 
