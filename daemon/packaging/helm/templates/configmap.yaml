@@ -1,0 +1,10 @@
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ include "trifecta.name" . }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "trifecta.labels" . | nindent 4 }}
+data:
+  # Not in the pod template, so that scaling restarts no pod.
+  seeds: {{ include "trifecta.seeds" . | quote }}
+  node.sh: | {{- .Files.Get "scripts/node.sh" | nindent 4 }}

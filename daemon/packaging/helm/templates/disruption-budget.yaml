@@ -1,0 +1,14 @@
+{{- if .Values.podDisruptionBudget.enabled -}}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "trifecta.name" . }}
+  namespace: {{ quote .Release.Namespace }}
+  labels: {{- include "trifecta.labels" . | nindent 4 }}
+spec:
+  maxUnavailable: {{ int .Values.podDisruptionBudget.maxUnavailable }}
+  selector:
+    matchLabels:
+      {{- include "trifecta.selector" . | nindent 6 }}
+      app.kubernetes.io/component: node
+{{- end }}

@@ -1,0 +1,87 @@
+# docs/kubernetes.md explains these values and the procedures that change them.
+
+# The number of nodes. Lowering it with `helm upgrade` decommissions the surplus nodes first.
+replicas: 3
+
+image:
+  # Required: where you pushed the image that you built.
+  repository: ""
+  # The default is the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Names of Secrets.
+  pullSecrets: []
+
+# Settings of trifectad.toml(5), such as `log_format: json` or `allow_origins: [https://shop.example]`.
+config: {}
+
+auth:
+  enabled: true
+  # A Secret with the key `token`, and optionally `read-token`, `peer-token` and `search-key`.
+  # Without it, the chart generates a Secret with all four.
+  existingSecret: ""
+
+tls:
+  # A Secret with the keys `tls.crt`, `tls.key` and `ca.crt`. Setting it enables TLS.
+  existingSecret: ""
+
+# Kubernetes does not allow these to change after installation.
+persistence:
+  size: 10Gi
+  # The default is the cluster's default class.
+  storageClass: ""
+
+resources:
+  requests: {cpu: 250m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+service:
+  type: ClusterIP
+  port: 8000
+  annotations: {}
+
+# How long a stopping node keeps serving, so that Services can stop sending it requests.
+drainWaitSeconds: 5
+# How long a restarted node must be ready before a rolling update stops the next one.
+minReadySeconds: 10
+
+scaleDown:
+  # How long to wait for a healthy cluster before refusing to scale down.
+  healthWaitSeconds: 60
+  # Reject `kubectl scale` and edits that would remove nodes without decommissioning them. This
+  # installs a ValidatingAdmissionPolicy, which requires cluster-wide permissions.
+  guard: true
+
+podDisruptionBudget:
+  enabled: true
+  maxUnavailable: 1
+
+# ScheduleAnyway makes the spread a preference, and DoNotSchedule a requirement.
+spread:
+  zones: ScheduleAnyway
+  hosts: ScheduleAnyway
+
+# Requires the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 15s
+  labels: {}
+
+# On OpenShift, which assigns the IDs, set runAsUser, runAsGroup and fsGroup to null.
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+clusterDomain: cluster.local
+# Use "[::]" if pods have IPv6 addresses only.
+listenAddress: 0.0.0.0
+podAnnotations: {}
+podLabels: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+affinity: {}
