@@ -16,7 +16,7 @@ from network import GATEWAY, Network
 from pod import Pod
 
 KUBELET_PORT = 10250
-DISKS = 30
+DISKS = 50
 
 
 class NodeAgent:

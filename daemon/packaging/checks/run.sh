@@ -34,8 +34,11 @@ build_image() {
 # Runs a test program in namespaces of its own, so that its ports are free, it reaches no other
 # host, and none of its processes or mounts outlives it.
 run_isolated() {
+  local program=$1 name patterns=()
+  shift
+  for name; do patterns+=(-k "$name"); done
   PYTHONDONTWRITEBYTECODE=1 unshare --net --mount --pid --fork --kill-child --mount-proc \
-    python3 "$checks/$1" --verbose ${2:+-k "$2"}
+    python3 "$checks/$program" --verbose "${patterns[@]}"
 }
 
 # Compiles inside the image, as users do, unless TRIFECTA_BIN names built programs.

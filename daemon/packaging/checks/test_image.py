@@ -53,14 +53,16 @@ class ImageTest(unittest.TestCase):
         wait_until("the node responds", lambda: succeeds(*health_check("waiting"), "live"))
         self.assertIn("503", refusal(*health_check("waiting")))
 
-    def test_the_health_check_follows_the_port_and_tls(self):
+    def test_the_health_check_follows_the_environment_and_the_configuration_file(self):
         pem = STATE / "node.pem"
         run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=secure",
             "-addext", "subjectAltName=DNS:secure", "-keyout", pem, "-out", pem)
         os.chown(pem, 10001, 10001)
+        config = STATE / "trifectad.toml"
+        config.write_text('tls_cert_file = "/node.pem"\ntls_key_file = "/node.pem"\n')
+        config.chmod(0o644)
         self.start("secure", "-v", f"{pem}:/node.pem:ro", "-e", "TRIFECTAD_LISTEN=0.0.0.0:9443",
-                   "-e", "TRIFECTAD_TLS_CERT_FILE=/node.pem",
-                   "-e", "TRIFECTAD_TLS_KEY_FILE=/node.pem")
+                   "-v", f"{config}:/etc/trifecta/trifectad.toml:ro")
         self.await_health("secure")
         run("curl", "-fsS", "--cacert", pem, "https://secure:9443/ready")
 

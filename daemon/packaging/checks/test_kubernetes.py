@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import unittest
+from pathlib import Path
 
 from control_plane import NAMESPACE, ControlPlane
 from manual import run_page
@@ -33,6 +34,12 @@ def setUpModule():
 def log_of(pod):
     log = agent.latest(pod).container.log
     return log.read_text() if log.exists() else ""
+
+
+def data_of(pod):
+    volume = api.get(f"persistentvolumeclaims/data-{pod}")["spec"]["volumeName"]
+    disk = api.request("GET", f"/api/v1/persistentvolumes/{volume}")
+    return Path(disk["spec"]["hostPath"]["path"]) / "data"
 
 
 def uninstall(release):
@@ -70,6 +77,7 @@ class ChartTest(unittest.TestCase):
     def test_a_bad_value_is_named(self):
         for value, message in {
             "image.repository=": "missing value image.repository",
+            "image.repository=host:5000/a:1": "move that to image.tag",
             "replicas=0": "'/replicas': minimum",
             "replica=3": "'replica' not allowed",
             "spread.zones=yes": "'/spread/zones': value must be one of",
@@ -153,6 +161,8 @@ class LifeCycleTest(PlayedTest):
     def test_an_upgrade_works_while_all_pods_are_stopped(self):
         run("kubectl", "scale", "statefulset/words-trifecta", "--replicas=0")
         self.release.await_pods(0)
+        self.assertIn("stopped nodes cannot be decommissioned",
+                      refusal(*self.release.command("replicas=2"), "--force-conflicts"))
         run(*self.release.command("image.tag=offline"), "--force-conflicts", "--wait")
         self.release.verify(3)
 
@@ -183,6 +193,8 @@ class LifeCycleTest(PlayedTest):
         for command in (["scale", "--replicas=2"], ["patch", "-p", '{"spec":{"replicas":2}}']):
             self.assertIn("must be decommissioned first",
                           refusal("kubectl", *command, "statefulset/words-trifecta"))
+        self.assertIn("the cluster does not respond",
+                      refusal(*self.release.command("replicas=2", "auth.existingSecret=other")))
         agent.held.add("words-trifecta-1")
         run("kubectl", "delete", "pod/words-trifecta-1")
         self.assertIn("the cluster is not healthy", refusal(*self.release.command("replicas=2")))
@@ -234,6 +246,78 @@ class InstallationTest(PlayedTest):
         for count in 3, 1:
             release.apply(f"replicas={count}")
             release.verify(count)
+
+    def test_without_the_guard_removed_pods_return_and_so_does_an_uninstalled_release(self):
+        release = self.release("kept")
+        values = "replicas=5", "scaleDown.guard=false"
+        release.apply(*values)
+        release.load(5000)
+        for count in 3, 5:
+            run("kubectl", "scale", "statefulset/kept-trifecta", f"--replicas={count}")
+            release.await_pods(count)
+        release.verify(5)
+        uninstall("kept")
+        release.await_pods(0)
+        release.apply(*values)
+        release.verify(5)
+
+    def test_the_volume_of_a_removed_node_is_emptied_but_not_one_rejected_for_another_cause(self):
+        release, pod = self.release("gone"), "gone-trifecta-2"
+        release.apply()
+        release.load(1000)
+        (node,) = [node["id"] for node in release.nodes() if pod in node["address"]]
+        agent.held.add(pod)
+        run("kubectl", "delete", "pod", pod)
+        release.cli("cluster", "remove", node)
+        agent.held.clear()
+        release.verify(3)
+        self.assertIn("emptying it", log_of(pod))
+
+        # A copy of another node's directory also makes trifectad exit with 77.
+        agent.held.update([pod, "gone-trifecta-1"])
+        run("kubectl", "delete", "pod", pod, "gone-trifecta-1")
+        original, copy = data_of("gone-trifecta-1"), data_of(pod)
+        shutil.rmtree(copy)
+        run("cp", "-a", original, copy)
+        agent.held.remove("gone-trifecta-1")
+        wait_until("the original runs", lambda: succeeds(
+            "kubectl", "exec", "gone-trifecta-1", "--", "healthcheck"))
+        agent.held.clear()
+        wait_until("the copy exits", lambda: agent.latest(pod).restarts)
+        self.assertEqual(agent.latest(pod).container.status(), 77)
+        self.assertEqual((copy / "node").read_bytes(), (original / "node").read_bytes())
+        uninstall("gone")
+        release.await_pods(0)
+        agent.latest(pod).restarts = 0
+
+    def test_own_secrets_work_from_the_start_and_a_renewed_certificate_is_served(self):
+        release, files = self.release("own"), STATE / "own"
+        files.mkdir()
+        issue = "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes"
+        run(*issue, "-subj", "/CN=CA", "-keyout", files / "ca.key", "-out", files / "ca.crt")
+        domain = f"own-trifecta-headless.{NAMESPACE}.svc.cluster.local"
+
+        def publish_certificate(name):
+            run(*issue, "-subj", "/CN=node", "-CA", files / "ca.crt", "-CAkey", files / "ca.key",
+                "-addext", f"subjectAltName=DNS:*.{domain},DNS:{name}",
+                "-addext", "basicConstraints=CA:FALSE",
+                "-keyout", files / "tls.key", "-out", files / "tls.crt")
+            run("kubectl", "apply", "-f", "-", stdin=run(
+                "kubectl", "create", "secret", "generic", "own-tls", "--dry-run=client", "-o=json",
+                *(f"--from-file={files / key}" for key in ("tls.crt", "tls.key", "ca.crt"))))
+
+        publish_certificate("first.example")
+        token = os.urandom(16).hex()
+        run("kubectl", "create", "secret", "generic", "own-auth", f"--from-literal=token={token}")
+        release.apply("auth.existingSecret=own-auth", "tls.existingSecret=own-tls")
+        release.load(1000)
+        search = ("curl", "-fsS", "--cacert", files / "ca.crt", "https://own-trifecta:8000/search",
+                  "-H", f"Authorization: Bearer {token}")
+        self.assertIn("no alternative certificate subject name", refusal(*search))
+        publish_certificate("own-trifecta")
+        wait_until("the new certificate is served", lambda: succeeds(*search))
+        release.apply("replicas=2")
+        release.verify(2)
 
     def test_the_service_monitor_leads_to_the_metrics_of_every_pod(self):
         group = "monitoring.coreos.com"

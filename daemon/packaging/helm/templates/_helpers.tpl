@@ -85,6 +85,9 @@ imagePullSecrets:
 
 {{- define "trifecta.container" -}}
 {{- $repository := required "missing value image.repository: there is no public image; build and push one as docs/kubernetes.md describes, and set its name" .Values.image.repository -}}
+{{- if regexMatch "[:@][^/]*$" $repository -}}
+{{- fail (printf "invalid value image.repository: %q includes a tag or digest; move that to image.tag" $repository) -}}
+{{- end -}}
 image: {{ printf "%s:%s" $repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 terminationMessagePolicy: FallbackToLogsOnError

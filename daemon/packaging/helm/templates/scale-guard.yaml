@@ -25,7 +25,15 @@ spec:
         object.metadata.?annotations[?'trifecta/replicas'].orValue('') == string(object.spec.replicas)
       message: >-
         cannot scale down: the nodes must be decommissioned first; use
-        'helm upgrade --reuse-values --set replicas=N', which does that
+        'helm upgrade --reset-then-reuse-values --set replicas=N', which does that
+    # With no pod running, the hook could not tell that nodes had to be decommissioned.
+    - expression: >-
+        oldObject.spec.?replicas.orValue(0) > 0 ||
+        int(object.metadata.?annotations[?'trifecta/replicas'].orValue('0')) >=
+        int(oldObject.metadata.?annotations[?'trifecta/replicas'].orValue('0'))
+      message: >-
+        cannot scale down: stopped nodes cannot be decommissioned; upgrade with the previous
+        number of replicas first
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
