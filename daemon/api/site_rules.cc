@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "net/endpoint.h"
+#include "net/host_pattern.h"
 #include "net/http_text.h"
 #include "storage/base/text.h"
 
@@ -28,26 +29,26 @@ std::string HostOfAuthority(std::string_view authority) {
   return net::LowerCase(host);
 }
 
-bool Has(const std::vector<std::string>& list, std::string_view item) {
-  return std::find(list.begin(), list.end(), item) != list.end();
-}
-
 }  // namespace
 
 void SiteRules::AllowHost(std::string_view host) { hosts_.push_back(net::LowerCase(host)); }
 
 void SiteRules::AllowOrigin(std::string_view origin) {
   origins_.push_back(net::LowerCase(origin));
-  AllowHost(HostOfAuthority(origin.substr(origin.find("://") + 3)));
+  if (origin != "*") AllowHost(HostOfAuthority(origin.substr(origin.find("://") + 3)));
 }
 
 bool SiteRules::KnowsHost(std::string_view authority) const {
   const std::string host = HostOfAuthority(authority);
-  return authority.empty() || host == "localhost" || net::IsIpAddress(host) || Has(hosts_, host);
+  if (authority.empty() || host == "localhost" || net::IsIpAddress(host)) return true;
+  return std::ranges::any_of(hosts_, [&](const auto& one) { return net::MatchesHost(one, host); });
 }
 
 bool SiteRules::AllowsOrigin(std::string_view origin) const {
-  return !origins_.empty() && Has(origins_, net::LowerCase(origin));
+  if (origins_.empty()) return false;
+  const std::string lower = net::LowerCase(origin);
+  return std::ranges::any_of(origins_,
+                             [&](const auto& one) { return net::MatchesOrigin(one, lower); });
 }
 
 bool SiteRules::IsForeignPage(const net::HttpHead& head) const {

@@ -17,9 +17,10 @@ namespace trifecta::daemon {
 // Filled in before the server answers, and not changed afterwards: then any thread may ask.
 class SiteRules {
  public:
-  // `host` without a port, in any case.
+  // `host` without a port, in any case, or a pattern (net/host_pattern.h).
   void AllowHost(std::string_view host);
-  // `origin` as browsers send it, "https://shop.example"; its host is allowed, too.
+  // `origin` as browsers send it, "https://shop.example", or a pattern. Its host is allowed, too;
+  // "*" has none.
   void AllowOrigin(std::string_view origin);
 
   // Whether a request may be addressed to `authority`, the value of `Host`: an address, localhost,

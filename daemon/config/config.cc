@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdio>
 
+#include "net/host_pattern.h"
 #include "net/ring/ring.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -335,6 +336,21 @@ void CheckExposure(Effective* effective) {
       "address can read and change all data; set token_file, or listen on 127.0.0.1"));
 }
 
+void CheckWildcards(Effective* effective) {
+  const Config& config = effective->config;
+  for (const std::string& host : config.allow_hosts) {
+    if (net::IsHostPattern(host)) continue;
+    effective->warnings.push_back(StrCat(
+        "allow_hosts: '", host,
+        "' matches no name: * must be the whole first label; use a pattern such as *.example.com"));
+  }
+  if (config.token_file.empty() && std::ranges::count(config.allow_origins, "*") > 0) {
+    effective->warnings.emplace_back(
+        "allow_origins is * without a token: any web page can read and change all data; set "
+        "token_file, or list the origins");
+  }
+}
+
 }  // namespace
 
 std::span<const Key> Keys() { return kKeys; }
@@ -404,6 +420,7 @@ void CheckTogether(Effective* effective) {
   CheckTls(effective);
   CheckTokens(effective);
   CheckExposure(effective);
+  CheckWildcards(effective);
 }
 
 void AddError(std::string_view key, std::string_view message, Effective* effective) {

@@ -7,6 +7,7 @@
 #include <optional>
 #include <span>
 
+#include "net/host_pattern.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -58,6 +59,14 @@ std::string Show(uint64_t value, std::span<const Unit> units) {
 bool IsNameCharacter(char c) {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' ||
          c == '_' || c == '-';
+}
+
+bool IsOriginPattern(std::string_view text) {
+  const size_t scheme = text.find("://");
+  if (scheme == 0 || scheme == std::string_view::npos) return text == "*";
+  const std::string_view authority = text.substr(scheme + 3);
+  return text.find('*') > scheme && authority != "*" && net::IsHostPattern(authority) &&
+         authority.find_first_of("/?#@ \t\r\n") == std::string_view::npos;
 }
 
 }  // namespace
@@ -155,13 +164,10 @@ Result<std::vector<std::string>> ParseOrigins(std::string_view text) {
   std::vector<std::string> origins;
   for (std::string& part : SplitList(text)) {
     if (part.ends_with('/')) part.pop_back();
-    const size_t scheme = part.find("://");
-    const size_t host = scheme == std::string::npos ? part.size() : scheme + 3;
-    if (scheme == 0 || host == part.size() ||
-        part.find_first_of("/?#@* \t\r\n", host) != std::string::npos) {
+    if (!IsOriginPattern(part)) {
       return InvalidArgument(StrCat(Quoted(part),
                                     " is not an origin; expected SCHEME://HOST[:PORT], ",
-                                    "such as https://shop.example"));
+                                    "such as https://shop.example or https://*.shop.example"));
     }
     origins.push_back(std::move(part));
   }

@@ -59,6 +59,50 @@ TEST_CASE("A node knows addresses, localhost and the names it was given, with an
   CHECK_FALSE(daemon::SiteRules().KnowsHost("db1.example"));
 }
 
+TEST_CASE("A wildcard host matches names with one or more labels before its suffix") {
+  daemon::SiteRules site;
+  site.AllowHost("*.Svc");
+  for (const char* host : {"a.svc", "trifecta.default.svc:8000", "A.SVC."}) {
+    INFO(host);
+    CHECK(site.KnowsHost(host));
+  }
+  for (const char* host : {"svc", ".svc", "asvc", "a.svc.example", "a/b.svc", "a.svc:x"}) {
+    INFO(host);
+    CHECK_FALSE(site.KnowsHost(host));
+  }
+  site.AllowHost("*");
+  CHECK(site.KnowsHost("any.example:8000"));
+}
+
+TEST_CASE("A wildcard origin matches subdomains with the same scheme and port") {
+  daemon::SiteRules site;
+  site.AllowOrigin("https://*.example.com");
+  site.AllowOrigin("http://*.test:3000");
+  for (const std::string origin :
+       {"https://a.example.com", "https://a.B.example.com", "http://a.test:3000"}) {
+    INFO(origin);
+    CHECK_FALSE(site.IsForeignPage(HeadWith({{"origin", origin}})));
+    CHECK(site.CorsHeaders(HeadWith({{"origin", origin}})).find("Allow-Origin: " + origin) !=
+          std::string::npos);
+  }
+  for (const char* origin :
+       {"https://example.com", "https://aexample.com", "http://a.example.com", "http://a.test",
+        "https://a.example.com:444", "https://a.example.com.other.test",
+        "https://other.test/.example.com", "null"}) {
+    INFO(origin);
+    CHECK(site.IsForeignPage(HeadWith({{"origin", origin}})));
+  }
+  CHECK(site.KnowsHost("a.example.com"));
+}
+
+TEST_CASE("The origin * allows every page that names its origin, and no further host") {
+  daemon::SiteRules site;
+  site.AllowOrigin("*");
+  CHECK_FALSE(site.IsForeignPage(HeadWith({{"origin", "https://any.example"}})));
+  CHECK(site.CorsHeaders(HeadWith({})) == "\r\nVary: Origin");
+  CHECK_FALSE(site.KnowsHost("any.example"));
+}
+
 TEST_CASE("Without a token a page that points its own name to this machine reaches nothing") {
   Api api;
   api.store.Put({"secret"});

@@ -191,6 +191,27 @@ TEST_CASE("others reach the node at what it advertises, or where it listens") {
   CHECK_FALSE(FirstError({{"advertise", "0.0.0.0:80"}}).empty());
 }
 
+TEST_CASE("a wildcard is alone or the whole first label") {
+  const Effective good = Given({{"allow_hosts", "*,*.svc,*.svc:8000"},
+                                {"allow_origins", "https://*.example.com,http://*.test:3000/"}});
+  CHECK(good.errors.empty());
+  CHECK(good.warnings.empty());
+  for (const char* origin : {"https://*", "https://*.", "https://a*.example", "https://a.*.example",
+                             "*://a.example", "*.example", "https://a.example:*"}) {
+    INFO(origin);
+    CHECK_FALSE(FirstError({{"allow_origins", origin}}).empty());
+  }
+  const Effective useless = Given({{"allow_hosts", "db-*"}});
+  CHECK(useless.errors.empty());
+  REQUIRE(useless.warnings.size() == 1);
+  CHECK(useless.warnings[0].starts_with("allow_hosts: 'db-*' matches no name"));
+}
+
+TEST_CASE("allowing every origin without a token is warned of") {
+  CHECK(Given({{"allow_origins", "*"}}).warnings.size() == 1);
+  CHECK(Given({{"allow_origins", "*"}, {"token_file", "/t"}}).warnings.empty());
+}
+
 TEST_CASE("every key is in the manual and, with its default, in the packaged file") {
   const std::string page = SourceFile("man/trifectad.toml.5");
   const std::string packaged = SourceFile("daemon/packaging/trifectad.toml");
