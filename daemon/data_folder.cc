@@ -51,17 +51,20 @@ Status CheckSteps(const std::string& folder) {
 }
 
 // Whoever may write to the folder could put links into it, and so have the daemon write to any file
-// that its user may write to.
-Status CheckOwner(const std::string& folder) {
+// that its user may write to. A pod's volumes are out of other users' reach: an emptyDir has mode
+// 0777, and fsGroup grants access through the group and leaves the owner as it was.
+Status CheckOwner(const std::string& folder, bool in_pod) {
   struct stat about {};
   if (stat(folder.c_str(), &about) != 0) return Status::Ok();
-  if (about.st_uid != 0 && about.st_uid != geteuid()) {
+  constexpr mode_t kFsGroup = S_ISGID | S_IRWXG;
+  const bool by_group = in_pod && geteuid() != 0 && (about.st_mode & kFsGroup) == kFsGroup;
+  if (about.st_uid != 0 && about.st_uid != geteuid() && !by_group) {
     return {StatusCode::kPermissionDenied,
             StrCat("data directory ", folder, " is owned by user ", about.st_uid,
                    ", but trifectad runs as user ", geteuid(),
                    "; run trifectad as the owner, or change the owner with chown -R")};
   }
-  if ((about.st_mode & S_IWOTH) != 0) {
+  if ((about.st_mode & S_IWOTH) != 0 && !in_pod) {
     return {StatusCode::kPermissionDenied,
             StrCat("data directory ", folder,
                    " is world-writable; run chmod o-w on it, or use a subdirectory")};
@@ -89,9 +92,9 @@ bool IsOfNode(std::string_view name) {
 
 }  // namespace
 
-Status CheckDataFolder(const std::string& path) {
+Status CheckDataFolder(const std::string& path, bool in_pod) {
   TRIFECTA_RETURN_IF_ERROR(CheckSteps(path));
-  TRIFECTA_RETURN_IF_ERROR(CheckOwner(path));
+  TRIFECTA_RETURN_IF_ERROR(CheckOwner(path, in_pod));
   const std::unique_ptr<DIR, int (*)(DIR*)> folder(opendir(path.c_str()), closedir);
   if (folder == nullptr) return Status::Ok();
   std::string own, foreign;

@@ -13,7 +13,8 @@ namespace trifecta::daemon {
 // kNotFound when something on the way to it is not a folder, kAlreadyInUse when it holds files but
 // no store, as a mistyped path to somebody's home does, kPermissionDenied when it belongs neither
 // to the daemon's user nor to root, or every user may write to it. Changes nothing; what cannot be
-// looked at is left to the store to complain about.
-Status CheckDataFolder(const std::string& path);
+// looked at is left to the store to complain about. `in_pod` accepts the modes and owners that
+// Kubernetes gives volumes.
+Status CheckDataFolder(const std::string& path, bool in_pod = false);
 
 }  // namespace trifecta::daemon

@@ -28,7 +28,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
                                                    net::ProtocolVersion protocol,
                                                    const OpenStore& open_store, Logger* logger) {
   TRIFECTA_RETURN_IF_ERROR(FinishSetAside(config.data_dir));
-  TRIFECTA_RETURN_IF_ERROR(CheckDataFolder(config.data_dir));
+  TRIFECTA_RETURN_IF_ERROR(CheckDataFolder(config.data_dir, config.in_pod));
   TRIFECTA_RETURN_IF_ERROR(upgrade::RefuseNewerFormats(config.data_dir));
   TRIFECTA_RETURN_IF_ERROR(upgrade::ConvertDirectory(
       {config.data_dir, RingConstantsOf(config), PosixFileSystem(), logger}));

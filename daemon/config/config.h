@@ -66,6 +66,9 @@ struct Config {
   std::vector<std::string> allow_origins;  // "https://shop.example"
   std::string tls_cert_file, tls_key_file, tls_ca_file;
 
+  // No keys, but facts about where the daemon runs.
+  bool in_pod = false;  // of Kubernetes
+
   // Whether this node serves TLS, and so talks to the others.
   bool tls() const { return !tls_cert_file.empty(); }
 };

@@ -4,6 +4,7 @@
 
 #include <CLI/CLI.hpp>
 #include <charconv>
+#include <map>
 
 #include "daemon/config/config_file.h"
 #include "daemon/config/tls_files.h"
@@ -150,7 +151,7 @@ void AddEnvironment(const Environment& environment, std::vector<Setting>* settin
     }
   }
   for (const auto& [name, value] : environment) {
-    if (!name.starts_with(kEnvironmentPrefix)) continue;
+    if (!name.starts_with(kEnvironmentPrefix) || IsServiceVariable(name, environment)) continue;
     if (std::find(known.begin(), known.end(), name) != known.end()) continue;
     warnings->push_back(
         StrCat("ignoring unknown environment variable ", name, MeantVariable(name, known)));
@@ -271,6 +272,7 @@ Effective LoadConfig(const CommandLine& command_line, const Environment& environ
   AddEnvironment(environment, &settings, &effective.warnings);
   settings.insert(settings.end(), command_line.settings.begin(), command_line.settings.end());
   Apply(settings, &effective);
+  effective.config.in_pod = IsInPod(environment);
   CheckTogether(&effective);
   if (depth == CheckDepth::kWithFiles) {
     CheckTokenFiles(&effective);

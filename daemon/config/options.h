@@ -2,12 +2,12 @@
 // and the file.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "daemon/config/config.h"
+#include "daemon/config/kubernetes.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {
@@ -24,13 +24,12 @@ struct CommandLine {
 // value, or an argument that is none.
 Result<CommandLine> ParseCommandLine(int argc, const char* const* argv);
 
-// Variables by name.
-using Environment = std::map<std::string, std::string>;
 Environment ProcessEnvironment();
 
 // Reads the file (--config, else TRIFECTAD_CONFIG, else kDefaultConfigFile) and puts everything
 // together: flag over environment over file over default. A file that was named must exist.
 // Unknown variables that begin with TRIFECTAD_ are warnings: they may be meant for a newer version.
+// Those that Kubernetes sets for a Service are ignored.
 // An empty variable counts as one that is not set. The errors about the file come first, by line.
 //
 // kWithFiles also reads the files that the configuration names, whose faults are errors too.

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/config/kubernetes.h"
 #include "net/secret_file.h"
 #include "storage/base/text.h"
 
@@ -18,7 +19,8 @@ namespace trifecta::daemon {
 std::string WarningAboutSecret(const std::string& path) {
   struct stat about {};
   if (stat(path.c_str(), &about) != 0) return "";
-  const bool reads = (about.st_mode & S_IROTH) != 0, writes = (about.st_mode & S_IWOTH) != 0;
+  const bool reads = (about.st_mode & S_IROTH) != 0 && !IsMountedSecret(path);
+  const bool writes = (about.st_mode & S_IWOTH) != 0;
   if (reads || writes) {
     const std::string_view what = !writes ? "read " : reads ? "read and change " : "change ";
     const std::string_view mode = !writes ? "o-r" : reads ? "o-rw" : "o-w";

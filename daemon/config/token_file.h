@@ -16,7 +16,7 @@ struct TokenFile {
 
 // Who beside the daemon's user and root could read or change the file, in a sentence; "" when
 // nobody. Root is not told whose file it is: that is the daemon's user where root checks a
-// configuration.
+// configuration. A Secret that Kubernetes mounts may be world-readable.
 std::string WarningAboutSecret(const std::string& path);
 
 // Why `user` cannot read the file, by its owner, group and mode, and the command that changes this;

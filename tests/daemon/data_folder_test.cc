@@ -77,6 +77,34 @@ TEST_CASE("a folder that others may write to, or that belongs to another user, i
   CHECK(foreign.message().find("is owned by user 12345") != std::string::npos);
 }
 
+TEST_CASE("in a pod the data directory may be an emptyDir, or a volume with fsGroup") {
+  const test::TempDir folder;
+  std::filesystem::create_directory(folder.File("lost+found"));
+  for (const mode_t mode : {0777u, 01777u, 02777u, 02775u}) {
+    REQUIRE(chmod(folder.path().c_str(), mode) == 0);
+    CHECK(CheckDataFolder(folder.path(), true).ok());
+  }
+  Touch(folder.File("words.txt"));
+  CHECK(CheckDataFolder(folder.path(), true).code() == StatusCode::kAlreadyInUse);
+}
+
+TEST_CASE("in a pod another user's directory is accepted only with fsGroup, and not as root") {
+  if (geteuid() != 0) return;  // only root may give directories away
+  const test::TempDir folder;
+  REQUIRE(chown(folder.path().c_str(), 12'345, getegid()) == 0);
+  const auto accepts = [&](mode_t mode, uid_t user, bool in_pod) {
+    REQUIRE(chmod(folder.path().c_str(), mode) == 0);
+    REQUIRE(seteuid(user) == 0);
+    const bool accepted = CheckDataFolder(folder.path(), in_pod).ok();
+    REQUIRE(seteuid(0) == 0);
+    return accepted;
+  };
+  CHECK(accepts(02775, 65'534, true));
+  CHECK_FALSE(accepts(02775, 65'534, false));
+  CHECK_FALSE(accepts(0755, 65'534, true));
+  CHECK_FALSE(accepts(02775, 0, true));
+}
+
 TEST_CASE("what is no folder, or lies below one that is none, is told so") {
   const test::TempDir folder;
   Touch(folder.File("file"));

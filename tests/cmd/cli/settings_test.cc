@@ -133,6 +133,16 @@ TEST_CASE("a fault in a file is told with file and line") {
   CHECK(machine.ErrorOf().starts_with(file + ":1: "));
 }
 
+TEST_CASE("the variables that Kubernetes sets for a Service change no setting") {
+  Machine machine;
+  machine.environment.insert({{"TRIFECTA_SERVICE_HOST", "10.0.0.7"},
+                              {"TRIFECTA_PORT", "tcp://10.0.0.7:8000"},
+                              {"TRIFECTA_NODES_PORT_8000_TCP", "tcp://10.0.0.7:8000"}});
+  const auto settings = machine.Resolve();
+  REQUIRE(settings.ok());
+  CHECK(settings->sources.empty());
+}
+
 TEST_CASE("the token is the first line of its file") {
   Machine machine;
   const std::string file = machine.dir.File("token");

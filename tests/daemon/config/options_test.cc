@@ -134,6 +134,34 @@ TEST_CASE("an unknown variable that is near to none of ours has no suggestion") 
         std::vector<std::string>{"ignoring unknown environment variable TRIFECTAD_FOO"});
 }
 
+TEST_CASE("the variables that Kubernetes sets for Services are ignored, and mistakes are not") {
+  Environment environment;
+  for (const std::string service :
+       {"KUBERNETES", "TRIFECTA", "TRIFECTAD", "TRIFECTAD_HEADLESS", "TRIFECTAD_ZONE"}) {
+    environment.insert({{service + "_SERVICE_HOST", "10.0.0.7"},
+                        {service + "_SERVICE_PORT", "8000"},
+                        {service + "_SERVICE_PORT_HTTP", "8000"},
+                        {service + "_PORT", "tcp://10.0.0.7:8000"},
+                        {service + "_PORT_8000_TCP", "tcp://10.0.0.7:8000"},
+                        {service + "_PORT_8000_TCP_PROTO", "tcp"},
+                        {service + "_PORT_8000_TCP_PORT", "8000"},
+                        {service + "_PORT_53_UDP_ADDR", "10.0.0.7"}});
+  }
+  const Effective quiet = Load({"--config", "/dev/null"}, environment);
+  CHECK(quiet.errors.empty());
+  CHECK(quiet.warnings.empty());
+  CHECK(quiet.origins.empty());
+  CHECK(quiet.config.in_pod);
+  CHECK_FALSE(Load({"--config", "/dev/null"}, {}).config.in_pod);
+  for (const char* mistake : {"TRIFECTAD_PORT", "TRIFECTAD_PORT_8000", "TRIFECTAD_LISTNE",
+                              "TRIFECTAD_OTHER_SERVICE_PORT"}) {
+    INFO(mistake);
+    Environment wrong = environment;
+    wrong[mistake] = "9000";
+    CHECK(Load({"--config", "/dev/null"}, wrong).warnings.size() == 1);
+  }
+}
+
 TEST_CASE("an empty variable counts as one that is not set") {
   const Effective effective =
       Load({"--config", "/dev/null"}, {{"TRIFECTAD_K_FACTOR", ""}, {"TRIFECTAD_ZONE", ""}});

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <filesystem>
 #include <fstream>
 
 #include "storage/base/text.h"
@@ -36,6 +37,25 @@ TEST_CASE("a file that every user may read is warned of") {
 TEST_CASE("a file that every user may change is warned of") {
   CHECK(Read("secret", 0602)->warning.find("chmod o-w") != std::string::npos);
   CHECK(Read("secret", 0666)->warning.find("chmod o-rw") != std::string::npos);
+}
+
+TEST_CASE("a Kubernetes Secret may be world-readable, but not world-writable") {
+  const test::TempDir volume;
+  const std::string version = "..2026_01_02_03_04_05.678";
+  std::filesystem::create_directories(volume.File(version + "/nested"));
+  std::ofstream(volume.File(version + "/nested/token")) << "secret";
+  const auto warning = [&](const std::string& name, mode_t mode) {
+    REQUIRE(chmod(volume.File(name).c_str(), mode) == 0);
+    return WarningAboutSecret(volume.File(name));
+  };
+  CHECK_FALSE(warning(version + "/nested/token", 0644).empty());  // no ..data yet
+  std::filesystem::create_symlink(version, volume.File("..data"));
+  std::filesystem::create_symlink("..data/nested", volume.File("nested"));
+  for (const mode_t mode : {0400u, 0440u, 0444u, 0644u})
+    CHECK(warning("nested/token", mode).empty());
+  CHECK_FALSE(warning("nested/token", 0666).empty());
+  std::ofstream(volume.File("beside")) << "secret";
+  CHECK_FALSE(warning("beside", 0644).empty());
 }
 
 TEST_CASE("a file that belongs to another user than root and the daemon's is warned of") {
