@@ -15,7 +15,9 @@ Result<std::vector<std::string>> ReadSecretLines(const std::string& path, std::s
   const Result<std::string> bytes = ReadSmallFile(path, kFileBytesMax);
   if (!bytes.ok()) return bytes.status();
   std::vector<std::string> secrets;
-  for (std::string_view rest = *bytes; !rest.empty();) {
+  std::string_view rest = *bytes;
+  if (rest.starts_with(kByteOrderMark)) rest.remove_prefix(kByteOrderMark.size());
+  while (!rest.empty()) {
     std::string_view line = rest.substr(0, rest.find('\n'));
     rest.remove_prefix(std::min(line.size() + 1, rest.size()));
     line = line.substr(0, line.find_last_not_of(kSpace) + 1);

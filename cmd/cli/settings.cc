@@ -142,6 +142,7 @@ Status SetTimeout(const Value& value, Settings* settings) {
 Status SetToken(const Value& value, Settings* settings) {
   auto text = ReadSmallFile(value.text, kSettingsBytesMax);
   if (!text.ok()) return text.status().WithContext(value.source);
+  if (text->starts_with(kByteOrderMark)) text->erase(0, kByteOrderMark.size());
   settings->token = text->substr(0, text->find('\n'));
   while (!settings->token.empty() && settings->token.back() <= ' ') settings->token.pop_back();
   if (settings->token.empty()) return Wrong(value, StrCat(value.text, " does not contain a token"));

@@ -157,6 +157,13 @@ TEST_CASE("the token is the first line of its file") {
         "option --token-file: /no/such: No such file or directory");
 }
 
+TEST_CASE("a byte order mark is no part of the token") {
+  Machine machine;
+  const std::string file = machine.dir.File("token");
+  machine.Write(file, "\xef\xbb\xbfs3cret\r\n");
+  CHECK(machine.Resolve({"--token-file", file})->token == "s3cret");
+}
+
 TEST_CASE("times have units, and a range") {
   CHECK(*ParseDuration("500ms") == milliseconds(500));
   CHECK(*ParseDuration("5s") == milliseconds(5000));

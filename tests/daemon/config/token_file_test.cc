@@ -28,6 +28,13 @@ TEST_CASE("each line of the file is a token, without the space around it") {
   CHECK(file->warning.empty());
 }
 
+TEST_CASE("a byte order mark is no part of the first token") {
+  const Result<TokenFile> file = Read(StrCat(kByteOrderMark, "s3cret\r\n"), 0640);
+  REQUIRE(file.ok());
+  CHECK(file->tokens == std::vector<std::string>{"s3cret"});
+  CHECK_FALSE(Read(std::string(kByteOrderMark), 0640).ok());
+}
+
 TEST_CASE("no file means no token") { CHECK(ReadTokenFile("")->tokens.empty()); }
 
 TEST_CASE("a file that every user may read is warned of") {
