@@ -58,7 +58,7 @@ void Credentials::WatchExpiry(int64_t now) {
   }
 }
 
-std::optional<bool> Credentials::ReadTokens(const Config& config) {
+std::optional<TokenLists> ReadTokenLists(const Config& config, Logger* log) {
   TokenLists lists;
   for (const auto& [key, path, list] :
        {std::tuple{"token_file", &config.token_file, &lists.all},
@@ -67,16 +67,22 @@ std::optional<bool> Credentials::ReadTokens(const Config& config) {
         std::tuple{"search_key_file", &config.search_key_file, &lists.search_secrets}}) {
     Result<TokenFile> file = ReadTokenFile(*path);
     if (!file.ok()) {
-      log_->Error(StrCat(key, ": ", file.status().message()));
+      log->Error(StrCat(key, ": ", file.status().message()));
       return std::nullopt;
     }
-    if (!file->warning.empty()) log_->Warning(StrCat(key, ": ", file->warning));
+    if (!file->warning.empty()) log->Warning(StrCat(key, ": ", file->warning));
     *list = std::move(file->tokens);
   }
-  if (const std::string warning = WarningAboutTokens(lists); !warning.empty()) {
+  return lists;
+}
+
+std::optional<bool> Credentials::ReadTokens(const Config& config) {
+  std::optional<TokenLists> lists = ReadTokenLists(config, log_);
+  if (!lists) return std::nullopt;
+  if (const std::string warning = WarningAboutTokens(*lists); !warning.empty()) {
     log_->Warning(warning);
   }
-  return token_.Set(std::move(lists));
+  return token_.Set(std::move(*lists));
 }
 
 }  // namespace trifecta::daemon

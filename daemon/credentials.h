@@ -14,6 +14,9 @@
 
 namespace trifecta::daemon {
 
+// Reads the token files and logs what is wrong with each. Nothing if one cannot be used.
+std::optional<TokenLists> ReadTokenLists(const Config& config, Logger* log);
+
 class Credentials {
  public:
   explicit Credentials(Logger* log) : log_(log) {}

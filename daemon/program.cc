@@ -9,11 +9,13 @@
 #include <cstdio>
 #include <exception>
 #include <new>
+#include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
 
 #include "daemon/config/options.h"
+#include "daemon/credentials.h"
 #include "daemon/daemon.h"
 #include "daemon/heap.h"
 #include "daemon/log.h"
@@ -83,6 +85,9 @@ ExitStatus ConfirmConfig(const Effective& effective) {
   std::vector<std::string> warnings = effective.warnings;
   const Result<std::string> address = net::AddressToListenOn(effective.config.listen.host);
   if (address.ok()) warnings.push_back(UnreachableWarning(effective.config, *address));
+  // LoadConfig has judged each file by itself.
+  const std::optional<TokenLists> tokens = ReadTokenLists(effective.config, NullLogger());
+  if (tokens) warnings.push_back(WarningAboutTokens(*tokens));
   for (const std::string& warning : warnings) {
     if (!warning.empty()) PrintFault(StrCat("warning: ", warning));
   }

@@ -281,6 +281,16 @@ TEST_CASE("a valid configuration is confirmed, with its warnings") {
   CHECK(Has(ended.error, "warning: listening on 0.0.0.0:8000 without a token"));
 }
 
+TEST_CASE("--check-config warns of a short secret as a start does") {
+  const TempDir folder;
+  const std::string path = folder.File("secret");
+  WriteFile(path, "short\n");
+  const ProcessResult ended = RunDaemon(
+      {"--config", "/dev/null", "--check-config", "--token-file", path, "--search-key-file", path});
+  CHECK(ended.status == 0);
+  CHECK(Has(ended.error, "warning: a secret in search_key_file is shorter than 32 characters"));
+}
+
 TEST_CASE("a name that is a loopback address here is named as such, and warned of beside seeds") {
   const ProcessResult checked = RunDaemon({"--config", "/dev/null", "--check-config", "--listen",
                                            "localhost:8000", "--seeds", "db2.invalid:8000"});
