@@ -87,9 +87,15 @@ Status ApplyIncrements(std::span<const WordIncrement> words, bool existing, Mill
       const auto write = std::make_shared<WriteOperation>(
           entries, adding->holders(), Consistency::kQuorum, adding->deadline(), stamper);
       TRIFECTA_RETURN_IF_ERROR(RunWith(run, write, counted));
+      // The new adder's weight may include these increments: adding again could count them twice.
+      if (write->met_second_adder()) {
+        return {StatusCode::kUnavailable,
+                "some words may have been counted: another replica took over their increments "
+                "during the request"};
+      }
       for (const uint32_t entry : write->outweighed()) {
         again.push_back(stored[entry]);
-        on_quorum[stored[entry]] = !write->met_second_adder();
+        on_quorum[stored[entry]] = true;
       }
     }
     left = std::move(again);

@@ -4,7 +4,7 @@
 //
 // The first step tells that owner of increments that it has missed. A weight that is set meanwhile,
 // and that it has missed too, shows in the third: then all is done again, since what was added to
-// the older weight is lost by then.
+// the older weight is lost by then. Nothing else repeats an increment that an owner has added.
 #pragma once
 
 #include <span>

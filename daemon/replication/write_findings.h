@@ -35,8 +35,6 @@ class WriteFindings {
     found.outweighed |= outcome.outweighed;
   }
 
-  void SetOutweighed(uint32_t word) { words_[word].outweighed = true; }
-
   // A replica had an entry of this write before the write itself came, from a reader or a repair:
   // it cannot say what was there before.
   bool knew_before() const { return knew_before_; }

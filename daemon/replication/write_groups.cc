@@ -61,6 +61,12 @@ void WriteGroups::Replace(const ClusterView& view, size_t index) {
   }
 }
 
+bool WriteGroups::WasStoredEarlier(const WriteGroup& group, NodeNumber node) const {
+  if (group.in_place_of == WriteGroup::kNone) return false;
+  const WriteGroup& earlier = groups_[group.in_place_of];
+  return earlier.quorum.Has(node, WriteQuorum::State::kStored) || WasStoredEarlier(earlier, node);
+}
+
 std::vector<std::span<const uint32_t>> WriteGroups::CutIntoCalls(
     std::span<const uint32_t> list) const {
   std::vector<std::span<const uint32_t>> parts;

@@ -98,6 +98,9 @@ class WriteGroups {
            (group.in_place_of != WriteGroup::kNone && MayBeStored(groups_[group.in_place_of]));
   }
 
+  // Whether `node` has confirmed a group that this one replaces, directly or not.
+  bool WasStoredEarlier(const WriteGroup& group, NodeNumber node) const;
+
   // Parts of `list`, which names groups, of which each makes a call.
   std::vector<std::span<const uint32_t>> CutIntoCalls(std::span<const uint32_t> list) const;
   // A write request; `versions` by round, `lifetime` as in WriteRequest.

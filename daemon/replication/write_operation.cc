@@ -222,24 +222,22 @@ void WriteOperation::TakeOutcomes(const Sent& call) {
   const Version before = std::max(findings_.newest(), versions_[round_]);
   for (const uint32_t index : call.groups) {
     WriteGroup& group = groups_[index];
-    const bool may_be_lost = call.to == SecondAdder(group);
-    met_second_adder_ |= may_be_lost;
+    bool was_held = false;
     group.may_be_stored = true;
     for (const uint32_t word : groups_.words(group)) {
-      if (may_be_lost && !outcome->applied) findings_.SetOutweighed(word);
+      was_held |= !outcome->applied && !outcome->outweighed;
       findings_.Note(word, groups_.VersionOf(word, versions_[group.round]), *outcome++);
     }
-    if (WriteGroup* current = Current(index)) current->quorum.Set(call.to, State::kStored);
+    if (was_held && call.to == SecondAdder(group)) collisions_.push_back({index, call.to});
+    group.quorum.Set(call.to, State::kStored);  // of a replaced group too, for WasStoredEarlier
   }
   if (findings_.newest() > before) stamper_->Observe(findings_.newest());
 }
 
-// Increments that one owner has added, while by a later ring another one adds: that one may have
-// added to the same weight by now. Where it holds as much before it is told of this, both made the
-// same of the word, and one of them would be lost.
+// The replica that adds by a later ring, if it is not the one that computed the group's sums. It
+// may have added to the same weight by now, and then only the greater sum stays.
 NodeNumber WriteOperation::SecondAdder(const WriteGroup& group) const {
   if (holders_.empty() || group.in_place_of == WriteGroup::kNone ||
-      groups_.MayBeStored(groups_[group.in_place_of]) ||
       group.partition >= view_->ring->partitions.size()) {
     return net::kNoNodeNumber;
   }
@@ -427,6 +425,10 @@ void WriteOperation::Answer(Status status, Millis now) {
   answered_ = true;
   status_ = std::move(status);
   outweighed_ = findings_.Outweighed();
+  // Decided only now, because the reply to a resent group can overtake the reply to the original.
+  met_second_adder_ = std::ranges::any_of(collisions_, [this](const Collision& collision) {
+    return !groups_.WasStoredEarlier(groups_[collision.group], collision.adder);
+  });
   for (uint32_t word = 0; groups_.is_given() && word < groups_.batch().size(); ++word) {
     preceded_by_.push_back(findings_.before(word));
   }

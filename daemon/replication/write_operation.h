@@ -91,7 +91,8 @@ class WriteOperation : public Operation {
   const std::vector<bool>& existed() const { return existed_; }
   // Entries given of which an owner holds a newer weight, by their place in the order given.
   const std::vector<uint32_t>& outweighed() const { return outweighed_; }
-  // Whether some of them may instead have lost to the sum of a second adder.
+  // Whether a replica that became the adder during this write already held one of the sums, or a
+  // greater one, from elsewhere. It is then unknown whether that increment counts.
   bool met_second_adder() const { return met_second_adder_; }
   // For each entry given, the newest presence other than its own that a replica had before it, by
   // the replies up to the answer; existed() tells whether it was live. The version is zero if there
@@ -117,6 +118,11 @@ class WriteOperation : public Operation {
   struct Retry {
     Millis due;
     Sent call;
+  };
+  // A second adder to which a sum of the group added nothing.
+  struct Collision {
+    uint32_t group;
+    NodeNumber adder;
   };
 
   void Stamp(Millis now, Actions* actions);
@@ -167,6 +173,7 @@ class WriteOperation : public Operation {
   std::vector<Sent> calls_;  // by id, which begin with 1
   size_t under_way_ = 0;
   std::vector<Retry> retries_;
+  std::vector<Collision> collisions_;
   net::Epoch wanted_epoch_ = 0;  // not 0: of a ring document that was asked for
   unsigned rings_ = 0;
   WriteReply reply_;  // reused

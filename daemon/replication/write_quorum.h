@@ -30,6 +30,8 @@ class WriteQuorum {
   WriteQuorum(const ClusterView& view, const net::Partition& partition, Consistency consistency);
 
   std::span<const Owner> owners() const { return owners_; }
+  // Whether the owner is in that state; true for none.
+  bool Has(NodeNumber node, State state) const;
   // Does nothing for a node that is not an owner, or that has stored it.
   void Set(NodeNumber node, State state);
   // Without this owner the others are never enough. It has just answered, so it is asked even if it
@@ -53,8 +55,6 @@ class WriteQuorum {
 
  private:
   size_t Count(size_t list, State state) const;
-  // Whether the owner is in that state; true for none.
-  bool Has(NodeNumber node, State state) const;
 
   std::vector<Owner> owners_;
   size_t needed_[2] = {0, 0};

@@ -367,7 +367,8 @@ TEST_CASE("Where another owner adds by a later ring, equal sums of both are noti
                        cluster.node(first).stamper.get());
   cluster.Run(&write, first);
   REQUIRE(write.status().ok());
-  CHECK(write.outweighed() == (both_counted ? std::vector<uint32_t>{0} : std::vector<uint32_t>()));
+  CHECK(write.met_second_adder() == both_counted);
+  CHECK(write.outweighed().empty());
 }
 
 TEST_CASE("Increments count once if the ring changes but the same replica goes on adding") {
@@ -387,6 +388,7 @@ TEST_CASE("Increments count once if the ring changes but the same replica goes o
                        cluster.node(adder).stamper.get());
   cluster.Run(&write, adder);
   REQUIRE(write.status().ok());
+  CHECK_FALSE(write.met_second_adder());
   CHECK(write.outweighed().empty());
 }
 

@@ -1,5 +1,7 @@
 #include "daemon/replication/increments.h"
 
+#include <algorithm>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -7,6 +9,7 @@
 
 #include "daemon/replication/increment_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "net/ring/preference.h"
 #include "tests/daemon/replication/increment_fixture.h"
 #include "tests/support/sanitizers.h"
 
@@ -97,6 +100,51 @@ class Crowd {
   std::map<uint64_t, uint64_t> steps_;                  // from one weight to the next
   uint64_t sum_ = 0, count_ = 0;
   uint64_t unsure_ = 0;  // what was added by those that had no good answer
+};
+
+// A word of weight 10 whose second replica becomes its adder. The coordinator is no replica, and
+// learns of the new ring when a replica refuses its write.
+class AdderChange {
+ public:
+  AdderChange() {
+    Increment(&cluster, "trial", 10);
+    const net::Ring& ring = *cluster.node(1).ring;
+    const std::vector<NodeNumber>& owners = ring.partitions[ring.PartitionOf("trial")].owners;
+    new_adder = owners[1];
+    while (net::Contains(owners, coordinator)) ++coordinator;
+  }
+
+  void ChangeRing() {
+    net::Ring ring = *cluster.node(coordinator).ring;
+    net::Partition& partition = ring.partitions[ring.PartitionOf("trial")];
+    std::ranges::rotate(partition.owners, partition.owners.begin() + 1);
+    partition.changed = ++ring.epoch;
+    for (const NodeNumber owner : partition.owners) cluster.Install(owner, ring);
+  }
+
+  // Adds 1. `before_write` runs when the old adder has the sum, and `during_write` when the calls
+  // that store it are sent but not delivered.
+  Status IncrementWith(const std::function<void()>& before_write,
+                       const std::function<void(Operation*)>& during_write = nullptr) {
+    int operations = 0;
+    const auto run = [&](const std::shared_ptr<Operation>& operation) {
+      const bool is_write = ++operations == 3;
+      if (is_write && before_write) before_write();
+      cluster.Start(operation.get(), coordinator);
+      if (is_write && during_write) during_write(operation.get());
+      for (cluster.DeliverAll(); !operation->answered(); cluster.DeliverAll()) {
+        cluster.AdvanceTo(cluster.NextDue());
+      }
+      cluster.Forget(operation.get());
+      return Status::Ok();
+    };
+    const WordIncrement one{"trial", 1, {}};
+    std::vector<Lookup> before, after;
+    return Counters(&cluster).Apply({&one, 1}, coordinator, run, &before, &after);
+  }
+
+  MiniCluster cluster{{4, 8, 3, {}}};
+  NodeNumber coordinator = 1, new_adder = 0;
 };
 
 }  // namespace
@@ -246,6 +294,47 @@ TEST_CASE("No increment that was answered is lost while a disk fills up and is e
     for (int i = 0; i < 8; ++i) crowd.Increment(2);
     crowd.CheckAnswered();
   }
+}
+
+TEST_CASE("An increment counts once if the new adder's reply to its first write is late or lost") {
+  const bool is_lost = GENERATE(false, true);
+  AdderChange change;
+  MiniCluster& cluster = change.cluster;
+  const Status status = change.IncrementWith(nullptr, [&](Operation* write) {
+    // The new adder stores the sum under the old ring, and is then sent it again under the new one.
+    const size_t index = CallTo(cluster, change.new_adder);
+    const Call first = cluster.flights()[index].call;
+    const std::string_view request = first.request;
+    std::vector<std::string> replies;
+    const test::MiniNode& node = cluster.node(change.new_adder);
+    node.replica->Answer(node.ring, node.number, {&request, 1}, &replies);
+    cluster.fate_of = [](const MiniCluster::Flight&) { return Fate::kLoseRequest; };
+    cluster.Deliver(index);
+    cluster.fate_of = nullptr;
+    change.ChangeRing();
+    cluster.DeliverAll();
+    if (is_lost) return;
+    Actions actions;
+    write->OnReply(first.id, std::string_view(replies.front()), cluster.now(), &actions);
+  });
+  CHECK(status.code() == (is_lost ? StatusCode::kUnavailable : StatusCode::kOk));
+  CHECK_FALSE(status.nothing_done());
+  CHECK(Read(&cluster, "trial").weight == 11);
+}
+
+TEST_CASE("An increment has an unknown outcome if a new adder holds as much from another one") {
+  // The old adder includes this increment in the other one's sum, and the new adder does not.
+  const bool is_included = GENERATE(false, true);
+  AdderChange change;
+  MiniCluster& cluster = change.cluster;
+  const Status status = change.IncrementWith([&] {
+    if (!is_included) change.ChangeRing();
+    Increment(&cluster, "trial", 1, change.new_adder);
+    if (is_included) change.ChangeRing();
+  });
+  CHECK(status.code() == StatusCode::kUnavailable);
+  CHECK_FALSE(status.nothing_done());
+  CHECK(Read(&cluster, "trial").weight == (is_included ? 12 : 11));
 }
 
 TEST_CASE("Where a word has one copy, an increment takes a read and one more message") {
