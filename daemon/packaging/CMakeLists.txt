@@ -2,8 +2,15 @@
 find_program(GZIP gzip REQUIRED)
 install(FILES trifecta.conf DESTINATION lib/sysusers.d)
 install(FILES alerts.yml dashboard.json DESTINATION share/trifecta)  # for Prometheus and Grafana
-# With the prefix /usr, as in the package, the configuration goes to /etc and the unit to /lib; with
-# another one everything stays below it. DESTDIR moves the whole.
+# With the prefix /usr, as in the package, the configuration goes to /etc; with another one
+# everything stays below it. DESTDIR moves the whole. Debian 12 packages keep units in /lib, where
+# later releases forbid files.
+cmake_host_system_information(RESULT codename QUERY DISTRIB_VERSION_CODENAME)
+if(codename STREQUAL "bookworm")
+  set(unit_root "\${root}")
+else()
+  set(unit_root "\${CMAKE_INSTALL_PREFIX}")
+endif()
 install(CODE "
   set(root \"\${CMAKE_INSTALL_PREFIX}\")
   if(root STREQUAL /usr)
@@ -12,7 +19,7 @@ install(CODE "
   file(INSTALL FILES \"${CMAKE_CURRENT_SOURCE_DIR}/trifectad.toml\"
        DESTINATION \"\${root}/etc/trifecta\")
   file(INSTALL FILES \"${CMAKE_CURRENT_SOURCE_DIR}/trifectad.service\"
-       DESTINATION \"\${root}/lib/systemd/system\")")
+       DESTINATION \"${unit_root}/lib/systemd/system\")")
 install(FILES debian/copyright DESTINATION share/doc/trifecta)
 
 set(changelog ${CMAKE_CURRENT_BINARY_DIR}/changelog.gz)
