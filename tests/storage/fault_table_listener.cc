@@ -9,7 +9,7 @@ namespace {
 
 class FaultTableListener : public Catch::TestEventListenerBase {
  public:
-  using TestEventListenerBase::TestEventListenerBase;
+  using Catch::TestEventListenerBase::TestEventListenerBase;
   void testRunEnded(const Catch::TestRunStats& stats) override {
     if (AllFaults() && stats.totals.testCases.failed == 0) std::cout << FaultTable();
   }
