@@ -75,7 +75,8 @@ class Pod:
             self.deleted.wait(10)
 
     def _container_spec(self, volumes: PodVolumes) -> Spec:
-        environment: dict[str, str] = {}
+        # A kubelet injects these even if enableServiceLinks is false.
+        environment = {"KUBERNETES_SERVICE_HOST": "10.96.0.1", "KUBERNETES_SERVICE_PORT": "443"}
         for variable in self._main.get("env", []):
             environment[variable["name"]] = (
                 self._field(variable["valueFrom"]["fieldRef"]["fieldPath"])

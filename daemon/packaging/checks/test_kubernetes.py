@@ -94,7 +94,10 @@ class ChartTest(unittest.TestCase):
 class PlayedTest(unittest.TestCase):
     def tearDown(self):
         self.assertEqual(agent.errors, [])
-        self.assertEqual([pod.name for pod in list(agent.pods.values()) if pod.restarts], [])
+        restarted = [pod for pod in list(agent.pods.values()) if pod.restarts]
+        for pod in restarted:
+            pod.restarts = 0
+        self.assertEqual([pod.name for pod in restarted], [])
 
 
 class LifeCycleTest(PlayedTest):
@@ -263,7 +266,7 @@ class InstallationTest(PlayedTest):
 
     def test_the_volume_of_a_removed_node_is_emptied_but_not_one_rejected_for_another_cause(self):
         release, pod = self.release("gone"), "gone-trifecta-2"
-        release.apply()
+        release.apply("config.log_format=json")
         release.load(1000)
         (node,) = [node["id"] for node in release.nodes() if pod in node["address"]]
         agent.held.add(pod)
@@ -272,6 +275,7 @@ class InstallationTest(PlayedTest):
         agent.held.clear()
         release.verify(3)
         self.assertIn("emptying it", log_of(pod))
+        self.assertEqual(agent.latest(pod).restarts, 0)
 
         # A copy of another node's directory also makes trifectad exit with 77.
         agent.held.update([pod, "gone-trifecta-1"])

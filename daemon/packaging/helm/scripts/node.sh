@@ -60,11 +60,13 @@ reload_on_new_secrets() {
   done
 }
 
-# Sets `status`, and leaves the last line of the log in $run/last-line.
+# Sets `status`, and leaves the last error of the log in $run/last-error.
 run_daemon() {
   rm -f $run/idle $run/log
   mkfifo $run/log
-  awk -v file=$run/last-line '{ print; fflush(); last = $0 } END { print last >file }' <$run/log >&2 &
+  # In every log format, the level is within the first 50 characters.
+  awk -v file=$run/last-error '{ print; fflush() } substr($0, 1, 50) ~ /error|^<3>/ { last = $0 }
+    END { print last >file }' <$run/log >&2 &
   logger=$!
   loaded=$(secrets_checksum)
   trifectad "$@" 2>$run/log &
@@ -87,7 +89,7 @@ run_daemon() {
 # before a cluster merge.
 has_left() {
   [ "$status" = 77 ] && [ ! -e "$data/former" ] &&
-    grep -q 'has permanently left the cluster .*, and the other nodes hold all of its data' $run/last-line
+    grep -q 'has permanently left the cluster .*, and the other nodes hold all of its data' $run/last-error
 }
 
 use_optional_secrets
