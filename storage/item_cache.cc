@@ -1,5 +1,7 @@
 #include "storage/item_cache.h"
 
+#include <algorithm>
+#include <bit>
 #include <string_view>
 #include <utility>
 
@@ -8,6 +10,9 @@
 #include "storage/match/item_query.h"
 
 namespace trifecta::storage {
+
+ItemCache::ItemCache(size_t bytes)
+    : slot_count_(std::bit_floor(std::clamp(bytes, kPageBytesMax, kBytesMax) / kPageBytesMax)) {}
 
 std::string ItemCache::KeyOf(const SearchOptions& options, size_t limit, uint64_t freezes) {
   constexpr size_t kUsualBytes = 96;
@@ -37,8 +42,8 @@ std::string ItemCache::KeyOf(const SearchOptions& options, size_t limit, uint64_
 }
 
 ItemCache::Slot& ItemCache::SlotOf(uint64_t hash) {
-  std::call_once(allocated_, [this] { slots_ = std::vector<Slot>(kSlots); });
-  return slots_[hash % kSlots];
+  std::call_once(allocated_, [this] { slots_ = std::vector<Slot>(slot_count_); });
+  return slots_[hash & (slot_count_ - 1)];
 }
 
 bool ItemCache::Find(const std::string& key, uint64_t changes, Page* page) {
@@ -54,7 +59,7 @@ void ItemCache::Keep(std::string key, uint64_t changes, const Page& page) {
   const uint64_t hash = HashBytes(key);
   Slot& slot = SlotOf(hash);
   const auto tag = static_cast<uint16_t>(hash >> 48);
-  std::atomic<uint16_t>& seen = slot.seen[hash / kSlots % slot.seen.size()];
+  std::atomic<uint16_t>& seen = slot.seen[(hash >> 32) % slot.seen.size()];
   if (seen.exchange(tag, std::memory_order_relaxed) != tag) return;
   size_t bytes = key.size();
   for (size_t i = 0; i < page.size(); ++i) {

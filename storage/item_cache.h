@@ -22,6 +22,10 @@ namespace trifecta::storage {
 // Any thread. A thread that finds a slot in use does not wait for it.
 class ItemCache {
  public:
+  static constexpr size_t kBytesMax = 24u << 20;
+
+  explicit ItemCache(size_t bytes = kBytesMax);
+
   // `options` has `items`. `freezes` is View::freezes.
   static std::string KeyOf(const SearchOptions& options, size_t limit, uint64_t freezes);
 
@@ -30,8 +34,7 @@ class ItemCache {
   void Keep(std::string key, uint64_t changes, const Page& page);
 
  private:
-  static constexpr size_t kSlots = 8192;
-  static constexpr size_t kPageBytesMax = 3072;  // 24 MiB in all
+  static constexpr size_t kPageBytesMax = 3072;
 
   struct Cached {
     std::string key;
@@ -46,6 +49,7 @@ class ItemCache {
 
   Slot& SlotOf(uint64_t hash);
 
+  const size_t slot_count_;  // a power of two
   std::once_flag allocated_;
   std::vector<Slot> slots_;
 };

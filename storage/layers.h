@@ -20,7 +20,7 @@ namespace trifecta::storage {
 
 class Layers {
  public:
-  Layers();
+  explicit Layers(size_t cache_bytes = ResultCache::kStateTableBytesMax);
   // Frees the memtables of the last view, too.
   ~Layers();
 

@@ -22,8 +22,12 @@ namespace trifecta::storage {
 class ReadPath {
  public:
   // Both must outlive it.
-  ReadPath(const Layers* layers, StoreHealth* health, std::function<void()> suggest_checkpoint)
-      : layers_(layers), health_(health), suggest_checkpoint_(std::move(suggest_checkpoint)) {}
+  ReadPath(const Layers* layers, StoreHealth* health, std::function<void()> suggest_checkpoint,
+           size_t cache_bytes)
+      : layers_(layers),
+        health_(health),
+        suggest_checkpoint_(std::move(suggest_checkpoint)),
+        item_cache_(cache_bytes) {}
 
   Result<Lookup> Get(std::string_view word) const;
   Status Search(const SearchOptions& options, Page* page) const;

@@ -1,5 +1,6 @@
 #include "storage/result_cache.h"
 
+#include <algorithm>
 #include <bit>
 
 #include "storage/base/coding.h"
@@ -108,6 +109,11 @@ bool ResultCache::ReadLongestPrefix(Key key, Record* record) const {
   return false;
 }
 
+ResultCache::ResultCache(size_t state_bytes)
+    : state_mask_(std::bit_floor(std::clamp(state_bytes, kStateBytesMax, kStateTableBytesMax) /
+                                 kStateBytesMax) -
+                  1) {}
+
 bool ResultCache::Find(const Key& key, size_t limit, Page* page, Ticket* ticket) {
   *ticket = {.groups = groups_.load(kAcquire)};
   const size_t index = SlotWith(HashOfKey(key));
@@ -183,7 +189,7 @@ void ResultCache::Keep(const Key& key, size_t limit, const Ticket& ticket, const
 
   std::call_once(allocated_, [this] {
     slots_ = std::make_unique<Slot[]>(kSlots);
-    state_slots_ = std::make_unique<StateSlot[]>(kStateSlots);
+    state_slots_ = std::make_unique<StateSlot[]>(state_mask_ + 1);
   });
   const uint64_t hash = HashOfKey(key);
   size_t index = SlotWith(hash);
@@ -207,7 +213,7 @@ bool ResultCache::FindStates(const Ticket& ticket, const Page& ranked, Page* pag
   size_t bytes = 0;
   for (size_t i = 0; i < ranked.size(); ++i) bytes += ranked.word(i).size();
   page->Reserve(ranked.size(), bytes);
-  StateSlot& kept = state_slots_[ticket.slot % kStateSlots];
+  StateSlot& kept = state_slots_[ticket.slot & state_mask_];
   if (kept.busy.test_and_set(kAcquire)) return false;
   const bool found = kept.slot == ticket.slot && kept.version == ticket.version &&
                      kept.states.size() >= ranked.size();
@@ -223,7 +229,7 @@ void ResultCache::KeepStates(const Ticket& ticket, const Page& page) {
   if (bytes > kStateBytesMax) return;
   std::vector<WordState> states(page.size());
   for (size_t i = 0; i < page.size(); ++i) states[i] = page.state(i);
-  StateSlot& kept = state_slots_[ticket.slot % kStateSlots];
+  StateSlot& kept = state_slots_[ticket.slot & state_mask_];
   if (kept.busy.test_and_set(kAcquire)) return;
   kept.slot = ticket.slot;
   kept.version = ticket.version;

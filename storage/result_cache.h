@@ -49,6 +49,11 @@ class ResultCache {
     uint64_t version = 0;
   };
 
+  static constexpr size_t kStateTableBytesMax = 16u << 20;
+
+  // `state_bytes` bounds the table of complete states.
+  explicit ResultCache(size_t state_bytes = kStateTableBytesMax);
+
   // Fills an empty page with the first `limit` results, if they are cached. Their states have
   // weights only.
   bool Find(const Key& key, size_t limit, Page* page, Ticket* ticket);
@@ -89,8 +94,7 @@ class ResultCache {
     std::atomic<uint64_t> bytes{0};
     std::array<std::atomic<uint64_t>, kRecordBytesMax / 8> record{};
   };
-  static constexpr size_t kStateSlots = 4096;
-  static constexpr size_t kStateBytesMax = 4096;  // per slot, with values: 16 MiB in all
+  static constexpr size_t kStateBytesMax = 4096;  // per slot, with values
 
   struct StateSlot {
     std::atomic_flag busy;  // guards the rest; a reader that finds it set does not wait
@@ -115,6 +119,7 @@ class ResultCache {
   // saturating count of hits.
   std::array<std::atomic<uint16_t>, kSlots> tags_{};
   std::array<std::atomic<uint8_t>, kSlots> hits_{};
+  const size_t state_mask_;  // the number of state slots, less one
   std::once_flag allocated_;
   std::unique_ptr<Slot[]> slots_;             // may be read once a tag is set
   std::unique_ptr<StateSlot[]> state_slots_;  // likewise

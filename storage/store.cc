@@ -30,7 +30,10 @@ class StoreOnDisk : public Store {
   explicit StoreOnDisk(StoreOptions options)
       : options_(std::move(options)),
         health_(options_.logger, options_.folder),
-        reads_(&layers_, &health_, [this] { checkpointer_->Suggest(); }) {}
+        layers_(options_.cache_bytes / 5 * 2),
+        reads_(
+            &layers_, &health_, [this] { checkpointer_->Suggest(); },
+            options_.cache_bytes / 5 * 3) {}
 
   // Once, before all other calls.
   Status Recover();

@@ -75,6 +75,8 @@ struct StoreOptions {
   // anything else; each takes some 30 MiB of memory. One: by the thread of the checkpoint.
   unsigned merge_threads = 1;
   unsigned close_threads = 1;
+  // Bounds the cached pages of items and the cached values together. More than this is not used.
+  uint64_t cache_bytes = 40u << 20;
   // False: checkpoints run only when Checkpoint() is called (tests).
   bool background = true;
   // Open goes on where base files are damaged or missing: for a node whose other replicas can
