@@ -53,7 +53,7 @@ struct LaneStats {
 
 // A pool of threads and the requests that may wait for one.
 struct LaneOptions {
-  size_t workers;
+  size_t workers;  // at most; threads are started on demand
   size_t queue;
   // How long a thread without work looks for it before it sleeps (net/http/worker_lane.h). Longer
   // than a client on the same machine takes to send its next request, which is some 50 us.

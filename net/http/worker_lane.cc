@@ -3,6 +3,7 @@
 #include <pthread.h>
 
 #include <algorithm>
+#include <exception>
 #include <utility>
 
 #include "net/http/server_connection.h"
@@ -20,11 +21,12 @@ void Pause() {
 }  // namespace
 
 WorkerLane::WorkerLane(std::string name, size_t workers, size_t queue,
-                       std::chrono::microseconds look, Work work)
+                       std::chrono::microseconds look, Work work, std::chrono::milliseconds linger)
     : name_(std::move(name)),
       capacity_(workers + queue),
       for_others_(queue / 2),
       look_(look),
+      linger_(linger),
       work_(std::move(work)),
       workers_(workers) {
   idle_.reserve(workers);
@@ -33,9 +35,18 @@ WorkerLane::WorkerLane(std::string name, size_t workers, size_t queue,
 WorkerLane::~WorkerLane() { Stop(); }
 
 void WorkerLane::Start() {
-  for (Worker& worker : workers_) {
-    worker.thread = std::thread([this, &worker] { Run(&worker); });
-  }
+  MutexLock lock(&mutex_);
+  for (Worker& worker : workers_) vacant_.push_back(&worker);
+  if (!vacant_.empty()) StartThread();
+}
+
+void WorkerLane::StartThread() {
+  Worker* const worker = vacant_.back();
+  if (worker->thread.joinable()) worker->thread.join();  // it has left the lane already
+  worker->thread = std::thread([this, worker] { Run(worker); });
+  vacant_.pop_back();
+  ++threads_;
+  worker->woken = waking_ = true;
 }
 
 bool WorkerLane::Push(ServerConnection* connection, bool gives_way) {
@@ -88,7 +99,7 @@ bool WorkerLane::TakeTurnedAway() {
 
 WorkerLane::Load WorkerLane::load() {
   MutexLock lock(&mutex_);
-  return {queued(), load_ - queued(), workers_.size()};
+  return {queued(), load_ - queued(), workers_.size(), threads_};
 }
 
 void WorkerLane::Done() {
@@ -108,7 +119,15 @@ void WorkerLane::Stop() {
 }
 
 WorkerLane::Worker* WorkerLane::ChooseIdle() {
-  if (waking_ || idle_.empty()) return nullptr;
+  if (waking_) return nullptr;
+  if (idle_.empty()) {
+    try {
+      if (!vacant_.empty() && !stopping_) StartThread();
+    } catch (const std::exception&) {
+      // The system refuses another thread, so the request waits for an existing one.
+    }
+    return nullptr;
+  }
   waking_ = true;
   Worker* const worker = idle_.back();
   idle_.pop_back();
@@ -136,7 +155,30 @@ void WorkerLane::LookForWork() {
   looking_ = false;
 }
 
-// The next request; nothing when the lane stops and its queue is empty.
+// The first thread to fall idle has no deadline: so one always remains, and a lone client's
+// requests set no timer.
+bool WorkerLane::Sleep(Worker* self) {
+  const bool spare = !idle_.empty();
+  idle_.push_back(self);
+  if (spare) {
+    const auto until = std::chrono::steady_clock::now() + linger_;
+    while (!self->woken && !stopping_ && self->wanted.WaitUntil(&mutex_, until)) {
+    }
+  } else {
+    while (!self->woken && !stopping_) self->wanted.Wait(&mutex_);
+  }
+  if (std::exchange(self->woken, false)) {
+    waking_ = false;
+    return true;
+  }
+  std::erase(idle_, self);
+  if (stopping_) return true;
+  vacant_.push_back(self);
+  --threads_;
+  return false;
+}
+
+// The next request; nothing when the thread is spare, or the lane stops and its queue is empty.
 ServerConnection* WorkerLane::Take(Worker* self) {
   Worker* next = nullptr;
   ServerConnection* const connection = TakeFirst(self, &next);
@@ -146,6 +188,7 @@ ServerConnection* WorkerLane::Take(Worker* self) {
 
 ServerConnection* WorkerLane::TakeFirst(Worker* self, Worker** next) {
   MutexLock lock(&mutex_);
+  if (std::exchange(self->woken, false)) waking_ = false;  // it has just been started
   bool may_look = look_.count() > 0;
   while (queued() == 0) {
     if (stopping_) return nullptr;
@@ -153,13 +196,7 @@ ServerConnection* WorkerLane::TakeFirst(Worker* self, Worker** next) {
       LookForWork();
       continue;
     }
-    idle_.push_back(self);
-    while (!self->woken && !stopping_) self->wanted.Wait(&mutex_);
-    if (std::exchange(self->woken, false)) {
-      waking_ = false;
-    } else {
-      std::erase(idle_, self);
-    }
+    if (!Sleep(self)) return nullptr;
   }
   // Without a turn now and then, they would wait for ever where the others keep the lane busy.
   constexpr unsigned kOthersFirst = 8;

@@ -1,6 +1,9 @@
 // A bounded queue of requests and the threads that answer them. A lane that is full or stuck delays
 // no other.
 //
+// A lane starts with one thread, adds one whenever a request finds none idle, and ends those that
+// stay idle. So a request waits for a thread only at the lane's limit.
+//
 // At most one thread is being woken at a time; it wakes the next one itself when it finds more
 // work. A burst of short requests is then done by few warm threads, while requests that wait for
 // the disk still get a thread each. Waking a thread for each request instead costs four context
@@ -41,9 +44,10 @@ class WorkerLane {
 
   // `name`: of the threads, at most 10 characters; `queue`: how many may wait while all `workers`
   // are busy. `work` is called by many threads at once. `look`: how long the thread that has
-  // answered the last request looks for the next before it sleeps; 0: not at all.
+  // answered the last request looks for the next before it sleeps; 0: not at all. `linger`: how
+  // long a spare thread stays idle before it exits.
   WorkerLane(std::string name, size_t workers, size_t queue, std::chrono::microseconds look,
-             Work work);
+             Work work, std::chrono::milliseconds linger = std::chrono::seconds(10));
   // Stop().
   ~WorkerLane();
 
@@ -65,7 +69,8 @@ class WorkerLane {
   struct Load {
     size_t waiting = 0;  // for a worker
     size_t working = 0;  // under way
-    size_t workers = 0;
+    size_t workers = 0;  // at most
+    size_t threads = 0;  // that run now
   };
   Load load();
   // To be called once for each request, by its `work`, just before the end of the answer is sent:
@@ -91,8 +96,12 @@ class WorkerLane {
   // Gives the lock back while it looks.
   void LookForWork() TRIFECTA_REQUIRES(mutex_);
   size_t queued() const TRIFECTA_REQUIRES(mutex_) { return queue_.size() + giving_way_.size(); }
-  // The thread that is to be woken; null: none is needed.
+  // Waits until `self` is woken or the lane stops. False: the thread is spare, and is to exit.
+  bool Sleep(Worker* self) TRIFECTA_REQUIRES(mutex_);
+  // The thread that is to be woken; null: none is needed, or a new one has been started.
   Worker* ChooseIdle() TRIFECTA_REQUIRES(mutex_);
+  // Throws when the system refuses it.
+  void StartThread() TRIFECTA_REQUIRES(mutex_);
   // Called without the lock: the woken thread wants it at once, and would wait for it again.
   static void Wake(Worker* worker);
 
@@ -100,16 +109,19 @@ class WorkerLane {
   const size_t capacity_;    // requests under way and waiting together
   const size_t for_others_;  // of these, where requests that give way find none
   const std::chrono::microseconds look_;
+  const std::chrono::milliseconds linger_;
   const Work work_;
 
   std::atomic<bool> has_work_{false};  // the queue is not empty, for the thread that looks
-  std::vector<Worker> workers_;        // as many as at the start
+  std::vector<Worker> workers_;        // one per thread that may run
   Mutex mutex_;
   std::deque<ServerConnection*> queue_ TRIFECTA_GUARDED_BY(mutex_);
   std::deque<ServerConnection*> giving_way_ TRIFECTA_GUARDED_BY(mutex_);  // their turn is last
   unsigned passed_by_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // how often another one was taken first
   // The last to sleep is the first to be woken: it is warm.
   std::vector<Worker*> idle_ TRIFECTA_GUARDED_BY(mutex_);
+  std::vector<Worker*> vacant_ TRIFECTA_GUARDED_BY(mutex_);  // without a running thread
+  size_t threads_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   // Requests under way and waiting.
   size_t load_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   // When Push or Full last said that there is no place; zero: somebody has made one since.

@@ -1,10 +1,12 @@
 #include "net/http/worker_lane.h"
 
+#include <array>
 #include <atomic>
 #include <vector>
 
 #include "net/http/server_connection.h"
 #include "tests/net/http/http_server_fixture.h"
+#include "tests/support/await.h"
 
 namespace trifecta::net {
 namespace {
@@ -43,6 +45,30 @@ TEST_CASE("every worker gets to work when requests block") {
   for (int i = 0; i < 16; ++i) REQUIRE(lane.Push(&connection));
   CHECK(gate.Arrived(16));
   gate.Open();
+}
+
+TEST_CASE("a lane starts threads for requests that block, and ends all but one afterwards") {
+  ServerConnection connection;
+  std::array<Gate, 2> gates;
+  std::atomic<Gate*> current = nullptr;
+  WorkerLane lane(
+      "test", 16, 0, std::chrono::microseconds(0),
+      [&](WorkerLane* self, ServerConnection*) {
+        current.load()->Pass();
+        self->Done();
+      },
+      std::chrono::milliseconds(0));
+  lane.Start();
+  for (Gate& gate : gates) {
+    CHECK(lane.load().threads == 1);
+    current = &gate;
+    for (int i = 0; i < 5; ++i) REQUIRE(lane.Push(&connection));
+    CHECK(gate.Arrived(5));
+    CHECK(lane.load().threads <= 6);  // a thread that was not idle yet may have got a helper
+    gate.Open();
+    const auto shrunk = [&] { return lane.load().threads == 1 && lane.load().working == 0; };
+    CHECK(test::Await(shrunk, std::chrono::seconds(30)));
+  }
 }
 
 TEST_CASE("who sends many requests at once leaves others half of the places, and goes last") {
