@@ -43,6 +43,8 @@ net::HttpServerOptions ServerOptions(const Config& config, const DaemonParts& pa
   options.client = {config.workers, config.max_queue};
   options.stream = {config.max_streams, 0};
   options.connections_max = std::min<size_t>(config.max_connections, parts.connections_max);
+  options.buffer_bytes_max = config.budget.connection_buffer_bytes;
+  options.handshakes_max = config.budget.handshakes;
   options.request_deadline = config.request_timeout;
   options.idle_timeout = config.idle_timeout;
   options.logger = parts.log;
@@ -61,6 +63,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
       parts_(std::move(parts)),
       log_(parts_.log),
       credentials_(log_),
+      heap_trimmer_(config_.budget.heap_kept_bytes),
       metrics_(TRIFECTA_VERSION),
       slow_log_(log_) {
   slow_log_.SetThreshold(config_.slow_request);
@@ -78,6 +81,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   context_.replication_factor = config_.replication_factor;
   context_.partitions = config_.partitions;
   context_.request_timeout = config_.request_timeout;
+  context_.batch_words = config_.budget.batch_words;
   // The names that clients and the other nodes may have for this one.
   context_.site.AllowHost(config_.listen.host);
   for (const Endpoint& seed : config_.seeds) context_.site.AllowHost(seed.host);

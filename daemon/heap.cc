@@ -4,13 +4,12 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 
 namespace trifecta::daemon {
 namespace {
 
 constexpr std::chrono::seconds kLookInterval{10};
-// So much may be resident and free: what is given back has to be asked for again, page by page.
-constexpr size_t kKeptBytesMax = size_t{64} << 20;
 
 // Resident memory that belongs to no file; 0 where the system does not tell.
 size_t AnonymousBytes() {
@@ -29,14 +28,19 @@ size_t AnonymousBytes() {
 // requests with bodies of 8 MiB 210 MB stayed resident, and 23 MB do with this.
 void ReturnLargeBlocks() { mallopt(M_MMAP_THRESHOLD, 1 << 20); }
 
+void LimitHeapArenas(unsigned arenas) {
+  if (arenas == 0 || std::getenv("MALLOC_ARENA_MAX") != nullptr) return;
+  mallopt(M_ARENA_MAX, static_cast<int>(arenas));
+}
+
 // After 12,000 connections with half a request each, 200 MB stayed resident for good without it.
 bool HeapTrimmer::Tick(std::chrono::steady_clock::time_point now) {
   if (now < look_at_) return false;
   look_at_ = now + kLookInterval;
   const size_t resident = AnonymousBytes();
-  if (resident <= kKeptBytesMax) return false;  // the usual case costs no look at the heap
+  if (resident <= kept_bytes_) return false;  // the usual case costs no look at the heap
   const struct mallinfo2 heap = mallinfo2();
-  if (resident <= heap.uordblks + heap.hblkhd + kKeptBytesMax) return false;
+  if (resident <= heap.uordblks + heap.hblkhd + kept_bytes_) return false;
   return malloc_trim(0) == 1;
 }
 

@@ -1,8 +1,6 @@
 #include "daemon/local_node.h"
 
-#include <algorithm>
 #include <atomic>
-#include <thread>
 #include <utility>
 
 #include "daemon/admin/cluster_setting.h"
@@ -15,14 +13,6 @@
 #include "storage/base/random.h"
 
 namespace trifecta::daemon {
-namespace {
-
-// Merging leaves most cores to requests; a stop, which should take less than ten seconds, need not.
-// Each thread holds some 30 MiB.
-constexpr unsigned kCoresForTwo = 4;
-constexpr unsigned kCloseThreadsMax = 4;
-
-}  // namespace
 
 Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
                                                    net::ProtocolVersion protocol,
@@ -38,9 +28,11 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   options.folder = config.data_dir;
   options.logger = logger;
   options.memtable_bytes = config.memtable_size;
-  const unsigned cores = std::thread::hardware_concurrency();
-  options.merge_threads = cores >= kCoresForTwo ? 2 : 1;
-  options.close_threads = std::clamp(cores, 1u, kCloseThreadsMax);
+  options.tablet_bytes = config.budget.tablet_bytes;
+  options.log_segment_bytes = config.budget.log_segment_bytes;
+  options.cache_bytes = config.budget.cache_bytes;
+  options.merge_threads = config.budget.merge_threads;
+  options.close_threads = config.budget.close_threads;
   options.tolerate_damage = *copies;
   Result<std::unique_ptr<storage::Store>> store = open_store(options);
   if (!store.ok()) return store.status();

@@ -8,12 +8,15 @@
 #include <csignal>
 #include <cstdio>
 #include <exception>
+#include <functional>
 #include <new>
 #include <optional>
 #include <string>
 #include <system_error>
 #include <vector>
 
+#include "daemon/config/cgroup.h"
+#include "daemon/config/fit.h"
 #include "daemon/config/options.h"
 #include "daemon/credentials.h"
 #include "daemon/daemon.h"
@@ -120,10 +123,10 @@ void FitToDescriptorLimit(size_t wished, Logger* log, DaemonParts* parts) {
   parts->peer_connections_max = std::min<size_t>(parts->peer_connections_max, own - files);
 }
 
-ExitStatus RunDaemon(const CommandLine& command_line, const Environment& environment,
-                     const Effective& effective, net::ProtocolVersion protocol,
-                     Notifier* notifier) {
+ExitStatus RunDaemon(const Effective& effective, const std::function<Effective()>& reload,
+                     net::ProtocolVersion protocol, Notifier* notifier) {
   const Config& config = effective.config;
+  LimitHeapArenas(config.budget.heap_arenas);
   LogWriter log(STDERR_FILENO, config.log_level, config.log_format);
   Result<std::unique_ptr<SignalEvents>> events = SignalEvents::Create();
   if (!events.ok()) {
@@ -132,6 +135,7 @@ ExitStatus RunDaemon(const CommandLine& command_line, const Environment& environ
   }
   EndOnUnreadablePages(DetectLogFormat(STDERR_FILENO) == LogFormat::kJournal);
   log.Info(StrCat("trifectad ", TRIFECTA_VERSION, " starting, data directory ", config.data_dir));
+  if (const std::string fit = DescribeFit(config); !fit.empty()) log.Info(fit);
   for (const std::string& warning : effective.warnings) log.Warning(warning);
   DaemonParts parts;
   parts.log = &log;
@@ -139,7 +143,7 @@ ExitStatus RunDaemon(const CommandLine& command_line, const Environment& environ
   parts.events = events->get();
   parts.protocol = protocol;
   FitToDescriptorLimit(config.max_connections, &log, &parts);
-  parts.reload = [&] { return LoadConfig(command_line, environment); };
+  parts.reload = reload;
   for (Config life = config;;) {
     Daemon daemon(life, parts);
     ExitStatus status = daemon.Listen();
@@ -170,7 +174,14 @@ int RunProgram(int argc, char** argv, net::ProtocolVersion protocol) {
   // The files are for the daemon's user: others may still ask what is in effect.
   const CheckDepth depth =
       command_line->mode == Mode::kCheckConfig ? CheckDepth::kWithFiles : CheckDepth::kValues;
-  const Effective effective = LoadConfig(*command_line, environment, depth);
+  const ResourceLimits limits = DetectResourceLimits(CgroupRoot(environment));
+  const auto cpus = static_cast<unsigned>(std::max(1L, sysconf(_SC_NPROCESSORS_ONLN)));
+  const auto load = [&] {
+    Effective loaded = LoadConfig(*command_line, environment, depth);
+    FitToLimits(limits, cpus, &loaded);
+    return loaded;
+  };
+  const Effective effective = load();
   for (const std::string& error : effective.errors) PrintFault(error);
   if (!effective.errors.empty()) return kExitConfiguration;
   if (command_line->mode == Mode::kCheckConfig) return ConfirmConfig(effective);
@@ -178,7 +189,7 @@ int RunProgram(int argc, char** argv, net::ProtocolVersion protocol) {
     Print(PrintConfig(effective));
     return Flushed();
   }
-  return RunDaemon(*command_line, environment, effective, protocol, &notifier);
+  return RunDaemon(effective, load, protocol, &notifier);
 }
 
 }  // namespace trifecta::daemon

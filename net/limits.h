@@ -45,15 +45,15 @@ inline constexpr size_t kReadBytes = size_t{64} * 1024;
 // size. Above it slow readers are cut, and requests that need more are refused with 503 where no
 // connection can be closed for them.
 inline constexpr int64_t kLoopBytesMax = int64_t{256} * 1024 * 1024;
-// So much of that is kept free, by closing connections whose clients keep the server waiting: two
-// messages between nodes, or 256 bodies of full size.
-inline constexpr int64_t kLoopBytesSpare = int64_t{16} * 1024 * 1024;
+// One part in so many is kept free, by closing connections whose clients keep the server waiting:
+// by default two messages between nodes, or 256 bodies of full size.
+inline constexpr int64_t kLoopSpareShare = 16;
 
 // Connections that are not through their TLS handshake yet. Each takes some 50 KB, and 200 KB where
 // a client sends the longest messages that OpenSSL takes.
 inline constexpr size_t kHandshakesMax = 1'000;
-// So many more are for addresses that have hardly any under way: one that floods keeps nobody out.
-inline constexpr size_t kHandshakesSpare = 100;
+// A tenth more is for addresses that have hardly any under way: one that floods keeps nobody out.
+inline constexpr size_t kHandshakesSpareShare = 10;
 
 // After an answer to a request whose body was not read, input is read and dropped for this long and
 // this much before the connection is closed: closing at once would reset it, and the client might

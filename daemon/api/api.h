@@ -18,6 +18,7 @@
 #include "daemon/api/site_rules.h"
 #include "daemon/cluster/access_token.h"
 #include "net/http/http_server.h"
+#include "net/limits.h"
 #include "storage/base/logger.h"
 
 namespace trifecta::daemon {
@@ -56,6 +57,7 @@ struct ApiContext {
   SiteRules site;                   // under which names, and from which web pages
   // Deadline of each batch of a bulk request; the request itself has none.
   std::chrono::milliseconds request_timeout{10'000};
+  size_t batch_words = net::kBulkBatchWords;  // of a bulk request, at most
   std::chrono::steady_clock::time_point started = std::chrono::steady_clock::now();
 
   Coordinator* coordinator = nullptr;

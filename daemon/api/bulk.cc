@@ -126,7 +126,7 @@ class Bulk {
     while (!stopped_ && more.ok() && (more = reader_.Next()).ok() && *more) {
       if (is_sampling_) StrAppend(&sample_, reader_.text(), '\n');
       // Nothing is stored before the sample is judged.
-      if (is_sampling_ && (sample_.size() >= kSampleBytes || batch_.full())) {
+      if (is_sampling_ && (sample_.size() >= kSampleBytes || batch_.full(context_.batch_words))) {
         if (auto refusal = JudgeSample()) return std::move(*refusal);
       }
       if (!settings_) {
@@ -136,7 +136,8 @@ class Bulk {
       // Blocking, unblocking and increments that cannot create are writes of their own.
       const bool differs =
           !batch_.empty() && (batch_.blocked != reader_.blocked() || batch_.creates != Creates());
-      if ((batch_.full() || differs) && !SubmitBefore(reader_.line()).ok()) break;
+      if ((batch_.full(context_.batch_words) || differs) && !SubmitBefore(reader_.line()).ok())
+        break;
       TakeLine();
     }
     if (auto refusal = is_sampling_ && more.ok() ? JudgeSample() : std::nullopt) {

@@ -34,9 +34,11 @@ class BulkBatch {
   bool empty() const { return ends_.empty(); }
   bool has_values() const { return !values_.empty(); }
   size_t size() const { return ends_.size(); }
-  bool full() const {
-    return ends_.size() >= net::kBulkBatchWords ||
-           bytes_.size() + value_bytes_ >= net::kBulkBatchBytes;
+  // The bound on bytes is in proportion to `words_max`.
+  bool full(size_t words_max) const {
+    return ends_.size() >= words_max ||
+           bytes_.size() + value_bytes_ >=
+               words_max * (net::kBulkBatchBytes / net::kBulkBatchWords);
   }
   void Clear() {
     bytes_.clear();

@@ -83,6 +83,8 @@ Status Cluster::Begin() {
   transport.fence = &fence_;
   transport.logger = parts_.logger;
   transport.connections_max = parts_.peer_connections_max;
+  transport.waiting_bytes = parts_.config->budget.peer_queue_bytes;
+  transport.held_bytes = parts_.config->budget.peer_held_bytes;
   Result<std::unique_ptr<net::PeerTransport>> started =
       net::PeerTransport::Start(std::move(transport));
   if (!started.ok()) return started.status();

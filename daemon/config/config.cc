@@ -92,6 +92,12 @@ Status TakePath(Text text, bool may_be_empty, std::string* path) {
   return Status::Ok();
 }
 
+Status TakeMemoryLimit(Text text, uint64_t* bytes) {
+  if (text != "auto") return Take(ParseSize(text, 64u << 20, 1ull << 50), bytes);
+  *bytes = 0;
+  return Status::Ok();
+}
+
 constexpr auto kText = ValueKind::kText;
 constexpr auto kNumber = ValueKind::kNumber;
 constexpr auto kEither = ValueKind::kTextOrNumber;
@@ -158,6 +164,9 @@ const Key kKeys[] = {
      [](Config* c, Text t) { return TakeLexicon(t, &c->lexicon); },
      [](const Config& c) { return c.lexicon; }},
 
+    {"memory_limit", kEither, "SIZE", "memory to fit into; auto reads the cgroup's limit", false,
+     [](Config* c, Text t) { return TakeMemoryLimit(t, &c->memory_limit); },
+     [](const Config& c) { return c.memory_limit == 0 ? "auto" : ShowSize(c.memory_limit); }},
     {"memtable_size", kEither, "SIZE", "memory for writes since the last checkpoint", false,
      [](Config* c, Text t) { return Take(ParseSize(t, 1u << 20, 16ull << 30), &c->memtable_size); },
      [](const Config& c) { return ShowSize(c.memtable_size); }},

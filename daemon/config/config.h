@@ -15,6 +15,8 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/config/cgroup.h"
+#include "daemon/config/resource_budget.h"
 #include "daemon/config/values.h"
 #include "storage/base/logger.h"
 #include "storage/base/status.h"
@@ -49,6 +51,7 @@ struct Config {
   uint64_t max_shard_words = 1'000'000;
   std::string lexicon;
 
+  uint64_t memory_limit = 0;            // bytes; 0: detected
   uint64_t memtable_size = 128u << 20;  // bytes
   unsigned max_connections = 20'000;
   unsigned max_streams = 32;  // bulk loads and exports at a time
@@ -67,7 +70,9 @@ struct Config {
   std::string tls_cert_file, tls_key_file, tls_ca_file;
 
   // No keys, but facts about where the daemon runs.
-  bool in_pod = false;  // of Kubernetes
+  bool in_pod = false;    // of Kubernetes
+  ResourceLimits limits;  // these two are set by FitToLimits (daemon/config/fit.h)
+  ResourceBudget budget = BudgetFor({}, 1);
 
   // Whether this node serves TLS, and so talks to the others.
   bool tls() const { return !tls_cert_file.empty(); }

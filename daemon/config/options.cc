@@ -17,6 +17,7 @@ namespace {
 
 constexpr std::string_view kEnvironmentPrefix = "TRIFECTAD_";
 constexpr std::string_view kConfigVariable = "TRIFECTAD_CONFIG";
+constexpr std::string_view kCgroupRootVariable = "TRIFECTAD_CGROUP_ROOT";
 
 // The options that are not keys, beside --config.
 struct ModeFlag {
@@ -141,7 +142,7 @@ std::string MeantVariable(std::string_view name, std::span<const std::string> kn
 
 void AddEnvironment(const Environment& environment, std::vector<Setting>* settings,
                     std::vector<std::string>* warnings) {
-  std::vector<std::string> known = {std::string(kConfigVariable)};
+  std::vector<std::string> known = {std::string(kConfigVariable), std::string(kCgroupRootVariable)};
   for (const Key& key : Keys()) {
     for (const std::string_view name : {key.alias, key.name}) {  // the later setting wins
       if (name.empty()) continue;
@@ -259,6 +260,11 @@ Environment ProcessEnvironment() {
     variables.emplace(text.substr(0, equals), text.substr(equals + 1));
   }
   return variables;
+}
+
+std::string CgroupRoot(const Environment& environment) {
+  const std::string* root = ValueOf(environment, std::string(kCgroupRootVariable));
+  return root == nullptr ? "" : *root;
 }
 
 Effective LoadConfig(const CommandLine& command_line, const Environment& environment,

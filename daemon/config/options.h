@@ -26,6 +26,9 @@ Result<CommandLine> ParseCommandLine(int argc, const char* const* argv);
 
 Environment ProcessEnvironment();
 
+// The directory that stands for / when the cgroup files are read; "" unless a test sets one.
+std::string CgroupRoot(const Environment& environment);
+
 // Reads the file (--config, else TRIFECTAD_CONFIG, else kDefaultConfigFile) and puts everything
 // together: flag over environment over file over default. A file that was named must exist.
 // Unknown variables that begin with TRIFECTAD_ are warnings: they may be meant for a newer version.

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <exception>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "daemon/replication/agreed_search.h"
@@ -68,7 +67,7 @@ struct SearchRouter::Pending {
 SearchRouter::SearchRouter(const CoordinatorParts& parts)
     : parts_(parts),
       comparisons_(std::bind_front(&OperationRunner::RunAsync, parts.runner)),
-      threads_("search", std::max(4U, std::thread::hardware_concurrency())) {}
+      threads_("search", parts.search_threads) {}
 
 void SearchRouter::Search(SearchRequest request, const CallOptions& options, OnFound done) {
   const auto search = std::make_shared<Pending>();

@@ -85,14 +85,14 @@ std::vector<WaitingConnection> ChooseEvicted(std::vector<WaitingConnection> wait
 }
 
 std::vector<WaitingConnection> ChooseHandshakes(std::vector<WaitingConnection> waiting,
-                                                size_t newcomer) {
+                                                size_t newcomer, size_t handshakes_max) {
   std::unordered_map<size_t, size_t> held;
   for (const WaitingConnection& one : waiting) ++held[one.client];
   std::erase_if(waiting, [&](const WaitingConnection& one) {
-    const bool greedy = one.client != newcomer && held[one.client] > kHandshakesMax / 2;
+    const bool greedy = one.client != newcomer && held[one.client] > handshakes_max / 2;
     return one.waited < kHandshakePatience && !greedy;
   });
-  return ChooseEvicted(std::move(waiting), kHandshakesMax / kHandshakeShare);
+  return ChooseEvicted(std::move(waiting), std::max<size_t>(1, handshakes_max / kHandshakeShare));
 }
 
 }  // namespace trifecta::net

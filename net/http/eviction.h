@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "net/http/server_connection.h"
+#include "net/limits.h"
 
 namespace trifecta::net {
 
@@ -44,6 +45,7 @@ std::vector<WaitingConnection> ChooseEvicted(std::vector<WaitingConnection> wait
 // more than half of all, the oldest go at once. Whoever connects again and again keeps nobody else
 // out so, and one that has a thousand users behind it is not cut while it is alone.
 std::vector<WaitingConnection> ChooseHandshakes(std::vector<WaitingConnection> waiting,
-                                                size_t newcomer);
+                                                size_t newcomer,
+                                                size_t handshakes_max = kHandshakesMax);
 
 }  // namespace trifecta::net

@@ -154,8 +154,8 @@ void HttpAcceptor::Read(ServerConnection* connection) {
 void HttpAcceptor::Consider(ServerConnection* connection) {
   if (delegate_->OnInput(connection) == Delegate::Next::kTaken) return;
   const bool fits = Account(connection, connection->held());
-  if (loop_bytes_ > kLoopBytesMax - kLoopBytesSpare) MakeMemory();
-  if (!fits && loop_bytes_ > kLoopBytesMax) return delegate_->OnOverload(connection);
+  if (loop_bytes_ > options_.bytes_max - options_.bytes_spare()) MakeMemory();
+  if (!fits && loop_bytes_ > options_.bytes_max) return delegate_->OnOverload(connection);
   ParkForInput(connection);
 }
 
@@ -283,8 +283,8 @@ void HttpAcceptor::MakeMemory() {
       Account(connection.get(), 0);
     }
   }
-  if (loop_bytes_ <= kLoopBytesMax - kLoopBytesSpare) return;
-  const auto chosen = ChooseEvicted(waiting, kLoopBytesSpare);
+  if (loop_bytes_ <= options_.bytes_max - options_.bytes_spare()) return;
+  const auto chosen = ChooseEvicted(waiting, options_.bytes_spare());
   Evict(chosen, "too many incomplete requests");
   if (chosen.size() == waiting.size()) search_at_ = now + connections_.size() * kVainSearchPause;
 }
@@ -393,7 +393,7 @@ bool HttpAcceptor::Account(ServerConnection* connection, size_t bytes) {
   const auto change = static_cast<int64_t>(bytes) - static_cast<int64_t>(connection->accounted);
   if (change == 0) return true;
   connection->accounted = bytes;
-  return loop_bytes_.fetch_add(change) + change <= kLoopBytesMax || change < 0;
+  return loop_bytes_.fetch_add(change) + change <= options_.bytes_max || change < 0;
 }
 
 void HttpAcceptor::Close(ServerConnection* connection, bool reset) {

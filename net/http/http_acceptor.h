@@ -23,6 +23,7 @@
 #include "net/http/eviction.h"
 #include "net/http/server_connection.h"
 #include "net/http/stall_watch.h"
+#include "net/limits.h"
 #include "net/socket.h"
 #include "net/tls/tls_context.h"
 #include "storage/base/logger.h"
@@ -43,6 +44,10 @@ class HttpAcceptor {
     std::chrono::milliseconds handshake_timeout;
     std::function<TlsContextPtr()> tls;  // empty: without TLS
     Logger* logger;
+    int64_t bytes_max = kLoopBytesMax;
+    size_t handshakes_max = kHandshakesMax;
+
+    int64_t bytes_spare() const { return bytes_max / kLoopSpareShare; }
   };
 
   // All calls come with the connection owned by the caller, and do not block. They come from the
@@ -63,7 +68,7 @@ class HttpAcceptor {
     virtual void OnHandshake(ServerConnection* connection) = 0;
     // The input deadline of a request that has begun is over; the delegate answers.
     virtual void OnInputTimeout(ServerConnection* connection) = 0;
-    // All connections together hold more than kLoopBytesMax, and none of them can be closed for
+    // All connections together hold more than `bytes_max`, and none of them can be closed for
     // this one; the delegate answers.
     virtual void OnOverload(ServerConnection* connection) = 0;
   };

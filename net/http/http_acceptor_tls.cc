@@ -50,7 +50,7 @@ void HttpAcceptor::BeginHandshake(ServerConnection* connection) {
 
 // Whether there is room for one more handshake, for which others may be closed.
 bool HttpAcceptor::MayHandshake(const ServerConnection& newcomer) {
-  if (handshakes_ < kHandshakesMax) return true;
+  if (handshakes_ < options_.handshakes_max) return true;
   const size_t client = newcomer.client();
   if (waiting_clients_.size() >= kVainSearchesMax || waiting_clients_.contains(client))
     return false;
@@ -65,8 +65,9 @@ bool HttpAcceptor::MayHandshake(const ServerConnection& newcomer) {
     if (wait && connection->handshaking) waiting.push_back(*wait);
   }
   // Handshakes that wait for a worker cannot make room.
-  if (own < kFewHandshakes && handshakes_ < kHandshakesMax + kHandshakesSpare) return true;
-  const auto chosen = ChooseHandshakes(std::move(waiting), client);
+  const size_t spare = options_.handshakes_max / kHandshakesSpareShare;
+  if (own < kFewHandshakes && handshakes_ < options_.handshakes_max + spare) return true;
+  const auto chosen = ChooseHandshakes(std::move(waiting), client, options_.handshakes_max);
   Evict(chosen, "too many TLS handshakes");
   if (chosen.empty()) waiting_clients_.insert(client);
   return !chosen.empty();

@@ -151,7 +151,8 @@ Status HttpServer::Impl::Listen() {
   Result<std::unique_ptr<HttpAcceptor>> acceptor = HttpAcceptor::Create(
       std::move(*listener),
       {options_.connections_max, options_.idle_timeout, options_.least_rate, options_.rate_window,
-       options_.handshake_timeout, options_.tls, options_.logger},
+       options_.handshake_timeout, options_.tls, options_.logger,
+       static_cast<int64_t>(options_.buffer_bytes_max), options_.handshakes_max},
       this);
   if (!acceptor.ok()) return acceptor.status();
   acceptor_ = std::move(*acceptor);

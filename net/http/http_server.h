@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "net/http/http.h"
+#include "net/limits.h"
 #include "net/socket.h"
 #include "net/tls/tls_context.h"
 #include "storage/base/logger.h"
@@ -79,6 +80,7 @@ struct HttpServerOptions {
   LaneOptions stream{32, 0};
 
   size_t connections_max = 20'000;                 // beyond it see net/http/eviction.h
+  size_t buffer_bytes_max = kLoopBytesMax;         // of all connections together
   std::chrono::milliseconds idle_timeout{75'000};  // between two requests of a connection
   std::chrono::milliseconds head_timeout{10'000};  // from a request's first byte to its head's end
   std::chrono::milliseconds body_timeout{30'000};  // for a buffered body; then 408
@@ -91,6 +93,7 @@ struct HttpServerOptions {
   // HTTP is served. With it, whoever speaks plain HTTP is told so with 400.
   std::function<TlsContextPtr()> tls = nullptr;
   std::chrono::milliseconds handshake_timeout{10'000};  // from the connection to its first request
+  size_t handshakes_max = kHandshakesMax;
   // Handshakes take up to a millisecond of processor time each: a flood of them must delay neither
   // the event loop nor requests. Half of the places are enough for kHandshakesMax of one address.
   LaneOptions handshake{2, 2048, std::chrono::microseconds(0)};
