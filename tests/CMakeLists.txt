@@ -10,6 +10,9 @@ target_compile_definitions(trifecta_support PUBLIC
 # A test that hangs is stopped after this many seconds. The longest takes a few seconds on an idle
 # machine; the rest is for sanitizers and for machines whose cores are busy with something else.
 set(test_timeout_seconds 300)
+if(CMAKE_CROSSCOMPILING)
+  set(test_timeout_seconds 3000)  # under an emulator
+endif()
 # 20 rounds of killing and restarting the daemon take 20 to 40 s.
 set(crash_timeout_seconds 600)
 
