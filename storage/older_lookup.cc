@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/hash.h"
 #include "storage/tablet/base_probe.h"
 
 namespace trifecta::storage {
@@ -27,6 +28,8 @@ Status OlderLookup::Find(std::span<const Entry> entries, std::span<Lookup> older
   for (size_t begin = 0; begin < entries.size(); begin += kRun) {
     const size_t count = std::min(kRun, entries.size() - begin);
     const auto run = entries.subspan(begin, count);
+    FindInFrozen(run, older.subspan(begin, count));
+    if (view_.tablets.empty()) continue;
     if (!sparse_ && count == kRun && InOrder(run)) {
       FindInOrder(run, older.subspan(begin, count));
       continue;
@@ -46,12 +49,18 @@ bool OlderLookup::Good(const Status& status) {
   return false;
 }
 
-bool OlderLookup::FindInFrozen(std::string_view word, Lookup* older) const {
-  if (view_.frozen == nullptr) return false;
-  const MemtableRecord* record = view_.frozen->Find(word);
-  if (record == nullptr) return false;
-  *older = Lookup(record->state());
-  return true;
+// At most kRun entries.
+void OlderLookup::FindInFrozen(std::span<const Entry> entries, std::span<Lookup> older) const {
+  if (view_.frozen == nullptr) return;
+  uint64_t hashes[kRun];
+  for (size_t i = 0; i < entries.size(); ++i) {
+    hashes[i] = HashBytes(entries[i].word);
+    view_.frozen->FetchFilter(hashes[i]);
+  }
+  for (size_t i = 0; i < entries.size(); ++i) {
+    const MemtableRecord* const record = view_.frozen->Find(entries[i].word, hashes[i]);
+    if (record != nullptr) older[i] = Lookup(record->state());
+  }
 }
 
 BaseCursor* OlderLookup::CursorOf(const BaseFile* file) {
@@ -62,20 +71,21 @@ BaseCursor* OlderLookup::CursorOf(const BaseFile* file) {
 
 void OlderLookup::Take(Lookup* older) const { *older = Lookup(cursor_->state()); }
 
-// True when the cursor came to the first entry not below `word` without a descent.
+// True when the cursor came to the first entry not below `word`, or to the end of its file, without
+// a descent.
 bool OlderLookup::ReadOn(std::string_view word) {
   for (int steps = 0; steps < kStepsMax && cursor_->valid(); ++steps) {
     if (cursor_->word() >= word) return true;
     cursor_->Next();
   }
-  return false;
+  return !cursor_->valid() && cursor_->status().ok();
 }
 
 void OlderLookup::FindInOrder(std::span<const Entry> entries, std::span<Lookup> older) {
   size_t descents = 0;
   for (size_t i = 0; i < entries.size(); ++i) {
     const std::string_view word = entries[i].word;
-    if (FindInFrozen(word, &older[i]) || view_.tablets.empty()) continue;
+    if (older[i].known) continue;
     const BaseFile* file = view_.tablets[view_.tablets.IndexFor(word)]->file.get();
     const bool here = file == file_ && word >= last_;
     BaseCursor* cursor = CursorOf(file);
@@ -99,7 +109,7 @@ void OlderLookup::FindAtOnce(std::span<const Entry> entries, std::span<Lookup> o
   size_t count = 0;
   for (size_t i = 0; i < entries.size(); ++i) {
     const std::string_view word = entries[i].word;
-    if (FindInFrozen(word, &older[i]) || view_.tablets.empty()) continue;
+    if (older[i].known) continue;
     const BaseFile* file = view_.tablets[view_.tablets.IndexFor(word)]->file.get();
     if (!Good(file->UseIndex()) || word.size() > kKeyBytesMax) continue;
     places[count] = static_cast<uint8_t>(i);

@@ -28,7 +28,7 @@ class OlderLookup {
  private:
   void FindInOrder(std::span<const Entry> entries, std::span<Lookup> older);
   void FindAtOnce(std::span<const Entry> entries, std::span<Lookup> older);
-  bool FindInFrozen(std::string_view word, Lookup* older) const;
+  void FindInFrozen(std::span<const Entry> entries, std::span<Lookup> older) const;
   bool ReadOn(std::string_view word);
   BaseCursor* CursorOf(const BaseFile* file);
   bool Good(const Status& status);

@@ -1,6 +1,7 @@
 #include "storage/write_path.h"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "storage/base/check.h"
@@ -208,12 +209,16 @@ void WritePath::Apply(Queue::Group group) {
 void ApplyEntries(const MemtableSet& active, std::span<const Entry> entries,
                   std::span<const Lookup> older, std::span<WriteOutcome> outcomes,
                   std::vector<AppliedEntry>* applied) {
+  std::array<Memtable::Route, Memtable::kRoutesMax> routes;
   for (size_t i = 0; i < entries.size(); ++i) {
-    if (i % Memtable::kWarmEntries == 0) {
-      active.Warm(entries.subspan(i, std::min(Memtable::kWarmEntries, entries.size() - i)));
+    if (i % routes.size() == 0) {
+      const auto next = entries.subspan(i, std::min(routes.size(), entries.size() - i));
+      for (size_t at = 0; at < next.size(); ++at) routes[at].memtable = active.For(next[at].word);
+      Memtable::FindRoutes(next, routes);
     }
     const Entry& entry = entries[i];
-    const auto [took_effect, newest, before] = active.For(entry.word)->Apply(entry, older[i]);
+    const Memtable::Route& route = routes[i % routes.size()];
+    const auto [took_effect, newest, before] = route.memtable->Apply(entry, older[i], route);
     if (!outcomes.empty()) outcomes[i] = {before.live(), took_effect, newest, before};
     if (applied != nullptr && took_effect) applied->push_back({{entry.word, newest}, before});
   }

@@ -40,4 +40,10 @@ inline size_t SharedLength(std::string_view a, std::string_view b, size_t known 
   return most;
 }
 
+// Whether `a` sorts before `b`, given their SharedLength.
+inline bool IsBelow(std::string_view a, std::string_view b, size_t shared) {
+  if (shared == b.size()) return false;
+  return shared == a.size() || static_cast<uint8_t>(a[shared]) < static_cast<uint8_t>(b[shared]);
+}
+
 }  // namespace trifecta

@@ -6,6 +6,7 @@
 #include <cstring>
 #include <iterator>
 #include <new>
+#include <utility>
 
 #include "storage/base/item.h"
 #include "storage/base/uint128.h"
@@ -98,13 +99,7 @@ void Memtable::Fetch(const Node* node) {
 // The child whose words may include `word`: as many keys are not above it.
 unsigned Memtable::ChildFor(const Inner& inner, std::string_view word) {
   const uint64_t head = HeadOf(word, inner.skip);
-  // The keys below `begin` have lesser heads. Five halvings of 31 heads, whatever their count, so
-  // that no branch has to be foretold.
-  static_assert(kFanout - 1 == 31);
-  unsigned begin = 0;
-  for (unsigned half = kFanout / 2; half > 0; half /= 2) {
-    begin += inner.heads[begin + half - 1] < head ? half : 0;
-  }
+  unsigned begin = HeadsBelow(inner, head);
   // Mostly none has the same one.
   unsigned end = inner.children_count - 1;
   if (begin >= end || inner.heads[begin] != head) [[likely]]
@@ -170,21 +165,32 @@ const MemtableRecord* Memtable::Find(std::string_view word, uint64_t hash) const
   return leaf->records[Permutation(order).slot(position)].load(std::memory_order_acquire);
 }
 
-Memtable::Leaf* Memtable::Descend(std::string_view word, Path* path, const MemtableRecord** low,
-                                  const MemtableRecord** high) const {
-  path->clear();
-  *low = *high = nullptr;
+void Memtable::Descend(std::string_view word, const Route& route) {
+  path_.clear();
+  low_ = high_ = nullptr;
+  const size_t known_levels = route.reuses == reuses_ ? route.levels : 0;
   Node* node = root_.load(std::memory_order_relaxed);
   while (!node->is_leaf) {
     auto* inner = static_cast<Inner*>(node);
-    const unsigned child = ChildFor(*inner, word);
+    const size_t level = path_.size();
+    const bool is_known = level < known_levels && route.nodes[level] == inner;
+    const unsigned child = is_known ? route.children[level] : ChildFor(*inner, word);
     node = inner->children[child].load(std::memory_order_relaxed);
-    Fetch(node);
-    path->push_back({inner, child, *low, *high});
-    if (child > 0) *low = inner->keys[child - 1];
-    if (child + 1 < inner->children_count) *high = inner->keys[child];
+    if (!is_known) Fetch(node);
+    path_.push_back({inner, child, low_, high_});
+    if (child > 0) low_ = inner->keys[child - 1];
+    if (child + 1 < inner->children_count) high_ = inner->keys[child];
   }
-  return static_cast<Leaf*>(node);
+  leaf_ = static_cast<Leaf*>(node);
+}
+
+// Whether the word belongs at the end of the leaf of the last descent.
+bool Memtable::IsAppend(std::string_view word) const {
+  if (leaf_ == nullptr || !appending_) return false;
+  const Permutation order(leaf_->order.load(std::memory_order_relaxed));
+  const MemtableRecord* const last =
+      leaf_->records[order.slot(order.count() - 1)].load(std::memory_order_relaxed);
+  return last->word() < word && (high_ == nullptr || word < high_->word());
 }
 
 const char* Memtable::StoreValue(std::string_view value, const MemtableRecord* replaced) {
@@ -235,31 +241,15 @@ void Memtable::NoteItem(const MemtableRecord* record, const MemtableRecord* repl
   owned_items_->Append(record);
 }
 
-void Memtable::Warm(std::span<const Entry> entries, const Memtable* const* memtables) {
-  const Node* nodes[kWarmEntries];
-  const size_t count = entries.size();
-  for (size_t i = 0; i < count; ++i) {
-    nodes[i] = memtables[i]->root_.load(std::memory_order_relaxed);
-    Prefetch(&memtables[i]->FilterWord(HashBytes(entries[i].word)));
-  }
-  for (bool descending = true; descending;) {
-    descending = false;
-    for (size_t i = 0; i < count; ++i) {
-      if (nodes[i]->is_leaf) continue;
-      const auto* inner = static_cast<const Inner*>(nodes[i]);
-      nodes[i] = inner->children[ChildFor(*inner, entries[i].word)].load(std::memory_order_relaxed);
-      Fetch(nodes[i]);
-      descending = true;
-    }
-  }
-}
-
-Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older) {
-  const MemtableRecord *low, *high;
-  Leaf* leaf = Descend(entry.word, &path_, &low, &high);
+Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const Route& route) {
+  const bool is_append = IsAppend(entry.word);
+  if (!is_append) Descend(entry.word, route);
+  Leaf* const leaf = leaf_;
   const Permutation order(leaf->order.load(std::memory_order_relaxed));
-  bool equal;
-  const unsigned position = LowerBound(*leaf, order.bits(), entry.word, &equal);
+  bool equal = false;
+  const unsigned position =
+      is_append ? order.count() : LowerBound(*leaf, order.bits(), entry.word, &equal);
+  appending_ = position == order.count() && position > 0;
 
   Lookup before = older;
   int live_below = older.live();  // live words that the layers below hold of it
@@ -283,8 +273,8 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older) {
     leaf->live_changes[order.slot(position)].store(record->live_change, std::memory_order_relaxed);
     ReplaceRecord(leaf, order.slot(position), record, weight_class);
   } else {
-    SetFilter(HashBytes(entry.word));
-    Insert(leaf, position, record, path_, low, high);
+    SetFilter(route.hash);
+    Insert(position, record);
     entries_.store(entries() + 1, std::memory_order_relaxed);
     if (empty()) empty_.store(false, std::memory_order_release);
   }
@@ -293,8 +283,9 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older) {
 }
 
 void Memtable::Rebase(std::string_view word, const Lookup& older) {
-  const MemtableRecord *low, *high;
-  Leaf* leaf = Descend(word, &path_, &low, &high);
+  Descend(word, {});
+  appending_ = false;
+  Leaf* const leaf = leaf_;
   const Permutation order(leaf->order.load(std::memory_order_relaxed));
   bool equal;
   const unsigned position = LowerBound(*leaf, order.bits(), word, &equal);
@@ -316,21 +307,24 @@ void Memtable::Rebase(std::string_view word, const Lookup& older) {
   bytes_.store(arena_->bytes(), std::memory_order_relaxed);
 }
 
-void Memtable::Insert(Leaf* leaf, unsigned position, const MemtableRecord* record, const Path& path,
-                      const MemtableRecord* low, const MemtableRecord* high) {
+// Into the leaf of the last descent.
+void Memtable::Insert(unsigned position, const MemtableRecord* record) {
+  Leaf* const leaf = leaf_;
   const Permutation order(leaf->order.load(std::memory_order_relaxed));
   const unsigned count = order.count();
-  if (count == kLeafSlots) return Split(leaf, position, record, path, low, high);
+  if (count == kLeafSlots) return Split(position, record);
   leaf->heads[count].store(HeadOf(record->word(), leaf->skip), std::memory_order_relaxed);
   leaf->live_changes[count].store(record->live_change, std::memory_order_relaxed);
   leaf->tops[count].store(WeightClassOf(record->weight()), std::memory_order_relaxed);
   leaf->records[count].store(record, std::memory_order_release);
-  leaf->live_change.fetch_add(record->live_change, std::memory_order_relaxed);
+  // Not fetch_add, which would wait for all earlier stores.
+  leaf->live_change.store(leaf->live_change.load(std::memory_order_relaxed) + record->live_change,
+                          std::memory_order_relaxed);
   leaf->order.store(order.Insert(position).bits(), std::memory_order_release);
 }
 
-void Memtable::Split(Leaf* leaf, unsigned position, const MemtableRecord* record, const Path& path,
-                     const MemtableRecord* low, const MemtableRecord* high) {
+void Memtable::Split(unsigned position, const MemtableRecord* record) {
+  Leaf* const leaf = std::exchange(leaf_, nullptr);
   ReuseRetired();
   const Permutation order(leaf->order.load(std::memory_order_relaxed));
   LeafItems items;
@@ -352,9 +346,9 @@ void Memtable::Split(Leaf* leaf, unsigned position, const MemtableRecord* record
   // Words that come in order fill their leaves; others leave half of each for more.
   const unsigned left_count = position == kLeafSlots ? kLeafSlots : (kLeafSlots + 1) / 2;
   const MemtableRecord* key = items.records[left_count];
-  Leaf* left = NewLeaf(items, 0, left_count, low, key);
-  Leaf* right = NewLeaf(items, left_count, kLeafSlots + 1, key, high);
-  Replace(path, left, key, right);
+  Leaf* left = NewLeaf(items, 0, left_count, low_, key);
+  Leaf* right = NewLeaf(items, left_count, kLeafSlots + 1, key, high_);
+  Replace(path_, left, key, right);
   RetireNode(leaf);
 }
 
@@ -471,6 +465,7 @@ void Memtable::ReuseRetired() {
       free_leaves_.push_back(static_cast<Leaf*>(node));
     } else {
       free_inners_.push_back(static_cast<Inner*>(node));
+      ++reuses_;
     }
   }
   if (retired_.empty() || retired_.back().mark != 0) return;

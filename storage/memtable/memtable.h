@@ -60,11 +60,14 @@ struct MemtableRecord {
     return {stored + sizeof(uint16_t), LoadFixed<uint16_t>(stored)};
   }
   WordState state() const {
-    WordState state = VersionsAndWeight();
-    if ((flags & (kHasValue | kBlocked)) != 0) [[unlikely]] {
-      state.blocked = (flags & kBlocked) != 0;
+    WordState state = StateWithoutValue();
+    if ((flags & kHasValue) != 0) [[unlikely]]
       state.value = Value(value());
-    }
+    return state;
+  }
+  WordState StateWithoutValue() const {
+    WordState state = VersionsAndWeight();
+    state.blocked = (flags & kBlocked) != 0;
     return state;
   }
   WordState VersionsAndWeight() const {
@@ -87,6 +90,8 @@ struct MemtableRecord {
 };
 
 class Memtable {
+  struct Inner;
+
  public:
   // `expected_bytes` sizes the filter: what the memtable will hold when it is full.
   Memtable(Epoch* epoch, uint64_t expected_bytes);
@@ -102,16 +107,29 @@ class Memtable {
   // Merges the entry with what is here or, where nothing is, with `older`: what the layers below
   // hold of the word. So the newest layer that has a word has the whole state of it. One thread at
   // a time.
-  Applied Apply(const Entry& entry, const Lookup& older);
+  Applied Apply(const Entry& entry, const Lookup& older) {
+    return Apply(entry, older, {.hash = HashBytes(entry.word)});
+  }
+
+  // The way to a word's leaf at some earlier time. Apply follows it as far as it still holds.
+  struct Route {
+    static constexpr size_t kLevelsMax = 6;
+    Memtable* memtable = nullptr;
+    uint64_t hash = 0;    // of the word
+    uint64_t reuses = 0;  // the memtable's
+    uint8_t levels = 0;
+    uint8_t children[kLevelsMax] = {};
+    const Inner* nodes[kLevelsMax] = {};
+  };
+  static constexpr size_t kRoutesMax = 16;
+  // Completes the routes of 1 to kRoutesMax entries, whose `memtable` is set, and prefetches what
+  // Apply will read. By Apply's thread.
+  static void FindRoutes(std::span<const Entry> entries, std::span<Route> routes);
+  Applied Apply(const Entry& entry, const Lookup& older, const Route& route);
 
   // Says that the layers below have changed and hold `older` of `word` now: how the entry here
   // changes the count of live words follows. Does nothing where the word is not here. Like Apply.
   void Rebase(std::string_view word, const Lookup& older);
-
-  // Has the memory fetched that Apply of these entries to these memtables looks at, for all of them
-  // at once: at most kWarmEntries. By Apply's thread.
-  static void Warm(std::span<const Entry> entries, const Memtable* const* memtables);
-  static constexpr size_t kWarmEntries = 16;
 
   // The rest: any thread, inside a guard of the epoch.
 
@@ -179,8 +197,10 @@ class Memtable {
     const MemtableRecord* high;
   };
   using Path = std::vector<Step>;
+  class Router;
 
   static uint64_t HeadOf(std::string_view word, size_t skip);
+  static unsigned HeadsBelow(const Inner& inner, uint64_t head);
   static unsigned ChildFor(const Inner& inner, std::string_view word);
   static unsigned LowerBound(const Leaf& leaf, uint64_t order, std::string_view word, bool* equal);
   static uint16_t SkipFor(uint16_t skipped, const MemtableRecord* low, const MemtableRecord* high);
@@ -198,16 +218,14 @@ class Memtable {
                                    const MemtableRecord* replaced);
   void NoteItem(const MemtableRecord* record, const MemtableRecord* replaced);
   const char* StoreValue(std::string_view value, const MemtableRecord* replaced);
-  Leaf* Descend(std::string_view word, Path* path, const MemtableRecord** low,
-                const MemtableRecord** high) const;
+  void Descend(std::string_view word, const Route& route);
+  bool IsAppend(std::string_view word) const;
   // What new nodes are made of, in order (storage/memtable/memtable.cc).
   struct LeafItems;
   struct InnerItems;
   static void Fetch(const Node* node);
-  void Insert(Leaf* leaf, unsigned position, const MemtableRecord* record, const Path& path,
-              const MemtableRecord* low, const MemtableRecord* high);
-  void Split(Leaf* leaf, unsigned position, const MemtableRecord* record, const Path& path,
-             const MemtableRecord* low, const MemtableRecord* high);
+  void Insert(unsigned position, const MemtableRecord* record);
+  void Split(unsigned position, const MemtableRecord* record);
   Leaf* NewLeaf(const LeafItems& items, unsigned begin, unsigned end, const MemtableRecord* low,
                 const MemtableRecord* high);
   void Replace(const Path& path, Node* left, const MemtableRecord* key, Node* right);
@@ -235,7 +253,14 @@ class Memtable {
   alignas(kCacheLine) const std::shared_ptr<Arena> arena_ = std::make_shared<Arena>();
   std::shared_ptr<RecentItems> owned_items_;
   std::atomic<uint64_t> entries_{0}, bytes_{0}, weight_max_{0};
+  // Where the last descent ended: the way, the leaf (null after it has split), and its bounds.
   Path path_;
+  Leaf* leaf_ = nullptr;
+  const MemtableRecord* low_ = nullptr;
+  const MemtableRecord* high_ = nullptr;
+  bool appending_ = false;  // the last word was beyond all of that leaf
+  // How often an inner node was freed for reuse. Until then its address identifies its keys.
+  uint64_t reuses_ = 0;
   struct RetiredNode {
     uint64_t mark;
     Node* node;
@@ -244,6 +269,16 @@ class Memtable {
   std::vector<Leaf*> free_leaves_;
   std::vector<Inner*> free_inners_;
 };
+
+// Five halvings of 31 heads, whatever their count, so that no branch has to be predicted.
+inline unsigned Memtable::HeadsBelow(const Inner& inner, uint64_t head) {
+  static_assert(kFanout - 1 == 31);
+  unsigned below = 0;
+  for (unsigned half = kFanout / 2; half > 0; half /= 2) {
+    below += inner.heads[below + half - 1] < head ? half : 0;
+  }
+  return below;
+}
 
 template <typename IsBehind>
 void Memtable::Bisect(const IsBehind& is_behind) const {

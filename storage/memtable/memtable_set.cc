@@ -52,12 +52,6 @@ int64_t MemtableSet::LiveChange(std::string_view begin, std::string_view end) co
   return change;
 }
 
-void MemtableSet::Warm(std::span<const Entry> entries) const {
-  const Memtable* memtables[Memtable::kWarmEntries];
-  for (size_t i = 0; i < entries.size(); ++i) memtables[i] = For(entries[i].word);
-  Memtable::Warm(entries, memtables);
-}
-
 void MemtableSetCursor::Enter(size_t part) {
   if (part == part_) return;
   part_ = part;

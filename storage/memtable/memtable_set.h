@@ -23,7 +23,7 @@
 namespace trifecta::storage {
 
 // Which memtables there are is immutable; a freeze makes a new set. Owns none of them; copies are
-// cheap. Methods as of Memtable: any thread inside a guard of the epoch, but Warm.
+// cheap. Methods as of Memtable: any thread inside a guard of the epoch.
 class MemtableSet {
  public:
   struct Part {
@@ -53,7 +53,6 @@ class MemtableSet {
   uint64_t entries() const;
   uint64_t bytes() const;
   int64_t LiveChange(std::string_view begin, std::string_view end) const;
-  void Warm(std::span<const Entry> entries) const;
 
  private:
   struct State {
