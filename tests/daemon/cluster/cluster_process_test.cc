@@ -155,7 +155,11 @@ void MustStayAway(DaemonProcess* node) {
   node->Start();
   const ProcessResult ended = node->Wait();
   CHECK(ended.status == 77);
-  CHECK(Has(ended.error, "has permanently left the cluster 'trifecta'"));
+  // The Helm chart empties a volume only after this message
+  // (daemon/packaging/helm/scripts/node.sh).
+  CHECK(
+      Has(ended.error,
+          "has permanently left the cluster 'trifecta', and the other nodes hold all of its data"));
   CHECK(Has(ended.error, "start it with an empty data directory"));
 }
 

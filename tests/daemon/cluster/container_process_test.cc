@@ -1,4 +1,5 @@
 // Real daemons that read the limits of a small container from made-up cgroup files.
+#include <algorithm>
 #include <cstdint>
 #include <filesystem>
 #include <fstream>
@@ -113,6 +114,33 @@ TEST_CASE("concurrent loads of words, values and items stay within a small conta
     CHECK(ProcessFigure(*node, "VmHWM:") < kContainerKibibytes);
     CHECK(ProcessFigure(*node, "Threads:") < 80);
   }
+}
+
+// Half of the limit is left for the kernel's buffers and the page cache.
+TEST_CASE("a load of more data than a small container's memory uses at most half of that memory") {
+  const SmallContainer container;
+  const auto node = container.Start();
+  REQUIRE(node->running());
+  RawClient connection(node->port());
+  std::mt19937_64 random(1);
+  const std::string value(4'000, 'v');
+  uint64_t peak = 0;
+  for (uint64_t sent = 0; sent < kContainerKibibytes * 1024 * 5 / 4;) {
+    std::string body;
+    for (int line = 0; line < 1'000; ++line) {
+      // Nearly sorted, so that the test does not spend its time on rewriting values.
+      StrAppend(&body, R"({"word":")", ToHex(sent, 8), ToHex(random(), 8), R"(","value":")", value,
+                "\"}\n");
+    }
+    const RawAnswer response = connection.Ask(
+        "POST", "/api/v1/bulk",
+        StrCat("Content-Type: application/x-ndjson\r\nContent-Length: ", body.size(), "\r\n"),
+        body);
+    REQUIRE((response.status == 200 && Has(response.body, "\"rejected\":0")));
+    sent += body.size();
+    peak = std::max(peak, ProcessFigure(*node, "RssAnon:"));
+  }
+  CHECK(peak < kContainerKibibytes / 2);
 }
 
 }  // namespace
