@@ -18,7 +18,8 @@ using ProtocolVersion = uint8_t;  // from 1 on
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
 inline constexpr ProtocolVersion kProtocolVersion = 2;
-// The first version with named collections, values, blocks and conditional inserts.
+// The first version with named collections, values, blocks, conditional inserts and base files of
+// format 4.
 inline constexpr ProtocolVersion kCollectionsProtocol = 2;
 
 // Whether a node whose version is `node` can be in a cluster that speaks `cluster`.

@@ -187,15 +187,6 @@ bool Checkpointer::Freeze(Next choice) {
   return true;
 }
 
-// A small store gets smaller files, some ten of them: they are merged side by side, and a sorted
-// load, which adds to the last one over and over, writes less again. With files of 8 MiB from the
-// start 800,000 URLs took a third longer to load. The aim grows with the store.
-uint64_t Checkpointer::TabletBytesFor(uint64_t base_bytes) const {
-  constexpr uint64_t kBytesMin = uint64_t{1} << 20;
-  return std::clamp(base_bytes / 6, std::min(kBytesMin, options_.tablet_bytes),
-                    options_.tablet_bytes);
-}
-
 // Merges the frozen memtable into the tablets of its range, from where an earlier attempt ended.
 Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
   Memtable* const frozen = layers_->view().frozen;
@@ -225,14 +216,10 @@ Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
 
     // 2. Write their new base files. What was made of the tablets before one that fails is good,
     // and is kept.
-    // A search of items reads every file of its collection, so those are always of full size.
-    const uint64_t tablet_bytes =
-        frozen->items() != nullptr
-            ? options_.tablet_bytes
-            : TabletBytesFor(CountedBytes(now.tablets.bytes(), now.tablets.value_bytes()));
-    const MergedBatch merged = MergeBatch(
-        {options_.file_system, options_.folder, tablet_bytes, files_->next_file(), threads},
-        inputs);
+    const MergedBatch merged =
+        MergeBatch({options_.file_system, options_.folder, options_.tablet_bytes,
+                    files_->next_file(), threads, files_->encoding()},
+                   inputs);
     files_->CountWritten(merged.written_bytes);
     if (merged.inputs == 0 && !merged.status.ok()) return merged.status;
     const size_t end = begin + (now.tablets.empty() ? 0 : merged.inputs);

@@ -76,8 +76,6 @@ class Checkpointer {
 
   Status Run(Next next, unsigned threads);
   bool Freeze(Next next) TRIFECTA_REQUIRES(files_->mutex());
-  // The size at which the files of a merge are cut, where all base files have `base_bytes`.
-  uint64_t TabletBytesFor(uint64_t base_bytes) const;
   // Publishes tablets of `batch_bytes` together, or one that is larger.
   Status MergeFrozen(unsigned threads, uint64_t batch_bytes) TRIFECTA_REQUIRES(files_->mutex());
 

@@ -8,13 +8,15 @@ namespace trifecta::storage {
 // Bytes that all active memtables may hold together. While one is merged that holds 2 / (parts + 1)
 // of them, as even writes make it, both are at most twice what one memtable may hold.
 uint64_t MemtableBudget::Limit(const TabletMap& tablets, size_t parts) const {
-  // What makes a checkpoint worth it: 64 Ki entries, and a quarter of the base's, so that a word is
-  // rewritten about four times while the base doubles.
-  constexpr uint64_t kBytesMin = 16u << 20;
-  constexpr uint64_t kBytesPerEntry = 56;
+  // What makes a checkpoint worth it: the entries of half a tablet, and a quarter of the base's, so
+  // that a word is rewritten about four times while the base doubles.
+  constexpr uint64_t kBytesMin = 48u << 20;
+  // A record and its share of the tree, and its word, which takes a sixth on disk.
+  constexpr uint64_t kBytesPerEntry = 44, kWordExpansion = 6;
   constexpr uint64_t kShareOfBase = 4;
+  const uint64_t word_bytes = (tablets.bytes() - tablets.value_bytes()) * kWordExpansion;
   const uint64_t share =
-      tablets.entries() / kShareOfBase * kBytesPerEntry + tablets.value_bytes() / kShareOfBase;
+      (tablets.entries() * kBytesPerEntry + word_bytes + tablets.value_bytes()) / kShareOfBase;
   const uint64_t one = std::min(memtable_bytes_, std::max(share, kBytesMin));
   return 2 * one * (parts + 1) / (parts + 3);
 }

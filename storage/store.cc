@@ -57,6 +57,7 @@ class StoreOnDisk : public Store {
     return reads_.ShardRoots(prefix, k_factor, Deadline(deadline));
   }
   Status Checkpoint() override { return checkpointer_->MergeAll(options_.merge_threads); }
+  void AllowNewFormats() override { files_->set_encoding(Encoding::kCompact); }
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override {
     return remover_->Purge(keep);
   }
@@ -99,6 +100,7 @@ Status StoreOnDisk::Recover() {
       options_.file_system, options_.logger, options_.folder, options_.tolerate_damage);
   if (!files.ok()) return files.status();
   files_ = std::move(*files);
+  if (options_.compatible_formats) files_->set_encoding(Encoding::kCompatible);
   TRIFECTA_RETURN_IF_ERROR(Replay());
 
   checkpointer_ = std::make_unique<Checkpointer>(options_, folder_lock_.get(), files_.get(),

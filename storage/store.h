@@ -72,7 +72,7 @@ struct StoreOptions {
   // `background`.
   uint64_t reserved_bytes = 16u << 20;
   // Tablets that a checkpoint merges side by side, and the one in Close, when nobody waits for
-  // anything else; each takes some 30 MiB of memory. One: by the thread of the checkpoint.
+  // anything else; each takes about ten times tablet_bytes. One: by the thread of the checkpoint.
   unsigned merge_threads = 1;
   unsigned close_threads = 1;
   // Bounds the cached pages of items and the cached values together. More than this is not used.
@@ -83,6 +83,9 @@ struct StoreOptions {
   // refill what is lost. Their words are in StoreStats::damaged_ranges, and asking for them gives
   // kDataDamaged. False: it fails with kDataDamaged.
   bool tolerate_damage = false;
+  // Writes no base file in a format that release 0.1.0 cannot read, unless its entries need one,
+  // until Store::AllowNewFormats.
+  bool compatible_formats = false;
   // Told of the writes, as if by Observe before the first one; outlives the store.
   EntryObserver* observer = nullptr;
 };
@@ -205,6 +208,9 @@ class Store {
   // Merges everything newer than the base into it now, and waits for that. kDiskFull leaves the
   // store as it was.
   virtual Status Checkpoint() = 0;
+
+  // Ends StoreOptions::compatible_formats. Existing files are converted when they are next merged.
+  virtual void AllowNewFormats() = 0;
 
   // Removes every entry, live or deleted, that `keep` refuses, and gives back its space: for words
   // that other nodes hold now, and for deletions that nobody needs any more. Rewrites the base

@@ -168,7 +168,9 @@ RebuiltTablet RebuildTablet(const std::string& path, const storage::TabletRecord
 
   RebuiltTablet rebuilt;
   const std::span<const Entry> entries = list.Entries();
-  if (!entries.empty()) rebuilt.file = storage::BuildBaseFile(file_number, entries);
+  if (!entries.empty()) {
+    rebuilt.file = storage::BuildBaseFile(file_number, entries, storage::Encoding::kCompatible);
+  }
   if (has_gap || !list.in_order() || entries.size() != record.live + record.tombstones) {
     rebuilt.corruption = (*file)->CheckAgain();
     if (rebuilt.corruption.ok()) {

@@ -210,41 +210,36 @@ void BaseCursor::AfterBucket(uint32_t offset, uint32_t depth) {
 
 // Walks the bucket to its first entry that is not below `key`, of which the first `depth` bytes
 // lead here. An entry that shares more with the one before than that shares with the key is below
-// the key like it, and one that shares less is above: their suffixes need no look.
-bool BaseCursor::WalkBucket(uint32_t offset, uint32_t depth, std::string_view key, bool* equal) {
-  *equal = false;
+// the key like it, and one that shares less is above. Of the others, the first byte of the suffix
+// mostly decides. With `only_equal`, the cursor may stay invalid where the key is absent.
+bool BaseCursor::WalkBucket(uint32_t offset, uint32_t depth, std::string_view key, bool* equal,
+                            bool only_equal) {
+  *equal = valid_ = false;
   if (depth > 0) std::memcpy(word_, key.data(), depth);
   if (!EnterBucket(offset, depth)) return false;
-  Raw raw;
-  if (!ReadRaw(&raw) || !Take(raw)) return false;
-  size_t match = length_ < depth ? depth : SharedLength(key, word(), depth);
-  for (;;) {
-    if (match == key.size()) {
-      *equal = match == length_;
-      return true;
-    }
-    if (match<length_&& static_cast<uint8_t>(word_[match])> static_cast<uint8_t>(key[match])) {
-      return true;
-    }
-    // The current entry is below the key: on to the next that shares no more than `match`.
-    do {
-      if (bucket_.index == bucket_.count) {
-        valid_ = false;
-        return true;
-      }
-      if (!ReadRaw(&raw)) return false;
-    } while (raw.shared > match);
-    // What it shares with its neighbours before, it shares with the key.
-    if (match > raw.shared) {
-      std::memcpy(word_ + depth, key.data() + depth, raw.shared - depth);
-      length_ = std::max(length_, raw.shared);
+  // word_ holds so many bytes of the key, and the previous entry shares just those with it.
+  size_t match = depth;
+  while (bucket_.index < bucket_.count) {
+    Raw raw;
+    if (!ReadRaw(&raw)) return false;
+    if (raw.shared > match) continue;
+    if (raw.shared == match && match < key.size()) {
+      const uint8_t byte = raw.count == 0 ? 0 : file_->symbols_.FirstByte(raw.codes);
+      if (byte < static_cast<uint8_t>(key[match]) && (byte != 0 || raw.count == 0)) continue;
+      if (only_equal && byte > static_cast<uint8_t>(key[match])) break;
+    } else if (raw.shared < match && bucket_.index > 1) {
+      if (only_equal) break;
       return Take(raw);
     }
-    std::memcpy(word_ + depth, key.data() + depth, match - depth);
-    length_ = match;
     if (!Take(raw)) return false;
-    match = SharedLength(key, word(), match);
+    match = length_ < match ? match : SharedLength(key, word(), match);
+    if (length_ < match || !IsBelow(word(), key, match)) {
+      *equal = match == key.size() && match == length_;
+      return true;
+    }
   }
+  valid_ = false;
+  return true;
 }
 
 void BaseCursor::SeekInBucket(uint32_t offset, uint32_t depth, std::string_view key) {
@@ -334,7 +329,7 @@ void BaseCursor::Find(const BaseProbe& probe) {
   if (probe.state() == BaseProbe::State::kDamaged) return void(Fail(probe.fault()));
   if (probe.state() != BaseProbe::State::kAtBucket) return;
   bool equal;
-  if (WalkBucket(probe.bucket(), probe.depth(), probe.word(), &equal))
+  if (WalkBucket(probe.bucket(), probe.depth(), probe.word(), &equal, true))
     valid_ = equal && ReachValue();
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string_view>
 
 #include "storage/base/entry.h"
@@ -56,6 +57,8 @@ class BaseCursor {
   // Bytes that this word shares with the one before it, at least: what a prefix search needs to see
   // that it still matches.
   size_t shared() const { return shared_; }
+  // The codes of the rest. They point into the file, or into its entry heads.
+  std::span<const uint8_t> codes() const { return codes_; }
 
  private:
   friend class BaseFile;
@@ -108,7 +111,8 @@ class BaseCursor {
   bool ReachValue() { return bucket_.value_mask == 0 || LocateValue(); }
   bool LocateValue();
   bool DecodeNext();
-  bool WalkBucket(uint32_t offset, uint32_t depth, std::string_view key, bool* equal);
+  bool WalkBucket(uint32_t offset, uint32_t depth, std::string_view key, bool* equal,
+                  bool only_equal = false);
   void SeekPast(std::string_view key);
   bool CountBucket(uint32_t* offset, unsigned most, uint64_t* live);
   void SeekInBucket(uint32_t offset, uint32_t depth, std::string_view key);
@@ -129,6 +133,7 @@ class BaseCursor {
   uint8_t flags_ = 0;
   size_t shared_ = 0;
   size_t length_ = 0;
+  std::span<const uint8_t> codes_;
   std::string_view value_;
   char word_[kKeyBytesMax + 16];
 };

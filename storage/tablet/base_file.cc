@@ -55,7 +55,7 @@ Status BaseFile::ReadHeader() {
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (!IsKnownBaseFormat(header_.format)) {
     return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
-                             kIndexedBaseFormat));
+                             kCompactBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
@@ -82,7 +82,8 @@ Status BaseFile::ReadHeader() {
     return Damaged(0, "the values lie outside their section");
   }
   const SectionExtent& items = header_.item_index;
-  if ((items.bytes != 0) != (header_.format == kIndexedBaseFormat) ||
+  const bool compact = EncodingOf(header_.format) == Encoding::kCompact;
+  if ((!compact && (items.bytes != 0) != (header_.format == kIndexedBaseFormat)) ||
       (items.bytes != 0 && (items.offset < kBasePageBytes || items.offset > labels ||
                             items.bytes > labels - items.offset))) {
     return Damaged(0, "the item index lies outside its section");
@@ -99,6 +100,10 @@ Status BaseFile::ReadHeader() {
       SectionBytes(kBestTable) % sizeof(BestSlot) != 0) {
     return Damaged(0, "the section sizes in the header are inconsistent");
   }
+  if (compact) entry_heads_ = LoadFixed<EntryHeads>(page.data() + kEntryHeadsOffset);
+  if (!std::ranges::all_of(entry_heads_, &EntryHead::IsValid)) {
+    return Damaged(kEntryHeadsOffset, "an entry head holds more codes than fit in it");
+  }
   checked_pages_ = std::make_unique<std::atomic<uint64_t>[]>(pages / 64 + 1);
   return Status::Ok();
 }
@@ -113,8 +118,9 @@ Status BaseFile::SetUpIndex() const {
     return Damaged(checksums.offset, "checksum table checksum mismatch");
   }
   TRIFECTA_RETURN_IF_ERROR(CheckPages(header_.sections[kLabels].offset, checksums.offset));
-  Result<SymbolTable> symbols = SymbolTable::Parse(
-      {reinterpret_cast<const char*>(Section(kSymbols)), SectionBytes(kSymbols)});
+  Result<SymbolTable> symbols =
+      SymbolTable::Parse({reinterpret_cast<const char*>(Section(kSymbols)), SectionBytes(kSymbols)},
+                         EncodingOf(header_.format));
   if (!symbols.ok()) {
     return Damaged(header_.sections[kSymbols].offset, symbols.status().message());
   }

@@ -25,6 +25,7 @@
 #include "storage/base/status.h"
 #include "storage/tablet/base_format.h"
 #include "storage/tablet/double_array.h"
+#include "storage/tablet/entry_heads.h"
 #include "storage/tablet/mapped_file.h"
 #include "storage/tablet/symbol_table.h"
 
@@ -63,6 +64,9 @@ class BaseFile {
     return SetUpIndex();
   }
   bool index_in_use() const { return index_ready_.load(std::memory_order_acquire); }
+  // After UseIndex.
+  const SymbolTable& symbols() const { return symbols_; }
+  const EntryHeads& entry_heads() const { return entry_heads_; }
 
   // The item index, which is checked as a whole when first used. Empty if there are no items.
   Result<std::string_view> ItemIndexBytes() const;
@@ -121,6 +125,9 @@ class BaseFile {
   const uint8_t* data_ = nullptr;
   uint64_t bytes_ = 0;
   BaseHeader header_{};
+  // A copy, so that it stays as it was verified. Codes are read from it in blocks, like sections.
+  EntryHeads entry_heads_ = kFixedEntryHeads;
+  [[maybe_unused]] char after_entry_heads_[kSectionSlack] = {};
 
   Status unreadable_;
   mutable std::atomic<bool> damaged_{false};

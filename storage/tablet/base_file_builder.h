@@ -1,13 +1,4 @@
-// Makes a base file from entries in order: docs/internals/disk-format.md, "Base file".
-//
-// The words are cut into buckets along the trie, as a burst trie does (Heinz, Zobel, Williams,
-// 2002; Askitis, Sinha: HAT-trie, 2007): a subtree of at most 24 words is a bucket, and
-// neighbouring light subtrees of one node share one. So a lookup walks the double array along the
-// word itself, without ever stepping back, and every word of the bucket that it ends in begins with
-// the path walked.
-//
-// On the English word lists (676,000 words) a word takes 3.1 bytes: 0.5 for the array, 1 for
-// lengths, 1.5 for suffixes. Builds some 10 million words/s.
+// Builds a base file from sorted entries: docs/internals/disk-format.md, "Base file".
 #pragma once
 
 #include <cstdint>
@@ -15,8 +6,14 @@
 #include <string>
 
 #include "storage/base/entry.h"
+#include "storage/tablet/base_format.h"
+#include "storage/tablet/entry_buffer.h"
+#include "storage/tablet/entry_heads.h"
+#include "storage/tablet/symbol_encoder.h"
 
 namespace trifecta::storage {
+
+class BaseFile;
 
 struct BuiltBaseFile {
   std::string bytes;  // the whole file
@@ -26,9 +23,24 @@ struct BuiltBaseFile {
   uint32_t format = 0;
 };
 
-// `entries` are in strictly ascending order of their words and at least one; their values
-// have less than 4 GiB together. Needs about 16 bytes
-// an entry beside the result. The same entries always give the same bytes.
-BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries);
+// The symbols and entry heads of a file in Encoding::kCompact, copied for the file that replaces
+// it.
+struct Codebook {
+  explicit Codebook(const BaseFile& file);  // whose index is in use
+
+  SymbolEncoder symbols;
+  EntryWriter heads;
+  uint64_t trained_entries = 0;  // for the header of the new file
+};
+
+// `buffer` is not empty, and takes no more entries afterwards. With a `codebook`, which requires
+// Encoding::kCompact, the stored codes of the entries must be its own, and are copied. Otherwise a
+// codebook is trained, and the same entries always give the same bytes.
+BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
+                            const Codebook* codebook = nullptr);
+
+// The same for entries in strictly ascending order of their words.
+BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries,
+                            Encoding encoding = Encoding::kCompact);
 
 }  // namespace trifecta::storage

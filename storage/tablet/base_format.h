@@ -13,9 +13,21 @@ inline constexpr uint32_t kBaseFormat = 1;
 inline constexpr uint32_t kExtendedBaseFormat = 2;
 // Of a file that holds items: format 2 with an item index.
 inline constexpr uint32_t kIndexedBaseFormat = 3;
+// Of a file in Encoding::kCompact, whatever it holds.
+inline constexpr uint32_t kCompactBaseFormat = 4;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kIndexedBaseFormat;
+  return format >= kBaseFormat && format <= kCompactBaseFormat;
 }
+
+// How the words of a file are coded.
+enum class Encoding : uint8_t {
+  kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
+  kCompact,     // format 4: thousands of symbols of up to 16 bytes, and trained entry heads
+};
+constexpr Encoding EncodingOf(uint32_t format) {
+  return format == kCompactBaseFormat ? Encoding::kCompact : Encoding::kCompatible;
+}
+inline constexpr size_t kCompatibleSymbolBytesMax = 8;
 
 // A checksum covers a page, the unit in which the system reads a mapped file.
 inline constexpr size_t kBasePageBytes = 4096;
@@ -63,8 +75,12 @@ struct BaseHeader {
   SectionExtent entry_values;
   // Between the values and kLabels (storage/index/item_index.h). Zero if there are no items.
   SectionExtent item_index;
+  // In format 4: the number of entries for which the symbols and entry heads were trained.
+  uint64_t trained_entries;
 };
-static_assert(sizeof(BaseHeader) <= kBasePageBytes);
+// In format 4, where the entry heads (storage/tablet/entry_heads.h) are in the header's page.
+inline constexpr size_t kEntryHeadsOffset = 1024;
+static_assert(sizeof(BaseHeader) <= kEntryHeadsOffset);
 
 // A bucket's first byte.
 inline constexpr uint8_t kBucketCountMask = 0x1f;   // entries, less one
@@ -72,6 +88,10 @@ inline constexpr unsigned kBucketVersionShift = 5;  // two bits: VersionMode
 inline constexpr uint8_t kBucketHasFlags = 0x80;    // each entry has a flags byte
 
 inline constexpr size_t kBucketEntriesMax = 32;
+// A subtrie of at most this many words is written as one bucket.
+constexpr size_t BucketEntriesOf(Encoding encoding) {
+  return encoding == Encoding::kCompact ? kBucketEntriesMax : 24;
+}
 
 // Where the item index says that an entry is. The bucket repeats its whole path.
 constexpr uint64_t ItemPlaceOf(uint32_t bucket_offset, size_t position) {
@@ -95,9 +115,6 @@ enum class VersionMode : uint8_t {
 inline constexpr unsigned LabelKind(uint8_t label) {
   return label >= 0x80 ? 2 : label >= 'A' && label <= 'Z' ? 1 : 0;
 }
-
-// Lengths that fill their four bits go on in a varint.
-inline constexpr uint8_t kNibbleEscape = 15;
 
 // The first byte of a bucket's block of weights: this bit, and a mode. Mode 0: all weigh nothing;
 // up to 7: one weight for all, in so many bytes; from 8 on: each has its own, in four bits or,

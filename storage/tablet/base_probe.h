@@ -75,13 +75,12 @@ class BaseProbe {
 // Sees what value_ is, and has the memory behind it fetched. A prefetch of an address that is not
 // mapped does nothing, so what it is made of need not be checked yet.
 inline void BaseProbe::Arrive() {
-  constexpr unsigned kCacheLine = 64;
+  constexpr unsigned kCacheLine = 64, kBucketLines = 4;
   state_ = State::kDescends;
   if (value_.is_leaf()) {
     state_ = State::kAtBucket;
     const uint8_t* const bucket = file_->Section(kEntries) + value_.payload();
-    Prefetch(bucket);
-    Prefetch(bucket + kCacheLine);
+    for (unsigned line = 0; line < kBucketLines; ++line) Prefetch(bucket + line * kCacheLine);
   } else if (value_.is_chain()) {
     Prefetch(file_->Section(kChains) + value_.payload());
   } else {

@@ -165,9 +165,8 @@ bool BestWords::ReadList(const BaseRanking& ranking, BestList list, uint32_t bas
 
 bool BestWords::AddItem(const BaseCursor::Raw& raw) {
   if (raw.shared > kKeyBytesMax || raw.count > UINT16_MAX) return false;
-  const uint8_t* const entries = file_->Section(kEntries);
-  const auto codes = static_cast<uint32_t>(raw.count == 0 ? 0 : raw.codes - entries);
-  items_[count_++] = {codes, static_cast<uint16_t>(raw.count), static_cast<uint16_t>(raw.shared)};
+  items_[count_++] = {raw.codes, static_cast<uint16_t>(raw.count),
+                      static_cast<uint16_t>(raw.shared)};
   return true;
 }
 
@@ -187,23 +186,24 @@ bool BestWords::ReadEntries(size_t least, uint32_t* deleted) {
   return true;
 }
 
-// The same up to the first entry with a length of more than one digit: nearly all have none.
+// The same up to the first entry whose head is followed by a varint.
 void BestWords::ReadShortEntries(size_t least) {
   BaseCursor::Open& bucket = cursor_.bucket_;
-  const uint8_t* const entries = file_->Section(kEntries);
+  const EntryHeads& heads = file_->entry_heads_;
   const uint32_t depth = bucket.depth;
-  auto at = static_cast<uint32_t>(cursor_.at_ - entries);
-  const auto checked = static_cast<uint32_t>(cursor_.checked_ - entries);
+  const uint8_t* at = cursor_.at_;
+  const uint8_t* const checked = cursor_.checked_;
   Item* item = items_ + count_;
   const Item* const end = item + (bucket.count - bucket.index);
-  for (; item != end && at + kNibbleEscape <= checked; ++item) {
-    const uint32_t count = entries[at] & 15u, shared = entries[at] >> 4;
-    if (count == kNibbleEscape || shared == kNibbleEscape || depth + shared < least) break;
+  for (; item != end && checked - at > EntryHead::kCountMask; ++item) {
+    const EntryHead& head = heads[*at];
+    const uint32_t count = head.count(), shared = depth + head.shared;
+    if (head.Has(EntryHead::kSharedFollows | EntryHead::kCountFollows) || shared < least) break;
     ++at;
-    *item = {at, static_cast<uint16_t>(count), static_cast<uint16_t>(depth + shared)};
-    at += count;
+    *item = {head.CodesAt(at), static_cast<uint16_t>(count), static_cast<uint16_t>(shared)};
+    at += head.BytesInEntry(count);
   }
-  cursor_.at_ = entries + at;
+  cursor_.at_ = at;
   bucket.index = bucket.count - static_cast<unsigned>(end - item);
   count_ = static_cast<size_t>(item - items_);
 }
@@ -266,10 +266,8 @@ bool BestWords::Choose(std::string_view typed, size_t limit) {
   all_ = heaviest_.live() <= limit;
   if (heaviest_.live() == 0) return true;
   char* const word = cursor_.word_;
-  const uint8_t* const entries = file_->Section(kEntries);
   const auto decode = [&](const Item& item) -> const char* {
-    return file_->symbols_.Decode(entries + item.codes, item.count, word + item.shared,
-                                  word + kKeyBytesMax);
+    return file_->symbols_.Decode(item.codes, item.count, word + item.shared, word + kKeyBytesMax);
   };
   // 1. The first item may be what was typed, which comes first whatever it weighs.
   const char* last_end = decode(items_[0]);

@@ -67,10 +67,10 @@ class BestWords {
   }
 
  private:
-  // An entry as it is written: where its codes are among the entries, and how much of the word
+  // An entry as it is written: where its codes are, and how much of the word
   // before goes on.
   struct Item {
-    uint32_t codes;
+    const uint8_t* codes;
     uint16_t count;
     uint16_t shared;
   };

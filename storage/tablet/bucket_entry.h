@@ -24,15 +24,15 @@ inline bool BaseCursor::Varint(uint64_t* value) {
 // Reads the lengths and flags of the next entry, and steps over its codes.
 [[gnu::always_inline]] inline bool BaseCursor::ReadRaw(Raw* raw) {
   if (!Reach(at_ + 12)) return false;  // the lengths' bytes and the flags at most
-  const uint8_t lengths = *at_++;
-  raw->shared = lengths >> 4;
-  raw->count = lengths & 15;
+  const EntryHead& head = file_->entry_heads_[*at_++];
+  raw->shared = head.shared;
+  raw->count = head.count();
   uint64_t more;
-  if (raw->shared == kNibbleEscape) {
+  if (head.Has(EntryHead::kSharedFollows)) {
     if (!Varint(&more)) return false;
     raw->shared += more;
   }
-  if (raw->count == kNibbleEscape) {
+  if (head.Has(EntryHead::kCountFollows)) {
     if (!Varint(&more)) return false;
     raw->count += more;
   }
@@ -45,9 +45,10 @@ inline bool BaseCursor::Varint(uint64_t* value) {
   } else {
     raw->shared += bucket_.depth;
   }
-  raw->codes = at_;
-  if (!Reach(at_ + raw->count)) return false;
-  at_ += raw->count;
+  raw->codes = head.CodesAt(at_);
+  const uint8_t* const end = at_ + head.BytesInEntry(raw->count);
+  if (!Reach(end)) return false;
+  at_ = end;
   if (raw->flags > kTombstone) [[unlikely]] {
     if (raw->flags != (kTombstone | kBlocked)) return Fail("an entry has unknown flags");
   }
@@ -65,6 +66,7 @@ inline bool BaseCursor::Varint(uint64_t* value) {
       file_->symbols_.Decode(raw.codes, raw.count, word_ + raw.shared, word_ + kKeyBytesMax);
   if (end == nullptr) return Fail("a suffix cannot be decoded");
   shared_ = raw.shared;
+  codes_ = {raw.codes, raw.count};
   length_ = static_cast<size_t>(end - word_);
   flags_ = raw.flags;
   valid_ = true;

@@ -18,9 +18,8 @@ class DoubleArrayBuilder {
  public:
   // Takes units for a node's children, whose labels are distinct, and returns its base.
   uint32_t Place(std::span<const uint8_t> labels);
-  void SetValue(uint32_t base, uint8_t label, TrieValue value) {
-    values_[base ^ label] = value.raw();
-  }
+  // A child's unit is its parent's base XOR its label.
+  void SetValue(uint32_t unit, TrieValue value) { values_[unit] = value.raw(); }
 
   // Call once, after the last node: gives free units labels that match no node.
   void Finish();

@@ -22,7 +22,7 @@ struct Work {
 
 void MergeSome(Work* work) {
   TabletMerger merger(work->options.file_system, work->options.folder, work->options.tablet_bytes,
-                      work->options.next_file);
+                      work->options.next_file, work->options.encoding);
   while (!work->failed) {
     const size_t i = work->next++;
     if (i >= work->inputs.size()) break;

@@ -1,110 +1,96 @@
-// Compression of short strings by a table of up to 255 symbols of 1 to 8 bytes: FSST (Boncz,
-// Neumann, Leis: "FSST: Fast Random Access String Compression", VLDB 2020), written small.
+// Dictionary compression of suffixes: the decoder.
 //
-// Each string is coded by itself, so that one suffix in the middle of a base file decodes without
-// its neighbours: a code byte a symbol, or kEscape and a literal byte. Front-coded suffixes of
-// words are about 3 bytes and shrink by a third; those of paths and URLs shrink to less than half.
-// General compressors need blocks of kilobytes for that, and microseconds to get at one string.
+// A symbol is a string of 1 to 16 bytes. The most frequent symbols have codes of one byte. The
+// others are in groups of up to 256 of equal length, and have codes of two bytes: the group, and
+// the position in it. So a table of first bytes locates any symbol, and decoding never waits for
+// one symbol to find the next. kEscape precedes a literal byte.
+//
+// Without groups this is FSST (Boncz, Neumann and Leis, 2020). Each string is coded by itself, so
+// one suffix decodes without its neighbours, which a block compressor cannot do.
 #pragma once
 
 #include <array>
 #include <cstdint>
-#include <string>
+#include <cstring>
 #include <string_view>
 #include <vector>
 
 #include "storage/base/status.h"
+#include "storage/tablet/base_format.h"
 
 namespace trifecta::storage {
 
 inline constexpr uint8_t kEscape = 255;
+inline constexpr size_t kSymbolBytesMax = 16;
+inline constexpr size_t kGroupSymbolsMax = 256;
 
-// Decodes. A value of 2.3 KiB; immutable, any thread.
+// Immutable and thread-safe. Reads the symbols in place.
 class SymbolTable {
  public:
   // No symbols: every byte is escaped.
-  SymbolTable() { lengths_.fill(0); }
+  SymbolTable() = default;
 
-  // From bytes written by SymbolEncoder::Serialize; kDataDamaged when they break the format.
-  static Result<SymbolTable> Parse(std::string_view bytes);
+  // `bytes` must outlive the table and be followed by kSymbolBytesMax readable bytes.
+  static Result<SymbolTable> Parse(std::string_view bytes, Encoding encoding);
 
-  // Decodes `count` code bytes at `codes` to `out`, and returns the end of what was written; null
-  // when an escape is cut short, a code has no symbol, or more than `out_end` - `out` bytes would
-  // be written. Up to 7 bytes beyond the returned end, though none beyond `out_end` + 8, may be
-  // overwritten.
+  // For each first byte in use, the symbols that its codes stand for.
+  std::vector<std::vector<std::string_view>> symbols() const;
+  // How many of those first bytes are a whole code.
+  unsigned short_codes() const { return short_codes_; }
+
+  // Decodes `count` bytes of codes to `out`, and returns the end of the output. Returns null if a
+  // code is truncated or unassigned, or the output would pass `out_end`. May read one byte after
+  // the codes, and overwrite kSymbolBytesMax bytes after the output or `out_end`.
   char* Decode(const uint8_t* codes, size_t count, char* out, const char* out_end) const {
+    const char* const bytes = bytes_;
+    const unsigned short_codes = short_codes_;
     const uint8_t* const end = codes + count;
-    while (codes < end && out != nullptr) out = DecodeOne(&codes, end, out, out_end);
-    return out;
+    while (codes < end) {
+      out = Step(bytes, short_codes, &codes, out);
+      if (out == nullptr || out > out_end) [[unlikely]]
+        return nullptr;
+    }
+    return codes == end ? out : nullptr;
   }
-  // The same for the next symbol alone, of which there is one; steps over its codes.
+  // The same for the next code only, which must exist. Advances `codes`.
   char* DecodeOne(const uint8_t** codes, const uint8_t* codes_end, char* out,
                   const char* out_end) const {
-    const uint8_t code = *(*codes)++;
-    if (code == kEscape) [[unlikely]] {
-      if (*codes == codes_end) return nullptr;
-      *out++ = static_cast<char>(*(*codes)++);
-    } else {
-      const uint8_t length = lengths_[code];
-      if (length == 0) [[unlikely]]
-        return nullptr;
-      __builtin_memcpy(out, &symbols_[code], 8);
-      out += length;
-    }
-    return out > out_end ? nullptr : out;
+    out = Step(bytes_, short_codes_, codes, out);
+    return out == nullptr || out > out_end || *codes > codes_end ? nullptr : out;
+  }
+  // The first byte of what a code decodes to, or 0 if it is unassigned. Reads two bytes.
+  uint8_t FirstByte(const uint8_t* code) const {
+    const Group group = groups_[code[0]];
+    if (code[1] >= group.symbols) [[unlikely]]
+      return code[0] == kEscape ? code[1] : 0;
+    return static_cast<uint8_t>(bytes_[group.offset + code[1] * group.stride]);
   }
 
  private:
-  friend class SymbolEncoder;
-  std::array<uint64_t, 256> symbols_{};  // bytes of a symbol, first in the lowest bits
-  std::array<uint8_t, 256> lengths_;
-};
-
-// Trains a table on a sample and encodes with it. Not for several threads at once.
-class SymbolEncoder {
- public:
-  // Learns from strings of which about kSampleBytes are looked at. Five rounds as in the paper,
-  // some 3 ms.
-  explicit SymbolEncoder(const std::vector<std::string_view>& sample);
-
-  // Appends the codes of `text`.
-  void Encode(std::string_view text, std::string* to) const;
-
-  const SymbolTable& table() const { return table_; }
-  // u8 number of symbols, their lengths, their bytes.
-  std::string Serialize() const;
-
- private:
-  struct Symbol {
-    uint64_t bytes = 0;
-    uint8_t length = 0;
+  // What a first byte stands for. A one-byte code ignores the next byte: it accepts all 256 values,
+  // with a stride of 0.
+  struct Group {
+    uint32_t offset = 0;
+    uint16_t symbols = 0;
+    uint8_t length = 0, stride = 0;
   };
-  struct Match {
-    uint16_t code;  // below 256: a literal byte; from 256: symbol code + 256
-    uint8_t length;
-  };
-  struct Counts;
 
-  // Symbols of three and more bytes sit in a hash of their first three; one a slot, the first to
-  // come stays (a lossy perfect hash: the paper's choice, branch-free).
-  static constexpr size_t kHashSlots = 2048;
-  static size_t HashOf(uint64_t bytes) { return ((bytes & 0xffffff) * 0x9e3779b97f4a7c15u) >> 53; }
+  // Takes members by value, so that the compiler need not reload them after each write.
+  char* Step(const char* bytes, unsigned short_codes, const uint8_t** codes, char* out) const {
+    const unsigned first = (*codes)[0], second = (*codes)[1];
+    *codes += first >= short_codes ? 2 : 1;
+    const Group group = groups_[first];
+    if (second >= group.symbols) [[unlikely]] {
+      *out = static_cast<char>(second);
+      return first == kEscape ? out + 1 : nullptr;
+    }
+    std::memcpy(out, bytes + group.offset + second * group.stride, kSymbolBytesMax);
+    return out + group.length;
+  }
 
-  Match Longest(uint64_t bytes, size_t left) const;
-  void Install(const std::vector<Symbol>& symbols);
-  void CountSample(const std::vector<std::string_view>& sample, Counts* counts) const;
-  std::vector<Symbol> Best(const Counts& counts) const;
-  Symbol SymbolOf(uint16_t code) const;
-
-  size_t count_ = 0;
-  SymbolTable table_;
-  std::array<uint16_t, 256> one_byte_;  // code + 256, or the byte itself
-  std::vector<uint16_t> two_bytes_;     // 65,536: code + 256, or 0
-  struct Slot {
-    Symbol symbol;
-    uint16_t code = 0;
-  };
-  std::vector<Slot> slots_;
+  const char* bytes_ = nullptr;
+  unsigned short_codes_ = 0;
+  std::array<Group, 256> groups_{};
 };
 
 }  // namespace trifecta::storage

@@ -9,92 +9,107 @@
 #include "storage/base/file_names.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
+#include "storage/base/prefetch.h"
+#include "storage/base/word_head.h"
 #include "storage/tablet/base_cursor.h"
-#include "storage/tablet/base_file_builder.h"
 #include "storage/tablet/base_salvage.h"
 
 namespace trifecta::storage {
 namespace {
 
-// What an entry is expected to take: its lengths and share of the index, and its suffix after
-// symbol coding. Good to some 20%, which is all that cutting files needs.
-constexpr double kEntryBytes = 1.7;
-constexpr double kSuffixShrinks = 0.55;
+// What an entry is expected to take: its head and share of the trie, and its suffix after symbol
+// coding. Cutting files needs no more than a rough figure.
+constexpr double kEntryBytes = 1.5;
+constexpr double kSuffixShrinks = 0.45;
 
 double CountedBytesOf(const Tablet& tablet) {
   return static_cast<double>(CountedBytes(tablet.record.file_bytes, ValueBytesOf(tablet)));
 }
 
-// What the item index takes for an entry: its place, and about a byte per byte of text.
-double EstimateIndex(const Entry& entry) {
-  if (!IsItemBody(entry.value.bytes())) return 0;
-  const ItemView item({}, entry.value.bytes());
-  const size_t text_is_id = item.text().empty() ? TextOf(entry.word).size() : 0;
-  return static_cast<double>(10 + text_is_id + entry.value.size() - item.value().size());
+// What a value counts for. The index of an item takes its place, and about a byte per byte of text.
+double EstimateValue(std::string_view word, std::string_view value) {
+  size_t bytes = value.size();
+  if (IsItemBody(value)) {
+    const ItemView item({}, value);
+    bytes +=
+        10 + (item.text().empty() ? TextOf(word).size() : 0) + value.size() - item.value().size();
+  }
+  return static_cast<double>(bytes) / kValueDiscount;
 }
 
-// What an entry takes behind the word `before`. Weights up to 14 take half a byte, others a byte
-// for each seven bits more.
+// Weights up to 14 take half a byte, others a byte for each seven bits more.
+double EstimateKey(size_t suffix_bytes, uint64_t weight) {
+  return kEntryBytes + kSuffixShrinks * static_cast<double>(suffix_bytes) +
+         static_cast<double>(std::bit_width(weight)) * (1.0 / 7);
+}
+
+// What an entry takes after the word `before`.
 double EstimateEntry(std::string_view before, const Entry& entry) {
-  const auto suffix = static_cast<double>(entry.word.size() - SharedLength(before, entry.word));
-  const double weight = entry.weight == 0 ? 0 : std::bit_width(entry.weight) / 7.0;
-  return kEntryBytes + kSuffixShrinks * suffix + weight +
-         (static_cast<double>(entry.value.size()) + EstimateIndex(entry)) / kValueDiscount;
+  return EstimateKey(entry.word.size() - SharedLength(before, entry.word), entry.weight) +
+         EstimateValue(entry.word, entry.value.bytes());
 }
 
-uint64_t CountRange(const Memtable& memtable, std::string_view low, std::string_view end) {
-  uint64_t count = 0;
-  MemtableCursor cursor(&memtable);
-  for (cursor.Seek(low); cursor.valid() && (end.empty() || cursor.word() < end); cursor.Next()) {
-    ++count;
-  }
-  return count;
-}
-
-// What a new entry will take in the file, about: what those of the tablet take, else what the first
-// ones of the memtable promise. To look at each word would cost a fifth of a merge.
-double NewEntryBytes(const MergeInput& input) {
-  constexpr double kNewEntryBytesMin = 3 * kEntryBytes;  // a version of its own takes some
-  constexpr int kSample = 1'000;
-  if (input.tablet != nullptr) {
-    const TabletRecord& record = input.tablet->record;
-    const uint64_t entries = record.live + record.tombstones;
-    if (entries > kSample) {
-      return CountedBytesOf(*input.tablet) / static_cast<double>(entries);
-    }
-  }
-  double bytes = 0;
-  int count = 0;
-  std::string_view before;
+// Reads only the leaves of the memtable, not the records.
+std::vector<const MemtableRecord*> RecordsOf(const MergeInput& input) {
   MemtableCursor cursor(input.memtable);
-  for (cursor.Seek(input.low); cursor.valid() && count < kSample; cursor.Next(), ++count) {
-    bytes += std::max(kNewEntryBytesMin, EstimateEntry(before, {cursor.word(), cursor.state()}));
-    before = cursor.word();
+  if (!input.end.empty()) cursor.Seek(input.end);
+  const MemtableRecord* const end = cursor.valid() ? &cursor.record() : nullptr;
+  std::vector<const MemtableRecord*> records;
+  for (cursor.Seek(input.low); cursor.valid() && &cursor.record() != end; cursor.Next()) {
+    records.push_back(&cursor.record());
   }
-  return count == 0 ? kNewEntryBytesMin : bytes / count;
+  return records;
+}
+
+// What a new entry will take in the file, about: what those of the tablet take, else what a sample
+// of the records promises.
+double NewEntryBytes(const Tablet* tablet, std::span<const MemtableRecord* const> records) {
+  constexpr size_t kSample = 1'000;
+  const uint64_t entries = tablet == nullptr ? 0 : tablet->record.live + tablet->record.tombstones;
+  if (entries > kSample) return CountedBytesOf(*tablet) / static_cast<double>(entries);
+  double bytes = 0, count = 0;
+  for (size_t i = 0; i < records.size(); i += records.size() / kSample + 1, ++count) {
+    bytes += EstimateEntry(i == 0 ? "" : records[i - 1]->word(),
+                           {records[i]->word(), records[i]->state()});
+  }
+  return bytes / count;
 }
 
 }  // namespace
 
-void TabletMerger::Gather(const Entry& entry) {
-  std::string_view before;
-  if (!gathered_.empty()) {
-    before = std::string_view(bytes_).substr(gathered_.back().begin, gathered_.back().length);
-  }
-  estimate_ += EstimateEntry(before, entry);
-  gathered_.push_back(
-      {static_cast<uint32_t>(bytes_.size()), static_cast<uint32_t>(entry.word.size()), entry});
-  bytes_.append(entry.word);
+void TabletMerger::Gather(std::string_view word, const WordState& state, std::string_view value) {
+  // After so many new words in a row, the source says little about the next one.
+  constexpr size_t kFamiliarRun = 64;
+  buffer_.Add(word, state, value);
+  output_.bytes += EstimateKey(buffer_.suffix(buffer_.size() - 1).size(), state.weight);
+  if (!value.empty()) output_.bytes += EstimateValue(word, value);
+  if (++output_.new_run > kFamiliarRun) ++output_.unfamiliar;
+}
+
+void TabletMerger::GatherFromSource(const BaseCursor& cursor, const WordState& state,
+                                    std::string_view value) {
+  buffer_.Add(cursor.word(), state, value, {cursor.shared(), cursor.codes()});
+  output_.bytes += source_entry_bytes_;
+  if (!value.empty()) output_.bytes += EstimateValue(cursor.word(), value);
+  ++output_.from_source;
+  output_.new_run = 0;
+}
+
+// Null if the output needs a codebook of its own.
+const Codebook* TabletMerger::FittingCodebook() {
+  constexpr uint64_t kGrowthMax = 2, kUnfamiliarShare = 8;
+  if (!codebook_) return nullptr;
+  // Where the source is split, each output gets its share.
+  codebook_->trained_entries =
+      source_->header().trained_entries * output_.from_source / source_->entries();
+  const bool fits = buffer_.size() <= kGrowthMax * codebook_->trained_entries &&
+                    output_.unfamiliar <= buffer_.size() / kUnfamiliarShare;
+  return fits ? &*codebook_ : nullptr;
 }
 
 Status TabletMerger::Emit(std::string_view low, std::vector<TabletPtr>* made) {
-  std::vector<Entry> entries;
-  entries.reserve(gathered_.size());
-  for (const Gathered& item : gathered_) {
-    entries.emplace_back(std::string_view(bytes_).substr(item.begin, item.length), item.state);
-  }
   const uint64_t number = std::atomic_ref<uint64_t>(*next_file_)++;
-  const BuiltBaseFile built = BuildBaseFile(number, entries);
+  const BuiltBaseFile built = BuildBaseFile(number, &buffer_, encoding_, FittingCodebook());
   const std::string path = PathIn(folder_, BaseName(number));
 
   auto tablet = std::make_shared<Tablet>();
@@ -115,16 +130,22 @@ Status TabletMerger::Emit(std::string_view low, std::vector<TabletPtr>* made) {
     return status;
   }
   made->push_back(std::move(tablet));
-  bytes_.clear();
-  gathered_.clear();
-  estimate_ = 0;
+  buffer_.Clear();
+  output_ = {};
   return Status::Ok();
 }
 
-void TabletMerger::Begin() {
-  bytes_.clear();
-  gathered_.clear();
-  estimate_ = 0;
+void TabletMerger::Begin(const Tablet* source) {
+  buffer_.Clear();
+  output_ = {};
+  codebook_.reset();
+  source_ = nullptr;
+  if (source == nullptr || !source->file->UseIndex().ok() || source->file->entries() == 0) return;
+  source_ = source->file.get();
+  source_entry_bytes_ = static_cast<double>(source->record.file_bytes - ValueBytesOf(*source)) /
+                        static_cast<double>(source_->entries());
+  if (encoding_ != Encoding::kCompact || source_->header().format != kCompactBaseFormat) return;
+  if (!codebook_.emplace(*source_).heads.IsComplete()) codebook_.reset();
 }
 
 // Where to cut outputs that take `bytes` together: into parts of equal size, rather than full ones
@@ -138,7 +159,7 @@ double TabletMerger::PartBytes(double bytes) const {
 // Writes the last output; after a failure, removes those before it.
 Status TabletMerger::Finish(Status status, std::string_view low, size_t made_before,
                             std::vector<TabletPtr>* made) {
-  if (status.ok() && !gathered_.empty()) status = Emit(low, made);
+  if (status.ok() && !buffer_.empty()) status = Emit(low, made);
   if (status.ok()) return status;
   for (size_t i = made_before; i < made->size(); ++i) {
     (void)file_system_->Remove((*made)[i]->file->name());
@@ -147,53 +168,85 @@ Status TabletMerger::Finish(Status status, std::string_view low, size_t made_bef
   return status;
 }
 
+// Whether words from `word` on had better go into new files: a sorted load then writes each once.
+bool TabletMerger::CanAppend(const Tablet& tablet, std::string_view word) const {
+  if (4 * CountedBytesOf(tablet) < static_cast<double>(tablet_bytes_)) return false;
+  BaseCursor cursor(tablet.file.get());
+  cursor.Seek(word);
+  return !cursor.valid() && cursor.status().ok() && !tablet.file->damaged();
+}
+
 Status TabletMerger::Merge(const MergeInput& input, std::vector<TabletPtr>* made) {
-  Begin();
-  const size_t made_before = made->size();
-  const uint64_t newer_count = CountRange(*input.memtable, input.low, input.end);
-  if (newer_count == 0) {
-    if (input.tablet != nullptr) made->push_back(input.tablet);
+  const std::vector<const MemtableRecord*> records = RecordsOf(input);
+  const Tablet* const tablet = input.tablet.get();
+  if (records.empty()) {
+    if (tablet != nullptr) made->push_back(input.tablet);
     return Status::Ok();
   }
-  double expected = NewEntryBytes(input) * static_cast<double>(newer_count);
-  if (input.tablet != nullptr) expected += CountedBytesOf(*input.tablet);
-  const double part_bytes = PartBytes(expected);
-
-  MemtableCursor newer(input.memtable);
-  newer.Seek(input.low);
-  const auto newer_valid = [&] {
-    return newer.valid() && (input.end.empty() || newer.word() < input.end);
-  };
-  std::optional<BaseCursor> older;
-  if (input.tablet != nullptr) {
-    older.emplace(input.tablet->file.get());
-    older->Seek("");
+  if (tablet == nullptr || !CanAppend(*tablet, records.front()->word())) {
+    return MergeRecords(records, tablet, input.low, made);
   }
-  const auto older_valid = [&] { return older.has_value() && older->valid(); };
+  made->push_back(input.tablet);
+  Status status = MergeRecords(records, nullptr, records.front()->word(), made);
+  if (!status.ok()) made->pop_back();
+  return status;
+}
 
-  std::string low(input.low);
+Status TabletMerger::MergeRecords(Records records, const Tablet* tablet, std::string_view first_low,
+                                  std::vector<TabletPtr>* made) {
+  constexpr size_t kPrefetchDistance = 8, kLineBytes = 64;
+  Begin(tablet);
+  const size_t made_before = made->size();
+  const double part_bytes =
+      PartBytes(NewEntryBytes(tablet, records) * static_cast<double>(records.size()) +
+                (tablet != nullptr ? CountedBytesOf(*tablet) : 0));
+  BaseCursor older(tablet != nullptr ? tablet->file.get() : nullptr);
+  if (tablet != nullptr) older.Seek("");
+  uint64_t older_left = source_ != nullptr ? source_->entries() : 0;
+
+  std::string low(first_low);
   Status status;
-  while (status.ok() && (newer_valid() || older_valid())) {
-    const int order = !newer_valid()   ? 1
-                      : !older_valid() ? -1
-                                       : newer.word().compare(older->word());
-    if (estimate_ > part_bytes) {
-      status = Emit(low, made);
-      low = order <= 0 ? newer.word() : older->word();
+  // Ends the output before `word` if it is full, unless that would leave a small remainder.
+  const auto cut_before = [&](std::string_view word) {
+    if (output_.bytes <= part_bytes || !status.ok()) [[likely]]
+      return;
+    const bool few_left = 4 * (records.size() + older_left) < buffer_.size();
+    if (few_left && output_.bytes < 1.25 * part_bytes) return;
+    status = Emit(low, made);
+    low = word;
+  };
+  const auto take_older = [&](const WordState& state, std::string_view value) {
+    cut_before(older.word());
+    GatherFromSource(older, state, value);
+    older.Next();
+    --older_left;
+  };
+  for (; !records.empty() && status.ok(); records = records.subspan(1)) {
+    const auto* const ahead =
+        reinterpret_cast<const char*>(records[std::min(kPrefetchDistance, records.size() - 1)]);
+    for (size_t line = 0; line < 3; ++line) Prefetch(ahead + line * kLineBytes);
+    const MemtableRecord& newer = *records.front();
+    // An entry that shares more with its predecessor than that shares with the newer word is
+    // smaller too, without a comparison.
+    for (size_t match = kKeyBytesMax; older.valid();) {
+      if (older.shared() <= match) {
+        match = SharedLength(older.word(), newer.word());
+        if (!IsBelow(older.word(), newer.word(), match)) break;
+      }
+      take_older(older.StateWithoutValue(), older.value());
     }
-    if (order < 0) {
-      Gather({newer.word(), newer.state()});
-    } else if (order > 0) {
-      Gather({older->word(), older->state()});
-    } else {
+    if (older.valid() && older.word() == newer.word()) {
       // The memtable has it all already, unless the file was not readable when its entry came.
-      Gather({newer.word(), Merged(newer.state(), older->state())});
+      const WordState merged = Merged(newer.state(), older.state());
+      take_older(merged, merged.value.bytes());
+    } else {
+      cut_before(newer.word());
+      Gather(newer.word(), newer.StateWithoutValue(), newer.value());
     }
-    if (order <= 0) newer.Next();
-    if (order >= 0) older->Next();
   }
-  if (status.ok() && older.has_value()) status = older->status();
-  if (status.ok() && older.has_value()) status = input.tablet->file->CheckAgain();
+  while (older.valid() && status.ok()) take_older(older.StateWithoutValue(), older.value());
+  if (status.ok()) status = older.status();
+  if (status.ok() && tablet != nullptr) status = tablet->file->CheckAgain();
   return Finish(std::move(status), low, made_before, made);
 }
 
@@ -216,7 +269,7 @@ Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, co
 
 Status TabletMerger::Filter(std::span<const TabletPtr> tablets, const Keep& keep, double bytes,
                             std::vector<TabletPtr>* made) {
-  Begin();
+  Begin(nullptr);
   const size_t made_before = made->size();
   const double part_bytes = PartBytes(bytes);
   std::string low = tablets.front()->record.low;
@@ -226,11 +279,11 @@ Status TabletMerger::Filter(std::span<const TabletPtr> tablets, const Keep& keep
     for (cursor.Seek(""); cursor.valid() && status.ok(); cursor.Next()) {
       const Entry entry(cursor.word(), cursor.state());
       if (!keep(entry)) continue;
-      if (estimate_ > part_bytes) {
+      if (output_.bytes > part_bytes) {
         status = Emit(low, made);
         low = cursor.word();
       }
-      Gather(entry);
+      Gather(entry.word, entry, entry.value.bytes());
     }
     if (status.ok()) status = cursor.status();
     if (status.ok()) status = tablet->file->CheckAgain();
@@ -241,7 +294,7 @@ Status TabletMerger::Filter(std::span<const TabletPtr> tablets, const Keep& keep
 
 Status TabletMerger::Salvage(const Tablet& tablet, std::string_view end,
                              std::vector<TabletPtr>* made, std::vector<WordRange>* lost) {
-  Begin();
+  Begin(nullptr);
   (void)tablet.file->CheckAgain();  // what of it is damaged is what this is for
   const size_t made_before = made->size();
   // Between the words before and behind; the former is there twice then, which does no harm.
@@ -256,7 +309,7 @@ Status TabletMerger::Salvage(const Tablet& tablet, std::string_view end,
       [&](const BaseCursor& cursor) {
         end_gap(cursor.word());
         before = cursor.word();
-        Gather({cursor.word(), cursor.state()});
+        Gather(cursor.word(), cursor.StateWithoutValue(), cursor.value());
       },
       [&] { in_gap = true; });
   salvage.Run();

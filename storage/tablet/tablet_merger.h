@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,6 +14,8 @@
 #include "storage/base/file_system.h"
 #include "storage/base/status.h"
 #include "storage/memtable/memtable.h"
+#include "storage/tablet/base_file_builder.h"
+#include "storage/tablet/entry_buffer.h"
 #include "storage/tablet/tablet_map.h"
 
 namespace trifecta::storage {
@@ -32,21 +35,26 @@ struct MergeInput {
   std::string_view low, end;  // the range: from `low` on, below `end` (empty: no bound)
 };
 
-// One thread. Holds the words of one output file in memory: some 30 MiB for 4 MiB of URLs. Values
-// add up to 8 times `tablet_bytes`.
+// Not thread-safe. Holds the entries of one output file in memory, which takes 5 to 15 times
+// `tablet_bytes`, the most for short words.
+//
+// An output keeps the codebook of the tablet that it replaces, and with it the codes of most
+// suffixes, until its entries have doubled or many of them are unlike the old ones.
 class TabletMerger {
  public:
   // `tablet_bytes`: about how large an output may be; more input makes more outputs.
   // `next_file` is counted up for each file made; mergers on several threads may share it.
   TabletMerger(FileSystem* file_system, std::string folder, uint64_t tablet_bytes,
-               uint64_t* next_file)
+               uint64_t* next_file, Encoding encoding = Encoding::kCompact)
       : file_system_(file_system),
         folder_(std::move(folder)),
         tablet_bytes_(tablet_bytes),
-        next_file_(next_file) {}
+        next_file_(next_file),
+        encoding_(encoding) {}
 
   // Writes and syncs the outputs (the folder's sync is the caller's), and appends them to `made` in
-  // order, mapped; the tablet itself where the memtable has nothing of its range. On an error the
+  // order, mapped; the tablet itself where the memtable has nothing of its range, or only
+  // words beyond a well-filled one. On an error the
   // files it made are removed; `input` is as it was.
   Status Merge(const MergeInput& input, std::vector<TabletPtr>* made);
 
@@ -71,27 +79,39 @@ class TabletMerger {
   uint64_t written_bytes() const { return written_bytes_; }
 
  private:
-  struct Gathered {
-    uint32_t begin, length;
-    WordState state;
+  // The output that is being gathered.
+  struct Output {
+    double bytes = 0;        // estimated
+    size_t from_source = 0;  // entries
+    size_t new_run = 0;      // new entries since the last one of the source
+    size_t unfamiliar = 0;   // new entries far from any of the source
   };
+  using Records = std::span<const MemtableRecord* const>;
 
-  void Begin();
+  void Begin(const Tablet* source);
   double PartBytes(double bytes) const;
+  bool CanAppend(const Tablet& tablet, std::string_view word) const;
+  Status MergeRecords(Records records, const Tablet* tablet, std::string_view first_low,
+                      std::vector<TabletPtr>* made);
   Status Finish(Status status, std::string_view low, size_t made_before,
                 std::vector<TabletPtr>* made);
-  void Gather(const Entry& entry);
+  void Gather(std::string_view word, const WordState& state, std::string_view value);
+  void GatherFromSource(const BaseCursor& cursor, const WordState& state, std::string_view value);
+  const Codebook* FittingCodebook();
   Status Emit(std::string_view low, std::vector<TabletPtr>* made);
 
   FileSystem* const file_system_;
   const std::string folder_;
   const uint64_t tablet_bytes_;
   uint64_t* const next_file_;
+  const Encoding encoding_;
   uint64_t written_bytes_ = 0;
 
-  std::string bytes_;
-  std::vector<Gathered> gathered_;
-  double estimate_ = 0;  // bytes of the output so far
+  const BaseFile* source_ = nullptr;  // the file that Merge replaces
+  double source_entry_bytes_ = 0;     // its mean, without values
+  std::optional<Codebook> codebook_;  // its own, if that can be kept
+  EntryBuffer buffer_;
+  Output output_;
 };
 
 }  // namespace trifecta::storage

@@ -25,60 +25,57 @@ uint64_t HashVersion(const Version& version) {
 
 }  // namespace
 
-VersionDictionary::VersionDictionary(std::span<const Entry> entries) {
-  Distinguish(entries);
+void VersionDictionary::Finish() {
+  for (const auto& [version, count, weight_count] : distinct_) {
+    const bool is_of_entry = count > weight_count;
+    if (is_of_entry) max_time_ = std::max(max_time_, version.time);
+    if (is_of_entry || version != Version()) min_time_ = std::min(min_time_, version.time);
+  }
   Rank();
   // A version of one entry costs more in the dictionary than beside its word.
   const auto often = [&](uint32_t place) { return distinct_[place].count > 1; };
   const auto repeated = static_cast<size_t>(
       std::partition_point(ranked_.begin(), ranked_.end(), often) - ranked_.begin());
   const size_t most = std::min(std::max<size_t>(repeated, 1), kVersionDictionaryMax);
-  Take(most <= kSmall || Pays(most) ? most : kSmall);
+  ranked_.resize(std::min(most <= kSmall || Pays(most) ? most : kSmall, ranked_.size()));
+  for (uint32_t& code : codes_) {
+    if (code >= ranked_.size()) code = kNoCode;
+  }
 }
 
-void VersionDictionary::Distinguish(std::span<const Entry> entries) {
-  table_.assign(1024, kNoCode);
-  codes_.reserve(entries.size());
-  bool weights = false;
-  for (const Entry& entry : entries) {
-    Add(entry.version, &codes_);
-    weights |= HasWeightVersion(entry);
-  }
-  if (weights) {
-    for (const Entry& entry : entries) {
-      if (HasWeightVersion(entry)) {
-        Add(entry.weight_version, &weight_codes_);
-      } else {
-        weight_codes_.push_back(weight_codes_.empty() ? 0 : weight_codes_.back());
-      }
-    }
-  }
-  table_ = {};
+void VersionDictionary::Clear() {
+  distinct_.clear();
+  for (auto* column : {&table_, &places_, &weight_places_, &ranked_, &codes_}) column->clear();
+  min_time_ = UINT64_MAX;
+  max_time_ = 0;
 }
 
-// Numbers the versions as they come, by a table of twice their number that doubles.
-void VersionDictionary::Add(const Version& version, std::vector<uint32_t>* codes) {
-  const auto place_of = [&](const Version& wanted) -> uint32_t& {
+// Numbers the versions as they come, by a table of at least four times their number.
+uint32_t VersionDictionary::PlaceOf(const Version& version) {
+  const auto slot_of = [&](const Version& wanted) -> uint32_t& {
     const size_t mask = table_.size() - 1;
     size_t at = HashVersion(wanted) & mask;
     while (table_[at] != kNoCode && distinct_[table_[at]].version != wanted) at = (at + 1) & mask;
     return table_[at];
   };
-  // Neighbours often came by one write.
-  if (codes->empty() || distinct_[codes->back()].version != version) {
-    uint32_t& place = place_of(version);
-    const bool known = place != kNoCode;
-    if (!known) place = static_cast<uint32_t>(distinct_.size());
-    codes->push_back(place);
-    if (!known) distinct_.push_back({version, 0});
-  } else {
-    codes->push_back(codes->back());
+  if (4 * distinct_.size() >= table_.size()) {
+    table_.assign(std::max<size_t>(1024, 2 * table_.size()), kNoCode);
+    for (uint32_t i = 0; i < distinct_.size(); ++i) slot_of(distinct_[i].version) = i;
   }
-  ++distinct_[codes->back()].count;
-  if (2 * distinct_.size() > table_.size()) {
-    table_.assign(2 * table_.size(), kNoCode);
-    for (uint32_t i = 0; i < distinct_.size(); ++i) place_of(distinct_[i].version) = i;
+  uint32_t& place = slot_of(version);
+  if (place == kNoCode) {
+    place = static_cast<uint32_t>(distinct_.size());
+    distinct_.push_back({version, 0, 0});
   }
+  return place;
+}
+
+void VersionDictionary::AddWeightVersion(const Version& version) {
+  const uint32_t place = PlaceOf(version);
+  ++distinct_[place].count;
+  ++distinct_[place].weight_count;
+  weight_places_.resize(places_.size(), kNoCode);
+  weight_places_.back() = place;
 }
 
 void VersionDictionary::Rank() {
@@ -88,37 +85,27 @@ void VersionDictionary::Rank() {
     if (distinct_[a].count != distinct_[b].count) return distinct_[a].count > distinct_[b].count;
     return distinct_[a].version < distinct_[b].version;
   });
-  ranks_.resize(distinct_.size());
-  for (uint32_t rank = 0; rank < ranked_.size(); ++rank) ranks_[ranked_[rank]] = rank;
+  codes_.resize(distinct_.size());
+  for (uint32_t rank = 0; rank < ranked_.size(); ++rank) codes_[ranked_[rank]] = rank;
 }
 
 // Whether the `size` most frequent take less than the entries save by them.
 bool VersionDictionary::Pays(size_t size) const {
   const size_t code_bytes = (static_cast<size_t>(std::bit_width(size - 1)) + 7) / 8;
   size_t coded = 0;
-  for (size_t begin = 0; begin < codes_.size(); begin += kNeighbours) {
-    const size_t end = std::min(begin + kNeighbours, codes_.size());
+  for (size_t begin = 0; begin < places_.size(); begin += kNeighbours) {
+    const size_t end = std::min(begin + kNeighbours, places_.size());
     bool all = true;
-    for (size_t i = begin; i < end; ++i) all = all && ranks_[codes_[i]] < size;
+    for (size_t i = begin; i < end; ++i) all = all && CodeOf(i) < size;
     if (all) coded += end - begin;
   }
   return coded * (kRawBytes - code_bytes) > size * kVersionBytes;
 }
 
-void VersionDictionary::Take(size_t size) {
-  size_ = std::min(size, ranked_.size());
-  for (std::vector<uint32_t>* codes : {&codes_, &weight_codes_}) {
-    for (uint32_t& code : *codes) {
-      const uint32_t rank = ranks_[code];
-      code = rank < size_ ? rank : kNoCode;
-    }
-  }
-}
-
 std::string VersionDictionary::Serialize() const {
   std::string bytes;
-  for (size_t i = 0; i < size_; ++i) {
-    const Version& version = distinct_[ranked_[i]].version;
+  for (const uint32_t place : ranked_) {
+    const Version& version = distinct_[place].version;
     PutFixed<uint64_t>(&bytes, version.time);
     PutFixed<uint16_t>(&bytes, version.node);
   }

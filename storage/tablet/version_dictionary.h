@@ -4,29 +4,48 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <span>
 #include <string>
 #include <vector>
 
-#include "storage/tablet/base_file_builder.h"
+#include "storage/base/entry.h"
 
 namespace trifecta::storage {
 
-// Made once from all entries of a file; some 20 ns an entry.
+// Add all entries of a file, then call Finish, then read. Takes 4 bytes per entry, and about 40 per
+// distinct version.
 class VersionDictionary {
  public:
-  explicit VersionDictionary(std::span<const Entry> entries);
+  void Add(const WordState& state) {
+    // Neighbours often came by one write.
+    const bool repeats = !places_.empty() && distinct_[places_.back()].version == state.version;
+    const uint32_t place = repeats ? places_.back() : PlaceOf(state.version);
+    ++distinct_[place].count;
+    places_.push_back(place);
+    if (HasWeightVersion(state)) AddWeightVersion(state.weight_version);
+  }
+  void Finish();
+  void Clear();
 
   static constexpr uint32_t kNoCode = UINT32_MAX;
-  // The code of the version of entry i.
-  uint32_t CodeOf(size_t i) const { return codes_[i]; }
-  // The code of the version of its weight, where HasWeightVersion.
-  uint32_t WeightCodeOf(size_t i) const { return weight_codes_[i]; }
+  // The version of entry i, and its code.
+  Version VersionOf(size_t i) const { return distinct_[places_[i]].version; }
+  uint32_t CodeOf(size_t i) const { return codes_[places_[i]]; }
+
   // Whether the version of the entry's weight does not follow from the rest of its state.
-  static bool HasWeightVersion(const Entry& entry) {
-    const bool given = entry.weight != 0 || entry.tombstone;
-    return entry.weight_version != (given ? entry.version : Version());
+  static bool HasWeightVersion(const WordState& state) {
+    const bool given = state.weight != 0 || state.tombstone;
+    return state.weight_version != (given ? state.version : Version());
   }
+  bool HasWeightVersion(size_t i) const {
+    return i < weight_places_.size() && weight_places_[i] != kNoCode;
+  }
+  // Only if HasWeightVersion(i).
+  Version WeightVersionOf(size_t i) const { return distinct_[weight_places_[i]].version; }
+  uint32_t WeightCodeOf(size_t i) const { return codes_[weight_places_[i]]; }
+
+  // As in the header of a base file.
+  uint64_t min_time() const { return min_time_; }
+  uint64_t max_time() const { return max_time_; }
 
   std::string Serialize() const;
 
@@ -34,21 +53,21 @@ class VersionDictionary {
   struct Distinct {
     Version version;
     uint32_t count;
+    uint32_t weight_count;  // of those, as the version of a weight
   };
 
-  void Distinguish(std::span<const Entry> entries);
-  void Add(const Version& version, std::vector<uint32_t>* codes);
+  uint32_t PlaceOf(const Version& version);
+  void AddWeightVersion(const Version& version);
   void Rank();
   bool Pays(size_t size) const;
-  void Take(size_t size);
 
-  std::vector<Distinct> distinct_;      // in the order of their first entries
-  std::vector<uint32_t> ranked_;        // places in distinct_, the most frequent first
-  std::vector<uint32_t> ranks_;         // of each of distinct_
-  std::vector<uint32_t> codes_;         // of each entry; before Take, its place in distinct_
-  std::vector<uint32_t> weight_codes_;  // the same of weights' versions; empty: there are none
-  std::vector<uint32_t> table_;         // places in distinct_ by hash, while versions are added
-  size_t size_ = 0;
+  std::vector<Distinct> distinct_;       // in the order of their first entries
+  std::vector<uint32_t> table_;          // places in distinct_, by hash
+  std::vector<uint32_t> places_;         // in distinct_, of each entry
+  std::vector<uint32_t> weight_places_;  // up to the last entry that has a weight version
+  std::vector<uint32_t> ranked_;         // places in distinct_, the most frequent first
+  std::vector<uint32_t> codes_;          // of each of distinct_
+  uint64_t min_time_ = UINT64_MAX, max_time_ = 0;
 };
 
 }  // namespace trifecta::storage

@@ -116,7 +116,10 @@ std::pair<size_t, size_t> PartOf(const uint8_t* file, size_t size, unsigned whic
   BaseHeader header;
   if (size < kBasePageBytes) return {0, size};
   std::memcpy(&header, file, sizeof header);
-  if (which > kSectionCount) return {0, sizeof header};
+  if (which == kSectionCount + 1) return {0, sizeof header};
+  if (which > kSectionCount) {
+    return {trifecta::storage::kEntryHeadsOffset, sizeof(trifecta::storage::EntryHeads)};
+  }
   const SectionExtent& section =
       which == kSectionCount ? header.item_index : header.sections[which];
   if (section.offset >= size || section.bytes > size - section.offset || section.bytes == 0) {
@@ -139,7 +142,7 @@ extern "C" size_t LLVMFuzzerCustomMutator(uint8_t* data, size_t size, size_t max
   if (size == 0 || seed % kAnythingIn == 0) return LLVMFuzzerMutate(data, size, max_size);
   uint8_t* const file = data + 1 + KeySize(data, size);
   const auto [offset, bytes] = PartOf(file, static_cast<size_t>(data + size - file),
-                                      seed / kAnythingIn % (kSectionCount + 2));
+                                      seed / kAnythingIn % (kSectionCount + 3));
   if (bytes == 0) return size;
   const size_t left = LLVMFuzzerMutate(file + offset, bytes, bytes);
   std::memset(file + offset + left, 0, bytes - left);

@@ -74,7 +74,7 @@ test::FolderImage WriteFormat2() {
   manifest.has_log = true;
   for (const auto& [low, held] : {std::pair("", ExtendedTablet()), std::pair("t", PlainTablet())}) {
     const uint64_t number = manifest.next_file++;
-    const BuiltBaseFile built = BuildBaseFile(number, test::EntriesIn(held));
+    const BuiltBaseFile built = BuildBaseFile(number, test::EntriesIn(held), Encoding::kCompatible);
     image[BaseName(number)] = built.bytes;
     manifest.tablets.push_back({number, built.bytes.size(), built.header_crc, built.live,
                                 built.tombstones, low, built.format});

@@ -191,7 +191,8 @@ TEST_CASE("The base file of format version 1 is read, and made byte for byte") {
   const EntryMap entries = GoldenEntries();
   const auto bytes = PosixFileSystem()->ReadAll(PathIn(kGolden, BaseName(kFileNumber)));
   REQUIRE(bytes.ok());
-  const BuiltBaseFile built = BuildBaseFile(kFileNumber, test::EntriesIn(entries));
+  const BuiltBaseFile built =
+      BuildBaseFile(kFileNumber, test::EntriesIn(entries), Encoding::kCompatible);
   CHECK((built.bytes == *bytes));
 
   const auto file = BaseFile::Open(PathIn(kGolden, BaseName(kFileNumber)));
@@ -236,7 +237,8 @@ TEST_CASE("Writes the golden files anew", "[.][write-golden]") {
   FolderImage image = WriteLogStory();
   image.merge(WriteUsedAgain());
   image[ManifestName(3)] = EncodeManifest(GoldenManifest());
-  image[BaseName(kFileNumber)] = BuildBaseFile(kFileNumber, test::EntriesIn(GoldenEntries())).bytes;
+  image[BaseName(kFileNumber)] =
+      BuildBaseFile(kFileNumber, test::EntriesIn(GoldenEntries()), Encoding::kCompatible).bytes;
   REQUIRE(PosixFileSystem()->CreateFolder(kGoldenFolder).ok());
   test::WriteFolder(kGolden, image);
 

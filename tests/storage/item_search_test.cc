@@ -339,7 +339,7 @@ test::FolderImage WriteFormat3() {
   entries[ItemLead(1) + item.id] = WordState::Added({1, 1}, kWeightMax, EncodeItem(item, 86'400));
   entries[ItemLead(1) + "same"] = ItemState(1, 0, {"same", "same"});
   entries[ItemLead(1) + "gone"] = WordState::Blocked({1, 1});
-  const BuiltBaseFile built = BuildBaseFile(1, test::EntriesIn(entries));
+  const BuiltBaseFile built = BuildBaseFile(1, test::EntriesIn(entries), Encoding::kCompatible);
   Manifest manifest;
   manifest.generation = 1;
   manifest.next_file = 2;

@@ -211,7 +211,8 @@ TEST_CASE("A flipped bit of a base file is found when touched, or harmless; neve
     for (const char* word : {"a", "b", "c"})
       entries[word] = WordState::Added({1, 1}, 2, Value("value"));
   }
-  const std::string good = BuildBaseFile(7, EntriesIn(entries)).bytes;
+  const Encoding encoding = GENERATE(Encoding::kCompatible, Encoding::kCompact);
+  const std::string good = BuildBaseFile(7, EntriesIn(entries), encoding).bytes;
   const auto probes = Probes(&random, entries, 8);
   size_t undetected = 0;
   for (size_t bit = 0; bit < good.size() * 8; ++bit) {
@@ -291,7 +292,7 @@ struct Crafted {
   explicit Crafted(uint8_t flags) {
     const Entry entries[] = {
         {"trial", {5, 1}, 0}, {"triathlon", {5, 1}, 0}, {"tribe", {5, 1}, kTombstone}};
-    bytes = BuildBaseFile(7, entries).bytes;
+    bytes = BuildBaseFile(7, entries, Encoding::kCompatible).bytes;
     std::memcpy(&header, bytes.data(), sizeof header);
     const SectionExtent& extent = header.sections[kEntries];
     // Lengths, flags, two codes: the suffix "be".
@@ -316,6 +317,14 @@ TEST_CASE("A file without the zeros that readers may load behind a section is re
   entries.bytes = crafted.header.sections[kLabels].offset - entries.offset - kSectionSlack + 1;
   crafted.Seal();
   CHECK(BaseFile::FromBytes("base", crafted.bytes).status().code() == StatusCode::kDataDamaged);
+}
+
+TEST_CASE("A file with an entry head that claims more codes than it holds is refused") {
+  const Entry entries[] = {{"trial", {5, 1}, 0}};
+  std::string bytes = BuildBaseFile(7, entries).bytes;
+  StoreFixed(bytes.data() + kEntryHeadsOffset, EntryHead{0, EntryHead::kHasCodes | 3, {}});
+  REQUIRE(test::RepairChecksums(&bytes));
+  CHECK(BaseFile::FromBytes("base", bytes).status().code() == StatusCode::kDataDamaged);
 }
 
 TEST_CASE("A block is read, and Verify reports it in a file of format 1") {

@@ -49,7 +49,7 @@ Placed Place(uint64_t seed, size_t count) {
     const std::vector<uint8_t> labels(node.labels.begin(), node.labels.end());
     node.base = placed.builder.Place(labels);
     for (uint8_t label : labels) {
-      placed.builder.SetValue(node.base, label, TrieValue::Leaf(ValueOf(i, label)));
+      placed.builder.SetValue(node.base ^ label, TrieValue::Leaf(ValueOf(i, label)));
     }
     placed.nodes.push_back(node);
   }

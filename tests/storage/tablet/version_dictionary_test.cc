@@ -6,6 +6,7 @@
 #include "storage/base/coding.h"
 #include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
+#include "storage/tablet/base_file_builder.h"
 #include "storage/tablet/base_format.h"
 #include "tests/support/catch.h"
 
@@ -25,6 +26,13 @@ class Entries {
   std::vector<std::string> words_;
   std::vector<Entry> entries_;
 };
+
+VersionDictionary DictionaryOf(const Entries& entries) {
+  VersionDictionary dictionary;
+  for (const Entry& entry : entries.all()) dictionary.Add(entry);
+  dictionary.Finish();
+  return dictionary;
+}
 
 Version At(const std::string& dictionary, uint32_t code) {
   const char* at = dictionary.data() + code * kVersionBytes;
@@ -54,7 +62,7 @@ size_t Coded(const VersionDictionary& dictionary, const Entries& entries) {
 TEST_CASE("The most frequent versions come first, then the older ones; single ones stay out") {
   const Version often{9, 1}, twice{5, 2}, twice_too{5, 1}, once{1, 1};
   const Entries entries({twice, often, once, twice_too, often, twice, often, twice_too});
-  const VersionDictionary dictionary(entries.all());
+  const VersionDictionary dictionary = DictionaryOf(entries);
   const std::string bytes = dictionary.Serialize();
   REQUIRE(bytes.size() == 3 * kVersionBytes);
   CHECK(At(bytes, 0) == often);
@@ -66,7 +74,7 @@ TEST_CASE("The most frequent versions come first, then the older ones; single on
 
 TEST_CASE("Where all versions are single ones, the first is in the dictionary") {
   const Entries entries({{3, 1}, {2, 1}, {4, 1}});
-  const VersionDictionary dictionary(entries.all());
+  const VersionDictionary dictionary = DictionaryOf(entries);
   REQUIRE(dictionary.Serialize().size() == kVersionBytes);
   CHECK(dictionary.CodeOf(1) == 0);
   CHECK(Coded(dictionary, entries) == 1);
@@ -76,7 +84,7 @@ TEST_CASE("Entries of ten thousands of writes, mixed as random words are, all ha
   std::vector<Version> versions;
   for (uint64_t i = 0; i < 400'000; ++i) versions.push_back({1'000'000 + i * 7'919 % 80'000, 1});
   const Entries entries(versions);
-  const VersionDictionary dictionary(entries.all());
+  const VersionDictionary dictionary = DictionaryOf(entries);
   CHECK(Coded(dictionary, entries) == versions.size());
   CHECK(IsRight(dictionary, entries));
 
@@ -103,7 +111,7 @@ TEST_CASE("A long dictionary that single versions among its entries make useless
     versions.push_back(i % 2 == 0 ? Version{i / 2 % 20'000, 1} : Version{1'000'000 + i, 1});
   }
   const Entries entries(versions);
-  const VersionDictionary dictionary(entries.all());
+  const VersionDictionary dictionary = DictionaryOf(entries);
   CHECK(dictionary.Serialize().size() == 4096 * kVersionBytes);
   CHECK(IsRight(dictionary, entries));
 }

@@ -1,0 +1,122 @@
+// The data directory in tests/golden/format-4: it must be read, and the same entries must produce
+// the same bytes. Also when a store may write that format.
+//
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-4]"` writes it, until it is released.
+#include <algorithm>
+#include <cstdlib>
+#include <string>
+
+#include "storage/base/file_names.h"
+#include "storage/base/item.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+#include "storage/check/check.h"
+#include "storage/tablet/base_file.h"
+#include "storage/tablet/base_file_builder.h"
+#include "storage/tablet/manifest.h"
+#include "tests/support/catch.h"
+#include "tests/support/folder_image.h"
+#include "tests/support/small_store.h"
+#include "tests/support/temp_dir.h"
+
+namespace trifecta::storage {
+namespace {
+
+constexpr const char* kFormat4Directory = TRIFECTA_SOURCE "/tests/golden/format-4";
+constexpr Version kCompactAt{uint64_t{1'800'000'000'000} << 16, 1};
+
+// Enough recurring text for two-byte codes; frequent short suffixes; lengths that need varints; a
+// weight, a value, a block and an item.
+test::EntryMap CompactEntries() {
+  const auto name = [](uint64_t number) {
+    std::string text;
+    for (uint64_t rest = (number % 400 + 1) * 0x9e3779b97f4a7c15 >> 24; rest > 0; rest /= 26) {
+      text.push_back(static_cast<char>('a' + rest % 26));
+    }
+    return text;
+  };
+  test::EntryMap entries;
+  for (uint64_t i = 0; i < 4'000; ++i) {
+    const std::string url = StrCat("https://", name(i % 7), ".example/", name(i / 10), "/",
+                                   name(i * i / 3), "/", name(i * 31 + i / 400));
+    entries[url] = WordState::Added(kCompactAt, i % 50 == 0 ? i : kNoWeight);
+    if (i % 4 == 0) entries[url + "s"] = {{kCompactAt.time + 1, 2}, false};
+  }
+  entries[std::string(300, 'x') + "a"] = WordState::Added(kCompactAt, 1, Value("\"value\""));
+  entries[std::string(300, 'x') + std::string(700, '~')] = WordState::Blocked(kCompactAt);
+  entries[LeadOfWords("shop", 1) + "1"] =
+      WordState::Added(kCompactAt, 5, EncodeItem({"1", "Desk lamp"}, 0));
+  return entries;
+}
+
+test::FolderImage WriteFormat4() {
+  const test::EntryMap entries = CompactEntries();
+  const BuiltBaseFile built = BuildBaseFile(1, test::EntriesIn(entries), Encoding::kCompact);
+  Manifest manifest;
+  manifest.generation = 1;
+  manifest.next_file = 2;
+  manifest.tablets.push_back(
+      {1, built.bytes.size(), built.header_crc, built.live, built.tombstones, "", built.format});
+  return {{BaseName(1), built.bytes}, {ManifestName(1), EncodeManifest(manifest)}};
+}
+
+TEST_CASE("The files of format 4 are written byte for byte, and use all of its features") {
+  const test::FolderImage golden = test::ReadFolder(kFormat4Directory);
+  CHECK((WriteFormat4() == golden));
+  const auto file = BaseFile::FromBytes("base", golden.at(BaseName(1)));
+  REQUIRE((file.ok() && (*file)->UseIndex().ok()));
+  CHECK((*file)->header().format == kCompactBaseFormat);
+  CHECK((*file)->header().item_index.bytes > 0);
+  CHECK((*file)->symbols().symbols().size() > (*file)->symbols().short_codes());
+  CHECK(std::ranges::any_of((*file)->entry_heads(),
+                            [](const EntryHead& head) { return head.Has(EntryHead::kHasCodes); }));
+}
+
+TEST_CASE("A directory of format 4 passes the check, holds what was written and can be merged") {
+  test::EntryMap expected = CompactEntries();
+  const test::TempDir copy;
+  test::WriteFolder(copy.path(), test::ReadFolder(kFormat4Directory));
+  CheckSummary summary;
+  const auto report = [](const Fault& fault) { FAIL_CHECK(fault.path << ": " << fault.what); };
+  REQUIRE(CheckFolder(PosixFileSystem(), copy.path(), report, &summary).ok());
+  CHECK(summary.entries == expected.size());
+  const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), copy.path()));
+  CHECK(test::Difference(*test::HeldBy(*store), expected).empty());
+  const Entry added("https://m.example/", kCompactAt, false);
+  REQUIRE((store->Write({&added, 1}, {}).ok() && store->Checkpoint().ok()));
+  test::Merge(&expected, std::string(added.word), added);
+  CHECK(test::Difference(*test::HeldBy(*store), expected).empty());
+}
+
+TEST_CASE("A store writes format 1 until new formats are allowed, in checkpoints and in purges") {
+  const test::TempDir dir;
+  StoreOptions options = test::SmallStore(PosixFileSystem(), dir.path());
+  options.compatible_formats = true;
+  const auto store = test::MustOpen(options);
+  const auto newest_format_after_writing = [&](const std::string& word) {
+    const Entry entries[] = {{word, kCompactAt, false}, {"purged", kCompactAt, false}};
+    REQUIRE(store->Write(entries, {}).ok());
+    uint32_t newest = 0;
+    for (const bool purges : {false, true}) {
+      const auto keep = [](const Entry& entry) { return entry.word != "purged"; };
+      REQUIRE((purges ? store->Purge(keep) : store->Checkpoint()).ok());
+      for (const auto& [name, bytes] : test::ReadFolder(dir.path())) {
+        if (!name.starts_with("base-")) continue;
+        newest = std::max(newest, LoadFixed<BaseHeader>(bytes.data()).format);
+      }
+    }
+    return newest;
+  };
+  CHECK(newest_format_after_writing("second") == kBaseFormat);
+  store->AllowNewFormats();
+  CHECK(newest_format_after_writing("first") == kCompactBaseFormat);
+}
+
+TEST_CASE("Writes the golden files of format 4", "[.][write-golden-4]") {
+  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
+  REQUIRE(PosixFileSystem()->CreateFolder(kFormat4Directory).ok());
+  test::WriteFolder(kFormat4Directory, WriteFormat4());
+}
+
+}  // namespace
+}  // namespace trifecta::storage
