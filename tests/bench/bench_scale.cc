@@ -1,237 +1,199 @@
-// One node as it grows: URLs made from their number go in through `trifecta load`, and at each size
-// rate, bytes a word, memory and latencies are measured.
+// How costs grow with the size of the data: docs/benchmarks.md, "Scale".
 #include <algorithm>
 #include <cstdio>
 #include <exception>
-#include <string_view>
-#include <thread>
+#include <fstream>
+#include <memory>
 
-#include "net/url.h"
+#include "storage/base/text.h"
 #include "tests/bench/common/die.h"
 #include "tests/bench/common/flags.h"
-#include "tests/bench/common/load_generator.h"
 #include "tests/bench/common/measure.h"
-#include "tests/bench/common/random_words.h"
-#include "tests/bench/common/store_writer.h"
 #include "tests/bench/common/svg_plot.h"
-#include "tests/bench/common/table.h"
-#include "tests/bench/common/word_list.h"
-#include "tests/bench/common/work_folder.h"
-#include "tests/support/daemon_process.h"
-#include "tests/support/raw_client.h"
+#include "tests/bench/common/target_table.h"
+#include "tests/bench/common/tool_load.h"
+#include "tests/bench/growing_engine.h"
+#include "tests/bench/growing_node.h"
+#include "tests/bench/http_workloads.h"
 
 namespace trifecta::bench {
 namespace {
 
 constexpr char kUsage[] = R"(usage: bench_scale [FLAGS]
 
-  --keys N     the largest size; 1, 10, 50 and 100 million up to it, and itself (100m)
-  --seconds N  of each measurement over time (3)
-  --svg FILE   where the plot goes (scale.svg beside the programs' folder)
-  --dir DIR    a folder on the disk to measure (the cache folder of the data sets)
-  --quick      20,000 and 100,000 words, one second each: shows that it works, not how fast
+  --parts NAMES   some of these (all):
+                    node     one node, loaded through the CLI to N, 10 N and 100/3 N URLs
+                    engines  Trifecta's engine and RocksDB, in process, with 10 N URLs
+                    order    a load of N URLs through the CLI, sorted and in random order
+                    search   the search-box query on all phrases and on a tenth of them
+  --keys N        the smallest size (3m)
+  --keys-max N    leave out larger sizes of the part `node` (100m)
+  --phrases FILE  of the part `search` (`phrases`)
+  --rounds N      of the parts `order` and `search` (3)
+  --svg FILE      where the plot goes (scale.svg beside the programs' directory)
+  --dir DIR       a directory on the disk to measure (the data set cache)
+  --quick         30,000 keys and short rounds: a smoke test, not a measurement
 
-The words are https:// URLs of about 60 bytes in random order. Loading is one `trifecta load -`, its
-start and end included. Lookups and prefixes: in process, through the store's face, on the folder
-that the daemon left; searches: over HTTP, 10 results, 4 clients.
+docs/benchmarks.md, "Scale", explains the method. "NO" marks a missed target.
 )";
 
-constexpr size_t kPieceBytes = 256 * 1024;
-constexpr size_t kQueries = 200'000;
-constexpr size_t kClients = 4;
-constexpr size_t kCompletions = 10;
-constexpr std::chrono::hours kLoadPatience{12};
+constexpr uint64_t kQuickKeys = 30'000;
 
-struct ScaleFigures {
-  double words = 0;
-  double load_rate = 0;       // of the words new at this size
-  double stop_seconds = 0;    // until everything was checkpointed
-  double bytes_per_word = 0;  // of the folder after the stop
-  double open_ms = 0;         // in process
-  double get_ns = 0, prefix_us = 0;
-  double memory_mib = 0;  // anonymous, of the daemon that answers the searches
-  double search_p50_ms = 0, search_p99_ms = 0;
+struct NodeColumn {
+  const char* title;
+  double NodeFigures::*value;
+  int decimals;
+  bool plotted;
 };
 
-// One of the words loaded so far, drawn by the number of the query.
-std::string QueriedWord(uint64_t query, uint64_t words) {
-  std::string word;
-  RandomUrl(Scatter(query) % words, &word);
-  return word;
-}
+constexpr NodeColumn kNodeColumns[] = {
+    {"Load, keys/s", &NodeFigures::load_rate, 0, true},
+    {"CPU per key, µs", &NodeFigures::cpu_us, 2, true},
+    {"Peak memory, MiB", &NodeFigures::peak_mib, 0, true},
+    {"Bytes per key", &NodeFigures::bytes_per_key, 2, true},
+    {"Stop, s", &NodeFigures::stop_seconds, 1, false},
+    {"Ready, ms", &NodeFigures::ready_ms, 0, true},
+    {"Search p50, ms", &NodeFigures::search_p50_ms, 3, true},
+    {"Search p99, ms", &NodeFigures::search_p99_ms, 3, false},
+};
 
-class Scale {
+class ScaleRun {
  public:
-  Scale(const WorkFolder& folder, double seconds)
-      : seconds_(seconds), daemon_(test::DaemonProcessOptions{folder.Fresh("daemon"), {}, {}}) {
-    if (!daemon_.running()) Die("the daemon did not start: " + daemon_.Wait().error);
+  explicit ScaleRun(const Flags& flags)
+      : flags_(flags),
+        quick_(flags.Has("quick")),
+        keys_(flags.Number("keys", quick_ ? kQuickKeys : 3'000'000)),
+        rounds_(std::max<uint64_t>(1, flags.Number("rounds", quick_ ? 1 : 3))),
+        seconds_(quick_ ? 0.2 : 1),
+        urls_(quick_ ? kQuickKeys : 0),
+        work_(flags.Text("dir", ""), "run-scale") {
+    if (keys_ == 0 || keys_ > urls_.size() / 100 * 3) {
+      Die(StrCat("invalid --keys: it must be 1 to ", urls_.size() / 100 * 3));
+    }
   }
 
-  // Loads up to so many words, and measures.
-  ScaleFigures Grow(uint64_t words) {
-    ScaleFigures figures;
-    figures.words = static_cast<double>(words);
-    Load(words, &figures);
-    Stop(&figures);
-    ReadInProcess(&figures);
-    daemon_.Start();
-    if (!daemon_.running()) Die("the daemon did not start again: " + daemon_.Wait().error);
-    Search(&figures);
-    return figures;
+  void Node() {
+    GrowingNode node(urls_, work_, 2 * seconds_);
+    std::vector<NodeFigures> all = {node.Grow(keys_)};
+    for (const uint64_t keys : {10 * keys_, 100 * keys_ / 3}) {
+      if (keys <= flags_.Number("keys-max", 100'000'000)) all.push_back(node.Grow(keys));
+    }
+    PrintAndPlot(all);
+    for (size_t i = 1; i < all.size(); ++i) {
+      const std::string sizes = Figure(all[i].keys) + " / " + Figure(all[0].keys) + " URLs";
+      targets_.AtMost("CPU per key: " + sizes, all[i].cpu_us / all[0].cpu_us, i == 1 ? 1.1 : 1.3);
+      if (i == 1) targets_.AtMost("Time to ready: " + sizes, all[i].ready_ms / all[0].ready_ms, 3);
+    }
   }
+
+  void InProcess() {
+    Table table({"Engine", "URLs", "Load, keys/s", "CPU per key, µs", "Peak memory, MiB",
+                 "Bytes per key", "Hit, ns", "Completion, µs"});
+    for (const NamedEngine& engine : Engines()) {
+      if (engine.name != "trifecta" && engine.name != "rocksdb") continue;
+      const GrownFigures got = MeasureGrownEngine(engine, urls_, 10 * keys_, work_);
+      table.Add({engine.title, Figure(static_cast<double>(10 * keys_)), Figure(got.load_rate),
+                 Figure(got.cpu_us, 2), Figure(got.peak_mib), Figure(got.bytes_per_key, 2),
+                 Figure(got.hit_ns), Figure(got.completion_us, 2)});
+    }
+    table.Print();
+  }
+
+  void Order() {
+    const PackedWords packed = urls_.Range(0, keys_);
+    std::vector<std::string_view> urls = packed.Slice(0, keys_);
+    const std::string random = WriteLines("random.txt", urls);
+    std::ranges::sort(urls);
+    const std::string sorted = WriteLines("sorted.txt", urls);
+    const auto seconds = [&](const std::string& file) {
+      return LoadedCluster(test::DaemonProgram(), 1, file, work_, "order").load_seconds();
+    };
+    std::vector<double> ratios;
+    for (size_t round = 0; round < rounds_; ++round) {
+      ratios.push_back(seconds(sorted) / seconds(random));
+    }
+    targets_.AtLeast("`trifecta load`, rate: random order / sorted", Median(ratios), 0.7);
+  }
+
+  void Search() {
+    const std::string file = DataSetFile(flags_.Text("phrases", "phrases"));
+    const PhraseList many(file, quick_ ? kQuickKeys : 0), few(file, many.size() / 10);
+    const PhraseSampler many_sampler(many), few_sampler(few);
+    const LoadedCluster large(test::DaemonProgram(), 1, PhrasesFile(many, work_), work_, "large");
+    const LoadedCluster small(test::DaemonProgram(), 1, PhrasesFile(few, work_), work_, "small");
+    WorkloadClient on_large(kWorkloads[0], large, 1, true, many, many_sampler);
+    WorkloadClient on_small(kWorkloads[0], small, 1, true, few, few_sampler);
+    on_large.Run(seconds_);
+    on_small.Run(seconds_);
+    std::vector<double> ratios;
+    for (size_t round = 0; round < rounds_; ++round) {
+      ratios.push_back(on_small.Run(seconds_).rate / on_large.Run(seconds_).rate);
+    }
+    targets_.AtMost(StrCat("Search-box query, time: ", Figure(static_cast<double>(many.size())),
+                           " / ", Figure(static_cast<double>(few.size())), " phrases"),
+                    Median(ratios), 2);
+  }
+
+  void PrintTargets() const { targets_.Print(); }
 
  private:
-  void Load(uint64_t words, ScaleFigures* figures) {
-    test::ProcessOptions options;
-    options.command = {TRIFECTA_BIN "/trifecta",
-                       "--config",
-                       "/dev/null",
-                       "--node",
-                       daemon_.address(),
-                       "load",
-                       "--progress",
-                       "none",
-                       "-"};
-    options.keep_input_open = true;
-    const auto added = static_cast<double>(words - loaded_);
-    const Timer timer;
-    test::Process load(options);
-    std::string piece, word;
-    for (; loaded_ < words; ++loaded_) {
-      RandomUrl(loaded_, &word);
-      piece.append(word).push_back('\n');
-      if (piece.size() < kPieceBytes) continue;
-      if (!load.WriteInput(piece)) break;
-      piece.clear();
+  std::string WriteLines(const std::string& name, const std::vector<std::string_view>& lines) {
+    std::string path = work_.path() + "/" + name;
+    std::ofstream file(path);
+    for (const std::string_view line : lines) file << line << '\n';
+    if (!file.flush()) Die("cannot write " + path);
+    return path;
+  }
+
+  void PrintAndPlot(const std::vector<NodeFigures>& all) const {
+    std::vector<std::string> header = {"URLs"};
+    std::vector<Chart> charts;
+    for (const NodeColumn& column : kNodeColumns) {
+      header.emplace_back(column.title);
+      if (!column.plotted) continue;
+      charts.push_back({column.title, {}});
+      for (const NodeFigures& figures : all) charts.back().values.push_back(figures.*column.value);
     }
-    load.WriteInput(piece);
-    load.CloseInput();
-    const test::ProcessResult result = load.Wait(kLoadPatience);
-    if (result.status != 0) Die("trifecta load failed: " + result.error);
-    figures->load_rate = added / timer.Seconds();
-  }
-
-  void Stop(ScaleFigures* figures) {
-    const Timer timer;
-    daemon_.process().Signal(SIGTERM);
-    if (daemon_.process().Wait(kLoadPatience).status != 0) Die("the daemon did not stop cleanly");
-    figures->stop_seconds = timer.Seconds();
-    figures->bytes_per_word =
-        static_cast<double>(SizeOfFolder(daemon_.data_dir()).bytes) / figures->words;
-  }
-
-  void ReadInProcess(ScaleFigures* figures) {
-    const auto words = static_cast<uint64_t>(figures->words);
-    PackedWords queries;
-    for (uint64_t i = 0; i < kQueries; ++i) queries.Add(QueriedWord(i, words));
-    const Timer open;
-    const auto store = OpenStore(daemon_.data_dir());
-    figures->open_ms = open.Milliseconds();
-    if (store->Stats().words != words) Die("the store does not hold the words that were loaded");
-    Lookups(*store, queries);  // brings in the pages
-    figures->get_ns = Lookups(*store, queries);
-    figures->prefix_us = Prefixes(*store, queries) / 1e3;
-  }
-
-  // Nanoseconds a lookup.
-  static double Lookups(const storage::Store& store, const PackedWords& queries) {
-    const Timer timer;
-    for (size_t i = 0; i < queries.size(); ++i) {
-      if (!Must(store.Get(queries[i])).live()) Die("a word is missing");
+    Table table(header);
+    std::vector<double> sizes;
+    for (const NodeFigures& figures : all) {
+      sizes.push_back(figures.keys);
+      std::vector<std::string> row = {Figure(figures.keys)};
+      for (const NodeColumn& column : kNodeColumns) {
+        row.push_back(Figure(figures.*column.value, column.decimals));
+      }
+      table.Add(row);
     }
-    return timer.Seconds() * 1e9 / static_cast<double>(queries.size());
+    table.Print();
+    const std::string path = flags_.Text("svg", TRIFECTA_BIN "/../scale.svg");
+    WriteSvg(path, "One node, by the number of URLs", sizes, charts);
+    std::printf("plot: %s\n\n", path.c_str());
   }
 
-  static double Prefixes(const storage::Store& store, const PackedWords& queries) {
-    storage::Page page;
-    storage::SearchOptions options;
-    options.limit = kCompletions;
-    const Timer timer;
-    for (size_t i = 0; i < queries.size(); ++i) {
-      options.prefix = queries[i].substr(0, queries[i].size() / 2);
-      Must(store.Search(options, &page));
-    }
-    return timer.Seconds() * 1e9 / static_cast<double>(queries.size());
-  }
-
-  void Search(ScaleFigures* figures) {
-    const auto words = static_cast<uint64_t>(figures->words);
-    uint64_t query = 0;
-    LoadPlan plan{daemon_.port(), kClients, seconds_ / 3, {}, [&](std::string* text) {
-                    const std::string word = QueriedWord(++query, words);
-                    const std::string_view half = std::string_view(word).substr(0, word.size() / 2);
-                    AppendGet("/search?q=" + net::PercentEncode(half), text);
-                  }};
-    GenerateLoad(plan);
-    plan.seconds = seconds_;
-    const LoadResult result = GenerateLoad(plan);
-    if (result.failures > 0) Die("a search failed: " + result.first_failure);
-    figures->search_p50_ms = result.latencies.Percentile(0.5) / 1e6;
-    figures->search_p99_ms = result.latencies.Percentile(0.99) / 1e6;
-    figures->memory_mib = static_cast<double>(AnonymousBytes(daemon_.process().pid())) / 0x1p20;
-  }
-
+  const Flags& flags_;
+  const bool quick_;
+  const uint64_t keys_, rounds_;
   const double seconds_;
-  test::DaemonProcess daemon_;
-  uint64_t loaded_ = 0;
+  const HostUrls urls_;
+  const WorkFolder work_;
+  TargetTable targets_;
 };
 
-std::vector<uint64_t> Sizes(uint64_t words_max, bool quick) {
-  std::vector<uint64_t> sizes = {1'000'000, 10'000'000, 50'000'000, 100'000'000};
-  if (quick) sizes = {20'000};
-  std::erase_if(sizes, [&](uint64_t size) { return size >= words_max; });
-  sizes.push_back(words_max);
-  return sizes;
-}
-
-void Plot(const std::string& path, const std::vector<ScaleFigures>& all) {
-  const struct {
-    const char* title;
-    double ScaleFigures::*value;
-    double unit;
-  } panels[] = {{"load, thousand words/s", &ScaleFigures::load_rate, 1e3},
-                {"bytes/word on disk", &ScaleFigures::bytes_per_word, 1},
-                {"lookup in process, ns", &ScaleFigures::get_ns, 1},
-                {"first 10 of a prefix, us", &ScaleFigures::prefix_us, 1},
-                {"search over HTTP, p99 ms", &ScaleFigures::search_p99_ms, 1},
-                {"anonymous memory, MiB", &ScaleFigures::memory_mib, 1}};
-  std::vector<double> words;
-  for (const ScaleFigures& figures : all) words.push_back(figures.words);
-  std::vector<Chart> charts;
-  for (const auto& panel : panels) {
-    charts.push_back({panel.title, {}});
-    for (const ScaleFigures& figures : all) {
-      charts.back().values.push_back(figures.*panel.value / panel.unit);
-    }
+void Run(const Flags& flags) {
+  const std::map<std::string, void (ScaleRun::*)()> known = {{"node", &ScaleRun::Node},
+                                                             {"engines", &ScaleRun::InProcess},
+                                                             {"order", &ScaleRun::Order},
+                                                             {"search", &ScaleRun::Search}};
+  const std::vector<std::string> parts = flags.List("parts", "engines,node,order,search");
+  for (const std::string& part : parts) {
+    if (!known.contains(part)) Die("invalid --parts: '" + part + "' is unknown; see --help");
   }
-  WriteSvg(path, "Trifecta, one node, by the number of words", words, charts);
-  std::printf("plot: %s\n", path.c_str());
-}
-
-int Main(int argc, char** argv) {
-  const Flags flags(argc, argv, kUsage);
-  const bool quick = flags.Has("quick");
-  const uint64_t words_max = flags.Number("keys", quick ? 100'000 : 100'000'000);
-  const WorkFolder folder(flags.Text("dir", ""), "run-scale");
-  Scale scale(folder, static_cast<double>(flags.Number("seconds", quick ? 1 : 3)));
-  std::printf("\none node as it grows, %u cores shared with loader and clients\n",
-              std::thread::hardware_concurrency());
-  std::vector<ScaleFigures> all;
-  Table table({"words", "load words/s", "bytes/word", "open ms", "get ns", "prefix-10 us",
-               "search p50 ms", "p99 ms", "memory MiB", "stop s"});
-  for (const uint64_t words : Sizes(words_max, quick)) {
-    const ScaleFigures got = scale.Grow(words);
-    all.push_back(got);
-    table.Add({Figure(got.words), Figure(got.load_rate), Figure(got.bytes_per_word, 2),
-               Figure(got.open_ms, 1), Figure(got.get_ns), Figure(got.prefix_us, 2),
-               Figure(got.search_p50_ms, 3), Figure(got.search_p99_ms, 3),
-               Figure(got.memory_mib, 1), Figure(got.stop_seconds, 1)});
-    std::printf("%s words done\n", Figure(got.words).c_str());
+  ScaleRun run(flags);
+  for (const std::string& part : parts) {
+    (run.*known.at(part))();
     std::fflush(stdout);
   }
-  table.Print();
-  Plot(flags.Text("svg", TRIFECTA_BIN "/../scale.svg"), all);
-  return 0;
+  run.PrintTargets();
 }
 
 }  // namespace
@@ -239,7 +201,7 @@ int Main(int argc, char** argv) {
 
 int main(int argc, char** argv) {
   try {
-    return trifecta::bench::Main(argc, argv);
+    trifecta::bench::Run(trifecta::bench::Flags(argc, argv, trifecta::bench::kUsage));
   } catch (const std::exception& fault) {  // of tests/support
     trifecta::bench::Die(fault.what());
   }

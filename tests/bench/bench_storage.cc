@@ -1,5 +1,7 @@
 // Our store beside the stores that Debian packages: the same words, one run, one table a data set.
+#include <algorithm>
 #include <cstdio>
+#include <filesystem>
 #include <map>
 #include <thread>
 
@@ -7,6 +9,7 @@
 #include "tests/bench/common/flags.h"
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/table.h"
+#include "tests/bench/common/target_table.h"
 #include "tests/bench/engine_run.h"
 
 namespace trifecta::bench {
@@ -88,6 +91,58 @@ void PrintTable(const std::vector<NamedEngine>& engines, const Rounds& rounds) {
   table.Print();
 }
 
+// Trifecta's figure as a multiple of a peer's, on one of the data sets.
+struct Target {
+  const char* set;
+  const char* title;
+  double EngineFigures::*value;
+  const char* peer;
+  double ratio;
+};
+
+constexpr double kReadTime = 1 / 1.5;
+constexpr Target kTargets[] = {
+    {"words", "Bytes per word", &EngineFigures::bytes_per_key, "marisa", 1},
+    {"words", "Sorted load", &EngineFigures::load_sorted, "lmdb", 0.8},
+    {"words", "Hit time", &EngineFigures::hit_ns, "lmdb", kReadTime},
+    {"words", "Completion time", &EngineFigures::prefix_us, "lmdb", kReadTime},
+    {"paths", "Bytes per word", &EngineFigures::bytes_per_key, "marisa", 1},
+    {"paths", "Sorted load", &EngineFigures::load_sorted, "leveldb", 1.5},
+    {"paths", "Random load", &EngineFigures::load_shuffled, "leveldb", 2},
+    {"paths", "Hit time", &EngineFigures::hit_ns, "leveldb", kReadTime},
+    {"paths", "Completion time", &EngineFigures::prefix_us, "leveldb", kReadTime},
+    {"urls", "Bytes per word", &EngineFigures::bytes_per_key, "marisa", 1.3},
+    {"urls", "Sorted load", &EngineFigures::load_sorted, "leveldb", 1.5},
+    {"urls", "Random load", &EngineFigures::load_shuffled, "leveldb", 2},
+    {"urls", "Hit time", &EngineFigures::hit_ns, "leveldb", kReadTime},
+    {"urls", "Completion time", &EngineFigures::prefix_us, "leveldb", kReadTime},
+};
+
+// The median of the ratios within each round. `set` is the name or the file of a data set.
+void PrintTargets(const std::string& set, const std::vector<NamedEngine>& engines,
+                  const Rounds& rounds) {
+  const std::string name = std::filesystem::path(set).filename();
+  TargetTable table;
+  for (const Target& target : kTargets) {
+    const auto ours = rounds.find("trifecta"), theirs = rounds.find(target.peer);
+    if (name.find(target.set) == std::string::npos || ours == rounds.end() ||
+        theirs == rounds.end()) {
+      continue;
+    }
+    std::vector<double> ratios;
+    for (size_t i = 0; i < std::min(ours->second.size(), theirs->second.size()); ++i) {
+      ratios.push_back(ours->second[i].*target.value / theirs->second[i].*target.value);
+    }
+    const std::string title = std::string(target.title) + " / " +
+                              std::ranges::find(engines, target.peer, &NamedEngine::name)->title;
+    const bool is_rate = target.value == &EngineFigures::load_sorted ||
+                         target.value == &EngineFigures::load_shuffled;
+    (table.*(is_rate ? &TargetTable::AtLeast : &TargetTable::AtMost))(title, Median(ratios),
+                                                                      target.ratio);
+  }
+  table.Print();
+}
+
 Workload MakeWorkload(const WordList& list, size_t queries, double seconds_max) {
   Workload work{&list, {}, Shuffled(list, kSeed), DrawQueries(list, queries, kSeed), seconds_max};
   for (const std::string_view word : list.words()) work.sorted.Add(word);
@@ -121,6 +176,7 @@ bool RunSet(const std::string& set, const Flags& flags) {
     }
   }
   PrintTable(engines, rounds);
+  PrintTargets(set, engines, rounds);
   return ok;
 }
 

@@ -4,8 +4,9 @@
 # in ${XDG_CACHE_HOME:-~/.cache}/trifecta-bench and made once.
 #
 #   datasets.sh words          wamerican-huge, wamerican-insane, wbritish-insane: 676 thousand
-#   datasets.sh paths [COUNT]  file paths from the Contents of the archive (5 million)
-#   datasets.sh urls [COUNT]   https://www.example.com/ before the paths
+#   datasets.sh paths [COUNT]  file paths from the Contents of the archive (3 million)
+#   datasets.sh hosts          200 random host names under .example, as https://HOST/
+#   datasets.sh urls [COUNT]   the paths, each under a random one of the hosts
 #   datasets.sh codes [COUNT]  random base62 of 7 characters from a fixed seed (3 million)
 # Three more have lines of two columns with a TAB between:
 #   datasets.sh phrases [COUNT]  phrases of 1 to 4 words from the descriptions of Debian's packages,
@@ -64,6 +65,20 @@ paths() {
     # Of every stretch of 10,000 lines the first part, as large as is asked for.
     BEGIN { part = all > count ? 10000 * count / all : 10000 }
     (NR - 1) % 10000 < part && printed < count { print; ++printed }' "$all"
+}
+
+hosts() {
+  perl -e '
+    srand(20240602);
+    my %seen;
+    $seen{join "", map { ("a" .. "z")[rand 26] } 1 .. 4 + rand 8} = 1 while keys %seen < 200;
+    print "https://$_.example/\n" for keys %seen' | sort
+}
+
+urls() {
+  paths "$1" | HOSTS=$(hosts) perl -pe '
+    BEGIN { srand(20240603); @hosts = split " ", $ENV{HOSTS} }
+    $_ = $hosts[rand @hosts] . $_' | sort -S 1G -T "$cache"
 }
 
 # Prints COUNT codes. Perl, because its generator is the same on every machine.
@@ -182,22 +197,18 @@ cities() {
 
 name=${1:-}
 case $name in
-  words | counts | misspelt | packages | cities) count=all ;;
-  paths | urls) count=${2:-5000000} ;;
-  phrases | codes) count=${2:-3000000} ;;
-  *) die "usage: datasets.sh words|paths|urls|codes|phrases|counts|misspelt|packages|cities [COUNT]" ;;
+  words | hosts | counts | misspelt | packages | cities) count=all ;;
+  paths | urls | phrases | codes) count=${2:-3000000} ;;
+  *) die "usage: datasets.sh words|paths|hosts|urls|codes|phrases|counts|misspelt|packages|cities [COUNT]" ;;
 esac
 [[ $count == all || ($count =~ ^[0-9]+$ && $count -ge 1 && $count -le $count_max) ]] ||
   die "COUNT is 1 to $count_max, not '$count'"
 mkdir -p "$cache"
-file=$cache/$name-$count.txt
+file=$cache/${name/#urls/host-urls}-$count.txt  # urls-* may remain from when all had one host
 if [[ ! -s $file ]]; then
   case $name in
-    words | counts | misspelt | packages | cities) "$name" ;;
-    paths) paths "$count" ;;
-    urls) paths "$count" | sed 's|^|https://www.example.com/|' ;;
-    codes) codes "$count" ;;
-    phrases) phrases "$count" ;;
+    words | hosts | counts | misspelt | packages | cities) "$name" ;;
+    *) "$name" "$count" ;;
   esac >"$file.new"
   mv "$file.new" "$file"
 fi

@@ -10,6 +10,7 @@ import contextlib
 import datetime
 import os
 import platform
+import shutil
 import signal
 import subprocess
 import sys
@@ -50,6 +51,7 @@ class Section:
     tables: tuple[str, ...]  # the first heading of each table to keep
     seconds: int  # the part of the time limit that earlier sections must leave for this one
     baseline: str = ""  # the commit whose daemon is passed with --beside
+    plot: str = ""  # the file beside the page that gets what the program writes to --svg
 
 
 SECTIONS = (
@@ -70,9 +72,15 @@ SECTIONS = (
     Section("tls", "tls", {}, "--keys 100k --rounds 5", "--keys 20k --rounds 1",
             ("Cost of TLS",), 40),
     Section("words", "storage", {"--set": "words"}, "--rounds 3 --queries 200k --seconds 1",
-            "--quick", ("Engine",), 130),
+            "--quick", ("Engine", "Ratio"), 130),
     Section("paths", "storage", {"--set": "paths 500000"}, "--rounds 1 --queries 200k --seconds 1",
             "--quick", ("Engine",), 50),
+    *(Section(f"large-{name}", "storage", {"--set": name},
+              "--engines trifecta,leveldb,marisa --rounds 1 --queries 200k --seconds 1",
+              "--engines trifecta,leveldb,marisa --quick", ("Engine", "Ratio"), 180)
+      for name in ("paths", "urls")),
+    Section("scale", "scale", {"--phrases": "phrases"}, "--rounds 3", "--quick",
+            ("URLs", "Engine", "Ratio"), 900, plot="scale.svg"),
 )
 
 
@@ -96,9 +104,9 @@ def field(path: Path, name: str, separator: str) -> str:
 
 
 def commit() -> str:
-    """Names the checked-out commit. Changes to Markdown files do not count as modifications."""
+    """Names the checked-out commit. Changes to the documentation are not modifications."""
     name = f"`{output_of('git', 'rev-parse', '--short=8', 'HEAD')}`"
-    changes = output_of("git", "status", "--porcelain", "--", ".", ":!*.md")
+    changes = output_of("git", "status", "--porcelain", "--", ".", ":!*.md", ":!docs")
     return f"{name} with uncommitted changes" if changes else name
 
 
@@ -205,6 +213,8 @@ def measure(section: Section, programs: Path, quick: bool, timeout: float) -> st
     if section.baseline:
         command += ["--beside", str(release_daemon(section.baseline))]
         shown += ["--beside", f'"$(tests/bench/release_daemon.sh {section.baseline})"']
+    if section.plot:
+        command += ["--svg", str(programs.parent / section.plot)]
     begin, stolen = time.monotonic(), stolen_seconds()
     output = run(command, timeout)
     steal = (stolen_seconds() - stolen) / (time.monotonic() - begin)
@@ -214,6 +224,8 @@ def measure(section: Section, programs: Path, quick: bool, timeout: float) -> st
     if quick:
         notes.append("Smoke test on a sample of the data: not a measurement.")
     tables = [find_table(output, heading) for heading in section.tables]
+    if section.plot:
+        tables.insert(1, f"![The table's figures by size]({section.plot})")
     return "\n\n".join([*tables, "\n".join(notes), f"```text\n{' '.join(shown)}\n```"])
 
 
@@ -239,7 +251,7 @@ def parse_arguments() -> argparse.Namespace:
                         help="use tiny samples: a smoke test, not a measurement")
     parser.add_argument("--page", type=Path, default=PAGE, metavar="FILE",
                         help="the page that --update rewrites (default: docs/benchmarks.md)")
-    parser.add_argument("--time-limit", type=int, default=2700, metavar="SECONDS",
+    parser.add_argument("--time-limit", type=int, default=4500, metavar="SECONDS",
                         help="for all sections together, excluding the generation of data sets "
                              "and the build of the baseline (default: %(default)s)")
     arguments = parser.parse_args()
@@ -294,6 +306,8 @@ def report(arguments: argparse.Namespace) -> list[str]:
         timeout = max(left - needed + section.seconds, left * section.seconds / needed)
         try:
             publish(section.name, measure(section, arguments.programs, arguments.quick, timeout))
+            if arguments.update and section.plot:
+                shutil.copy(arguments.programs.parent / section.plot, arguments.page.parent)
             print(f"report: '{section.name}' took {time.monotonic() - begin:.0f} s",
                   file=sys.stderr)
         except (ReportError, OSError) as error:

@@ -362,7 +362,7 @@ void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run) 
       large.Write(growth.items(begin, std::min(begin + kBatchItems, growth.count)));
     }
     large.Settle();
-    all.push_back({"with " + large_title, 0, false, uncached(&large)});
+    all.push_back({"with " + large_title, 4, false, uncached(&large)});
   }
   if (run->Has("engine") && run->Has("sqlite")) {
     run->Progress(set.name + ": loading SQLite");
