@@ -19,7 +19,7 @@ namespace {
 
 // What an entry is expected to take: its head and share of the trie, and its suffix after symbol
 // coding. Cutting files needs no more than a rough figure.
-constexpr double kEntryBytes = 1.5;
+constexpr double kTrieBytes = 0.5, kEntryBytes = 1 + kTrieBytes;
 constexpr double kSuffixShrinks = 0.45;
 
 double CountedBytesOf(const Tablet& tablet) {
@@ -142,8 +142,9 @@ void TabletMerger::Begin(const Tablet* source) {
   source_ = nullptr;
   if (source == nullptr || !source->file->UseIndex().ok() || source->file->entries() == 0) return;
   source_ = source->file.get();
-  source_entry_bytes_ = static_cast<double>(source->record.file_bytes - ValueBytesOf(*source)) /
-                        static_cast<double>(source_->entries());
+  // Not from the file's size, whose fixed part would make the entries of a small file look large.
+  const auto bucket_bytes = static_cast<double>(source_->header().sections[kEntries].bytes);
+  source_entry_bytes_ = kTrieBytes + bucket_bytes / static_cast<double>(source_->entries());
   if (encoding_ != Encoding::kCompact || source_->header().format != kCompactBaseFormat) return;
   if (!codebook_.emplace(*source_).heads.IsComplete()) codebook_.reset();
 }
@@ -168,12 +169,15 @@ Status TabletMerger::Finish(Status status, std::string_view low, size_t made_bef
   return status;
 }
 
-// Whether words from `word` on had better go into new files: a sorted load then writes each once.
-bool TabletMerger::CanAppend(const Tablet& tablet, std::string_view word) const {
-  if (4 * CountedBytesOf(tablet) < static_cast<double>(tablet_bytes_)) return false;
+// Whether the records had better go into new files: a sorted load then writes each word once. Both
+// sides must be large enough, because nothing joins small tablets.
+bool TabletMerger::CanAppend(const Tablet& tablet, Records records) const {
+  const auto most = static_cast<double>(tablet_bytes_);
+  if (4 * CountedBytesOf(tablet) < most) return false;
   BaseCursor cursor(tablet.file.get());
-  cursor.Seek(word);
-  return !cursor.valid() && cursor.status().ok() && !tablet.file->damaged();
+  cursor.Seek(records.front()->word());
+  return !cursor.valid() && cursor.status().ok() && !tablet.file->damaged() &&
+         8 * NewEntryBytes(nullptr, records) * static_cast<double>(records.size()) >= most;
 }
 
 Status TabletMerger::Merge(const MergeInput& input, std::vector<TabletPtr>* made) {
@@ -183,7 +187,7 @@ Status TabletMerger::Merge(const MergeInput& input, std::vector<TabletPtr>* made
     if (tablet != nullptr) made->push_back(input.tablet);
     return Status::Ok();
   }
-  if (tablet == nullptr || !CanAppend(*tablet, records.front()->word())) {
+  if (tablet == nullptr || !CanAppend(*tablet, records)) {
     return MergeRecords(records, tablet, input.low, made);
   }
   made->push_back(input.tablet);

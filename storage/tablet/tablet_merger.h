@@ -90,7 +90,7 @@ class TabletMerger {
 
   void Begin(const Tablet* source);
   double PartBytes(double bytes) const;
-  bool CanAppend(const Tablet& tablet, std::string_view word) const;
+  bool CanAppend(const Tablet& tablet, Records records) const;
   Status MergeRecords(Records records, const Tablet* tablet, std::string_view first_low,
                       std::vector<TabletPtr>* made);
   Status Finish(Status status, std::string_view low, size_t made_before,

@@ -92,6 +92,13 @@ TEST_CASE("Words beyond a well-filled tablet go into a new one, and it is not re
   CHECK(tablet.tablets().front() == first);
 }
 
+TEST_CASE("A few words beyond a well-filled tablet join it") {
+  MergedTablet tablet(uint64_t{32} << 10);
+  tablet.Merge(Pages("a.example", 1'000, 0));
+  tablet.Merge(Pages("b.example", 10, 1));
+  CHECK(tablet.tablets().size() == 1);
+}
+
 TEST_CASE("Merges keep every entry, with kept codebooks and from one encoding to the other") {
   for (uint64_t seed = 1; seed <= 12; ++seed) {
     INFO("seed " << seed);
