@@ -83,6 +83,7 @@ std::optional<ListKind> JudgeWordNet(std::string_view sample) {
 bool HasFlags(std::string_view line) {
   const size_t slash = line.rfind('/');
   if (slash == std::string_view::npos || slash == 0) return false;
+  if (line.find("://") != std::string_view::npos) return false;  // a URL
   const auto before = static_cast<uint8_t>(line[slash - 1]);
   const std::string_view flags = line.substr(slash + 1);
   if (flags.empty() || (before < 0x80 && !(before >= 'a' && before <= 'z'))) return false;

@@ -372,6 +372,9 @@ TEST_CASE("words that are stored as they are though they look odd are noted") {
   for (int i = 0; i < 20; ++i) flagged += "trial/MS\nzebra\ntriangle\na\nb\nc\n";
   CHECK(KindOf(flagged).note ==
         "20 of 122 words end with dictionary affix flags; sed 's,/[A-Z]*$,,' removes them");
+  std::string urls;
+  for (int i = 0; i < 20; ++i) urls += "https://example.org/doc/INDEX\na\nb\nc\nd\ne\n";
+  CHECK(KindOf(urls).note.empty());
   CHECK(KindOf("trial,noun\nzebra,noun\n")
             .note.starts_with("2 of 2 words contain a separator and are stored whole"));
   CHECK(KindOf("a\tb\nc\td\ne\nf\n").note ==
