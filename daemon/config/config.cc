@@ -348,7 +348,7 @@ void CheckExposure(Effective* effective) {
 void CheckWildcards(Effective* effective) {
   const Config& config = effective->config;
   for (const std::string& host : config.allow_hosts) {
-    if (net::IsHostPattern(host)) continue;
+    if (net::IsHostPattern(host) && !host.starts_with('.')) continue;
     effective->warnings.push_back(StrCat(
         "allow_hosts: '", host,
         "' matches no name: * must be the whole first label; use a pattern such as *.example.com"));

@@ -27,8 +27,14 @@ struct Unit {
 };
 constexpr std::array<Unit, 5> kTimeUnits = {
     {{"d", 86'400'000}, {"h", 3'600'000}, {"m", 60'000}, {"s", 1'000}, {"ms", 1}}};
-constexpr std::array<Unit, 4> kSizeUnits = {
-    {{"GiB", 1u << 30}, {"MiB", 1u << 20}, {"KiB", 1u << 10}, {"", 1}}};
+// The last three are Kubernetes' spellings, which are read but never shown.
+constexpr std::array<Unit, 7> kSizeUnits = {{{"GiB", 1u << 30},
+                                             {"MiB", 1u << 20},
+                                             {"KiB", 1u << 10},
+                                             {"", 1},
+                                             {"Gi", 1u << 30},
+                                             {"Mi", 1u << 20},
+                                             {"Ki", 1u << 10}}};
 
 std::string Quoted(std::string_view text) { return StrCat("'", text, "'"); }
 

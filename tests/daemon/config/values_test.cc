@@ -54,6 +54,7 @@ TEST_CASE("a size is bytes or a number of KiB, MiB or GiB") {
   CHECK(Size("1048576") == "1MiB");
   CHECK(Size("64KiB") == "64KiB");
   CHECK(Size("2 GiB") == "2GiB");
+  CHECK(Size("256Mi") == "256MiB");
   CHECK(Size("64KB") ==
         "'64KB' is not a size; expected bytes, or a number and a unit, such as 64KiB, 128MiB or "
         "2GiB");
