@@ -32,7 +32,8 @@ persistence:
   storageClass: ""
 
 resources:
-  requests: {cpu: 250m, memory: 1Gi}
+  # Kubernetes takes the memory limit as the request.
+  requests: {cpu: 250m}
   limits: {memory: 1Gi}
 
 service:
