@@ -27,6 +27,8 @@ std::string DifferenceOf(std::string_view from, std::string_view to) {
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_windowLog, WindowLogFor(from.size() + to.size()));
   // Else only the last 128 KB or so of `from` are searched.
   ZSTD_CCtx_setParameter(context.get(), ZSTD_c_enableLongDistanceMatching, 1);
+  // At lower levels, zstd 1.5.7 adds a kilobyte per megabyte of unchanged input.
+  ZSTD_CCtx_setParameter(context.get(), ZSTD_c_compressionLevel, 5);
   ZSTD_CCtx_refPrefix(context.get(), from.data(), from.size());
   std::string difference(ZSTD_compressBound(to.size()), '\0');
   const size_t size =

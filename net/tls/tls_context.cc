@@ -275,10 +275,12 @@ std::string TlsVerification::Explain(std::string_view message) const {
   if (!rejection.empty()) return StrCat("its certificate ", rejection);
   // ERR_error_string(3): "error:0A00010B:SSL routines::wrong version number"
   constexpr std::string_view kMarker = "error:";
-  const size_t at = message.find(kMarker);
-  if (at == std::string_view::npos) return "";
   unsigned long error = 0;
-  std::from_chars(message.data() + at + kMarker.size(), message.data() + message.size(), error, 16);
+  // libcurl 8 puts "TLS connect error: " before it.
+  for (size_t at = 0; error == 0 && (at = message.find(kMarker, at)) != std::string_view::npos;) {
+    at += kMarker.size();
+    std::from_chars(message.data() + at, message.data() + message.size(), error, 16);
+  }
   return error == 0 ? "" : TlsFailureText(error, false, context->ca_setting_);
 }
 
