@@ -4,7 +4,7 @@
 #include <atomic>
 #include <bit>
 #include <cmath>
-#include <optional>
+#include <utility>
 
 #include "storage/base/file_names.h"
 #include "storage/base/item.h"
@@ -37,15 +37,18 @@ double EstimateValue(std::string_view word, std::string_view value) {
   return static_cast<double>(bytes) / kValueDiscount;
 }
 
-// Weights up to 14 take half a byte, others a byte for each seven bits more.
-double EstimateKey(size_t suffix_bytes, uint64_t weight) {
+// Weights up to 14 take half a byte, others a byte for each seven bits more. A version that differs
+// from the previous entry's takes a code, or is stored in full.
+double EstimateKey(size_t suffix_bytes, const WordState& state, const Version& before) {
+  constexpr double kOwnVersionBytes = 3;
   return kEntryBytes + kSuffixShrinks * static_cast<double>(suffix_bytes) +
-         static_cast<double>(std::bit_width(weight)) * (1.0 / 7);
+         static_cast<double>(std::bit_width(state.weight)) * (1.0 / 7) +
+         (state.version != before ? kOwnVersionBytes : 0);
 }
 
-// What an entry takes after the word `before`.
-double EstimateEntry(std::string_view before, const Entry& entry) {
-  return EstimateKey(entry.word.size() - SharedLength(before, entry.word), entry.weight) +
+// What an entry takes after one with this word and version.
+double EstimateEntry(std::string_view word, const Version& version, const Entry& entry) {
+  return EstimateKey(entry.word.size() - SharedLength(word, entry.word), entry, version) +
          EstimateValue(entry.word, entry.value.bytes());
 }
 
@@ -69,8 +72,10 @@ double NewEntryBytes(const Tablet* tablet, std::span<const MemtableRecord* const
   if (entries > kSample) return CountedBytesOf(*tablet) / static_cast<double>(entries);
   double bytes = 0, count = 0;
   for (size_t i = 0; i < records.size(); i += records.size() / kSample + 1, ++count) {
-    bytes += EstimateEntry(i == 0 ? "" : records[i - 1]->word(),
-                           {records[i]->word(), records[i]->state()});
+    const MemtableRecord* const before = i == 0 ? nullptr : records[i - 1];
+    const Entry entry(records[i]->word(), records[i]->state());
+    bytes += before == nullptr ? EstimateEntry("", {}, entry)
+                               : EstimateEntry(before->word(), {before->time, before->node}, entry);
   }
   return bytes / count;
 }
@@ -80,8 +85,10 @@ double NewEntryBytes(const Tablet* tablet, std::span<const MemtableRecord* const
 void TabletMerger::Gather(std::string_view word, const WordState& state, std::string_view value) {
   // After so many new words in a row, the source says little about the next one.
   constexpr size_t kFamiliarRun = 64;
+  const size_t i = buffer_.size();
   buffer_.Add(word, state, value);
-  output_.bytes += EstimateKey(buffer_.suffix(buffer_.size() - 1).size(), state.weight);
+  const Version before = i == 0 ? Version() : buffer_.versions().VersionOf(i - 1);
+  output_.bytes += EstimateKey(buffer_.suffix(i).size(), state, before);
   if (!value.empty()) output_.bytes += EstimateValue(word, value);
   if (++output_.new_run > kFamiliarRun) ++output_.unfamiliar;
 }
@@ -257,6 +264,7 @@ Status TabletMerger::MergeRecords(Records records, const Tablet* tablet, std::st
 Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, const Keep& keep) {
   Survey survey;
   std::string before;
+  Version version;
   BaseCursor cursor(tablet.file.get());
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
     const Entry entry(cursor.word(), cursor.state());
@@ -264,7 +272,7 @@ Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, co
       ++survey.refused;
       continue;
     }
-    survey.bytes += EstimateEntry(before, entry);
+    survey.bytes += EstimateEntry(before, std::exchange(version, entry.version), entry);
     before = cursor.word();
   }
   if (!cursor.status().ok()) return cursor.status();

@@ -269,6 +269,11 @@ TEST_CASE("A checkpoint with nothing new touches no file, one of stale entries f
 
 TEST_CASE("Tablets split as they grow, and base files that are no longer named go") {
   Fixture fixture;
+  // Fewer than eight tablets, so that there is one memtable and one checkpoint per round.
+  StoreOptions options = SmallStore(&fixture.files, fixture.dir.path());
+  options.tablet_bytes = 1'500;
+  fixture.store.reset();
+  fixture.store = MustOpen(options);
   uint64_t time = 0;
   for (int round = 0; round < 5; ++round) {
     EntryMap entries;

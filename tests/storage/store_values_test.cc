@@ -45,7 +45,7 @@ std::vector<uint32_t> VersionsIn(const std::string& directory) {
           HighestVersion(directory, "manifest-")};
 }
 
-TEST_CASE("A directory has format 1 exactly as long as it holds no value, block or lead") {
+TEST_CASE("A compatible directory has format 1 as long as it holds no value, block or lead") {
   const auto [word, state] =
       GENERATE(std::pair(std::string("b"), Valued(2, 1)),
                std::pair(std::string("b"), WordState::Blocked({2, 1})),
@@ -53,7 +53,9 @@ TEST_CASE("A directory has format 1 exactly as long as it holds no value, block 
   using Versions = std::vector<uint32_t>;
   const test::TempDir dir;
   test::FaultFileSystem files;
-  auto store = test::MustOpen(test::SmallStore(&files, dir.path()));
+  StoreOptions options = test::SmallStore(&files, dir.path());
+  options.compatible_formats = true;
+  auto store = test::MustOpen(options);
   REQUIRE(test::WriteOne(store.get(), "a", {1, 1}).ok());
   REQUIRE(store->Checkpoint().ok());
   CHECK(VersionsIn(dir.path()) == Versions{1, 1, 1});
@@ -63,12 +65,12 @@ TEST_CASE("A directory has format 1 exactly as long as it holds no value, block 
   files.Crash();
   CHECK(VersionsIn(dir.path()) == Versions{3, 1, 1});
 
-  store = test::MustOpen(test::SmallStore(&files, dir.path()));
+  store = test::MustOpen(options);
   REQUIRE(store->Close().ok());
   store.reset();
   CHECK(VersionsIn(dir.path()) == Versions{0, 2, 2});
 
-  store = test::MustOpen(test::SmallStore(&files, dir.path()));
+  store = test::MustOpen(options);
   CHECK(*store->Get(word) == Lookup(state));
   REQUIRE(store->Purge([](const Entry& entry) { return entry.word == "a"; }).ok());
   REQUIRE(test::WriteOne(store.get(), "c", {3, 1}).ok());

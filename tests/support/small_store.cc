@@ -14,7 +14,7 @@ storage::StoreOptions SmallStore(FileSystem* files, const std::string& folder) {
   options.folder = folder;
   options.file_system = files;
   options.memtable_bytes = 1u << 20;
-  options.tablet_bytes = 450;
+  options.tablet_bytes = 600;
   options.log_segment_bytes = 4096;
   options.background = false;
   return options;

@@ -396,11 +396,11 @@ EntryMap WordsWithValues(uint64_t count, size_t value_bytes, uint64_t one_in = 1
   return entries;
 }
 
-TEST_CASE("A base file has format 2 only if it holds a value, a block or a key with a lead") {
+TEST_CASE("A compatible base file has format 2 only if it holds a value, a block or a lead") {
   const auto format_with = [](const std::string& word, const WordState& state) {
     EntryMap entries = WordsWithValues(100, 0);
     entries[word] = state;
-    return BuiltFile(entries).file->header().format;
+    return BuildBaseFile(7, EntriesIn(entries), Encoding::kCompatible).format;
   };
   CHECK(format_with(std::string(kWordBytesMax, ' '), {{1, 1}, true}) == 1);
   CHECK(format_with("a", WordState::Added({1, 1}, 3, Value("1"))) == 2);

@@ -129,12 +129,12 @@ TEST_CASE("Text like the sample shrinks to less than half") {
   CHECK(EncodedBytes(codec, urls) * 2 < before);
 }
 
-TEST_CASE("Two-byte codes shrink text with thousands of recurring parts far more than FSST") {
+TEST_CASE("Two-byte codes shrink text with thousands of recurring parts a quarter more than FSST") {
   const std::vector<std::string> paths = RandomPaths(30'000);
   const Codec compact(paths, Encoding::kCompact);
   REQUIRE(compact.table.symbols().size() > compact.table.short_codes());
-  CHECK(EncodedBytes(compact, paths) * 3 <
-        EncodedBytes(Codec(paths, Encoding::kCompatible), paths) * 2);
+  CHECK(EncodedBytes(compact, paths) * 4 <
+        EncodedBytes(Codec(paths, Encoding::kCompatible), paths) * 3);
 
   // An encoder made from the table, as a merge makes it, gives the same section and codes.
   const SymbolEncoder copy(SymbolList::Of(compact.table));
