@@ -22,7 +22,7 @@ namespace {
 constexpr char kUsage[] = R"(usage: bench_scale [FLAGS]
 
   --parts NAMES   some of these (all):
-                    node     one node, loaded through the CLI to N, 10 N and 100/3 N URLs
+                    node     one node, loaded through the CLI to 1, 10/3, 10 and 100/3 times N URLs
                     engines  Trifecta's engine and RocksDB, in process, with 10 N URLs
                     order    a load of N URLs through the CLI, sorted and in random order
                     search   the search-box query on all phrases and on a tenth of them
@@ -75,14 +75,14 @@ class ScaleRun {
   void Node() {
     GrowingNode node(urls_, work_, 2 * seconds_);
     std::vector<NodeFigures> all = {node.Grow(keys_)};
-    for (const uint64_t keys : {10 * keys_, 100 * keys_ / 3}) {
+    for (const uint64_t keys : {10 * keys_ / 3, 10 * keys_, 100 * keys_ / 3}) {
       if (keys <= flags_.Number("keys-max", 100'000'000)) all.push_back(node.Grow(keys));
     }
     PrintAndPlot(all);
-    for (size_t i = 1; i < all.size(); ++i) {
+    for (size_t i = 2; i < all.size(); ++i) {
       const std::string sizes = Figure(all[i].keys) + " / " + Figure(all[0].keys) + " URLs";
-      targets_.AtMost("CPU per key: " + sizes, all[i].cpu_us / all[0].cpu_us, i == 1 ? 1.1 : 1.3);
-      if (i == 1) targets_.AtMost("Time to ready: " + sizes, all[i].ready_ms / all[0].ready_ms, 3);
+      targets_.AtMost("CPU per key: " + sizes, all[i].cpu_us / all[0].cpu_us, i == 2 ? 1.1 : 1.3);
+      if (i == 2) targets_.AtMost("Time to ready: " + sizes, all[i].ready_ms / all[0].ready_ms, 3);
     }
   }
 

@@ -79,8 +79,8 @@ SECTIONS = (
               "--engines trifecta,leveldb,marisa --rounds 1 --queries 200k --seconds 1",
               "--engines trifecta,leveldb,marisa --quick", ("Engine", "Ratio"), 180)
       for name in ("paths", "urls")),
-    Section("scale", "scale", {"--phrases": "phrases"}, "--rounds 3", "--quick",
-            ("URLs", "Engine", "Ratio"), 900, plot="scale.svg"),
+    Section("scale", "scale", {"--phrases": "phrases"}, "--rounds 3 --keys-max 30m", "--quick",
+            ("URLs", "Engine", "Ratio"), 780, plot="scale.svg"),
 )
 
 
