@@ -72,10 +72,8 @@ SECTIONS = (
     Section("tls", "tls", {}, "--keys 100k --rounds 5", "--keys 20k --rounds 1",
             ("Cost of TLS",), 40),
     Section("words", "storage", {"--set": "words"}, "--rounds 3 --queries 200k --seconds 1",
-            "--quick", ("Engine", "Ratio"), 130),
-    Section("paths", "storage", {"--set": "paths 500000"}, "--rounds 1 --queries 200k --seconds 1",
-            "--quick", ("Engine",), 50),
-    *(Section(f"large-{name}", "storage", {"--set": name},
+            "--quick", ("Engine", "Ratio"), 240),
+    *(Section(name, "storage", {"--set": name},
               "--engines trifecta,leveldb,marisa --rounds 1 --queries 200k --seconds 1",
               "--engines trifecta,leveldb,marisa --quick", ("Engine", "Ratio"), 180)
       for name in ("paths", "urls")),
