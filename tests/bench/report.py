@@ -249,7 +249,7 @@ def parse_arguments() -> argparse.Namespace:
                         help="use tiny samples: a smoke test, not a measurement")
     parser.add_argument("--page", type=Path, default=PAGE, metavar="FILE",
                         help="the page that --update rewrites (default: docs/benchmarks.md)")
-    parser.add_argument("--time-limit", type=int, default=4500, metavar="SECONDS",
+    parser.add_argument("--time-limit", type=int, default=5400, metavar="SECONDS",
                         help="for all sections together, excluding the generation of data sets "
                              "and the build of the baseline (default: %(default)s)")
     arguments = parser.parse_args()
