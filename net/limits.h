@@ -52,7 +52,7 @@ inline constexpr int64_t kLoopSpareShare = 16;
 // Connections that are not through their TLS handshake yet. Each takes some 50 KB, and 200 KB where
 // a client sends the longest messages that OpenSSL takes.
 inline constexpr size_t kHandshakesMax = 1'000;
-// A tenth more is for addresses that have hardly any under way: one that floods keeps nobody out.
+// A tenth more is reserved for addresses with few handshakes, so a flood cannot exclude others.
 inline constexpr size_t kHandshakesSpareShare = 10;
 
 // After an answer to a request whose body was not read, input is read and dropped for this long and
