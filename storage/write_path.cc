@@ -37,7 +37,7 @@ const char* DefectOf(const Entry& entry) {
   if (entry.weight > kWeightMax) return "its weight exceeds the maximum";
   if (entry.blocked && !entry.tombstone) return "it is both live and blocked";
   if (entry.value.empty()) return nullptr;
-  if (entry.tombstone) return "a tombstone cannot have a value";
+  if (!MayHaveValue(FlagsOf(entry))) return "a tombstone cannot have a value";
   return entry.value.size() > kEntryValueBytesMax ? "its value exceeds the maximum length"
                                                   : nullptr;
 }

@@ -54,6 +54,7 @@ uint64_t EntryHash(const Entry& entry) {
     hash = fold(entry.weight ^ kSecond, hash ^ kFirst);
     hash = fold(entry.weight_version.time ^ kSecond, hash ^ entry.weight_version.node);
   }
+  if (!entry.stamp.empty()) hash = fold(entry.stamp.order() ^ kSecond, hash ^ kFirst);
   return net::StableMix(hash ^ net::StableMix(rest ^ kSecond));
 }
 

@@ -28,13 +28,14 @@ void FieldWriter::PutState(size_t bytes, const WordState& state, Version* before
       state.weight != 0 || state.weight_version != (state.tombstone ? state.version : Version());
   Varint(bytes << kEntryFlagBits | (other ? kEntryOtherVersion : 0) | (weight ? kEntryWeight : 0) |
          (state.tombstone ? kEntryTombstone : 0) | (state.blocked ? kEntryBlocked : 0) |
-         (state.value.empty() ? 0 : kEntryValue));
+         (state.value.empty() ? 0 : kEntryValue) | (state.stamp.empty() ? 0 : kEntryStamp));
   if (other) PutVersion(*before = state.version);
   if (weight) {
     const bool own_version = state.weight_version != state.version;
     Varint(state.weight << 1 | (own_version ? 1 : 0));
     if (own_version) PutVersion(state.weight_version);
   }
+  if (!state.stamp.empty()) Varint(state.stamp.bits);
   if (state.value.empty()) return;
   Varint(state.value.size());
   Bytes(state.value.bytes());
@@ -52,12 +53,17 @@ uint64_t FieldReader::ReadState(WordState* state, Version* before) {
   }
   state->blocked = (head & kEntryBlocked) != 0;
   if (state->blocked && !state->tombstone) Fail("a live entry is blocked");
+  if ((head & kEntryStamp) != 0) {
+    state->stamp = {Varint()};
+    if (state->stamp.empty()) Fail("a stamp is empty");
+  }
   if ((head & kEntryValue) != 0) {
     const std::string_view value = Bytes(kEntryValueBytesMax, "a value is too long");
-    if (value.empty() || state->tombstone) Fail("a value is empty or belongs to a tombstone");
+    if (value.empty() || !MayHaveValue(FlagsOf(*state)))
+      Fail("a value is empty or belongs to a tombstone");
     if (ok()) state->value = Value(value);
   }
-  return (head & ~(kEntryValue | kEntryBlocked)) >> kEntryFlagBits;
+  return (head & ~(kEntryValue | kEntryStamp | kEntryBlocked)) >> kEntryFlagBits;
 }
 
 void PutVersion(std::string* to, const Version& version) {

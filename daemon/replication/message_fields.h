@@ -23,10 +23,11 @@ inline constexpr int kEntryFlagBits = 3;
 // Protocol 2 adds two flags above the length, which has 11 bits.
 inline constexpr uint64_t kEntryValue = 1 << 14;  // a value follows the weight, with its length
 inline constexpr uint64_t kEntryBlocked = 1 << 15;
+inline constexpr uint64_t kEntryStamp = 1 << 16;  // protocol 3: a stamp precedes the value
 
 // What an entry takes besides its word and value, at most: the head, two lengths, a weight of 54
-// bits and two versions.
-inline constexpr size_t kEntryOverheadMax = 3 + 2 + 2 + 8 + 10 + 10;
+// bits, two versions and a stamp.
+inline constexpr size_t kEntryOverheadMax = 3 + 2 + 2 + 8 + 10 + 10 + 10;
 
 // Appends to a string whose growth is settled beforehand: a bulk batch is written at memory speed.
 class FieldWriter {

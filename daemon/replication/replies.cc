@@ -97,6 +97,7 @@ void ReadPage(FieldReader* from, storage::Page* page, size_t pages = 1) {
     if (!from->ok()) return;
     word.append(rest);
     if (!ValidateKey(word).ok()) return from->Fail("invalid word");
+    state.stamp.set_accepted(false);  // repair stores pages as they come
     page->Add({word, state});
   }
 }

@@ -11,16 +11,15 @@
 //   add without a weight       live, v             (untouched)
 //   add with weight w          live, v             w, v
 //   delete                     tombstone, v        0, v
-//   increment by n of a word   as it was read      w + n, under the version that w was read with;
-//     that is live, weight w                       the presence's where w is 0
 //
-// By the last row a weight is never newer than its presence, and a later delete or set wins over
-// any number of increments: the merge of ranked lists (daemon/replication) rests on that.
+// An update (daemon/update) keeps the versions that it read, and adds a stamp, which decides
+// between equal versions before anything else. The stamp belongs to the weight, and also to the
+// presence if both have the same version. A weight is never newer than its presence: the merge of
+// ranked lists (daemon/replication) rests on that.
 //
-// The value and the block flag belong to the presence register: an add replaces the value, and an
-// increment, which rewrites the presence as it was read, keeps it. A block is a tombstone that is
-// never garbage-collected. At equal versions a block wins over a tombstone, and the greater value
-// over the lesser; catalog records rely on the latter.
+// The value and the block flag belong to the presence register. A block is a tombstone that is
+// never garbage-collected. At equal versions and stamps a block wins over a tombstone, and the
+// greater value over the lesser; catalog records rely on the latter.
 //
 // An entry goes through the store, messages, merges and digests as one value. A further field is
 // added to WordState, Merged and Adds here, and to the encoders: the log, which hints use too
@@ -34,6 +33,7 @@
 #include <string_view>
 #include <utility>
 
+#include "storage/base/update_stamp.h"
 #include "storage/base/value.h"
 
 namespace trifecta {
@@ -53,10 +53,11 @@ struct Version {
 // on disk (docs/internals/disk-format.md). Bits not named are zero; a reader refuses others.
 enum EntryFlags : uint8_t {
   kTombstone = 1,         // the word was deleted
-  kHasValue = 2,          // a value is written down; never with kTombstone
+  kHasValue = 2,          // a value is written down; see MayHaveValue
   kHasWeight = 4,         // a weight is written down; else it is 0. In the log and in memory
   kHasWeightVersion = 8,  // so is the weight's version; else WeightVersionBy says which. As before
   kBlocked = 16,          // only with kTombstone
+  kHasStamp = 32,
 };
 
 // The greatest weight: 2^53 - 1, which every JSON reader keeps exactly.
@@ -65,7 +66,7 @@ inline constexpr uint64_t kWeightMax = (uint64_t{1} << 53) - 1;
 // What a caller says instead of a weight where it gives none.
 inline constexpr uint64_t kNoWeight = ~uint64_t{0};
 
-// All that is kept of a word beside its letters. 48 bytes: the small members lie in what alignment
+// All that is kept of a word beside its letters. 56 bytes: the small members lie in what alignment
 // leaves free behind the versions.
 struct WordState {
   [[no_unique_address]] Version version;  // of the presence
@@ -74,7 +75,8 @@ struct WordState {
   uint64_t weight = 0;   // at most kWeightMax; 0 of a tombstone
   // Zero: a weight was never given; of a tombstone the presence's.
   [[no_unique_address]] Version weight_version;
-  Value value;  // at most kEntryValueBytesMax; a tombstone has none
+  Value value;  // at most kEntryValueBytesMax; see MayHaveValue
+  UpdateStamp stamp;
 
   WordState() = default;
   // What an add without a weight writes, or a delete.
@@ -101,18 +103,22 @@ struct WordState {
   // What a search gives that is asked for weights alone.
   static WordState Weighing(uint64_t weight) { return {Version(), false, weight, Version()}; }
 
+  UpdateStamp presence_stamp() const { return weight_version == version ? stamp : UpdateStamp(); }
+
   bool operator==(const WordState&) const = default;
 };
 
 // Whether `b` lacks something that `a` has: merging them gives another state than `b`.
 inline bool AddsPresence(const WordState& a, const WordState& b) {
   if (a.version != b.version) return a.version > b.version;
+  if (a.presence_stamp() != b.presence_stamp()) return a.presence_stamp() > b.presence_stamp();
   if (a.tombstone != b.tombstone) return a.tombstone;
   if (a.blocked != b.blocked) return a.blocked;
   return !a.value.empty() && a.value.bytes() > b.value.bytes();
 }
 inline bool AddsWeight(const WordState& a, const WordState& b) {
   if (a.weight_version != b.weight_version) return a.weight_version > b.weight_version;
+  if (a.stamp != b.stamp) return a.stamp > b.stamp;
   return a.weight > b.weight;
 }
 inline bool Adds(const WordState& a, const WordState& b) {
@@ -125,6 +131,7 @@ inline WordState Merged(const WordState& a, const WordState& b) {
   const WordState& weight = AddsWeight(a, b) ? a : b;
   merged.weight = weight.weight;
   merged.weight_version = weight.weight_version;
+  merged.stamp = weight.stamp;
   return merged;
 }
 
@@ -136,11 +143,17 @@ inline Version WeightVersionBy(uint8_t flags, Version version) {
 inline uint8_t FlagsOf(const WordState& state) {
   uint8_t flags = state.tombstone ? kTombstone : 0;
   if (state.blocked) flags |= kBlocked;
+  if (!state.stamp.empty()) flags |= kHasStamp;
   if (!state.value.empty()) flags |= kHasValue;
   const bool given = state.weight_version == state.version && state.version != Version();
   if (state.weight != 0 || (given && !state.tombstone)) flags |= kHasWeight;
   if (state.weight_version != WeightVersionBy(flags, state.version)) flags |= kHasWeightVersion;
   return flags;
+}
+
+// The only tombstone with a value is a block that an update wrote: it remembers what it hides.
+inline bool MayHaveValue(uint8_t flags) {
+  return (flags & kTombstone) == 0 || (flags & (kBlocked | kHasStamp)) == (kBlocked | kHasStamp);
 }
 
 struct Entry : WordState {
@@ -161,6 +174,6 @@ struct Lookup : WordState {
   bool live() const { return known && !tombstone; }
 };
 
-static_assert(sizeof(WordState) == 48 && sizeof(Entry) == 64 && sizeof(Lookup) == 56);
+static_assert(sizeof(WordState) == 56 && sizeof(Entry) == 72 && sizeof(Lookup) == 64);
 
 }  // namespace trifecta

@@ -11,8 +11,9 @@
 namespace trifecta {
 namespace {
 
-// The mark, the half-life, two counts, and a length of at most two bytes per string.
-static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
+// The mark, the half-life, two counts, and a length of at most two bytes per string. A block
+// that remembers a body adds 9 bytes.
+static_assert(9 + 8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
                   kItemTagBytesMax + kValueBytesMax <=
               kEntryValueBytesMax);
 

@@ -78,6 +78,10 @@ char* PutRecord(char* to, const Entry& entry, const Context& before) {
   if (!same_version) to = PutVersion(to, entry.version);
   if ((flags & kHasWeight) != 0) to = StoreVarint(to, entry.weight);
   if ((flags & kHasWeightVersion) != 0) to = PutVersion(to, entry.weight_version);
+  if ((flags & kHasStamp) != 0) {
+    StoreFixed(to, entry.stamp.bits);
+    to += sizeof(UpdateStamp);
+  }
   const size_t shared = SharedLength(before.word, entry.word);
   const size_t rest = entry.word.size() - shared;
   to = StoreVarint(to, shared);
@@ -90,8 +94,10 @@ char* PutRecord(char* to, const Entry& entry, const Context& before) {
 }
 
 bool AreValidRecordFlags(uint8_t flags) {
-  const unsigned by_presence = (flags & kTombstone) != 0 ? kTombstone | kBlocked : kHasValue;
-  return (flags & ~(by_presence | kHasWeight | kHasWeightVersion | kSameVersion)) == 0;
+  const unsigned by_presence = (flags & kTombstone) != 0 ? kTombstone | kBlocked : 0;
+  const unsigned value = MayHaveValue(flags) ? kHasValue : 0;
+  return (flags &
+          ~(by_presence | value | kHasStamp | kHasWeight | kHasWeightVersion | kSameVersion)) == 0;
 }
 
 Status Malformed(const Frame& frame, std::string_view what) {
@@ -135,8 +141,12 @@ Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
     for (const Entry& entry : group) {
       bound += kRecordOverheadMax + entry.word.size();
       if (MayHaveWeight(entry)) bound += kWeightBytesMax;
+      if (!entry.stamp.empty()) {
+        version_ = kStampedLogFormatVersion;
+        bound += sizeof(UpdateStamp);
+      }
       if (IsExtended(entry)) {
-        version_ = kExtendedLogFormatVersion;
+        version_ = std::max(version_, kExtendedLogFormatVersion);
         bound += kValueLengthBytesMax + entry.value.size();
       }
     }
@@ -190,6 +200,8 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     if (weight > kWeightMax) return Malformed(frame, "has a weight above the maximum");
     const Version weight_version =
         (flags & kHasWeightVersion) != 0 ? ReadVersion(&body) : WeightVersionBy(flags, version);
+    const UpdateStamp stamp{(flags & kHasStamp) != 0 ? body.Fixed<uint64_t>() : 0};
+    if ((flags & kHasStamp) != 0 && stamp.empty()) return Malformed(frame, "has an empty stamp");
     const uint64_t shared = body.Varint();
     const std::string_view suffix = body.LengthPrefixed();
     const size_t begin = words_.size();
@@ -204,6 +216,7 @@ Result<std::span<const Entry>> FrameDecoder::Decode(const Frame& frame) {
     // Only the length counts yet: words_ moves while it grows, so the addresses come below.
     entries_.emplace_back(std::string_view(frame.body.data(), size),
                           WordState(version, (flags & kTombstone) != 0, weight, weight_version));
+    entries_.back().stamp = stamp;
     entries_.back().blocked = (flags & kBlocked) != 0;
     if ((flags & kHasValue) == 0) continue;
     const std::string_view value = body.LengthPrefixed();

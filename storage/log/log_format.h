@@ -2,7 +2,7 @@
 // docs/internals/disk-format.md, "Log", has the layout; numbers here are on disk: DO NOT CHANGE. No
 // I/O.
 //
-// Version 3 is a superset of version 1, so one decoder reads both. A writer must put a frame only
+// Each version is a superset of the last, so one decoder reads all. A writer must put a frame only
 // into a segment of at least FrameEncoder::version(). Hint files are segments too.
 #pragma once
 
@@ -25,9 +25,12 @@ inline constexpr uint32_t kLogFormatVersion = 1;
 // Of a segment that may hold extended entries (storage/base/extended_entry.h). Release 7ed675a used
 // the number 2.
 inline constexpr uint32_t kExtendedLogFormatVersion = 3;
+// Of a segment that may also hold update stamps.
+inline constexpr uint32_t kStampedLogFormatVersion = 4;
 
 inline bool IsKnownLogVersion(uint32_t version) {
-  return version == kLogFormatVersion || version == kExtendedLogFormatVersion;
+  return version == kLogFormatVersion || version == kExtendedLogFormatVersion ||
+         version == kStampedLogFormatVersion;
 }
 
 // magic 8 | version 4 | crc 4 | salt 8 | segment number 8

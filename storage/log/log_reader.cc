@@ -32,14 +32,15 @@ class LogReader {
     }
     if (!header) return Damaged(segment.path, 0, "the log segment header is corrupt");
     if (!IsKnownLogVersion(header->version)) {
-      return UnknownFormat(
-          segment.path, 8,
-          StrCat("log format version ", header->version, "; this program reads versions ",
-                 kLogFormatVersion, " and ", kExtendedLogFormatVersion));
+      return UnknownFormat(segment.path, 8,
+                           StrCat("log format version ", header->version,
+                                  "; this program reads versions ", kLogFormatVersion, ", ",
+                                  kExtendedLogFormatVersion, " and ", kStampedLogFormatVersion));
     }
     if (header->number != segment.number) {
       return Damaged(segment.path, 24, "the segment number does not match the file name");
     }
+    segment.found_version = header->version;
     segment.salt = header->salt;
     segment.bytes = bytes.size();
     TRIFECTA_RETURN_IF_ERROR(ReadFrames(bytes, &segment));

@@ -68,9 +68,8 @@ Result<LogSegment> ReuseLogSegment(FileSystem* file_system, const std::string& f
   return segment;
 }
 
-Status ExtendLogSegment(WritableFile* file, uint64_t number, uint64_t salt) {
-  TRIFECTA_RETURN_IF_ERROR(
-      file->WriteAt(0, EncodeSegmentHeader({kExtendedLogFormatVersion, salt, number})));
+Status ExtendLogSegment(WritableFile* file, const SegmentHeader& header) {
+  TRIFECTA_RETURN_IF_ERROR(file->WriteAt(0, EncodeSegmentHeader(header)));
   return file->Sync();
 }
 

@@ -10,6 +10,7 @@
 
 #include "storage/base/file_system.h"
 #include "storage/base/status.h"
+#include "storage/log/log_format.h"
 
 namespace trifecta::storage {
 
@@ -23,9 +24,10 @@ struct LogSegment {
   std::unique_ptr<WritableFile> file =
       {};  // open in the segment that is written and the one prepared
 
-  // This process has made a header of kExtendedLogFormatVersion durable. One that a start has read
-  // does not count: a failed fdatasync may have left it only in the page cache.
-  bool extended = false;
+  // The header's version as a start has read it, and as this process has made it durable. The
+  // former may not be durable: a failed fdatasync may have left it only in the page cache.
+  uint32_t found_version = kLogFormatVersion;
+  uint32_t durable_version = kLogFormatVersion;
 
   bool empty() const { return last == 0; }
   uint64_t room() const { return end < bytes ? bytes - end : 0; }
@@ -43,8 +45,8 @@ Result<LogSegment> ReuseLogSegment(FileSystem* file_system, const std::string& f
                                    const std::string& spare, uint64_t number, uint64_t salt,
                                    uint64_t bytes);
 
-// Durably raises the version in a segment's header to kExtendedLogFormatVersion. The header lies in
+// Durably raises the version in a segment's header. The header lies in
 // one sector, so it changes atomically, and needs no free space.
-Status ExtendLogSegment(WritableFile* file, uint64_t number, uint64_t salt);
+Status ExtendLogSegment(WritableFile* file, const SegmentHeader& header);
 
 }  // namespace trifecta::storage

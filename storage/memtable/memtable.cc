@@ -211,11 +211,12 @@ const MemtableRecord* Memtable::MakeRecord(const Entry& entry, int live_change,
   auto* const numbers = static_cast<uint64_t*>(
       arena_->Allocate(before * sizeof(uint64_t) + std::max(bytes, sizeof(MemtableRecord))));
   auto* record = reinterpret_cast<MemtableRecord*>(numbers + before);
-  if (before > 0) numbers[before - 1] = entry.weight;
-  if (before > 1) {
-    numbers[1] = entry.weight_version.node;
-    numbers[0] = entry.weight_version.time;
+  if ((flags & kHasWeight) != 0) numbers[before - 1] = entry.weight;
+  if ((flags & kHasWeightVersion) != 0) {
+    numbers[before - 2] = entry.weight_version.node;
+    numbers[before - 3] = entry.weight_version.time;
   }
+  if ((flags & kHasStamp) != 0) numbers[0] = entry.stamp.bits;
   record->time = entry.version.time;
   record->node = entry.version.node;
   record->flags = flags;

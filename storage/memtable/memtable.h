@@ -40,9 +40,9 @@
 namespace trifecta::storage {
 
 // An entry in memory. Immutable once published. What its flags say of a weight lies in front of it,
-// so that an entry without one is no larger: the weight, then its version's node and time. With
-// kHasValue, a pointer follows the word. It leads to a 2-byte length and the value, which the
-// records of one word share, so that an increment does not copy it.
+// so that an entry without one is no larger: the weight, then its version's node and time, then its
+// stamp. With kHasValue, a pointer follows the word. It leads to a 2-byte length and the value,
+// which the records of one word share, so that an increment does not copy it.
 struct MemtableRecord {
   uint64_t time;
   uint16_t node;
@@ -68,6 +68,7 @@ struct MemtableRecord {
   WordState StateWithoutValue() const {
     WordState state = VersionsAndWeight();
     state.blocked = (flags & kBlocked) != 0;
+    if ((flags & kHasStamp) != 0) state.stamp = {Before(NumbersBefore(flags))};
     return state;
   }
   WordState VersionsAndWeight() const {
@@ -80,7 +81,10 @@ struct MemtableRecord {
 
   // Numbers of 8 bytes in front of a record with these flags.
   static size_t NumbersBefore(uint8_t flags) {
-    return (flags & kHasWeightVersion) != 0 ? 3 : (flags & kHasWeight) != 0 ? 1 : 0;
+    const size_t of_weight = (flags & kHasWeightVersion) != 0 ? 3
+                             : (flags & kHasWeight) != 0      ? 1
+                                                              : 0;
+    return of_weight + ((flags & kHasStamp) != 0 ? 1 : 0);
   }
 
  private:

@@ -96,6 +96,7 @@ bool BaseCursor::OpenValues(uint64_t width) {
 
 bool BaseCursor::LocateValue() {
   value_ = {};
+  stamp_ = {};
   const unsigned i = bucket_.index - 1;
   if ((bucket_.value_mask >> i & 1) == 0) return true;
   const auto length_of = [this](size_t n) -> uint64_t {
@@ -107,14 +108,19 @@ bool BaseCursor::LocateValue() {
   for (size_t n = 0; n < before; ++n) offset += length_of(n);
   const uint64_t length = length_of(before);
   const SectionExtent& section = file_->header_.entry_values;
-  if (tombstone()) return Fail("a tombstone has a value");
-  if (length == 0 || length > kEntryValueBytesMax) return Fail("a value has an invalid length");
+  const size_t stamp_bytes = (flags_ & kHasStamp) != 0 ? sizeof(UpdateStamp) : 0;
+  if (length > stamp_bytes && !MayHaveValue(flags_)) return Fail("a tombstone has a value");
+  if (length == 0 || length < stamp_bytes || length > kEntryValueBytesMax + stamp_bytes) {
+    return Fail("a value has an invalid length");
+  }
   if (offset + length > section.bytes) return Fail("a value extends past the end of its section");
   offset += section.offset;
   status_ = file_->CheckPages(offset, offset + length);
   valid_ = status_.ok();
-  if (valid_) value_ = {reinterpret_cast<const char*>(file_->data_) + offset, length};
-  return valid_;
+  if (!valid_) return false;
+  value_ = {reinterpret_cast<const char*>(file_->data_) + offset, length - stamp_bytes};
+  if (stamp_bytes != 0) stamp_ = {LoadFixed<uint64_t>(value_.data() + value_.size())};
+  return true;
 }
 
 // Steps over the block of weights behind the versions, of which the first 8 bytes can be read.

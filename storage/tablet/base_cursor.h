@@ -50,6 +50,7 @@ class BaseCursor {
     WordState state =
         file_->header_.has_weights != 0 ? WeighedState() : WordState(version(), tombstone());
     state.blocked = (flags_ & kBlocked) != 0;
+    if (bucket_.value_mask != 0) state.stamp = stamp_;
     return state;
   }
   // Bytes that this word shares with the one before it, at least: what a prefix search needs to see
@@ -129,6 +130,7 @@ class BaseCursor {
   Status status_;
   bool valid_ = false;
   uint8_t flags_ = 0;
+  UpdateStamp stamp_;  // found with the value
   size_t shared_ = 0;
   size_t length_ = 0;
   std::span<const uint8_t> codes_;

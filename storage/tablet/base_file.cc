@@ -52,7 +52,7 @@ Status BaseFile::ReadHeader() {
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (!IsKnownBaseFormat(header_.format)) {
     return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
-                             kItemBaseFormat));
+                             kStampedBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
@@ -260,7 +260,7 @@ void BaseFile::Verify(
         cursor.bucket_.value_offset != value_bytes) {
       report(offset, "a bucket's values do not follow those of the previous bucket");
     }
-    value_bytes += entry.value.size();
+    value_bytes += entry.value.size() + (entry.stamp.empty() ? 0 : sizeof(UpdateStamp));
     found_items = found_items || IsItem(entry.word, cursor.value());
     if (entry.version.time < header_.min_time || entry.version.time > header_.max_time) {
       report(offset, "a version outside the range in the header");

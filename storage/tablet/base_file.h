@@ -69,7 +69,8 @@ class BaseFile {
   const EntryHeads& entry_heads() const { return entry_heads_; }
 
   bool has_items() const {
-    return header_.format == kItemBaseFormat || header_.item_index.bytes != 0;
+    return header_.format == kItemBaseFormat || header_.item_index.bytes != 0 ||
+           header_.has_items != 0;
   }
 
   // Live words below `key`.

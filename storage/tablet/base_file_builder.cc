@@ -95,6 +95,7 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
 }
 
 uint32_t FormatOf(const EntryBuffer& entries, const BucketWriter& buckets, Encoding encoding) {
+  if (entries.stamped()) return kStampedBaseFormat;
   if (buckets.has_items() && buckets.items().empty()) return kItemBaseFormat;
   if (encoding == Encoding::kCompact) return kCompactBaseFormat;
   if (buckets.has_items()) return kIndexedBaseFormat;
@@ -108,6 +109,7 @@ Codebook::Codebook(const BaseFile& file)
 
 BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
                             const Codebook* codebook) {
+  if (buffer->stamped()) encoding = Encoding::kCompact;  // no older release can read it anyway
   const bool with_index = encoding != Encoding::kCompact;
   if (encoding == Encoding::kCompactWithIndex) encoding = Encoding::kCompact;
   buffer->Finish();
@@ -133,6 +135,7 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
 
   header.magic = kBaseMagic;
   header.format = FormatOf(entries, buckets, encoding);
+  header.has_items = entries.stamped() && buckets.has_items() ? 1 : 0;
   header.file_number = file_number;
   header.live = buckets.live();
   header.tombstones = entries.size() - buckets.live();

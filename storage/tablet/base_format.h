@@ -17,14 +17,16 @@ inline constexpr uint32_t kIndexedBaseFormat = 3;
 inline constexpr uint32_t kCompactBaseFormat = 4;
 // Of a compact file that holds items, and no index of them.
 inline constexpr uint32_t kItemBaseFormat = 5;
+// Of a compact file that holds update stamps. It has no item index.
+inline constexpr uint32_t kStampedBaseFormat = 6;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kItemBaseFormat;
+  return format >= kBaseFormat && format <= kStampedBaseFormat;
 }
 
 // How the words of a file are coded.
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
-  kCompact,     // formats 4 and 5: thousands of symbols of up to 16 bytes, and trained entry heads
+  kCompact,     // formats 4 to 6: thousands of symbols of up to 16 bytes, and trained entry heads
   kCompactWithIndex,  // for writing only: format 4 even with items, which release 0.2.0 can read
 };
 constexpr Encoding EncodingOf(uint32_t format) {
@@ -80,6 +82,7 @@ struct BaseHeader {
   SectionExtent item_index;
   // In format 4: the number of entries for which the symbols and entry heads were trained.
   uint64_t trained_entries;
+  uint64_t has_items;  // in format 6: 1 if the file holds items
 };
 // In format 4, where the entry heads (storage/tablet/entry_heads.h) are in the header's page.
 inline constexpr size_t kEntryHeadsOffset = 1024;

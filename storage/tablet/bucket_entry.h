@@ -50,7 +50,11 @@ inline bool BaseCursor::Varint(uint64_t* value) {
   if (!Reach(end)) return false;
   at_ = end;
   if (raw->flags > kTombstone) [[unlikely]] {
-    if (raw->flags != (kTombstone | kBlocked)) return Fail("an entry has unknown flags");
+    const int presence =
+        raw->flags & ~(file_->header_.format == kStampedBaseFormat ? kHasStamp : 0);
+    if (presence > kTombstone && presence != (kTombstone | kBlocked)) {
+      return Fail("an entry has unknown flags");
+    }
   }
   ++bucket_.index;
   return true;

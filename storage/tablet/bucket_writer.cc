@@ -39,19 +39,23 @@ uint32_t BucketWriter::Write(const BucketRange& bucket) {
   const unsigned value_width = ValueWidthOf(begin, end);
   const bool has_items = value_width != 0 && CollectItems(bucket, offset);
   size_t tombstones = 0;
-  for (size_t i = begin; i < end; ++i) tombstones += entries_.tombstone(i) ? 1 : 0;
+  uint8_t flags = 0;
+  for (size_t i = begin; i < end; ++i) {
+    tombstones += entries_.tombstone(i) ? 1 : 0;
+    flags |= entries_.flags(i);
+  }
   live_ += end - begin - tombstones;
 
   const VersionMode mode = ModeOf(begin, end);
   out_ = bucket_.data();
   PutNumber((end - begin - 1) | static_cast<unsigned>(mode) << kBucketVersionShift |
-                (tombstones != 0 ? kBucketHasFlags : 0),
+                (flags != 0 ? kBucketHasFlags : 0),
             1);
   PutVarint(bucket.depth | value_width << kValueWidthShift);
   if (value_width != 0) PutValueBlock(begin, end, value_width);
   PutVersions(begin, end, mode);
   if (entries_.has_weights()) PutWeights(begin, end);
-  PutEntries(bucket, begins_page || has_items, tombstones != 0);
+  PutEntries(bucket, begins_page || has_items, flags != 0);
   file_->append(reinterpret_cast<const char*>(bucket_.data()),
                 static_cast<size_t>(out_ - bucket_.data()));
   return offset;
@@ -72,7 +76,8 @@ bool BucketWriter::CollectItems(const BucketRange& bucket, uint32_t offset) {
   if (has_items_ && !with_index_) return false;
   const size_t before = items_.size();
   for (size_t i = bucket.begin; i < bucket.end; ++i) {
-    const std::string_view value = entries_.value(i);
+    std::string_view value = entries_.value(i);
+    if ((entries_.flags(i) & kHasStamp) != 0) value.remove_suffix(sizeof(UpdateStamp));
     if (!IsItemBody(value)) continue;
     const std::string_view key = entries_.Word(i, word_);
     if (!IsItem(key, value)) continue;

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "storage/base/coding.h"
 #include "storage/base/extended_entry.h"
 #include "storage/base/word_head.h"
 
@@ -51,9 +52,14 @@ inline void EntryBuffer::AddWeightAndValue(const WordState& state, std::string_v
     weights_.push_back(state.weight);
     if (!state.tombstone) weight_max_ = std::max(weight_max_, state.weight);
   }
-  if (value.empty()) return;
+  if (value.empty() && state.stamp.empty()) return;
   value_ends_.resize(size() - 1, static_cast<uint32_t>(values_.size()));
   values_.append(value);
+  if (!state.stamp.empty()) {
+    PutFixed(&values_, state.stamp.bits);
+    flags_.back() |= kHasStamp;
+    stamped_ = true;
+  }
   value_ends_.push_back(static_cast<uint32_t>(values_.size()));
 }
 
@@ -90,7 +96,7 @@ void EntryBuffer::Clear() {
   value_ends_.clear();
   values_.clear();
   suffix_bytes_ = weight_max_ = last_length_ = 0;
-  extended_ = false;
+  extended_ = stamped_ = false;
 }
 
 std::string_view EntryBuffer::Word(size_t i, WordRoom& room) const {

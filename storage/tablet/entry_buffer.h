@@ -57,11 +57,12 @@ class EntryBuffer {
   using WordRoom = char[kKeyBytesMax + kSymbolBytesMax];
   std::string_view Word(size_t i, WordRoom& room) const;
 
-  // kTombstone and kBlocked.
+  // kTombstone, kBlocked and kHasStamp.
   uint8_t flags(size_t i) const { return flags_[i]; }
   bool tombstone(size_t i) const { return (flags_[i] & kTombstone) != 0; }
   const VersionDictionary& versions() const { return versions_; }
   uint64_t weight(size_t i) const { return i < weights_.size() ? weights_[i] : 0; }
+  // As stored: followed by the stamp, if there is one.
   std::string_view value(size_t i) const {
     if (i >= value_ends_.size()) return {};
     const uint32_t begin = i == 0 ? 0 : value_ends_[i - 1];
@@ -76,6 +77,7 @@ class EntryBuffer {
   uint64_t weight_max() const { return weight_max_; }
   // Whether an entry is extended (storage/base/extended_entry.h).
   bool extended() const { return extended_; }
+  bool stamped() const { return stamped_; }
 
  private:
   // Every so many words are stored whole, which bounds the work of Word.
@@ -117,6 +119,7 @@ class EntryBuffer {
   size_t suffix_bytes_ = 0;
   uint64_t weight_max_ = 0;
   bool extended_ = false;
+  bool stamped_ = false;
   WordRoom last_ = {};
   size_t last_length_ = 0;
 };
