@@ -24,7 +24,8 @@ net::Fields FieldsOf(const Arguments& arguments) {
   net::Fields fields = {arguments.Value("field"),      arguments.Value("weight-field"),
                         arguments.Value("id-field"),   arguments.Values("alias-field"),
                         arguments.Values("tag-field"), arguments.Values("value-field")};
-  fields.items = arguments.Has("items");
+  fields.patches = arguments.Has("update");
+  fields.items = arguments.Has("items") || fields.patches;
   fields.list_separator = arguments.Value("list-separator");
   if (fields.items) {
     fields.usual_aliases = std::erase(fields.aliases, "none") == 0;
@@ -54,7 +55,7 @@ Status CheckReplace(const Arguments& arguments) {
   if (!arguments.Has("replace")) {
     return arguments.Has("yes") ? Usage("--yes requires --replace") : Status::Ok();
   }
-  for (const char* key : {"delete", "increment"}) {
+  for (const char* key : {"delete", "increment", "update"}) {
     if (arguments.Has(key))
       return Usage(StrCat("--replace and --", key, " cannot be used together"));
   }
@@ -75,6 +76,11 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
     options.op = existing ? net::BulkOp::kIncrementExisting : net::BulkOp::kIncrement;
   } else if (existing) {
     return Usage("--existing requires --increment");
+  }
+  if (arguments.Has("update")) {
+    if (options.op != net::BulkOp::kAdd)
+      return Usage("--update cannot be used with --delete or --increment");
+    options.op = net::BulkOp::kUpdate;
   }
   TRIFECTA_RETURN_IF_ERROR(CheckReplace(arguments));
   options.replace = arguments.Has("replace");

@@ -69,6 +69,7 @@ struct ItemObject {
   Item item;
   std::optional<uint64_t> weight{}, increment{};
   std::optional<bool> blocked{};
+  std::string patch{};  // of a partial update (item_patch.h)
 };
 
 // ParseWordObject, as a record. If the word is `known`, the object may omit it but not differ.

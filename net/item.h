@@ -25,7 +25,8 @@ enum class ItemClass : uint8_t {
   kRead,        // small answers that a client waits for
   kWrite,       // answered after a sync
   kBackground,  // streams, repair, hints: must delay neither of the above
+  kUpdate,      // answered after reads and writes by the receiver, which must not queue behind it
 };
-inline constexpr size_t kItemClasses = 4;
+inline constexpr size_t kItemClasses = 5;
 
 }  // namespace trifecta::net

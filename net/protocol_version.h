@@ -26,6 +26,8 @@ inline constexpr ProtocolVersion kCollectionsProtocol = 2;
 inline constexpr ProtocolVersion kSetSearchProtocol = 3;
 // The first version with ranking by relevance, settings that change in place, and synonyms.
 inline constexpr ProtocolVersion kRelevanceProtocol = 3;
+// Updates under ballots, their stamps, and partial updates.
+inline constexpr ProtocolVersion kUpdateProtocol = 3;
 // The first version with tags of more than 64 bytes.
 inline constexpr ProtocolVersion kLongTagsProtocol = 3;
 

@@ -84,7 +84,7 @@ if(TRIFECTA_TESTS)
   trifecta_add_tests(storage "${storage_folders}" trifecta_storage ${test_timeout_seconds}
                      ${storage_tag})
   trifecta_add_tests(net "${net_folders}" trifecta_client ${test_timeout_seconds})
-  trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair"
+  trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair;daemon/update"
                      trifecta_replication ${test_timeout_seconds})
   trifecta_add_tests(sim "sim;sim/collections" trifecta_replication ${test_timeout_seconds})
   # What simulated nodes run of the daemon, besides replication.
@@ -101,7 +101,8 @@ if(TRIFECTA_TESTS)
   # All of them with ./dev faults.
   trifecta_add_tests(faults faults "trifecta_replication;trifecta_client"
                      ${test_timeout_seconds} [quick])
-  target_sources(faults_tests PRIVATE sim/checker.cc sim/history.cc sim/word_timeline.cc)
+  target_sources(faults_tests PRIVATE sim/checker.cc sim/history.cc sim/word_timeline.cc
+                                      sim/key_order.cc)
   foreach(layer cmd crash faults)  # they start the real programs
     add_dependencies(${layer}_tests trifecta trifectad)
   endforeach()

@@ -90,6 +90,7 @@ int RunProgram(const Process& process, const std::vector<std::string>& arguments
 
 int RunAdd(Context& context);
 int RunIncrement(Context& context);
+int RunUpdate(Context& context);
 int RunDel(Context& context);
 int RunGet(Context& context);
 int RunBlock(Context& context);

@@ -42,6 +42,14 @@ constexpr OptionSpec kIncrementOptions[] = {
     {"--existing", "", "skip a word that does not exist instead of adding it", ""},
 };
 
+constexpr OptionSpec kUpdateOptions[] = {
+    {"--text", "TEXT", "new text", ""},
+    {"--weight", "N", "new weight", ""},
+    {"--value-json", "JSON", "members to set in the value; null removes one", ""},
+    {"--add-tag", "TAG", "tag to add; may be repeated", ""},
+    {"--remove-tag", "TAG", "tag to remove; may be repeated", ""},
+};
+
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
@@ -105,6 +113,7 @@ constexpr OptionSpec kCheckOptions[] = {
 constexpr OptionSpec kLoadOptions[] = {
     {"--items", "", "read the input as items; a new collection ranks by relevance", ""},
     {"--delete", "", "delete the words instead of adding them", ""},
+    {"--update", "", "change only the listed parts of existing items", ""},
     {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
     {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
@@ -198,6 +207,10 @@ constexpr CommandSpec kCommands[] = {
      "Prints the new weight. A word that does not exist is added. For an item, WORD is its id, and "
      "the item must exist.",
      "trifecta increment trial", 1, 2, ArgumentKind::kWord, kIncrementOptions, RunIncrement},
+    {"update", "ID", "change parts of an item",
+     "Keeps everything else, including concurrent increments and updates. The item must exist.",
+     "trifecta -C shop update 42 --add-tag sale", 1, 1, ArgumentKind::kWord, kUpdateOptions,
+     RunUpdate},
     {"del",
      "WORD... | -",
      "delete words, or items by id",
@@ -599,9 +612,9 @@ std::span<const OptionSpec> GlobalOptions() { return kGlobalOptions; }
 std::span<const CommandSpec> Commands() { return kCommands; }
 
 bool TakesCollection(const CommandSpec& command) {
-  constexpr std::string_view kNames[] = {"add",     "increment", "del",   "get",   "block",
-                                         "unblock", "search",    "count", "load",  "dump",
-                                         "backup",  "restore",   "key",   "check", "synonyms"};
+  constexpr std::string_view kNames[] = {
+      "add",  "increment", "del",    "get",     "block", "unblock", "search",   "count",
+      "load", "dump",      "backup", "restore", "key",   "check",   "synonyms", "update"};
   return std::ranges::find(kNames, command.name) != std::end(kNames);
 }
 

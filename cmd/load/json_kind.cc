@@ -221,7 +221,7 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
   std::erase_if(values, [](const std::string& value) { return net::ParseExportEnd(value); });
   net::Fields& fields = kind.fields = options.fields;
   kind.items = fields.makes_items();
-  if (values.empty()) return kind;
+  if (values.empty() || (fields.patches && fields.empty())) return kind;
   const auto most = [&values](const auto& predicate) {
     return predicate(values[0]) ||
            static_cast<size_t>(std::ranges::count_if(values, predicate)) * 2 >= values.size();

@@ -194,7 +194,8 @@ class LoadJob final : RecordParser::Sink {
     send.stop = options_.stop;
     // Increments are sent once, one batch after the other: so that it is known which lines were
     // counted when an answer is lost.
-    const bool counts = op >= net::BulkOp::kIncrement;
+    // Patches also keep their order.
+    const bool counts = op >= net::BulkOp::kUpdate;
     send.all_rejects = !options_.rejects.empty() && !counts;
     send.parallel = options_.dry_run || counts ? 1 : options_.parallel;
     send.patience = context_.settings().timeout * kPatienceTimeouts;

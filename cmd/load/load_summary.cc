@@ -6,6 +6,10 @@
 namespace trifecta::cmd {
 namespace {
 
+bool SkipsMissing(const LoadOptions& options) {
+  return options.op == net::BulkOp::kIncrementExisting || options.op == net::BulkOp::kUpdate;
+}
+
 std::string Plural(uint64_t count, std::string_view one, std::string_view many) {
   return StrCat(Thousands(count), " ", count == 1 ? one : many);
 }
@@ -20,7 +24,7 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
   }
   // Blocked words are listed on their own.
   uint64_t unchanged = totals.unchanged, missing = totals.missing;
-  uint64_t& with_blocked = options.op == net::BulkOp::kIncrementExisting ? missing : unchanged;
+  uint64_t& with_blocked = SkipsMissing(options) ? missing : unchanged;
   with_blocked -= std::min(with_blocked, totals.blocked);
   const char* const changed = options.atomic ? " published" : adding ? " added" : " deleted";
   const char* const same = options.atomic ? " repeated"
@@ -34,6 +38,8 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
     text += options.dry_run ? StrCat("; a real run would report ", Thousands(replaced->listed),
                                      " added, ", rest)
                             : StrCat(", ", rest);
+  } else if (options.op == net::BulkOp::kUpdate && !options.dry_run) {
+    text = StrCat(Thousands(unchanged), " updated");
   } else if (unchanged > 0) {
     text += StrCat(", ", most, Thousands(unchanged), same);
   }
@@ -91,7 +97,7 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
     json.Key(adding ? "added" : "deleted").Number(totals.changed);
     json.Key(adding ? "existing" : "missing").Number(totals.unchanged);
   }
-  if (options.op == net::BulkOp::kIncrementExisting) json.Key("missing").Number(totals.missing);
+  if (SkipsMissing(options)) json.Key("missing").Number(totals.missing);
   if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
   if (totals.blocks > 0) json.Key("blocks").Number(totals.blocks);
   if (totals.collections > 0) json.Key("collections").Number(totals.collections);

@@ -1,8 +1,11 @@
 #include "cmd/load/record_parser.h"
 
+#include <algorithm>
+
 #include "cmd/load/json_reader.h"
 #include "cmd/load/text_line.h"
 #include "net/entry_json.h"
+#include "net/item_patch.h"
 #include "net/json_source.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -48,9 +51,11 @@ Status RecordParser::Parse(const Line& line) {
             StrCat("longer than ", of_items_ ? net::kBulkLineBytesMax : kWordBytesMax,
                    " bytes (it has ", line.bytes, ")")};
   }
+  if (kind_.fields.patches && !IsJson()) return InvalidArgument("--update needs a table or JSON");
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
   if (net::ParseExportEnd(text)) return Status::Ok();
+  if (kind_.fields.patches && kind_.fields.empty()) return TakePatch(line, text);
   Result<ItemLine> item =
       ParseItemLine(text, kind_.fields, [&](std::string_view note) { Note(line, note); });
   return item.ok() ? TakeItem(line, text, &*item) : item.status();
@@ -100,6 +105,7 @@ void RecordParser::NoteRepeatedId(const Line& line, const Item& item) {
 Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine* parsed) {
   const net::ItemObject& object = parsed->object;
   const Item& item = object.item;
+  if (kind_.fields.patches) return TakePatch(line, net::ItemJson(object));
   const bool adds_row = options_.op == net::BulkOp::kAdd && !parsed->verbatim && !object.blocked;
   if (!item.text.empty()) {
     previous_id_ = item.id;
@@ -117,6 +123,16 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   if (!parsed->verbatim || format() != LoadFormat::kNdjson) text = encoded_ = net::ItemJson(object);
   sink_.Take(line, {text, object.item.id, object.weight.value_or(kNoWeight), object.blocked == true,
                     object.item.text});
+  return Status::Ok();
+}
+
+Status RecordParser::TakePatch(const Line& line, std::string_view text) {
+  const Result<net::ItemObject> patch = net::ParseItemPatch(text);
+  if (!patch.ok()) return patch.status();
+  encoded_ = text;
+  std::ranges::replace(encoded_, '\n', ' ');  // in valid JSON, only between tokens
+  sink_.Take(
+      line, {encoded_, patch->item.id, patch->weight.value_or(kNoWeight), false, patch->item.text});
   return Status::Ok();
 }
 

@@ -50,6 +50,7 @@ class RecordParser {
   Status TakeText(const Line& line, std::string_view text);
   Status TakeWord(const Line& line, net::ItemObject* entry);
   Status TakeItem(const Line& line, std::string_view text, ItemLine* parsed);
+  Status TakePatch(const Line& line, std::string_view text);
   Status TakeJson(const Line& line, std::string_view text);
   std::string_view Encode(std::string_view word, uint64_t weight);
   void Note(const Line& line, std::string_view sentence);

@@ -31,11 +31,6 @@ struct BulkCall {
   CollectionRef collection;
 };
 
-struct RejectedLine {
-  uint64_t line;
-  Status reason;
-};
-
 std::string_view CodeOf(const Status& reason) {
   if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
   if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
@@ -46,7 +41,8 @@ std::string_view CodeOf(const Status& reason) {
 Result<BulkCall> ParseCall(const Request& request) {
   const Result<CollectionRef> collection = CollectionOf(request);
   if (!collection.ok()) return collection.status();
-  const Result<size_t> operation = ChoiceParameter(request, "op", {"add", "delete", "increment"});
+  const Result<size_t> operation =
+      ChoiceParameter(request, "op", {"add", "delete", "increment", "update"});
   if (!operation.ok()) return operation.status();
   const Result<size_t> existing = ChoiceParameter(request, "existing", {"false", "true"});
   if (!existing.ok()) return existing.status();
@@ -54,7 +50,8 @@ Result<BulkCall> ParseCall(const Request& request) {
   if (!on_error.ok()) return on_error.status();
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
-  constexpr WriteKind kOperations[] = {WriteKind::kAdd, WriteKind::kDelete, WriteKind::kIncrement};
+  constexpr WriteKind kOperations[] = {WriteKind::kAdd, WriteKind::kDelete, WriteKind::kIncrement,
+                                       WriteKind::kPatch};
   const bool known_only = *existing == 1 && kOperations[*operation] == WriteKind::kIncrement;
   return BulkCall{known_only ? WriteKind::kIncrementExisting : kOperations[*operation],
                   *on_error == 1, *options, *collection};
@@ -115,12 +112,19 @@ class Bulk {
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     Adopt(writer_.settings());
+    if (Patches() && type_ != BodyType::kNdjson)
+      return Unsupported("op=update requires application/x-ndjson");
+    if (Patches() && !has_items_) {
+      return net::ResponseFor(
+          {StatusCode::kWrongCollectionType, "op=update requires a collection of items"});
+    }
+    if (Patches()) reader_.ReadPatches();
     Result<bool> more = true;
     if (type_ == BodyType::kTable) {
       if (const Status read = reader_.BeginTable(UseOfTable()); !read.ok()) more = read;
       if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
     }
-    while (!stopped_ && more.ok() && (more = reader_.Next()).ok() && *more) {
+    while (!stopped_ && failure_.ok() && more.ok() && (more = reader_.Next()).ok() && *more) {
       if (is_sampling_) StrAppend(&sample_, reader_.text(), '\n');
       // Nothing is stored before the sample is judged.
       if (is_sampling_ && (sample_.size() >= kSampleBytes || batch_.full(context_.batch_words))) {
@@ -143,6 +147,7 @@ class Bulk {
     if (more.ok()) AdviseOnCurl();
     if (more.ok() && failure_.ok()) failure_ = Finish();
     (void)writer_.Wait();  // so that the totals are final
+    TakeRejectedPatches();
     CountWords();
     const bool adds_up = IsIncrement(call_.operation);
     if (!more.ok() && TimedOut(more.status())) {
@@ -197,17 +202,21 @@ class Bulk {
     writer_.ExpectItems();
   }
 
+  bool Patches() const { return call_.operation == WriteKind::kPatch; }
+
   bool Creates() const {
     return !has_items_ || call_.operation != WriteKind::kIncrement || !record_.item.text.empty();
   }
 
   void TakeLine() {
-    if (Status problem = Problem(); !problem.ok()) return Reject(std::move(problem));
+    if (Status problem = Problem(); !problem.ok())
+      return Reject({reader_.line(), std::move(problem)});
     batch_.blocked = record_.blocked;
     batch_.creates = Creates();
     const uint32_t half_life = settings_ ? settings_->half_life_seconds : 0;
     batch_.Add(reader_.word(), EncodedWeight(record_, call_.operation, half_life),
-               AddsMissing() ? EncodedValue(record_, half_life) : Value());
+               AddsMissing() || Patches() ? EncodedValue(record_, half_life) : Value());
+    if (Patches()) TakePatch();
   }
 
   // What is wrong with the line.
@@ -227,11 +236,23 @@ class Bulk {
     return needs_text && text.empty() ? net::MissingItemText() : lexicon_->Check(text);
   }
 
-  void Reject(Status reason) {
+  void Reject(RejectedLine rejected) {
     ++rejected_;
     stopped_ = call_.stop_on_error;
-    if (errors_.size() < net::kBulkErrorsMax)
-      errors_.push_back({reader_.line(), std::move(reason)});
+    const auto place = std::ranges::upper_bound(errors_, rejected.line, {}, &RejectedLine::line);
+    errors_.insert(place, std::move(rejected));
+    if (errors_.size() > net::kBulkErrorsMax) errors_.pop_back();
+  }
+
+  void TakeRejectedPatches() {
+    for (RejectedLine& rejected : writer_.TakeRejected()) Reject(std::move(rejected));
+  }
+
+  // Whether a patch is valid shows only when it is applied. To stop there, each must go alone.
+  void TakePatch() {
+    batch_.lines.push_back(reader_.line());
+    if (call_.stop_on_error && SubmitBefore(reader_.line() + 1).ok()) failure_ = writer_.Wait();
+    TakeRejectedPatches();
   }
 
   // Hands over the batch, which settles the lines before `line`.

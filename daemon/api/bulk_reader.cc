@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "net/entry_json.h"
+#include "net/item_patch.h"
 #include "net/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -131,8 +132,9 @@ void BulkReader::ParseText(std::string_view text) {
 }
 
 Status BulkReader::ParseObject(std::string_view text) {
-  Result<net::ItemObject> record =
-      has_items_ ? net::ParseItemObject(text) : net::ParseWordRecord(text);
+  Result<net::ItemObject> record = has_patches_ ? net::ParseItemPatch(text)
+                                   : has_items_ ? net::ParseItemObject(text)
+                                                : net::ParseWordRecord(text);
   if (!record.ok()) return record.status();
   record_ = std::move(*record);
   word_ = record_.item.id;

@@ -45,6 +45,8 @@ class BulkReader {
   const net::ItemObject& record() const { return record_; }
   // From this line on, the body holds items, and word() is the id.
   void ReadItems();
+  // Before the first line: the items are patches.
+  void ReadPatches() { has_patches_ = true; }
   // Why the line holds no word: not JSON, a weight that is none, or too long.
   const Status& problem() const { return problem_; }
 
@@ -73,6 +75,7 @@ class BulkReader {
   std::string_view word_;
   net::ItemObject record_;
   bool has_items_ = false;
+  bool has_patches_ = false;
   Status problem_;
   std::string sample_;  // the beginning of a table
   std::optional<net::TableReader> table_;

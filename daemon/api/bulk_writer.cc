@@ -108,8 +108,8 @@ Result<uint64_t> BulkWriter::Prepare(BulkBatch* batch) {
   }
   batch->Prepend(scope_->lead);
   if (kind_ == WriteKind::kAdd) batch->LetLastLineWin();
-  // Increments see blocks by themselves.
-  if (batch->blocked || IsIncrement(kind_)) return 0;
+  // Increments and patches see blocks by themselves.
+  if (batch->blocked || IsIncrement(kind_) || kind_ == WriteKind::kPatch) return 0;
   const auto blocked = BlockList(coordinator_, scope_->lead, options).Find(batch->List().words);
   if (!blocked.ok()) return blocked.status();
   if (!blocked->empty()) batch->Remove(*blocked);
@@ -132,10 +132,16 @@ void BulkWriter::Store(uint64_t skipped) {
   const auto outcome = std::make_shared<std::promise<Result<Totals>>>();
   outcome_ = outcome->get_future();
   const auto report = [outcome, skipped, kind = kind_, blocks = storing_.blocked.has_value(),
-                       creates = storing_.creates](const Status& status,
-                                                   std::span<const Written> written) {
+                       creates = storing_.creates, lines = storing_.lines](
+                          const Status& status, std::span<const Written> written) {
     Totals totals{.words = skipped + written.size(), .blocked = skipped};
     for (const Written& one : written) {
+      if (!one.problem.empty()) {
+        totals.rejected.push_back(
+            {lines[static_cast<size_t>(&one - written.data())], one.Rejection()});
+        --totals.words;
+        continue;
+      }
       totals.existed += one.existed ? 1 : 0;
       totals.blocked += one.blocked && !blocks ? 1 : 0;
       totals.missing += !creates && !one.existed && !one.blocked ? 1 : 0;
@@ -160,6 +166,7 @@ Status BulkWriter::Wait() {
   if (!outcome_.valid()) return failure_;
   const Result<Totals> stored = outcome_.get();
   if (!stored.ok()) return failure_ = stored.status();
+  rejected_.insert(rejected_.end(), stored->rejected.begin(), stored->rejected.end());
   totals_ = {totals_.words + stored->words, totals_.existed + stored->existed,
              totals_.blocked + stored->blocked, storing_.last_line,
              totals_.missing + stored->missing};

@@ -16,6 +16,11 @@
 
 namespace trifecta::daemon {
 
+struct RejectedLine {
+  uint64_t line;
+  Status reason;
+};
+
 // Words with their weights and values, in buffers that are used again.
 class BulkBatch {
  public:
@@ -46,6 +51,7 @@ class BulkBatch {
     weights_.clear();
     values_.clear();
     value_bytes_ = 0;
+    lines.clear();
   }
   // Puts `lead` before every word.
   void Prepend(std::string_view lead);
@@ -57,6 +63,7 @@ class BulkBatch {
   // Valid until the batch is changed or moved.
   WordList List();
 
+  std::vector<uint64_t> lines;  // of patches, which may be rejected when they are applied
   std::optional<bool> blocked;  // what all of its lines say
   bool creates = true;          // false: increments of items that have only an id
   uint64_t last_line = 0;  // storing this batch settles every line of the request up to this one
@@ -80,7 +87,8 @@ class BulkWriter {
     uint64_t existed = 0;  // of them live before
     uint64_t blocked = 0;  // of them left unchanged because they are blocked
     uint64_t through_line = 0;
-    uint64_t missing = 0;  // of them unknown, in batches that do not create
+    uint64_t missing = 0;                  // of them unknown, in batches that do not create
+    std::vector<RejectedLine> rejected{};  // only of a single batch
   };
 
   // Each batch is a write of its own, which has `batch_time`, but not beyond the deadline of
@@ -104,6 +112,8 @@ class BulkWriter {
   Status Wait();
   // What was stored before the last Submit or Wait returned.
   const Totals& totals() const { return totals_; }
+  // The patches of those batches whose results were invalid. They are not in the totals.
+  std::vector<RejectedLine> TakeRejected() { return std::exchange(rejected_, {}); }
 
  private:
   // Turns the words into keys and removes the blocked ones. Returns how many those are.
@@ -120,6 +130,7 @@ class BulkWriter {
   BulkBatch storing_;
   std::future<Result<Totals>> outcome_;  // of `storing_`; invalid if nothing is being stored
   Totals totals_;
+  std::vector<RejectedLine> rejected_;
   Status failure_;
 };
 

@@ -36,6 +36,10 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
   const WriteKind kind = write.kind;
   if (!status.ok()) return WriteProblem(status, IsIncrement(kind) || kind == WriteKind::kInsert);
   const Written& done = written[0];
+  if (kind == WriteKind::kPatch && !done.existed) {
+    return EntryNotFound(CollectionType::kItems, write.record.item.id, done.blocked);
+  }
+  if (!done.problem.empty()) return net::ResponseFor(done.Rejection());
   if (!done.blocked) {
     const CollectionType type = write.collection.type;
     const std::string& name = write.record.item.id;

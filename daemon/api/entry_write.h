@@ -23,6 +23,7 @@ struct SingleWrite {
 // single or in bulk. `half_life` is that of the collection.
 uint64_t EncodedWeight(const net::ItemObject& record, WriteKind kind, uint32_t half_life);
 inline Value EncodedValue(const net::ItemObject& record, uint32_t half_life) {
+  if (!record.patch.empty()) return Value(record.patch);
   return record.item.text.empty() ? Value(record.item.value) : EncodeItem(record.item, half_life);
 }
 

@@ -1,4 +1,5 @@
-// One item: added, counted, blocked, deleted or read. Its id is in the body, the path or the query.
+// One item: added, counted, patched, blocked, deleted or read. Its id is in the body, the path or
+// the query.
 #include <optional>
 #include <string>
 #include <utility>
@@ -8,6 +9,7 @@
 #include "daemon/api/current_weight.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
+#include "net/item_patch.h"
 #include "storage/base/clock.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
@@ -30,6 +32,17 @@ std::string ItemWritten(const SingleWrite& write, const Written& done) {
         Decay(done.half_life).CountOf(done.weight, SystemClock()->WallMilliseconds()));
   }
   return json.EndObject().Take();
+}
+
+std::string StoredItemJson(std::string_view id, const WordState& state) {
+  std::string json = "{";
+  net::AppendItemMembers(&json, ItemView(id, state.value.bytes()),
+                         CurrentWeight(state, SystemClock()->WallMilliseconds()));
+  return json + '}';
+}
+
+std::string ItemPatched(const SingleWrite& write, const Written& done) {
+  return StoredItemJson(write.record.item.id, WordState::Added({}, done.weight, done.body));
 }
 
 // What all item routes read from the URL.
@@ -78,6 +91,24 @@ void AddItem(const ApiContext& context, const Request& request, ItemCall&& call,
                  response);
 }
 
+void PatchItem(const ApiContext& context, const Request& request, ItemCall&& call,
+               Response& response) {
+  std::string room;
+  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  if (!body) return;
+  Result<net::ItemObject> patch = net::ParseItemPatch(*body, call.id);
+  if (Refuses(&response, patch.status().WithContext("request body")) ||
+      Refuses(&response, CheckTakesWords(context),
+              context.members->lexicon()->Check(patch->item.text))) {
+    return;
+  }
+  call.options.returns_bodies = true;
+  RunSingleWrite(
+      context,
+      {ItemPatched, WriteKind::kPatch, call.options, std::move(call.collection), std::move(*patch)},
+      response);
+}
+
 void DeleteItem(const ApiContext& context, const Request& /*request*/, ItemCall&& call,
                 Response& response) {
   if (Refuses(&response, CheckTakesWords(context))) return;
@@ -98,10 +129,7 @@ void GetItem(const ApiContext& context, const Request& /*request*/, ItemCall&& c
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);
     return;
   }
-  response.body = "{";
-  net::AppendItemMembers(&response.body, ItemView(call.id, found->value.bytes()),
-                         CurrentWeight(*found, SystemClock()->WallMilliseconds()));
-  response.body += '}';
+  response.body = StoredItemJson(call.id, *found);
 }
 
 template <auto handler>
@@ -119,11 +147,13 @@ std::vector<ApiRoute> ItemRoutes() {
       {"POST", kItems, ForItem<AddItem>, {"existing", "consistency", "generation"}},
       {"PUT", kItems, ForItem<AddItem>, {"id", "existing", "consistency", "generation"}},
       {"PUT", kItem, ForItem<AddItem>, {"existing", "consistency", "generation"}},
+      {"PATCH", kItems, ForItem<PatchItem>, {"id", "consistency", "generation"}},
+      {"PATCH", kItem, ForItem<PatchItem>, {"consistency", "generation"}},
       {"DELETE", kItems, ForItem<DeleteItem>, {"id", "consistency", "generation"}},
       {"DELETE", kItem, ForItem<DeleteItem>, {"consistency", "generation"}}};
   for (ApiRoute& write : routes) {
     write.is_quick = IsShortWrite;
-    write.inserts = write.method != "DELETE";
+    write.inserts = write.method == "POST" || write.method == "PUT";
   }
   routes.push_back({"GET", kItems, ForItem<GetItem>, {"id", "consistency", "generation"}});
   routes.push_back({"GET", kItem, ForItem<GetItem>, {"consistency", "generation"}});

@@ -39,7 +39,7 @@ constexpr std::array<std::string_view, 7> kMethods = {"GET",   "HEAD",   "POST",
                                                       "PATCH", "DELETE", "OPTIONS"};
 // By the number of a net::ItemClass.
 constexpr std::array<std::string_view, net::kItemClasses> kPeerLanes = {"protocol", "read", "write",
-                                                                        "background"};
+                                                                        "background", "update"};
 constexpr std::array<std::string_view, 4> kWordResults = {"added", "existing", "deleted",
                                                           "missing"};
 

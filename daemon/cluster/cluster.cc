@@ -138,6 +138,10 @@ Status Cluster::Begin() {
              const replication::Replica::Admission& admits,
              replication::Replica::Deadlines deadlines) {
         member_->Answer(view, from, requests, replies, admits, deadlines);
+      },
+      [this](std::string_view request, std::chrono::steady_clock::time_point deadline) {
+        return member_->coordinator()->updater().Serve(
+            request, CallOptions{.deadline = deadline}.DeadlineMillis());
       });
   protocol_->Start();
   return Status::Ok();
@@ -157,6 +161,7 @@ void Cluster::Leave() {
   // The writes of what was added come within a millisecond, but not where their coordinator has
   // died.
   constexpr milliseconds kMost{200};
+  if (ready()) member_->coordinator()->updater().Resign();
   if (ready()) member_->incrementer()->End(kMost);
   const auto end = std::chrono::steady_clock::now() + kGoodbyeTime;
   SayGoodbye();

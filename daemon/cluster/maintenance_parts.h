@@ -5,6 +5,7 @@
 #include "daemon/coordinator/ring_gate.h"
 #include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
+#include "daemon/replication/promises.h"
 #include "storage/base/logger.h"
 #include "storage/store.h"
 
@@ -19,6 +20,7 @@ struct MaintenanceParts {
   Logger* logger = NullLogger();
   replication::Stamper* stamper = nullptr;
   replication::DeadRanges* dead = nullptr;
+  replication::Promises* promises = nullptr;
 };
 
 }  // namespace trifecta::daemon

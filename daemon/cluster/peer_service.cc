@@ -7,6 +7,7 @@
 
 #include "daemon/replication/messages.h"
 #include "daemon/replication/read_context.h"
+#include "daemon/update/update_messages.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -66,13 +67,14 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   std::vector<std::chrono::steady_clock::time_point> deadlines;
   deadlines.reserve(calls.size());
   const auto began = std::chrono::steady_clock::now();
+  size_t update_bytes = 0;
   // Looked at before each item: those before it may have taken its time, or all the room that the
   // answer has. 1,024 scans fit into 16 KB, and their pages take gigabytes.
   const auto admits = [&](size_t index, size_t reply_bytes) {
     net::PeerAnswer& answer = (*answers)[places[index]];
     if (std::chrono::steady_clock::now() >= calls[places[index]].deadline) {
       answer = {true, "the deadline passed before the request was processed"};
-    } else if (reply_bytes >= net::kPeerAnswerBytesMax) {
+    } else if (update_bytes + reply_bytes >= net::kPeerAnswerBytesMax) {
       answer = {true, "the combined responses exceed the message size limit; retry"};
     }
     return !answer.refused;
@@ -80,6 +82,14 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   for (size_t i = 0; i < calls.size(); ++i) {
     if (calls[i].kind != net::ItemKind::kReplica) {
       (*answers)[i] = {true, "unsupported request kind"};
+      continue;
+    }
+    if (leader_ && replication::IsUpdateRequest(calls[i].bytes) && gate_->open()) {
+      (*answers)[i].bytes =
+          update_bytes < net::kPeerAnswerBytesMax
+              ? leader_(calls[i].bytes, StopTimeOf(calls[i], began))
+              : replication::EncodeRefusal({Refusal::kUnavailable, 0, "the response is full"});
+      update_bytes += (*answers)[i].bytes.size();
       continue;
     }
     requests.push_back(calls[i].bytes);

@@ -26,14 +26,19 @@ class PeerService : public PeerHandler {
       std::span<const std::string_view> requests, std::vector<std::string>*,
       const replication::Replica::Admission& admits, replication::Replica::Deadlines deadlines)>;
 
+  // Replies to forwarded updates (Updater::Serve). Called without a guard, once the gate is open.
+  using AnswerByLeader = std::function<std::string(std::string_view request,
+                                                   std::chrono::steady_clock::time_point deadline)>;
+
   // Fence, gate and thread outlive the service.
   PeerService(const net::NodeId& self, const net::MarkFence* fence, RingGate* gate,
-              ProtocolThread* protocol, AnswerByReplica replica)
+              ProtocolThread* protocol, AnswerByReplica replica, AnswerByLeader leader = {})
       : self_(self),
         fence_(fence),
         gate_(gate),
         protocol_(protocol),
-        replica_(std::move(replica)) {}
+        replica_(std::move(replica)),
+        leader_(std::move(leader)) {}
 
   net::NodeId self() const override { return self_; }
   net::NodeId cluster() const override;
@@ -51,6 +56,7 @@ class PeerService : public PeerHandler {
   RingGate* const gate_;
   ProtocolThread* const protocol_;
   const AnswerByReplica replica_;
+  const AnswerByLeader leader_;
   WriteSlots write_slots_;
   std::atomic<size_t> queued_bytes_ = 0;  // of messages for the protocol thread
 };

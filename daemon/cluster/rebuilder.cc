@@ -18,7 +18,7 @@ Rebuilder::Rebuilder(const MaintenanceParts& parts, DigestBuilder* digests,
       lost_(lost),
       lacks_words_(lacks_words),
       interval_(interval),
-      rebuild_({parts.store, parts.digests}) {}
+      rebuild_({parts.store, parts.digests, nullptr, parts.promises}) {}
 
 void Rebuilder::OnLoss() {
   restart_ = true;

@@ -5,7 +5,7 @@
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/processor_wait.h"
 #include "daemon/cluster/write_slots.h"
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/status_operation.h"
 #include "net/peer/peer_refusal.h"
@@ -73,12 +73,13 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .is_busy = WaitsForProcessors,
                 .adds = std::bind_front(&RingMember::Adds, this),
                 .now = [this] { return Uptime(); },
-                .insert_fence = &insert_fence_}),
+                .insert_fence = &insert_fence_,
+                .promises = sole_.promises()}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_,
                     cluster.config->budget.search_threads}),
-      maintenance_(
-          {cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_, &dead_},
-          *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
+      maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_,
+                    &dead_, sole_.promises()},
+                   *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
   cluster.store->Observe(&digests_);

@@ -16,7 +16,8 @@ class Streamer {
   Streamer(const MaintenanceParts& parts, ProtocolThread* protocol)
       : runner_(parts.runner),
         protocol_(protocol),
-        streams_({parts.store, parts.digests}, kStreams) {}
+        streams_({.store = parts.store, .digests = parts.digests, .promises = parts.promises},
+                 kStreams) {}
 
   void OnView(const replication::ViewPtr& view) {
     MutexLock lock(&mutex_);

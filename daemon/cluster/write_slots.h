@@ -15,8 +15,9 @@
 namespace trifecta::daemon {
 
 inline constexpr size_t kPeerWritersMax = 16;
-// With three connections for writes from each of a hundred peers. Workers start on demand.
-inline constexpr size_t kPeerWorkersMax = 2 * kPeerWritersMax + 300;
+// With five connections for writes and updates from each of a hundred peers. Workers start on
+// demand.
+inline constexpr size_t kPeerWorkersMax = 2 * kPeerWritersMax + 500;
 
 inline bool MayStore(std::string_view request) {
   using replication::RequestKind;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_set>
 
+#include "daemon/update/update.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 
@@ -49,8 +50,21 @@ Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_vi
   if (!contents.ok()) return contents.status();
   for (size_t i = 0; i < keys.size(); ++i) {
     if (!(*states)[i].blocked) (*contents)[i] = (*states)[i];
+    if (Lookup own = replication::RememberedBy((*states)[i]); own.known)
+      (*contents)[i] = std::move(own);
   }
   return Earlier{std::move(index), std::move(*states), std::move(*contents)};
+}
+
+Status BlockList::Update(WriteKind kind, const WordList& list, const Earlier& earlier,
+                         std::vector<Written>* written) {
+  Contents contents;
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    const bool is_plain_block = earlier.states[i].blocked && earlier.states[i].value.empty();
+    contents.Add(list, i, is_plain_block ? earlier.contents[i] : Lookup());
+  }
+  return coordinator_->WriteAndWait(kind, {list.words, contents.weights, contents.values}, options_,
+                                    written);
 }
 
 Status BlockList::Block(const WordList& list, std::vector<Written>* written) {
@@ -64,6 +78,7 @@ Status BlockList::Block(const WordList& list, std::vector<Written>* written) {
   TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
       WriteKind::kAdd, {ViewsOf(earlier->index_keys), contents.weights, contents.values}, options_,
       written));
+  if (UsesUpdates()) return Update(WriteKind::kBlockAndRemember, list, *earlier, written);
   TRIFECTA_RETURN_IF_ERROR(
       coordinator_->WriteAndWait(WriteKind::kBlock, {list.words}, options_, written));
   for (Written& one : *written) one.blocked = true;
@@ -74,6 +89,11 @@ Status BlockList::Unblock(const WordList& list, replication::CollectionType type
                           std::vector<Written>* written) {
   const Result<Earlier> earlier = ReadEarlier(list.words);
   if (!earlier.ok()) return earlier.status();
+  if (UsesUpdates()) {
+    const bool has_items = type == replication::CollectionType::kItems;
+    return Update(has_items ? WriteKind::kUnblockItem : WriteKind::kUnblockWord, list, *earlier,
+                  written);
+  }
   std::vector<std::string_view> added, lifted;
   std::vector<size_t> places;  // of `added` in the list
   Contents contents;
@@ -153,7 +173,9 @@ Result<storage::Page> BlockList::List(std::string_view prefix, std::string after
     const Result<std::vector<Lookup>> states = coordinator_->States(ViewsOf(keys), options_);
     if (!states.ok()) return states.status();
     for (size_t i = 0; i < page.size() && blocks.size() < limit; ++i) {
-      if ((*states)[i].blocked) blocks.Add({keys[i], page.state(i)});
+      if (!(*states)[i].blocked) continue;
+      const Lookup own = replication::RememberedBy((*states)[i]);
+      blocks.Add({keys[i], own.known ? own : page.state(i)});
     }
     if (!end) after = TextOf(keys.back());
   }

@@ -4,6 +4,9 @@
 // blocks without scanning the collection, each is first entered in an index under another lead,
 // with the weight and value that the word had. Index entries are never removed, so the index is a
 // superset whatever fails or races, and the flags decide.
+//
+// Blocking and unblocking are updates, and the blocked entry itself remembers the weight and value.
+// With protocol 2 or consistency one they are plain writes, and only the index remembers.
 #pragma once
 
 #include <cstddef>
@@ -47,6 +50,11 @@ class BlockList {
  private:
   struct Earlier;
   Result<Earlier> ReadEarlier(std::span<const std::string_view> keys);
+  bool UsesUpdates() const {
+    return coordinator_->HasUpdates() && options_.consistency != Consistency::kOne;
+  }
+  Status Update(WriteKind kind, const WordList& list, const Earlier& earlier,
+                std::vector<Written>* written);
   std::string IndexKey(std::string_view key) const;
   // Calls `visit(keys, page)` for each page of the blocks under `other_lead`, with the keys that
   // its words have here.

@@ -42,7 +42,8 @@ enum class Access {
 };
 
 constexpr Access AccessFor(WriteKind kind) {
-  const bool creates = kind != WriteKind::kDelete && kind != WriteKind::kIncrementExisting;
+  const bool creates = kind != WriteKind::kDelete && kind != WriteKind::kIncrementExisting &&
+                       kind != WriteKind::kPatch;
   return creates ? Access::kAddWords : Access::kChangeWords;
 }
 

@@ -3,15 +3,12 @@
 #include <algorithm>
 #include <exception>
 #include <future>
-#include <unordered_map>
 #include <unordered_set>
 #include <utility>
 
-#include "daemon/coordinator/increment_sums.h"
+#include "daemon/protocol2/insert_fence.h"
+#include "daemon/protocol2/unfenced_updates.h"
 #include "daemon/replication/count_operation.h"
-#include "daemon/replication/increments.h"
-#include "daemon/replication/insert_fence.h"
-#include "daemon/replication/inserts.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/states_operation.h"
@@ -23,7 +20,7 @@
 namespace trifecta::daemon {
 namespace {
 
-// A thread waits for a log sync or, during an increment, for other nodes. The limit matters only
+// A thread waits for a log sync or, during an update, for other nodes. The limit matters only
 // when many replica sets have an unresponsive member.
 constexpr size_t kWriteThreadsMax = 64;
 
@@ -47,11 +44,44 @@ Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan
                                            "relevance and queries of more than 8 terms");
 }
 
+using replication::UpdateKind;
+
+std::optional<UpdateKind> UpdateKindOf(WriteKind kind) {
+  constexpr std::pair<WriteKind, UpdateKind> kUpdates[] = {
+      {WriteKind::kIncrement, UpdateKind::kIncrement},
+      {WriteKind::kIncrementExisting, UpdateKind::kIncrementExisting},
+      {WriteKind::kInsert, UpdateKind::kInsert},
+      {WriteKind::kRewrite, UpdateKind::kPut},
+      {WriteKind::kPatch, UpdateKind::kPatch},
+      {WriteKind::kBlockAndRemember, UpdateKind::kBlock},
+      {WriteKind::kUnblockWord, UpdateKind::kUnblockWord},
+      {WriteKind::kUnblockItem, UpdateKind::kUnblockItem}};
+  for (const auto& [write, update] : kUpdates) {
+    if (write == kind) return update;
+  }
+  return std::nullopt;
+}
+
+// Searches are exact only if every write of a body sets the weight (ranked_scan.h), so such a write
+// must read it.
+bool HasItemWithoutWeight(const WordList& list) {
+  for (size_t i = 0; i < list.values.size(); ++i) {
+    if (list.weight(i) == kNoWeight && IsItemBody(list.values[i].bytes())) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 Coordinator::Coordinator(const CoordinatorParts& parts)
     : parts_(parts),
       searches_(parts),
+      updater_({.view = [this] { return parts_.gate->view(); },
+                .now = NowMillis,
+                .wall = [this] { return parts_.clock->WallMilliseconds(); },
+                .stamper = parts.stamper,
+                .run = RunOn(parts.runner),
+                .wait = [this](const auto& start) { runtime_.Wait(start); }}),
       queue_(std::bind_front(&TaskPool::Post, &write_threads_),
              std::bind_front(&Coordinator::Execute, this)),
       write_threads_("write", kWriteThreadsMax),
@@ -72,7 +102,9 @@ void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions&
       return;
     }
   }
-  if (list.words.size() != 1) {
+  if (kind == WriteKind::kAdd && HasItemWithoutWeight(list)) kind = WriteKind::kRewrite;
+  // A batch of the queue has the options of its first write.
+  if (list.words.size() != 1 || (kind == WriteKind::kPatch && !options.returns_bodies)) {
     write_threads_.Post([this, kind, list, options, done = std::move(done)] {
       Execute(kind, list, options, done);
     });
@@ -83,7 +115,8 @@ void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions&
   std::vector<net::NodeNumber> replicas = net::PreferenceList(partition);
   std::sort(replicas.begin(), replicas.end());
   // An insert that no live replica can decide must not fail or delay the others of its batch.
-  if (kind == WriteKind::kInsert && !view->IsLive(replication::InserterOf(partition))) {
+  if (kind == WriteKind::kInsert && !HasUpdates() &&
+      !view->IsLive(replication::InserterOf(partition))) {
     replicas.push_back(replication::InserterOf(partition));
   }
   queue_.Add({kind, options.consistency, std::move(replicas)},
@@ -102,41 +135,30 @@ void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOption
   if (status) done(*status, written);
 }
 
-Status Coordinator::CompleteWeights(const CallOptions& options, WordList* list,
-                                    std::vector<uint64_t>* weights) {
-  const auto lacks_weight = [list](size_t i) {
-    return list->weight(i) == kNoWeight && IsItemBody(list->values[i].bytes());
-  };
-  std::vector<std::string_view> keys;
-  for (size_t i = 0; i < list->values.size(); ++i) {
-    if (lacks_weight(i)) keys.push_back(list->words[i]);
-  }
-  if (keys.empty()) return Status::Ok();
-  const Result<std::vector<Lookup>> states = States(keys, options);
-  if (!states.ok()) return states.status().WithNothingDone();
-  std::unordered_map<std::string_view, uint64_t> latest;
-  for (size_t i = 0; i < keys.size(); ++i) latest[keys[i]] = (*states)[i].weight;
-  for (size_t i = 0; i < list->words.size(); ++i) {
-    const auto known = latest.find(list->words[i]);
-    weights->push_back(lacks_weight(i) ? known->second : list->weight(i));
-    if (known != latest.end() && weights->back() != kNoWeight) known->second = weights->back();
-  }
-  list->weights = *weights;
-  return Status::Ok();
-}
-
 std::optional<Status> Coordinator::Start(WriteKind kind, WordList list, const CallOptions& options,
                                          const OnWritten& done, std::vector<Written>* written) {
-  if (kind == WriteKind::kInsert) return Insert(list, options, written);
+  if (kind == WriteKind::kPatch) {
+    TRIFECTA_RETURN_IF_ERROR(
+        parts_.gate->view()->CheckProtocol(net::kUpdateProtocol, "partial updates"));
+  }
   std::vector<uint64_t> weights;
-  if (kind == WriteKind::kAdd) TRIFECTA_RETURN_IF_ERROR(CompleteWeights(options, &list, &weights));
+  if (kind == WriteKind::kRewrite && (!HasUpdates() || options.consistency == Consistency::kOne)) {
+    TRIFECTA_RETURN_IF_ERROR(CompleteWeights(this, options, &list, &weights));
+    kind = WriteKind::kAdd;
+  }
+  if (const std::optional<UpdateKind> update = UpdateKindOf(kind)) {
+    if (!HasUpdates()) {
+      Status status = UpdateUnfenced(
+          parts_, kind, list, options,
+          [&](const auto& operation) { return Run(operation, options); }, written);
+      if (!status.nothing_done() || !HasUpdates()) return status;
+    }
+    return Update(*update, list, options, written);
+  }
   if (const auto alone = parts_.EnterIfAlone()) {
     return parts_.local->Write(kind, list, options, written);
   }
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
-  if (IsIncrement(kind)) {
-    return Increment(list, kind == WriteKind::kIncrementExisting, options, written);
-  }
   const auto write = std::make_shared<replication::WriteOperation>(
       list.words, kind != WriteKind::kAdd, options.consistency, options.DeadlineMillis(),
       parts_.stamper, list.weights, list.values, kind == WriteKind::kBlock);
@@ -152,35 +174,42 @@ std::optional<Status> Coordinator::Start(WriteKind kind, WordList list, const Ca
   return std::nullopt;
 }
 
-Status Coordinator::Insert(const WordList& list, const CallOptions& options,
+Status Coordinator::Update(UpdateKind kind, const WordList& list, const CallOptions& options,
                            std::vector<Written>* written) {
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
-  // Of a word that is given twice, only the first can be inserted.
-  std::unordered_set<std::string_view> seen;
-  std::vector<replication::WordInsert> words;
-  std::vector<size_t> places;
+  replication::UpdateRequest request{kind, {}, options.returns_bodies};
+  request.updates.reserve(list.words.size());
   for (size_t i = 0; i < list.words.size(); ++i) {
-    if (!seen.insert(list.words[i]).second) continue;
-    words.push_back({list.words[i], list.weight(i), list.value(i)});
-    places.push_back(i);
+    request.updates.push_back({list.words[i], list.weight(i), list.value(i)});
   }
-  std::vector<bool> inserted;
-  if (const auto alone = parts_.EnterIfAlone()) {
-    const StoreTimer timer(options);
-    TRIFECTA_RETURN_IF_ERROR(parts_.local->Insert(words, &inserted));
-  } else if (const replication::ViewPtr view = parts_.gate->view(); view->stamper != view->self) {
-    return Status(
-               StatusCode::kUnavailable,
-               "cannot timestamp the insert: this node's clock skew is too large; use another node")
-        .WithNothingDone();
-  } else {
-    TRIFECTA_RETURN_IF_ERROR(replication::ApplyInserts(
-        words, options.DeadlineMillis(), parts_.stamper,
-        [&](const auto& operation) { return Run(operation, options); }, &inserted));
+  const StoreTimer timer(options);
+  const auto results = updater_.Apply(request, options.DeadlineMillis());
+  if (!results.ok()) return results.status();
+  written->reserve(results->size());
+  for (const replication::UpdateResult& result : *results) {
+    const bool blocked = result.state.blocked && kind != UpdateKind::kInsert;
+    written->push_back({result.existed, result.state.weight, blocked, result.half_life,
+                        result.state.value, result.problem});
   }
-  written->assign(list.words.size(), {.existed = true});
-  for (size_t i = 0; i < places.size(); ++i) (*written)[places[i]].existed = !inserted[i];
-  return Status::Ok();
+  const bool spreads = options.consistency == Consistency::kAll &&
+                       (IsRepeatable(kind) || kind == UpdateKind::kPatch);
+  return spreads ? AfterPartStored(Spread(list.words, options)) : Status::Ok();
+}
+
+Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOptions& options) {
+  const Result<std::vector<Lookup>> states = States(keys, options);
+  if (!states.ok()) return states.status();
+  std::unordered_set<std::string_view> seen;
+  std::vector<Entry> entries;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if ((*states)[i].known && seen.insert(keys[i]).second)
+      entries.emplace_back(keys[i], (*states)[i]);
+  }
+  if (entries.empty()) return Status::Ok();
+  return Read(std::make_shared<replication::WriteOperation>(
+                  entries, std::vector<replication::GroupHolder>(), Consistency::kAll,
+                  options.DeadlineMillis(), parts_.stamper),
+              options);
 }
 
 Status Coordinator::WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
@@ -213,17 +242,6 @@ Result<std::vector<Lookup>> Coordinator::States(std::span<const std::string_view
   return states;
 }
 
-Status Coordinator::Increment(const WordList& list, bool existing, const CallOptions& options,
-                              std::vector<Written>* written) {
-  const IncrementSums sums(list);
-  std::vector<Lookup> before, after;
-  TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
-      sums.words(), existing, options.DeadlineMillis(), parts_.stamper,
-      [&](const auto& operation) { return Run(operation, options); }, &before, &after));
-  sums.Answer(before, after, written);
-  return Status::Ok();
-}
-
 Result<SearchResult> Coordinator::SearchAndWait(storage::SearchPlan plan,
                                                 const CallOptions& options) {
   // Shared, because set_value may still be running when this thread returns.
@@ -253,7 +271,9 @@ Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& optio
   const auto lookup = std::make_shared<replication::LookupOperation>(word, options.consistency,
                                                                      options.DeadlineMillis());
   TRIFECTA_RETURN_IF_ERROR(Read(lookup, options));
-  return lookup->lookup();
+  if (lookup->settled()) return lookup->lookup();
+  Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
+  return settled.status().code() == StatusCode::kDiskFull ? lookup->lookup() : settled;
 }
 
 Result<uint64_t> Coordinator::Count(std::string_view prefix, const CallOptions& options) {

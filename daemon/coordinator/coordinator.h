@@ -19,6 +19,7 @@
 #include "daemon/coordinator/system_runtime.h"
 #include "daemon/coordinator/task_pool.h"
 #include "daemon/coordinator/write_queue.h"
+#include "daemon/update/updater.h"
 
 namespace trifecta::daemon {
 
@@ -34,16 +35,21 @@ class Coordinator final : public KeySpace {
   // Writes up to kWriteEntriesMax valid words under one new version. Never blocks. Calls `done`
   // once, on another thread; `list` must stay valid until then.
   //
-  // Ok means durable on as many replicas as the consistency level requires; increments always use a
-  // quorum. After kDiskFull and kDataDamaged nothing was stored. After kUnavailable, kTimeout and
-  // kIoError a part may be stored and may appear later, so an increment or insert must not be
-  // repeated unless Status::nothing_done() is set.
+  // Ok means durable on as many replicas as the consistency level requires; increments, inserts and
+  // patches use at least a quorum. After kDiskFull and kDataDamaged nothing was stored. After
+  // kUnavailable, kTimeout and kIoError a part may be stored and may appear later, so an increment
+  // or insert must not be repeated unless Status::nothing_done() is set.
   void Write(WriteKind kind, const WordList& list, const CallOptions& options, OnWritten done);
 
   Collections& collections() { return collections_; }
   // kUnavailable until the cluster's protocol has collections, values, blocks and inserts. None of
   // them may be written before.
   Status CheckHasCollections() const override { return parts_.gate->view()->CheckHasCollections(); }
+
+  bool HasUpdates() const override {
+    return parts_.gate->view()->ring->protocol >= net::kUpdateProtocol;
+  }
+  replication::Updater& updater() { return updater_; }
 
   // The following methods block.
 
@@ -65,16 +71,13 @@ class Coordinator final : public KeySpace {
   // Stores one batch. Runs on `write_threads_`.
   void Execute(WriteKind kind, const WordList& list, const CallOptions& options,
                const OnWritten& done);
-  Status Increment(const WordList& list, bool existing, const CallOptions& options,
-                   std::vector<Written>* written);
   // The same, but returns the outcome unless it has left the call of `done` to the runner.
   std::optional<Status> Start(WriteKind kind, WordList list, const CallOptions& options,
                               const OnWritten& done, std::vector<Written>* written);
-  // Gives the items without a weight their current one, stored in `weights`. Searches are exact
-  // only if every write of a body sets the weight (daemon/replication/ranked_scan.h).
-  Status CompleteWeights(const CallOptions& options, WordList* list,
-                         std::vector<uint64_t>* weights);
-  Status Insert(const WordList& list, const CallOptions& options, std::vector<Written>* written);
+  Status Update(replication::UpdateKind kind, const WordList& list, const CallOptions& options,
+                std::vector<Written>* written);
+  // Copies the states of the keys to all of their replicas.
+  Status Spread(std::span<const std::string_view> keys, const CallOptions& options);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.
   Status Run(const std::shared_ptr<replication::Operation>& operation, const CallOptions& options);
   // Run, followed by the operation's own status.
@@ -83,6 +86,7 @@ class Coordinator final : public KeySpace {
 
   const CoordinatorParts parts_;
   SearchRouter searches_;
+  replication::Updater updater_;
   WriteQueue queue_;
   // Last, so that their threads exit before the other members are destroyed.
   TaskPool write_threads_;

@@ -9,10 +9,11 @@
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/stamper.h"
+#include "storage/base/clock.h"
 
 namespace trifecta::daemon {
 
-// All parts outlive the coordinator. A single node uses only the first three.
+// All parts outlive the coordinator. A single node uses only the first five.
 struct CoordinatorParts {
   const storage::Store* store = nullptr;
   LocalCoordinator* local = nullptr;
@@ -21,7 +22,8 @@ struct CoordinatorParts {
   replication::Stamper* stamper = nullptr;
   const replication::LostWords* lost = nullptr;
   const replication::DigestTable* digests = nullptr;
-  unsigned search_threads = 4;  // at most
+  unsigned search_threads = 4;   // at most
+  Clock* clock = SystemClock();  // dates updates
 
   // Succeeds if this node is the only replica of every word. `local` may then be used for as long
   // as the guard lives: no second node starts to stream before the guard is gone.

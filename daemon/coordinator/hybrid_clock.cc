@@ -106,13 +106,18 @@ Status HybridClock::WriteBothSlots(uint64_t ceiling) {
   return WriteSlot(ceiling);
 }
 
+// The wall clock is read once: otherwise a slow sync would use up each ceiling that it writes.
 Result<uint64_t> HybridClock::Now() {
+  return Advance(clock_->WallMilliseconds() << kCounterBits | counter_start_);
+}
+
+Status HybridClock::Persist(uint64_t time) { return Advance(time | counter_start_).status(); }
+
+Result<uint64_t> HybridClock::Advance(uint64_t least) {
   MutexLock lock(&mutex_);
-  // Read once: otherwise a slow sync would use up each ceiling that it writes.
-  const uint64_t wall = clock_->WallMilliseconds() << kCounterBits | counter_start_;
   while (true) {
     if (!failure_.ok()) return failure_;
-    const uint64_t next = std::max(last_ + 1, wall);
+    const uint64_t next = std::max(last_ + 1, least);
     if (last_ >= kReadingMax || next > kReadingMax) {
       return Status(StatusCode::kUnavailable,
                     "cannot timestamp writes: the system clock, or the 'clock' file in the data "

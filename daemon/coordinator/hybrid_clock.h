@@ -56,6 +56,10 @@ class HybridClock {
   // 6429. The readings below that last for ever, while one of 2^64-1 would leave none.
   bool Observe(uint64_t time);
 
+  // Observes `time` durably: Latest() is at least that after a restart. Ignores the wall clock,
+  // which may be wrong. Errors are those of Now.
+  Status Persist(uint64_t time);
+
   // Leaves out some minutes of readings: for a file that is older than the last readings that were
   // given, which might be given again. `random` has two starts with the same old file differ. The
   // new ceiling is on disk when this returns; errors are those of Now.
@@ -79,6 +83,8 @@ class HybridClock {
  private:
   HybridClock(std::unique_ptr<WritableFile> file, Clock* clock, uint64_t ceiling, uint64_t random);
 
+  // A new reading of at least `least`.
+  Result<uint64_t> Advance(uint64_t least);
   // Make `ceiling` durable. Only for the one thread that raises.
   Status WriteSlot(uint64_t ceiling);
   Status WriteBothSlots(uint64_t ceiling);

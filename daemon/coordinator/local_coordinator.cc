@@ -4,7 +4,7 @@
 #include <cassert>
 #include <numeric>
 
-#include "daemon/coordinator/increment_sums.h"
+#include "daemon/protocol2/increment_sums.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
@@ -41,7 +41,8 @@ LocalCoordinator::LocalCoordinator(storage::Store* store, HybridClock* clock, ui
       node_(node),
       k_factor_(k_factor),
       stamper_(clock, node, NullLogger()),
-      incrementer_(store, &stamper_) {}
+      incrementer_(store, &stamper_),
+      promises_(clock->Latest(), std::bind_front(&HybridClock::Persist, clock)) {}
 
 Status LocalCoordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
                                std::vector<Written>* done) {
@@ -85,6 +86,7 @@ Status LocalCoordinator::StampAndWrite(WriteBuffers* buffers) {
 Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done) {
   const uint64_t given = clock_->Latest();
   uint64_t newest = 0;
+  const Version floor = replication::FloorOf(promises_.in_use() ? promises_.highest() : 0);
   buffers->places.clear();
   for (size_t i = 0; i < buffers->entries.size(); ++i) {
     const storage::WriteOutcome& outcome = buffers->outcomes[i];
@@ -92,7 +94,7 @@ Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written
     const bool stands = outcome.newest.version <= buffers->entries[i].version;
     const bool concurrent =
         outcome.newest.version.node == node_ && outcome.newest.version.time <= given;
-    if (stands || concurrent) {
+    if ((stands || concurrent) && buffers->entries[i].version >= floor) {
       (*done)[i].existed = outcome.existed;
     } else {
       newest = std::max(newest, outcome.newest.version.time);

@@ -12,9 +12,10 @@
 #include "daemon/coordinator/clock_stamper.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/requests.h"
+#include "daemon/protocol2/incrementer.h"
+#include "daemon/protocol2/inserts.h"
 #include "daemon/replication/catalog.h"
-#include "daemon/replication/incrementer.h"
-#include "daemon/replication/inserts.h"
+#include "daemon/replication/promises.h"
 
 namespace trifecta::daemon {
 
@@ -24,7 +25,7 @@ class LocalCoordinator {
   // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
   LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
-  // Any kind but kInsert.
+  // Plain writes, and the increments of protocol 2.
   Status Write(WriteKind kind, const WordList& list, const CallOptions& options,
                std::vector<Written>* done);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
@@ -39,6 +40,8 @@ class LocalCoordinator {
   // Adds to weights in this node's store; the replica uses it too.
   replication::Incrementer* incrementer() { return &incrementer_; }
   const replication::Incrementer* incrementer() const { return &incrementer_; }
+  // Those of this node's replica. Writes that bypass it must respect their floor too.
+  replication::Promises* promises() { return &promises_; }
 
  private:
   // What a write works in, kept by its thread from one to the next.
@@ -65,6 +68,7 @@ class LocalCoordinator {
   const unsigned k_factor_;
   ClockStamper stamper_;
   replication::Incrementer incrementer_;
+  replication::Promises promises_;
 };
 
 }  // namespace trifecta::daemon

@@ -33,7 +33,8 @@ struct CallOptions {
   // touched after that either.
   const net::ClientLink* client = nullptr;
   std::chrono::steady_clock::time_point read_at{};
-  bool partial = false;  // a search skips what cannot be read instead of failing
+  bool returns_bodies = false;  // a patch fills in Written::body
+  bool partial = false;         // a search skips what cannot be read instead of failing
 
   // For a part of the request, such as a batch of a load, which may take `time` and no longer than
   // the whole. Without the trace: that belongs to one thread, and a part may run in another.
@@ -95,7 +96,13 @@ enum class WriteKind {
   kIncrement,          // adds to the weights of the words, and adds words that are absent
   kIncrementExisting,  // leaves those out
   kInsert,             // adds words that are neither live nor blocked; always by quorum
-  kBlock,              // the flag alone: use BlockList
+  kRewrite,            // kAdd of items, some without a weight; Coordinator::Write chooses it
+  kPatch,              // the values are patches of items (net/item_patch.h)
+  // For BlockList. The first is a plain write of the flag alone; the others are updates.
+  kBlock,
+  kBlockAndRemember,
+  kUnblockWord,
+  kUnblockItem,
 };
 constexpr bool IsIncrement(WriteKind kind) {
   return kind == WriteKind::kIncrement || kind == WriteKind::kIncrementExisting;
@@ -116,9 +123,16 @@ struct WordList {
 // What a write has met at a word, and made of it.
 struct Written {
   bool existed = false;    // a live word was there; for an insert, or a blocked one
-  uint64_t weight = 0;     // after an increment; else 0
+  uint64_t weight = 0;     // after an update; else 0
   bool blocked = false;    // the word is blocked, so an increment has left it out
   uint32_t half_life = 0;  // if not 0, `weight` is that of Decay
+  Value body{};            // see CallOptions::returns_bodies
+  Value problem{};         // why a patch was rejected
+
+  Status Rejection() const {
+    return {StatusCode::kInvalidItem,
+            "the patched item is invalid: " + std::string(problem.bytes())};
+  }
 };
 
 // Receives the outcome of a write and, if that is ok, one result per word. A word that is given

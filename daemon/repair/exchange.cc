@@ -215,6 +215,10 @@ void Exchange::OnDigests(Job job, std::string_view bytes, Millis now, Actions* a
   if (reply.digests.size() != fences_.size()) {
     return End({StatusCode::kDataDamaged, "the digests do not match the requested partitions"});
   }
+  if (parts_.promises != nullptr) {
+    if (const Status status = parts_.promises->Recall(head.promised); !status.ok())
+      return End(status);
+  }
   result_.partitions = fences_.size();
   for (size_t i = 0; i < fences_.size(); ++i) {
     const WordRange range = view_->ring->RangeOf(fences_[i].partition);

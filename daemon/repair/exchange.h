@@ -24,6 +24,7 @@
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/pending_calls.h"
+#include "daemon/replication/promises.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
@@ -62,6 +63,7 @@ struct ExchangeParts {
   storage::Store* store = nullptr;
   const DigestTable* digests = nullptr;
   const DeadRanges* dead = nullptr;  // entries there are not copied; may be null
+  Promises* promises = nullptr;      // of a node that is being rebuilt: they recall the peer's
 };
 
 // What an exchange found and did.

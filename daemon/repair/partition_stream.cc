@@ -164,6 +164,7 @@ void PartitionStream::OnReply(uint32_t id, const Result<std::string_view>& reply
   ScanReply page;
   const bool compares = phase_ == Phase::kComparing;
   Status status = compares ? Decode(*reply, &head, &digests) : Decode(*reply, &head, &page);
+  if (status.ok() && parts_.promises != nullptr) status = parts_.promises->Inherit(head.promised);
   Source& source = from_[call->task];
   // A node that has not made its digests has its entries all the same.
   const bool without = compares && status.ok() &&

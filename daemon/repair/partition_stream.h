@@ -30,6 +30,7 @@
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/pending_calls.h"
+#include "daemon/replication/promises.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
@@ -41,6 +42,7 @@ struct StreamParts {
   // When as many owners as are needed have told nothing for this long it gives up: they are down,
   // or the network is.
   Millis patience = 30'000;
+  Promises* promises = nullptr;  // they inherit those of the sources; may be null
 };
 
 class PartitionStream : public Operation {

@@ -69,10 +69,18 @@ void LookupOperation::Judge(Millis now, Actions* actions) {
     if (cover_.source(i).state != SourceState::kAnswered || !lookup.known) continue;
     newest_ = newest_.known ? Lookup(Merged(newest_, lookup)) : lookup;
   }
+  const net::OwnerSets owners = net::OwnersFor(view().partition(cover_.partitions().front()));
+  bool is_final = true;
   for (size_t i = 0; i < lookups_.size(); ++i) {
     const bool answered = cover_.source(i).state == SourceState::kAnswered;
     differ = differ || (answered && !IsNewest(lookups_[i]));
+    is_final &= !answered || IsFinalAt(lookups_[i], !owners.also_write.empty());
   }
+  // A read that needs fewer replicas than a write must not depend on one.
+  const bool is_weak =
+      context().options().consistency == Consistency::kOne ||
+      cover_.needed(0) < view().WritesNeeded(owners.read.size(), Consistency::kQuorum);
+  settled_ = is_weak || newest_.stamp.empty() || (is_final && !differ);
   if (!differ) return Answer(Status::Ok());
   BeginRepair(now, actions);
 }
@@ -141,6 +149,7 @@ void LookupOperation::TakeRepairReply(Holder* holder, const Result<std::string_v
   }
   // Reads go on when a disk is full: what was acknowledged is on enough others.
   holder->holds = head.refusal == Refusal::kNone || head.refusal == Refusal::kDiskFull;
+  settled_ |= head.refusal == Refusal::kDiskFull;
   if (!holder->holds) WriteToAll(actions);
   if (head.refusal == Refusal::kBehind && ++behind_ <= kBehindRetriesMax) {
     holder->asked = false;

@@ -20,6 +20,9 @@ class LookupOperation : public ReadOperation {
 
   // Once answered with an ok status.
   const Lookup& lookup() const { return newest_; }
+  // False if that is the result of an update which a quorum may not have accepted. Another update
+  // could then still take its place, so the caller must use Updater::Settle.
+  bool settled() const { return settled_; }
 
  private:
   // A node that should hold the newest entry before the answer.
@@ -57,6 +60,7 @@ class LookupOperation : public ReadOperation {
   ReadCover cover_;
   std::vector<Lookup> lookups_;  // by source
   Lookup newest_;
+  bool settled_ = true;
   std::vector<Holder> holders_;  // empty: no repair is under way
   Millis widen_at_ = kNever;     // when all that were not written to are, too
   unsigned behind_ = 0;          // times that one of them was behind

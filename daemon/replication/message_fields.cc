@@ -12,6 +12,9 @@ namespace {
 
 constexpr size_t kFenceBytesMin = 2;  // partition, epoch
 
+// In place of a refusal: success, and ReplyHead::promised follows the epoch.
+constexpr uint8_t kPromiseFollows = 0x40;
+
 // A number of a later program is a failure of a kind that this one cannot tell.
 Refusal RefusalOf(uint8_t number) {
   return number > static_cast<uint8_t>(Refusal::kLost) ? Refusal::kFailed
@@ -86,6 +89,12 @@ void PutFences(std::string* to, std::span<const PartitionFence> fences) {
   }
 }
 
+void PutBallot(std::string* to, const Ballot& ballot) {
+  PutVarint(to, ballot.number);
+  PutVarint(to, ballot.epoch);
+  PutVarint(to, ballot.leader);
+}
+
 void PutDigest(std::string* to, const Digest& digest) {
   PutVarint(to, digest.entries);
   PutVarint(to, digest.live);
@@ -127,8 +136,10 @@ std::string BeginRequest(RequestKind kind) {
 std::string BeginReply(const ReplyHead& head) {
   std::string bytes;
   PutFixed(&bytes, kMessageVersion);
-  PutFixed(&bytes, static_cast<uint8_t>(head.refusal));
+  const bool has_promise = head.refusal == Refusal::kNone && head.promised != 0;
+  PutFixed(&bytes, has_promise ? kPromiseFollows : static_cast<uint8_t>(head.refusal));
   PutVarint(&bytes, head.epoch);
+  if (has_promise) PutVarint(&bytes, head.promised);
   return bytes;
 }
 
@@ -145,8 +156,10 @@ FieldReader ReadReplyHead(std::string_view bytes, ReplyHead* head) {
   *head = {};
   if (bytes.size() > kReplyBytesMax) from.Fail("too long");
   if (from.Byte() != kMessageVersion) from.Fail("unsupported version");
-  head->refusal = RefusalOf(from.Byte());
+  const uint8_t outcome = from.Byte();
+  if (outcome != kPromiseFollows) head->refusal = RefusalOf(outcome);
   head->epoch = from.Number(net::kEpochMax, "an epoch is out of range");
+  if (outcome == kPromiseFollows) head->promised = from.Number(kBallotMax, "invalid ballot");
   if (head->refusal != Refusal::kNone) head->text = from.Text(kReplyTextBytesMax);
   return from;
 }
@@ -237,6 +250,18 @@ std::vector<PartitionFence> FieldReader::Fences() {
   std::vector<PartitionFence> fences(count);
   for (PartitionFence& fence : fences) fence = Fence();
   return fences;
+}
+
+Ballot FieldReader::ReadBallot() {
+  return {Number(kBallotMax, "invalid ballot"), Number(net::kEpochMax, "an epoch is out of range"),
+          static_cast<net::NodeNumber>(Number(UINT16_MAX, "invalid node number"))};
+}
+
+Ballot FieldReader::TrailingBallot() {
+  if (left() == 0) return {};
+  const Ballot ballot = ReadBallot();
+  if (ballot.number == 0 || !ok()) Fail("trailing bytes");
+  return ballot;
 }
 
 Digest FieldReader::ReadDigest() {

@@ -64,6 +64,7 @@ class FieldWriter {
 void PutVersion(std::string* to, const Version& version);
 void PutLookup(std::string* to, const Lookup& lookup);
 void PutFences(std::string* to, std::span<const PartitionFence> fences);
+void PutBallot(std::string* to, const Ballot& ballot);
 void PutDigest(std::string* to, const Digest& digest);
 void PutSums(std::string* to, std::span<const uint64_t> sums);
 // Omits the key.
@@ -111,6 +112,9 @@ class FieldReader {
   uint64_t ReadState(WordState* state, Version* before);
   PartitionFence Fence();
   std::vector<PartitionFence> Fences();
+  Ballot ReadBallot();
+  // The ballot with which a request may end.
+  Ballot TrailingBallot();
   Digest ReadDigest();
   std::vector<uint64_t> Sums();
   storage::SortKey Rank();

@@ -149,6 +149,7 @@ std::string Encode(const WriteRequest& request) {
   PutVarint(&bytes, request.session);
   PutVarint(&bytes, request.lifetime);
   PutEntries(&bytes, request.entries);
+  if (request.ballot.number != 0) PutBallot(&bytes, request.ballot);
   return bytes;
 }
 
@@ -164,6 +165,7 @@ std::string Encode(const StatesRequest& request) {
   PutFences(&bytes, request.fences);
   PutVarint(&bytes, request.words.size());
   for (const std::string_view word : request.words) PutBytes(&bytes, word);
+  if (request.ballot.number != 0) PutBallot(&bytes, request.ballot);
   return bytes;
 }
 
@@ -233,6 +235,20 @@ std::string Encode(const DigestRequest& request) {
   return bytes;
 }
 
+std::string Encode(const BallotRequest& request) {
+  std::string bytes = BeginRequest(RequestKind::kBallot);
+  PutFences(&bytes, request.fences);
+  PutBallot(&bytes, request.ballot);
+  PutVarint(&bytes, request.seen);
+  return bytes;
+}
+
+Status Decode(std::string_view bytes, BallotRequest* request) {
+  FieldReader from = ReadRequest(RequestKind::kBallot, bytes);
+  *request = {from.Fences(), from.ReadBallot(), from.Varint()};
+  return from.End();
+}
+
 std::string EncodeShardsRequest() { return BeginRequest(RequestKind::kShards); }
 
 std::string EncodeStatusRequest() { return BeginRequest(RequestKind::kStatus); }
@@ -243,6 +259,7 @@ Status Decode(std::string_view bytes, WriteRequest* request) {
   request->session = from.Number(net::kEpochMax, "a session is out of range");
   request->lifetime = from.Varint();
   request->entries = ReadEntries(&from);
+  request->ballot = from.TrailingBallot();
   return from.End();
 }
 
@@ -259,6 +276,7 @@ Status Decode(std::string_view bytes, StatesRequest* request) {
   request->fences = from.Fences();
   request->words.resize(from.Count(kWriteEntriesMax, 2, "too many words"));
   for (std::string_view& word : request->words) word = from.Word();
+  request->ballot = from.TrailingBallot();
   return from.End();
 }
 

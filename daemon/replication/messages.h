@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/replication/ballot.h"
 #include "net/limits.h"
 #include "net/node.h"
 #include "net/ring/ring.h"
@@ -48,8 +49,10 @@ enum class RequestKind : uint8_t {
   kIncrementItems = 13,  // kIncrement with the values of what it creates; protocol 2
   kSearch = 14,          // the best entries of some partitions; protocol 3
   kChanges = 15,         // what is held here beyond another replica; protocol 3
+  kBallot = 16,          // promise a ballot; protocol 3
+  kUpdate = 17,          // for a leader, not a replica: apply updates; protocol 3
 };
-inline constexpr RequestKind kLastRequestKind = RequestKind::kChanges;
+inline constexpr RequestKind kLastRequestKind = RequestKind::kUpdate;
 
 struct PartitionFence {
   uint32_t partition = 0;
@@ -67,6 +70,7 @@ struct WriteRequest {
   // Not zero: the entries are sums that this replica has added ahead, in this lifetime
   // (IncrementReply); refused where it has forgotten them.
   uint64_t lifetime = 0;
+  Ballot ballot{};  // if the entries are results of updates
 };
 
 // What a replica did with an entry.
@@ -92,6 +96,7 @@ struct LookupRequest {
 struct StatesRequest {
   std::vector<PartitionFence> fences;  // of all partitions that the words are in
   std::vector<std::string_view> words;
+  Ballot ballot{};  // if a leader reads them for updates
 };
 // A reply ends early, after the state with which its values exceed this many bytes. An increment
 // carries them twice in one reply.
@@ -206,6 +211,13 @@ struct Digest {
   bool operator==(const Digest&) const = default;
 };
 
+// Asks a replica for a promise or, with ballot 0, only for its latest one. The reply is a Ballot.
+struct BallotRequest {
+  std::vector<PartitionFence> fences;  // all partitions of one QuorumSet
+  Ballot ballot{};
+  uint64_t seen = 0;  // see Promises::Promise
+};
+
 struct StampRequest {
   Version after;  // the version given is greater than this one
 };
@@ -265,6 +277,7 @@ std::string Encode(const AgreeRequest& request);
 std::string Encode(const SearchRequest& request);
 std::string Encode(const ChangesRequest& request);
 std::string Encode(const StampRequest& request);
+std::string Encode(const BallotRequest& request);
 std::string Encode(const DigestRequest& request);
 std::string EncodeShardsRequest();
 std::string EncodeStatusRequest();
@@ -277,6 +290,7 @@ Status Decode(std::string_view bytes, AgreeRequest* request);
 Status Decode(std::string_view bytes, SearchRequest* request);
 Status Decode(std::string_view bytes, ChangesRequest* request);
 Status Decode(std::string_view bytes, StampRequest* request);
+Status Decode(std::string_view bytes, BallotRequest* request);
 Status Decode(std::string_view bytes, DigestRequest* request);
 
 // Why a replica did not do what it was asked.
@@ -290,7 +304,7 @@ enum class Refusal : uint8_t {
   kUnavailable = 6,  // starting, stopping or too busy; of a write also: its word is lost here
   kClosed = 7,       // the stream's session is not the one under way
   kFailed = 8,       // anything else
-  kNotAdding = 9,    // of an increment: another replica adds, now or in a moment
+  kNotAdding = 9,    // the ballot is outdated, or another replica applies increments
   kLost = 10,        // of a read: words are lost here that the answer may lack
 };
 
@@ -298,11 +312,15 @@ enum class Refusal : uint8_t {
 // CHANGE: coordinators compare it.
 inline constexpr std::string_view kReadTimedOut = "the read did not finish before its deadline";
 
+// Why an increment or insert of protocol 2 fails once ballots are in use.
+inline constexpr std::string_view kSwitched = "the cluster has switched to protocol 3";
+
 // Every reply begins with one of these.
 struct ReplyHead {
   Refusal refusal = Refusal::kNone;
-  net::Epoch epoch = 0;  // of the replica's ring document
-  std::string text;      // a sentence; empty when there is no refusal
+  net::Epoch epoch = 0;   // of the replica's ring document
+  std::string text;       // a sentence; empty when there is no refusal
+  uint64_t promised = 0;  // protocol 3: Promises::highest() after a write, ballot, digest or scan
 };
 
 std::string EncodeRefusal(const ReplyHead& head);
@@ -317,6 +335,7 @@ std::string Encode(const ReplyHead& head, const AgreeReply& reply);
 std::string Encode(const ReplyHead& head, const SearchReply& reply);
 std::string Encode(const ReplyHead& head, const ChangesReply& reply);
 std::string Encode(const ReplyHead& head, const StampReply& reply);
+std::string Encode(const ReplyHead& head, const Ballot& reply);
 std::string Encode(const ReplyHead& head, const DigestReply& reply);
 std::string Encode(const ReplyHead& head, const ShardsReply& reply);
 std::string Encode(const ReplyHead& head, const StatusReply& reply);
@@ -330,6 +349,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, AgreeReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, ChangesReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, StampReply* reply);
+Status Decode(std::string_view bytes, ReplyHead* head, Ballot* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, DigestReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, ShardsReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply);

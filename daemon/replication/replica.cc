@@ -32,6 +32,10 @@ ReplyHead Refused(const Status& status) {
     case StatusCode::kUnavailable:
     case StatusCode::kCancelled:
       return Refused(Refusal::kUnavailable, status.message());
+    case StatusCode::kConflict:
+      return Refused(Refusal::kNotAdding, status.message());
+    case StatusCode::kStaleGeneration:
+      return Refused(Refusal::kBehind, status.message());
     case StatusCode::kTimeout:
       return Refused(Refusal::kUnavailable, std::string(kReadTimedOut));
     default:
@@ -96,9 +100,20 @@ class Batch {
     size_t count;
     LostRanges lost;  // as it was when none of its words was among them
     uint64_t lifetime;
+    Promises::Ticket ticket;
   };
 
   ReplyHead head() const { return {Refusal::kNone, ring_ == nullptr ? 0 : ring_->epoch, {}}; }
+  // A batch under the last ring of protocol 2 may overlap the first ballot.
+  bool HasBallots() const {
+    return parts_.promises != nullptr &&
+           (ring_->protocol >= net::kUpdateProtocol || parts_.promises->in_use());
+  }
+  ReplyHead HeadWithPromise() const {
+    return {Refusal::kNone, ring_->epoch, {}, HasBallots() ? parts_.promises->highest() : 0};
+  }
+  // The replica set of admitted fences, if the ballot covers them.
+  Result<QuorumSet> SetUnder(const Ballot& ballot, std::span<const PartitionFence> fences) const;
   void Refuse(size_t index, ReplyHead refused);
   // Refuses what the ring does not let this node serve; false then.
   bool Admits(size_t index, std::span<const PartitionFence> fences);
@@ -118,6 +133,7 @@ class Batch {
   void Write(size_t index, const WriteRequest& request);
   void Lookup(size_t index, const LookupRequest& request);
   void States(size_t index, const StatesRequest& request);
+  void Vote(size_t index, const BallotRequest& request);
   void Increment(size_t index, const IncrementRequest& request);
   void Scan(size_t index, const ScanRequest& request);
   void Agree(size_t index, const AgreeRequest& request);
@@ -209,6 +225,10 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
       return Decoded(index, request, &Batch::Digests);
     case RequestKind::kRanges:
       return Decoded(index, request, &Batch::Ranges);
+    case RequestKind::kBallot:
+      return Decoded(index, request, &Batch::Vote);
+    case RequestKind::kUpdate:
+      break;
     case RequestKind::kShards:
       return Shards(index);
     case RequestKind::kStamp:
@@ -282,6 +302,32 @@ bool Batch::Concern(const List& list, std::span<const PartitionFence> fences, Wo
   return std::ranges::all_of(list, [&](auto& one) { return fenced[PartitionOf(word_of(one))]; });
 }
 
+Result<QuorumSet> Batch::SetUnder(const Ballot& ballot,
+                                  std::span<const PartitionFence> fences) const {
+  if (!HasBallots()) return Status(StatusCode::kStaleGeneration, "ballots need protocol 3");
+  if (std::ranges::max(fences, {}, &PartitionFence::changed).changed > ballot.epoch) {
+    return Status(StatusCode::kConflict, "the partition has changed since the ballot");
+  }
+  return QuorumSetOf(ring_->partitions[fences.front().partition]);
+}
+
+void Batch::Vote(size_t index, const BallotRequest& request) {
+  if (!Admits(index, request.fences)) return;
+  // A replica that was rolled back has lost promises too, until it is rebuilt.
+  if (const LostRanges ranges = lost();
+      ranges != nullptr && std::ranges::count(*ranges, WordRange()) != 0) {
+    return Refuse(index, Refused(Refusal::kLost, "the replica is being rebuilt"));
+  }
+  const Result<QuorumSet> set = SetUnder(request.ballot, request.fences);
+  Status status = set.status();
+  if (status.ok() && request.ballot.number != 0) {
+    status = parts_.promises->Promise(*set, ring_->epoch, request.ballot, request.seen);
+  }
+  const Result<Ballot> latest = status.ok() ? parts_.promises->Probe(*set, ring_->epoch) : status;
+  if (!latest.ok()) return Refuse(index, Refused(latest.status()));
+  replies_[index] = Encode(HeadWithPromise(), *latest);
+}
+
 // Writes -----------------------------------------------------------------------------------------
 
 void Batch::Write(size_t index, const WriteRequest& request) {
@@ -297,8 +343,19 @@ void Batch::Write(size_t index, const WriteRequest& request) {
     return Refuse(index, Refused(known));
   }
   if (entries_.size() + request.entries.size() > kWriteEntriesMax) Flush();
-  pending_.push_back({index, entries_.size(), request.entries.size(), before, request.lifetime});
+  Result<Promises::Ticket> ticket = Promises::Ticket();
+  if (request.ballot.number != 0) {
+    const Result<QuorumSet> set = SetUnder(request.ballot, request.fences);
+    ticket =
+        set.ok() ? parts_.promises->AdmitWrite(*set, ring_->epoch, request.ballot) : set.status();
+    if (!ticket.ok()) return Refuse(index, Refused(ticket.status()));
+  }
+  pending_.push_back(
+      {index, entries_.size(), request.entries.size(), before, request.lifetime, *ticket});
   entries_.insert(entries_.end(), request.entries.begin(), request.entries.end());
+  for (Entry& entry : std::span(entries_).last(request.entries.size())) {
+    entry.stamp.set_accepted(*ticket != nullptr);
+  }
 }
 
 Status Batch::Store(std::span<const Pending> writes) {
@@ -337,7 +394,7 @@ void Batch::AnswerWrite(const Pending& write, const Status& status) {
     }
     reply.outcomes.push_back(outcome);
   }
-  replies_[write.index] = Encode(head(), reply);
+  replies_[write.index] = Encode(HeadWithPromise(), reply);
 }
 
 void Batch::Flush() {
@@ -393,6 +450,13 @@ void Batch::States(size_t index, const StatesRequest& request) {
   if (!Concern(request.words, request.fences, [](std::string_view word) { return word; })) {
     return Refuse(index, NotItsPartition());
   }
+  if (request.ballot.number != 0) {
+    Flush();  // returns this batch's tickets
+    const Result<QuorumSet> set = SetUnder(request.ballot, request.fences);
+    const Status status =
+        set.ok() ? parts_.promises->AdmitRead(*set, ring_->epoch, request.ballot) : set.status();
+    if (!status.ok()) return Refuse(index, Refused(status));
+  }
   const LostRanges before = lost();
   StatesReply reply;
   size_t value_bytes = 0;
@@ -412,6 +476,7 @@ void Batch::States(size_t index, const StatesRequest& request) {
 // that is under way at the time.
 void Batch::Increment(size_t index, const IncrementRequest& request) {
   if (!Admits(index, request.fences)) return;
+  if (HasBallots()) return Refuse(index, Refused(Refusal::kUnavailable, std::string(kSwitched)));
   const auto word_of = [](const WordIncrement& one) { return one.word; };
   if (!Concern(request.words, request.fences, word_of)) return Refuse(index, NotItsPartition());
   const LostRanges before = lost();
@@ -433,6 +498,7 @@ void Batch::Increment(size_t index, const IncrementRequest& request) {
   if (!*answered)
     return Refuse(index,
                   Refused(Refusal::kNotAdding, "another replica applies increments to this word"));
+  if (HasBallots()) return Refuse(index, Refused(Refusal::kFailed, std::string(kSwitched)));
   if (lost() != before) {
     return Refuse(index, Refused(Refusal::kFailed, std::string(kLostMeanwhile)));
   }
@@ -451,7 +517,7 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   reply.end = !CutToMessageSize(&reply.page) && reply.page.size() < plan.limit;
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
   reply.busy = parts_.is_busy && parts_.is_busy();
-  replies_[index] = Encode(head(), reply);
+  replies_[index] = Encode(HeadWithPromise(), reply);
 }
 
 void Batch::Agree(size_t index, const AgreeRequest& request) {
@@ -506,7 +572,7 @@ void Batch::Digests(size_t index, const DigestRequest& request) {
     reply.digests.back().live = std::min(*live, digest->entries);
   }
   if (!KnowsAll(index, nullptr, {})) return;
-  replies_[index] = Encode(head(), reply);
+  replies_[index] = Encode(HeadWithPromise(), reply);
 }
 
 void Batch::Changes(size_t index, const ChangesRequest& request) {

@@ -11,11 +11,12 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/protocol2/incrementer.h"
+#include "daemon/protocol2/insert_fence.h"
 #include "daemon/replication/digest_table.h"
-#include "daemon/replication/incrementer.h"
-#include "daemon/replication/insert_fence.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/messages.h"
+#include "daemon/replication/promises.h"
 #include "daemon/replication/recent_writes.h"
 #include "daemon/replication/stamper.h"
 #include "net/ring/ring_messages.h"
@@ -44,6 +45,7 @@ class Replica {
     std::function<net::Millis()> now = [] { return net::Millis{0}; };
     // Null: conditional inserts are never held back after a change of the ring.
     const InsertFence* insert_fence = nullptr;
+    Promises* promises = nullptr;  // null: it knows no ballots, as in protocol 2
   };
   explicit Replica(Parts parts) : parts_(std::move(parts)) {}
 

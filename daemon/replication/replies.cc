@@ -220,6 +220,18 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
   return bytes;
 }
 
+std::string Encode(const ReplyHead& head, const Ballot& reply) {
+  std::string bytes = BeginReply(head);
+  PutBallot(&bytes, reply);
+  return bytes;
+}
+
+Status Decode(std::string_view bytes, ReplyHead* head, Ballot* reply) {
+  FieldReader from = ReadReplyHead(bytes, head);
+  if (head->refusal == Refusal::kNone) *reply = from.ReadBallot();
+  return from.End();
+}
+
 Status Decode(std::string_view bytes, ReplyHead* head, WriteReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
     reply->outcomes.resize(from->Count(kWriteEntriesMax, 1, "too many outcomes"));

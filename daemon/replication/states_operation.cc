@@ -16,8 +16,8 @@ bool IsComplete(const StatesReply& reply, size_t asked) {
 }  // namespace
 
 StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis deadline,
-                                 Consistency consistency)
-    : ReadOperation({consistency, deadline, kHedgeDefault}) {
+                                 Consistency consistency, const Ballot& ballot)
+    : ReadOperation({consistency, deadline, kHedgeDefault}), ballot_(ballot) {
   size_t bytes = 0;
   for (const std::string_view word : words) bytes += word.size();
   bytes_.reserve(bytes);
@@ -56,6 +56,7 @@ void StatesOperation::Go(Millis now, Actions* actions) {
   if (cover_.IsAnswered()) return Merge();
   for (const size_t source : cover_.Choose()) {
     StatesRequest request;
+    request.ballot = ballot_;
     request.fences = cover_.FencesOf(source);
     for (const uint32_t word : words_of_[source]) request.words.push_back(words_[word]);
     context().Ask(&cover_, source, Encode(request), now, actions);
@@ -67,6 +68,13 @@ void StatesOperation::TakeReply(uint32_t id, const Result<std::string_view>& rep
   const size_t source = cover_.Find(id);
   if (source == ReadCover::kNone) return;
   const bool taken = context().Accept(reply, &cover_, source, now, actions, &replies_[source]);
+  if (!taken && reply.ok()) {
+    const Result<Refusal> refusal = RefusalOf(*reply);
+    met_damage_ |= refusal.ok() && *refusal == Refusal::kDamaged;
+    if (refusal.ok() && *refusal == Refusal::kNotAdding) {
+      return Answer({StatusCode::kUnavailable, "a replica has promised a later ballot"});
+    }
+  }
   if (taken && !IsComplete(replies_[source], words_of_[source].size())) cover_.Lost(source);
   if (!context().awaits_view()) Go(now, actions);
 }
@@ -77,8 +85,11 @@ void StatesOperation::Tick(Millis now, Actions* actions) {
 
 void StatesOperation::Merge() {
   states_.assign(words_.size(), {});
-  std::vector<bool> told(words_.size()), differs(words_.size());
+  std::vector<bool> told(words_.size()), differs(words_.size()), doubtful(words_.size());
   size_t count = words_.size();
+  const bool moves = std::ranges::any_of(cover_.partitions(), [this](uint32_t partition) {
+    return !net::OwnersFor(view().partition(partition)).also_write.empty();
+  });
   for (size_t source = 0; source < replies_.size(); ++source) {
     if (cover_.source(source).state != SourceState::kAnswered) continue;
     const std::vector<Lookup>& held = replies_[source].states;
@@ -88,12 +99,14 @@ void StatesOperation::Merge() {
       Lookup& state = states_[words[i]];
       if (told[words[i]] && held[i] != state) differs[words[i]] = true;
       told[words[i]] = true;
+      if (!IsFinalAt(held[i], moves)) doubtful[words[i]] = true;
       if (held[i].known) state = state.known ? Lookup(Merged(state, held[i])) : held[i];
     }
   }
   size_t kept = 0;
   for (size_t bytes = 0; kept < count && bytes <= kStatesValueBytesMax; ++kept) {
     bytes += states_[kept].value.size();
+    if (differs[kept] || doubtful[kept]) unsettled_.push_back(static_cast<uint32_t>(kept));
     if (differs[kept]) divergent_.push_back(static_cast<uint32_t>(kept));
   }
   states_.resize(kept);

@@ -1,5 +1,5 @@
 // What R owners of each of many words hold of it together, with one request a node: what an
-// increment begins with. Unlike a lookup it repairs nothing, since a write follows.
+// update begins with. Unlike a lookup it repairs nothing, since a write follows.
 #pragma once
 
 #include <span>
@@ -15,13 +15,17 @@ class StatesOperation : public ReadOperation {
  public:
   // The words are valid and copied, at most kWriteEntriesMax. `deadline` is absolute.
   StatesOperation(std::span<const std::string_view> words, Millis deadline,
-                  Consistency consistency = Consistency::kQuorum);
+                  Consistency consistency = Consistency::kQuorum, const Ballot& ballot = {});
 
   // Once answered with an ok status: one for each word, in order. If the values exceed
   // kStatesValueBytesMax, only for the first words, but for at least one.
   const std::vector<Lookup>& states() const { return states_; }
   // The places of those states that a replica which answered lacks in part or altogether.
   const std::vector<uint32_t>& divergent() const { return divergent_; }
+  // Those, and the results of updates that may not be final (see LookupOperation::settled).
+  const std::vector<uint32_t>& unsettled() const { return unsettled_; }
+  // Whether a replica could not read a word because of corruption.
+  bool met_damage() const { return met_damage_; }
 
   // When it was first started.
   Millis began() const { return began_; }
@@ -36,13 +40,15 @@ class StatesOperation : public ReadOperation {
   void Go(Millis now, Actions* actions);
   void Merge();
 
+  const Ballot ballot_;
   std::string bytes_;  // of the words
   std::vector<std::string_view> words_;
   ReadCover cover_;
   std::vector<std::vector<uint32_t>> words_of_;  // by source: those that it is asked for
   std::vector<StatesReply> replies_;             // by source
   std::vector<Lookup> states_;
-  std::vector<uint32_t> divergent_;
+  std::vector<uint32_t> divergent_, unsettled_;
+  bool met_damage_ = false;
   Millis began_ = kNever;
 };
 

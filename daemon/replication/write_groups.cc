@@ -82,9 +82,10 @@ std::vector<std::span<const uint32_t>> WriteGroups::CutIntoCalls(
 }
 
 std::string WriteGroups::Encode(std::span<const uint32_t> list, const Version* versions,
-                                uint64_t lifetime) const {
+                                uint64_t lifetime, const Ballot& ballot) const {
   WriteRequest request;
   request.lifetime = lifetime;
+  request.ballot = ballot;
   size_t count = 0;
   for (const uint32_t index : list) count += groups_[index].count;
   request.entries.reserve(count);

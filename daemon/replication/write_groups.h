@@ -103,9 +103,9 @@ class WriteGroups {
 
   // Parts of `list`, which names groups, of which each makes a call.
   std::vector<std::span<const uint32_t>> CutIntoCalls(std::span<const uint32_t> list) const;
-  // A write request; `versions` by round, `lifetime` as in WriteRequest.
-  std::string Encode(std::span<const uint32_t> list, const Version* versions,
-                     uint64_t lifetime) const;
+  // A write request; `versions` by round, the rest as in WriteRequest.
+  std::string Encode(std::span<const uint32_t> list, const Version* versions, uint64_t lifetime,
+                     const Ballot& ballot) const;
 
  private:
   static std::vector<std::string_view> WordsOf(std::span<const Entry> entries);

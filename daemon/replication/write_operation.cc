@@ -5,7 +5,7 @@
 #include <numeric>
 #include <utility>
 
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 #include "net/ring/preference.h"
 #include "storage/base/check.h"
 #include "storage/base/text.h"
@@ -141,7 +141,8 @@ void WriteOperation::Send(const std::vector<uint32_t>& groups, Actions* actions)
     const uint64_t lifetime = LifetimeAt(node);
     if (encoded == nullptr || *encoded != list || encoded_for != lifetime) {
       requests.clear();
-      for (const auto part : parts) requests.push_back(groups_.Encode(part, versions_, lifetime));
+      for (const auto part : parts)
+        requests.push_back(groups_.Encode(part, versions_, lifetime, ballot_));
       encoded = &list;
       encoded_for = lifetime;
     }
@@ -160,6 +161,7 @@ void WriteOperation::SendCall(Sent call, std::string request, Actions* actions) 
                             .item_class = ItemClass::kWrite,
                             .request = std::move(request),
                             .deadline = deadline_,
+                            .once = ballot_.number != 0,  // a refusal must mean "not stored"
                             .vital = LifetimeAt(to) != 0});
 }
 
@@ -179,12 +181,12 @@ void WriteOperation::OnReply(uint32_t id, const Result<std::string_view>& reply,
   const Status status = reply.ok() ? Decode(*reply, &head, &reply_) : reply.status();
   if (!status.ok()) {
     // Nobody knows whether the request took effect.
-    Fail(call, true, status.message());
+    Fail(call, ballot_.number == 0 || status.code() != StatusCode::kUnreachable, status.message());
     return Judge(now, actions);
   }
   switch (head.refusal) {
     case Refusal::kNone:
-      TakeOutcomes(call);
+      TakeOutcomes(call, head.promised);
       break;
     case Refusal::kStale:
       Stale(call, head, actions);
@@ -213,11 +215,18 @@ WriteGroup* WriteOperation::Current(uint32_t index) {
   return group.replaced ? nullptr : &group;
 }
 
-void WriteOperation::TakeOutcomes(const Sent& call) {
+void WriteOperation::TakeOutcomes(const Sent& call, uint64_t promised) {
   size_t count = 0;
   for (const uint32_t index : call.groups) count += groups_[index].count;
   if (count != reply_.outcomes.size())
     return Fail(call, true, "the reply does not match the request");
+  if (promised != 0 && !holders_.empty()) return Fail(call, true, kSwitched);
+  const unsigned round = groups_[call.groups.front()].round;
+  if (const Version floor = FloorOf(promised); !groups_.is_given() && versions_[round] < floor) {
+    stamper_->Observe(floor);
+    if (round == 1) return Fail(call, true, "the write is older than the replica's latest ballot");
+    for (EntryOutcome& one : reply_.outcomes) one.newest = std::max(one.newest, floor);
+  }
   const EntryOutcome* outcome = reply_.outcomes.data();
   const Version before = std::max(findings_.newest(), versions_[round_]);
   for (const uint32_t index : call.groups) {
@@ -331,7 +340,7 @@ void WriteOperation::OnTick(Millis now, Actions* actions) {
     if (call.groups.empty()) continue;
     ++call.tries;
     call.under_way = true;
-    std::string request = groups_.Encode(call.groups, versions_, LifetimeAt(call.to));
+    std::string request = groups_.Encode(call.groups, versions_, LifetimeAt(call.to), ballot_);
     SendCall(std::move(call), std::move(request), actions);
   }
 
@@ -365,7 +374,8 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
   if (const WriteGroup* lacking = FindInRound(unreachable)) {
     // Full and damaged owners store nothing. Whether the write had an effect is for the others to
     // say: they get a moment.
-    if ((disk_full_ || damaged_) && !IsPartStored() && MoreToCome() && MayWaitForReplies(now)) {
+    if ((disk_full_ || damaged_ || ballot_.number != 0) && !IsPartStored() && MoreToCome() &&
+        MayWaitForReplies(now)) {
       return;
     }
     Answer(TooFew(*lacking, now), now);
@@ -424,6 +434,7 @@ void WriteOperation::Answer(Status status, Millis now) {
   }
   answered_ = true;
   status_ = std::move(status);
+  stored_nothing_ = !IsPartStored() && !MoreToCome();
   outweighed_ = findings_.Outweighed();
   // Decided only now, because the reply to a resent group can overtake the reply to the original.
   met_second_adder_ = std::ranges::any_of(collisions_, [this](const Collision& collision) {
@@ -485,6 +496,7 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
 // Nothing more will come: what owners lack of what may be stored anywhere is left as hints.
 void WriteOperation::End(Actions* actions) {
   done_ = true;
+  if (ballot_.number != 0 && !status_.ok()) return;  // nobody relies on a failed update
   for (const Sent& call : calls_) {
     if (!call.under_way) continue;
     for (const uint32_t index : call.groups) groups_[index].may_be_stored = true;

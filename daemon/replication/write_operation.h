@@ -16,6 +16,9 @@
 // when this node's clock is behind. W owners of a word include one that holds the other entry, and
 // says so. A newer entry that is met in the second round belongs to a concurrent write.
 //
+// A version below the floor of a replica's promises (daemon/replication/ballot.h) also takes the
+// second round: an update that has not seen the write would supersede it.
+//
 // A write that fails is not taken back: it may take effect later, and its status says so.
 #pragma once
 
@@ -74,6 +77,13 @@ class WriteOperation : public Operation {
   WriteOperation(std::span<const Entry> entries, std::vector<GroupHolder> holders,
                  Consistency consistency, Millis deadline, Stamper* stamper);
 
+  // Stores the results of updates at a quorum, as they are.
+  WriteOperation(std::span<const Entry> entries, const Ballot& ballot, Millis deadline,
+                 Stamper* stamper)
+      : WriteOperation(entries, {}, Consistency::kQuorum, deadline, stamper) {
+    ballot_ = ballot;
+  }
+
   // Once answered these do not change any more.
   // - kUnavailable: too few owners are up (then nothing was sent), or too few of them have stored
   //   it; or no clock gives a version.
@@ -83,6 +93,8 @@ class WriteOperation : public Operation {
   //   silent until then are kUnavailable.
   // - What the stamper says.
   const Status& status() const { return status_; }
+  // Whether it is certain that no replica has stored any of it, or will.
+  bool stored_nothing() const { return stored_nothing_; }
   // Whether each of the words given was live before, by the newest entry that an owner which
   // answered had. A word given again counts as the first time made it: live when adding. An owner
   // that a reader or a repair has told of the entry before the write itself arrived says what it
@@ -131,7 +143,7 @@ class WriteOperation : public Operation {
   void Send(const std::vector<uint32_t>& groups, Actions* actions);
   void SendCall(Sent call, std::string request, Actions* actions);
 
-  void TakeOutcomes(const Sent& call);
+  void TakeOutcomes(const Sent& call, uint64_t promised);
   NodeNumber SecondAdder(const WriteGroup& group) const;
   // Under which the node has the words in memory; 0: it has none there.
   uint64_t LifetimeAt(NodeNumber node) const;
@@ -161,6 +173,7 @@ class WriteOperation : public Operation {
 
   const std::vector<GroupHolder> holders_;  // ascending by partition
 
+  Ballot ballot_;
   ViewPtr view_;
   WriteGroups groups_;  // of the first round, then of the second
   WriteFindings findings_;
@@ -185,6 +198,7 @@ class WriteOperation : public Operation {
   std::vector<uint32_t> outweighed_;
   std::vector<Version> preceded_by_;
   bool met_second_adder_ = false;
+  bool stored_nothing_ = false;
   bool answered_ = false, done_ = false;
   Millis replies_end_ = kNever;   // kRepliesPatience, once it has begun
   Millis patience_end_ = kNever;  // kLastOwnersPatience, once the client has its answer

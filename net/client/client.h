@@ -149,7 +149,7 @@ struct SearchPage {
   bool complete = true;                         // false: parts of the cluster did not answer
 };
 
-enum class BulkOp { kAdd, kDelete, kIncrement, kIncrementExisting };
+enum class BulkOp { kAdd, kDelete, kUpdate, kIncrement, kIncrementExisting };
 
 struct BulkError {
   uint64_t line = 0;  // from 1, of this request
@@ -161,7 +161,7 @@ struct BulkSummary {
   uint64_t lines = 0;
   uint64_t changed = 0;    // added, or deleted
   uint64_t unchanged = 0;  // there already, or not there
-  uint64_t missing = 0;    // of kIncrementExisting: not there, and left out
+  uint64_t missing = 0;    // of kUpdate and kIncrementExisting: not there, and left out
   uint64_t blocked = 0;  // skipped; also counted in `missing` if that applies, else in `unchanged`
   uint64_t rejected = 0;
   std::vector<BulkError> errors;  // the first of them, at most 100
@@ -186,6 +186,9 @@ class Client {
   // after a lost answer counts as done when the word is gone. `weight` may be kNoWeight.
   Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {});
   Result<bool> Delete(std::string_view word);
+  // Applies a patch (net/item_patch.h). Returns the new item as JSON; nothing if it is absent or
+  // blocked.
+  Result<std::optional<std::string>> UpdateItem(std::string_view id, std::string_view patch);
   // False if the word exists or is blocked. Sent at most once, like Increment.
   Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value);
   // Like Add or AddIfAbsent; a collection that does not exist is created with type items.

@@ -18,6 +18,7 @@ constexpr int kFruitlessExportsMax = 3;
 
 std::string_view NameOf(BulkOp op) {
   if (op == BulkOp::kAdd) return "add";
+  if (op == BulkOp::kUpdate) return "update";
   return op == BulkOp::kDelete ? "delete" : "increment";
 }
 
@@ -170,6 +171,14 @@ Result<bool> Client::AddItem(const ItemObject& item, bool if_absent) {
   HttpCall call = WithJson(MakeScopedCall("POST", "items", {}), body);
   if (if_absent) RequireAbsent(&call);
   return WasCreated(Call(std::move(call), {.once = if_absent}), if_absent);
+}
+
+Result<std::optional<std::string>> Client::UpdateItem(std::string_view id, std::string_view patch) {
+  const auto reply = Call(WithJson(MakeScopedCall("PATCH", "items", {{"id", id}}), patch), {});
+  if (!reply.ok() && IsEntryMissing(problem_)) return std::optional<std::string>();
+  if (!reply.ok()) return reply.status();
+  if (const Status valid = CheckJson(reply->body); !valid.ok()) return InvalidResponse(valid);
+  return std::optional(reply->body);
 }
 
 Status Client::Block(std::string_view word) {

@@ -35,7 +35,8 @@ struct Peer {
         channels{PeerChannel{this, ItemClass::kProtocol, host},
                  PeerChannel{this, ItemClass::kRead, host},
                  PeerChannel{this, ItemClass::kWrite, host},
-                 PeerChannel{this, ItemClass::kBackground, host}} {}
+                 PeerChannel{this, ItemClass::kBackground, host},
+                 PeerChannel{this, ItemClass::kUpdate, host}} {}
 
   // What is resolved in order to connect.
   const Endpoint& target() const { return address.via ? *address.via : endpoint; }

@@ -21,6 +21,7 @@ struct Fields {
   bool items = false;
   bool usual_aliases = true, usual_tags = true;  // the fields of these names may be read
   std::string list_separator{};
+  bool patches = false;  // `load --update`: a record needs no text, and has members of the value
 
   bool has_item_parts() const { return !id.empty() || !aliases.empty() || !tags.empty(); }
   bool makes_items() const { return items || has_item_parts(); }

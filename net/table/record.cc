@@ -44,7 +44,7 @@ class RecordConverter {
     TRIFECTA_RETURN_IF_ERROR(ReadText(record_.text, &item_.text));
     if (record_.is_item) item_.id = item_.text = OnOneLine(std::move(item_.text));
     if (record_.id) TRIFECTA_RETURN_IF_ERROR(SetId(*record_.id));
-    if (item_.text.empty()) return Status::Ok();
+    if (item_.text.empty() && !fields_.patches) return Status::Ok();
     for (const RecordField& field : record_.aliases) TRIFECTA_RETURN_IF_ERROR(AddAliases(field));
     for (const RecordField& field : record_.tags) TRIFECTA_RETURN_IF_ERROR(AddTags(field));
     return SetValue();
@@ -142,12 +142,14 @@ class RecordConverter {
 
   Status SetValue() {
     const std::vector<RecordField>& values = record_.values;
-    const bool is_object = values.size() > 1;
+    const bool is_object = values.size() > 1 || (fields_.patches && !fields_.values.empty());
+    const auto is_empty = [](const RecordField& field) { return field.content.empty(); };
+    if (fields_.patches && std::ranges::all_of(values, is_empty)) return Status::Ok();
     if (values.empty() || (!is_object && values[0].content.empty())) return Status::Ok();
     JsonWriter json;
     if (is_object) json.BeginObject();
     for (const RecordField& field : values) {
-      if (record_.is_json && field.content.empty()) continue;
+      if ((record_.is_json || fields_.patches) && is_empty(field)) continue;
       if (!IsValidUtf8(field.name) || !IsValidUtf8(field.content)) {
         return {StatusCode::kInvalidValue, StrCat("'", field.name, "' is not valid UTF-8")};
       }

@@ -34,7 +34,8 @@ double EstimateKey(size_t suffix_bytes, const WordState& state, const Version& b
   constexpr double kOwnVersionBytes = 3;
   return kEntryBytes + kSuffixShrinks * static_cast<double>(suffix_bytes) +
          static_cast<double>(std::bit_width(state.weight)) * (1.0 / 7) +
-         (state.version != before ? kOwnVersionBytes : 0);
+         (state.version != before ? kOwnVersionBytes : 0) +
+         (state.stamp.empty() ? 0 : double{sizeof(UpdateStamp)});
 }
 
 // What an entry takes after one with this word and version.

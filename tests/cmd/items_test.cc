@@ -47,6 +47,20 @@ class ItemsNode : public LiveNode {
   }
 };
 
+TEST_CASE("update and load --update change only the given parts of existing items") {
+  ItemsNode node(R"({"id":"1","text":"lamp","weight":8,"tags":["new"],"value":{"a":1}})");
+  node.Out(
+      {"update", "1", "--add-tag", "sale", "--remove-tag", "new", "--value-json", R"({"b":2})"});
+  CHECK(node.In({"update", "2", "--weight", "1"}).status == 1);
+  CHECK(node.In({"update", "1"}).status == 2);
+  node.Out({"load", "--update", "--format", "csv", "--value-field", "price"},
+           "id,price\n1,55\n2,7\n1,\n");
+  node.Out({"load", "--update"}, R"({"id":1,"add_tags":["red"],"value":{"a":null}})");
+  CHECK(node.Out({"dump"}) ==
+        R"({"id":"1","text":"lamp","weight":8,"tags":["sale","red"],"value":{"b":2,"price":"55"}})"
+        "\n");
+}
+
 TEST_CASE("add creates a collection of items, in which a plain text is an item too") {
   ItemsNode node("");
   node.Out({"add", "Munich", "--id", "3", "--alias", "München", "--alias", "Monaco", "--tag",

@@ -6,7 +6,10 @@
 
 #include "net/client/http_client.h"
 #include "net/json.h"
+#include "storage/base/mutex.h"
 #include "tests/faults/fault_cluster.h"
+#include "tests/faults/fault_network.h"
+#include "tests/sim/key_order.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::faults {
@@ -33,6 +36,8 @@ class Clickers {
     stopped_ = true;
     for (std::thread& thread : threads_) thread.join();
     threads_.clear();
+    const MutexLock lock(&mutex_);
+    CHECK(sim::CheckKeyOrder(std::exchange(events_, {})) == "");
   }
   uint64_t counted() const { return counted_; }
   // That may count, or not.
@@ -41,12 +46,12 @@ class Clickers {
  private:
   void Run(size_t first) {
     std::vector<std::unique_ptr<net::HttpClient>> connections;
-    for (size_t node = 0; node < cluster_.size(); ++node) {
+    for (size_t node = 0; node < nodes_; ++node) {
       connections.push_back(
           std::make_unique<net::HttpClient>(cluster_.endpoint(node), net::HttpClientOptions()));
     }
     for (size_t i = first; !stopped_; ++i) {
-      const size_t node = i % cluster_.size();
+      const size_t node = i % nodes_;
       if (node == away_) continue;
       net::HttpCall call;
       call.method = "POST";
@@ -54,18 +59,32 @@ class Clickers {
       call.headers.emplace_back("Content-Type", "application/json");
       call.body = R"({"word":"clicked","increment":1})";
       call.once = true;
+      sim::KeyEvent event{sim::KeyEvent::kIncrement, ++ticks_};
       const auto reply = connections[node]->Send(call);
       if (reply.ok() && reply->status == 200) {
+        const auto answer = net::ParseJson(reply->body);
+        Record({event.kind, event.begin, ++ticks_, "clicked",
+                answer.ok() ? (*answer)["weight"].number() : 0});
         ++counted_;
       } else if (reply.ok() || connections[node]->may_have_arrived()) {
         const auto answer = net::ParseJson(reply.ok() ? reply->body : "");
         const bool refused = answer.ok() && (*answer)["outcome"].string() != "unknown";
         unknown_ += !refused;
+        if (!refused) Record(event);
       }
     }
   }
 
+  void Record(const sim::KeyEvent& event) {
+    const MutexLock lock(&mutex_);
+    events_.push_back(event);
+  }
+
   const FaultCluster& cluster_;
+  const size_t nodes_ = cluster_.size();  // at the start
+  Mutex mutex_;
+  std::vector<sim::KeyEvent> events_ TRIFECTA_GUARDED_BY(mutex_);
+  std::atomic<uint64_t> ticks_ = 0;
   std::atomic<size_t> away_ = SIZE_MAX;
   std::atomic<bool> stopped_ = false;
   std::atomic<uint64_t> counted_ = 0, unknown_ = 0;
@@ -126,6 +145,34 @@ TEST_CASE("no click that was answered is lost while nodes are killed", "[quick][
   CHECK(weight <= clickers.counted() + clickers.unknown());
 }
 
+TEST_CASE("no click is lost while each node is paused and cut off, and a fourth joins",
+          "[pause][partition][join]") {
+  FaultNetwork& network = FaultNetwork::Get();
+  INFO(network.reason());
+  REQUIRE(network.can_cut());
+  FaultCluster cluster({});
+  cluster.StartAll();
+  Clickers clickers(&cluster);
+  for (size_t node = 0; node < 3; ++node) {
+    const size_t other = (node + 1) % 3;
+    for (const bool pauses : {true, false}) {
+      clickers.Avoid(pauses ? node : SIZE_MAX);
+      pauses ? cluster.Pause(node) : network.Part({node}, {other, (node + 2) % 3});
+      REQUIRE(cluster.AwaitState(other, node, "down"));
+      clickers.AwaitMore(100);
+      pauses ? cluster.Resume(node) : network.Heal();
+      REQUIRE(cluster.AwaitState(other, node, "up"));
+    }
+  }
+  cluster.Start(3);
+  REQUIRE(cluster.AwaitReady(3));
+  clickers.AwaitMore(100);
+  clickers.Stop();
+  const uint64_t weight = Weight(cluster);
+  CHECK(weight >= clickers.counted());
+  CHECK(weight <= clickers.counted() + clickers.unknown());
+}
+
 TEST_CASE("clicks go on once a node that hangs is taken for dead, not at their timeout",
           "[quick][pause]") {
   FaultClusterOptions options;
@@ -133,7 +180,7 @@ TEST_CASE("clicks go on once a node that hangs is taken for dead, not at their t
   FaultCluster cluster(options);
   cluster.StartAll();
   Clickers clickers(&cluster);
-  for (size_t node = 0; node < cluster.size(); ++node) {  // one of them is the owner that adds
+  for (size_t node = 0; node < cluster.size(); ++node) {  // one of them is the leader
     clickers.Avoid(node);
     cluster.Pause(node);
     REQUIRE(cluster.AwaitState((node + 1) % cluster.size(), node, "down"));

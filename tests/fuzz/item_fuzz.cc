@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "net/entry_json.h"
+#include "net/item_patch.h"
 #include "storage/base/check.h"
 #include "storage/base/key.h"
 #include "storage/base/word.h"
@@ -92,6 +93,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   if (const Item item{"id", std::string(rest)}; ValidateItem(item).ok()) {
     CheckValidItem(item, lead, &matcher);
+  }
+
+  // As a patch.
+  const Value stored = EncodeItem({"id", "text", {"alias"}, {"tag"}, R"({"a":{"b":1}})"});
+  if (const auto patched = net::ApplyItemPatch({"id", stored.bytes()}, rest); patched.ok()) {
+    TRIFECTA_CHECK(net::ParseItemPatch(rest, "id").ok());
+    CheckValidItem(*patched, lead, &matcher);
   }
 
   // As a body.

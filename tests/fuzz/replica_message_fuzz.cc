@@ -9,6 +9,7 @@
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/synonym_chunks.h"
+#include "daemon/update/update_messages.h"
 
 using namespace trifecta::replication;  // NOLINT: the target is about nothing else
 
@@ -78,6 +79,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeRequest<SearchRequest>(bytes);
   DecodeRequest<ChangesRequest>(bytes);
   DecodeRequest<RangesRequest>(bytes);
+  DecodeRequest<BallotRequest>(bytes);
+  DecodeRequest<UpdateRequest>(bytes);
+  DecodeReply<Ballot>(bytes);
+  DecodeReply<UpdateReply>(bytes);
   DecodeReply<WriteReply>(bytes);
   DecodeReply<trifecta::Lookup>(bytes);
   DecodeReply<ScanReply>(bytes);

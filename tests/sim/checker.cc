@@ -36,6 +36,7 @@ constexpr std::string_view kRuleNames[] = {
     "a dead generation is not purged",
     "a search misses an item",
     "an item has the wrong weight",
+    "the requests for a key have no order",
 };
 
 // Writes of a word that a violation lists, at most.

@@ -43,6 +43,7 @@ enum class Rule : uint8_t {
   kDeadGenerationKept,  // a node stores a dead generation, long after all healed
   kItemMissed,          // a search omits an item that matches and belongs on its page
   kWrongWeight,         // an item has a weight that its writes cannot have left
+  kNoOrder,             // a key's writes, updates and lookups have no order that respects real time
 };
 std::string_view RuleName(Rule rule);
 

@@ -129,6 +129,11 @@ Status SimNode::StartProcess() {
       std::move(stamper), [this](uint64_t time) { given_twice_ += !given_.insert(time).second; });
   process->incrementer =
       std::make_unique<replication::Incrementer>(process->store.get(), process->stamper.get());
+  if (!options_.flaws.no_ballots) {
+    process->promises = std::make_unique<replication::Promises>(
+        process->hybrid_clock->Latest(),
+        std::bind_front(&daemon::HybridClock::Persist, process->hybrid_clock.get()));
+  }
   process->replica = std::make_unique<replication::Replica>(
       replication::Replica::Parts{.store = process->store.get(),
                                   .digests = process->digests.get(),
@@ -137,7 +142,8 @@ Status SimNode::StartProcess() {
                                   .status = {},
                                   .lost = &process->lost,
                                   .now = [this] { return network_->now(); },
-                                  .insert_fence = &process->insert_fence});
+                                  .insert_fence = &process->insert_fence,
+                                  .promises = process->promises.get()});
   const auto view = [process] { return process->view; };
   process->runner = MakeRunner(view, true);
   process->read_runner = MakeRunner(view, !options_.flaws.no_repair);
@@ -240,6 +246,7 @@ std::unique_ptr<SimUpkeep> SimNode::MakeUpkeep() {
   parts.node = options_.index;
   parts.store = process->store.get();
   parts.digests = process->digests.get();
+  parts.promises = process->promises.get();
   parts.dead = &process->dead;
   parts.hints = process->hints.get();
   parts.clock = &clock_;
@@ -266,6 +273,7 @@ std::unique_ptr<SimRebuild> SimNode::MakeRebuild() {
   parts.node = options_.index;
   parts.store = process->store.get();
   parts.digests = process->digests.get();
+  parts.promises = process->promises.get();
   parts.lost = &process->lost;
   parts.runner = process->runner.get();
   parts.view = [process] { return process->view; };
@@ -385,6 +393,9 @@ void SimNode::NoteLoss() {
 // Requests ----------------------------------------------------------------------------------------
 
 void SimNode::Serve(NodeIndex from, std::string request, Millis patience, SimCalls::Reply reply) {
+  if (process_->view != nullptr && replication::IsUpdateRequest(request)) {
+    return collections().Lead(std::move(request), network_->now() + patience, std::move(reply));
+  }
   const bool idle = process_->waiting.empty();
   process_->waiting.push_back(
       {from, std::move(request), network_->now() + patience, std::move(reply)});

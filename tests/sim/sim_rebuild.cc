@@ -11,7 +11,7 @@ constexpr Millis kLookPeriod = 1'000;
 }  // namespace
 
 SimRebuild::SimRebuild(Parts parts)
-    : parts_(std::move(parts)), rebuild_({parts_.store, parts_.digests}) {
+    : parts_(std::move(parts)), rebuild_({parts_.store, parts_.digests, nullptr, parts_.promises}) {
   parts_.lost->Set(parts_.store->Stats().lost_ranges);
   LookLater();
 }

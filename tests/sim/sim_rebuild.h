@@ -23,6 +23,7 @@ class SimRebuild {
     NodeIndex node = 0;
     storage::Store* store = nullptr;
     replication::DigestTable* digests = nullptr;
+    replication::Promises* promises = nullptr;
     replication::LostWords* lost = nullptr;
     SimRunner* runner = nullptr;
     std::function<replication::ViewPtr()> view;

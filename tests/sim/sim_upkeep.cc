@@ -19,6 +19,7 @@ constexpr uint64_t kHintWindow = 3ull * 3600 * 1000;
 
 replication::StreamParts StreamPartsOf(const SimUpkeep::Parts& parts) {
   replication::StreamParts streams;
+  streams.promises = parts.promises;
   streams.store = parts.store;
   streams.digests = parts.digests;
   return streams;

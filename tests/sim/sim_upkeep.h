@@ -37,6 +37,7 @@ class SimUpkeep {
     NodeIndex node = 0;
     storage::Store* store = nullptr;
     const replication::DigestTable* digests = nullptr;
+    replication::Promises* promises = nullptr;
     const replication::DeadRanges* dead = nullptr;
     replication::HintStore* hints = nullptr;
     Clock* clock = nullptr;

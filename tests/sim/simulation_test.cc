@@ -333,6 +333,18 @@ TEST_CASE("collections, values, blocks and inserts hold with all faults mixed", 
   }
 }
 
+TEST_CASE("contended updates have one order, with all faults mixed", "[seeds]") {
+  Events events = MustBeGood(10, [](Random* random) {
+    Scenario scenario = AllFaultsMixed(random);
+    CollectionWorkload& workload = scenario.collections;
+    workload.items = random->Below(2) == 0;
+    workload.drops = workload.publishes = workload.counts = workload.searches = 0;
+    workload.increments = workload.counter_races = 150;
+    return scenario;
+  });
+  CHECK(events.in_collections[Verb::kCounter] > 0);
+}
+
 TEST_CASE("searches of items equal a full scan, page by page, with all faults mixed", "[seeds]") {
   Events events = MustBeGood(10, ItemsWithAllFaultsMixed);
   CHECK(events.later_pages >= SeedsOr(10).count);

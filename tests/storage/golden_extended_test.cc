@@ -1,7 +1,9 @@
-// The data directory in tests/golden/format-2, which has values, blocks and keys with leads: it
-// must be read, and the same writes must produce the same bytes.
+// The data directories tests/golden/format-2, with values, blocks and keys with leads, and
+// format-6, which adds update stamps. They must be read, and the same writes must produce the same
+// bytes.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-2]"` writes it, until it is released.
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-6]"` writes the latter, until it is
+// released.
 #include <cstdlib>
 #include <string>
 
@@ -22,6 +24,7 @@ namespace trifecta::storage {
 namespace {
 
 constexpr const char* kFormat2Directory = TRIFECTA_SOURCE "/tests/golden/format-2";
+constexpr const char* kFormat6Directory = TRIFECTA_SOURCE "/tests/golden/format-6";
 constexpr Version kMergedAt{uint64_t{1'700'000'000'000} << 16, 1};
 constexpr Version kLoggedAt{kMergedAt.time + 1, 2};
 
@@ -56,13 +59,25 @@ test::EntryMap LoggedEntries() {
           {"trial", WordState::Added(kLoggedAt, kNoWeight, Value("{\"id\":7}"))}};
 }
 
-test::FolderImage WriteFormat2() {
+// In format 6, two of three entries have a stamp, and such blocks a value.
+test::EntryMap InFormat(int format, test::EntryMap entries) {
+  uint32_t count = 0;
+  for (auto& [word, state] : entries) {
+    if (format != 6 || ++count % 3 == 0) continue;
+    state.stamp = UpdateStamp::Of(kMergedAt.milliseconds(), count);
+    state.stamp.set_accepted(count % 2 == 0);
+    if (state.blocked) state.value = Value("\x02\x07true");
+  }
+  return entries;
+}
+
+test::FolderImage WriteExtended(int format) {
   const test::TempDir dir;
   const LogOptions options{.folder = dir.path(), .segment_bytes = 1024, .salt = 1};
   const auto log =
       Log::Open(options, 0, [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
   REQUIRE(log.ok());
-  const test::EntryMap logged = LoggedEntries();
+  const test::EntryMap logged = InFormat(format, LoggedEntries());
   const std::vector<Entry> entries = test::EntriesIn(logged);
   const std::span<const Entry> group(entries);
   uint64_t sequence = 0;
@@ -72,7 +87,8 @@ test::FolderImage WriteFormat2() {
   Manifest manifest;
   manifest.generation = 2;
   manifest.has_log = true;
-  for (const auto& [low, held] : {std::pair("", ExtendedTablet()), std::pair("t", PlainTablet())}) {
+  for (const auto& [low, held] :
+       {std::pair("", InFormat(format, ExtendedTablet())), std::pair("t", PlainTablet())}) {
     const uint64_t number = manifest.next_file++;
     const BuiltBaseFile built = BuildBaseFile(number, test::EntriesIn(held), Encoding::kCompatible);
     image[BaseName(number)] = built.bytes;
@@ -83,18 +99,23 @@ test::FolderImage WriteFormat2() {
   return image;
 }
 
-TEST_CASE("The files of format 2 are written byte for byte") {
-  const test::FolderImage golden = test::ReadFolder(kFormat2Directory);
+TEST_CASE("The files of formats 2 and 6 are written byte for byte") {
+  const int format = GENERATE(2, 6);
+  const test::FolderImage golden =
+      test::ReadFolder(format == 2 ? kFormat2Directory : kFormat6Directory);
   CHECK(golden.size() == 4);
-  CHECK((WriteFormat2() == golden));
+  CHECK((WriteExtended(format) == golden));
 }
 
-TEST_CASE("A directory of format 2 passes the check and holds what was written") {
-  test::EntryMap expected = ExtendedTablet();
+TEST_CASE("A directory of format 2 or 6 passes the check and holds what was written") {
+  const int format = GENERATE(2, 6);
+  test::EntryMap expected = InFormat(format, ExtendedTablet());
   expected.merge(PlainTablet());
-  for (const auto& [word, state] : LoggedEntries()) test::Merge(&expected, word, state);
+  for (const auto& [word, state] : InFormat(format, LoggedEntries()))
+    test::Merge(&expected, word, state);
   const test::TempDir copy;
-  test::WriteFolder(copy.path(), test::ReadFolder(kFormat2Directory));
+  test::WriteFolder(copy.path(),
+                    test::ReadFolder(format == 2 ? kFormat2Directory : kFormat6Directory));
   CheckSummary summary;
   const auto report = [](const Fault& fault) { FAIL_CHECK(fault.path << ": " << fault.what); };
   REQUIRE(CheckFolder(PosixFileSystem(), copy.path(), report, &summary).ok());
@@ -105,10 +126,10 @@ TEST_CASE("A directory of format 2 passes the check and holds what was written")
   CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
 }
 
-TEST_CASE("Writes the golden files of format 2", "[.][write-golden-2]") {
+TEST_CASE("Writes the golden files of format 6", "[.][write-golden-6]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kFormat2Directory).ok());
-  test::WriteFolder(kFormat2Directory, WriteFormat2());
+  REQUIRE(PosixFileSystem()->CreateFolder(kFormat6Directory).ok());
+  test::WriteFolder(kFormat6Directory, WriteExtended(6));
 }
 
 }  // namespace

@@ -75,7 +75,8 @@ Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
     TRIFECTA_RETURN_IF_ERROR(write_failure_);
     for (size_t i = 0; i < entries.size(); ++i) {
       assert(ValidateKey(entries[i].word).ok());
-      assert(entries[i].tombstone ? entries[i].value.empty() : !entries[i].blocked);
+      assert(entries[i].tombstone || !entries[i].blocked);
+      assert(entries[i].value.empty() || MayHaveValue(FlagsOf(entries[i])));
       assert(entries[i].value.size() <= kEntryValueBytesMax);
       const WriteOutcome outcome = Apply(entries[i], &applied);
       if (!outcomes.empty()) outcomes[i] = outcome;

@@ -16,6 +16,7 @@
 #include "daemon/cluster/own_status.h"
 #include "daemon/coordinator/coordinator.h"
 #include "daemon/coordinator/hybrid_clock.h"
+#include "daemon/replication/replica.h"
 #include "net/http/router.h"
 #include "net/json.h"
 #include "net/ring/ring_change.h"
@@ -162,8 +163,24 @@ class Api {
     clock = std::move(*opened);
     local = std::make_unique<daemon::LocalCoordinator>(&store, clock.get(), uint16_t{1}, 2);
     gate.Install(ViewOfLoneNode());
+    stamper = std::make_unique<daemon::ClockStamper>(clock.get(), uint16_t{1}, NullLogger());
+    replica = std::make_unique<replication::Replica>(
+        replication::Replica::Parts{.store = &store, .status = {}, .promises = local->promises()});
+    daemon::RunnerParts parts;
+    parts.view = [this] { return gate.view(); };
+    parts.answer_locally = [this](std::string_view request, auto) {
+      std::vector<std::string> replies;
+      replica->Answer(gate.view()->ring, 1, {&request, 1}, &replies);
+      return replies.front();
+    };
+    runner = std::make_unique<daemon::OperationRunner>(std::move(parts));
     coordinator =
-        std::make_unique<daemon::Coordinator>(daemon::CoordinatorParts{&store, local.get(), &gate});
+        std::make_unique<daemon::Coordinator>(daemon::CoordinatorParts{.store = &store,
+                                                                       .local = local.get(),
+                                                                       .gate = &gate,
+                                                                       .runner = runner.get(),
+                                                                       .stamper = stamper.get(),
+                                                                       .clock = &wall});
     readiness.Set(daemon::Phase::kReady, "ready");
     context.readiness = &readiness;
     context.metrics = &metrics;
@@ -234,6 +251,9 @@ class Api {
   std::unique_ptr<daemon::HybridClock> clock;
   std::unique_ptr<daemon::LocalCoordinator> local;
   daemon::RingGate gate{[] {}};
+  std::unique_ptr<daemon::ClockStamper> stamper;
+  std::unique_ptr<replication::Replica> replica;
+  std::unique_ptr<daemon::OperationRunner> runner;
   std::unique_ptr<daemon::Coordinator> coordinator;
   daemon::Readiness readiness;
   daemon::Metrics metrics{"1.2.3"};

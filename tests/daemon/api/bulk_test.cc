@@ -431,7 +431,7 @@ TEST_CASE("A body that breaks off is told by its reason, with what was stored un
 TEST_CASE("Bad parameters of a bulk load are refused before anything is stored") {
   Api api;
   for (const char* query :
-       {"op=update", "on_error=ignore", "consistency=2", "ops=add", "batch=5"}) {
+       {"op=upsert", "on_error=ignore", "consistency=2", "ops=add", "batch=5"}) {
     CHECK(ProblemOf(api.Call("POST", std::string("/api/v1/bulk?") + query, "a\n", kText)) ==
           "400 bad_request");
   }

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/increments.h"
+#include "daemon/protocol2/increments.h"
 #include "daemon/replication/states_operation.h"
 #include "tests/daemon/replication/write_fixture.h"
 

@@ -1,4 +1,4 @@
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 
 #include <algorithm>
 #include <map>
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/increments.h"
+#include "daemon/protocol2/increments.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "tests/daemon/replication/increment_fixture.h"

@@ -1,4 +1,4 @@
-#include "daemon/replication/incrementer.h"
+#include "daemon/protocol2/incrementer.h"
 
 #include <algorithm>
 #include <atomic>

@@ -1,4 +1,4 @@
-#include "daemon/replication/increments.h"
+#include "daemon/protocol2/increments.h"
 
 #include <algorithm>
 #include <functional>
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "net/ring/preference.h"
 #include "tests/daemon/replication/increment_fixture.h"

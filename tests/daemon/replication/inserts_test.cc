@@ -1,8 +1,8 @@
-#include "daemon/replication/inserts.h"
+#include "daemon/protocol2/inserts.h"
 
 #include <algorithm>
 
-#include "daemon/replication/insert_fence.h"
+#include "daemon/protocol2/insert_fence.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/increment_fixture.h"
 #include "tests/net/ring/ring_samples.h"

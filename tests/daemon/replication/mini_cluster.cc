@@ -51,6 +51,7 @@ void MiniCluster::StartReplica(MiniNode* node) {
   replication::Replica::Parts parts;
   parts.lost = node->lost.get();
   parts.insert_fence = node->insert_fence.get();
+  parts.promises = node->promises.get();
   parts.store = node->store.get();
   parts.digests = node->digests.get();
   parts.is_busy = [this] { return busy; };

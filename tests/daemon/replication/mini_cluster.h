@@ -64,6 +64,7 @@ struct MiniNode {
   std::unique_ptr<replication::Incrementer> incrementer;
   std::unique_ptr<replication::LostWords> lost;            // what the replica says nothing of
   std::unique_ptr<replication::InsertFence> insert_fence;  // may be null; read by Restart
+  std::unique_ptr<replication::Promises> promises;         // likewise
   std::unique_ptr<replication::Replica> replica;
   net::RingPtr ring;           // in force here
   bool live = true;            // what the views of all say of it

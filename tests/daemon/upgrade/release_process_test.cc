@@ -260,8 +260,8 @@ TEST_CASE("any file of a newer release is refused as such, and the directory sta
     FolderImage image = original;
     char newer = 2;
     if (name == "marks" || name.starts_with("manifest-")) newer = 3;
-    if (name.starts_with("log-")) newer = 4;
-    if (name.starts_with("base-")) newer = 6;
+    if (name.starts_with("log-")) newer = 5;
+    if (name.starts_with("base-")) newer = 7;
     image.at(name) = WithVersion(name, image.at(name), newer);
     WriteFolder(directory, image);
     const ProcessResult daemon = DaemonProcess({.data_dir = directory, .flags = {}}).Wait();

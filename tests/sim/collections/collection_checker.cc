@@ -14,6 +14,7 @@
 #include "storage/base/text.h"
 #include "storage/match/query.h"
 #include "storage/search/item_matcher.h"
+#include "tests/sim/key_order.h"
 
 namespace trifecta::sim {
 namespace {
@@ -49,9 +50,9 @@ std::string DescribeValue(const Value& value, uint64_t weight) {
 using ItemRank = std::tuple<unsigned, uint64_t, uint32_t, std::string_view>;
 
 std::string Describe(const CollectionRequest& request) {
-  constexpr std::string_view kVerbs[] = {"put",    "delete",         "block",  "increment",
-                                         "insert", "lookup",         "search", "count",
-                                         "drop",   "new generation", "publish"};
+  constexpr std::string_view kVerbs[] = {"put",     "delete", "block",          "increment",
+                                         "insert",  "lookup", "search",         "count",
+                                         "counter", "drop",   "new generation", "publish"};
   constexpr std::string_view kOutcomes[] = {"open", "ok", "failed", "unknown"};
   std::string text =
       StrCat(request.began_at, "..", request.ended_at, " ms #", request.begin, "..", request.end,
@@ -192,11 +193,14 @@ class CollectionJudge {
 
   std::vector<Violation> Run() {
     for (const CollectionRequest& request : history_.requests) {
-      if (!IsAcknowledged(request) || request.verb == Verb::kNewGeneration) continue;
+      if (!IsAcknowledged(request) || request.verb == Verb::kNewGeneration ||
+          request.verb == Verb::kCounter)
+        continue;
       CheckGeneration(request);
       if (request.not_found || ReplacesGeneration(request.verb) || MayBePurged(request)) continue;
       if (CheckOrigins(request)) CheckResult(request);
     }
+    CheckOrders();
     return std::move(violations_);
   }
 
@@ -224,6 +228,56 @@ class CollectionJudge {
   }
   bool MayBePurged(const CollectionRequest& write) {
     return write.outlived_lease && IsSuperseded(write);
+  }
+
+  void CheckOrders() {
+    std::map<std::tuple<std::string_view, Generation, std::string_view>, Requests> by_key;
+    for (const CollectionRequest& request : history_.requests) {
+      const bool counts =
+          request.verb == Verb::kCounter || (request.verb <= Verb::kLookup && request.generation);
+      if (!counts || request.outcome == Outcome::kFailed || request.not_found) continue;
+      for (const std::string& word : request.words)
+        by_key[{request.name, GenerationOf(request), word}].push_back(&request);
+    }
+    for (const auto& [key, requests] : by_key) {
+      std::vector<KeyEvent> events;
+      for (const CollectionRequest* request : requests) {
+        if (std::optional<KeyEvent> event = EventOf(*request)) events.push_back(std::move(*event));
+      }
+      std::string fault = CheckKeyOrder(events);
+      if (fault.empty()) continue;
+      fault += '\n';
+      for (const CollectionRequest* request : requests) fault += "  " + Describe(*request);
+      violations_.push_back({Rule::kNoOrder, std::move(fault)});
+    }
+  }
+
+  std::optional<KeyEvent> EventOf(const CollectionRequest& request) {
+    const bool increments =
+        request.verb == Verb::kIncrement || request.update == replication::UpdateKind::kIncrement;
+    const bool is_sure = IsAcknowledged(request) && !MayBePurged(request);
+    if (WritesWords(request.verb) && !increments && MayTakeEffect(request)) {
+      return KeyEvent{KeyEvent::kWrite, request.begin, is_sure ? request.end : KeyEvent::kUnknown,
+                      StrCat("v", request.begin), request.weight == kNoWeight ? 0 : request.weight};
+    }
+    if (is_sure && !LeftLive(request)) return std::nullopt;
+    if (const auto lineage = is_sure ? LineageOf(request) : std::nullopt) {
+      return KeyEvent{increments ? KeyEvent::kIncrement : KeyEvent::kRead, request.begin,
+                      request.end, lineage, request.entries.state(0).weight};
+    }
+    return increments ? std::optional(KeyEvent{KeyEvent::kIncrement, request.begin}) : std::nullopt;
+  }
+
+  // The write from which a live result descends, if that has fixed its weight.
+  std::optional<std::string> LineageOf(const CollectionRequest& request) const {
+    if (request.verb == Verb::kCounter) return "the counter";
+    const auto found = writers_.find(request.entries.state(0).value.bytes());
+    if (found == writers_.end()) return std::nullopt;
+    const CollectionRequest& write = *found->second;
+    // Until it is acknowledged, a plain write may take effect again in its second round.
+    if (write.verb == Verb::kPut && (write.weight == kNoWeight || EndOf(write) > request.begin))
+      return std::nullopt;
+    return StrCat("v", write.begin);
   }
 
   void CheckGeneration(const CollectionRequest& request) {

@@ -8,6 +8,8 @@
 // acknowledged write had replaced when the read began. Values are unique, so each names its write.
 // A write with an unknown outcome may take effect at any later time.
 //
+// The writes, updates and lookups of each key also have one order (tests/sim/key_order.h).
+//
 // A page of items is held against a scan of all IDs: each result matches, in order and after the
 // cursor, and no item is omitted that matches and ranks within the page, unless a concurrent write
 // changes its rank. So consecutive pages join up.

@@ -65,6 +65,7 @@ void CollectionClient::Begin() {
       {workload_.drops, single(Verb::kDrop)},
       {workload_.insert_races, [this] { Race(Verb::kInsert, Verb::kInsert); }},
       {workload_.block_races, [this] { Race(Verb::kBlock, Verb::kIncrement); }},
+      {workload_.counter_races, [this] { RaceForCounter(); }},
       {workload_.publishes, [this] { Replace(); }}};
   uint64_t sum = 0;
   for (const auto& choice : choices) sum += choice.first;
@@ -163,6 +164,21 @@ void CollectionClient::Race(Verb first, Verb others) {
   for (int rival = 0; rival < 2; ++rival) {
     cluster_->network().After(self_, random_.Below(8),
                               [this, request] { Send(request, [](const CollectionRequest&) {}); });
+  }
+}
+
+void CollectionClient::RaceForCounter() {
+  using enum replication::UpdateKind;
+  // kPut would reset the weight of a blocked entry, so the two have a key each.
+  const bool blocks = random_.Below(2) == 0;
+  const replication::UpdateKind kinds[] = {
+      kIncrement, kIncrement, kIncrement, kSettle, kInsert, blocks ? kBlock : kPut, kUnblockWord};
+  CollectionRequest request{
+      .verb = Verb::kCounter, .name = "counters", .words = {blocks ? "blocked" : "rewritten"}};
+  for (int rival = 0; rival < 3; ++rival) {
+    request.update = kinds[random_.Below(std::size(kinds))];
+    Send(
+        request, rival == 0 ? next_ : [](const CollectionRequest&) {});
   }
 }
 

@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/update/update.h"
 #include "storage/base/key.h"
 #include "storage/base/page.h"
 #include "storage/search/item_query.h"
@@ -32,6 +33,7 @@ enum class Verb : uint8_t {
   kLookup,
   kSearch,
   kCount,
+  kCounter,  // any update that keeps the weight, or a lookup, of a key that nothing else writes
   kDrop,
   kNewGeneration,
   kPublish,
@@ -57,6 +59,7 @@ struct CollectionRequest {
   storage::Cursor after{};                            // of a page of items; its key is an ID
   size_t node = 0;
   Millis deadline = 0;
+  replication::UpdateKind update{};  // of a counter; kSettle is a lookup
 
   // Set by the client, as in Record.
   uint64_t begin = 0, end = 0;

@@ -63,7 +63,16 @@ TEST_CASE("acknowledging before the sync loses values when all lose power") {
 }
 
 TEST_CASE("a created word that is not dated back undoes a concurrent block") {
-  MustBreak(Rule::kBlockUndone, OverBadLinks(), [](Flaws* flaws) { flaws->no_backdate = true; });
+  Scenario scenario = OverBadLinks();
+  scenario.cluster.flaws.no_ballots = true;
+  MustBreak(Rule::kBlockUndone, scenario, [](Flaws* flaws) { flaws->no_backdate = true; });
+}
+
+TEST_CASE("without ballots, increments are lost when the network is partitioned") {
+  Scenario scenario = CollectionsAlone();
+  scenario.climate.partition = scenario.climate.cut = 1;
+  scenario.collections.counter_races = 1'000;
+  MustBreak(Rule::kNoOrder, scenario, [](Flaws* flaws) { flaws->no_ballots = true; });
 }
 
 TEST_CASE("blocks that are garbage-collected like tombstones are undone") {

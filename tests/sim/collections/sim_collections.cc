@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "daemon/cluster/generation_sweeper.h"
+#include "daemon/protocol2/increments.h"
+#include "daemon/protocol2/inserts.h"
 #include "daemon/replication/count_operation.h"
-#include "daemon/replication/increments.h"
-#include "daemon/replication/inserts.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/states_operation.h"
@@ -17,6 +17,8 @@
 
 namespace trifecta::sim {
 namespace {
+
+using replication::UpdateKind;
 
 daemon::CallOptions OptionsOf(const CollectionRequest& request) {
   return {.deadline =
@@ -29,7 +31,10 @@ SimCollections::SimCollections(Parts parts)
     : parts_(std::move(parts)),
       node_(*parts_.node),
       flaws_(node_.options().flaws),
-      run_(std::bind_front(&SimCollections::Run, this)) {
+      run_(std::bind_front(&SimCollections::Run, this)),
+      updater_({[this] { return view(); }, [this] { return now(); },
+                [this] { return WallMilliseconds(); }, node_.stamper(), run_,
+                std::bind_front(&SimCollections::Wait, this)}) {
   if (!flaws_.no_sweep) Post([this] { Sweep(); });
 }
 
@@ -92,11 +97,23 @@ void SimCollections::Call(std::function<Status(daemon::Collections&)> call,
   });
 }
 
+void SimCollections::Lead(std::string request, Millis deadline, SimCalls::Reply reply) {
+  Post([this, request = std::move(request), deadline, reply = std::move(reply)] {
+    reply(updater_.Serve(request, deadline));
+  });
+}
+
 Status SimCollections::Serve(CollectionRequest* request) {
   if (node_.view() == nullptr) {
     return Status(StatusCode::kUnavailable, "this node is not ready").WithNothingDone();
   }
   if (request->verb >= Verb::kDrop) return ChangeGeneration(request);
+  if (request->verb == Verb::kCounter) {
+    const std::string lead = LeadOfWords(request->name, 0);
+    if (request->update == UpdateKind::kIncrement) return Increment(request, lead);
+    const bool reads = request->update == UpdateKind::kSettle || !HasUpdates();
+    return reads ? Read(request, lead) : Update(request->update, request, lead);
+  }
   using enum daemon::Access;
   daemon::CollectionRef collection{request->name, request->hidden};
   if (request->name == kItemsCollection) collection.type = daemon::CollectionType::kItems;
@@ -170,7 +187,8 @@ void SimCollections::Sweep() {
 
 Status SimCollections::WriteAndWait(daemon::WriteKind kind, const daemon::WordList& list,
                                     const CallOptions& options, std::vector<daemon::Written>*) {
-  const bool blocks = kind == daemon::WriteKind::kBlock;
+  const bool blocks =
+      kind == daemon::WriteKind::kBlock || kind == daemon::WriteKind::kBlockAndRemember;
   const auto write = std::make_shared<replication::WriteOperation>(
       list.words, kind != daemon::WriteKind::kAdd, options.consistency, options.DeadlineMillis(),
       node_.stamper(), list.weights, list.values, blocks);
@@ -180,7 +198,9 @@ Status SimCollections::WriteAndWait(daemon::WriteKind kind, const daemon::WordLi
   copy.generation = copy.hidden;
   copy.outcome = Outcome::kUnknown;
   for (const std::string_view key : list.words) copy.words.emplace_back(TextOf(key));
-  TRIFECTA_RETURN_IF_ERROR(Await(write));
+  TRIFECTA_RETURN_IF_ERROR(
+      HasUpdates() ? Update(UpdateKind::kBlock, &copy, std::string(LeadOf(list.words[0])))
+                   : Await(write));
   copy.outcome = Outcome::kOk;
   copy.end = ++context_.history->events;
   copy.ended_at = now();
@@ -225,6 +245,7 @@ Status SimCollections::Write(CollectionRequest* request, const std::string& lead
   // Without the reads of BlockList::Block, during which racing increments would finish.
   if (request->verb == Verb::kBlock) {
     TRIFECTA_RETURN_IF_ERROR(Put(*request, LeadOfBlocks(lead), Verb::kPut));
+    if (HasUpdates()) return Update(UpdateKind::kBlock, request, lead);
   }
   return Put(*request, lead, request->verb);
 }
@@ -241,20 +262,43 @@ Status SimCollections::Put(const CollectionRequest& request, const std::string& 
       values, verb == Verb::kBlock));
 }
 
+Status SimCollections::Update(UpdateKind kind, CollectionRequest* request,
+                              const std::string& lead) {
+  std::vector<std::string> keys;
+  for (const std::string& word : request->words) keys.push_back(lead + word);
+  replication::UpdateRequest updates{kind, {}, true};
+  for (const std::string& key : keys) {
+    updates.updates.push_back(
+        {key, kind == UpdateKind::kInsert ? request->weight : kNoWeight, request->value});
+  }
+  const auto results = updater_.Apply(updates, request->deadline);
+  if (!results.ok()) return results.status();
+  const replication::UpdateResult& first = results->front();
+  request->inserted = kind == UpdateKind::kInsert && !first.existed;
+  if (first.state.known) request->entries.Add({keys.front(), first.state});
+  return Status::Ok();
+}
+
 Status SimCollections::Increment(CollectionRequest* request, const std::string& lead) {
   const std::string key = lead + request->words.front();
   const replication::WordIncrement increment{key, 1, {}, {}, request->value};
   const bool existing = request->name == kItemsCollection && request->value.empty();
-  std::vector<Lookup> before, after;
-  TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
-      {&increment, 1}, existing, request->deadline, node_.stamper(), run_, &before, &after));
-  if (after.front().known) request->entries.Add({key, after.front()});
-  if (flaws_.increment_adds && after.front().live()) return Put(*request, lead, Verb::kPut);
+  if (HasUpdates()) {
+    TRIFECTA_RETURN_IF_ERROR(
+        Update(existing ? UpdateKind::kIncrementExisting : UpdateKind::kIncrement, request, lead));
+  } else {
+    std::vector<Lookup> before, after;
+    TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
+        {&increment, 1}, existing, request->deadline, node_.stamper(), run_, &before, &after));
+    if (after.front().known) request->entries.Add({key, after.front()});
+  }
+  const bool is_live = !request->entries.empty() && !request->entries.state(0).tombstone;
+  if (flaws_.increment_adds && is_live) return Put(*request, lead, Verb::kPut);
   return Status::Ok();
 }
 
 Status SimCollections::Insert(CollectionRequest* request, const std::string& lead) {
-  if (node_.view()->stamper != node_.view()->self) {
+  if (!HasUpdates() && node_.view()->stamper != node_.view()->self) {
     return Status(StatusCode::kUnavailable, "the clock skew is too large").WithNothingDone();
   }
   if (flaws_.unordered_inserts) {
@@ -265,9 +309,10 @@ Status SimCollections::Insert(CollectionRequest* request, const std::string& lea
   const std::string key = lead + request->words.front();
   const replication::WordInsert insert{key, request->weight, request->value};
   std::vector<bool> inserted;
-  const Status status =
-      replication::ApplyInserts({&insert, 1}, request->deadline, node_.stamper(), run_, &inserted);
-  request->inserted = status.ok() && inserted.front();
+  const Status status = HasUpdates() ? Update(UpdateKind::kInsert, request, lead)
+                                     : replication::ApplyInserts({&insert, 1}, request->deadline,
+                                                                 node_.stamper(), run_, &inserted);
+  if (!HasUpdates()) request->inserted = status.ok() && inserted.front();
   if (flaws_.blind_retry && !status.ok() && !status.nothing_done()) {
     request->deadline = now() + 10'000;
     (void)Put(*request, lead, Verb::kPut);
@@ -289,6 +334,7 @@ Status SimCollections::Read(CollectionRequest* request, const std::string& lead)
   const auto lookup =
       std::make_shared<replication::LookupOperation>(key, Consistency::kQuorum, request->deadline);
   TRIFECTA_RETURN_IF_ERROR(Await(lookup));
+  if (!lookup->settled()) return Update(UpdateKind::kSettle, request, lead);
   if (lookup->lookup().known) request->entries.Add({key, lookup->lookup()});
   return Status::Ok();
 }

@@ -11,6 +11,7 @@
 #include "daemon/coordinator/collections.h"
 #include "daemon/replication/agreed_search.h"
 #include "daemon/replication/dead_generations.h"
+#include "daemon/update/updater.h"
 #include "tests/sim/collections/collection_history.h"
 #include "tests/sim/collections/fibers.h"
 #include "tests/sim/sim_node.h"
@@ -38,6 +39,9 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   void Call(std::function<Status(daemon::Collections&)> call,
             std::function<void(const Status&)> done);
 
+  // Serves updates that another node has forwarded.
+  void Lead(std::string request, Millis deadline, SimCalls::Reply reply);
+
  private:
   using CallOptions = daemon::CallOptions;
 
@@ -55,6 +59,7 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   uint64_t RandomBits() override { return parts_.network->random()->Next(); }
   replication::ViewPtr view() override { return node_.view(); }
   Status CheckHasCollections() const override { return node_.view()->CheckHasCollections(); }
+  bool HasUpdates() const override { return !flaws_.no_ballots; }
   void Post(Task task) override;
   void AfterLeaseWait(Task task) override {
     After(replication::kCatalogLeaseWait, std::move(task));
@@ -77,6 +82,7 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   Status Serve(CollectionRequest* request);
   Status Write(CollectionRequest* request, const std::string& lead);
   Status Put(const CollectionRequest& request, const std::string& lead, Verb verb);
+  Status Update(replication::UpdateKind kind, CollectionRequest* request, const std::string& lead);
   Status Increment(CollectionRequest* request, const std::string& lead);
   Status Insert(CollectionRequest* request, const std::string& lead);
   Status Read(CollectionRequest* request, const std::string& lead);
@@ -96,6 +102,7 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   const Flaws& flaws_;
   const replication::RunOperation run_;
   daemon::Collections collections_{this, this};
+  replication::Updater updater_;
   Context context_;
   Fibers fibers_;
 };

@@ -237,7 +237,7 @@ TEST_CASE("A format version that is not known, a renamed segment and unknown rec
     Put(image, &disk);
     CHECK(OpenLog(&disk, kLogFolder).status.message() ==
           StrCat(PathInLog(name),
-                 ": offset 8: log format version 2; this program reads versions 1 and 3"));
+                 ": offset 8: log format version 2; this program reads versions 1, 3 and 4"));
   }
   SECTION("name") {
     Put({{LogName(2), whole[0].second}}, &disk);
@@ -249,7 +249,7 @@ TEST_CASE("A format version that is not known, a renamed segment and unknown rec
     const std::span<const Entry> group(&entry, 1);
     REQUIRE(encoder.Encode({&group, 1}).ok());
     std::string frame(encoder.Seal(1, 1));
-    frame[kFrameHeaderBytes] = 0x20;
+    frame[kFrameHeaderBytes] = 0x40;
     std::string salted;
     PutFixed(&salted, uint64_t{1});
     const size_t checked = kFrameHeaderBytes + LoadFixed<uint32_t>(frame.data() + 4);

@@ -1,9 +1,9 @@
-#include "daemon/replication/increments.h"
+#include "daemon/protocol2/increments.h"
 
 #include <numeric>
 #include <utility>
 
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 

@@ -1,10 +1,10 @@
-#include "daemon/replication/inserts.h"
+#include "daemon/protocol2/inserts.h"
 
 #include <memory>
 #include <numeric>
 #include <utility>
 
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 

@@ -1,4 +1,4 @@
-#include "daemon/replication/insert_fence.h"
+#include "daemon/protocol2/insert_fence.h"
 
 #include <algorithm>
 #include <utility>

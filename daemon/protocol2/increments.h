@@ -10,7 +10,7 @@
 #include <span>
 #include <vector>
 
-#include "daemon/replication/incrementer.h"
+#include "daemon/protocol2/incrementer.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
 

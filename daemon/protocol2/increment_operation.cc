@@ -1,11 +1,11 @@
-#include "daemon/replication/increment_operation.h"
+#include "daemon/protocol2/increment_operation.h"
 
 #include <algorithm>
 #include <map>
 #include <numeric>
 #include <utility>
 
-#include "daemon/replication/insert_fence.h"
+#include "daemon/protocol2/insert_fence.h"
 #include "daemon/replication/write_operation.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"

@@ -1,4 +1,4 @@
-#include "daemon/coordinator/increment_sums.h"
+#include "daemon/protocol2/increment_sums.h"
 
 #include <algorithm>
 #include <string_view>

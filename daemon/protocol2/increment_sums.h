@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "daemon/coordinator/requests.h"
-#include "daemon/replication/incrementer.h"
+#include "daemon/protocol2/incrementer.h"
 
 namespace trifecta::daemon {
 

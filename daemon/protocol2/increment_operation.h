@@ -26,7 +26,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/incrementer.h"
+#include "daemon/protocol2/incrementer.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/write_groups.h"

@@ -1,0 +1,63 @@
+#include "cmd/cli/command.h"
+#include "net/item_patch.h"
+#include "storage/base/text.h"
+#include "storage/base/weight.h"
+
+namespace trifecta::cmd {
+namespace {
+
+Result<std::string> PatchOfArguments(const Arguments& arguments) {
+  net::JsonWriter json;
+  json.BeginObject();
+  if (arguments.Has("text")) json.Key("text").String(arguments.Value("text"));
+  if (arguments.Has("weight")) {
+    const Result<uint64_t> weight = ParseWeight(arguments.Value("weight"));
+    if (!weight.ok()) return weight.status().WithContext("option --weight");
+    json.Key("weight").Number(*weight);
+  }
+  if (arguments.Has("value-json")) {
+    const Result<std::string> value = net::ParseValue(arguments.Value("value-json"));
+    if (!value.ok()) return value.status().WithContext("option --value-json");
+    json.Key("value").Raw(value->empty() ? "null" : *value);
+  }
+  for (const auto& [option, member] :
+       {std::pair("add-tag", "add_tags"), std::pair("remove-tag", "remove_tags")}) {
+    if (!arguments.Has(option)) continue;
+    std::string tags;
+    net::AppendJsonStrings(&tags, arguments.Values(option));
+    json.Key(member).Raw(tags);
+  }
+  std::string patch = json.EndObject().Take();
+  if (patch != "{}") return patch;
+  return InvalidArgument(
+      "nothing to update; give --text, --weight, --value-json, --add-tag or --remove-tag");
+}
+
+}  // namespace
+
+int RunUpdate(Context& context) {
+  if (context.settings().collection.empty()) {
+    return context.FailUsage(InvalidArgument(
+        "update changes an item, but the default collection holds words; add -C NAME"));
+  }
+  Output& out = context.out();
+  const std::string& id = context.arguments().positional[0];
+  const Result<std::string> patch = PatchOfArguments(context.arguments());
+  if (!patch.ok()) return context.FailUsage(patch.status());
+  if (const Status valid = net::ParseItemPatch(*patch, id).status(); !valid.ok()) {
+    return out.Fail(
+        {kExitRefused, "invalid_item", StrCat(Quoted(id), ": ", Escaped(valid.message())), ""});
+  }
+  const auto item = context.client().UpdateItem(id, *patch);
+  if (!item.ok()) return context.FailCall();
+  if (out.json()) {
+    net::JsonWriter missing;
+    missing.BeginObject().Key("id").String(id).Key("found").Bool(false).EndObject();
+    out.Data(item->value_or(missing.Take()) + "\n");
+  } else {
+    out.Note(item->has_value() ? "1 updated" : StrCat(Quoted(id), " was not found, or is blocked"));
+  }
+  return item->has_value() ? kExitDone : kExitNo;
+}
+
+}  // namespace trifecta::cmd

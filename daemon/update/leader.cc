@@ -1,0 +1,206 @@
+#include "daemon/update/leader.h"
+
+#include <algorithm>
+#include <memory>
+#include <unordered_map>
+
+#include "daemon/replication/states_operation.h"
+#include "daemon/replication/write_operation.h"
+#include "daemon/update/update_operations.h"
+#include "storage/base/text.h"
+
+namespace trifecta::replication {
+
+struct Leader::Round {
+  explicit Round(Jobs all) : jobs(all) {
+    std::unordered_map<std::string_view, size_t> known;
+    known.reserve(jobs.front()->request->updates.size());
+    for (UpdateJob* const job : jobs) {
+      deadline = std::max(deadline, job->deadline);
+      job->reply.results.resize(job->request->updates.size());
+      for (const Update& update : job->request->updates) {
+        const auto [at, is_new] = known.try_emplace(update.key, keys.size());
+        if (is_new) keys.push_back(update.key);
+        places.push_back(at->second);
+      }
+    }
+  }
+
+  // Applies the updates of the next keys, which have `states`. Returns the entries to write: those
+  // that changed, and those that no response may rely on yet.
+  std::vector<Entry> Apply(std::vector<Lookup> states, std::span<const uint32_t> unsettled,
+                           UpdateStamp stamp) const {
+    std::vector<bool> must_write(states.size());
+    for (const uint32_t key : unsettled) must_write[key] = true;
+    auto place = places.begin();
+    for (UpdateJob* const job : jobs) {
+      const UpdateRequest& request = *job->request;
+      for (size_t i = 0; i < request.updates.size(); ++i, ++place) {
+        if (*place < finished || *place >= finished + states.size()) continue;
+        const size_t key = *place - finished;
+        UpdateResult& result = job->reply.results[i];
+        if (ApplyUpdate(request.kind, request.updates[i], request.now, &states[key], &result)) {
+          must_write[key] = true;
+        }
+        if (must_write[key]) StampResult(stamp, &result.state);
+        if (!request.with_values) result.state.value = {};
+      }
+    }
+    std::vector<Entry> entries;
+    for (size_t key = 0; key < states.size(); ++key) {
+      if (!must_write[key]) continue;
+      StampResult(stamp, &entries.emplace_back(keys[finished + key], std::move(states[key])));
+    }
+    return entries;
+  }
+
+  Jobs jobs;
+  Millis deadline = 0;
+  std::vector<std::string_view> keys;  // distinct
+  std::vector<size_t> places;          // in `keys`, of each update of each job
+  size_t finished = 0;                 // keys
+  bool in_doubt = false;               // results for the next keys may be on a replica
+  NodeNumber redirect = net::kNoNodeNumber;
+};
+
+void Leader::Run(Jobs jobs) {
+  constexpr int kFailuresMax = 2;  // the first one may only show that the ballot is outdated
+  Round round(jobs);
+  Status status;
+  for (int failures = 0; round.finished < round.keys.size();) {
+    status = Attempt(&round);
+    if (status.ok()) continue;
+    ballot_ = {};
+    if (round.in_doubt || round.redirect != net::kNoNodeNumber || ++failures == kFailuresMax ||
+        status.code() != StatusCode::kUnavailable || runtime_.now() >= round.deadline) {
+      break;
+    }
+  }
+  const bool is_untouched = round.finished == 0 && !round.in_doubt;
+  for (UpdateJob* const& job : jobs) {
+    if (status.ok()) break;
+    if (!is_untouched) {
+      job->reply = {AfterPartStored(status)};
+    } else if (status.code() == StatusCode::kDataDamaged && jobs.size() > 1) {
+      Run({&job, 1});  // one corrupt key must not fail the others
+    } else {
+      job->reply = {status.WithNothingDone(), round.redirect};
+    }
+  }
+}
+
+Status Leader::Attempt(Round* round) {
+  TRIFECTA_RETURN_IF_ERROR(Lead(round));
+  std::vector<Lookup> states;
+  std::vector<uint32_t> unsettled;
+  TRIFECTA_RETURN_IF_ERROR(
+      Read(std::span(round->keys).subspan(round->finished), *round, &states, &unsettled));
+  const size_t count = states.size();
+  std::vector<Entry> entries = round->Apply(std::move(states), unsettled, NextStamp());
+  if (Status written = Write(entries, round); !written.ok()) {
+    const bool may_help = round->in_doubt && runtime_.now() < round->deadline;
+    if (!may_help || !Rewrite(entries, round).ok()) return written;
+  }
+  round->finished += count;
+  round->in_doubt = false;
+  return Status::Ok();
+}
+
+uint64_t Leader::TimelyBallot(const ClusterView& view) const {
+  const bool is_skewed = view.stamper != view.self && !view.IsSole();
+  return is_skewed ? 0 : std::max(runtime_.wall(), kBallotLag) - kBallotLag;
+}
+
+Status Leader::Lead(Round* round) {
+  const ViewPtr view = runtime_.view();
+  std::vector<bool> checked(view->ring->partitions.size());
+  for (const std::string_view key : round->keys) {
+    const uint32_t partition = view->PartitionOfWord(key);
+    if (!checked[partition] && QuorumSetOf(view->partition(partition)) != set_) {
+      round->redirect = view->self;
+      return {StatusCode::kUnavailable, StrCat("partition ", partition, " is moving")};
+    }
+    checked[partition] = true;
+  }
+  const bool is_valid = ballot_.number != 0 && ballot_.epoch == view->ring->epoch &&
+                        sequence_ < UpdateStamp::kSequenceMax &&
+                        TimelyBallot(*view) < ballot_.number + kBallotLag;
+  return is_valid ? Status::Ok() : TakeOver(view, round);
+}
+
+Status Leader::TakeOver(const ViewPtr& view, Round* round) {
+  BallotRequest request{{}, {0, view->ring->epoch, view->self}};
+  for (uint32_t i = 0; i < view->ring->partitions.size(); ++i) {
+    const net::Partition& partition = view->partition(i);
+    if (QuorumSetOf(partition) == set_) request.fences.push_back({i, partition.changed});
+  }
+  const auto ask = [&] {
+    return std::make_shared<BallotOperation>(
+        view, request, std::min(round->deadline, runtime_.now() + kOwnerPatience));
+  };
+  const auto probe = ask();
+  TRIFECTA_RETURN_IF_ERROR(runtime_.Await(probe));
+  const NodeNumber other = probe->latest().leader;
+  const auto suspects = [other](const UpdateJob* job) { return job->suspect == other; };
+  if (other != view->self && view->IsLive(other) && std::ranges::none_of(round->jobs, suspects)) {
+    round->redirect = other;
+    return {StatusCode::kUnavailable, StrCat("node ", other, " has taken over the updates")};
+  }
+  request.seen = probe->highest();
+  request.ballot.number =
+      1 + std::max({request.seen, highest_read_, view->ring->horizon >> 16, TimelyBallot(*view)});
+  TRIFECTA_RETURN_IF_ERROR(runtime_.Await(ask()));
+  ballot_ = request.ballot;
+  sequence_ = 0;
+  return Status::Ok();
+}
+
+Status Leader::Read(std::span<const std::string_view> keys, const Round& round,
+                    std::vector<Lookup>* states, std::vector<uint32_t>* unsettled) {
+  const auto read =
+      std::make_shared<StatesOperation>(keys, round.deadline, Consistency::kQuorum, ballot_);
+  if (Status status = runtime_.Await(read); !status.ok()) {
+    return read->met_damage() ? Status(StatusCode::kDataDamaged, status.message()) : status;
+  }
+  *states = read->states();
+  *unsettled = read->unsettled();
+  for (const Lookup& state : *states) {
+    highest_read_ = std::max(highest_read_, state.stamp.ballot());
+    if (state.stamp <= UpdateStamp::Of(ballot_.number, sequence_)) continue;
+    return {StatusCode::kUnavailable, "an entry was updated under a later ballot"};
+  }
+  return Status::Ok();
+}
+
+Status Leader::Write(std::span<const Entry> entries, Round* round) {
+  if (entries.empty()) return Status::Ok();
+  const auto write =
+      std::make_shared<WriteOperation>(entries, ballot_, round->deadline, runtime_.stamper);
+  // The ballot stays only after a success: a write that is still on its way must be fenced off.
+  const Ballot ballot = std::exchange(ballot_, {});
+  Status status = runtime_.Await(write);
+  if (status.ok()) ballot_ = ballot;
+  round->in_doubt |= !write->stored_nothing();
+  return status;
+}
+
+// The functions must not run again, since their results may have been read. Those results still
+// stand if no quorum has anything that supersedes them.
+Status Leader::Rewrite(std::span<Entry> entries, Round* round) {
+  TRIFECTA_RETURN_IF_ERROR(Lead(round));
+  std::vector<std::string_view> keys;
+  for (const Entry& entry : entries) keys.push_back(entry.word);
+  for (size_t next = 0; next < keys.size();) {
+    std::vector<Lookup> states;
+    std::vector<uint32_t> unsettled;
+    TRIFECTA_RETURN_IF_ERROR(Read(std::span(keys).subspan(next), *round, &states, &unsettled));
+    for (const Lookup& state : states) {
+      if (Adds(state, entries[next++])) return {StatusCode::kUnavailable, "the entry has changed"};
+    }
+  }
+  const UpdateStamp stamp = NextStamp();
+  for (Entry& entry : entries) StampResult(stamp, &entry);
+  return Write(entries, round);
+}
+
+}  // namespace trifecta::replication

@@ -1,0 +1,63 @@
+// Applies the updates of one replica set on this node, in rounds:
+//
+//   1. Unless it has a valid ballot, it probes a quorum. It redirects to another live leader that
+//      the request does not suspect, or else has a quorum promise a higher ballot.
+//   2. It reads the keys from a quorum, under the ballot.
+//   3. It applies the updates in order, and writes the results to a quorum, under the ballot.
+//
+// Quorums intersect, so the write of a deposed leader is either refused or read by its successor.
+// The leader keeps no entries between rounds, and need not be a replica.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "daemon/update/update_messages.h"
+#include "daemon/update/update_runtime.h"
+
+namespace trifecta::replication {
+
+struct UpdateJob {
+  const UpdateRequest* request = nullptr;
+  Millis deadline = 0;
+  NodeNumber suspect = net::kNoNodeNumber;  // a leader that has failed its coordinator
+  UpdateReply reply{};
+};
+
+// One caller at a time.
+class Leader {
+ public:
+  using Jobs = std::span<UpdateJob* const>;
+
+  Leader(const UpdateRuntime* runtime, QuorumSet set) : runtime_(*runtime), set_(std::move(set)) {}
+
+  // Blocks, and fills in the replies.
+  void Run(Jobs jobs);
+
+ private:
+  struct Round;
+
+  Status Attempt(Round* round);
+  // Ensures a ballot that covers the keys of the round.
+  Status Lead(Round* round);
+  Status TakeOver(const ViewPtr& view, Round* round);
+  // The ballot that the clock suggests, or 0 if it is skewed.
+  uint64_t TimelyBallot(const ClusterView& view) const;
+  // Reads as many of the keys as fit one message.
+  Status Read(std::span<const std::string_view> keys, const Round& round,
+              std::vector<Lookup>* states, std::vector<uint32_t>* unsettled);
+  Status Write(std::span<const Entry> entries, Round* round);
+  // Completes a write that may have reached some replicas, under a new ballot.
+  Status Rewrite(std::span<Entry> entries, Round* round);
+  UpdateStamp NextStamp() { return UpdateStamp::Of(ballot_.number, ++sequence_); }
+
+  const UpdateRuntime& runtime_;
+  const QuorumSet set_;
+  Ballot ballot_;
+  uint32_t sequence_ = 0;
+  uint64_t highest_read_ = 0;  // ballot in any stamp
+};
+
+}  // namespace trifecta::replication

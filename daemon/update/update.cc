@@ -1,0 +1,130 @@
+#include "daemon/update/update.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "daemon/replication/ballot.h"
+#include "net/item_patch.h"
+#include "storage/base/coding.h"
+#include "storage/base/decay.h"
+#include "storage/base/item.h"
+#include "storage/base/key.h"
+
+namespace trifecta::replication {
+namespace {
+
+// The first byte of a block's value. Neither JSON nor the body of an item begins with it.
+constexpr char kRememberedMark = '\x02';
+
+uint64_t WeightOr(const Update& update, uint64_t otherwise) {
+  return update.weight == kNoWeight ? otherwise : update.weight;
+}
+
+// Gives both registers one version, so that the stamp orders them together.
+void MakeLive(uint64_t weight, Value value, Lookup* state) {
+  *state = Lookup(WordState::Added(state->version, weight, std::move(value)));
+}
+
+// What a block remembers, and an unblock restores.
+Lookup ContentsFor(const Update& update, const Lookup& state) {
+  Lookup contents = state.live() ? state : RememberedBy(state);
+  contents.weight = WeightOr(update, contents.weight);
+  if (!update.value.empty()) contents.value = update.value;
+  return contents;
+}
+
+void BlockEntry(const Update& update, Lookup* state) {
+  const Lookup contents = ContentsFor(update, *state);
+  std::string remembered(1, kRememberedMark);
+  PutVarint(&remembered, contents.weight);
+  *state = Lookup(WordState::Blocked(state->version));
+  state->value = Value(remembered.append(contents.value.bytes()));
+}
+
+bool UnblockEntry(const Update& update, bool needs_body, Lookup* state, UpdateResult* result) {
+  const Lookup contents = ContentsFor(update, *state);
+  if (!needs_body || !contents.value.empty()) {
+    MakeLive(contents.weight, contents.value, state);
+    return true;
+  }
+  result->existed = true;
+  if (!state->blocked) return false;
+  *state = Lookup(WordState(state->version, true));
+  return true;
+}
+
+bool IncrementEntry(const Update& update, bool creates, uint64_t now, Lookup* state) {
+  if (!state->live()) {
+    if (state->blocked || !creates) return false;
+    MakeLive(0, update.value, state);
+  }
+  const Decay decay(HalfLifeOf(state->value.bytes()));
+  state->weight = decay.Add(state->weight, WeightOr(update, 1), now);
+  return true;
+}
+
+bool PatchEntry(const Update& update, Lookup* state, UpdateResult* result) {
+  if (!state->live()) return false;
+  const std::string_view body = state->value.bytes();
+  const Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, update.value.bytes());
+  if (!item.ok()) {
+    result->problem = Value(item.status().message());
+    return false;
+  }
+  MakeLive(WeightOr(update, state->weight), EncodeItem(*item, HalfLifeOf(body)), state);
+  return true;
+}
+
+bool ChangeEntry(UpdateKind kind, const Update& update, uint64_t now, Lookup* state,
+                 UpdateResult* result) {
+  switch (kind) {
+    case UpdateKind::kSettle:
+      break;
+    case UpdateKind::kInsert:
+      result->existed |= state->blocked;
+      if (result->existed) break;
+      [[fallthrough]];
+    case UpdateKind::kPut:
+      MakeLive(WeightOr(update, state->weight), update.value, state);
+      return true;
+    case UpdateKind::kBlock:
+      BlockEntry(update, state);
+      return true;
+    case UpdateKind::kUnblockWord:
+    case UpdateKind::kUnblockItem:
+      return UnblockEntry(update, kind == UpdateKind::kUnblockItem, state, result);
+    case UpdateKind::kIncrement:
+    case UpdateKind::kIncrementExisting:
+      return IncrementEntry(update, kind == UpdateKind::kIncrement, now, state);
+    case UpdateKind::kPatch:
+      return PatchEntry(update, state, result);
+  }
+  return false;
+}
+
+}  // namespace
+
+bool ApplyUpdate(UpdateKind kind, const Update& update, uint64_t now, Lookup* state,
+                 UpdateResult* result) {
+  *result = {.existed = state->live()};
+  const bool changed = ChangeEntry(kind, update, now, state, result);
+  result->half_life = HalfLifeOf(state->value.bytes());
+  result->state = *state;
+  return changed;
+}
+
+void StampResult(UpdateStamp stamp, WordState* state) {
+  state->version = std::max(state->version, FloorOf(stamp.ballot()));
+  state->weight_version = std::max(state->weight_version, FloorOf(stamp.ballot()));
+  state->stamp = stamp;
+}
+
+Lookup RememberedBy(const WordState& state) {
+  if (!state.blocked || !state.value.bytes().starts_with(kRememberedMark)) return {};
+  Decoder from(state.value.bytes().substr(1));
+  const uint64_t weight = std::min(from.Varint(), kWeightMax);
+  return Lookup(WordState::Added(state.version, weight, Value(from.rest())));
+}
+
+}  // namespace trifecta::replication

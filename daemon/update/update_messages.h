@@ -1,0 +1,44 @@
+// The messages of forwarded updates: docs/internals/wire-protocol.md, "Replicas".
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/replication/messages.h"
+#include "daemon/update/update.h"
+
+namespace trifecta::replication {
+
+// The bounds of one request keep it and its reply within a message.
+inline constexpr size_t kUpdatesMax = 10'000;  // one batch of a bulk load
+inline constexpr size_t kUpdatesWithValuesMax = 512;
+inline constexpr size_t kUpdateBytesMax = size_t{2} << 20;
+
+// Updates of one QuorumSet, for its leader. They are applied in order, and keys may repeat.
+struct UpdateRequest {
+  UpdateKind kind = UpdateKind::kSettle;
+  std::vector<Update> updates{};
+  bool with_values = false;  // in the states of the results
+  uint64_t now = 0;          // the coordinator's wall clock
+};
+
+struct UpdateReply {
+  Status status{};
+  net::NodeNumber redirect = net::kNoNodeNumber;  // nothing was done; this node should be tried
+  std::vector<UpdateResult> results{};            // if ok, one per update
+};
+
+inline bool IsUpdateRequest(std::string_view request) {
+  const Result<RequestKind> kind = KindOf(request);
+  return kind.ok() && *kind == RequestKind::kUpdate;
+}
+
+std::string Encode(const UpdateRequest& request);
+std::string Encode(const ReplyHead& head, const UpdateReply& reply);
+Status Decode(std::string_view bytes, UpdateRequest* request);
+Status Decode(std::string_view bytes, ReplyHead* head, UpdateReply* reply);
+
+}  // namespace trifecta::replication

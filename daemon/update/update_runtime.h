@@ -1,0 +1,28 @@
+// What updates need of the daemon or the simulator.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "daemon/replication/operation.h"
+#include "daemon/replication/stamper.h"
+
+namespace trifecta::replication {
+
+struct UpdateRuntime {
+  std::function<ViewPtr()> view;
+  std::function<Millis()> now;     // the clock of operations
+  std::function<uint64_t()> wall;  // milliseconds since 1970
+  Stamper* stamper = nullptr;
+  RunOperation run;
+  // Calls `start`, and blocks until the function that it was given has been called.
+  std::function<void(const std::function<void(std::function<void()> wake)>& start)> wait;
+
+  template <typename SomeOperation>
+  Status Await(const std::shared_ptr<SomeOperation>& operation) const {
+    TRIFECTA_RETURN_IF_ERROR(run(operation));
+    return operation->status();
+  }
+};
+
+}  // namespace trifecta::replication

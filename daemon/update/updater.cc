@@ -1,0 +1,155 @@
+#include "daemon/update/updater.h"
+
+#include <algorithm>
+#include <memory>
+#include <numeric>
+
+#include "daemon/replication/write_quorum.h"
+#include "daemon/update/update_operations.h"
+#include "storage/base/text.h"
+
+namespace trifecta::replication {
+namespace {
+
+// Before each further attempt. A redirect or a takeover needs no pause; a new ring takes a moment
+// to spread.
+constexpr Millis kUpdatePauses[] = {0, 0, 5, 10, 20, 40, 80, 160, 320, 640};
+
+// The updates of one request that have no result yet.
+class Backlog {
+ public:
+  explicit Backlog(const UpdateRequest& whole) : whole_(whole), left_(whole.updates.size()) {
+    std::iota(left_.begin(), left_.end(), 0);
+  }
+
+  bool empty() const { return left_.empty(); }
+
+  // As many as fit one request, of the replica set of the first.
+  UpdateRequest Next(const ClusterView& view) {
+    const auto partition_of = [&](size_t i) { return view.PartitionOfWord(whole_.updates[i].key); };
+    const QuorumSet set = QuorumSetOf(view.partition(partition_of(left_.front())));
+    const size_t count_max = whole_.with_values ? kUpdatesWithValuesMax : kUpdatesMax;
+    UpdateRequest part{whole_.kind, {}, whole_.with_values};
+    std::map<uint32_t, bool> in_set;
+    size_t bytes = 0;
+    taken_.clear();
+    for (const size_t i : left_) {
+      const auto [at, is_new] = in_set.try_emplace(partition_of(i));
+      if (is_new) at->second = QuorumSetOf(view.partition(at->first)) == set;
+      if (!at->second) continue;
+      taken_.push_back(i);
+      const Update& update = part.updates.emplace_back(whole_.updates[i]);
+      bytes += update.key.size() + update.value.size();
+      if (taken_.size() == count_max || bytes >= kUpdateBytesMax) break;
+    }
+    return part;
+  }
+
+  // Moves the results of the last Next to their places in `all`.
+  void Complete(std::span<UpdateResult> results, std::span<UpdateResult> all) {
+    for (size_t i = 0; i < taken_.size(); ++i) all[taken_[i]] = std::move(results[i]);
+    std::erase_if(left_, [this](size_t i) { return std::ranges::binary_search(taken_, i); });
+  }
+
+ private:
+  const UpdateRequest& whole_;
+  std::vector<size_t> left_, taken_;
+};
+
+Status CheckReplicasUp(const ClusterView& view, std::string_view key) {
+  const uint32_t partition = view.PartitionOfWord(key);
+  const WriteQuorum quorum(view, view.partition(partition), Consistency::kQuorum);
+  if (quorum.reachable()) return Status::Ok();
+  const WriteQuorum::Tally tally = quorum.tally();
+  return {StatusCode::kUnavailable,
+          StrCat("only ", tally.waiting, " of ", tally.copies, " replicas of partition ", partition,
+                 " are up, ", tally.needed, " are required")};
+}
+
+}  // namespace
+
+Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
+  std::vector<UpdateResult> results(request.updates.size());
+  bool may_be_applied = false;
+  const auto fail = [&](const Status& status) {
+    return may_be_applied ? AfterPartStored(status) : status.WithNothingDone();
+  };
+  size_t failures = 0;
+  for (Backlog backlog(request); !backlog.empty();) {
+    const ViewPtr view = runtime_.view();
+    UpdateRequest part = backlog.Next(*view);
+    part.now = runtime_.wall();
+    if (const Status up = CheckReplicasUp(*view, part.updates[0].key); !up.ok()) return fail(up);
+    UpdateReply reply = Send(*view, part, deadline);
+    const Status& status = reply.status;
+    may_be_applied |= !status.nothing_done();
+    if (status.ok()) {
+      backlog.Complete(reply.results, results);
+      failures = 0;
+      continue;
+    }
+    if (status.code() != StatusCode::kUnavailable || failures == std::size(kUpdatePauses) ||
+        !(status.nothing_done() || IsRepeatable(request.kind))) {
+      return fail(status);
+    }
+    const Millis again = runtime_.now() + kUpdatePauses[failures++];
+    if (again >= deadline || !runtime_.run(std::make_shared<TimedOperation>(again)).ok()) {
+      return fail(status);
+    }
+  }
+  return results;
+}
+
+Result<Lookup> Updater::Settle(std::string_view key, Millis deadline) {
+  const auto results = Apply({UpdateKind::kSettle, {{key}}, true}, deadline);
+  if (!results.ok()) return results.status();
+  return results->front().state;
+}
+
+Updater::Route& Updater::RouteOf(const ClusterView& view, std::string_view key) {
+  const QuorumSet set = QuorumSetOf(view.partition(view.PartitionOfWord(key)));
+  const MutexLock lock(&mutex_);
+  return routes_.try_emplace(set, &runtime_, set).first->second;
+}
+
+UpdateReply Updater::Send(const ClusterView& view, const UpdateRequest& request, Millis deadline) {
+  Route& route = RouteOf(view, request.updates[0].key);
+  NodeNumber leader = route.leader;
+  const bool is_remote = leader != view.self && view.IsLive(leader);
+  const Millis began = runtime_.now();
+  UpdateReply reply;
+  if (is_remote) {
+    const auto forward = std::make_shared<ForwardOperation>(leader, request, deadline);
+    const Status status = runtime_.Await(forward);
+    reply = status.ok() ? forward->TakeReply() : UpdateReply{status};
+  } else {
+    reply = route.queue.Submit({&request, deadline, route.suspect});
+  }
+  // A client with a very short timeout says nothing about the leader.
+  const bool was_hasty = deadline < began + kLeaderPingDelay && runtime_.now() >= deadline;
+  if (reply.status.ok()) {
+    route.suspect = net::kNoNodeNumber;
+  } else if (reply.redirect != net::kNoNodeNumber) {
+    route.leader = reply.redirect;
+  } else if (is_remote && reply.status.code() == StatusCode::kUnavailable && !was_hasty) {
+    route.suspect = leader;
+    route.leader.compare_exchange_strong(leader, view.self);
+  }
+  return reply;
+}
+
+std::string Updater::Serve(std::string_view bytes, Millis deadline) {
+  const ViewPtr view = runtime_.view();
+  UpdateRequest request;
+  Status status = Decode(bytes, &request);
+  if (status.ok()) status = view->CheckProtocol(net::kUpdateProtocol, "updates under ballots");
+  if (!status.ok()) return EncodeRefusal({Refusal::kFailed, view->ring->epoch, status.message()});
+  UpdateQueue& queue = RouteOf(*view, request.updates[0].key).queue;
+  if (resigned_) {
+    queue.Drain();
+    return EncodeRefusal({Refusal::kUnavailable, view->ring->epoch, "node is shutting down"});
+  }
+  return Encode({Refusal::kNone, view->ring->epoch, {}}, queue.Submit({&request, deadline}));
+}
+
+}  // namespace trifecta::replication

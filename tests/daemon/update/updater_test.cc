@@ -1,0 +1,254 @@
+#include "daemon/update/updater.h"
+
+#include <deque>
+#include <map>
+
+#include "daemon/protocol2/increments.h"
+#include "daemon/replication/lookup_operation.h"
+#include "daemon/replication/write_operation.h"
+#include "tests/daemon/replication/mini_cluster.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::replication {
+namespace {
+
+using test::Fate;
+constexpr std::string_view kKey = "k";
+
+// Three replicas with an updater each. They cannot forward, so whichever is used takes over.
+class Updaters : public test::MiniCluster {
+ public:
+  Updaters() {
+    fate_of = [this](const Flight& flight) {
+      const RequestKind kind = *KindOf(flight.call.request);
+      if (kind == RequestKind::kUpdate) return Fate::kRefuse;
+      return flight.from == flight.call.to ? Fate::kDeliver : node(flight.call.to).fate;
+    };
+    for (NodeNumber number = 1; number <= size(); ++number) {
+      Reboot(number);
+      updaters_.emplace_back(UpdateRuntime{[this, number] { return ViewOf(number); },
+                                           [this] { return now(); }, [this] { return wall; },
+                                           node(number).stamper.get(), RunnerOf(number),
+                                           [](const auto& start) { start([] {}); }});
+    }
+  }
+
+  void Reboot(NodeNumber number) {
+    uint64_t& disk = persisted_[number];
+    node(number).promises = std::make_unique<Promises>(disk, [&disk](uint64_t time) {
+      disk = time;
+      return Status::Ok();
+    });
+    Restart(number);
+  }
+
+  RunOperation RunnerOf(NodeNumber number) {
+    return [this, number](const std::shared_ptr<Operation>& operation) {
+      const bool writes = dynamic_cast<WriteOperation*>(operation.get()) != nullptr;
+      if (writes && before_write) std::exchange(before_write, {})();
+      Run(operation.get(), number);
+      if (writes && after_write) std::exchange(after_write, {})();
+      return Status::Ok();
+    };
+  }
+
+  Result<UpdateResult> Try(NodeNumber at, UpdateKind kind, uint64_t weight = kNoWeight,
+                           std::string_view value = {}) {
+    auto results =
+        updaters_[at - 1].Apply({kind, {{kKey, weight, Value(value)}}, true}, now() + 5'000);
+    if (!results.ok()) return results.status();
+    return results->front();
+  }
+  Lookup Do(NodeNumber at, UpdateKind kind, uint64_t weight = kNoWeight,
+            std::string_view value = {}) {
+    const Result<UpdateResult> result = Try(at, kind, weight, value);
+    INFO(result.status().ToString());
+    REQUIRE(result.ok());
+    return result->state;
+  }
+  uint64_t Click(NodeNumber at) { return Do(at, UpdateKind::kIncrement).weight; }
+
+  // Node 1 stores a result alone, and is cut off.
+  void Orphan(UpdateKind kind, uint64_t weight, std::string_view value = {}) {
+    before_write = [this] { Reach({1}); };
+    const Status status = Try(1, kind, weight, value).status();
+    REQUIRE((!status.ok() && !status.nothing_done()));
+    Reach({2, 3});
+  }
+
+  void Reach(const std::vector<NodeNumber>& nodes) {
+    for (NodeNumber number = 1; number <= size(); ++number) {
+      node(number).fate = net::Contains(nodes, number) ? Fate::kDeliver : Fate::kRefuse;
+    }
+  }
+
+  WriteOperation Set(NodeNumber at, const uint64_t& weight) {
+    return {{&kKey, 1},  false, Consistency::kQuorum, now() + 5'000, node(at).stamper.get(),
+            {&weight, 1}};
+  }
+
+  bool IsSettledAt(NodeNumber at) {
+    LookupOperation lookup(kKey, Consistency::kQuorum, now() + 5'000);
+    Run(&lookup, at);
+    REQUIRE(lookup.status().ok());
+    return lookup.settled();
+  }
+
+  // What repair converges to.
+  WordState Repaired() const { return Merged(Held(1, kKey), Merged(Held(2, kKey), Held(3, kKey))); }
+
+  uint64_t wall = node(1).stamper->time >> 16;
+  std::function<void()> before_write, after_write;  // each runs once
+
+ private:
+  std::map<NodeNumber, uint64_t> persisted_;
+  std::deque<Updater> updaters_;
+};
+
+TEST_CASE_METHOD(Updaters, "any node takes over at once from a leader that refuses connections") {
+  CHECK(Click(1) == 1);
+  Reach({2, 3});
+  const Millis began = now();
+  CHECK(Click(3) == 2);
+  CHECK(now() == began);
+  CHECK(IsSettledAt(2));
+}
+
+TEST_CASE_METHOD(Updaters, "a leader that is deposed between its read and its write reads again") {
+  const bool restarts = GENERATE(false, true);
+  before_write = [&] {
+    CHECK(Click(2) == 1);
+    for (NodeNumber number = 1; restarts && number <= size(); ++number) Reboot(number);
+  };
+  CHECK(Click(1) == 2);
+  CHECK(Repaired().weight == 2);
+}
+
+TEST_CASE_METHOD(Updaters, "a deposed leader's greater sum does not erase an acknowledged one") {
+  Do(1, UpdateKind::kIncrement, 100);
+  wall += 3'600'000;
+  Orphan(UpdateKind::kIncrement, 50);
+  wall = 0;
+  CHECK(Click(2) == 101);
+  CHECK(Repaired().weight == 101);
+}
+
+TEST_CASE_METHOD(Updaters, "a write that reached one replica is completed, and counts once") {
+  before_write = [this] { Reach({1}); };
+  after_write = [this] { Reach({1, 2, 3}); };
+  CHECK(Click(1) == 1);
+  CHECK(Held(3, kKey).weight == 1);
+}
+
+TEST_CASE_METHOD(Updaters, "a partial write that a successor has built on stays unknown") {
+  before_write = [this] { Reach({1}); };
+  after_write = [this] {
+    CHECK(Click(2) == 2);
+    Reach({1, 2, 3});
+    for (NodeNumber number = 1; number <= size(); ++number) Reboot(number);
+  };
+  const Status status = Try(1, UpdateKind::kIncrement).status();
+  CHECK((!status.ok() && !status.nothing_done()));
+  CHECK(Repaired().weight == 2);
+}
+
+TEST_CASE_METHOD(Updaters, "an insert that repair has spread is settled before a lookup shows it") {
+  Orphan(UpdateKind::kInsert, 0, "first");
+  before_write = [this] {  // node 2 has read "absent"
+    Reach({1, 2, 3});
+    CHECK_FALSE(IsSettledAt(1));
+    CHECK_FALSE(IsSettledAt(1));  // although read repair has made the replicas agree
+    CHECK(Do(1, UpdateKind::kSettle).value.bytes() == "first");
+    CHECK(IsSettledAt(1));
+  };
+  CHECK(Do(2, UpdateKind::kInsert, 0, "second").value.bytes() == "first");
+  CHECK(Repaired().value.bytes() == "first");
+}
+
+TEST_CASE_METHOD(Updaters, "a plain write that meets an increment of itself is not applied again") {
+  WriteOperation write = Set(1, 500);
+  Actions actions;
+  write.Start(ViewOf(1), now(), &actions);
+  const std::vector<Call> calls = std::exchange(actions.calls, {});
+  for (const Call& call : calls) {
+    const std::string_view request = call.request;
+    std::vector<std::string> replies;
+    node(call.to).replica->Answer(node(call.to).ring, call.to, {&request, 1}, &replies);
+    write.OnReply(call.id, std::string_view(replies[0]), now(), &actions);
+    if (call.to == 1) CHECK(Click(1) == 501);
+  }
+  CHECK((write.answered() && write.status().ok() && actions.calls.empty()));
+  CHECK(Repaired().weight == 501);
+}
+
+TEST_CASE_METHOD(Updaters, "a rewrite does not undo a concurrent weight, whatever the clocks say") {
+  wall += GENERATE(0U, 3'600'000U);
+  WriteOperation first = Set(2, 7), second = Set(2, 500);
+  Run(&first, 2);
+  before_write = [&] {
+    node(2).stamper->time = Held(2, kKey).version.time;
+    Run(&second, 2);
+    REQUIRE(second.status().ok());
+  };
+  Do(1, UpdateKind::kPut, kNoWeight, "body");
+  CHECK(Repaired().weight == 500);
+}
+
+TEST_CASE_METHOD(Updaters, "an add that failed long ago undoes no block and no rewrite") {
+  Click(1);
+  Put(3, kKey, *node(3).stamper->Stamp());
+  Reach({1, 2});
+  wall += 2 * kBallotLag;
+  const WordState result = Do(1, GENERATE(UpdateKind::kBlock, UpdateKind::kPut), kNoWeight, "body");
+  CHECK(Repaired() == result);
+  CHECK(result.presence_stamp() == result.stamp);
+}
+
+TEST_CASE_METHOD(Updaters, "a tombstone that only some replicas have purged undoes no insert") {
+  net::Ring ring = *node(1).ring;
+  ring.horizon = (wall + 3'600'000) << 16;
+  InstallEverywhere(ring);
+  Put(3, kKey, {ring.horizon, 3}, true);
+  Reach({1, 2});
+  Do(1, UpdateKind::kInsert);
+  CHECK_FALSE(Repaired().tombstone);
+}
+
+TEST_CASE_METHOD(Updaters, "a blocked entry holds its weight and value, with the last click") {
+  Do(1, UpdateKind::kPut, 7, "body");
+  before_write = [this] { CHECK(Click(2) == 8); };
+  Do(1, UpdateKind::kBlock);
+  CHECK(Do(2, UpdateKind::kIncrement).blocked);
+  CHECK(Do(2, UpdateKind::kInsert).blocked);
+  Do(3, UpdateKind::kBlock);
+  const Lookup lifted = Do(3, UpdateKind::kUnblockItem);
+  CHECK((lifted.live() && lifted.weight == 8 && lifted.value.bytes() == "body"));
+}
+
+TEST_CASE_METHOD(Updaters,
+                 "an increment of protocol 2 is not acknowledged after the first ballot") {
+  net::Ring ring = *node(1).ring;
+  ring.protocol = net::kCollectionsProtocol;
+  InstallEverywhere(ring);
+  const auto increment = [this] {
+    const WordIncrement one{kKey, 1, {}};
+    std::vector<Lookup> before, after;
+    return ApplyIncrements({&one, 1}, false, now() + 5'000, node(1).stamper.get(), RunnerOf(1),
+                           &before, &after);
+  };
+  REQUIRE(increment().ok());
+  CHECK(Try(2, UpdateKind::kIncrement).status().nothing_done());
+  CHECK(Repaired().stamp.empty());
+  before_write = [&] {
+    ring.protocol = net::kUpdateProtocol;
+    ++ring.epoch;
+    InstallEverywhere(ring);
+    CHECK(Click(2) == 2);
+  };
+  CHECK_FALSE(increment().ok());
+  CHECK(increment().nothing_done());
+  CHECK(Repaired().weight == 2);
+}
+
+}  // namespace
+}  // namespace trifecta::replication
