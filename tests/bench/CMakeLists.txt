@@ -23,6 +23,6 @@ target_sources(bench_relevance PRIVATE relevance/catalog_files.cc relevance/judg
 target_link_libraries(bench_relevance PRIVATE trifecta_cmd)
 
 # They start the real programs.
-foreach(name collections items relevance scale search_box tables tls topology)
+foreach(name collections items relevance scale search_box tables tls topology updates)
   add_dependencies(bench_${name} trifecta trifectad)
 endforeach()

@@ -18,10 +18,6 @@ constexpr size_t kSampleInterval = 101;
 // Enough to hold the rate while each increment waits behind searches.
 constexpr size_t kIncrementConnections = 128;
 
-void AppendIncrement(std::string_view word, std::string* text) {
-  AppendPost(kWordsRoute, R"({"word":)" + JsonString(word) + R"(,"increment":1})", text);
-}
-
 // The process ID keeps the words new to nodes that served an earlier run.
 std::string NewWordBody() {
   static const std::string kBegin = R"({"word":"added )" + std::to_string(getpid()) + " ";
@@ -30,6 +26,10 @@ std::string NewWordBody() {
 }
 
 }  // namespace
+
+void AppendIncrement(std::string_view word, std::string* text) {
+  AppendPost(kWordsRoute, R"({"word":)" + JsonString(word) + R"(,"increment":1})", text);
+}
 
 LoadPlan PlanRound(const Workload& workload, const std::vector<uint16_t>& ports, double seconds,
                    RequestSource request) {

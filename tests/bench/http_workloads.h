@@ -53,6 +53,9 @@ struct RoundResult {
 using RequestSource = std::function<void(std::string*)>;
 using ResponseCheck = std::function<void(const LoadResult&)>;
 
+// Appends a request that adds 1 to the weight of a word in the default collection.
+void AppendIncrement(std::string_view word, std::string* text);
+
 // A round of a workload, with its connections spread over `ports`.
 LoadPlan PlanRound(const Workload& workload, const std::vector<uint16_t>& ports, double seconds,
                    RequestSource request);

@@ -198,7 +198,13 @@ void AppendGet(std::string_view target, std::string* text) {
 
 void AppendPost(std::string_view target, std::string_view body, std::string* text,
                 std::string_view headers) {
-  text->append("POST ")
+  AppendJsonRequest("POST", target, body, text, headers);
+}
+
+void AppendJsonRequest(std::string_view method, std::string_view target, std::string_view body,
+                       std::string* text, std::string_view headers) {
+  text->append(method)
+      .append(" ")
       .append(target)
       .append(" HTTP/1.1\r\n")
       .append(headers)

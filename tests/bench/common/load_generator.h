@@ -55,5 +55,7 @@ LoadResult GenerateLoad(const LoadPlan& plan);
 void AppendGet(std::string_view target, std::string* text);
 void AppendPost(std::string_view target, std::string_view body, std::string* text,
                 std::string_view headers = "");
+void AppendJsonRequest(std::string_view method, std::string_view target, std::string_view body,
+                       std::string* text, std::string_view headers = "");
 
 }  // namespace trifecta::bench
