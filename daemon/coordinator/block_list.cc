@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <unordered_set>
 
-#include "daemon/update/update.h"
 #include "storage/base/key.h"
+#include "storage/base/remembered.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -50,8 +50,7 @@ Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_vi
   if (!contents.ok()) return contents.status();
   for (size_t i = 0; i < keys.size(); ++i) {
     if (!(*states)[i].blocked) (*contents)[i] = (*states)[i];
-    if (Lookup own = replication::RememberedBy((*states)[i]); own.known)
-      (*contents)[i] = std::move(own);
+    if (Lookup own = RememberedBy((*states)[i]); own.known) (*contents)[i] = std::move(own);
   }
   return Earlier{std::move(index), std::move(*states), std::move(*contents)};
 }
@@ -174,7 +173,7 @@ Result<storage::Page> BlockList::List(std::string_view prefix, std::string after
     if (!states.ok()) return states.status();
     for (size_t i = 0; i < page.size() && blocks.size() < limit; ++i) {
       if (!(*states)[i].blocked) continue;
-      const Lookup own = replication::RememberedBy((*states)[i]);
+      const Lookup own = RememberedBy((*states)[i]);
       blocks.Add({keys[i], own.known ? own : page.state(i)});
     }
     if (!end) after = TextOf(keys.back());

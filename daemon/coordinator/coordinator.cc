@@ -273,7 +273,9 @@ Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& optio
   TRIFECTA_RETURN_IF_ERROR(Read(lookup, options));
   if (lookup->settled()) return lookup->lookup();
   Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
-  return settled.status().code() == StatusCode::kDiskFull ? lookup->lookup() : settled;
+  // Reads continue while too many disks are full for any write.
+  const bool is_full = lookup->met_full_disk() || settled.status().code() == StatusCode::kDiskFull;
+  return !settled.ok() && is_full ? lookup->lookup() : settled;
 }
 
 Result<uint64_t> Coordinator::Count(std::string_view prefix, const CallOptions& options) {

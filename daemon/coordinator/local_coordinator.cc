@@ -2,9 +2,7 @@
 
 #include <algorithm>
 #include <cassert>
-#include <numeric>
 
-#include "daemon/protocol2/increment_sums.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
@@ -49,9 +47,6 @@ Status LocalCoordinator::Write(WriteKind kind, const WordList& list, const CallO
   assert(list.words.size() <= kWriteEntriesMax);
   const StoreTimer timer(options);
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted(timer.began()));
-  if (IsIncrement(kind)) {
-    return Increment(list, kind == WriteKind::kIncrementExisting, done);
-  }
   static thread_local WriteBuffers buffers;
   buffers.entries.clear();
   for (size_t i = 0; i < list.words.size(); ++i) {
@@ -105,48 +100,6 @@ Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written
   buffers->entries.resize(buffers->places.size());
   if (!clock_->Observe(newest)) {
     return {StatusCode::kUnavailable, "cannot update a word: its stored timestamp is out of range"};
-  }
-  return Status::Ok();
-}
-
-Status LocalCoordinator::Increment(const WordList& list, bool existing,
-                                   std::vector<Written>* done) {
-  const IncrementSums sums(list);
-  std::vector<Lookup> before, after;
-  TRIFECTA_RETURN_IF_ERROR(incrementer_.Apply(sums.words(), existing, &before, &after));
-  sums.Answer(before, after, done);
-  return Status::Ok();
-}
-
-Status LocalCoordinator::Insert(std::span<const replication::WordInsert> words,
-                                std::vector<bool>* inserted) {
-  inserted->assign(words.size(), false);
-  std::vector<size_t> left(words.size());
-  std::iota(left.begin(), left.end(), 0);
-  // A further round is needed only for words with a tombstone above the version.
-  for (int round = 0; !left.empty(); ++round) {
-    constexpr int kRoundsMax = 5;
-    if (round == kRoundsMax) return {StatusCode::kUnavailable, "the word keeps being deleted"};
-    const Result<Version> version = stamper_.Stamp();
-    if (!version.ok()) return version.status();
-    std::vector<replication::WordIncrement> inserts;
-    for (const size_t i : left) {
-      inserts.push_back({words[i].word,
-                         0,
-                         {},
-                         Lookup(WordState::Added(*version, words[i].weight, words[i].value))});
-    }
-    std::vector<Lookup> before, after;
-    const Status applied = incrementer_.Apply(inserts, true, &before, &after);
-    if (!applied.ok()) return round == 0 ? applied : AfterPartStored(applied);
-    std::vector<size_t> overtaken;
-    for (size_t i = 0; i < left.size(); ++i) {
-      (*inserted)[left[i]] = !before[i].live() && after[i].live();
-      if (after[i].live() || after[i].blocked) continue;
-      stamper_.Observe(after[i].version);
-      overtaken.push_back(left[i]);
-    }
-    left = std::move(overtaken);
   }
   return Status::Ok();
 }

@@ -13,7 +13,6 @@
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/requests.h"
 #include "daemon/protocol2/incrementer.h"
-#include "daemon/protocol2/inserts.h"
 #include "daemon/replication/catalog.h"
 #include "daemon/replication/promises.h"
 
@@ -25,7 +24,7 @@ class LocalCoordinator {
   // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
   LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
-  // Plain writes, and the increments of protocol 2.
+  // Plain writes only.
   Status Write(WriteKind kind, const WordList& list, const CallOptions& options,
                std::vector<Written>* done);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
@@ -33,8 +32,7 @@ class LocalCoordinator {
                 SearchResult* answer);
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options);
   Result<std::vector<std::string>> ShardRoots(const CallOptions& options);
-  // As replication::ApplyInserts and replication::WriteRecords.
-  Status Insert(std::span<const replication::WordInsert> words, std::vector<bool>* inserted);
+  // As replication::WriteRecords.
   Status WriteRecords(std::span<const replication::NamedRecord> records);
 
   // Adds to weights in this node's store; the replica uses it too.
@@ -58,7 +56,6 @@ class LocalCoordinator {
   // request. (One that it gave since belongs to a write under way at the same time.) The clock is
   // past them then, so that once more is enough; kUnavailable where it cannot be.
   Status TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done);
-  Status Increment(const WordList& list, bool existing, std::vector<Written>* done);
   // Reads what can be read, a shard at a time, and names the rest.
   Status SearchByShard(const storage::SearchPlan& search, SearchResult* answer) const;
 

@@ -1,5 +1,6 @@
 #include "daemon/protocol2/unfenced_updates.h"
 
+#include <numeric>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -17,6 +18,39 @@ Status CheckNoBallots(const CoordinatorParts& parts) {
   return {StatusCode::kUnavailable, std::string(replication::kSwitched)};
 }
 
+Status InsertAlone(const CoordinatorParts& parts, std::span<const replication::WordInsert> words,
+                   std::vector<bool>* inserted) {
+  inserted->assign(words.size(), false);
+  std::vector<size_t> left(words.size());
+  std::iota(left.begin(), left.end(), 0);
+  // A further round is needed only for words with a tombstone above the version.
+  for (int round = 0; !left.empty(); ++round) {
+    constexpr int kRoundsMax = 5;
+    if (round == kRoundsMax) return {StatusCode::kUnavailable, "the word keeps being deleted"};
+    const Result<Version> version = parts.stamper->Stamp();
+    if (!version.ok()) return version.status();
+    std::vector<replication::WordIncrement> inserts;
+    for (const size_t i : left) {
+      inserts.push_back({words[i].word,
+                         0,
+                         {},
+                         Lookup(WordState::Added(*version, words[i].weight, words[i].value))});
+    }
+    std::vector<Lookup> before, after;
+    const Status applied = parts.local->incrementer()->Apply(inserts, true, &before, &after);
+    if (!applied.ok()) return round == 0 ? applied : AfterPartStored(applied);
+    std::vector<size_t> overtaken;
+    for (size_t i = 0; i < left.size(); ++i) {
+      (*inserted)[left[i]] = !before[i].live() && after[i].live();
+      if (after[i].live() || after[i].blocked) continue;
+      parts.stamper->Observe(after[i].version);
+      overtaken.push_back(left[i]);
+    }
+    left = std::move(overtaken);
+  }
+  return Status::Ok();
+}
+
 Status InsertUnfenced(const CoordinatorParts& parts, const WordList& list,
                       const CallOptions& options, const replication::RunOperation& run,
                       std::vector<Written>* written) {
@@ -32,7 +66,7 @@ Status InsertUnfenced(const CoordinatorParts& parts, const WordList& list,
   std::vector<bool> inserted;
   if (const auto alone = parts.EnterIfAlone()) {
     const StoreTimer timer(options);
-    TRIFECTA_RETURN_IF_ERROR(parts.local->Insert(words, &inserted));
+    TRIFECTA_RETURN_IF_ERROR(InsertAlone(parts, words, &inserted));
     TRIFECTA_RETURN_IF_ERROR(CheckNoBallots(parts));
   } else if (const replication::ViewPtr view = parts.gate->view(); view->stamper != view->self) {
     return Status(
@@ -55,15 +89,18 @@ Status UpdateUnfenced(const CoordinatorParts& parts, WriteKind kind, const WordL
                       std::vector<Written>* written) {
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
   if (kind == WriteKind::kInsert) return InsertUnfenced(parts, list, options, run, written);
-  if (const auto alone = parts.EnterIfAlone()) {
-    TRIFECTA_RETURN_IF_ERROR(parts.local->Write(kind, list, options, written));
-    return CheckNoBallots(parts);
-  }
   const IncrementSums sums(list);
+  const bool existing = kind == WriteKind::kIncrementExisting;
   std::vector<Lookup> before, after;
-  TRIFECTA_RETURN_IF_ERROR(
-      replication::ApplyIncrements(sums.words(), kind == WriteKind::kIncrementExisting,
-                                   options.DeadlineMillis(), parts.stamper, run, &before, &after));
+  if (const auto alone = parts.EnterIfAlone()) {
+    const StoreTimer timer(options);
+    TRIFECTA_RETURN_IF_ERROR(
+        parts.local->incrementer()->Apply(sums.words(), existing, &before, &after));
+    TRIFECTA_RETURN_IF_ERROR(CheckNoBallots(parts));
+  } else {
+    TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
+        sums.words(), existing, options.DeadlineMillis(), parts.stamper, run, &before, &after));
+  }
   sums.Answer(before, after, written);
   return Status::Ok();
 }

@@ -149,7 +149,7 @@ void LookupOperation::TakeRepairReply(Holder* holder, const Result<std::string_v
   }
   // Reads go on when a disk is full: what was acknowledged is on enough others.
   holder->holds = head.refusal == Refusal::kNone || head.refusal == Refusal::kDiskFull;
-  settled_ |= head.refusal == Refusal::kDiskFull;
+  met_full_disk_ |= head.refusal == Refusal::kDiskFull;
   if (!holder->holds) WriteToAll(actions);
   if (head.refusal == Refusal::kBehind && ++behind_ <= kBehindRetriesMax) {
     holder->asked = false;

@@ -23,6 +23,8 @@ class LookupOperation : public ReadOperation {
   // False if that is the result of an update which a quorum may not have accepted. Another update
   // could then still take its place, so the caller must use Updater::Settle.
   bool settled() const { return settled_; }
+  // Whether a replica had no room for its repair.
+  bool met_full_disk() const { return met_full_disk_; }
 
  private:
   // A node that should hold the newest entry before the answer.
@@ -60,7 +62,7 @@ class LookupOperation : public ReadOperation {
   ReadCover cover_;
   std::vector<Lookup> lookups_;  // by source
   Lookup newest_;
-  bool settled_ = true;
+  bool settled_ = true, met_full_disk_ = false;
   std::vector<Holder> holders_;  // empty: no repair is under way
   Millis widen_at_ = kNever;     // when all that were not written to are, too
   unsigned behind_ = 0;          // times that one of them was behind

@@ -42,18 +42,7 @@ void WriteOperation::Start(ViewPtr view, Millis now, Actions* actions) {
   std::vector<uint32_t> all(groups_.batch().size());
   std::iota(all.begin(), all.end(), 0);
   groups_.AddRound(*view_, all, 0);
-  for (size_t i = 0; !holders_.empty() && i < groups_.size(); ++i) {
-    WriteGroup& group = groups_[i];
-    for (const GroupHolder& holder : holders_) {
-      const bool counts = holder.partition == group.partition && holder.changed == group.changed;
-      if (!counts) continue;
-      if (holder.lifetime == 0) {
-        group.quorum.Set(holder.node, State::kStored);
-      } else {
-        group.quorum.Require(holder.node);
-      }
-    }
-  }
+  for (size_t i = 0; i < groups_.size(); ++i) holders_.Enlist(&groups_[i]);
   if (all.empty()) {
     Answer(Status::Ok(), now);
   } else {
@@ -138,7 +127,7 @@ void WriteOperation::Send(const std::vector<uint32_t>& groups, Actions* actions)
   std::vector<std::string> requests;
   for (auto& [node, list] : by_node) {
     const std::vector<std::span<const uint32_t>> parts = groups_.CutIntoCalls(list);
-    const uint64_t lifetime = LifetimeAt(node);
+    const uint64_t lifetime = holders_.LifetimeAt(node);
     if (encoded == nullptr || *encoded != list || encoded_for != lifetime) {
       requests.clear();
       for (const auto part : parts)
@@ -162,7 +151,7 @@ void WriteOperation::SendCall(Sent call, std::string request, Actions* actions) 
                             .request = std::move(request),
                             .deadline = deadline_,
                             .once = ballot_.number != 0,  // a refusal must mean "not stored"
-                            .vital = LifetimeAt(to) != 0});
+                            .vital = holders_.LifetimeAt(to) != 0});
 }
 
 // Replies -----------------------------------------------------------------------------------------
@@ -237,37 +226,10 @@ void WriteOperation::TakeOutcomes(const Sent& call, uint64_t promised) {
       was_held |= !outcome->applied && !outcome->outweighed;
       findings_.Note(word, groups_.VersionOf(word, versions_[group.round]), *outcome++);
     }
-    if (was_held && call.to == SecondAdder(group)) collisions_.push_back({index, call.to});
+    if (was_held) holders_.NoteHeld(*view_, groups_, index, call.to);
     group.quorum.Set(call.to, State::kStored);  // of a replaced group too, for WasStoredEarlier
   }
   if (findings_.newest() > before) stamper_->Observe(findings_.newest());
-}
-
-// The replica that adds by a later ring, if it is not the one that computed the group's sums. It
-// may have added to the same weight by now, and then only the greater sum stays.
-NodeNumber WriteOperation::SecondAdder(const WriteGroup& group) const {
-  if (holders_.empty() || group.in_place_of == WriteGroup::kNone ||
-      group.partition >= view_->ring->partitions.size()) {
-    return net::kNoNodeNumber;
-  }
-  const NodeNumber adder = AdderOf(*view_, view_->partition(group.partition));
-  // After a split the same replica still adds, and what it holds includes these increments.
-  const WriteGroup* first = &group;
-  while (first->in_place_of != WriteGroup::kNone) first = &groups_[first->in_place_of];
-  const bool has_added = std::ranges::any_of(holders_, [&](const GroupHolder& holder) {
-    return holder.node == adder && holder.partition == first->partition;
-  });
-  return has_added ? net::kNoNodeNumber : adder;
-}
-
-uint64_t WriteOperation::LifetimeAt(NodeNumber node) const {
-  uint64_t lifetime = 0;
-  for (const GroupHolder& holder : holders_) {
-    if (holder.node != node || holder.lifetime == 0) continue;
-    // The node has started again between two replies: the older one is refused.
-    lifetime = lifetime == 0 ? holder.lifetime : std::min(lifetime, holder.lifetime);
-  }
-  return lifetime;
 }
 
 void WriteOperation::Fail(const Sent& call, bool may_be_stored, std::string_view why) {
@@ -340,7 +302,8 @@ void WriteOperation::OnTick(Millis now, Actions* actions) {
     if (call.groups.empty()) continue;
     ++call.tries;
     call.under_way = true;
-    std::string request = groups_.Encode(call.groups, versions_, LifetimeAt(call.to), ballot_);
+    std::string request =
+        groups_.Encode(call.groups, versions_, holders_.LifetimeAt(call.to), ballot_);
     SendCall(std::move(call), std::move(request), actions);
   }
 
@@ -436,11 +399,9 @@ void WriteOperation::Answer(Status status, Millis now) {
   status_ = std::move(status);
   stored_nothing_ = !IsPartStored() && !MoreToCome();
   outweighed_ = findings_.Outweighed();
-  // Decided only now, because the reply to a resent group can overtake the reply to the original.
-  met_second_adder_ = std::ranges::any_of(collisions_, [this](const Collision& collision) {
-    return !groups_.WasStoredEarlier(groups_[collision.group], collision.adder);
-  });
-  for (uint32_t word = 0; groups_.is_given() && word < groups_.batch().size(); ++word) {
+  met_second_adder_ = holders_.MetSecondAdder(groups_);
+  for (uint32_t word = 0;
+       ballot_.number == 0 && groups_.is_given() && word < groups_.batch().size(); ++word) {
     preceded_by_.push_back(findings_.before(word));
   }
   uint32_t met = 0;  // words given so far, each once

@@ -28,6 +28,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/protocol2/sum_holders.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
@@ -131,11 +132,6 @@ class WriteOperation : public Operation {
     Millis due;
     Sent call;
   };
-  // A second adder to which a sum of the group added nothing.
-  struct Collision {
-    uint32_t group;
-    NodeNumber adder;
-  };
 
   void Stamp(Millis now, Actions* actions);
   void TakeVersion(const Result<std::string_view>& reply, Millis now, Actions* actions);
@@ -144,9 +140,6 @@ class WriteOperation : public Operation {
   void SendCall(Sent call, std::string request, Actions* actions);
 
   void TakeOutcomes(const Sent& call, uint64_t promised);
-  NodeNumber SecondAdder(const WriteGroup& group) const;
-  // Under which the node has the words in memory; 0: it has none there.
-  uint64_t LifetimeAt(NodeNumber node) const;
   void Fail(const Sent& call, bool may_be_stored, std::string_view why);
   void Stale(const Sent& call, const ReplyHead& head, Actions* actions);
   // The group, if replies to it count still; else null.
@@ -171,8 +164,7 @@ class WriteOperation : public Operation {
   Millis deadline_;
   Stamper* const stamper_;
 
-  const std::vector<GroupHolder> holders_;  // ascending by partition
-
+  SumHolders holders_;
   Ballot ballot_;
   ViewPtr view_;
   WriteGroups groups_;  // of the first round, then of the second
@@ -186,7 +178,6 @@ class WriteOperation : public Operation {
   std::vector<Sent> calls_;  // by id, which begin with 1
   size_t under_way_ = 0;
   std::vector<Retry> retries_;
-  std::vector<Collision> collisions_;
   net::Epoch wanted_epoch_ = 0;  // not 0: of a ring document that was asked for
   unsigned rings_ = 0;
   WriteReply reply_;  // reused

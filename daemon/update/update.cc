@@ -6,16 +6,13 @@
 
 #include "daemon/replication/ballot.h"
 #include "net/item_patch.h"
-#include "storage/base/coding.h"
 #include "storage/base/decay.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
+#include "storage/base/remembered.h"
 
 namespace trifecta::replication {
 namespace {
-
-// The first byte of a block's value. Neither JSON nor the body of an item begins with it.
-constexpr char kRememberedMark = '\x02';
 
 uint64_t WeightOr(const Update& update, uint64_t otherwise) {
   return update.weight == kNoWeight ? otherwise : update.weight;
@@ -36,10 +33,8 @@ Lookup ContentsFor(const Update& update, const Lookup& state) {
 
 void BlockEntry(const Update& update, Lookup* state) {
   const Lookup contents = ContentsFor(update, *state);
-  std::string remembered(1, kRememberedMark);
-  PutVarint(&remembered, contents.weight);
   *state = Lookup(WordState::Blocked(state->version));
-  state->value = Value(remembered.append(contents.value.bytes()));
+  state->value = Remember(contents);
 }
 
 bool UnblockEntry(const Update& update, bool needs_body, Lookup* state, UpdateResult* result) {
@@ -118,13 +113,6 @@ void StampResult(UpdateStamp stamp, WordState* state) {
   state->version = std::max(state->version, FloorOf(stamp.ballot()));
   state->weight_version = std::max(state->weight_version, FloorOf(stamp.ballot()));
   state->stamp = stamp;
-}
-
-Lookup RememberedBy(const WordState& state) {
-  if (!state.blocked || !state.value.bytes().starts_with(kRememberedMark)) return {};
-  Decoder from(state.value.bytes().substr(1));
-  const uint64_t weight = std::min(from.Varint(), kWeightMax);
-  return Lookup(WordState::Added(state.version, weight, Value(from.rest())));
 }
 
 }  // namespace trifecta::replication

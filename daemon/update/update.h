@@ -45,8 +45,4 @@ bool ApplyUpdate(UpdateKind kind, const Update& update, uint64_t now, Lookup* st
 // Makes `state` supersede the state that it was derived from, and all results of earlier stamps.
 void StampResult(UpdateStamp stamp, WordState* state);
 
-// The weight and value that a block hides, as a live state. Unknown if the entry is not blocked, or
-// if a plain write has blocked it: then only the index of blocks has them.
-Lookup RememberedBy(const WordState& state);
-
 }  // namespace trifecta::replication

@@ -7,6 +7,7 @@
 #include <span>
 
 #include "storage/base/file_names.h"
+#include "storage/base/remembered.h"
 #include "storage/base/text.h"
 #include "storage/check/check_index.h"
 #include "storage/check/check_log.h"
@@ -277,9 +278,11 @@ class FolderCheck {
     if (lead == blocks_lead_ && !entry.tombstone) remembered_.emplace(listed.word, entry);
     if (lead != words_lead_ || (entry.tombstone && !entry.blocked)) return;
     const auto remembered = entry.blocked ? remembered_.find(listed.word) : remembered_.end();
-    if (remembered != remembered_.end()) {
-      listed.weight = remembered->second.weight;
-      listed.value = remembered->second.value;
+    Lookup contents = RememberedBy(entry);
+    if (!contents.known && remembered != remembered_.end()) contents = Lookup(remembered->second);
+    if (contents.known) {
+      listed.weight = contents.weight;
+      listed.value = contents.value;
     }
     take_(listed);
   }

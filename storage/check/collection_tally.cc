@@ -21,7 +21,7 @@ bool IsRecordOfItems(const WordState& record) {
 void CollectionTally::Count(const Entry& entry, Counts* counts) {
   ++counts->entries;
   if (!entry.tombstone) ++counts->words;
-  if (!JsonValueOf(entry.value).empty()) ++counts->values;
+  if (!entry.tombstone && !JsonValueOf(entry.value).empty()) ++counts->values;
   counts->has_items |= IsItemBody(entry.value.bytes());
   if (entry.blocked) ++counts->blocks;
 }
