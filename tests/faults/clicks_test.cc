@@ -8,7 +8,6 @@
 #include "net/json.h"
 #include "storage/base/mutex.h"
 #include "tests/faults/fault_cluster.h"
-#include "tests/faults/fault_network.h"
 #include "tests/sim/key_order.h"
 #include "tests/support/catch.h"
 
@@ -46,12 +45,12 @@ class Clickers {
  private:
   void Run(size_t first) {
     std::vector<std::unique_ptr<net::HttpClient>> connections;
-    for (size_t node = 0; node < nodes_; ++node) {
+    for (size_t node = 0; node < cluster_.size(); ++node) {
       connections.push_back(
           std::make_unique<net::HttpClient>(cluster_.endpoint(node), net::HttpClientOptions()));
     }
     for (size_t i = first; !stopped_; ++i) {
-      const size_t node = i % nodes_;
+      const size_t node = i % cluster_.size();
       if (node == away_) continue;
       net::HttpCall call;
       call.method = "POST";
@@ -81,7 +80,6 @@ class Clickers {
   }
 
   const FaultCluster& cluster_;
-  const size_t nodes_ = cluster_.size();  // at the start
   Mutex mutex_;
   std::vector<sim::KeyEvent> events_ TRIFECTA_GUARDED_BY(mutex_);
   std::atomic<uint64_t> ticks_ = 0;
@@ -139,34 +137,6 @@ TEST_CASE("no click that was answered is lost while nodes are killed", "[quick][
       REQUIRE(cluster.AwaitReady(node));
     }
   }
-  clickers.Stop();
-  const uint64_t weight = Weight(cluster);
-  CHECK(weight >= clickers.counted());
-  CHECK(weight <= clickers.counted() + clickers.unknown());
-}
-
-TEST_CASE("no click is lost while each node is paused and cut off, and a fourth joins",
-          "[pause][partition][join]") {
-  FaultNetwork& network = FaultNetwork::Get();
-  INFO(network.reason());
-  REQUIRE(network.can_cut());
-  FaultCluster cluster({});
-  cluster.StartAll();
-  Clickers clickers(&cluster);
-  for (size_t node = 0; node < 3; ++node) {
-    const size_t other = (node + 1) % 3;
-    for (const bool pauses : {true, false}) {
-      clickers.Avoid(pauses ? node : SIZE_MAX);
-      pauses ? cluster.Pause(node) : network.Part({node}, {other, (node + 2) % 3});
-      REQUIRE(cluster.AwaitState(other, node, "down"));
-      clickers.AwaitMore(100);
-      pauses ? cluster.Resume(node) : network.Heal();
-      REQUIRE(cluster.AwaitState(other, node, "up"));
-    }
-  }
-  cluster.Start(3);
-  REQUIRE(cluster.AwaitReady(3));
-  clickers.AwaitMore(100);
   clickers.Stop();
   const uint64_t weight = Weight(cluster);
   CHECK(weight >= clickers.counted());

@@ -1,0 +1,112 @@
+#include "tests/faults/item_history.h"
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "storage/base/text.h"
+#include "tests/sim/key_order.h"
+
+namespace trifecta::faults {
+namespace {
+
+using sim::KeyEvent;
+
+// Written weights are multiples of this, which exceeds the number of increments between two writes.
+constexpr uint64_t kWrittenWeightStep = 1'000'000;
+
+class ItemCounters {
+ public:
+  void AddRequest(const ItemOperation& operation) {
+    const bool ok = operation.response.ok();
+    if (!ok && !operation.response.unknown()) return;
+    const std::string name = StrCat(operation.begin);
+    KeyEvent write{KeyEvent::kWrite, operation.begin, ok ? operation.end : KeyEvent::kUnknown,
+                   name};
+    if (operation.kind == ItemOperation::kWrite || operation.kind == ItemOperation::kRewrite) {
+      members_.push_back(write);
+      write_of_text_.try_emplace(name);
+    }
+    if (operation.kind == ItemOperation::kWrite) {
+      write.weight = operation.begin * kWrittenWeightStep;
+      weights_.push_back(write);
+      write_of_text_[name] = name;
+    }
+    if (ok) return;
+    const KeyEvent unknown{KeyEvent::kIncrement, operation.begin};
+    if (operation.kind == ItemOperation::kIncrement) weights_.push_back(unknown);
+    if (operation.kind == ItemOperation::kPatch) members_.push_back(unknown);
+  }
+
+  // After all requests.
+  void AddResponse(const ItemOperation& operation) {
+    const CollectionResponse& response = operation.response;
+    if (response.failed()) return;
+    if (!response.ok()) return violations_.Add(response.description);
+    if (operation.kind == ItemOperation::kWrite || operation.kind == ItemOperation::kRewrite)
+      return;
+    const auto raised_by = [&](ItemOperation::Kind kind) {
+      return operation.kind == kind ? KeyEvent::kIncrement : KeyEvent::kRead;
+    };
+    const uint64_t weight = response.json["weight"].number();
+    const std::string write = StrCat(weight / kWrittenWeightStep);
+    weights_.push_back(
+        {raised_by(ItemOperation::kIncrement), operation.begin, operation.end, write, weight});
+    if (operation.kind == ItemOperation::kIncrement) return;
+
+    const std::string text(response.json["text"].string());
+    const size_t members = response.json["value"].object().size();
+    members_.push_back(
+        {raised_by(ItemOperation::kPatch), operation.begin, operation.end, text, members});
+    const auto found = write_of_text_.find(text);
+    if (found == write_of_text_.end())
+      return violations_.Add("a refused write: " + response.description);
+    if (!found->second) found->second = write;
+    if (found->second != write)
+      violations_.Add("one text with the weights of two writes: " + response.description);
+
+    // Between two writes the weight only rises, so it can stand in for time.
+    std::vector<KeyEvent>& events = members_by_weight_[write];
+    events.push_back({KeyEvent::kRead, weight, weight, text, members});
+    events.insert(events.end(), members, {KeyEvent::kIncrement});
+  }
+
+  std::string Check() {
+    Check("weight", weights_);
+    Check("text and value", members_);
+    for (const auto& [write, events] : members_by_weight_) Check("in order of weight", events);
+    return violations_.Text();
+  }
+
+ private:
+  void Check(const char* what, std::span<const KeyEvent> events) {
+    const std::string violation = sim::CheckKeyOrder(events);
+    if (!violation.empty()) violations_.Add(StrCat(what, ": ", violation));
+  }
+
+  std::vector<KeyEvent> weights_, members_;
+  std::map<std::string, std::vector<KeyEvent>> members_by_weight_;   // by write
+  std::map<std::string, std::optional<std::string>> write_of_text_;  // whose weight goes with it
+  Violations violations_;
+};
+
+}  // namespace
+
+CollectionRequest ItemOperation::Request(const std::string& collection, size_t id) const {
+  const std::string items = collection + "/items", item = StrCat(items, "/", id);
+  if (kind == kLookup) return {"GET", item};
+  if (kind == kPatch) return {"PATCH", item, StrCat(R"({"value":{")", begin, R"(":1}})")};
+  if (kind == kIncrement) return {"POST", items, StrCat(R"({"id":")", id, R"(","increment":1})")};
+  const std::string weight =
+      kind == kWrite ? StrCat(R"(,"weight":)", begin * kWrittenWeightStep) : "";
+  return {"PUT", item, StrCat(R"({"text":")", begin, R"(")", weight, "}")};
+}
+
+std::string CheckItemHistory(std::span<const ItemOperation> history) {
+  ItemCounters counters;
+  for (const ItemOperation& operation : history) counters.AddRequest(operation);
+  for (const ItemOperation& operation : history) counters.AddResponse(operation);
+  return counters.Check();
+}
+
+}  // namespace trifecta::faults
