@@ -154,11 +154,9 @@ void BulkWriter::Store(uint64_t skipped) {
   if (storing_.empty() || !scope_) return report(Status::Ok(), {});
   const WriteKind kind = storing_.creates ? kind_ : WriteKind::kIncrementExisting;
   if (!storing_.blocked) return coordinator_->Write(kind, storing_.List(), options, report);
-  BlockList blocks(coordinator_, scope_->lead, options);
   std::vector<Written> written;
-  const Status status = *storing_.blocked
-                            ? blocks.Block(storing_.List(), &written)
-                            : blocks.Unblock(storing_.List(), collection_.type, &written);
+  const Status status = coordinator_->collections().SetBlocked(
+      collection_, *scope_, *storing_.blocked, storing_.List(), options, &written);
   report(status, written);
 }
 

@@ -5,7 +5,6 @@
 
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
-#include "daemon/coordinator/block_list.h"
 #include "storage/base/clock.h"
 #include "storage/base/decay.h"
 #include "storage/base/text.h"
@@ -65,11 +64,9 @@ net::Response SetBlocked(const ApiContext& context, RunningWrite* write, bool bl
   const Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
       write->collection, Access::kAddWords, write->options);
   if (!scope.ok()) return RespondTo(context, *write, scope.status(), {});
-  const WordList list = write->Encode(*scope);
-  BlockList blocks(context.coordinator, scope->lead, write->options);
   std::vector<Written> written;
-  const Status status = blocked ? blocks.Block(list, &written)
-                                : blocks.Unblock(list, write->collection.type, &written);
+  const Status status = context.coordinator->collections().SetBlocked(
+      write->collection, *scope, blocked, write->Encode(*scope), write->options, &written);
   return RespondTo(context, *write, status, written);
 }
 

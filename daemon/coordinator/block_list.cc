@@ -194,22 +194,42 @@ Status BlockList::VisitBlocksOf(const std::string& other_lead, const Visit& visi
   }
 }
 
-Status BlockList::CopyFrom(const std::string& other_lead) {
-  return VisitBlocksOf(
-      other_lead, [this](const std::vector<std::string_view>& keys, const storage::Page& page) {
-        const Result<std::vector<Lookup>> states = coordinator_->States(keys, options_);
-        if (!states.ok()) return states.status();
-        // What the new generation says of a word replaces what the old block remembers.
-        std::vector<uint64_t> weights;
-        std::vector<Value> values;
-        for (size_t i = 0; i < page.size(); ++i) {
-          const bool is_known = (*states)[i].live() || (*states)[i].blocked;
-          weights.push_back(is_known ? kNoWeight : page.state(i).weight);
-          values.push_back(is_known ? Value() : page.state(i).value);
-        }
-        std::vector<Written> written;
-        return Block({keys, weights, values}, &written);
-      });
+Status BlockList::BlockAt(Version version, const WordList& list, const WriteFlags& write) {
+  const Result<Earlier> earlier = ReadEarlier(list.words);
+  if (!earlier.ok()) return earlier.status();
+  std::unordered_set<std::string_view> seen;
+  std::vector<std::string_view> index;
+  Contents contents;
+  std::vector<Entry> flags;
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    if (!seen.insert(list.words[i]).second) continue;
+    const Lookup& state = earlier->states[i];
+    if (state.blocked && state.version >= version) {
+      flags.emplace_back(list.words[i], state);  // it may not be on a quorum yet
+      continue;
+    }
+    flags.emplace_back(list.words[i],
+                       WordState::Blocked(std::max(version, Version{state.version.time + 1, 0})));
+    index.push_back(earlier->index_keys[i]);
+    contents.Add(earlier->contents[i].live() ? WordList() : list, i, earlier->contents[i]);
+    if (contents.weights.back() == kNoWeight) contents.weights.back() = 0;
+  }
+  if (std::vector<Written> written; !index.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
+        WriteKind::kAdd, {index, contents.weights, contents.values}, options_, &written));
+  }
+  return write(flags);
+}
+
+Status BlockList::CopyFrom(const std::string& other_lead, Version version,
+                           const WriteFlags& write) {
+  return VisitBlocksOf(other_lead,
+                       [&](const std::vector<std::string_view>& keys, const storage::Page& page) {
+                         Contents contents;
+                         for (size_t i = 0; i < page.size(); ++i)
+                           contents.Add({}, i, Lookup(page.state(i)));
+                         return BlockAt(version, {keys, contents.weights, contents.values}, write);
+                       });
 }
 
 Result<uint64_t> BlockList::CountCopiesOf(const std::string& other_lead) {

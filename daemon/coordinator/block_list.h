@@ -6,11 +6,13 @@
 // superset whatever fails or races, and the flags decide.
 //
 // Blocking and unblocking are updates, and the blocked entry itself remembers the weight and value.
-// With protocol 2 or consistency one they are plain writes, and only the index remembers.
+// With protocol 2 or consistency one they are plain writes, and only the index remembers. The same
+// holds for the copies that a publish makes.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -42,8 +44,12 @@ class BlockList {
   // page is shorter than `limit` only at the end.
   Result<storage::Page> List(std::string_view prefix, std::string after, size_t limit);
 
-  // Blocks every word that is blocked under `other_lead`.
-  Status CopyFrom(const std::string& other_lead);
+  using WriteFlags = std::function<Status(std::span<const Entry> flags)>;
+  // Blocks the words at `version`, or just above their own. So a repetition that arrives late
+  // cannot undo what was written in between. The list gives the contents of absent words only.
+  Status BlockAt(Version version, const WordList& list, const WriteFlags& write);
+  // The same for every word that is blocked under `other_lead`.
+  Status CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write);
   // How many of those are blocked here already.
   Result<uint64_t> CountCopiesOf(const std::string& other_lead);
 

@@ -31,6 +31,8 @@ class CatalogRuntime : public Clock {
       Reader read, std::span<const std::string_view> names, replication::Millis deadline) = 0;
   virtual Status WriteRecords(std::span<const replication::NamedRecord> records,
                               replication::Millis deadline) = 0;
+  // Merges entries with distinct keys into a write quorum, with the versions that they have.
+  virtual Status WriteEntries(std::span<const Entry> entries, replication::Millis deadline) = 0;
 };
 
 }  // namespace trifecta::daemon

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/coordinator/block_list.h"
+#include "daemon/coordinator/publish_intent.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -337,42 +338,140 @@ Result<Generation> Collections::NewGeneration(const std::string& name, const Cal
   return GenerationAfter(*record, runtime_);
 }
 
+Result<PublishIntent> Collections::ReadIntent(const std::string& name, const CallOptions& options) {
+  const std::string key = PublishIntent::Key(name);
+  const std::string_view view = key;
+  const auto states = coordinator_->States({&view, 1}, options);
+  if (!states.ok()) return states.status();
+  return PublishIntent::Decode(states->front());
+}
+
+Status Collections::CheckCount(const std::string& lead, const std::string& current_lead,
+                               uint64_t expected, const CallOptions& options) {
+  const Result<uint64_t> count = coordinator_->Count(lead, options);
+  if (!count.ok()) return count.status().WithNothingDone();
+  // An earlier attempt may have hidden some of the words by copying blocks.
+  const Result<uint64_t> hidden =
+      *count < expected ? BlockList(coordinator_, lead, options).CountCopiesOf(current_lead) : 0;
+  if (!hidden.ok()) return hidden.status().WithNothingDone();
+  if (*count <= expected && *count + *hidden >= expected) return Status::Ok();
+  return {StatusCode::kConflict, StrCat("the generation's word count is ", *count, " instead of ",
+                                        expected, "; nothing was published")};
+}
+
+Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishIntent intent,
+                                               const CallOptions& options) {
+  if (coordinator_->HasUpdates()) {
+    const std::string key = PublishIntent::Key(name);
+    const Entry entry(key, intent.Encode());
+    TRIFECTA_RETURN_IF_ERROR(runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis()));
+    // A concurrent attempt may have announced another version.
+    const Result<PublishIntent> merged = ReadIntent(name, options);
+    if (!merged.ok()) return merged.status();
+    if (merged->generation == intent.generation) intent = *merged;
+  }
+  BlockList blocks(coordinator_, LeadOfWords(name, intent.generation), options);
+  Result<CatalogRecord> record = catalog_.Read(name, options);
+  while (record.ok() && record->generation < intent.generation) {
+    // After a switch the source may be purged, and the target may have newer unblocks.
+    const auto confirm = [&, source = record->generation] {
+      record = catalog_.Read(name, options);
+      return !record.ok() || record->generation == source ? record.status() : StaleGeneration(name);
+    };
+    Status copied = blocks.CopyFrom(
+        LeadOfWords(name, record->generation), intent.version(), [&](std::span<const Entry> flags) {
+          TRIFECTA_RETURN_IF_ERROR(confirm());
+          return runtime_->WriteEntries(flags, options.DeadlineMillis());
+        });
+    if (copied.ok()) copied = confirm();
+    if (copied.ok()) break;
+    if (copied.code() != StatusCode::kStaleGeneration) return AfterPartStored(copied);
+  }
+  return record;
+}
+
+Result<CatalogRecord> Collections::CompletePublish(const std::string& name,
+                                                   const PublishIntent& intent,
+                                                   const CallOptions& options) {
+  Result<CatalogRecord> record = CarryBlocks(name, intent, options);
+  if (!record.ok() || record->generation > intent.generation) return record;
+  if (!record->exists) {
+    // Items may have been loaded under the lease of a record that a drop has since replaced.
+    const Result<SearchResult> first = coordinator_->SearchAndWait(
+        {.prefix = LeadOfWords(name, intent.generation), .limit = 1, .values = true}, options);
+    if (!first.ok()) return first.status();
+    if (!first->page.empty() && IsItemBody(first->page.state(0).value.bytes())) {
+      record->settings = {CollectionType::kItems, HalfLifeOf(first->page.state(0).value.bytes())};
+    }
+  }
+  TRIFECTA_RETURN_IF_ERROR(AfterPartStored(catalog_.Write(
+      {name, {intent.generation, true, record->settings, record->origin}}, options)));
+  return catalog_.Read(name, options);  // a concurrent drop or publish may have won
+}
+
 Status Collections::Publish(const std::string& name, Generation generation,
                             std::optional<uint64_t> expected, const CallOptions& options) {
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   if (record->generation > generation) return StaleGeneration(name);
-  if (!record->exists) {
-    // Items may have been loaded under the lease of a record that a drop has since replaced.
-    const Result<SearchResult> first = coordinator_->SearchAndWait(
-        {.prefix = LeadOfWords(name, generation), .limit = 1, .values = true}, options);
-    if (!first.ok()) return first.status().WithNothingDone();
-    if (!first->page.empty() && IsItemBody(first->page.state(0).value.bytes())) {
-      record->settings = {CollectionType::kItems, HalfLifeOf(first->page.state(0).value.bytes())};
+  Result<PublishIntent> intent =
+      coordinator_->HasUpdates() ? ReadIntent(name, options) : PublishIntent();
+  if (!intent.ok()) return intent.status().WithNothingDone();
+  if (intent->generation != generation) {
+    if (expected && record->generation < generation) {
+      TRIFECTA_RETURN_IF_ERROR(CheckCount(LeadOfWords(name, generation),
+                                          LeadOfWords(name, record->generation), *expected,
+                                          options));
     }
+    const replication::ViewPtr view = runtime_->view();
+    const bool is_skewed = view->stamper != view->self && !view->IsSole();
+    intent = PublishIntent{generation, std::max(is_skewed ? 0 : runtime_->WallMilliseconds(),
+                                                Version{view->ring->horizon}.milliseconds() + 1)};
   }
-  if (record->generation < generation) {
-    BlockList blocks(coordinator_, LeadOfWords(name, generation), options);
-    const std::string current = LeadOfWords(name, record->generation);
-    if (expected) {
-      const Result<uint64_t> count = coordinator_->Count(LeadOfWords(name, generation), options);
-      if (!count.ok()) return count.status().WithNothingDone();
-      // An earlier attempt may have hidden some of the words by copying blocks.
-      const Result<uint64_t> hidden = *count < *expected ? blocks.CountCopiesOf(current) : 0;
-      if (!hidden.ok()) return hidden.status().WithNothingDone();
-      if (*count > *expected || *count + *hidden < *expected) {
-        return {StatusCode::kConflict,
-                StrCat("the generation's word count is ", *count, " instead of ", *expected,
-                       "; nothing was published")};
-      }
-    }
-    TRIFECTA_RETURN_IF_ERROR(blocks.CopyFrom(current));
+  record = CompletePublish(name, *intent, options);
+  if (record.ok()) return record->generation == generation ? Status::Ok() : StaleGeneration(name);
+  return record.status().nothing_done() ? AfterPartStored(record.status()) : record.status();
+}
+
+Status Collections::SetBlocked(const CollectionRef& collection, Scope scope, bool blocked,
+                               WordList list, const CallOptions& options,
+                               std::vector<Written>* written) {
+  const auto change = [&](std::vector<Written>* results) {
+    BlockList blocks(coordinator_, scope.lead, options);
+    return blocked ? blocks.Block(list, results) : blocks.Unblock(list, collection.type, results);
+  };
+  TRIFECTA_RETURN_IF_ERROR(change(written));
+  if (scope.name.empty() || !coordinator_->HasUpdates() ||
+      options.consistency == Consistency::kOne) {
+    return Status::Ok();
   }
-  TRIFECTA_RETURN_IF_ERROR(
-      catalog_.Write({name, {generation, true, record->settings, record->origin}}, options));
-  record = catalog_.Read(name, options);  // a concurrent drop or publish may have won
-  if (!record.ok()) return AfterPartStored(record.status());
-  return record->generation == generation ? Status::Ok() : StaleGeneration(name);
+  CallOptions quorum = options;
+  quorum.consistency = Consistency::kQuorum;
+  const auto write = [&](std::span<const Entry> flags) {
+    return runtime_->WriteEntries(flags, options.DeadlineMillis());
+  };
+  std::vector<std::string> keys(list.words.begin(), list.words.end());
+  std::vector<std::string_view> views;
+  while (true) {
+    const Result<PublishIntent> intent = ReadIntent(scope.name, quorum);
+    if (!intent.ok()) return AfterPartStored(intent.status());
+    if (intent->generation <= scope.generation) return Status::Ok();
+    const Result<CatalogRecord> record = CompletePublish(scope.name, *intent, quorum);
+    if (!record.ok()) return AfterPartStored(record.status());
+    if (!record->exists || record->settings != scope.settings) return Status::Ok();  // dropped
+    Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record});
+    if (!next.ok()) return AfterPartStored(next.status());
+    scope = std::move(*next);
+    for (std::string& key : keys) key = scope.KeyOf(TextOf(key));
+    views.assign(keys.begin(), keys.end());
+    list.words = views;
+    // The nodes that copy may disagree about these words. Making the copy here keeps a late one
+    // from superseding the change.
+    Status status =
+        BlockList(coordinator_, scope.lead, quorum).BlockAt(intent->version(), {views}, write);
+    if (std::vector<Written> again; status.ok()) status = change(&again);
+    if (!status.ok()) return AfterPartStored(status);
+  }
 }
 
 }  // namespace trifecta::daemon

@@ -24,6 +24,8 @@ using replication::CollectionSettings;
 using replication::CollectionType;
 using replication::Option;
 
+struct PublishIntent;
+
 // Values for some of the options other than kSynonyms.
 using OptionValues = std::map<Option, uint8_t>;
 
@@ -144,11 +146,24 @@ class Collections {
   // words. See AfterLeases.
   Status Publish(const std::string& name, Generation generation, std::optional<uint64_t> expected,
                  const CallOptions& options);
+  // Blocks or unblocks keys of `scope`, which `collection` resolved to. If a publish has begun to
+  // replace it, completes that publish and repeats the change in the new generation.
+  Status SetBlocked(const CollectionRef& collection, Scope scope, bool blocked, WordList list,
+                    const CallOptions& options, std::vector<Written>* written);
 
  private:
   struct PendingSearch;
   void SearchScope(const std::shared_ptr<PendingSearch>& search, const Scope& scope);
   void ResolveSearch(const std::shared_ptr<PendingSearch>& search);
+  Result<PublishIntent> ReadIntent(const std::string& name, const CallOptions& options);
+  Status CheckCount(const std::string& lead, const std::string& current_lead, uint64_t expected,
+                    const CallOptions& options);
+  // Any number of nodes may run these at once. Both return the latest record, which may be of a
+  // later generation.
+  Result<CatalogRecord> CarryBlocks(const std::string& name, PublishIntent intent,
+                                    const CallOptions& options);
+  Result<CatalogRecord> CompletePublish(const std::string& name, const PublishIntent& intent,
+                                        const CallOptions& options);
   Status CheckHasOptions() const;
   Result<CatalogRecord> ReadForChange(const std::string& name, const CallOptions& options);
   Status ReadOptions(std::span<replication::NamedRecord> records, const CallOptions& options);

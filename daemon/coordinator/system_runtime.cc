@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "daemon/replication/catalog_leases.h"
+#include "daemon/replication/write_operation.h"
 
 namespace trifecta::daemon {
 
@@ -55,6 +56,15 @@ Status SystemRuntime::WriteRecords(std::span<const replication::NamedRecord> rec
                                    Millis deadline) {
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->WriteRecords(records);
   return replication::WriteRecords(records, deadline, parts_.stamper, RunOn(parts_.runner));
+}
+
+Status SystemRuntime::WriteEntries(std::span<const Entry> entries, Millis deadline) {
+  for (const Entry& entry : entries) parts_.stamper->Observe(entry.version);
+  const auto write = std::make_shared<replication::WriteOperation>(
+      entries, std::vector<replication::GroupHolder>(), Consistency::kQuorum, deadline,
+      parts_.stamper);
+  TRIFECTA_RETURN_IF_ERROR(RunOn(parts_.runner)(write));
+  return write->status();
 }
 
 }  // namespace trifecta::daemon

@@ -27,6 +27,7 @@ class SystemRuntime final : public CatalogRuntime {
       Reader read, std::span<const std::string_view> names, replication::Millis deadline) override;
   Status WriteRecords(std::span<const replication::NamedRecord> records,
                       replication::Millis deadline) override;
+  Status WriteEntries(std::span<const Entry> entries, replication::Millis deadline) override;
 
  private:
   const CoordinatorParts parts_;

@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/coordinator/publish_intent.h"
 #include "daemon/replication/catalog.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
@@ -51,6 +52,7 @@ void DecodeCatalog(std::string_view bytes) {
   if (const auto record = DecodeRecord(state); record.ok()) {
     Expect(EncodeRecord(*record).value.bytes() == bytes);
   }
+  (void)trifecta::daemon::PublishIntent::Decode(state);
   (void)DecodeRecord(std::vector{trifecta::Lookup(), state});
   if (const auto synonyms = DecodeChunks({&state, 1}); synonyms.ok()) {
     std::string again;

@@ -183,24 +183,37 @@ void SimCollections::Sweep() {
   }
 }
 
-// What a publish needs to copy blocks -------------------------------------------------------------
+// What BlockList needs ----------------------------------------------------------------------------
 
 Status SimCollections::WriteAndWait(daemon::WriteKind kind, const daemon::WordList& list,
-                                    const CallOptions& options, std::vector<daemon::Written>*) {
-  const bool blocks =
-      kind == daemon::WriteKind::kBlock || kind == daemon::WriteKind::kBlockAndRemember;
+                                    const CallOptions& options,
+                                    std::vector<daemon::Written>* written) {
+  using enum daemon::WriteKind;
+  written->resize(list.words.size());
+  if (kind != kBlockAndRemember && kind != kUnblockWord) {
+    return Await(std::make_shared<replication::WriteOperation>(
+        list.words, kind != kAdd, options.consistency, options.DeadlineMillis(), node_.stamper(),
+        list.weights, list.values, kind == kBlock));
+  }
+  replication::UpdateRequest request{
+      kind == kUnblockWord ? UpdateKind::kUnblockWord : UpdateKind::kBlock, {}, false};
+  for (size_t i = 0; i < list.words.size(); ++i) {
+    request.updates.push_back({list.words[i], list.weight(i), list.value(i)});
+  }
+  return updater_.Apply(request, options.DeadlineMillis()).status();
+}
+
+Status SimCollections::WriteEntries(std::span<const Entry> entries, Millis deadline) {
   const auto write = std::make_shared<replication::WriteOperation>(
-      list.words, kind != daemon::WriteKind::kAdd, options.consistency, options.DeadlineMillis(),
-      node_.stamper(), list.weights, list.values, blocks);
-  if (!blocks) return Await(write);
+      entries, std::vector<replication::GroupHolder>(), Consistency::kQuorum, deadline,
+      node_.stamper());
+  if (context_.request == nullptr || !entries.front().blocked) return Await(write);
   CollectionRequest& copy = context_.history->requests.emplace_back(*context_.request);
   copy.verb = Verb::kBlock;
   copy.generation = copy.hidden;
   copy.outcome = Outcome::kUnknown;
-  for (const std::string_view key : list.words) copy.words.emplace_back(TextOf(key));
-  TRIFECTA_RETURN_IF_ERROR(
-      HasUpdates() ? Update(UpdateKind::kBlock, &copy, std::string(LeadOf(list.words[0])))
-                   : Await(write));
+  for (const Entry& entry : entries) copy.words.emplace_back(TextOf(entry.word));
+  TRIFECTA_RETURN_IF_ERROR(Await(write));
   copy.outcome = Outcome::kOk;
   copy.end = ++context_.history->events;
   copy.ended_at = now();

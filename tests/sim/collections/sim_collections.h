@@ -39,6 +39,9 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   void Call(std::function<Status(daemon::Collections&)> call,
             std::function<void(const Status&)> done);
 
+  // For use within Call.
+  daemon::KeySpace& keys() { return *this; }
+
   // Serves updates that another node has forwarded.
   void Lead(std::string request, Millis deadline, SimCalls::Reply reply);
 
@@ -70,9 +73,10 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   Result<std::vector<replication::CatalogRecord>> ReadRecords(
       Reader read, std::span<const std::string_view> names, Millis deadline) override;
   Status WriteRecords(std::span<const replication::NamedRecord> records, Millis deadline) override;
+  Status WriteEntries(std::span<const Entry> entries, Millis deadline) override;
   void Search(storage::SearchPlan plan, const CallOptions& options, daemon::OnFound done) override;
   Status WriteAndWait(daemon::WriteKind kind, const daemon::WordList& list,
-                      const CallOptions& options, std::vector<daemon::Written>*) override;
+                      const CallOptions& options, std::vector<daemon::Written>* written) override;
   Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
                                      const CallOptions& options) override;
   Result<daemon::SearchResult> SearchAndWait(storage::SearchPlan plan,
