@@ -103,9 +103,7 @@ class Backup {
         const Result<BackupCollection> collection = WithSynonyms(listed);
         if (!collection.ok() && !IsCollectionGone(context_.client().problem()))
           return collection.status();
-        if (!collection.ok() || collection->format() == head_.format) continue;
-        head_.format = collection->format();
-        return Status::Ok();
+        if (collection.ok()) head_.format = std::max(head_.format, collection->format());
       }
       after = page->next;
     } while (!after.empty());
@@ -116,8 +114,15 @@ class Backup {
     Result<net::SynonymGroups> synonyms = net::SynonymGroups();
     if (has_synonyms_ && info.has_items()) synonyms = context_.client().Synonyms(info.name);
     if (!synonyms.ok()) return synonyms.status();
-    return BackupCollection{info.name,    info.type,   info.half_life,
-                            info.ranking, info.clicks, std::move(*synonyms)};
+    // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
+    const bool is_raw = has_synonyms_ && !info.half_life.empty();
+    return BackupCollection{info.name,
+                            info.type,
+                            info.half_life,
+                            info.ranking,
+                            info.clicks,
+                            std::move(*synonyms),
+                            is_raw ? SystemClock()->WallMilliseconds() : 0};
   }
 
   int Attempt() {
@@ -241,7 +246,8 @@ class Backup {
       return WriteEntry(writer, entry);
     };
     if (info.type == "words" || info.has_items()) {
-      TRIFECTA_RETURN_IF_ERROR(ExportCollection(&context_.client(), info.name, write));
+      TRIFECTA_RETURN_IF_ERROR(
+          ExportCollection(&context_.client(), info.name, write, collection->raw_weights_at != 0));
     } else if (info.count > 0) {
       return taken_ = {StatusCode::kInternal,
                        StrCat("collection '", info.name, "' has entries of type ", info.type,

@@ -91,14 +91,17 @@ std::string SummaryJson(const storage::CheckSummary& summary, net::JsonWriter* f
   return json.EndArray().EndObject().Take() + "\n";
 }
 
+std::string CountedNoun(uint64_t count, std::string_view noun) {
+  return StrCat(Thousands(count), " ", noun, count == 1 ? "" : "s");
+}
+
 std::string SummaryText(const storage::CheckSummary& summary) {
   uint64_t items = 0;
   for (const storage::CollectionSummary& collection : summary.collections) {
     if (collection.has_items) items += collection.words;
   }
-  return StrCat(Thousands(summary.words - items),
-                summary.words - items == 1 ? " word, " : " words, ",
-                items > 0 ? Thousands(items) + " items, " : "", Thousands(summary.tombstones),
+  return StrCat(CountedNoun(summary.words - items, "word"), ", ",
+                items > 0 ? CountedNoun(items, "item") + ", " : "", Thousands(summary.tombstones),
                 " deleted, in ", summary.files, summary.files == 1 ? " file" : " files", " of ",
                 Bytes(summary.bytes), ": ",
                 summary.faults == 0   ? "no fault"
@@ -114,12 +117,10 @@ std::vector<std::string> CollectionLines(const storage::CheckSummary& summary) {
     if (plain && summary.collections.size() == 1) break;
     std::string line =
         collection.name.empty() ? "default collection" : "collection " + collection.name;
-    const auto counted = [](uint64_t count, std::string_view noun) {
-      return StrCat(Thousands(count), " ", noun, count == 1 ? "" : "s");
-    };
     if (collection.has_items) line += " (type items)";
-    line += StrCat(": ", counted(collection.words, collection.has_items ? "item" : "word"), ", ",
-                   counted(collection.values, "value"), ", ", counted(collection.blocks, "block"));
+    line += StrCat(": ", CountedNoun(collection.words, collection.has_items ? "item" : "word"),
+                   ", ", CountedNoun(collection.values, "value"), ", ",
+                   CountedNoun(collection.blocks, "block"));
     if (collection.reclaimable != 0)
       line += StrCat(", ", Thousands(collection.reclaimable), " reclaimable entries");
     if (collection.unpublished != 0)

@@ -1,9 +1,13 @@
 #include "cmd/backup/backup_format.h"
 
+#include <algorithm>
 #include <ctime>
 
 #include "net/entry_json.h"
+#include "net/half_life.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/decay.h"
+#include "storage/base/entry.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 
@@ -11,7 +15,7 @@ namespace trifecta::cmd {
 namespace {
 
 constexpr std::string_view kVersionKey = "trifecta_backup";
-constexpr uint64_t kFormatMax = 3;
+constexpr uint64_t kFormatMax = 4;
 
 // What stands around the eight digits of the checksum, which covers everything before them.
 constexpr std::string_view kBeforeCrc = R"(,"crc32c":")", kBehindCrc = R"("})";
@@ -25,6 +29,7 @@ std::string SettingsObject(const BackupCollection& collection, uint64_t members)
   net::JsonWriter json;
   collection.info().WriteSettings(json.BeginObject().Key("collection").String(collection.name));
   if (members > 0) json.Key("synonyms").Number(members);
+  if (collection.raw_weights_at != 0) json.Key("raw_weights_at").Number(collection.raw_weights_at);
   return json.EndObject().Take();
 }
 
@@ -35,6 +40,13 @@ std::string SynonymObject(std::string_view member, uint64_t group) {
 }
 
 }  // namespace
+
+uint64_t BackupCollection::WeightAt(uint64_t weight, uint64_t now) const {
+  if (raw_weights_at == 0 || weight == 0) return weight;
+  const Decay decay(net::ParseHalfLife(half_life).value_or(0));
+  const uint64_t then = decay.WeightOf(1, raw_weights_at);
+  return std::clamp(weight + decay.WeightOf(1, now), then + 1, then + kWeightMax) - then;
+}
 
 std::string HeadLine(const BackupHead& head) {
   net::JsonWriter json;
@@ -93,6 +105,8 @@ Result<BackupCollection> ParseCollectionLine(std::string_view line, uint64_t* me
       std::string((*json)["collection"].string()), std::string((*json)["type"].string()),
       std::string((*json)["half_life"].string()), (*json)["ranking"].is_null() ? "" : "relevance",
       (*json)["clicks"].boolean()};
+  collection.raw_weights_at = (*json)["raw_weights_at"].number();
+  if (collection.raw_weights_at != 0 && !net::ParseHalfLife(collection.half_life)) return corrupt;
   *members = (*json)["synonyms"].number();
   const bool has_settings =
       collection.type == "words"

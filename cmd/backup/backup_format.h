@@ -26,11 +26,20 @@ struct BackupCollection {
   std::string ranking{};    // empty: the default
   bool clicks = false;
   net::SynonymGroups synonyms{};
+  // If not 0, the weights are those of Decay, and were read at this time, in milliseconds since
+  // 1970.
+  uint64_t raw_weights_at = 0;
 
   bool has_items() const { return type == "items"; }
   net::CollectionInfo info() const { return {name, type, half_life, 0, ranking, clicks}; }
+  bool has_options() const { return !ranking.empty() || clicks || !synonyms.empty(); }
   // The lowest format that holds it.
-  uint64_t format() const { return ranking.empty() && !clicks && synonyms.empty() ? 2 : 3; }
+  uint64_t format() const {
+    if (raw_weights_at != 0) return 4;
+    return has_options() ? 3 : 2;
+  }
+  // The weight that counts as much at `now` as `weight` did when it was read.
+  uint64_t WeightAt(uint64_t weight, uint64_t now) const;
 };
 
 // Precedes the blocks of a collection.

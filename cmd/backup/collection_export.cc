@@ -14,7 +14,8 @@ net::WordObject EntryOfItem(const net::ExportedEntry& exported) {
 }  // namespace
 
 Status ExportCollection(net::Client* client, const std::string& name,
-                        const std::function<Status(const net::WordObject& entry)>& sink) {
+                        const std::function<Status(const net::WordObject& entry)>& sink,
+                        bool raw_weights) {
   // The blocks are read before and after the words. With either read alone, a word that is blocked
   // or unblocked in between would be in neither list.
   std::map<std::string, net::WordObject> blocks;
@@ -27,9 +28,11 @@ Status ExportCollection(net::Client* client, const std::string& name,
   const auto pass = [&sink](const net::ExportedEntry& entry) {
     return entry.item ? sink(EntryOfItem(entry)) : sink(entry);
   };
-  client->Use({name});
+  client->Use({.collection = name, .raw_weights = raw_weights});
   TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, keep, true));
-  client->Use({name, client->exported_generation()});
+  client->Use({.collection = name,
+               .generation = client->exported_generation(),
+               .raw_weights = raw_weights});
   TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, pass));
   const Status again = client->ExportAll("", true, keep, true);
   if (!again.ok() && !IsCollectionGone(client->problem())) return again;

@@ -15,7 +15,8 @@ namespace trifecta::cmd {
 // collection. Changes the client's scope, and keeps the blocks in memory. An item comes as in a
 // backup: see ItemField.
 Status ExportCollection(net::Client* client, const std::string& name,
-                        const std::function<Status(const net::WordObject& entry)>& sink);
+                        const std::function<Status(const net::WordObject& entry)>& sink,
+                        bool raw_weights = false);
 
 // Whether a read failed because its collection was dropped or replaced.
 bool IsCollectionGone(const net::Problem& problem);

@@ -613,8 +613,8 @@ std::span<const CommandSpec> Commands() { return kCommands; }
 
 bool TakesCollection(const CommandSpec& command) {
   constexpr std::string_view kNames[] = {
-      "add",  "increment", "del",    "get",     "block", "unblock", "search",   "count",
-      "load", "dump",      "backup", "restore", "key",   "check",   "synonyms", "update"};
+      "add",  "increment", "del",     "get", "block", "unblock",  "search", "count",         "load",
+      "dump", "backup",    "restore", "key", "check", "synonyms", "update", "cluster owners"};
   return std::ranges::find(kNames, command.name) != std::end(kNames);
 }
 

@@ -15,6 +15,7 @@
 #include "cmd/load/load_summary.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
+#include "storage/base/clock.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -25,14 +26,13 @@ constexpr size_t kRestoreSendersMax = 8;
 // A publish mostly waits for leases to expire.
 constexpr size_t kPublishersMax = 16;
 
-std::string BulkLineOf(const BackupItem& entry) {
+std::string BulkLineOf(const BackupItem& entry, uint64_t weight) {
   const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
   if (!entry.item) {
-    return net::WordJson(
-        {std::string(entry.word), entry.weight, {}, std::string(entry.value), blocked});
+    return net::WordJson({std::string(entry.word), weight, {}, std::string(entry.value), blocked});
   }
-  const auto weight = entry.item->text.empty() ? std::nullopt : std::optional(entry.weight);
-  return net::ItemJson({*entry.item, weight, {}, blocked});
+  return net::ItemJson(
+      {*entry.item, entry.item->text.empty() ? std::nullopt : std::optional(weight), {}, blocked});
 }
 
 class RestoreJob {
@@ -187,7 +187,9 @@ class RestoreJob {
     if (!IsSelected(collection_)) return true;
     if (!CreateIfItems()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
-    const std::string line = has_sections_ ? BulkLineOf(item) : std::string(item.line.text);
+    const std::string line = has_sections_
+                                 ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_))
+                                 : std::string(item.line.text);
     const bool full = batch_->words + batch_->kept >= options_.batch_lines ||
                       batch_->body.size() + line.size() + 1 >= net::kBulkBatchBytes;
     if (full && !BeginGeneration()) return false;
@@ -216,14 +218,15 @@ class RestoreJob {
   bool BeginCollection(const BackupCollection& collection) {
     begun_ = true;
     collection_ = collection;
-    scope_ = {collection.name, "", collection.has_items()};
+    scope_ = {collection.name, "", collection.has_items(), collection.raw_weights_at != 0};
+    begun_at_ = SystemClock()->WallMilliseconds();
     written_ = false;
     if (!IsSelected(collection)) return true;
     if (!checked_ && !CheckTarget(collection)) return false;
     if (!collection.name.empty()) ++collections_;
     client_.Use(scope_);
     const bool exists = collection.name.empty() || existing_.contains(collection.name);
-    if (collection.format() > 2) {
+    if (collection.has_options()) {
       configured_.push_back(collection);
       if (merge_ || !exists)
         configured_.back() = {.name = collection.name, .synonyms = collection.synonyms};
@@ -366,6 +369,7 @@ class RestoreJob {
 
   // The collection that is being read.
   bool begun_ = false;
+  uint64_t begun_at_ = 0;  // milliseconds since 1970
   BackupCollection collection_;
   net::Scope scope_;
   bool written_ = false;                       // a batch of it was submitted

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/protocol2/insert_fence.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"
 
@@ -32,6 +33,31 @@ std::vector<std::string> AddressesIn(const ClusterSnapshot& cluster, std::string
   return addresses;
 }
 
+// Under protocol 2, a conditional insert needs the first replica of its partition.
+bool LacksInserter(const ClusterSnapshot& cluster) {
+  return cluster.ring->protocol == net::kCollectionsProtocol &&
+         std::ranges::any_of(cluster.ring->partitions, [&](const net::Partition& partition) {
+           const NodeSnapshot* node = cluster.Find(replication::InserterOf(partition));
+           return node != nullptr && (!node->answers() || (node->status && !node->status->writes));
+         });
+}
+
+std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& health) {
+  // An update needs both quorums, and one of them is the majority that a takeover needs.
+  if (!health.reads) {
+    return health.writes ? "some words cannot be read, incremented or updated"
+                         : "some words can be neither read nor written";
+  }
+  if (!health.writes) {
+    return health.partitions_without_writes < cluster.ring->partitions.size()
+               ? "reads work, some writes are refused"
+               : "reads work, writes are refused";
+  }
+  return LacksInserter(cluster)
+             ? "reads work, some conditional inserts are refused, other writes work"
+             : "every word can be read and written";
+}
+
 std::string StateSentence(const ClusterSnapshot& cluster, const ClusterHealth& health) {
   if (health.healthy) return "healthy: every word can be read and written";
   std::string text = "degraded";
@@ -43,10 +69,7 @@ std::string StateSentence(const ClusterSnapshot& cluster, const ClusterHealth& h
     text += StrCat(std::exchange(separator, ", "), count, " of ", cluster.nodes.size(), " nodes ",
                    state);
   }
-  if (health.reads && health.writes) return text + "; every word can be read and written";
-  if (health.reads) return text + "; reads work, writes are refused";
-  return text + (health.writes ? "; some words cannot be read"
-                               : "; some words can be neither read nor written");
+  return StrCat(text, "; ", WhatWorks(cluster, health));
 }
 
 // The addresses where trifectad is to be started. Before anybody gives up a machine for words that

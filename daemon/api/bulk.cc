@@ -29,6 +29,7 @@ struct BulkCall {
   bool stop_on_error = false;
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
+  bool raw_weights = false;  // they are already in the unit of Decay
 };
 
 std::string_view CodeOf(const Status& reason) {
@@ -48,13 +49,15 @@ Result<BulkCall> ParseCall(const Request& request) {
   if (!existing.ok()) return existing.status();
   const Result<size_t> on_error = ChoiceParameter(request, "on_error", {"skip", "stop"});
   if (!on_error.ok()) return on_error.status();
+  const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
+  if (!raw.ok()) return raw.status();
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
   constexpr WriteKind kOperations[] = {WriteKind::kAdd, WriteKind::kDelete, WriteKind::kIncrement,
                                        WriteKind::kPatch};
   const bool known_only = *existing == 1 && kOperations[*operation] == WriteKind::kIncrement;
   return BulkCall{known_only ? WriteKind::kIncrementExisting : kOperations[*operation],
-                  *on_error == 1, *options, *collection};
+                  *on_error == 1, *options, *collection, *raw == 1};
 }
 
 // What an NDJSON line makes of a collection that does not exist; nothing if it is of neither type.
@@ -214,7 +217,8 @@ class Bulk {
     batch_.blocked = record_.blocked;
     batch_.creates = Creates();
     const uint32_t half_life = settings_ ? settings_->half_life_seconds : 0;
-    batch_.Add(reader_.word(), EncodedWeight(record_, call_.operation, half_life),
+    batch_.Add(reader_.word(),
+               EncodedWeight(record_, call_.operation, call_.raw_weights ? 0 : half_life),
                AddsMissing() || Patches() ? EncodedValue(record_, half_life) : Value());
     if (Patches()) TakePatch();
   }
@@ -383,7 +387,7 @@ std::vector<ApiRoute> BulkRoutes() {
   ApiRoute bulk{"POST",
                 "/api/v1/bulk",
                 RunBulk,
-                {"op", "on_error", "existing", "consistency"},
+                {"op", "on_error", "existing", "raw_weights", "consistency"},
                 net::Lane::kStream,
                 true};
   bulk.problem_of = TypeProblem;

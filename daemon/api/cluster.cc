@@ -4,6 +4,7 @@
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/admin/cluster_verdict.h"
+#include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/json.h"
@@ -56,16 +57,32 @@ void WriteNodes(const ClusterSnapshot& cluster, JsonWriter* json) {
   json->EndObject();
 }
 
+// The words and items of named collections. Counting them exactly takes a request each. If they are
+// too many for that, the result includes block indexes and generations that are not current.
+Result<uint64_t> CountNamed(Coordinator* coordinator, const CallOptions& options) {
+  constexpr size_t kCollectionsMax = 256;
+  if (!coordinator->CheckHasCollections().ok()) return 0;
+  Result<uint64_t> entries = coordinator->Count(kCollectionsLead, options);
+  if (!entries.ok() || *entries == 0) return entries;
+  const auto listed = coordinator->collections().List("", "", kCollectionsMax + 1, options);
+  if (!listed.ok() || listed->size() > kCollectionsMax) return entries;
+  uint64_t words = 0;
+  for (const auto& [name, record] : *listed) {
+    const Result<uint64_t> count =
+        coordinator->Count(LeadOfWords(name, record.generation), options);
+    if (!count.ok()) return entries;
+    words += *count;
+  }
+  return words;
+}
+
 // The number by one replica of each partition, which may lack the last few writes: to compare
 // replicas would read every partition that is written to, and people look at this all the time.
 // Null where some partitions have no replica up.
 void WriteCount(const ApiContext& context, const Request& request, JsonWriter* json) {
   const CallOptions options = CallOptionsOf(request, Consistency::kOne).ForPart(kSnapshotTime);
   const Result<uint64_t> count = context.coordinator->Count("", options);
-  // Includes block lists, and dropped generations until they are purged.
-  const Result<uint64_t> named = context.coordinator->CheckHasCollections().ok()
-                                     ? context.coordinator->Count(kCollectionsLead, options)
-                                     : 0;
+  const Result<uint64_t> named = CountNamed(context.coordinator, options);
   json->Key("words");
   count.ok() && named.ok() ? json->Number(*count + *named) : json->Null();
 }
@@ -258,10 +275,16 @@ void Owners(const ApiContext& context, const Request& request, Response& respons
                    : net::ResponseFor(prefix.status());
     return;
   }
+  const Result<CollectionRef> collection = CollectionOf(request);
+  const Result<CallOptions> options = CallOptionsOf(request);
+  if (Refuses(&response, collection.status(), options.status())) return;
+  const Result<Scope> scope =
+      context.coordinator->collections().ResolveAndWait(*collection, Access::kInspect, *options);
+  if (Refuses(&response, scope.status())) return;
   const net::RingPtr ring = context.members->LocalSnapshot().ring;
   // A word has one partition; what begins with it may go on in others.
   std::vector<net::NodeNumber> owners;
-  for (const uint32_t partition : ring->Within(RangeOfSearch(*prefix))) {
+  for (const uint32_t partition : ring->Within(RangeOfSearch(scope->KeyOf(*prefix)))) {
     for (const net::NodeNumber owner : net::PreferenceList(ring->partitions[partition])) {
       if (!net::Contains(owners, owner)) owners.push_back(owner);
     }
@@ -290,7 +313,8 @@ std::vector<ApiRoute> ClusterRoutes() {
           {"GET", "/api/v1/ring", Ring, {}},
           {"GET", "/nodes", Nodes, {}},
           {"GET", "/nodes/*/ranges", Ranges, {}},
-          {"GET", "/search/nodes", Owners, {"q"}}};
+          {"GET", "/search/nodes", Owners, {"q"}},
+          {"GET", "/api/v1/collections/*/nodes", Owners, {"q", "generation", "consistency"}}};
 }
 
 }  // namespace trifecta::daemon

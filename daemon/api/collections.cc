@@ -1,6 +1,5 @@
 // Named collections as a whole: create, show, configure, list, drop, and replace by generations.
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <initializer_list>
 #include <string>
@@ -8,6 +7,7 @@
 
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
+#include "net/half_life.h"
 #include "net/json.h"
 #include "net/synonyms_json.h"
 #include "storage/base/text.h"
@@ -20,28 +20,8 @@ using net::JsonWriter;
 using net::Request;
 using net::Response;
 
-// Longest first.
-constexpr std::array<std::pair<char, uint32_t>, 4> kHalfLifeUnits = {
-    {{'d', 86'400}, {'h', 3'600}, {'m', 60}, {'s', 1}}};
-
 Status InvalidSettings(std::string_view cause) {
   return {StatusCode::kInvalidCollection, StrCat("invalid collection settings: ", cause)};
-}
-
-Result<uint32_t> ParseHalfLife(std::string_view text) {
-  constexpr uint64_t kSecondsMax = uint64_t{3'650} * 86'400;
-  for (const auto& [unit, seconds] : kHalfLifeUnits) {
-    if (!text.ends_with(unit)) continue;
-    const uint64_t count = ParseDecimal<uint32_t>(text.substr(0, text.size() - 1)).value_or(0);
-    if (count > 0 && count * seconds <= kSecondsMax) return static_cast<uint32_t>(count * seconds);
-  }
-  return InvalidSettings(R"(half_life must be a duration from 1s to 3650d, such as "12h" or "7d")");
-}
-
-std::string HalfLifeText(uint32_t seconds) {
-  const auto* unit = std::ranges::find_if(
-      kHalfLifeUnits, [seconds](auto one) { return seconds % one.second == 0; });
-  return StrCat(seconds / unit->second, unit->first);
 }
 
 Result<CollectionSettings> SettingsOf(const JsonValue& body) {
@@ -53,8 +33,11 @@ Result<CollectionSettings> SettingsOf(const JsonValue& body) {
     return InvalidSettings(R"(type must be "words" or "items")");
   }
   if (body["half_life"].is_null()) return settings;
-  const Result<uint32_t> half_life = ParseHalfLife(body["half_life"].string());
-  if (!half_life.ok()) return half_life.status();
+  const std::optional<uint32_t> half_life = net::ParseHalfLife(body["half_life"].string());
+  if (!half_life) {
+    return InvalidSettings(
+        R"(half_life must be a duration from 1s to 3650d, such as "12h" or "7d")");
+  }
   if (settings.type != CollectionType::kItems) {
     return InvalidSettings(R"(half_life requires "type":"items")");
   }
@@ -87,7 +70,7 @@ JsonWriter& BeginCollection(std::string_view name, const CollectionSettings& set
                             bool relevance, bool clicks, JsonWriter& json) {
   json.BeginObject().Key("name").String(name).Key("type").String(NameOf(settings.type));
   if (settings.half_life_seconds != 0) {
-    json.Key("half_life").String(HalfLifeText(settings.half_life_seconds));
+    json.Key("half_life").String(net::HalfLifeText(settings.half_life_seconds));
   }
   if (relevance) json.Key("ranking").String("relevance");
   if (clicks) json.Key("clicks").Bool(true);

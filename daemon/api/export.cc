@@ -68,11 +68,13 @@ class Export {
  public:
   // `blocked` lists the blocks instead of the words.
   Export(const ApiContext& context, Scope scope, std::string_view prefix, std::string_view after,
-         bool weights, bool blocked, const CallOptions& options, ExportFormat format)
+         bool weights, bool raw_weights, bool blocked, const CallOptions& options,
+         ExportFormat format)
       : context_(context),
         scope_(std::move(scope)),
         prefix_(prefix),
         weights_(weights),
+        raw_weights_(raw_weights),
         blocked_(blocked),
         options_(options),
         format_(format),
@@ -135,7 +137,8 @@ class Export {
     } else if (blocked_ && entry.value.empty()) {
       net::AppendJsonString(&to->append(R"("id":)"), name);
     } else {
-      net::AppendItemMembers(to, ItemView(name, entry.value.bytes()), CurrentWeight(entry, now));
+      net::AppendItemMembers(to, ItemView(name, entry.value.bytes()),
+                             raw_weights_ ? entry.weight : CurrentWeight(entry, now));
     }
   }
 
@@ -155,7 +158,7 @@ class Export {
   const ApiContext& context_;
   Scope scope_;
   const std::string prefix_;
-  const bool weights_, blocked_;
+  const bool weights_, raw_weights_, blocked_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
   std::string after_;
@@ -168,10 +171,11 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<std::string_view> after = PrefixParameter(request, "after");
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
+  const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
   const Result<size_t> blocked = ChoiceParameter(request, "blocked", {"false", "true"});
   const Result<CollectionRef> collection = CollectionOf(request);
   if (Refuses(&response, collection.status(), prefix.status(), after.status(), weights.status(),
-              blocked.status(), options.status())) {
+              raw.status(), blocked.status(), options.status())) {
     return;
   }
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
@@ -192,7 +196,7 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const std::string generation =
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
   auto words = std::make_shared<Export>(context, std::move(*scope), *prefix, *after, *weights == 1,
-                                        *blocked == 1, *options, *format);
+                                        *raw == 1, *blocked == 1, *options, *format);
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
   if (const Status read = words->ReadPage(); !read.ok()) {
     response = net::ResponseFor(read);
@@ -212,7 +216,7 @@ std::vector<ApiRoute> ExportRoutes() {
   const ApiRoute route{"GET",
                        "/api/v1/export",
                        RunExport,
-                       {"q", "after", "weights", "blocked", "consistency"},
+                       {"q", "after", "weights", "raw_weights", "blocked", "consistency"},
                        net::Lane::kStream};
   return {route, InCollection(route, "/api/v1/collections/*/export")};
 }

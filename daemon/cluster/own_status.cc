@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "daemon/replication/range_reader.h"
 #include "storage/base/file_system.h"
 #include "storage/base/text.h"
 
@@ -26,7 +27,7 @@ std::string ServesWithFullDisk(const std::string& data_dir) {
 }
 
 NodeHealth HealthOf(const storage::StoreStats& stats, const std::string& data_dir) {
-  if (stats.damaged) return {false, true, StrCat("data corruption: ", stats.damage)};
+  if (stats.damaged) return {false, !stats.disk_full, StrCat("data corruption: ", stats.damage)};
   if (stats.index.incomplete) {
     return {false, !stats.disk_full,
             StrCat("some searches of items are refused until the index is rebuilt",
@@ -34,6 +35,30 @@ NodeHealth HealthOf(const storage::StoreStats& stats, const std::string& data_di
   }
   if (stats.disk_full) return {true, false, ServesWithFullDisk(data_dir)};
   return {};
+}
+
+Result<uint64_t> CountStoredWords(const storage::Store& store) {
+  constexpr int kGenerationsMax = 1'000;
+  uint64_t words = 0;
+  const auto add = [&](const WordRange& range) {
+    const Result<uint64_t> count = store.CountWithin(range);
+    if (count.ok()) words += *count;
+    return count.status();
+  };
+  WordRange rest = RangeOfPrefix(kCollectionsLead);
+  storage::Page page;
+  for (int i = 0; i < kGenerationsMax; ++i) {
+    bool end = false;
+    TRIFECTA_RETURN_IF_ERROR(replication::ReadRange(store, rest, 1, &page, &end));
+    const auto key = page.empty() ? std::nullopt : ParseCollectionKey(page.word(0));
+    if (!key) break;
+    const std::string lead = LeadOfWords(key->name, key->generation);  // sorts after its index
+    TRIFECTA_RETURN_IF_ERROR(add(RangeOfPrefix(lead)));
+    rest.low = RangeOfPrefix(lead).end;
+  }
+  TRIFECTA_RETURN_IF_ERROR(add(rest));
+  TRIFECTA_RETURN_IF_ERROR(add(RangeOfSearch("")));
+  return words;
 }
 
 replication::StatusReply OwnStatus(const storage::StoreStats& stats, const std::string& data_dir,

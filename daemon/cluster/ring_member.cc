@@ -151,6 +151,7 @@ net::Millis RingMember::Uptime() const {
 
 replication::StatusReply RingMember::OwnReply() const {
   storage::StoreStats stats = cluster_.store->Stats();
+  if (const auto words = CountStoredWords(*cluster_.store); words.ok()) stats.words = *words;
   stats.disk_full |= node_.protocol->disk_full();
   replication::StatusReply status =
       OwnStatus(stats, cluster_.config->data_dir, TRIFECTA_VERSION, cluster_.started);

@@ -182,10 +182,12 @@ HttpCall Client::MakeCall(
 HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
-  const auto& [collection, generation, items] = options_.scope;
+  const auto& [collection, generation, items, raw_weights] = options_.scope;
   if (collection.empty()) return MakeCall(method, StrCat("/api/v1/", route), query);
   HttpCall call = MakeCall(method, StrCat(kCollectionsPath, "/", collection, "/", route), query);
   if (!generation.empty()) AddParameter(&call, "generation", generation);
+  if (raw_weights && (route == "export" || route == "bulk"))
+    AddParameter(&call, "raw_weights", "true");
   return call;
 }
 

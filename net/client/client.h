@@ -44,6 +44,7 @@ struct Scope {
   // The collection is known to hold items. If not, a call for one entry tries the route for words,
   // and sets this when the node responds that the collection has the other type.
   bool items = false;
+  bool raw_weights = false;  // exports and bulk writes use the stored form of fading weights
 };
 
 struct ClientOptions {

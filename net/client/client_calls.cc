@@ -396,7 +396,10 @@ Result<std::string> Client::Ready(bool* ready) {
 }
 
 Result<std::vector<std::string>> Client::Owners(std::string_view word) {
-  auto reply = Call(MakeCall("GET", "/search/nodes", {{"q", word}}), {});
+  auto reply =
+      Call(options_.scope.collection.empty() ? MakeCall("GET", "/search/nodes", {{"q", word}})
+                                             : MakeScopedCall("GET", "nodes", {{"q", word}}),
+           {});
   if (!reply.ok()) return reply.status();
   auto json = ParseJson(reply->body);
   if (!json.ok()) return NotOurs(json.status());

@@ -5,6 +5,7 @@
 
 #include "net/json.h"
 #include "storage/base/clock.h"
+#include "storage/base/crc32c.h"
 #include "storage/base/decay.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
@@ -281,6 +282,39 @@ TEST_CASE("backup and restore keep items with their settings, weights and blocks
   other.Out({"add", "Changed", "--id", "2"});
   other.Out({"restore", "--merge", "-"}, backup);
   CHECK(other.Out({"search", ""}) == "New York City\nMunich\nChanged\n");
+}
+
+TEST_CASE("backup and restore keep the order of items whose weights have faded to 0") {
+  BackupHead head = kSomeHead;
+  head.format = 4;
+  const BackupCollection trend{
+      .name = "c", .type = "items", .half_life = "1s", .raw_weights_at = 10'000'000};
+  std::string text = HeadLine(head) + CollectionLine(trend);
+  for (uint64_t i = 1; i <= 3; ++i) {
+    StrAppend(&text, i, '\t', Decay(1).WeightOf(i, 1'000), "\t{\"text\":\"q", i, "\"}\n");
+  }
+  text += EndLine({3, "", 0, 1}, Crc32c(text), 4);
+  ItemsNode node(""), other("");
+  node.Ok({"restore", "-"}, text);
+  node.Out({"block", "2"});
+  other.Ok({"restore", "-"}, node.Ok({"backup", "-"}));
+  other.Out({"unblock", "2"});
+  CHECK(other.Out({"search", "q"}) == "q3\nq2\nq1\n");
+  CHECK(Mentions(other.Out({"dump"}), R"("text":"q3","weight":0)"));
+}
+
+TEST_CASE("cluster-status counts only words and items, and cluster owners takes a collection") {
+  ItemsNode node("");
+  node.Out({"load"}, kCityItems);
+  node.Ok({"collection", "set", "c", "ranking", "relevance"});
+  node.Out({"block", "3", "unknown"});
+  node.Ok({"add", "kind", "rude"});
+  node.Ok({"block", "rude"});
+  const auto status = net::ParseJson(node.Ok({"cluster-status", "--json"}));
+  CHECK((*status)["words"].number() == 3);
+  CHECK((*status)["nodes"].array()[0]["words"].number() == 3);
+  CHECK(node.Out({"cluster", "owners", "1"}) == StrCat("1\t127.0.0.1:", node.port(), "\n"));
+  CHECK(Mentions(node.Run({"-C", "none", "cluster", "owners", "1"}).error, "does not exist"));
 }
 
 TEST_CASE("check names the type and count of items, and salvages them with decayed weights") {

@@ -6,10 +6,13 @@
 
 #include <array>
 #include <cstdlib>
+#include <sstream>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "net/half_life.h"
+#include "storage/base/decay.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/tool.h"
 #include "tests/support/catch.h"
@@ -50,11 +53,29 @@ class LiveNode {
     return result;
   }
 
-  // The lines of a backup between its first and its last.
+  // The lines of a backup between its first and its last. Raw weights depend on when they were
+  // written, so they become counts.
   std::string Contents() {
     const std::string text = Unpacked(Ok({"backup", "-"}));
     const size_t begin = text.find('\n') + 1;
-    return text.substr(begin, text.rfind("{\"words\":") - begin);
+    std::istringstream lines(text.substr(begin, text.rfind("{\"words\":") - begin));
+    std::string contents;
+    Decay decay(0);
+    uint64_t read_at = 0;
+    for (std::string line; std::getline(lines, line); contents += line + '\n') {
+      if (const size_t tab = line.find('\t'); tab != std::string::npos) {
+        size_t digits = 0;
+        const uint64_t weight = std::stoull(line.substr(tab + 1), &digits);
+        line.replace(tab + 1, digits, std::to_string(decay.CountOf(weight, read_at)));
+      } else if (line.starts_with(kCollectionLineBegin)) {
+        uint64_t members = 0;
+        const BackupCollection collection = *ParseCollectionLine(line, &members);
+        read_at = collection.raw_weights_at;
+        decay = Decay(read_at == 0 ? 0 : net::ParseHalfLife(collection.half_life).value_or(0));
+        if (read_at != 0) line.replace(line.rfind(','), std::string::npos, "}");
+      }
+    }
+    return contents;
   }
 
  private:

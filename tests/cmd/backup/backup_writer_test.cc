@@ -11,6 +11,14 @@
 namespace trifecta::cmd {
 namespace {
 
+void CheckGoldenBackup(std::string_view name, const std::string& text) {
+  const std::string path = StrCat(TRIFECTA_SOURCE, "/tests/golden/", name);
+  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
+  std::ifstream file(path);
+  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
+  CHECK(RewrittenBackup(text) == text);
+}
+
 // Words that look like something else here: JSON, the last line, a number; and those at the edges.
 const WeightedWords kOddWords = {
     {" ", 1},
@@ -76,11 +84,7 @@ TEST_CASE("a backup of items is the golden file, and is read without loss") {
   const std::string text = SealedBackup(
       StrCat(CollectionLine({"places", "items", "7d"}), "2867714\t1260391\t", ItemField(munich),
              "\n", kBlocksLine, "\nspam\t3\t", ItemField(spam), "\nunknown\t0\n"));
-  const std::string path = std::string(TRIFECTA_SOURCE) + "/tests/golden/backup-2-items";
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
-  std::ifstream file(path);
-  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
-  CHECK(RewrittenBackup(text) == text);
+  CheckGoldenBackup("backup-2-items", text);
 }
 
 TEST_CASE("a backup of format 3 is the golden file, and no cut or changed byte of it passes") {
@@ -90,17 +94,30 @@ TEST_CASE("a backup of format 3 is the golden file, and no cut or changed byte o
                               "relevance", true,    {{"sofa", "couch"}, {"5\"", "fünf Zoll"}}};
   std::string text = HeadLine(head) + CollectionLine(shop) + SynonymLines(shop.synonyms);
   text += EndLine({0, "", 0, 1}, Crc32c(text), 3);
-  const std::string path = std::string(TRIFECTA_SOURCE) + "/tests/golden/backup-3";
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") != nullptr) std::ofstream(path) << text;
-  std::ifstream file(path);
-  CHECK(text == std::string(std::istreambuf_iterator<char>(file), {}));
-  CHECK(RewrittenBackup(text) == text);
+  CheckGoldenBackup("backup-3", text);
   for (size_t i = 0; i + 1 < text.size(); ++i) {
     CHECK_FALSE(ReadPlainBackup(text.substr(0, i)).status.ok());
     CHECK_FALSE(ReadPlainBackup(std::string(text).replace(i, 1, "~")).status.ok());
   }
   CHECK_FALSE(
       ReadPlainBackup(SealedBackup(CollectionLine({"a", "items", "", "relevance"}))).status.ok());
+}
+
+TEST_CASE(
+    "a backup of format 4 is the golden file, and its weights do not fade until the restore") {
+  BackupHead head = kSomeHead;
+  head.format = 4;
+  const BackupCollection trend{
+      .name = "trend", .type = "items", .half_life = "10s", .raw_weights_at = 1'798'043'400'000};
+  std::string text =
+      HeadLine(head) + CollectionLine(trend) + "q\t1798043371000000\t{\"text\":\"q\"}\n";
+  text += EndLine({1, "", 0, 1}, Crc32c(text), 4);
+  CheckGoldenBackup("backup-4", text);
+  CHECK_FALSE(ReadPlainBackup(SealedBackup(CollectionLine(trend))).status.ok());
+  CHECK(trend.WeightAt(9'000, trend.raw_weights_at + 5) == 14'000);
+  CHECK(trend.WeightAt(9'000, trend.raw_weights_at - 5) == 4'000);
+  CHECK(trend.WeightAt(9'000, 0) == 1);
+  CHECK(trend.WeightAt(0, trend.raw_weights_at + 5) == 0);
 }
 
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
@@ -187,8 +204,8 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":4}\n").status.message() ==
-        "text: the backup has format 4, but this version supports only formats 1 to 3; restore it "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":5}\n").status.message() ==
+        "text: the backup has format 5, but this version supports only formats 1 to 4; restore it "
         "with a "
         "newer trifecta");
 }

@@ -180,6 +180,26 @@ TEST_CASE("the verdict names the node whose disk is full where the others take a
   CHECK(VerdictOn(cluster).next_step.starts_with("free space on the disk of 10.0.0.3:8000;"));
 }
 
+TEST_CASE("under protocol 2 the verdict says that conditional inserts need their first replica") {
+  net::Ring ring = RingOf(3, 3);
+  ring.protocol = net::kCollectionsProtocol;
+  ClusterSnapshot cluster = SnapshotOf(ring);
+  for (NodeSnapshot& node : cluster.nodes) node.self = false;
+  const size_t first = ring.partitions[0].owners.front() - 1U;
+  SECTION("it is down") { TakeDown(&cluster, first); }
+  SECTION("its disk is full") { cluster.nodes[first].status->writes = false; }
+  CHECK(VerdictOn(cluster).state.ends_with(
+      "some conditional inserts are refused, other writes work"));
+}
+
+TEST_CASE("the verdict says that full disks stop only the writes of their partitions") {
+  const net::Ring ring = RingOf(6, 3);
+  ClusterSnapshot cluster = SnapshotOf(ring);
+  for (const size_t i : {0U, 1U})
+    cluster.nodes[ring.partitions[0].owners[i] - 1U].status->writes = false;
+  CHECK(VerdictOn(cluster).state == "degraded; reads work, some writes are refused");
+}
+
 TEST_CASE("the verdict says what still works") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(1, 1));
   cluster.nodes[0].status->writes = false;
@@ -189,7 +209,7 @@ TEST_CASE("the verdict says what still works") {
   cluster.nodes[0].status->reads = false;
   CHECK(VerdictOn(cluster).state == "degraded; some words can be neither read nor written");
   cluster.nodes[0].status->writes = true;
-  CHECK(VerdictOn(cluster).state == "degraded; some words cannot be read");
+  CHECK(VerdictOn(cluster).state == "degraded; some words cannot be read, incremented or updated");
   CHECK(VerdictOn(cluster).next_step ==
         "check the node's log; stop the node and run 'trifecta check DIR' there");
 }

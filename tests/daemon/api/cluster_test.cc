@@ -45,6 +45,7 @@ TEST_CASE("Damage and a full disk degrade a node, and say what still works") {
   stats.damage = "base-7 at byte 4096";
   CHECK_FALSE(daemon::HealthOf(stats, "/data").reads);
   CHECK(daemon::HealthOf(stats, "/data").message == "data corruption: base-7 at byte 4096");
+  CHECK_FALSE(daemon::HealthOf(stats, "/data").writes);
 }
 
 TEST_CASE("The list of nodes gives id, host, zone and status of each") {
