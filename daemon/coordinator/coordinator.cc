@@ -81,7 +81,14 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
                 .wall = [this] { return parts_.clock->WallMilliseconds(); },
                 .stamper = parts.stamper,
                 .run = RunOn(parts.runner),
-                .wait = [this](const auto& start) { runtime_.Wait(start); }}),
+                .wait = [this](const auto& start) { runtime_.Wait(start); },
+                .if_alone =
+                    [this](net::Epoch ring, const auto& use) {
+                      const auto alone = parts_.EnterIfAlone();
+                      if (!alone || alone->view()->ring->epoch != ring) return false;
+                      use({parts_.local->store(), parts_.local->promises()});
+                      return true;
+                    }}),
       queue_(std::bind_front(&TaskPool::Post, &write_threads_),
              std::bind_front(&Coordinator::Execute, this)),
       write_threads_("write", kWriteThreadsMax),

@@ -35,6 +35,7 @@ class LocalCoordinator {
   // As replication::WriteRecords.
   Status WriteRecords(std::span<const replication::NamedRecord> records);
 
+  storage::Store* store() { return store_; }
   // Adds to weights in this node's store; the replica uses it too.
   replication::Incrementer* incrementer() { return &incrementer_; }
   const replication::Incrementer* incrementer() const { return &incrementer_; }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <memory_resource>
 #include <unordered_map>
 
 #include "daemon/replication/states_operation.h"
@@ -13,7 +14,8 @@ namespace trifecta::replication {
 
 struct Leader::Round {
   explicit Round(Jobs all) : jobs(all) {
-    std::unordered_map<std::string_view, size_t> known;
+    std::pmr::monotonic_buffer_resource memory;
+    std::pmr::unordered_map<std::string_view, size_t> known(&memory);
     known.reserve(jobs.front()->request->updates.size());
     for (UpdateJob* const job : jobs) {
       deadline = std::max(deadline, job->deadline);
@@ -47,6 +49,7 @@ struct Leader::Round {
       }
     }
     std::vector<Entry> entries;
+    entries.reserve(states.size());
     for (size_t key = 0; key < states.size(); ++key) {
       if (!must_write[key]) continue;
       StampResult(stamp, &entries.emplace_back(keys[finished + key], std::move(states[key])));
@@ -157,13 +160,20 @@ Status Leader::TakeOver(const ViewPtr& view, Round* round) {
 
 Status Leader::Read(std::span<const std::string_view> keys, const Round& round,
                     std::vector<Lookup>* states, std::vector<uint32_t>* unsettled) {
-  const auto read =
-      std::make_shared<StatesOperation>(keys, round.deadline, Consistency::kQuorum, ballot_);
-  if (Status status = runtime_.Await(read); !status.ok()) {
-    return read->met_damage() ? Status(StatusCode::kDataDamaged, status.message()) : status;
+  Status status;
+  const auto read_alone = [&](const SoleReplica& own) {
+    status = own.Read(set_, ballot_, keys, states, unsettled);
+  };
+  if (!runtime_.if_alone(ballot_.epoch, read_alone)) {
+    const auto read =
+        std::make_shared<StatesOperation>(keys, round.deadline, Consistency::kQuorum, ballot_);
+    status = runtime_.Await(read);
+    if (!status.ok())
+      return read->met_damage() ? Status(StatusCode::kDataDamaged, status.message()) : status;
+    *states = read->states();
+    *unsettled = read->unsettled();
   }
-  *states = read->states();
-  *unsettled = read->unsettled();
+  TRIFECTA_RETURN_IF_ERROR(status);
   for (const Lookup& state : *states) {
     highest_read_ = std::max(highest_read_, state.stamp.ballot());
     if (state.stamp <= UpdateStamp::Of(ballot_.number, sequence_)) continue;
@@ -172,15 +182,23 @@ Status Leader::Read(std::span<const std::string_view> keys, const Round& round,
   return Status::Ok();
 }
 
-Status Leader::Write(std::span<const Entry> entries, Round* round) {
+Status Leader::Write(std::span<Entry> entries, Round* round) {
   if (entries.empty()) return Status::Ok();
-  const auto write =
-      std::make_shared<WriteOperation>(entries, ballot_, round->deadline, runtime_.stamper);
   // The ballot stays only after a success: a write that is still on its way must be fenced off.
   const Ballot ballot = std::exchange(ballot_, {});
-  Status status = runtime_.Await(write);
+  Status status;
+  const auto write_alone = [&](const SoleReplica& own) {
+    status = own.Write(set_, ballot, entries);
+  };
+  if (runtime_.if_alone(ballot.epoch, write_alone)) {
+    round->in_doubt |= !status.nothing_done();
+  } else {
+    const auto write =
+        std::make_shared<WriteOperation>(entries, ballot, round->deadline, runtime_.stamper);
+    status = runtime_.Await(write);
+    round->in_doubt |= !write->stored_nothing();
+  }
   if (status.ok()) ballot_ = ballot;
-  round->in_doubt |= !write->stored_nothing();
   return status;
 }
 

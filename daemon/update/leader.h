@@ -48,7 +48,7 @@ class Leader {
   // Reads as many of the keys as fit one message.
   Status Read(std::span<const std::string_view> keys, const Round& round,
               std::vector<Lookup>* states, std::vector<uint32_t>* unsettled);
-  Status Write(std::span<const Entry> entries, Round* round);
+  Status Write(std::span<Entry> entries, Round* round);
   // Completes a write that may have reached some replicas, under a new ballot.
   Status Rewrite(std::span<Entry> entries, Round* round);
   UpdateStamp NextStamp() { return UpdateStamp::Of(ballot_.number, ++sequence_); }

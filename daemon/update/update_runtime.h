@@ -6,6 +6,7 @@
 
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
+#include "daemon/update/sole_replica.h"
 
 namespace trifecta::replication {
 
@@ -17,6 +18,9 @@ struct UpdateRuntime {
   RunOperation run;
   // Calls `start`, and blocks until the function that it was given has been called.
   std::function<void(const std::function<void(std::function<void()> wake)>& start)> wait;
+  // If this node is the only replica under that ring, calls `use` and returns true.
+  std::function<bool(net::Epoch ring, const std::function<void(const SoleReplica&)>& use)>
+      if_alone = [](net::Epoch, const auto&) { return false; };
 
   template <typename SomeOperation>
   Status Await(const std::shared_ptr<SomeOperation>& operation) const {

@@ -1,6 +1,7 @@
 #include "daemon/update/updater.h"
 
 #include <algorithm>
+#include <iterator>
 #include <memory>
 #include <numeric>
 
@@ -48,7 +49,7 @@ class Backlog {
   // Moves the results of the last Next to their places in `all`.
   void Complete(std::span<UpdateResult> results, std::span<UpdateResult> all) {
     for (size_t i = 0; i < taken_.size(); ++i) all[taken_[i]] = std::move(results[i]);
-    std::erase_if(left_, [this](size_t i) { return std::ranges::binary_search(taken_, i); });
+    std::ranges::set_difference(std::exchange(left_, {}), taken_, std::back_inserter(left_));
   }
 
  private:

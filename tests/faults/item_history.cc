@@ -1,5 +1,6 @@
 #include "tests/faults/item_history.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <vector>
@@ -17,6 +18,9 @@ constexpr uint64_t kWrittenWeightStep = 1'000'000;
 
 class ItemCounters {
  public:
+  // What was seen of this write before its acknowledgment may have been replaced by its repetition.
+  void AllowTwice(const ItemOperation& write) { final_from_[StrCat(write.begin)] = write.end; }
+
   void AddRequest(const ItemOperation& operation) {
     const bool ok = operation.response.ok();
     if (!ok && !operation.response.unknown()) return;
@@ -32,7 +36,10 @@ class ItemCounters {
       weights_.push_back(write);
       write_of_text_[name] = name;
     }
-    if (ok) return;
+    if (!ok) AddUnknown(operation);
+  }
+
+  void AddUnknown(const ItemOperation& operation) {
     const KeyEvent unknown{KeyEvent::kIncrement, operation.begin};
     if (operation.kind == ItemOperation::kIncrement) weights_.push_back(unknown);
     if (operation.kind == ItemOperation::kPatch) members_.push_back(unknown);
@@ -50,11 +57,13 @@ class ItemCounters {
     };
     const uint64_t weight = response.json["weight"].number();
     const std::string write = StrCat(weight / kWrittenWeightStep);
+    if (operation.begin < final_from_[write]) return AddUnknown(operation);
     weights_.push_back(
         {raised_by(ItemOperation::kIncrement), operation.begin, operation.end, write, weight});
     if (operation.kind == ItemOperation::kIncrement) return;
 
     const std::string text(response.json["text"].string());
+    if (operation.begin < final_from_[text]) return AddUnknown(operation);
     const size_t members = response.json["value"].object().size();
     members_.push_back(
         {raised_by(ItemOperation::kPatch), operation.begin, operation.end, text, members});
@@ -87,6 +96,7 @@ class ItemCounters {
   std::vector<KeyEvent> weights_, members_;
   std::map<std::string, std::vector<KeyEvent>> members_by_weight_;   // by write
   std::map<std::string, std::optional<std::string>> write_of_text_;  // whose weight goes with it
+  std::map<std::string, uint64_t> final_from_;                       // by write or rewrite
   Violations violations_;
 };
 
@@ -102,8 +112,18 @@ CollectionRequest ItemOperation::Request(const std::string& collection, size_t i
   return {"PUT", item, StrCat(R"({"text":")", begin, R"(")", weight, "}")};
 }
 
-std::string CheckItemHistory(std::span<const ItemOperation> history) {
+std::string CheckItemHistory(std::span<const ItemOperation> history, bool has_takeovers) {
   ItemCounters counters;
+  for (const ItemOperation& one : history) {
+    const auto races = [&](const ItemOperation& other) {
+      return &other != &one && other.kind == ItemOperation::kWrite && other.begin < one.end &&
+             (one.begin < other.end || other.response.unknown());
+    };
+    if ((one.kind == ItemOperation::kWrite && std::ranges::any_of(history, races)) ||
+        (one.kind == ItemOperation::kRewrite && has_takeovers)) {
+      counters.AllowTwice(one);
+    }
+  }
   for (const ItemOperation& operation : history) counters.AddRequest(operation);
   for (const ItemOperation& operation : history) counters.AddResponse(operation);
   return counters.Check();

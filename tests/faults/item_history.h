@@ -25,7 +25,8 @@ struct ItemOperation {
   CollectionResponse response = {};
 };
 
-// Describes the violations, or returns "".
-std::string CheckItemHistory(std::span<const ItemOperation> history);
+// Describes the violations, or returns "". As docs/guarantees.md says, two requests may take effect
+// twice before their acknowledgment: a write that races another, and a rewrite during a takeover.
+std::string CheckItemHistory(std::span<const ItemOperation> history, bool has_takeovers = false);
 
 }  // namespace trifecta::faults

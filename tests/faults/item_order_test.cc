@@ -38,13 +38,13 @@ class ItemRace {
     };
   }
 
-  void End() {
+  void End(bool has_takeovers = true) {
     threads_.clear();
     CollectionClient client(&cluster_, 0);
     for (size_t id = 0; id < kItems; ++id) {
       REQUIRE(Await([&] { return Send(&client, 1, id, ItemOperation::kLookup); }));
       const MutexLock lock(&mutex_);
-      const std::string violations = CheckItemHistory(histories_[id]);
+      const std::string violations = CheckItemHistory(histories_[id], has_takeovers);
       if (!violations.empty())
         FAIL_CHECK(violations << "the history is in " << Save(histories_[id]));
     }
@@ -112,7 +112,7 @@ void RaceWhileEachNodeFails(NodeFault fault) {
 TEST_CASE("an item's requests have one order on a healthy cluster", "[order]") {
   ItemRace race;
   for (int round = 0; round < 10; ++round) REQUIRE(race.progress()());
-  race.End();
+  race.End(false);
 }
 
 TEST_CASE("an item's requests have one order while each node is killed", "[order][kill]") {
