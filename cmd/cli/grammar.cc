@@ -113,7 +113,7 @@ constexpr OptionSpec kCheckOptions[] = {
 constexpr OptionSpec kLoadOptions[] = {
     {"--items", "", "read the input as items; a new collection ranks by relevance", ""},
     {"--delete", "", "delete the words instead of adding them", ""},
-    {"--update", "", "change only the listed parts of existing items", ""},
+    {"--update", "", "replace only the listed parts of existing items, such as all tags", ""},
     {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
     {"--replace", "", "store the list and delete all other words; atomic with -C", ""},

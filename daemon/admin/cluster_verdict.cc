@@ -43,6 +43,10 @@ bool LacksInserter(const ClusterSnapshot& cluster) {
 }
 
 std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& health) {
+  if (std::min(health.partitions_without_reads, health.partitions_without_writes) ==
+      cluster.ring->partitions.size()) {
+    return "no word can be read or written at quorum";
+  }
   // An update needs both quorums, and one of them is the majority that a takeover needs.
   if (!health.reads) {
     return health.writes ? "some words cannot be read, incremented or updated"

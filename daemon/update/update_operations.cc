@@ -79,6 +79,7 @@ void BallotOperation::Judge(std::string_view last_failure) {
 
 void ForwardOperation::Start(ViewPtr view, Millis now, Actions* actions) {
   epoch_ = view->ring->epoch;
+  if (const NodeView* const node = view->Find(leader_)) address_ = node->address;
   ping_at_ = now + kLeaderPingDelay;
   actions->calls.push_back({.to = leader_,
                             .item_class = ItemClass::kUpdate,
@@ -113,7 +114,7 @@ void ForwardOperation::OnReply(uint32_t id, const Result<std::string_view>& repl
   }
   if (status.ok()) return Finish(status);
   const Status failure(StatusCode::kUnavailable,
-                       StrCat("node ", leader_, ", which applies the update: ", status.message()));
+                       StrCat("node ", address_, ", which applies the update: ", status.message()));
   const bool is_unsent = id == 0 && status.code() == StatusCode::kUnreachable;
   Finish(is_unsent ? failure.WithNothingDone() : failure);
 }

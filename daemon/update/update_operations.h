@@ -92,7 +92,7 @@ class ForwardOperation : public TimedOperation {
  private:
   const NodeNumber leader_;
   const size_t count_;
-  std::string request_;
+  std::string request_, address_;
   net::Epoch epoch_ = 0;
   Millis ping_at_ = kNever;
   uint32_t pings_ = 0;  // their IDs count from 1

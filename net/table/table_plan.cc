@@ -42,6 +42,7 @@ class Planner {
     if (fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
     if (fields_.word.empty()) ChooseWord();
     if (use_ == TableUse::kDelete) plan_.weight.reset();
+    if (fields_.patches) CompletePatch();
   }
 
   void SampleWeights(std::string_view sample) {
@@ -120,6 +121,20 @@ class Planner {
       if (!found.empty()) return found[0];
     }
     return std::nullopt;
+  }
+
+  // Without an id, the text would name the item and also replace its text.
+  void CompletePatch() {
+    if (!plan_.id) {
+      plan_.problem = "--update needs the items' ids; name their column with --id-field";
+      plan_.is_guess = false;
+    }
+    if (!fields_.values.empty()) return;
+    for (const size_t i : plan_.Unused()) {
+      if (columns_[i].name.empty()) continue;
+      plan_.values.push_back({columns_[i].name, i});
+      plan_.fields.values.push_back(columns_[i].name);
+    }
   }
 
   void ChooseWeight() {

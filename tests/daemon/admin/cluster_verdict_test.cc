@@ -29,7 +29,7 @@ TEST_CASE("a node that is down is to be started, or given up") {
         "10.0.0.2:8000' to continue with fewer replicas");
   TakeDown(&cluster, 2);
   CHECK(VerdictOn(cluster).state ==
-        "degraded: 2 of 3 nodes down; some words can be neither read nor written");
+        "degraded: 2 of 3 nodes down; no word can be read or written at quorum");
   CHECK(VerdictOn(cluster).next_step ==
         "start trifectad on 10.0.0.2:8000, 10.0.0.3:8000; if all of them are permanently lost, run "
         "'trifecta cluster recover'; if the nodes have moved to other addresses, add those to "
@@ -60,7 +60,7 @@ TEST_CASE("nobody is told to start a node that runs, but has lost its data folde
   TakeDown(&cluster, 2, net::Liveness::kLeft);
   cluster.newcomers.push_back({IdOf(12), AddressOf(2), "z2", "0.1.0"});
   CHECK(VerdictOn(cluster).state ==
-        "degraded: 2 of 3 nodes without data; some words can be neither read nor written");
+        "degraded: 2 of 3 nodes without data; no word can be read or written at quorum");
   CHECK(VerdictOn(cluster).next_step ==
         "trifectad is running on 10.0.0.2:8000, 10.0.0.3:8000, but with an empty data directory: "
         "restart it with its original directory; if that directory is permanently lost, stop "
@@ -207,7 +207,7 @@ TEST_CASE("the verdict says what still works") {
   CHECK(VerdictOn(cluster).next_step ==
         "free space on the disk of 10.0.0.1:8000; writes then resume automatically");
   cluster.nodes[0].status->reads = false;
-  CHECK(VerdictOn(cluster).state == "degraded; some words can be neither read nor written");
+  CHECK(VerdictOn(cluster).state == "degraded; no word can be read or written at quorum");
   cluster.nodes[0].status->writes = true;
   CHECK(VerdictOn(cluster).state == "degraded; some words cannot be read, incremented or updated");
   CHECK(VerdictOn(cluster).next_step ==
