@@ -9,13 +9,14 @@
 #include "storage/base/check.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
-#include "storage/tablet/merge_batch.h"
 
 namespace trifecta::storage {
 namespace {
 
 // Tablets of this many bytes are published together, for each thread: a manifest costs two syncs.
 constexpr uint64_t kBatchBytes = 16u << 20;
+// A checkpoint puts merges off beyond this. It exceeds the average that the largest store needs.
+constexpr uint64_t kRewritesPerEntry = 12;
 
 }  // namespace
 
@@ -31,10 +32,27 @@ Checkpointer::Checkpointer(const StoreOptions& options, const FolderLock* folder
       health_(health),
       budget_(options.memtable_bytes) {
   if (!options.background) return;
-  task_ = std::make_unique<BackgroundTask>([this] {
-    const bool log_is_long = log_->bytes() > LogLimit();
-    return Run(log_is_long ? Next::kOldest : Next::kFullest, options_.merge_threads).ok();
-  });
+  task_ = std::make_unique<BackgroundTask>([this] { return Work(); });
+}
+
+bool Checkpointer::Work() {
+  if (!requested_.exchange(false)) {
+    index_->Yield();
+    // After a failure, the backlog waits for the next checkpoint.
+    if (health_->Note(MergeBacklog()).ok()) NoteBacklog();
+    return true;
+  }
+  const bool log_is_long = log_->bytes() > LogLimit();
+  if (Run(log_is_long ? Next::kOldest : Next::kFullest, options_.merge_threads).ok()) return true;
+  requested_ = true;
+  return false;
+}
+
+void Checkpointer::NoteBacklog() {
+  MutexLock lock(&mutex_);
+  const Epoch::Guard guard(layers_->epoch());
+  backlog_bytes_ = DeltaPolicy(&layers_->view().tablets, options_.tablet_bytes).BacklogBytes();
+  if (backlog_bytes_ != 0 && !stopped_ && task_ != nullptr) task_->Request();
 }
 
 void Checkpointer::Stop() {
@@ -58,6 +76,7 @@ bool Checkpointer::IsDue(const View& view) const {
 }
 
 void Checkpointer::Request() {
+  requested_ = true;
   if (task_ != nullptr) task_->Request();
 }
 
@@ -112,6 +131,7 @@ Status Checkpointer::Run(Next next, unsigned threads) {
   const Status status = FreezeAndMerge(next, threads);
   wasted_steps_ = 0;
   index_->Maintain();
+  NoteBacklog();
   return status;
 }
 
@@ -201,11 +221,75 @@ bool Checkpointer::Freeze(Next choice) {
   return true;
 }
 
+DeltaPolicy::Effort Checkpointer::Effort(const TabletMap& tablets) const {
+  using enum DeltaPolicy::Effort;
+  if (files_->encoding() != Encoding::kCompact) return kOneLevel;
+  if (hurries_) return kLeast;
+  const uint64_t reserve = std::max(options_.reserved_bytes, tablets.RoomForMerges());
+  const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
+  return free.ok() && *free < 2 * (reserve + options_.log_segment_bytes) ? kReclaim : kUsual;
+}
+
+std::vector<MergeInput> Checkpointer::Plan(const Memtable* memtable, size_t begin,
+                                           uint64_t batch_bytes, int64_t* budget) const {
+  using enum DeltaPolicy::Effort;
+  const TabletMap& tablets = layers_->view().tablets;
+  if (tablets.empty()) return {{nullptr, memtable, {}, {}}};
+  const DeltaPolicy policy(&tablets, options_.tablet_bytes);
+  const DeltaPolicy::Effort effort = Effort(tablets);
+  std::vector<MergeInput> inputs;
+  for (uint64_t i = begin, bytes = 0; i < tablets.size() && bytes < batch_bytes; ++i) {
+    MergeInput& input = inputs.emplace_back(
+        MergeInput{tablets[i], memtable, tablets[i]->record.low, tablets.EndOf(i)});
+    const std::vector<const MemtableRecord*> records = RecordsOf(input);
+    const bool can_wait = (effort == kUsual && *budget < 0) ||
+                          (effort != kReclaim && memtable != nullptr && records.empty());
+    const DeltaPolicy::Choice choice =
+        policy.Choose(*tablets[i], records, can_wait ? kLeast : effort);
+    input.kept_layers = choice.kept_layers;
+    bytes += choice.bytes;
+    *budget -= static_cast<int64_t>(choice.entries);
+  }
+  return inputs;
+}
+
+MergedBatch Checkpointer::Merge(std::span<const MergeInput> inputs, unsigned threads) {
+  MergedBatch merged = MergeBatch({options_.file_system, options_.folder, options_.tablet_bytes,
+                                   files_->next_file(), threads, files_->encoding()},
+                                  inputs);
+  files_->CountWritten(merged.written_bytes);
+  return merged;
+}
+
+// No entry changes, so the memtables and the index hold for the new tablets too.
+Status Checkpointer::MergeBacklog() {
+  MutexLock changing_tablets(files_->mutex());
+  const View& now = layers_->view();
+  if (backlog_bytes_ == 0 || now.tablets.empty() || now.frozen != nullptr || hurries_) {
+    return {StatusCode::kCancelled, "no merge is due"};
+  }
+  TRIFECTA_RETURN_IF_ERROR(health_->failure());
+  TRIFECTA_RETURN_IF_ERROR(folder_lock_->Check());
+  int64_t budget = INT64_MAX;
+  const MergedBatch merged = Merge(Plan(nullptr, 0, options_.merge_threads * kBatchBytes, &budget),
+                                   options_.merge_threads);
+  auto next = std::make_unique<View>(now);
+  next->tablets = TabletMap(now.tablets.Replaced(0, merged.inputs, merged.made));
+  if (next->tablets.tablets() == now.tablets.tablets()) return merged.status;
+  TRIFECTA_RETURN_IF_ERROR(
+      health_->CheckWritten(files_->Publish(next->tablets, files_->covered())));
+  layers_->Swap(std::move(next));
+  index_->Save();
+  layers_->epoch()->Reclaim();
+  return merged.status;
+}
+
 // Merges the frozen memtable into the tablets of its range, from where an earlier attempt ended.
 Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
   TRIFECTA_RETURN_IF_ERROR(index_->IndexFrozen());
   Memtable* const frozen = layers_->view().frozen;
   size_t begin = layers_->view().merged_tablets;
+  auto budget = static_cast<int64_t>(kRewritesPerEntry * frozen->entries());
   {
     const View& now = layers_->view();
     // Only the tablets of its range are merged: a word outside of it would be freed with the
@@ -220,22 +304,11 @@ Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
 
     // 1. The next tablets, up to as many bytes as are published together. Those without new words
     // cost nothing, and do not count.
-    std::vector<MergeInput> inputs;
-    if (now.tablets.empty()) inputs.push_back({nullptr, frozen, {}, {}});
-    uint64_t bytes = 0;
-    for (size_t i = begin; i < now.tablets.size() && bytes < batch_bytes; ++i) {
-      const TabletPtr& tablet = now.tablets[i];
-      inputs.push_back({tablet, frozen, tablet->record.low, now.tablets.EndOf(i)});
-      if (frozen->HasAny(inputs.back().low, inputs.back().end)) bytes += tablet->record.file_bytes;
-    }
+    const std::vector<MergeInput> inputs = Plan(frozen, begin, batch_bytes, &budget);
 
-    // 2. Write their new base files. What was made of the tablets before one that fails is good,
+    // 2. Write their new files. What was made of the tablets before one that fails is good,
     // and is kept.
-    const MergedBatch merged =
-        MergeBatch({options_.file_system, options_.folder, options_.tablet_bytes,
-                    files_->next_file(), threads, files_->encoding()},
-                   inputs);
-    files_->CountWritten(merged.written_bytes);
+    const MergedBatch merged = Merge(inputs, threads);
     if (merged.inputs == 0 && !merged.status.ok()) return merged.status;
     const size_t end = begin + (now.tablets.empty() ? 0 : merged.inputs);
     const bool last = merged.status.ok() && end == now.tablets.size();

@@ -8,6 +8,9 @@
 // says how much of the log the tablets hold, and the log lets go of that. A checkpoint that fails
 // half way leaves the memtable frozen; the next one goes on behind the batches that are published.
 //
+// A checkpoint rewrites only so much (storage/tablet/delta_policy.h), since writers wait for it.
+// What it puts off is the backlog, which the background thread merges between checkpoints.
+//
 // Locks, in the order in which they are taken: StoreFiles::mutex() for a whole checkpoint;
 // Layers::mutex() for the freeze; the checkpointer's own, which guards what waiting writers look
 // at.
@@ -16,6 +19,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <vector>
 
 #include "storage/background_task.h"
 #include "storage/base/mutex.h"
@@ -28,6 +32,8 @@
 #include "storage/store.h"
 #include "storage/store_files.h"
 #include "storage/store_health.h"
+#include "storage/tablet/delta_policy.h"
+#include "storage/tablet/merge_batch.h"
 
 namespace trifecta::storage {
 
@@ -59,10 +65,15 @@ class Checkpointer {
   // time.
   Status WaitForRoom(bool deletes);
 
+  // Measures the backlog, and has it merged. Any thread.
+  void NoteBacklog();
+  // Before a shutdown: from now on, merges put off all that can wait.
+  void Hurry() { hurries_ = true; }
   // Ends the background thread, after a checkpoint under way.
   void Stop();
 
   uint64_t checkpoints() const { return checkpoints_.load(std::memory_order_relaxed); }
+  uint64_t backlog_bytes() const { return backlog_bytes_; }
   uint64_t failures() const { return failures_.load(std::memory_order_relaxed); }
   // When the last one succeeded, in milliseconds since 1970; 0: none has yet.
   uint64_t last_checkpoint() const { return last_checkpoint_.load(std::memory_order_relaxed); }
@@ -76,11 +87,22 @@ class Checkpointer {
   // back most.
   enum class Next { kFullest, kOldest };
 
+  // Of the background thread. False: it is to be tried again.
+  bool Work();
   Status Run(Next next, unsigned threads);
   Status FreezeAndMerge(Next next, unsigned threads);
   bool Freeze(Next next) TRIFECTA_REQUIRES(files_->mutex());
   // Publishes tablets of `batch_bytes` together, or one that is larger.
   Status MergeFrozen(unsigned threads, uint64_t batch_bytes) TRIFECTA_REQUIRES(files_->mutex());
+  // One batch.
+  Status MergeBacklog();
+  DeltaPolicy::Effort Effort(const TabletMap& tablets) const;
+  // The tablets from `begin` on, until `batch_bytes` are to be rewritten. `budget` counts down the
+  // entries that may be. Without a memtable, it is the backlog.
+  std::vector<MergeInput> Plan(const Memtable* memtable, size_t begin, uint64_t batch_bytes,
+                               int64_t* budget) const TRIFECTA_REQUIRES(files_->mutex());
+  MergedBatch Merge(std::span<const MergeInput> inputs, unsigned threads)
+      TRIFECTA_REQUIRES(files_->mutex());
 
   const StoreOptions& options_;
   const FolderLock* const folder_lock_;
@@ -92,7 +114,8 @@ class Checkpointer {
   const MemtableBudget budget_;
 
   std::atomic<uint64_t> checkpoints_{0}, failures_{0}, last_checkpoint_{0}, wasted_steps_{0};
-  std::atomic<bool> disk_full_{false};
+  std::atomic<uint64_t> backlog_bytes_{0};
+  std::atomic<bool> disk_full_{false}, requested_{false}, hurries_{false};
 
   Mutex mutex_;
   Condition room_;                                  // a checkpoint has ended

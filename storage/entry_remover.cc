@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "storage/base/text.h"
-#include "storage/tablet/base_cursor.h"
+#include "storage/tablet/tablet_cursor.h"
 #include "storage/view/older_lookup.h"
 
 namespace trifecta::storage {
@@ -64,7 +64,7 @@ Result<EntryRemover::Action> EntryRemover::ActionFor(std::span<const WordRange> 
   ranges = RangesFrom(ranges, bounds.low);
   if (ranges.empty() || !Overlap(ranges.front(), bounds)) return Action::kSkip;
   if (Intersection(ranges.front(), bounds) == bounds) return Action::kDrop;
-  BaseCursor cursor(tablets[index]->file.get());
+  TabletCursor cursor(tablets[index].get());
   if (HasEntryIn(ranges, &cursor)) return Action::kFilter;
   if (!cursor.status().ok()) return cursor.status();
   return Action::kSkip;
@@ -103,6 +103,7 @@ Status EntryRemover::PurgeTablets(const ChooseAction& choose, const TabletMerger
     TRIFECTA_RETURN_IF_ERROR(checkpointer_->MergeAll(options_.merge_threads));
   }
   index_->Maintain();
+  checkpointer_->NoteBacklog();  // deltas may now be mostly unused
   layers_->epoch()->Reclaim();
   return Status::Ok();
 }
@@ -155,7 +156,7 @@ Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::K
     if (!made.empty()) made.front() = WithLow(made.front(), tablets[begin]->record.low);
   }
   if (begin < end) {
-    const auto is_damaged = [](const TabletPtr& tablet) { return tablet->file->damaged(); };
+    const auto is_damaged = [](const TabletPtr& tablet) { return tablet->damaged(); };
     const bool had_damage = std::ranges::any_of(tablets.tablets(), is_damaged);
     TRIFECTA_RETURN_IF_ERROR(Replace(begin, end, made, {}));
     if (had_damage && std::ranges::none_of(layers_->view().tablets.tablets(), is_damaged)) {
@@ -171,7 +172,7 @@ Status EntryRemover::Discard(const WordRange& range) {
   bool any_left = false;
   for (size_t i = 0; i < layers_->view().tablets.size();) {
     const TabletMap& tablets = layers_->view().tablets;
-    const bool damaged = tablets[i]->file->damaged();
+    const bool damaged = tablets[i]->damaged();
     if (!damaged || !Overlap(range, tablets.RangeOf(i))) {
       any_left |= damaged;
       ++i;
@@ -203,9 +204,9 @@ Status EntryRemover::DiscardTablet(size_t index, size_t* made_count) {
 
   uint64_t left = 0;
   for (const TabletPtr& part : made) left += part->file->entries();
-  const uint64_t held = tablet->record.live + tablet->record.tombstones;
+  const uint64_t held = tablet->record.live + tablet->record.tombstones + tablet->DeltaEntries();
   options_.logger->Warning(
-      StrCat(tablet->file->name(), ": discarded as corrupt; ", left, " of its ", held,
+      StrCat(tablet->FindDamaged()->name(), ": discarded as corrupt; ", left, " of its ", held,
              " entries were salvaged, and the rest must be fetched from other replicas"));
   return Status::Ok();
 }

@@ -21,8 +21,8 @@ bool NeedsRepair(const SegmentSet& set) {
 
 bool MayHoldItems(const TabletMap& tablets, size_t i) {
   const Tablet& tablet = *tablets[i];
-  if (!tablet.file->damaged()) return tablet.file->has_items();
-  return tablet.record.format >= kIndexedBaseFormat &&
+  if (!tablet.damaged()) return tablet.has_items();
+  return tablet.record.Files().back().format >= kIndexedBaseFormat &&
          Overlap(tablets.RangeOf(i), RangeOfPrefix(kCollectionsLead));
 }
 
@@ -116,8 +116,7 @@ void IndexKeeper::Purge(const WordRange& range, View* next) {
   bool is_readable = true;
   set.KillWithin({&range, 1}, [&](std::string_view key) {
     Lookup found;
-    if (!tablets.empty() && !tablets[tablets.IndexFor(key)]->file->Find(key, &found).ok())
-      is_readable = false;
+    if (!tablets.Find(key, &found).ok()) is_readable = false;
     return found.live();
   });
   if (!is_readable) set.Invalidate({&range, 1});
@@ -261,13 +260,13 @@ Status IndexKeeper::IndexNextTablet(bool is_first, size_t* left) {
     const WordRange range = now.tablets.RangeOf(i);
     if (set.Covers(range)) continue;
     if (MayHoldItems(now.tablets, i)) {
-      const BaseFile& file = *now.tablets[i]->file;
-      if (file.damaged() || ++*left > 1) continue;
+      const Tablet& tablet = *now.tablets[i];
+      if (tablet.damaged() || ++*left > 1) continue;
       if (is_first && reported_ == StatusCode::kOk)
         options_.logger->Info("indexing items from the base files");
-      const Status added = IndexUpdate(&set, directory_, options_.tablet_bytes).AddFile(file);
+      const Status added = IndexUpdate(&set, directory_, options_.tablet_bytes).AddTablet(tablet);
       // The next call passes over a corrupt file.
-      if (!health_->Note(added).ok()) return file.damaged() ? Status::Ok() : added;
+      if (!health_->Note(added).ok()) return tablet.damaged() ? Status::Ok() : added;
       ++indexed_tablets_;
     }
     SubtractRange(&set.unindexed, range);

@@ -25,18 +25,17 @@ Result<Lookup> ReadPath::GetFromAll(const View& view, std::string_view word) con
     const MemtableRecord* record = memtable == nullptr ? nullptr : memtable->Find(word);
     if (record != nullptr) take(record->state());
   }
-  if (view.tablets.empty()) return newest;
   Lookup found;
-  Status status = view.tablets[view.tablets.IndexFor(word)]->file->Find(word, &found);
+  Status status = view.tablets.Find(word, &found);
   if (!status.ok()) return health_->Note(std::move(status));
   if (found.known) take(found);
   return newest;
 }
 
 Status ReadPath::CheckCountable(const Tablet& tablet) const {
-  if (!tablet.file->damaged()) return Status::Ok();
+  if (!tablet.damaged()) return Status::Ok();
   return {StatusCode::kDataDamaged,
-          StrCat(tablet.file->name(), ": cannot count words: the file is corrupt; ",
+          StrCat(tablet.FindDamaged()->name(), ": cannot count words: the file is corrupt; ",
                  "rebuild the node from its replicas")};
 }
 
@@ -52,8 +51,11 @@ Result<Lookup> ReadPath::Get(std::string_view word) const {
   // these pages are in memory all the same, since its write has looked up what it superseded.
   BaseProbe probe;
   const BaseFile* file = nullptr;
-  if (!now.tablets.empty()) {
-    file = now.tablets[now.tablets.IndexFor(word)]->file.get();
+  const Tablet* const tablet = now.tablets.empty() ? nullptr : &now.tablets.For(word);
+  FilterKey bits;
+  if (tablet != nullptr) {
+    file = tablet->file.get();
+    bits = tablet->FetchFilters(word);
     if (file->index_in_use() && word.size() <= kKeyBytesMax) probe = BaseProbe(file, word);
     probe.Descend();
   }
@@ -67,7 +69,10 @@ Result<Lookup> ReadPath::Get(std::string_view word) const {
   }
   if (file == nullptr) return Lookup();
   Lookup found;
-  Status status = probe.file() != nullptr ? file->Find(probe, &found) : file->Find(word, &found);
+  Status status = tablet->FindAbove(0, word, bits, &found);
+  if (status.ok() && !found.known) {
+    status = probe.file() != nullptr ? file->Find(probe, &found) : file->Find(word, &found);
+  }
   if (!status.ok()) return health_->Note(std::move(status));
   return found;
 }

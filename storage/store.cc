@@ -105,8 +105,15 @@ Status StoreOnDisk::Recover() {
       options_.file_system, options_.logger, options_.folder, options_.tolerate_damage);
   if (!files.ok()) return files.status();
   files_ = std::move(*files);
-  if (options_.compatible_formats) files_->set_encoding(Encoding::kCompatible);
   TRIFECTA_RETURN_IF_ERROR(Replay());
+  const auto is_layered = [](const TabletPtr& tablet) {
+    return tablet->record.Files().back().format == kLayeredBaseFormat;
+  };
+  // With such a file, there is no way back.
+  if (options_.compatible_formats &&
+      std::ranges::none_of(layers_.view().tablets.tablets(), is_layered)) {
+    files_->set_encoding(Encoding::kCompatible);
+  }
   index_ =
       std::make_unique<IndexKeeper>(options_, &index_directory_, files_.get(), &layers_, &health_);
   TRIFECTA_RETURN_IF_ERROR(index_->Open());
@@ -117,6 +124,7 @@ Status StoreOnDisk::Recover() {
                                             index_.get(), &health_);
   writes_ = std::make_unique<WritePath>(options_, folder_lock_.get(), files_.get(), &layers_,
                                         log_.get(), checkpointer_.get(), &health_);
+  checkpointer_->NoteBacklog();
   // What was replayed may be more than a memtable should hold.
   Epoch::Guard guard(layers_.epoch());
   if (checkpointer_->IsDue(layers_.view())) checkpointer_->Request();
@@ -138,7 +146,7 @@ Status StoreOnDisk::Replay() {
   health_.SetLost(files_->lost());
   for (const TabletPtr& tablet : files_->tablets()) {
     // A file that could not be opened, but may be missing: asking for its index says why.
-    if (tablet->file->damaged()) (void)health_.Note(tablet->file->UseIndex());
+    if (tablet->damaged()) (void)health_.Note(tablet->FindDamaged()->UseIndex());
   }
 
   // Recovery may remove every segment, and a crash in it must not look like a log that was lost. On
@@ -191,6 +199,7 @@ Status StoreOnDisk::Refilled(const WordRange& range) {
 
 Status StoreOnDisk::Close() {
   index_->Stop();
+  checkpointer_->Hurry();
   TRIFECTA_RETURN_IF_ERROR(
       checkpointer_->MergeAll(std::max(options_.merge_threads, options_.close_threads)));
   // Before the log is closed: neither a checkpoint nor a new segment may follow. The writes' thread
@@ -220,10 +229,13 @@ StoreStats StoreOnDisk::Stats() const {
     index_->Describe(now, &stats.index);
     stats.tablets = now.tablets.size();
     stats.base_bytes = now.tablets.bytes();
+    stats.delta_files = now.tablets.delta_files();
+    stats.delta_bytes = now.tablets.delta_bytes();
     stats.base_entries = now.tablets.entries();
     for (size_t i = 0; i < now.tablets.size(); ++i) {
       const Tablet& tablet = *now.tablets[i];
-      if (!tablet.file->damaged()) continue;
+      stats.layers_max = std::max<uint64_t>(stats.layers_max, tablet.layers());
+      if (!tablet.damaged()) continue;
       stats.damaged_ranges.push_back(now.tablets.RangeOf(i));
     }
   }
@@ -233,6 +245,8 @@ StoreStats StoreOnDisk::Stats() const {
   stats.checkpoints = checkpointer_->checkpoints();
   stats.checkpoint_failures = checkpointer_->failures();
   stats.last_checkpoint = checkpointer_->last_checkpoint();
+  stats.merge_backlog_bytes = checkpointer_->backlog_bytes();
+  stats.merge_written_bytes = files_->written_bytes();
   stats.log_limit = checkpointer_->LogLimit();
   stats.syncs = log_->syncs();
   stats.sync_seconds_e6 = log_->sync_microseconds();

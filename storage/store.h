@@ -9,7 +9,8 @@
 // How: a log for the node (storage/log/log.h), a memtable for what is newer than the base
 // (storage/memtable/memtable.h), and immutable, memory-mapped base files, one a tablet: a range of
 // neighbouring words (storage/tablet/base_file.h). A checkpoint merges the memtable into new base
-// files and publishes them by a new manifest. Bytes on disk: docs/internals/disk-format.md.
+// or delta files and publishes them by a new manifest. Bytes on disk:
+// docs/internals/disk-format.md.
 //
 // Partitions, the unit of placement, are ranges of neighbouring words and may be many and tiny;
 // tablets, the unit of files, are cut by size alone. A partition needs no file of its own: it is a
@@ -112,7 +113,11 @@ struct StoreStats {
   IndexStats index;
   uint64_t words = 0;  // live
   uint64_t memtable_entries = 0, memtable_bytes = 0;
-  uint64_t tablets = 0, base_bytes = 0, base_entries = 0;
+  uint64_t tablets = 0, base_bytes = 0, base_entries = 0;  // the last two include deltas
+  uint64_t delta_files = 0, delta_bytes = 0;
+  uint64_t layers_max = 0;           // files of one tablet
+  uint64_t merge_backlog_bytes = 0;  // due to be merged
+  uint64_t merge_written_bytes = 0;  // to base files, deltas and manifests since opening
   uint64_t log_bytes = 0, log_segments = 0;
   uint64_t log_limit = 0;  // bytes of the log from which on a checkpoint is due
   uint64_t checkpoints = 0, checkpoint_failures = 0;

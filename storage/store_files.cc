@@ -1,6 +1,6 @@
 #include "storage/store_files.h"
 
-#include <set>
+#include <map>
 #include <utility>
 
 #include "storage/base/check.h"
@@ -9,6 +9,7 @@
 #include "storage/base/text.h"
 #include "storage/log/log_reader.h"
 #include "storage/log/log_recovery.h"
+#include "storage/tablet/tablet_merger.h"
 
 namespace trifecta::storage {
 
@@ -58,21 +59,27 @@ Status StoreFiles::MakeFirst() {
 }
 
 Status StoreFiles::OpenTablets(bool tolerate_damage) {
+  std::map<uint64_t, BaseFilePtr> opened;
   for (const TabletRecord& record : manifest_.tablets) {
-    Result<std::shared_ptr<const BaseFile>> file = OpenTablet(record);
-    if (!file.ok()) {
-      if (!tolerate_damage || file.status().code() != StatusCode::kDataDamaged) {
-        return file.status();
+    Tablet tablet{record, nullptr};
+    for (const LayerFile& layer : record.Files()) {
+      BaseFilePtr& shared = opened[layer.number];
+      Result<BaseFilePtr> file = shared != nullptr ? shared : OpenFile(layer);
+      if (!file.ok()) {
+        if (!tolerate_damage || file.status().code() != StatusCode::kDataDamaged) {
+          return file.status();
+        }
+        file = BaseFile::Unreadable(PathIn(folder_, BaseName(layer.number)), file.status());
       }
-      file = BaseFile::Unreadable(PathIn(folder_, BaseName(record.file_number)), file.status());
+      tablet.AddLayer(shared = *file);
     }
-    tablets_.push_back(std::make_shared<Tablet>(Tablet{record, std::move(*file)}));
+    tablets_.push_back(std::make_shared<Tablet>(std::move(tablet)));
   }
   return Status::Ok();
 }
 
-Result<std::shared_ptr<const BaseFile>> StoreFiles::OpenTablet(const TabletRecord& record) const {
-  const std::string path = PathIn(folder_, BaseName(record.file_number));
+Result<BaseFilePtr> StoreFiles::OpenFile(const LayerFile& layer) const {
+  const std::string path = PathIn(folder_, BaseName(layer.number));
   Result<std::unique_ptr<BaseFile>> file = BaseFile::Open(path);
   if (!file.ok()) {
     if (file.status().code() != StatusCode::kNotFound) return file.status();
@@ -81,9 +88,7 @@ Result<std::shared_ptr<const BaseFile>> StoreFiles::OpenTablet(const TabletRecor
                          ": listed in the manifest but missing; restore it from a backup or "
                          "rebuild the node from its replicas"));
   }
-  const BaseHeader& header = (*file)->header();
-  if (header.file_number != record.file_number || header.header_crc != record.header_crc ||
-      header.file_bytes != record.file_bytes || header.format != record.format) {
+  if (!layer.Matches((*file)->header())) {
     return Status(StatusCode::kDataDamaged,
                   StrCat(path,
                          ": at offset 0: does not match its entry in the manifest; restore it from "
@@ -156,8 +161,7 @@ Status StoreFiles::PublishLost(Manifest next) {
 }
 
 Status StoreFiles::RemoveStray() {
-  std::set<uint64_t> named;
-  for (const TabletRecord& record : manifest_.tablets) named.insert(record.file_number);
+  const auto named = FilesOf(tablets_);
   Result<std::vector<std::string>> names = file_system_->List(folder_);
   if (!names.ok()) return names.status();
   for (const std::string& name : *names) {
@@ -179,11 +183,7 @@ Status StoreFiles::Publish(const TabletMap& tablets, uint64_t covered,
   Manifest next = manifest_;
   next.covered = covered;
   next.tablets.clear();
-  std::set<uint64_t> named;
-  for (const TabletPtr& tablet : tablets.tablets()) {
-    next.tablets.push_back(tablet->record);
-    named.insert(tablet->record.file_number);
-  }
+  for (const TabletPtr& tablet : tablets.tablets()) next.tablets.push_back(tablet->record);
   for (const WordRange& range : lost) AddRange(&next.lost, range);
 
   // The names of new files first, then the manifest that names them.
@@ -192,19 +192,15 @@ Status StoreFiles::Publish(const TabletMap& tablets, uint64_t covered,
   if (status.code() == StatusCode::kDiskFull || status.code() == StatusCode::kUnavailable) {
     // The manifest before this one still counts. The new files would only take up room until the
     // next attempt, which makes its own.
-    for (const TabletRecord& record : manifest_.tablets) named.erase(record.file_number);
-    for (const TabletPtr& tablet : tablets.tablets()) {
-      if (named.contains(tablet->record.file_number)) {
-        (void)file_system_->Remove(tablet->file->name());
-      }
-    }
+    RemoveNewFiles(file_system_, tablets.tablets(), tablets_);
   }
   TRIFECTA_RETURN_IF_ERROR(status);
 
   const std::vector<TabletPtr> before = std::exchange(tablets_, tablets.tablets());
   if (!RemoveOld()) return Status::Ok();  // an old manifest may still name them
-  for (const TabletPtr& tablet : before) {
-    if (!named.contains(tablet->record.file_number) && !GiveUp(*tablet)) break;
+  const auto named = FilesOf(tablets_);
+  for (const auto& [number, file] : FilesOf(before)) {
+    if (!named.contains(number) && !GiveUp(number, *file)) break;
   }
   return Status::Ok();
 }
@@ -214,10 +210,10 @@ bool StoreFiles::RemoveOld() {
 }
 
 // Removes a base file that no manifest names; a damaged one stays under another name, for people.
-bool StoreFiles::GiveUp(const Tablet& tablet) {
-  const std::string& path = tablet.file->name();
-  if (!tablet.file->damaged()) return Told(file_system_->Remove(path));
-  const std::string aside = DamagedName(tablet.record.file_number);
+bool StoreFiles::GiveUp(uint64_t number, const BaseFile& file) {
+  const std::string& path = file.name();
+  if (!file.damaged()) return Told(file_system_->Remove(path));
+  const std::string aside = DamagedName(number);
   const Status status = file_system_->Rename(path, PathIn(folder_, aside));
   if (status.code() == StatusCode::kNotFound) return true;  // that was the damage
   if (status.ok()) {

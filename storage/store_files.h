@@ -70,13 +70,13 @@ class StoreFiles {
   StoreFiles(FileSystem* file_system, Logger* logger, std::string folder)
       : file_system_(file_system), logger_(logger), folder_(std::move(folder)) {}
   Status OpenTablets(bool tolerate_damage) TRIFECTA_REQUIRES(mutex_);
-  Result<std::shared_ptr<const BaseFile>> OpenTablet(const TabletRecord& record) const;
+  Result<BaseFilePtr> OpenFile(const LayerFile& layer) const;
   Status PublishManifest(Manifest next) TRIFECTA_REQUIRES(mutex_);
   // The manifest as it is, but for its lost ranges.
   Status PublishLost(Manifest next) TRIFECTA_REQUIRES(mutex_);
   Status Incomplete() const TRIFECTA_REQUIRES(mutex_);
   bool RemoveOld() TRIFECTA_REQUIRES(mutex_);
-  bool GiveUp(const Tablet& tablet);
+  bool GiveUp(uint64_t number, const BaseFile& file);
   bool Told(const Status& status) const;
   Status FindLog() const;
   Status MakeFirst() TRIFECTA_REQUIRES(mutex_);

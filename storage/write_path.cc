@@ -20,17 +20,6 @@ constexpr size_t kAppliedKept = 65'536;
 // Words and values of one write. Its frame stays well below kLogFrameBytesMax.
 constexpr size_t kWriteBytesMax = kLogFrameBytesMax / 2;
 
-// Merges and purges need room for two tablets, and values make a tablet larger than the configured
-// reserve allows for.
-uint64_t ReserveForValues(const Layers& layers) {
-  const Epoch::Guard guard(layers.epoch());
-  uint64_t largest = 0;
-  for (const TabletPtr& tablet : layers.view().tablets.tablets()) {
-    if (ValueBytesOf(*tablet) != 0) largest = std::max(largest, tablet->record.file_bytes);
-  }
-  return 2 * largest;
-}
-
 // Why the formats cannot hold the entry, or null. Once logged, it would make every start fail.
 const char* DefectOf(const Entry& entry) {
   if (entry.word.empty() || entry.word.size() > kKeyBytesMax) return "its length is out of range";
@@ -89,7 +78,9 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
   }
   if (!options.background) return;
   prepare_ = std::make_unique<BackgroundTask>([this] {
-    if (options_.reserved_bytes != 0) log_->SetReserve(ReserveForValues(*layers_));
+    if (const Epoch::Guard guard(layers_->epoch()); options_.reserved_bytes != 0) {
+      log_->SetReserve(layers_->view().tablets.RoomForMerges());
+    }
     Status status = log_->PrepareSegment();
     if (status.ok()) status = log_->CheckReserve();
     const bool full = status.code() == StatusCode::kDiskFull;

@@ -134,6 +134,17 @@ void AppendStore(const storage::StoreStats& stats, std::vector<MetricFamily>* to
               Number(stats.base_bytes));
   AppendGauge(to, "trifecta_base_entries", "Entries in the base files, tombstones included.",
               Number(stats.base_entries));
+  AppendGauge(to, "trifecta_delta_files", "Delta files in use.", Number(stats.delta_files));
+  AppendGauge(to, "trifecta_delta_bytes", "Size of the delta files; part of trifecta_base_bytes.",
+              Number(stats.delta_bytes));
+  AppendGauge(to, "trifecta_tablet_layers_max", "Most files that one tablet has.",
+              Number(stats.layers_max));
+  AppendGauge(to, "trifecta_merge_backlog_bytes",
+              "Size of the base and delta files that are due to be merged.",
+              Number(stats.merge_backlog_bytes));
+  AppendCounter(to, "trifecta_merge_written_bytes_total",
+                "Bytes written to base files, delta files and manifests.",
+                Number(stats.merge_written_bytes));
   AppendGauge(to, "trifecta_index_segments", "Segments of the item index.",
               Number(stats.index.segments));
   AppendGauge(to, "trifecta_index_bytes", "Size of the index segments.", Number(stats.index.bytes));

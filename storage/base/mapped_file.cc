@@ -1,5 +1,8 @@
 #include "storage/base/mapped_file.h"
 
+#include <sys/mman.h>
+
+#include <algorithm>
 #include <boost/interprocess/file_mapping.hpp>
 #include <boost/interprocess/mapped_region.hpp>
 #include <exception>
@@ -25,6 +28,19 @@ MappedFile::MappedFile(std::string path, std::unique_ptr<Mapping> mapping)
              mapping_->region.get_size()) {}
 
 MappedFile::~MappedFile() = default;
+
+void MappedFile::ExpectRandomReads() const {
+  mapping_->region.advise(ipc::mapped_region::advice_random);
+}
+
+void MappedFile::ReadAhead(uint64_t offset, uint64_t bytes) const {
+  constexpr uint64_t kStepBytes = 128 << 10;  // the kernel may cut a larger request short
+  char* const start = static_cast<char*>(mapping_->region.get_address());
+  const uint64_t end = std::min<uint64_t>(offset + bytes, bytes_.size());
+  for (offset -= offset % ipc::mapped_region::get_page_size(); offset < end; offset += kStepBytes) {
+    madvise(start + offset, std::min(kStepBytes, end - offset), MADV_WILLNEED);
+  }
+}
 
 Result<std::unique_ptr<MappedFile>> MappedFile::Open(const std::string& path) {
   std::error_code error;

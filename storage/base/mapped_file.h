@@ -7,6 +7,7 @@
 // Threads: everything is const but construction and destruction.
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -28,6 +29,11 @@ class MappedFile {
   // Valid as long as this object.
   std::string_view bytes() const { return bytes_; }
   const std::string& path() const { return path_; }
+
+  // Turns off the kernel's read-ahead, which would read hundreds of KiB around each page.
+  void ExpectRandomReads() const;
+  // Starts to read these bytes, as far as the file has them.
+  void ReadAhead(uint64_t offset, uint64_t bytes) const;
 
  private:
   struct Mapping;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <map>
 #include <optional>
-#include <set>
 #include <span>
 
 #include "storage/base/file_names.h"
@@ -16,10 +15,10 @@
 #include "storage/check/collection_tally.h"
 #include "storage/folder_lock.h"
 #include "storage/memtable/memtable.h"
-#include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_file.h"
-#include "storage/tablet/base_salvage.h"
 #include "storage/tablet/manifest.h"
+#include "storage/tablet/tablet_cursor.h"
+#include "storage/tablet/tablet_salvage.h"
 
 namespace trifecta::storage {
 namespace {
@@ -60,6 +59,11 @@ class FolderCheck {
   }
 
  private:
+  struct SharedFile {
+    size_t last_tablet = 0;  // that has it as a layer
+    BaseFilePtr file;        // from its first tablet until then
+  };
+
   std::string PathOf(std::string_view name) const { return PathIn(report_->folder(), name); }
 
   Status SortNames() {
@@ -148,15 +152,17 @@ class FolderCheck {
   Status CheckTablets() {
     if (!has_manifest_) return CountLoose();
     IndexCheck index(report_);
-    std::set<uint64_t> named;
     for (size_t i = 0; i < manifest_.tablets.size(); ++i) {
-      named.insert(manifest_.tablets[i].file_number);
+      for (const LayerFile& file : manifest_.tablets[i].Files())
+        files_[file.number].last_tablet = i;
+    }
+    for (size_t i = 0; i < manifest_.tablets.size(); ++i) {
       TRIFECTA_RETURN_IF_ERROR(CheckTablet(i, &index));
     }
     index.Finish(segments_);
     if (manifest_.tablets.empty()) CountWords(nullptr, "", "");
     for (const std::string& name : bases_) {
-      if (named.contains(ParseFileName(name)->number)) continue;
+      if (files_.contains(ParseFileName(name)->number)) continue;
       report_->AddNote(PathOf(name),
                        "a base file that is not in the manifest, left by an interrupted "
                        "checkpoint; the next startup removes it");
@@ -169,31 +175,48 @@ class FolderCheck {
   Status CountLoose() {
     for (const std::string& name : bases_) {
       const std::string path = PathOf(name);
-      TRIFECTA_RETURN_IF_ERROR(ReadBase(path, [&](const BaseFile& file) {
-        BaseCursor cursor(&file);
-        for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
-          newer_.Apply({cursor.word(), cursor.state()}, {});
-        }
-        if (!cursor.status().ok()) report_->AddFault(path, cursor.status());
-      }));
+      const Result<BaseFilePtr> file = ReadBase(path);
+      if (!file.ok()) return file.status();
+      if ((*file)->damaged()) continue;
+      BaseCursor cursor(file->get());
+      for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
+        newer_.Apply({cursor.word(), cursor.state()}, {});
+      }
+      if (!cursor.status().ok()) report_->AddFault(path, cursor.status());
     }
     CountWords(nullptr, "", "");
     return Status::Ok();
   }
 
-  // Calls use(file), unless the file cannot be read: that is a fault.
-  template <typename Use>
-  Status ReadBase(const std::string& path, const Use& use) {
+  static BaseFilePtr Unreadable(const std::string& path) {
+    return BaseFile::Unreadable(path, {StatusCode::kDataDamaged, "the file is unreadable"});
+  }
+
+  // A file that cannot be read is reported, and comes back as damaged.
+  Result<BaseFilePtr> ReadBase(const std::string& path) {
     auto bytes = report_->Read(path);
     if (!bytes.ok()) return bytes.status();
-    if (!bytes->has_value()) return Status::Ok();
-    const auto file = BaseFile::FromBytes(path, **bytes);
-    if (file.ok()) {
-      use(**file);
-    } else {
-      report_->AddFault(path, file.status());
+    if (!bytes->has_value()) return Unreadable(path);
+    auto file = BaseFile::FromString(path, std::move(**bytes));
+    if (file.ok()) return BaseFilePtr(std::move(*file));
+    report_->AddFault(path, file.status());
+    return Unreadable(path);
+  }
+
+  Result<BaseFilePtr> CheckFile(const LayerFile& layer) {
+    const std::string name = BaseName(layer.number), path = PathOf(name);
+    if (!std::binary_search(bases_.begin(), bases_.end(), name)) {
+      report_->AddFault(path, 0, "listed in the manifest but missing");
+      return Unreadable(path);
     }
-    return Status::Ok();
+    Result<BaseFilePtr> file = ReadBase(path);
+    if (!file.ok() || (*file)->damaged()) return file;
+    if (!layer.Matches((*file)->header())) {
+      report_->AddFault(path, 0, "does not match its entry in the manifest");
+    }
+    (*file)->Verify(
+        [&](uint64_t offset, const std::string& what) { report_->AddFault(path, offset, what); });
+    return file;
   }
 
   std::string_view EndOf(size_t i) const {
@@ -203,30 +226,39 @@ class FolderCheck {
   Status CheckTablet(size_t i, IndexCheck* index) {
     const TabletRecord& record = manifest_.tablets[i];
     ++report_->summary().tablets;
-    const std::string name = BaseName(record.file_number);
-    const std::string path = PathOf(name);
-    if (!std::binary_search(bases_.begin(), bases_.end(), name)) {
-      report_->AddFault(path, 0, "listed in the manifest but missing");
-      CountWords(nullptr, record.low, EndOf(i));
-      return Status::Ok();
+    const uint64_t faults = report_->summary().faults;
+    Tablet tablet{record, nullptr};
+    for (const LayerFile& layer : record.Files()) {
+      SharedFile& shared = files_[layer.number];
+      const Result<BaseFilePtr> file = shared.file != nullptr ? shared.file : CheckFile(layer);
+      if (!file.ok()) return file.status();
+      tablet.AddLayer(*file);
+      shared.file = shared.last_tablet == i ? nullptr : *file;
     }
-    return ReadBase(path, [&](const BaseFile& file) {
-      CheckAgainst(record, path, file.header());
-      file.Verify(
-          [&](uint64_t offset, const std::string& what) { report_->AddFault(path, offset, what); });
-      CheckRange(file, path, record.low, EndOf(i));
-      index->AddTablet(record, EndOf(i), file);
-      CountWords(&file, record.low, EndOf(i));
-    });
+    if (faults == report_->summary().faults && !tablet.damaged()) CheckCounts(tablet);
+    CheckRange(*tablet.file, tablet.file->name(), record.low, EndOf(i));
+    index->AddTablet(tablet, EndOf(i));
+    // A corrupt page costs only its own entries. Verify has reported it.
+    CountWords(SalvageTablet(tablet, EndOf(i)).rest.get(), record.low, EndOf(i));
+    return Status::Ok();
   }
 
-  void CheckAgainst(const TabletRecord& record, const std::string& path, const BaseHeader& header) {
-    if (header.file_number != record.file_number || header.header_crc != record.header_crc ||
-        header.file_bytes != record.file_bytes || header.format != record.format) {
-      report_->AddFault(path, 0, "does not match its entry in the manifest");
-    } else if (header.live != record.live || header.tombstones != record.tombstones) {
-      report_->AddFault(path, 0, "the word counts in the manifest and the file header differ");
+  void CheckCounts(const Tablet& tablet) {
+    const TabletRecord& record = tablet.record;
+    const BaseHeader& header = tablet.file->header();
+    if (header.live != record.live || header.tombstones != record.tombstones) {
+      return report_->AddFault(tablet.file->name(), 0,
+                               "the word counts in the manifest and the file header differ");
     }
+    if (tablet.deltas.empty()) return;
+    auto missing = static_cast<int64_t>(record.live);
+    for (const DeltaRecord& slice : record.deltas) missing += slice.live_change;
+    TabletCursor cursor(&tablet);
+    for (cursor.Seek(""); cursor.valid(); cursor.Next())
+      missing -= cursor.entry().tombstone() ? 0 : 1;
+    if (missing == 0) return;
+    report_->AddFault(tablet.deltas.back()->name(), 0,
+                      "the word count in the manifest does not match the layers of its tablet");
   }
 
   void CheckRange(const BaseFile& file, const std::string& path, std::string_view low,
@@ -244,23 +276,22 @@ class FolderCheck {
   }
 
   // Counts what a node would hold of the range after its start: of each word the newest entry, from
-  // the log or the file.
-  void CountWords(const BaseFile* file, std::string_view low, std::string_view end) {
+  // the log or the tablet.
+  void CountWords(const Tablet* tablet, std::string_view low, std::string_view end) {
     MemtableCursor newer(&newer_);
     newer.Seek(low);
     const auto newer_valid = [&] { return newer.valid() && (end.empty() || newer.word() < end); };
-    const auto take_older = [&](const BaseCursor& older) {
+    TabletCursor older(tablet);
+    for (older.Seek(""); older.valid(); older.Next()) {
       for (; newer_valid() && newer.word() < older.word(); newer.Next())
         Count({newer.word(), newer.state()});
-      Entry entry(older.word(), older.state());
+      Entry entry(older.word(), older.entry().state());
       if (newer_valid() && newer.word() == entry.word) {
         entry = {entry.word, Merged(newer.state(), entry)};
         newer.Next();
       }
       Count(entry);
-    };
-    // Along the trie, so that a corrupt page costs only its own entries. Verify has reported it.
-    if (file != nullptr) BaseSalvage(file, take_older, [] {}).Run();
+    }
     for (; newer_valid(); newer.Next()) Count({newer.word(), newer.state()});
   }
 
@@ -297,6 +328,7 @@ class FolderCheck {
        has_marks_ = false;
   bool has_manifest_ = false;
   Manifest manifest_;
+  std::map<uint64_t, SharedFile> files_;  // by number
   Epoch epoch_;
   Memtable newer_;  // what the log holds above the base files
 };

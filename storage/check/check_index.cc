@@ -12,7 +12,7 @@
 #include "storage/base/text.h"
 #include "storage/index/inversion.h"
 #include "storage/index/token_trie.h"
-#include "storage/tablet/base_cursor.h"
+#include "storage/tablet/tablet_cursor.h"
 
 namespace trifecta::storage {
 namespace {
@@ -73,29 +73,30 @@ void IndexCheck::AddFault(const std::string& path, uint64_t offset, std::string_
                            "', and the next startup rebuilds the index)"));
 }
 
-void IndexCheck::AddTablet(const TabletRecord& record, std::string_view end, const BaseFile& file) {
-  if (is_faulty_ || file.damaged()) return;
-  if (!std::ranges::binary_search(list_.tablets, FingerprintOf(record, end))) {
-    has_unindexed_items_ |= file.has_items();
+void IndexCheck::AddTablet(const Tablet& tablet, std::string_view end) {
+  if (is_faulty_ || tablet.damaged()) return;
+  if (!std::ranges::binary_search(list_.tablets, FingerprintOf(tablet.record, end))) {
+    has_unindexed_items_ |= tablet.has_items();
     return;
   }
-  SubtractRange(&unverified_, {record.low, std::string(end)});
-  if (!file.has_items()) return;
+  SubtractRange(&unverified_, {tablet.record.low, std::string(end)});
+  if (!tablet.has_items()) return;
   std::vector<uint64_t> tokens;
   ItemTokens item_tokens(ItemTokens::Set::kAll,
                          [&](std::string_view token) { tokens.push_back(HashBytes(token)); });
-  BaseCursor cursor(&file);
+  TabletCursor cursor(&tablet);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
-    if (!IsItem(cursor.word(), cursor.value())) continue;
+    if (!IsItem(cursor.word(), cursor.entry().value())) continue;
     const std::string_view id = TextOf(cursor.word());
-    const auto place = list_.set.Find(LeadOf(cursor.word()),
-                                      RowOf(id, cursor.StateWithoutValue().weight, cursor.value()));
+    const auto place = list_.set.Find(
+        LeadOf(cursor.word()),
+        RowOf(id, cursor.entry().StateWithoutValue().weight, cursor.entry().value()));
     if (!place) {
       return AddFault(PathIn(directory_.path, kSegmentListName), 0,
                       StrCat("the index lacks the item '", DescribeKey(cursor.word()), "'"));
     }
     tokens = {0};
-    item_tokens.Visit({id, cursor.value()});
+    item_tokens.Visit({id, cursor.entry().value()});
     std::ranges::sort(tokens);
     tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
     for (const uint64_t token : tokens) sums_[place->segment] += HashOfPosting(token, place->row);

@@ -8,8 +8,7 @@
 
 #include "storage/check/check_report.h"
 #include "storage/index/segment_list.h"
-#include "storage/tablet/base_file.h"
-#include "storage/tablet/manifest.h"
+#include "storage/tablet/tablet.h"
 
 namespace trifecta::storage {
 
@@ -18,8 +17,8 @@ class IndexCheck {
   // Reads the segments. `report` outlives it.
   explicit IndexCheck(CheckReport* report);
 
-  // For each readable tablet, which ends at `end`.
-  void AddTablet(const TabletRecord& record, std::string_view end, const BaseFile& file);
+  // For each tablet, which ends at `end`.
+  void AddTablet(const Tablet& tablet, std::string_view end);
   // `names` are those of all segment files.
   void Finish(const std::vector<std::string>& names);
 

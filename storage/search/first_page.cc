@@ -25,6 +25,7 @@ bool FirstPage::Fill(const View& view, std::string_view typed, size_t limit, Pag
   if (view.tablets.empty()) return false;
   const size_t tablet = view.tablets.IndexFor(StartOfSearch(typed));
   const size_t part = view.active.IndexFor(StartOfSearch(typed));
+  if (!view.tablets[tablet]->deltas.empty()) return false;
   if (GoesBeyond(typed, view.tablets.EndOf(tablet)) || GoesBeyond(typed, view.active.EndOf(part))) {
     return false;
   }

@@ -38,7 +38,7 @@ Status FillPage(const View& view, std::optional<std::string_view> start, bool co
     if (cursor.tombstone() && !range.tombstones) {
       // Only tombstones make a page take long: the other entries fill it.
       if (!deadline.Spend(Deadline::kEntrySteps)) return Deadline::Exceeded();
-      if (!deleted.Pass(&cursor)) return Status::Ok();
+      if (!cursor.status().ok() || !deleted.Pass(&cursor)) break;
       continue;
     }
     page->Add({word, cursor.state()});

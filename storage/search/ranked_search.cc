@@ -149,7 +149,8 @@ Status RankedSearch::FillFirstPage(size_t limit, Page* page) {
   bool keep = !is_plain || typed.size() <= lead_.size() + kShortBytes;
   const ResultCache::Key key{typed, words_.fold, words_.typos.allowed, view_.freezes};
   ResultCache::Ticket ticket;
-  if (keep || view_.frozen != nullptr || !view_.active.For(typed)->empty()) {
+  if (keep || view_.tablets.delta_files() != 0 || view_.frozen != nullptr ||
+      !view_.active.For(typed)->empty()) {
     if (cache_->Find(key, limit, page, &ticket)) return Status::Ok();
   }
   if (!is_plain && FillFromEarlierKeystroke(key, limit, page)) return Status::Ok();
@@ -443,13 +444,19 @@ Status RankedSearch::FindMatchesWithin(const Pattern& pattern, std::string_view 
   }
   if (!walk(view_.frozen)) return Deadline::Exceeded();
   const TabletMap& tablets = view_.tablets;
+  bool walked_previous = false;
   for (size_t i = tablets.empty() ? 0 : tablets.IndexFor(start); i < tablets.size(); ++i) {
     const Tablet& tablet = *tablets[i];
     const bool is_last = !tablets.EndOf(i).starts_with(within);
-    if (is_last || pattern.MayMatchBetween(lead_, tablet.record.low, tablets.EndOf(i))) {
+    const bool walks =
+        is_last || pattern.MayMatchBetween(lead_, tablet.record.low, tablets.EndOf(i));
+    // A delta is walked beyond its slice, which at worst adds matches without a live word.
+    for (size_t layer = 0; walks && layer < tablet.layers(); ++layer) {
+      if (walked_previous && tablets.SharesWithPrevious(i, layer)) continue;
       TRIFECTA_RETURN_IF_ERROR(
-          BaseWalk(tablet.file.get(), &pattern, matches).Run(&deadline_, within));
+          BaseWalk(tablet.layer(layer).get(), &pattern, matches).Run(&deadline_, within));
     }
+    walked_previous = walks;
     if (is_last) break;
   }
   return Status::Ok();
@@ -461,8 +468,7 @@ Status RankedSearch::Find(std::string_view word, Lookup* found) const {
     *found = Lookup(record->state());
     return Status::Ok();
   }
-  if (view_.tablets.empty()) return Status::Ok();
-  return view_.tablets[view_.tablets.IndexFor(word)]->file->Find(word, found);
+  return view_.tablets.Find(word, found);
 }
 
 // Adds the walk's word.

@@ -26,7 +26,9 @@ void RankedWalk::Start(const View* view, std::span<const std::string_view> begin
   lists_.clear();
   nodes_.clear();
   buckets_used_ = 0;
-  children_ = 0;
+  children_ = children_max_ = 0;
+  files_.clear();
+  has_deltas_ = false;
   text_.Clear();
   last_ = {UINT64_MAX, {}};
   in_order_ = true;
@@ -53,24 +55,47 @@ void RankedWalk::Start(const View* view, std::span<const std::string_view> begin
       }
       if (view->frozen != nullptr) AddMemtable(*view->frozen, false, start, end);
     }
-    if (view->tablets.empty()) continue;
-    const size_t first = view->tablets.IndexFor(start);
-    for (size_t i = first; i < view->tablets.size(); ++i) {
-      const Tablet& tablet = *view->tablets[i];
-      if (i > first && !tablet.record.low.starts_with(begin)) break;
-      Source source(Kind::kTablet, static_cast<uint32_t>(i));
-      source.value = static_cast<uint32_t>(b);
-      source.least = i > first ? std::string_view(tablet.record.low) : begin;
+    if (!view->tablets.empty() && !AddTablets(b)) return;
+  }
+}
+
+// A delta is one source for all its slices; Give leaves out what lies in none.
+bool RankedWalk::AddTablets(size_t beginning) {
+  const TabletMap& tablets = view_->tablets;
+  const std::string_view begin = beginnings_[beginning];
+  const size_t first = tablets.IndexFor(StartOfSearch(begin));
+  for (size_t i = first; i < tablets.size(); ++i) {
+    const Tablet& tablet = *tablets[i];
+    if (i > first && !tablet.record.low.starts_with(begin)) break;
+    has_deltas_ |= !tablet.deltas.empty();
+    if (wants_typed_ && has_deltas_ && !FindTypedIn(tablet)) return false;
+    for (size_t layer = 0; layer < tablet.layers(); ++layer) {
+      if (i > first && tablets.SharesWithPrevious(i, layer)) continue;
+      Source source(Kind::kTablet, static_cast<uint32_t>(files_.size()));
+      files_.push_back(tablet.layer(layer).get());
+      source.value = static_cast<uint32_t>(beginning);
+      source.least = i > first && layer == 0 ? std::string_view(tablet.record.low) : begin;
       const uint32_t added = Add(source);
       if (!wants_typed_) {
-        Push(WeightMaxOf(tablet), added);
+        Push(WeightMaxOf(tablet, layer), added);
       } else {
         // The first tablet alone can hold what was typed, and mostly it holds all of the answers.
-        if (!OpenTablet(added)) return;
+        if (!OpenTablet(added)) return false;
         wants_typed_ = false;
       }
     }
   }
+  return true;
+}
+
+bool RankedWalk::FindTypedIn(const Tablet& tablet) {
+  Lookup typed;
+  if (Status status = tablet.Find(typed_, &typed); !status.ok()) return Fail(std::move(status));
+  wants_typed_ = false;
+  has_typed_ = typed.live();
+  weight_ = typed.weight;
+  found_ = Add(Source(Kind::kBaseWord));
+  return true;
 }
 
 // What the memtables say of the typed word counts.
@@ -160,7 +185,7 @@ bool RankedWalk::Next(Deadline* deadline) {
     }
   }
   if (paused()) pause_at_ *= 2;
-  for (Item item; !paused() && Pop(&item); ++opened_) {
+  for (Item item; !paused() && status_.ok() && Pop(&item); ++opened_) {
     if (deadline != nullptr && !deadline->Spend(Deadline::kEntrySteps)) [[unlikely]] {
       return Fail(Deadline::Exceeded());
     }
@@ -205,6 +230,7 @@ bool RankedWalk::Next(Deadline* deadline) {
 bool RankedWalk::OpenTablet(uint32_t i) {
   const BaseFile* const file = FileOf(sources_[i]);
   if (Status status = file->UseIndex(); !status.ok()) return Fail(std::move(status));
+  children_max_ += 2 * file->entries() + 2;
   const BaseRanking ranking(file);
   const std::string_view begin = beginnings_[sources_[i].value];
   const BaseRanking::Locus locus = ranking.Locate(begin);
@@ -278,7 +304,7 @@ bool RankedWalk::PushChildren(uint32_t i, uint32_t base) {
     // A bucket may also hold greater labels, so Give filters its few keys.
     if (skips_leads && label < kFirstDefaultKey.front() && !value.is_leaf()) return;
     ranking.Fetch(value);
-    Source child(Kind::kSubtrie, parent.tablet);
+    Source child(Kind::kSubtrie, parent.file);
     child.label = label;
     child.value = value.raw();
     child.least = parent.least;
@@ -288,7 +314,7 @@ bool RankedWalk::PushChildren(uint32_t i, uint32_t base) {
   });
   // A node branches, so there are fewer than two children for each entry: more are met where a trie
   // leads back to itself.
-  if (good && children_ <= 2 * view_->tablets.entries() + 2) return true;
+  if (good && children_ <= children_max_) return true;
   return Fail(ranking.Damaged("cycle in the trie"));
 }
 
@@ -370,7 +396,7 @@ RankedWalk::Taken RankedWalk::TakeFromBucket(uint32_t i) {
     Fail(bucket.status());
     return Taken::kFailed;
   }
-  Source word(Kind::kBaseWord, sources_[i].tablet);
+  Source word(Kind::kBaseWord, sources_[i].file);
   word.least = text_.Keep(end);
   bucket.Drop(entry);
   const uint64_t weight = bucket.weight(entry);
@@ -434,10 +460,15 @@ void RankedWalk::PushRecord(const MemtableRecord& record, bool newest) {
 bool RankedWalk::Give(uint64_t weight, uint32_t i) {
   const std::string_view word = sources_[i].least;
   if (word == typed_ || (skips_leads_ && HasLead(word))) return false;
-  if (has_newer_) {
+  if (has_deltas_ && sources_[i].record == nullptr) {
+    const Result<bool> is_newest = view_->tablets.For(word).IsNewestIn(FileOf(sources_[i]), word);
+    if (!is_newest.ok()) return Fail(is_newest.status());
+    if (!*is_newest) return false;
+  }
+  if (has_newer_ || has_deltas_) {
     const uint64_t hash = HashBytes(word);
     const MemtableRecord* const newest =
-        sources_[i].newest ? sources_[i].record : view_->FindRecord(word, hash);
+        sources_[i].newest || !has_newer_ ? sources_[i].record : view_->FindRecord(word, hash);
     if (newest != sources_[i].record) {
       PushRecord(*newest, true);
       return false;
@@ -462,7 +493,7 @@ Result<WordState> RankedWalk::State() const {
   const Source& source = sources_[found_];
   if (source.record != nullptr) return source.record->state();
   Lookup found;
-  if (Status status = FileOf(source)->Find(word_, &found); !status.ok()) return status;
+  if (Status status = view_->tablets.Find(word_, &found); !status.ok()) return status;
   return WordState(found);
 }
 

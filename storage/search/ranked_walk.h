@@ -80,7 +80,7 @@ class RankedWalk {
 
  private:
   enum class Kind : uint8_t {
-    kTablet,    // words of a tablet with one of the beginnings
+    kTablet,    // words of a file with one of the beginnings
     kSubtrie,   // what a unit of a trie leads to
     kList,      // the written list of a node
     kChildren,  // the rest of a node, behind its list
@@ -90,12 +90,12 @@ class RankedWalk {
     kRecord,    // from a memtable
   };
   struct Source {
-    explicit Source(Kind is, uint32_t of = 0) : kind(is), tablet(of) {}
+    explicit Source(Kind is, uint32_t of = 0) : kind(is), file(of) {}
 
     Kind kind;
     uint8_t label = 0;    // behind `least`; 0: none
     bool newest = false;  // its words are in no newer layer
-    uint32_t tablet;      // of those from base files
+    uint32_t file;        // in files_
     // A trie value, or a node's base; or a number in lists_, buckets_ or nodes_.
     uint32_t value = 0;
     uint32_t given = 0;      // in places_: words up to that place are left out
@@ -136,9 +136,9 @@ class RankedWalk {
     return false;
   }
 
-  const BaseFile* FileOf(const Source& source) const {
-    return view_->tablets[source.tablet]->file.get();
-  }
+  const BaseFile* FileOf(const Source& source) const { return files_[source.file]; }
+  bool AddTablets(size_t beginning);
+  bool FindTypedIn(const Tablet& tablet);
   bool OpenTablet(uint32_t i);
   bool OpenSubtrie(uint32_t i);
   bool OpenBucket(uint32_t i, uint32_t offset, std::string_view path, std::string_view beginning);
@@ -175,13 +175,15 @@ class RankedWalk {
   // Beside the heap: the item that was pushed last, since that is mostly the next one to be taken.
   Item next_{};
   bool has_next_ = false;
+  std::vector<const BaseFile*> files_;
+  bool has_deltas_ = false;  // among them
   std::vector<Source> sources_;
   std::vector<Place> places_;  // the first one: where the page before has ended
   std::vector<List> lists_;
   std::vector<MemtableRanking> nodes_;
   std::vector<RankedBucket> buckets_;
   size_t buckets_used_ = 0;
-  uint64_t children_ = 0;  // that were pushed so far
+  uint64_t children_ = 0, children_max_ = 0;  // that were pushed so far
   TextArena text_;
 
   Status status_;

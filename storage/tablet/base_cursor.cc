@@ -96,6 +96,7 @@ bool BaseCursor::OpenValues(uint64_t width) {
 
 bool BaseCursor::LocateValue() {
   value_ = {};
+  decompressed_ = {};
   stamp_ = {};
   const unsigned i = bucket_.index - 1;
   if ((bucket_.value_mask >> i & 1) == 0) return true;
@@ -115,12 +116,32 @@ bool BaseCursor::LocateValue() {
   }
   if (offset + length > section.bytes) return Fail("a value extends past the end of its section");
   offset += section.offset;
-  status_ = file_->CheckPages(offset, offset + length);
-  valid_ = status_.ok();
-  if (!valid_) return false;
-  value_ = {reinterpret_cast<const char*>(file_->data_) + offset, length - stamp_bytes};
-  if (stamp_bytes != 0) stamp_ = {LoadFixed<uint64_t>(value_.data() + value_.size())};
-  return true;
+  if (Status status = file_->CheckPages(offset, offset + length); !status.ok()) {
+    status_ = std::move(status);
+    return valid_ = false;
+  }
+  const char* const bytes = reinterpret_cast<const char*>(file_->data_) + offset;
+  value_ = {{bytes, length - stamp_bytes},
+            file_->has_dictionary() && length > stamp_bytes && (flags_ & kPlainValue) == 0};
+  if (stamp_bytes != 0) stamp_ = {LoadFixed<uint64_t>(bytes + value_.bytes.size())};
+  return valid_ = true;
+}
+
+const Value& BaseCursor::Decompressed() const {
+  if (decompressed_.empty()) decompressed_ = file_->Decompress(value_.bytes, &status_);
+  return decompressed_;
+}
+
+inline void BaseCursor::ScanWindow::Advance(const BaseFile& file, const SectionExtent& section,
+                                            uint64_t offset) {
+  constexpr uint64_t kGrowth = 16, kBytesMax = 1 << 20;
+  if (end == 0) {
+    start = offset;
+    end = offset + kBasePageBytes / 2;
+  }
+  if (offset < end || offset >= section.bytes) return;
+  end = std::min(offset + std::min(kGrowth * (offset - start), kBytesMax), section.bytes);
+  file.ReadAhead(section.offset + offset, end - offset);
 }
 
 // Steps over the block of weights behind the versions, of which the first 8 bytes can be read.
@@ -149,7 +170,11 @@ void BaseCursor::Next() {
     valid_ = false;
     return;
   }
-  if (OpenBucket(static_cast<uint32_t>(next))) DecodeNext();
+  entries_ahead_.Advance(*file_, file_->header_.sections[kEntries], next);
+  if (!OpenBucket(static_cast<uint32_t>(next))) return;
+  if (bucket_.value_mask != 0)
+    values_ahead_.Advance(*file_, file_->header_.entry_values, bucket_.value_offset);
+  DecodeNext();
 }
 
 bool BaseCursor::Append(uint32_t depth, std::string_view bytes) {
@@ -267,6 +292,7 @@ void BaseCursor::Seek(std::string_view key) {
 void BaseCursor::Seek(const BaseProbe& probe) {
   valid_ = false;
   status_ = Status::Ok();
+  entries_ahead_ = values_ahead_ = {};
   const std::string_view key = probe.word();
   // An empty key may have no address, which memcpy must not be given.
   if (!key.empty()) std::memcpy(word_, key.data(), key.size());
@@ -330,7 +356,7 @@ bool BaseCursor::CountBucket(uint32_t* offset, unsigned most, uint64_t* live) {
   while (bucket_.index < bucket_.count) {
     const bool counts = bucket_.index < most;
     if (!ReadRaw(&raw)) return false;
-    if (counts && (raw.flags & kTombstone) == 0) ++*live;
+    if (counts) *live += LiveChangeOf(raw.flags);
   }
   *offset = static_cast<uint32_t>(at_ - file_->Section(kEntries));
   return true;

@@ -16,7 +16,7 @@ namespace trifecta::storage {
 class BaseProbe;
 
 // Goes through a base file forwards. Position first with Seek; then valid() until the end or an
-// error. One thread; the file must outlive it. Some 1.3 KiB, no allocation.
+// error. One thread; the file must outlive it. Some 1.3 KiB.
 class BaseCursor {
  public:
   explicit BaseCursor(const BaseFile* file) : file_(file) {}
@@ -38,12 +38,19 @@ class BaseCursor {
 
   std::string_view word() const { return {word_, length_}; }
   bool tombstone() const { return (flags_ & kTombstone) != 0; }
+  bool replaces() const { return (flags_ & kReplacesLive) != 0; }
+  const BaseFile& file() const { return *file_; }
   // Points into the file. Its pages were checked when the cursor came here.
-  std::string_view value() const { return bucket_.value_mask != 0 ? value_ : std::string_view(); }
+  StoredValue stored_value() const { return bucket_.value_mask != 0 ? value_ : StoredValue(); }
+  // Valid until the cursor moves. If the value cannot be decompressed, this and state() leave it
+  // empty, and status() fails until the next seek.
+  std::string_view value() const {
+    return stored_value().compressed ? Decompressed().bytes() : stored_value().bytes;
+  }
   WordState state() const {
     WordState state = StateWithoutValue();
     if (bucket_.value_mask != 0) [[unlikely]]
-      state.value = Value(value_);
+      state.value = value_.compressed ? Decompressed() : Value(value_.bytes);
     return state;
   }
   WordState StateWithoutValue() const {
@@ -84,6 +91,12 @@ class BaseCursor {
     unsigned value_width = 0;
     const uint8_t* value_lengths = nullptr;
   };
+  // Reads ahead of a scan of one section, in windows that grow with the length of the scan.
+  struct ScanWindow {
+    void Advance(const BaseFile& file, const SectionExtent& section, uint64_t offset);
+
+    uint64_t start = 0, end = 0;  // offsets in the section; `end` is 0 before a scan
+  };
   struct Raw {
     size_t shared = 0;
     const uint8_t* codes = nullptr;
@@ -105,10 +118,11 @@ class BaseCursor {
   bool OpenBucket(uint32_t offset);
   bool OpenValues(uint64_t width);
   bool OpenWeights();
-  // Sets value_ for the current entry and checks its pages, so that state() cannot fail. Walks that
+  // Sets value_ for the current entry and checks its pages. Walks that
   // need only words and weights do not call it, and never touch the values.
   bool ReachValue() { return bucket_.value_mask == 0 || LocateValue(); }
   bool LocateValue();
+  const Value& Decompressed() const;
   bool DecodeNext();
   bool WalkBucket(uint32_t offset, uint32_t depth, std::string_view key, bool* equal,
                   bool only_equal = false);
@@ -127,14 +141,16 @@ class BaseCursor {
   const uint8_t* at_ = nullptr;       // next byte
   const uint8_t* checked_ = nullptr;  // bytes below it passed their checks
   Open bucket_;
-  Status status_;
+  mutable Status status_;
   bool valid_ = false;
   uint8_t flags_ = 0;
   UpdateStamp stamp_;  // found with the value
   size_t shared_ = 0;
   size_t length_ = 0;
   std::span<const uint8_t> codes_;
-  std::string_view value_;
+  StoredValue value_;
+  mutable Value decompressed_;
+  ScanWindow entries_ahead_, values_ahead_;
   char word_[kKeyBytesMax + 16];
 };
 

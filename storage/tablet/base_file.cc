@@ -10,12 +10,14 @@
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/tablet/base_cursor.h"
+#include "storage/tablet/value_decoder.h"
 
 namespace trifecta::storage {
 
 Result<std::unique_ptr<BaseFile>> BaseFile::Open(const std::string& path) {
   Result<std::unique_ptr<MappedFile>> mapping = MappedFile::Open(path);
   if (!mapping.ok()) return mapping.status();
+  (*mapping)->ExpectRandomReads();
   Result<std::unique_ptr<BaseFile>> file = FromBytes(path, (*mapping)->bytes());
   if (file.ok()) (*file)->mapping_ = std::move(*mapping);
   return file;
@@ -27,6 +29,13 @@ Result<std::unique_ptr<BaseFile>> BaseFile::FromBytes(std::string name, std::str
   file->data_ = reinterpret_cast<const uint8_t*>(bytes.data());
   file->bytes_ = bytes.size();
   TRIFECTA_RETURN_IF_ERROR(file->ReadHeader());
+  return file;
+}
+
+Result<std::unique_ptr<BaseFile>> BaseFile::FromString(std::string name, std::string bytes) {
+  auto owned = std::make_unique<std::string>(std::move(bytes));
+  Result<std::unique_ptr<BaseFile>> file = FromBytes(std::move(name), *owned);
+  if (file.ok()) (*file)->owned_ = std::move(owned);
   return file;
 }
 
@@ -52,7 +61,7 @@ Status BaseFile::ReadHeader() {
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (!IsKnownBaseFormat(header_.format)) {
     return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
-                             kStampedBaseFormat));
+                             kLayeredBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
@@ -78,13 +87,23 @@ Status BaseFile::ReadHeader() {
        values.offset > labels || values.bytes > labels - values.offset)) {
     return Damaged(0, "the values lie outside their section");
   }
+  const auto is_outside = [labels](const SectionExtent& section) {
+    return section.offset > labels || section.bytes > labels - section.offset ||
+           (section.bytes != 0 && section.offset < kBasePageBytes);
+  };
   const SectionExtent& items = header_.item_index;
   const bool compact = EncodingOf(header_.format) == Encoding::kCompact;
   if ((!compact && (items.bytes != 0) != (header_.format == kIndexedBaseFormat)) ||
-      (items.bytes != 0 && (items.offset < kBasePageBytes || items.offset > labels ||
-                            items.bytes > labels - items.offset))) {
+      is_outside(items)) {
     return Damaged(0, "the item index lies outside its section");
   }
+  if (is_outside(header_.dictionary) || header_.dictionary.bytes > kDictionaryBytesMax ||
+      is_outside(header_.filter) || header_.filter.bytes % kFilterBlockBytes != 0) {
+    return Damaged(0, "the dictionary or the filter lies outside its section");
+  }
+  extra_flags_ = (header_.format >= kStampedBaseFormat ? kHasStamp : 0) |
+                 (header_.filter.bytes != 0 ? kReplacesLive : 0) |
+                 (has_dictionary() ? kPlainValue : 0);
   const uint64_t pages = header_.sections[kChecksums].offset / kBasePageBytes;
   const uint64_t units = SectionBytes(kLabels);
   if (header_.sections[kChecksums].offset % kBasePageBytes != 0 ||
@@ -109,6 +128,7 @@ Status BaseFile::SetUpIndex() const {
   MutexLock lock(&set_up_);
   if (index_ready_.load(std::memory_order_relaxed)) return Status::Ok();
   if (!unreadable_.ok()) return unreadable_;
+  ReadAhead(header_.sections[kLabels].offset, bytes_);
   const SectionExtent& checksums = header_.sections[kChecksums];
   if (Crc32c({reinterpret_cast<const char*>(Section(kChecksums)), checksums.bytes}) !=
       header_.checksums_crc) {
@@ -138,9 +158,33 @@ bool BaseFile::IsPageGood(uint64_t page) const {
 
 Status BaseFile::CheckAgain() const {
   TRIFECTA_RETURN_IF_ERROR(UseIndex());
+  return RecheckPages(kBasePageBytes, bytes_);
+}
+
+Status BaseFile::CheckAgain(const WordRange& range) const {
+  BaseCursor first(this), beyond(this);
+  first.Seek(range.low);
+  if (!range.end.empty()) beyond.Seek(range.end);
+  if (!first.valid()) return first.status();
+  const SectionExtent &entries = header_.sections[kEntries], &values = header_.entry_values;
+  const auto value_offset = [this](const BaseCursor& cursor, uint64_t otherwise) -> uint64_t {
+    const char* const value = cursor.valid() ? cursor.stored_value().bytes.data() : nullptr;
+    return value == nullptr ? otherwise : value - reinterpret_cast<const char*>(data_);
+  };
+  TRIFECTA_RETURN_IF_ERROR(
+      RecheckPages(entries.offset + first.bucket_.offset,
+                   beyond.valid() ? beyond.at_ - data_ : entries.offset + entries.bytes));
+  TRIFECTA_RETURN_IF_ERROR(RecheckPages(value_offset(first, values.offset),
+                                        value_offset(beyond, values.offset + values.bytes)));
+  return RecheckPages(header_.sections[kLabels].offset, bytes_);
+}
+
+Status BaseFile::RecheckPages(uint64_t begin, uint64_t end) const {
+  end = std::min(end, header_.sections[kChecksums].offset);
+  if (begin >= end) return Status::Ok();
+  ReadAhead(begin, end - begin);
   Status status;
-  const uint64_t pages = header_.sections[kChecksums].offset / kBasePageBytes;
-  for (uint64_t page = 1; page < pages; ++page) {
+  for (uint64_t page = begin / kBasePageBytes; page * kBasePageBytes < end; ++page) {
     if (IsPageGood(page)) continue;
     checked_pages_[page / 64].fetch_and(~(1ull << (page % 64)), std::memory_order_relaxed);
     if (status.ok()) status = Damaged(page * kBasePageBytes, "page checksum mismatch");
@@ -189,7 +233,31 @@ Status BaseFile::Find(const BaseProbe& probe, Lookup* found) const {
 Status BaseFile::Take(const BaseCursor& cursor, Lookup* found) {
   if (!cursor.valid()) return cursor.status();
   *found = Lookup(cursor.state());
-  return Status::Ok();
+  return cursor.status();
+}
+
+bool BaseFile::MayHold(FilterKey key) const {
+  const uint64_t offset = FilterOffset(key);
+  return header_.filter.bytes == 0 || !CheckPages(offset, offset + kFilterBlockBytes).ok() ||
+         key.IsIn(data_ + offset);
+}
+
+Result<std::string_view> BaseFile::Dictionary() const {
+  const auto [offset, bytes] = header_.dictionary;
+  ReadAhead(offset, bytes);
+  TRIFECTA_RETURN_IF_ERROR(CheckPages(offset, offset + bytes));
+  const std::string_view dictionary(reinterpret_cast<const char*>(data_) + offset, bytes);
+  if (DictionaryIdOf(dictionary) == header_.dictionary_id) return dictionary;
+  return Damaged(offset, "the dictionary does not match its ID");
+}
+
+Value BaseFile::Decompress(std::string_view stored, Status* status) const {
+  Value value = DecompressValue(stored, header_.dictionary_id, [this] {
+    const Result<std::string_view> dictionary = Dictionary();
+    return dictionary.ok() ? *dictionary : "";
+  });
+  if (value.empty()) *status = Damaged(header_.dictionary.offset, "a value cannot be decompressed");
+  return value;
 }
 
 Result<uint64_t> BaseFile::Rank(std::string_view key) const {
@@ -197,7 +265,7 @@ Result<uint64_t> BaseFile::Rank(std::string_view key) const {
   cursor.Seek(key);
   if (!cursor.valid()) {
     if (!cursor.status().ok()) return cursor.status();
-    return header_.live;
+    return header_.live - header_.replacing;
   }
   return RankAt(cursor.bucket_.offset, cursor.bucket_.index - 1);
 }
@@ -212,7 +280,7 @@ Result<uint64_t> BaseFile::RankAt(uint32_t bucket_offset, unsigned index) const 
     return Damaged(header_.sections[kRanks].offset, "a rank is missing");
   }
   const RankSample rank = SampleAt(sample);
-  uint64_t live = rank.live;
+  auto live = static_cast<uint64_t>(static_cast<int32_t>(rank.live));
   BaseCursor walker(this);
   for (uint32_t offset = rank.bucket;;) {
     const bool last = offset == bucket_offset;
@@ -242,7 +310,7 @@ void BaseFile::Verify(
   }
   if (!pages_good) return;  // what follows would only repeat it
 
-  uint64_t live = 0, tombstones = 0, buckets = 0, weight_max = 0, value_bytes = 0;
+  uint64_t live = 0, tombstones = 0, buckets = 0, weight_max = 0, value_bytes = 0, replacing = 0;
   unsigned kind_of_bucket = 0;
   std::string before;
   bool found_items = false;
@@ -260,7 +328,8 @@ void BaseFile::Verify(
         cursor.bucket_.value_offset != value_bytes) {
       report(offset, "a bucket's values do not follow those of the previous bucket");
     }
-    value_bytes += entry.value.size() + (entry.stamp.empty() ? 0 : sizeof(UpdateStamp));
+    value_bytes +=
+        cursor.stored_value().bytes.size() + (entry.stamp.empty() ? 0 : sizeof(UpdateStamp));
     found_items = found_items || IsItem(entry.word, cursor.value());
     if (entry.version.time < header_.min_time || entry.version.time > header_.max_time) {
       report(offset, "a version outside the range in the header");
@@ -275,14 +344,16 @@ void BaseFile::Verify(
     if (cursor.bucket_.index == 1) {
       ++buckets;
       const Result<uint64_t> rank = RankAt(cursor.bucket_.offset, 0);
-      if (!rank.ok() || *rank != live)
+      if (!rank.ok() || *rank != live - replacing)
         report(offset, "the rank does not match the number of preceding words");
     }
     before = cursor.word();
+    replacing += cursor.replaces() ? 1 : 0;
     ++(cursor.tombstone() ? tombstones : live);
     if (!cursor.tombstone()) weight_max = std::max(weight_max, entry.weight);
     Lookup found;
-    if (Status status = Find(before, &found); !status.ok() || !found.known) {
+    if (Status status = Find(before, &found);
+        !status.ok() || !found.known || !MayHold(FilterKey(before))) {
       report(offset, "a stored word is not reachable through the index");
     }
   }
@@ -299,6 +370,8 @@ void BaseFile::Verify(
   } else if (weight_max != header_.weight_max) {
     report(0, StrCat("the header declares ", header_.weight_max,
                      " as the maximum weight, but it is ", weight_max));
+  } else if (replacing != header_.replacing) {
+    report(0, "the header is wrong about how many entries replace live ones");
   } else if (found_items != has_items()) {
     report(0, "the header is wrong about whether the file holds items");
   }

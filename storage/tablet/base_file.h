@@ -23,10 +23,13 @@
 #include "storage/base/limits.h"
 #include "storage/base/mapped_file.h"
 #include "storage/base/mutex.h"
+#include "storage/base/prefetch.h"
 #include "storage/base/status.h"
+#include "storage/base/word_range.h"
 #include "storage/tablet/base_format.h"
 #include "storage/tablet/double_array.h"
 #include "storage/tablet/entry_heads.h"
+#include "storage/tablet/key_filter.h"
 #include "storage/tablet/symbol_table.h"
 
 namespace trifecta::storage {
@@ -42,6 +45,7 @@ class BaseFile {
   static Result<std::unique_ptr<BaseFile>> Open(const std::string& path);
   // The same over bytes in memory, which must outlive the result; `name` stands for the path.
   static Result<std::unique_ptr<BaseFile>> FromBytes(std::string name, std::string_view bytes);
+  static Result<std::unique_ptr<BaseFile>> FromString(std::string name, std::string bytes);
 
   // Stands for a file that cannot be opened or is missing: every use gives `why`.
   static std::shared_ptr<const BaseFile> Unreadable(std::string name, Status why);
@@ -73,7 +77,21 @@ class BaseFile {
            header_.has_items != 0;
   }
 
-  // Live words below `key`.
+  // False only if this is a delta without the key. A corrupt filter is passed over.
+  bool MayHold(FilterKey key) const;
+  void FetchFilter(FilterKey key) const { Prefetch(data_ + FilterOffset(key)); }
+
+  bool has_dictionary() const { return header_.dictionary.bytes != 0; }
+  Result<std::string_view> Dictionary() const;
+  // Of a value that was compressed by this dictionary. Sets `status` only on failure.
+  Value Decompress(std::string_view stored, Status* status) const;
+
+  // The kernel reads only the pages that are touched, unless it is told of others.
+  void ReadAhead(uint64_t offset, uint64_t bytes) const {
+    if (mapping_ != nullptr) mapping_->ReadAhead(offset, bytes);
+  }
+
+  // Live words below `key`. For a delta, what it adds to those of the layers below, modulo 2^64.
   Result<uint64_t> Rank(std::string_view key) const;
   // How many places there are that a cursor can go to by their numbers (BaseCursor::SeekSample),
   // some 4 KiB apart, and the live words before one of them. After UseIndex.
@@ -84,6 +102,8 @@ class BaseFile {
   // file must not be what the disk or memory has made of a page since. Pages that fail are known as
   // damaged from then on. 10 GB/s.
   Status CheckAgain() const;
+  // The same for the index, and the entries and values of one slice.
+  Status CheckAgain(const WordRange& range) const;
 
   // Reads every byte: checksums, order, counts, and that the trie leads to each bucket. Reports
   // each fault with its offset and goes on where it can.
@@ -102,9 +122,13 @@ class BaseFile {
   BaseFile() = default;
 
   static Status Take(const BaseCursor& cursor, Lookup* found);
+  uint64_t FilterOffset(FilterKey key) const {
+    return header_.filter.offset + key.BlockOffset(header_.filter.bytes);
+  }
   Status ReadHeader();
   Status SetUpIndex() const;
   Status CheckPages(uint64_t begin, uint64_t end) const;
+  Status RecheckPages(uint64_t begin, uint64_t end) const;
   bool IsPageGood(uint64_t page) const;
   Status Damaged(uint64_t offset, std::string_view what) const;
   const uint8_t* Section(BaseSection section) const {
@@ -124,6 +148,8 @@ class BaseFile {
 
   std::string name_;
   std::unique_ptr<MappedFile> mapping_;  // none over bytes in memory
+  std::unique_ptr<std::string> owned_;   // of FromString
+  uint8_t extra_flags_ = 0;  // that its format allows an entry, beside those of presence
   const uint8_t* data_ = nullptr;
   uint64_t bytes_ = 0;
   BaseHeader header_{};

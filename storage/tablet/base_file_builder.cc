@@ -10,6 +10,7 @@
 #include "storage/tablet/rollback_index.h"
 #include "storage/tablet/symbol_trainer.h"
 #include "storage/tablet/trie_builder.h"
+#include "storage/tablet/value_decoder.h"
 
 namespace trifecta::storage {
 namespace {
@@ -65,11 +66,23 @@ void Seal(BaseHeader* header, std::string* file) {
   std::memcpy(file->data(), header, sizeof *header);
 }
 
+std::vector<uint8_t> FilterOf(const EntryBuffer& entries) {
+  std::vector<uint8_t> filter(FilterBytesFor(entries.size()));
+  std::string key;
+  for (size_t i = 0; i < entries.size(); ++i) {
+    const FilterKey bits(key.erase(entries.shared()[i]).append(entries.suffix(i)));
+    bits.AddTo(filter.data() + bits.BlockOffset(filter.size()));
+  }
+  return filter;
+}
+
 // Appends every section after the entries, except the checksums.
 void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
-                    const BucketWriter& buckets, std::string_view symbols, BaseHeader* header,
-                    std::string* file) {
+                    const BucketWriter& buckets, std::string_view symbols, bool is_delta,
+                    BaseHeader* header, std::string* file) {
   const std::string item_index = BuildRollbackIndex(buckets.items());
+  const std::vector<uint8_t> filter = is_delta ? FilterOf(entries) : std::vector<uint8_t>();
+  const ValueDictionary& dictionary = entries.dictionary();
   const std::string versions = entries.versions().Serialize();
   const std::vector<BestSlot> best_table = trie.BestTable();
   const std::string_view sections[] = {AsBytes(trie.array().labels()),
@@ -83,12 +96,22 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
                                        trie.best_lists()};
   static_assert(kLabels + std::size(sections) == kChecksums);
   // Reserved at once, because a reallocation would hold the values once more.
-  size_t bytes = file->size() + entries.values().size() + item_index.size() + 2 * kBasePageBytes;
+  size_t bytes = file->size() + entries.values().size() + item_index.size() + filter.size() +
+                 dictionary.bytes.size() + 2 * kBasePageBytes;
   for (const std::string_view section : sections) bytes += section.size();
   file->reserve(bytes + bytes / 512);
 
   if (!entries.values().empty()) header->entry_values = AppendSection(entries.values(), file);
   if (!item_index.empty()) header->item_index = AppendSection(item_index, file);
+  if (!dictionary.bytes.empty()) {
+    header->dictionary = AppendSection(dictionary.bytes, file);
+    header->dictionary_id = DictionaryIdOf(dictionary.bytes);
+    header->dictionary_cost = dictionary.cost;
+  }
+  if (is_delta) {
+    file->append(-file->size() % kFilterBlockBytes, '\0');
+    header->filter = AppendSection(AsBytes(filter), file);
+  }
   for (size_t i = 0; i < std::size(sections); ++i) {
     header->sections[kLabels + i] = AppendSection(sections[i], file);
   }
@@ -96,9 +119,9 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
 
 uint32_t FormatOf(const EntryBuffer& entries, const BucketWriter& buckets, Encoding encoding) {
   if (entries.stamped()) return kStampedBaseFormat;
-  if (buckets.has_items() && buckets.items().empty()) return kItemBaseFormat;
+  if (entries.has_items() && buckets.items().empty()) return kItemBaseFormat;
   if (encoding == Encoding::kCompact) return kCompactBaseFormat;
-  if (buckets.has_items()) return kIndexedBaseFormat;
+  if (entries.has_items()) return kIndexedBaseFormat;
   return entries.extended() ? kExtendedBaseFormat : kBaseFormat;
 }
 
@@ -108,8 +131,10 @@ Codebook::Codebook(const BaseFile& file)
     : symbols(SymbolList::Of(file.symbols())), heads(file.entry_heads()) {}
 
 BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
-                            const Codebook* codebook) {
-  if (buffer->stamped()) encoding = Encoding::kCompact;  // no older release can read it anyway
+                            const Codebook* codebook, bool is_delta) {
+  const bool is_layered = is_delta || !buffer->dictionary().bytes.empty();
+  // No older release can read such a file anyway.
+  if (is_layered || buffer->stamped()) encoding = Encoding::kCompact;
   const bool with_index = encoding != Encoding::kCompact;
   if (encoding == Encoding::kCompactWithIndex) encoding = Encoding::kCompact;
   buffer->Finish();
@@ -131,14 +156,15 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
   for (const BucketRange& bucket : trie.buckets()) trie.SetOffset(bucket, buckets.Write(bucket));
   BaseHeader header{};
   header.sections[kEntries] = EndSection(kBasePageBytes, &file);
-  AppendSections(entries, trie, buckets, symbols.Serialize(encoding), &header, &file);
+  AppendSections(entries, trie, buckets, symbols.Serialize(encoding), is_delta, &header, &file);
 
   header.magic = kBaseMagic;
-  header.format = FormatOf(entries, buckets, encoding);
-  header.has_items = entries.stamped() && buckets.has_items() ? 1 : 0;
+  header.format = is_layered ? kLayeredBaseFormat : FormatOf(entries, buckets, encoding);
+  header.has_items = header.format >= kStampedBaseFormat && entries.has_items() ? 1 : 0;
   header.file_number = file_number;
-  header.live = buckets.live();
-  header.tombstones = entries.size() - buckets.live();
+  header.live = entries.live();
+  header.tombstones = entries.size() - entries.live();
+  header.replacing = entries.replacing();
   header.buckets = trie.buckets().size();
   header.min_time = entries.versions().min_time();
   header.max_time = entries.versions().max_time();

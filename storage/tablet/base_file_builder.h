@@ -37,7 +37,7 @@ struct Codebook {
 // Encoding::kCompact, the stored codes of the entries must be its own, and are copied. Otherwise a
 // codebook is trained, and the same entries always give the same bytes.
 BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
-                            const Codebook* codebook = nullptr);
+                            const Codebook* codebook = nullptr, bool is_delta = false);
 
 // The same for entries in strictly ascending order of their words.
 BuiltBaseFile BuildBaseFile(uint64_t file_number, std::span<const Entry> entries,

@@ -4,6 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
+
+#include "storage/base/entry.h"
 
 namespace trifecta::storage {
 
@@ -19,14 +22,16 @@ inline constexpr uint32_t kCompactBaseFormat = 4;
 inline constexpr uint32_t kItemBaseFormat = 5;
 // Of a compact file that holds update stamps. It has no item index.
 inline constexpr uint32_t kStampedBaseFormat = 6;
+// Of a delta file, and of a file with compressed values. A superset of format 6.
+inline constexpr uint32_t kLayeredBaseFormat = 7;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kStampedBaseFormat;
+  return format >= kBaseFormat && format <= kLayeredBaseFormat;
 }
 
 // How the words of a file are coded.
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
-  kCompact,     // formats 4 to 6: thousands of symbols of up to 16 bytes, and trained entry heads
+  kCompact,     // formats 4 to 7: thousands of symbols of up to 16 bytes, and trained entry heads
   kCompactWithIndex,  // for writing only: format 4 even with items, which release 0.2.0 can read
 };
 constexpr Encoding EncodingOf(uint32_t format) {
@@ -82,11 +87,31 @@ struct BaseHeader {
   SectionExtent item_index;
   // In format 4: the number of entries for which the symbols and entry heads were trained.
   uint64_t trained_entries;
-  uint64_t has_items;  // in format 6: 1 if the file holds items
+  uint64_t has_items;  // from format 6: 1 if the file holds items
+  // The rest is zero before format 7. Both sections lie between the values and kLabels.
+  SectionExtent dictionary;
+  uint64_t dictionary_id;    // DictionaryIdOf
+  uint64_t dictionary_cost;  // ValueEncoder::CostOf when it was trained
+  SectionExtent filter;      // of a delta
+  uint64_t replacing;        // entries with kReplacesLive
 };
 // In format 4, where the entry heads (storage/tablet/entry_heads.h) are in the header's page.
 inline constexpr size_t kEntryHeadsOffset = 1024;
 static_assert(sizeof(BaseHeader) <= kEntryHeadsOffset);
+
+// Flags of an entry in format 7, beside those of storage/base/entry.h.
+inline constexpr uint8_t kReplacesLive = 64;  // in a delta: the key is live in the layers below
+inline constexpr uint8_t kPlainValue = 128;   // uncompressed, although the file has a dictionary
+
+// What an entry adds to the number of live keys, modulo 2^64.
+constexpr uint64_t LiveChangeOf(uint8_t flags) {
+  return uint64_t{(flags & kTombstone) == 0} - uint64_t{(flags & kReplacesLive) != 0};
+}
+
+struct StoredValue {
+  std::string_view bytes;
+  bool compressed = false;
+};
 
 // A bucket's first byte.
 inline constexpr uint8_t kBucketCountMask = 0x1f;   // entries, less one
@@ -148,7 +173,7 @@ inline size_t BestSlotOf(uint32_t base, size_t slots) {
 
 struct RankSample {
   uint32_t bucket;  // offset of the first bucket that starts in the page or after it
-  uint32_t live;    // live words before that bucket
+  uint32_t live;    // live words before that bucket, less the replacing entries; signed
 };
 
 inline constexpr size_t kVersionBytes = 10;  // u64 time, u16 node

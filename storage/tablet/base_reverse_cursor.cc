@@ -110,7 +110,7 @@ bool BaseReverseCursor::LoadBucket() {
     const auto begin = static_cast<uint32_t>(bytes_.size());
     bytes_.append(reader_.word());
     items_.push_back({begin, static_cast<uint32_t>(bytes_.size()), reader_.StateWithoutValue(),
-                      reader_.value()});
+                      reader_.stored_value()});
   }
   return true;
 }

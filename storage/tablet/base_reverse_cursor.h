@@ -30,7 +30,8 @@ class BaseReverseCursor {
   bool tombstone() const { return items_[current_].state.tombstone; }
   WordState state() const {
     WordState state = items_[current_].state;
-    state.value = Value(items_[current_].value);
+    const auto [bytes, compressed] = items_[current_].value;
+    state.value = compressed ? file_->Decompress(bytes, &status_) : Value(bytes);
     return state;
   }
 
@@ -41,9 +42,9 @@ class BaseReverseCursor {
     uint8_t label;
   };
   struct Item {
-    uint32_t begin, end;     // in bytes_
-    WordState state;         // without its value
-    std::string_view value;  // in the file
+    uint32_t begin, end;  // in bytes_
+    WordState state;      // without its value
+    StoredValue value;
   };
 
   bool Fail(std::string_view what);
@@ -63,7 +64,7 @@ class BaseReverseCursor {
   std::string bytes_;
   size_t current_ = 0;
   bool valid_ = false;
-  Status status_;
+  mutable Status status_;
 };
 
 }  // namespace trifecta::storage

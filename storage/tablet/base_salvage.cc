@@ -49,7 +49,8 @@ void BaseSalvage::ReadBucket(uint32_t offset, uint32_t depth) {
   if (!cursor_.EnterBucket(offset, depth)) return gap_();
   while (cursor_.bucket_.index < cursor_.bucket_.count) {
     if (!cursor_.DecodeNext()) return gap_();
-    take_(cursor_);
+    const bool is_lost = cursor_.stored_value().compressed && cursor_.value().empty();
+    is_lost ? gap_() : take_(cursor_);
   }
 }
 

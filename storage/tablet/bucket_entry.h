@@ -50,8 +50,7 @@ inline bool BaseCursor::Varint(uint64_t* value) {
   if (!Reach(end)) return false;
   at_ = end;
   if (raw->flags > kTombstone) [[unlikely]] {
-    const int presence =
-        raw->flags & ~(file_->header_.format == kStampedBaseFormat ? kHasStamp : 0);
+    const int presence = raw->flags & ~file_->extra_flags_;
     if (presence > kTombstone && presence != (kTombstone | kBlocked)) {
       return Fail("an entry has unknown flags");
     }

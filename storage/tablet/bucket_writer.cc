@@ -37,14 +37,12 @@ uint32_t BucketWriter::Write(const BucketRange& bucket) {
   const auto offset = static_cast<uint32_t>(file_->size() - section_);
   const bool begins_page = SampleRanks(offset);
   const unsigned value_width = ValueWidthOf(begin, end);
-  const bool has_items = value_width != 0 && CollectItems(bucket, offset);
-  size_t tombstones = 0;
+  const bool has_items = with_index_ && value_width != 0 && CollectItems(bucket, offset);
   uint8_t flags = 0;
   for (size_t i = begin; i < end; ++i) {
-    tombstones += entries_.tombstone(i) ? 1 : 0;
+    live_ += LiveChangeOf(entries_.flags(i));
     flags |= entries_.flags(i);
   }
-  live_ += end - begin - tombstones;
 
   const VersionMode mode = ModeOf(begin, end);
   out_ = bucket_.data();
@@ -73,16 +71,12 @@ bool BucketWriter::SampleRanks(uint32_t offset) {
 
 // Returns whether the index needs any of the bucket.
 bool BucketWriter::CollectItems(const BucketRange& bucket, uint32_t offset) {
-  if (has_items_ && !with_index_) return false;
   const size_t before = items_.size();
   for (size_t i = bucket.begin; i < bucket.end; ++i) {
-    std::string_view value = entries_.value(i);
-    if ((entries_.flags(i) & kHasStamp) != 0) value.remove_suffix(sizeof(UpdateStamp));
+    const std::string_view value = entries_.ValueWithoutStamp(i);
     if (!IsItemBody(value)) continue;
     const std::string_view key = entries_.Word(i, word_);
     if (!IsItem(key, value)) continue;
-    has_items_ = true;
-    if (!with_index_) break;
     items_.push_back({item_keys_.emplace_back(key), value, entries_.weight(i),
                       ItemPlaceOf(offset, i - bucket.begin)});
   }

@@ -28,9 +28,7 @@ class BucketWriter {
   // Writes the next bucket, and returns its offset in the section.
   uint32_t Write(const BucketRange& bucket);
 
-  uint64_t live() const { return live_; }
   const std::vector<RankSample>& ranks() const { return ranks_; }
-  bool has_items() const { return has_items_; }
   // Empty unless `with_index`.
   const std::vector<IndexedItem>& items() const { return items_; }
 
@@ -68,7 +66,6 @@ class BucketWriter {
   uint64_t live_ = 0;
   uint64_t value_bytes_ = 0;
   std::vector<RankSample> ranks_;
-  bool has_items_ = false;
   std::deque<std::string> item_keys_;
   std::vector<IndexedItem> items_;
 };

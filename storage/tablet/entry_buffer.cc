@@ -6,6 +6,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/extended_entry.h"
+#include "storage/base/item.h"
 #include "storage/base/word_head.h"
 
 namespace trifecta::storage {
@@ -25,8 +26,8 @@ inline void EntryBuffer::PaddedBytes::Append(const void* from, size_t count) {
   Keep(count);
 }
 
-void EntryBuffer::Add(std::string_view word, const WordState& state, std::string_view value,
-                      const StoredSuffix& stored) {
+void EntryBuffer::AddStored(std::string_view word, const WordState& state, StoredValue value,
+                            const StoredSuffix& stored) {
   const size_t shared =
       SharedLength({last_, last_length_}, word, std::min(stored.shared, last_length_));
   const size_t length = word.size() - shared;
@@ -40,10 +41,14 @@ void EntryBuffer::Add(std::string_view word, const WordState& state, std::string
   if (code_bytes != 0) codes_.Append(stored.codes.data(), code_bytes);
   suffix_bytes_ += length;
   shared_.push_back(static_cast<uint16_t>(shared));
-  flags_.push_back((state.tombstone ? kTombstone : 0) | (state.blocked ? kBlocked : 0));
+  flags_.push_back((state.tombstone ? kTombstone : 0) | (state.blocked ? kBlocked : 0) |
+                   (value.compressed ? kCameCompressed : 0));
+  live_ += state.tombstone ? 0 : 1;
+  has_items_ =
+      has_items_ || (!value.compressed && IsItemBody(value.bytes) && IsItem(word, value.bytes));
   versions_.Add(state);
-  extended_ |= IsExtended(word, !value.empty(), state.blocked);
-  AddWeightAndValue(state, value);
+  extended_ |= IsExtended(word, !value.bytes.empty(), state.blocked);
+  AddWeightAndValue(state, value.bytes);
 }
 
 inline void EntryBuffer::AddWeightAndValue(const WordState& state, std::string_view value) {
@@ -61,6 +66,25 @@ inline void EntryBuffer::AddWeightAndValue(const WordState& state, std::string_v
     stamped_ = true;
   }
   value_ends_.push_back(static_cast<uint32_t>(values_.size()));
+}
+
+void EntryBuffer::Recode(ValueDictionary dictionary,
+                         const std::function<StoredValue(size_t i)>& value_of) {
+  std::string values;
+  values.reserve(values_.size());
+  std::vector<uint32_t> ends(value_ends_.size());
+  for (size_t i = 0; i < ends.size(); ++i) {
+    const size_t size = ValueWithoutStamp(i).size();
+    if (size != 0) {
+      const StoredValue recoded = value_of(i);
+      values.append(recoded.bytes);
+      flags_[i] = (flags_[i] & ~kCameCompressed) | (recoded.compressed ? 0 : kPlainValue);
+    }
+    ends[i] = static_cast<uint32_t>(values.append(value(i).substr(size)).size());
+  }
+  values_.swap(values);
+  value_ends_.swap(ends);
+  dictionary_ = std::move(dictionary);
 }
 
 void EntryBuffer::Encode(const SymbolEncoder& encoder, bool keeps_codes) {
@@ -96,7 +120,9 @@ void EntryBuffer::Clear() {
   value_ends_.clear();
   values_.clear();
   suffix_bytes_ = weight_max_ = last_length_ = 0;
-  extended_ = stamped_ = false;
+  extended_ = stamped_ = has_items_ = false;
+  live_ = replacing_ = 0;
+  dictionary_ = {};
 }
 
 std::string_view EntryBuffer::Word(size_t i, WordRoom& room) const {

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -15,6 +16,7 @@
 
 #include "storage/base/entry.h"
 #include "storage/base/limits.h"
+#include "storage/tablet/base_format.h"
 #include "storage/tablet/symbol_encoder.h"
 #include "storage/tablet/version_dictionary.h"
 
@@ -26,6 +28,11 @@ struct StoredSuffix {
   std::span<const uint8_t> codes;  // of the rest; kSymbolBytesMax readable bytes follow them
 };
 
+struct ValueDictionary {
+  std::string bytes;  // empty: none
+  uint64_t cost = 0;  // BaseHeader::dictionary_cost
+};
+
 // Not thread-safe. Suffixes, words and codes that it returns are followed by kSymbolBytesMax
 // readable bytes.
 class EntryBuffer {
@@ -33,7 +40,19 @@ class EntryBuffer {
   // Words must ascend strictly; suffixes and values each have less than 4 GiB together. The state's
   // own value is ignored. Keeps the stored codes if they are those of the word's suffix here.
   void Add(std::string_view word, const WordState& state, std::string_view value,
-           const StoredSuffix& stored = {});
+           const StoredSuffix& stored = {}) {
+    AddStored(word, state, {value}, stored);
+  }
+  // A compressed value requires a call of Recode.
+  void AddStored(std::string_view word, const WordState& state, StoredValue value,
+                 const StoredSuffix& stored);
+  // Sets kReplacesLive of the last entry.
+  void MarkReplacing() {
+    flags_.back() |= kReplacesLive;
+    ++replacing_;
+  }
+  // Replaces each value that is not empty.
+  void Recode(ValueDictionary dictionary, const std::function<StoredValue(size_t i)>& value_of);
   // Call after the last Add, before reading versions.
   void Finish() { versions_.Finish(); }
   // Encodes the suffixes that have no codes, or with `keeps_codes` false, all of them.
@@ -57,7 +76,7 @@ class EntryBuffer {
   using WordRoom = char[kKeyBytesMax + kSymbolBytesMax];
   std::string_view Word(size_t i, WordRoom& room) const;
 
-  // kTombstone, kBlocked and kHasStamp.
+  // As the file stores them.
   uint8_t flags(size_t i) const { return flags_[i]; }
   bool tombstone(size_t i) const { return (flags_[i] & kTombstone) != 0; }
   const VersionDictionary& versions() const { return versions_; }
@@ -68,6 +87,13 @@ class EntryBuffer {
     const uint32_t begin = i == 0 ? 0 : value_ends_[i - 1];
     return {values_.data() + begin, value_ends_[i] - begin};
   }
+  std::string_view ValueWithoutStamp(size_t i) const {
+    return value(i).substr(
+        0, value(i).size() - ((flags_[i] & kHasStamp) != 0 ? sizeof(UpdateStamp) : 0));
+  }
+  // Before Recode.
+  bool compressed(size_t i) const { return (flags_[i] & kCameCompressed) != 0; }
+  const ValueDictionary& dictionary() const { return dictionary_; }
   // All values, concatenated.
   std::string_view values() const { return values_; }
 
@@ -78,10 +104,17 @@ class EntryBuffer {
   // Whether an entry is extended (storage/base/extended_entry.h).
   bool extended() const { return extended_; }
   bool stamped() const { return stamped_; }
+  // Judged by the values that came uncompressed.
+  bool has_items() const { return has_items_; }
+  uint64_t live() const { return live_; }
+  uint64_t replacing() const { return replacing_; }
+  int64_t live_change() const { return static_cast<int64_t>(live_ - replacing_); }
 
  private:
   // Every so many words are stored whole, which bounds the work of Word.
   static constexpr size_t kRestartInterval = 32;
+
+  static constexpr uint8_t kCameCompressed = kHasValue;  // a flag that files do not use
 
   struct Row {
     uint32_t text, codes;  // offsets of the suffix and of its codes
@@ -119,7 +152,9 @@ class EntryBuffer {
   size_t suffix_bytes_ = 0;
   uint64_t weight_max_ = 0;
   bool extended_ = false;
-  bool stamped_ = false;
+  bool stamped_ = false, has_items_ = false;
+  uint64_t live_ = 0, replacing_ = 0;
+  ValueDictionary dictionary_;
   WordRoom last_ = {};
   size_t last_length_ = 0;
 };

@@ -30,6 +30,9 @@ uint32_t Checksum(std::string_view bytes) {
 
 // The lowest version that can express the manifest.
 uint32_t FormatFor(const Manifest& manifest) {
+  for (const TabletRecord& tablet : manifest.tablets) {
+    if (!tablet.deltas.empty()) return kLayeredManifestFormat;
+  }
   const bool extended =
       std::ranges::any_of(manifest.tablets,
                           [](const TabletRecord& tablet) {
@@ -49,7 +52,7 @@ void PutTablet(std::string* body, const TabletRecord& tablet, uint32_t version) 
   PutVarint(body, tablet.tombstones);
   PutVarint(body, tablet.low.size());
   body->append(tablet.low);
-  if (version == kExtendedManifestFormat) PutFixed(body, static_cast<uint8_t>(tablet.format));
+  if (version >= kExtendedManifestFormat) PutFixed(body, static_cast<uint8_t>(tablet.format));
 }
 
 TabletRecord ReadTablet(Decoder* from, uint32_t version) {
@@ -60,8 +63,50 @@ TabletRecord ReadTablet(Decoder* from, uint32_t version) {
   tablet.live = from->Varint();
   tablet.tombstones = from->Varint();
   tablet.low = from->LengthPrefixed();
-  if (version == kExtendedManifestFormat) tablet.format = from->Fixed<uint8_t>();
+  if (version >= kExtendedManifestFormat) tablet.format = from->Fixed<uint8_t>();
   return tablet;
+}
+
+WordRange RangeOfRecord(const std::vector<TabletRecord>& tablets, size_t i) {
+  return {tablets[i].low, i + 1 < tablets.size() ? tablets[i + 1].low : ""};
+}
+
+void PutDeltas(const std::vector<TabletRecord>& tablets, std::string* body) {
+  for (size_t i = 0; i < tablets.size(); ++i) {
+    const WordRange whole = RangeOfRecord(tablets, i);
+    PutVarint(body, tablets[i].deltas.size());
+    for (const DeltaRecord& delta : tablets[i].deltas) {
+      PutVarint(body, delta.file_number);
+      PutVarint(body, delta.file_bytes);
+      PutFixed(body, delta.header_crc);
+      PutVarint(body, delta.entries);
+      PutVarint(body, delta.entries - static_cast<uint64_t>(delta.live_change));
+      PutBytes(body, delta.range.low == whole.low ? "" : delta.range.low);
+      PutBytes(body, delta.range.end == whole.end ? "" : delta.range.end);
+    }
+  }
+}
+
+Status ReadDeltas(Decoder* from, Manifest* manifest) {
+  for (size_t i = 0; i < manifest->tablets.size(); ++i) {
+    const WordRange whole = RangeOfRecord(manifest->tablets, i);
+    const uint64_t count = from->Varint();
+    if (count > kDeltasMax)
+      return Damaged(kHeaderBytes, StrCat("tablet ", i, " has too many deltas"));
+    manifest->tablets[i].deltas.resize(count);
+    for (DeltaRecord& delta : manifest->tablets[i].deltas) {
+      delta = {from->Varint(), from->Varint(), from->Fixed<uint32_t>(), from->Varint()};
+      const uint64_t shortfall = from->Varint();
+      delta.live_change = static_cast<int64_t>(delta.entries - shortfall);
+      delta.range = Intersection(
+          whole, {std::string(from->LengthPrefixed()), std::string(from->LengthPrefixed())});
+      if (delta.file_number >= manifest->next_file || delta.entries > INT32_MAX ||
+          shortfall > 2 * delta.entries || IsEmpty(delta.range)) {
+        return Damaged(kHeaderBytes, StrCat("tablet ", i, " has an invalid delta"));
+      }
+    }
+  }
+  return Status::Ok();
 }
 
 void PutLost(const std::vector<WordRange>& lost, std::string* body) {
@@ -132,10 +177,10 @@ Status CheckWhole(std::string_view bytes) {
 }
 
 Status CheckVersion(uint32_t version) {
-  if (version == kManifestFormat || version == kExtendedManifestFormat) return Status::Ok();
+  if (version >= kManifestFormat && version <= kLayeredManifestFormat) return Status::Ok();
   return Damaged(kMagic.size(),
                  StrCat("format version ", version, "; this program reads up to version ",
-                        kExtendedManifestFormat));
+                        kLayeredManifestFormat));
 }
 
 struct FoundManifest {
@@ -203,10 +248,19 @@ bool LeavesNothing(StatusCode code) {
 
 }  // namespace
 
+std::vector<LayerFile> TabletRecord::Files() const {
+  std::vector<LayerFile> files{{file_number, file_bytes, header_crc, format}};
+  for (const DeltaRecord& delta : deltas) {
+    files.push_back({delta.file_number, delta.file_bytes, delta.header_crc, kLayeredBaseFormat});
+  }
+  return files;
+}
+
 uint64_t FingerprintOf(const TabletRecord& tablet, std::string_view end) {
   std::string bounds;
   PutBytes(&bounds, tablet.low);
-  return tablet.file_number << 32 | Crc32c(bounds.append(end), tablet.header_crc);
+  const LayerFile newest = tablet.Files().back();  // every merge replaces it
+  return newest.number << 32 | Crc32c(bounds.append(end), newest.header_crc);
 }
 
 std::string EncodeManifest(const Manifest& manifest) {
@@ -219,6 +273,7 @@ std::string EncodeManifest(const Manifest& manifest) {
   for (const TabletRecord& tablet : manifest.tablets) PutTablet(&body, tablet, version);
   PutFixed(&body, static_cast<uint8_t>(manifest.has_log));
   PutLost(manifest.lost, &body);
+  if (version == kLayeredManifestFormat) PutDeltas(manifest.tablets, &body);
 
   std::string bytes(kMagic);
   PutFixed(&bytes, version);
@@ -245,6 +300,7 @@ Result<Manifest> DecodeManifest(std::string_view bytes) {
   if (has_log > 1) return Damaged(kHeaderBytes, "invalid log flag");
   manifest.has_log = has_log == 1;
   manifest.lost = ReadLost(&body);
+  if (version == kLayeredManifestFormat) TRIFECTA_RETURN_IF_ERROR(ReadDeltas(&body, &manifest));
   if (!body.ok()) return Damaged(kHeaderBytes, "the manifest is too short for its fields");
   if (!body.empty())
     return Damaged(kHeaderBytes, "the manifest has trailing bytes after its fields");

@@ -32,17 +32,50 @@ inline constexpr uint32_t kManifestFormat = 1;
 // key. Release bcc00388 would discard such a base file as corrupt; it refuses this manifest first.
 inline constexpr uint32_t kExtendedManifestFormat = 2;
 
+// Of a manifest that names a delta file.
+inline constexpr uint32_t kLayeredManifestFormat = 3;
+inline constexpr size_t kDeltasMax = 8;  // of one tablet
+
+// A tablet's slice of a delta file.
+struct DeltaRecord {
+  uint64_t file_number = 0;
+  uint64_t file_bytes = 0;
+  uint32_t header_crc = 0;
+  uint64_t entries = 0;     // in the slice
+  int64_t live_change = 0;  // what those add to the live words of the layers below
+  // The tablet's range at the time. If the tablet later takes over that of a purged neighbor, the
+  // neighbor's entries stay hidden.
+  WordRange range{};
+  bool operator==(const DeltaRecord&) const = default;
+};
+
+// Identifies the file of a layer.
+struct LayerFile {
+  uint64_t number, bytes;
+  uint32_t header_crc, format;
+
+  bool Matches(const BaseHeader& header) const {
+    return header.file_number == number && header.header_crc == header_crc &&
+           header.file_bytes == bytes && header.format == format;
+  }
+};
+
 struct TabletRecord {
   uint64_t file_number = 0;
   uint64_t file_bytes = 0;
   uint32_t header_crc = 0;
   uint64_t live = 0, tombstones = 0;
   std::string low;  // the smallest word that the tablet may hold, inclusive; "" for the first
-  uint32_t format = kBaseFormat;  // of the base file
+  uint32_t format = kBaseFormat;      // of the base file
+  std::vector<DeltaRecord> deltas{};  // oldest first
   bool operator==(const TabletRecord&) const = default;
+
+  // The base file, then the deltas.
+  std::vector<LayerFile> Files() const;
 };
 
-// Identifies the file and the range of a tablet, which ends at `end`. DO NOT CHANGE: it is on disk.
+// Identifies the files and the range of a tablet, which ends at `end`. DO NOT CHANGE: it is on
+// disk.
 uint64_t FingerprintOf(const TabletRecord& tablet, std::string_view end);
 
 struct Manifest {

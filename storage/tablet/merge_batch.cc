@@ -9,10 +9,23 @@
 namespace trifecta::storage {
 namespace {
 
-// What the threads share: they take the inputs in order, until one fails.
+// One tablet that is rewritten, or neighbors that get deltas.
+using Job = std::span<const MergeInput>;
+
+std::vector<Job> JobsOf(std::span<const MergeInput> inputs) {
+  std::vector<Job> jobs;
+  while (!inputs.empty()) {
+    const auto rewritten = std::ranges::find(inputs, 0U, &MergeInput::kept_layers);
+    jobs.emplace_back(inputs.begin(), std::max(rewritten, inputs.begin() + 1));
+    inputs = inputs.subspan(jobs.back().size());
+  }
+  return jobs;
+}
+
+// What the threads share: they take the jobs in order, until one fails.
 struct Work {
   const MergeBatchOptions& options;
-  std::span<const MergeInput> inputs;
+  std::span<const Job> jobs;
   std::vector<std::vector<TabletPtr>> made;
   std::vector<Status> statuses;
   std::atomic<size_t> next = 0;
@@ -25,8 +38,10 @@ void MergeSome(Work* work) {
                       work->options.next_file, work->options.encoding);
   while (!work->failed) {
     const size_t i = work->next++;
-    if (i >= work->inputs.size()) break;
-    work->statuses[i] = merger.Merge(work->inputs[i], &work->made[i]);
+    if (i >= work->jobs.size()) break;
+    const Job job = work->jobs[i];
+    work->statuses[i] = job[0].kept_layers == 0 ? merger.Merge(job[0], &work->made[i])
+                                                : merger.MergeDeltas(job, &work->made[i]);
     if (!work->statuses[i].ok()) work->failed = true;
   }
   work->written_bytes += merger.written_bytes();
@@ -35,10 +50,11 @@ void MergeSome(Work* work) {
 }  // namespace
 
 MergedBatch MergeBatch(const MergeBatchOptions& options, std::span<const MergeInput> inputs) {
-  Work work{options, inputs, std::vector<std::vector<TabletPtr>>(inputs.size()),
-            std::vector<Status>(inputs.size())};
+  const std::vector<Job> jobs = JobsOf(inputs);
+  Work work{options, jobs, std::vector<std::vector<TabletPtr>>(jobs.size()),
+            std::vector<Status>(jobs.size())};
   std::vector<std::thread> helpers;
-  const size_t threads = std::min<size_t>(options.threads, inputs.size());
+  const size_t threads = std::min<size_t>(options.threads, jobs.size());
   for (size_t i = 1; i < threads; ++i) helpers.emplace_back(MergeSome, &work);
   MergeSome(&work);
   for (std::thread& helper : helpers) helper.join();
@@ -46,17 +62,15 @@ MergedBatch MergeBatch(const MergeBatchOptions& options, std::span<const MergeIn
   MergedBatch merged;
   merged.written_bytes = work.written_bytes;
   // All before the first one that failed were taken before it, and have been waited for.
-  const auto failed = std::find_if(work.statuses.begin(), work.statuses.end(),
-                                   [](const Status& status) { return !status.ok(); });
-  merged.inputs = static_cast<size_t>(failed - work.statuses.begin());
-  if (failed != work.statuses.end()) merged.status = *failed;
-  for (size_t i = 0; i < inputs.size(); ++i) {
-    if (i < merged.inputs) {
+  for (size_t i = 0; i < jobs.size(); ++i) {
+    if (merged.status.ok()) merged.status = work.statuses[i];
+    if (merged.status.ok()) {
+      merged.inputs += jobs[i].size();
       std::move(work.made[i].begin(), work.made[i].end(), std::back_inserter(merged.made));
-      continue;
-    }
-    for (const TabletPtr& tablet : work.made[i]) {
-      if (tablet != inputs[i].tablet) (void)options.file_system->Remove(tablet->file->name());
+    } else if (!work.made[i].empty()) {
+      std::vector<TabletPtr> old;
+      for (const MergeInput& input : jobs[i]) old.push_back(input.tablet);
+      RemoveNewFiles(options.file_system, work.made[i], old);
     }
   }
   return merged;

@@ -1,5 +1,6 @@
 #include "storage/tablet/tablet_map.h"
 
+#include <unordered_set>
 #include <utility>
 
 #include "storage/base/check.h"
@@ -21,10 +22,24 @@ TabletPtr WithLow(const TabletPtr& tablet, std::string_view low) {
   return moved;
 }
 
-uint64_t WeightMaxOf(const Tablet& tablet) {
+uint64_t WeightMaxOf(const Tablet& tablet, size_t layer) {
+  if (layer > 0) {
+    const BaseFile& delta = *tablet.layer(layer);
+    return delta.entries() == 0 ? kWeightMax : delta.header().weight_max;
+  }
   const uint64_t entries = tablet.record.live + tablet.record.tombstones;
   if (tablet.file == nullptr || tablet.file->entries() != entries) return kWeightMax;
   return tablet.file->header().weight_max;
+}
+
+std::map<uint64_t, const BaseFile*> FilesOf(std::span<const TabletPtr> tablets) {
+  std::map<uint64_t, const BaseFile*> files;
+  for (const TabletPtr& tablet : tablets) {
+    size_t layer = 0;
+    for (const LayerFile& file : tablet->record.Files())
+      files[file.number] = tablet->layer(layer++).get();
+  }
+  return files;
 }
 
 uint64_t ValueBytesOf(const Tablet& tablet) {
@@ -34,6 +49,7 @@ uint64_t ValueBytesOf(const Tablet& tablet) {
 
 TabletMap::TabletMap(std::vector<TabletPtr> tablets)
     : tablets_(std::move(tablets)), ranges_(LowsBehindFirst(tablets_)) {
+  std::unordered_set<uint64_t> deltas;
   for (size_t i = 0; i < tablets_.size(); ++i) {
     const TabletRecord& record = tablets_[i]->record;
     TRIFECTA_CHECK(i == 0 ? record.low.empty() : tablets_[i - 1]->record.low < record.low);
@@ -42,7 +58,30 @@ TabletMap::TabletMap(std::vector<TabletPtr> tablets)
     bytes_ += record.file_bytes;
     value_bytes_ += ValueBytesOf(*tablets_[i]);
     weight_max_ = std::max(weight_max_, WeightMaxOf(*tablets_[i]));
+    for (size_t layer = 1; layer < tablets_[i]->layers(); ++layer) {
+      const DeltaRecord& slice = record.deltas[layer - 1];
+      live_through_.back() += static_cast<uint64_t>(slice.live_change);
+      entries_ += slice.entries;
+      if (!deltas.insert(slice.file_number).second) continue;
+      delta_bytes_ += slice.file_bytes;
+      value_bytes_ += tablets_[i]->layer(layer)->header().entry_values.bytes;
+      weight_max_ = std::max(weight_max_, WeightMaxOf(*tablets_[i], layer));
+    }
   }
+  delta_files_ = deltas.size();
+  bytes_ += delta_bytes_;
+}
+
+uint64_t TabletMap::RoomForMerges() const {
+  uint64_t largest = 0;
+  for (const TabletPtr& tablet : tablets_) {
+    if (ValueBytesOf(*tablet) == 0 && tablet->deltas.empty()) continue;
+    uint64_t bytes = 2 * tablet->record.file_bytes;
+    // A delta stays until the last of its slices is copied.
+    for (const DeltaRecord& slice : tablet->record.deltas) bytes += slice.file_bytes;
+    largest = std::max(largest, bytes);
+  }
+  return largest;
 }
 
 std::vector<TabletPtr> TabletMap::Replaced(size_t begin, size_t end,

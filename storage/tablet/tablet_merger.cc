@@ -1,59 +1,24 @@
 #include "storage/tablet/tablet_merger.h"
 
 #include <algorithm>
-#include <atomic>
-#include <bit>
 #include <cmath>
 #include <utility>
 
-#include "storage/base/file_names.h"
 #include "storage/base/prefetch.h"
 #include "storage/base/word_head.h"
-#include "storage/tablet/base_cursor.h"
-#include "storage/tablet/base_salvage.h"
+#include "storage/tablet/tablet_salvage.h"
 
 namespace trifecta::storage {
 namespace {
-
-// What an entry is expected to take: its head and share of the trie, and its suffix after symbol
-// coding. Cutting files needs no more than a rough figure.
-constexpr double kTrieBytes = 0.5, kEntryBytes = 1 + kTrieBytes;
-constexpr double kSuffixShrinks = 0.45;
 
 double CountedBytesOf(const Tablet& tablet) {
   return static_cast<double>(CountedBytes(tablet.record.file_bytes, ValueBytesOf(tablet)));
 }
 
-double EstimateValue(std::string_view value) {
-  return static_cast<double>(value.size()) / kValueDiscount;
-}
-
-// Weights up to 14 take half a byte, others a byte for each seven bits more. A version that differs
-// from the previous entry's takes a code, or is stored in full.
-double EstimateKey(size_t suffix_bytes, const WordState& state, const Version& before) {
-  constexpr double kOwnVersionBytes = 3;
-  return kEntryBytes + kSuffixShrinks * static_cast<double>(suffix_bytes) +
-         static_cast<double>(std::bit_width(state.weight)) * (1.0 / 7) +
-         (state.version != before ? kOwnVersionBytes : 0) +
-         (state.stamp.empty() ? 0 : double{sizeof(UpdateStamp)});
-}
-
 // What an entry takes after one with this word and version.
 double EstimateEntry(std::string_view word, const Version& version, const Entry& entry) {
-  return EstimateKey(entry.word.size() - SharedLength(word, entry.word), entry, version) +
-         EstimateValue(entry.value.bytes());
-}
-
-// Reads only the leaves of the memtable, not the records.
-std::vector<const MemtableRecord*> RecordsOf(const MergeInput& input) {
-  MemtableCursor cursor(input.memtable);
-  if (!input.end.empty()) cursor.Seek(input.end);
-  const MemtableRecord* const end = cursor.valid() ? &cursor.record() : nullptr;
-  std::vector<const MemtableRecord*> records;
-  for (cursor.Seek(input.low); cursor.valid() && &cursor.record() != end; cursor.Next()) {
-    records.push_back(&cursor.record());
-  }
-  return records;
+  return storage::EstimateEntry(entry.word.size() - SharedLength(word, entry.word), entry,
+                                entry.value.size(), version);
 }
 
 // What a new entry will take in the file, about: what those of the tablet take, else what a sample
@@ -61,7 +26,8 @@ std::vector<const MemtableRecord*> RecordsOf(const MergeInput& input) {
 double NewEntryBytes(const Tablet* tablet, std::span<const MemtableRecord* const> records) {
   constexpr size_t kSample = 1'000;
   const uint64_t entries = tablet == nullptr ? 0 : tablet->record.live + tablet->record.tombstones;
-  if (entries > kSample) return CountedBytesOf(*tablet) / static_cast<double>(entries);
+  if (entries > kSample || (entries > 0 && records.empty()))
+    return CountedBytesOf(*tablet) / static_cast<double>(entries);
   double bytes = 0, count = 0;
   for (size_t i = 0; i < records.size(); i += records.size() / kSample + 1, ++count) {
     const MemtableRecord* const before = i == 0 ? nullptr : records[i - 1];
@@ -72,80 +38,99 @@ double NewEntryBytes(const Tablet* tablet, std::span<const MemtableRecord* const
   return bytes / count;
 }
 
-}  // namespace
-
-void TabletMerger::Gather(std::string_view word, const WordState& state, std::string_view value) {
-  // After so many new words in a row, the source says little about the next one.
-  constexpr size_t kFamiliarRun = 64;
-  const size_t i = buffer_.size();
-  buffer_.Add(word, state, value);
-  const Version before = i == 0 ? Version() : buffer_.versions().VersionOf(i - 1);
-  output_.bytes += EstimateKey(buffer_.suffix(i).size(), state, before);
-  if (!value.empty()) output_.bytes += EstimateValue(value);
-  if (++output_.new_run > kFamiliarRun) ++output_.unfamiliar;
-}
-
-void TabletMerger::GatherFromSource(const BaseCursor& cursor, const WordState& state,
-                                    std::string_view value) {
-  buffer_.Add(cursor.word(), state, value, {cursor.shared(), cursor.codes()});
-  output_.bytes += source_entry_bytes_;
-  if (!value.empty()) output_.bytes += EstimateValue(value);
-  ++output_.from_source;
-  output_.new_run = 0;
-}
-
-// Null if the output needs a codebook of its own.
-const Codebook* TabletMerger::FittingCodebook() {
-  constexpr uint64_t kGrowthMax = 2, kUnfamiliarShare = 8;
-  if (!codebook_) return nullptr;
-  // Where the source is split, each output gets its share.
-  codebook_->trained_entries =
-      source_->header().trained_entries * output_.from_source / source_->entries();
-  const bool fits = buffer_.size() <= kGrowthMax * codebook_->trained_entries &&
-                    output_.unfamiliar <= buffer_.size() / kUnfamiliarShare;
-  return fits ? &*codebook_ : nullptr;
-}
-
-Status TabletMerger::Emit(std::string_view low, std::vector<TabletPtr>* made) {
-  const uint64_t number = std::atomic_ref<uint64_t>(*next_file_)++;
-  const BuiltBaseFile built = BuildBaseFile(number, &buffer_, encoding_, FittingCodebook());
-  const std::string path = PathIn(folder_, BaseName(number));
-
-  auto tablet = std::make_shared<Tablet>();
-  tablet->record = {number,           built.bytes.size(), built.header_crc, built.live,
-                    built.tombstones, std::string(low),   built.format};
-  Result<std::unique_ptr<WritableFile>> file = file_system_->Create(path);
-  if (!file.ok()) return file.status();
-  Status status = (*file)->WriteAt(0, built.bytes);
-  if (status.ok()) status = (*file)->Sync();
-  if (status.ok()) {
-    written_bytes_ += built.bytes.size();
-    Result<std::unique_ptr<BaseFile>> opened = BaseFile::Open(path);
-    if (opened.ok()) tablet->file = std::move(*opened);
-    status = opened.status();
+// Gives the writer the records and the entries of `older` in order, after a call of `before` with
+// each word. That may end the output, or return false to stop.
+template <typename Before>
+Status Interleave(MemtableRecords records, TabletCursor older, TabletWriter* writer,
+                  const Before& before) {
+  constexpr size_t kPrefetchDistance = 8, kLineBytes = 64;
+  bool goes_on = true;
+  const auto take_older = [&](const WordState* newer) {
+    goes_on = before(older.word());
+    writer->Copy(older, newer);
+    older.Next();
+  };
+  for (older.Seek(""); !records.empty() && goes_on; records = records.subspan(1)) {
+    const auto* const ahead =
+        reinterpret_cast<const char*>(records[std::min(kPrefetchDistance, records.size() - 1)]);
+    for (size_t line = 0; line < 3; ++line) Prefetch(ahead + line * kLineBytes);
+    const MemtableRecord& newer = *records.front();
+    // An entry that shares more with its predecessor than that shares with the newer word is
+    // smaller too, without a comparison.
+    for (size_t match = kKeyBytesMax; older.valid();) {
+      if (SharedOf(older) <= match) {
+        match = SharedLength(older.word(), newer.word());
+        if (!IsBelow(older.word(), newer.word(), match)) break;
+      }
+      take_older(nullptr);
+    }
+    if (older.valid() && older.word() == newer.word()) {
+      // The memtable has it all already, unless the file was not readable when its entry came.
+      const WordState merged = Merged(newer.state(), older.entry().state());
+      take_older(&merged);
+    } else {
+      goes_on = before(newer.word());
+      const bool replaces = newer.live_change < (newer.tombstone() ? 0 : 1);
+      writer->Add(newer.word(), newer.StateWithoutValue(), {newer.value()}, replaces);
+    }
   }
-  if (!status.ok()) {
-    (void)file_system_->Remove(path);  // if this fails too, the next start removes it
-    return status;
+  while (older.valid() && goes_on) take_older(nullptr);
+  return older.status();
+}
+
+// What was copied from the layers must not get a new checksum if it has changed since its check.
+Status CheckLayersAgain(const Tablet& tablet, size_t first_layer = 0) {
+  for (size_t i = first_layer; i < tablet.layers(); ++i) {
+    TRIFECTA_RETURN_IF_ERROR(i == 0
+                                 ? tablet.file->CheckAgain()
+                                 : tablet.layer(i)->CheckAgain(tablet.record.deltas[i - 1].range));
   }
-  made->push_back(std::move(tablet));
-  buffer_.Clear();
-  output_ = {};
   return Status::Ok();
 }
 
-void TabletMerger::Begin(const Tablet* source) {
-  buffer_.Clear();
-  output_ = {};
-  codebook_.reset();
-  source_ = nullptr;
-  if (source == nullptr || !source->file->UseIndex().ok() || source->file->entries() == 0) return;
-  source_ = source->file.get();
-  // Not from the file's size, whose fixed part would make the entries of a small file look large.
-  const auto bucket_bytes = static_cast<double>(source_->header().sections[kEntries].bytes);
-  source_entry_bytes_ = kTrieBytes + bucket_bytes / static_cast<double>(source_->entries());
-  if (encoding_ == Encoding::kCompatible || source_->header().format < kCompactBaseFormat) return;
-  if (!codebook_.emplace(*source_).heads.IsComplete()) codebook_.reset();
+}  // namespace
+
+// Reads only the leaves of the memtable, not the records.
+std::vector<const MemtableRecord*> RecordsOf(const MergeInput& input) {
+  std::vector<const MemtableRecord*> records;
+  if (input.memtable == nullptr) return records;
+  MemtableCursor cursor(input.memtable);
+  if (!input.end.empty()) cursor.Seek(input.end);
+  const MemtableRecord* const end = cursor.valid() ? &cursor.record() : nullptr;
+  for (cursor.Seek(input.low); cursor.valid() && &cursor.record() != end; cursor.Next()) {
+    records.push_back(&cursor.record());
+  }
+  return records;
+}
+
+bool EndsBefore(const Tablet& tablet, std::string_view word) {
+  if (!tablet.deltas.empty()) return false;
+  BaseCursor cursor(tablet.file.get());
+  cursor.Seek(word);
+  return !cursor.valid() && cursor.status().ok() && !tablet.file->damaged();
+}
+
+void RemoveNewFiles(FileSystem* file_system, std::span<const TabletPtr> made,
+                    std::span<const TabletPtr> kept) {
+  const auto old = FilesOf(kept);
+  for (const auto& [number, file] : FilesOf(made)) {
+    if (!old.contains(number)) (void)file_system->Remove(file->name());
+  }
+}
+
+Status TabletMerger::Emit(std::string_view low, std::vector<TabletPtr>* made) {
+  const Result<BaseFilePtr> file = writer_.Emit();
+  if (!file.ok()) return file.status();
+  const BaseHeader& header = (*file)->header();
+  made->push_back(std::make_shared<Tablet>(
+      Tablet{{header.file_number, header.file_bytes, header.header_crc, header.live,
+              header.tombstones, std::string(low), header.format},
+             *file}));
+  return Status::Ok();
+}
+
+void TabletMerger::InheritFrom(const Tablet& tablet) {
+  for (size_t i = 0; i < tablet.layers(); ++i) writer_.Inherit(tablet.layer(i));
 }
 
 // Where to cut outputs that take `bytes` together: into parts of equal size, rather than full ones
@@ -159,107 +144,125 @@ double TabletMerger::PartBytes(double bytes) const {
 // Writes the last output; after a failure, removes those before it.
 Status TabletMerger::Finish(Status status, std::string_view low, size_t made_before,
                             std::vector<TabletPtr>* made) {
-  if (status.ok() && !buffer_.empty()) status = Emit(low, made);
+  if (status.ok() && writer_.entries() != 0) status = Emit(low, made);
   if (status.ok()) return status;
-  for (size_t i = made_before; i < made->size(); ++i) {
-    (void)file_system_->Remove((*made)[i]->file->name());
-  }
+  RemoveNewFiles(file_system_, std::span(*made).subspan(made_before), {});
   made->resize(made_before);
   return status;
 }
 
 // Whether the records had better go into new files: a sorted load then writes each word once. Both
 // sides must be large enough, because nothing joins small tablets.
-bool TabletMerger::CanAppend(const Tablet& tablet, Records records) const {
+bool TabletMerger::CanAppend(const Tablet& tablet, MemtableRecords records) const {
   const auto most = static_cast<double>(tablet_bytes_);
-  if (4 * CountedBytesOf(tablet) < most) return false;
-  BaseCursor cursor(tablet.file.get());
-  cursor.Seek(records.front()->word());
-  return !cursor.valid() && cursor.status().ok() && !tablet.file->damaged() &&
+  return 4 * CountedBytesOf(tablet) >= most && !records.empty() &&
+         EndsBefore(tablet, records.front()->word()) &&
          8 * NewEntryBytes(nullptr, records) * static_cast<double>(records.size()) >= most;
 }
 
 Status TabletMerger::Merge(const MergeInput& input, std::vector<TabletPtr>* made) {
   const std::vector<const MemtableRecord*> records = RecordsOf(input);
   const Tablet* const tablet = input.tablet.get();
-  if (records.empty()) {
+  if (records.empty() && (tablet == nullptr || tablet->deltas.empty())) {
     if (tablet != nullptr) made->push_back(input.tablet);
     return Status::Ok();
   }
-  if (tablet == nullptr || !CanAppend(*tablet, records)) {
-    return MergeRecords(records, tablet, input.low, made);
-  }
+  const bool appends = tablet != nullptr && CanAppend(*tablet, records);
+  writer_.Begin(tablet == nullptr || appends ? nullptr : tablet->file.get());
+  if (tablet != nullptr) InheritFrom(*tablet);
+  if (!appends) return MergeRecords(records, tablet, input.low, made);
   made->push_back(input.tablet);
   Status status = MergeRecords(records, nullptr, records.front()->word(), made);
   if (!status.ok()) made->pop_back();
   return status;
 }
 
-Status TabletMerger::MergeRecords(Records records, const Tablet* tablet, std::string_view first_low,
-                                  std::vector<TabletPtr>* made) {
-  constexpr size_t kPrefetchDistance = 8, kLineBytes = 64;
-  Begin(tablet);
+Status TabletMerger::MergeRecords(MemtableRecords records, const Tablet* tablet,
+                                  std::string_view first_low, std::vector<TabletPtr>* made) {
   const size_t made_before = made->size();
-  const double part_bytes =
-      PartBytes(NewEntryBytes(tablet, records) * static_cast<double>(records.size()) +
-                (tablet != nullptr ? CountedBytesOf(*tablet) : 0));
-  BaseCursor older(tablet != nullptr ? tablet->file.get() : nullptr);
-  if (tablet != nullptr) older.Seek("");
-  uint64_t older_left = source_ != nullptr ? source_->entries() : 0;
+  const uint64_t added = records.size() + (tablet != nullptr ? tablet->DeltaEntries() : 0);
+  const double part_bytes = PartBytes(NewEntryBytes(tablet, records) * static_cast<double>(added) +
+                                      (tablet != nullptr ? CountedBytesOf(*tablet) : 0));
+  // As if no word were in two layers.
+  uint64_t left = added + (tablet != nullptr ? tablet->file->entries() : 0);
 
   std::string low(first_low);
   Status status;
   // Ends the output before `word` if it is full, unless that would leave a small remainder.
   const auto cut_before = [&](std::string_view word) {
-    if (output_.bytes <= part_bytes || !status.ok()) [[likely]]
-      return;
-    const bool few_left = 4 * (records.size() + older_left) < buffer_.size();
-    if (few_left && output_.bytes < 1.25 * part_bytes) return;
-    status = Emit(low, made);
-    low = word;
-  };
-  const auto take_older = [&](const WordState& state, std::string_view value) {
-    cut_before(older.word());
-    GatherFromSource(older, state, value);
-    older.Next();
-    --older_left;
-  };
-  for (; !records.empty() && status.ok(); records = records.subspan(1)) {
-    const auto* const ahead =
-        reinterpret_cast<const char*>(records[std::min(kPrefetchDistance, records.size() - 1)]);
-    for (size_t line = 0; line < 3; ++line) Prefetch(ahead + line * kLineBytes);
-    const MemtableRecord& newer = *records.front();
-    // An entry that shares more with its predecessor than that shares with the newer word is
-    // smaller too, without a comparison.
-    for (size_t match = kKeyBytesMax; older.valid();) {
-      if (older.shared() <= match) {
-        match = SharedLength(older.word(), newer.word());
-        if (!IsBelow(older.word(), newer.word(), match)) break;
-      }
-      take_older(older.StateWithoutValue(), older.value());
+    const bool few_left = 4 * left-- < writer_.entries();
+    if (writer_.bytes() > (few_left ? 1.25 : 1) * part_bytes && status.ok()) [[unlikely]] {
+      status = Emit(low, made);
+      low = word;
     }
-    if (older.valid() && older.word() == newer.word()) {
-      // The memtable has it all already, unless the file was not readable when its entry came.
-      const WordState merged = Merged(newer.state(), older.state());
-      take_older(merged, merged.value.bytes());
-    } else {
-      cut_before(newer.word());
-      Gather(newer.word(), newer.StateWithoutValue(), newer.value());
-    }
-  }
-  while (older.valid() && status.ok()) take_older(older.StateWithoutValue(), older.value());
-  if (status.ok()) status = older.status();
-  if (status.ok() && tablet != nullptr) status = tablet->file->CheckAgain();
+    return status.ok();
+  };
+  const Status read = Interleave(records, TabletCursor(tablet), &writer_, cut_before);
+  if (status.ok()) status = read;
+  if (status.ok() && tablet != nullptr) status = CheckLayersAgain(*tablet);
   return Finish(std::move(status), low, made_before, made);
+}
+
+Status TabletMerger::MergeDeltas(std::span<const MergeInput> inputs, std::vector<TabletPtr>* made) {
+  const size_t made_before = made->size();
+  std::vector<TabletPtr> old;
+  std::vector<WaitingSlice> waiting;
+  Status status;
+  for (size_t i = 0; i < inputs.size() && status.ok(); ++i) {
+    const MergeInput& input = inputs[i];
+    const Tablet& tablet = *old.emplace_back(input.tablet);
+    const std::vector<const MemtableRecord*> records = RecordsOf(input);
+    if (records.empty() && input.kept_layers == tablet.layers()) {
+      made->push_back(input.tablet);
+      continue;
+    }
+    if (waiting.empty()) writer_.Begin(nullptr, true);
+    // New values are most like the newest of the tablet.
+    for (size_t layer = tablet.layers(); layer-- > 0;) writer_.Inherit(tablet.layer(layer));
+    const DeltaRecord before{.entries = writer_.entries(), .live_change = writer_.live_change()};
+    status = Interleave(records, TabletCursor(&tablet, input.kept_layers), &writer_,
+                        [](std::string_view) { return true; });
+    if (status.ok()) status = CheckLayersAgain(tablet, input.kept_layers);
+
+    const auto next = std::make_shared<Tablet>(tablet);
+    next->deltas.resize(input.kept_layers - 1);
+    next->record.deltas.resize(input.kept_layers - 1);
+    waiting.emplace_back(next,
+                         DeltaRecord{.entries = writer_.entries() - before.entries,
+                                     .live_change = writer_.live_change() - before.live_change,
+                                     .range = {std::string(input.low), std::string(input.end)}});
+    made->push_back(next);
+    // A file ends only with a slice, which may have half the size of a tablet.
+    if (status.ok() && 3 * writer_.bytes() > 2 * static_cast<double>(tablet_bytes_))
+      status = EmitDelta(&waiting);
+  }
+  if (status.ok() && !waiting.empty()) status = EmitDelta(&waiting);
+  if (status.ok()) return status;
+  RemoveNewFiles(file_system_, std::span(*made).subspan(made_before), old);
+  made->resize(made_before);
+  return status;
+}
+
+Status TabletMerger::EmitDelta(std::vector<WaitingSlice>* waiting) {
+  const Result<BaseFilePtr> file = writer_.Emit();
+  if (!file.ok()) return file.status();
+  for (auto& [tablet, slice] : std::exchange(*waiting, {})) {
+    slice.file_number = (*file)->header().file_number;
+    slice.file_bytes = (*file)->header().file_bytes;
+    slice.header_crc = (*file)->header().header_crc;
+    tablet->record.deltas.push_back(std::move(slice));
+    tablet->deltas.push_back(*file);
+  }
+  return Status::Ok();
 }
 
 Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, const Keep& keep) {
   Survey survey;
   std::string before;
   Version version;
-  BaseCursor cursor(tablet.file.get());
+  TabletCursor cursor(&tablet);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
-    const Entry entry(cursor.word(), cursor.state());
+    const Entry entry(cursor.word(), cursor.entry().state());
     if (!keep(entry)) {
       ++survey.refused;
       continue;
@@ -273,24 +276,25 @@ Result<TabletMerger::Survey> TabletMerger::SurveyTablet(const Tablet& tablet, co
 
 Status TabletMerger::Filter(std::span<const TabletPtr> tablets, const Keep& keep, double bytes,
                             std::vector<TabletPtr>* made) {
-  Begin(nullptr);
+  writer_.Begin(nullptr);
   const size_t made_before = made->size();
   const double part_bytes = PartBytes(bytes);
   std::string low = tablets.front()->record.low;
   Status status;
   for (const TabletPtr& tablet : tablets) {
-    BaseCursor cursor(tablet->file.get());
+    InheritFrom(*tablet);
+    TabletCursor cursor(tablet.get());
     for (cursor.Seek(""); cursor.valid() && status.ok(); cursor.Next()) {
-      const Entry entry(cursor.word(), cursor.state());
+      const Entry entry(cursor.word(), cursor.entry().state());
       if (!keep(entry)) continue;
-      if (output_.bytes > part_bytes) {
+      if (writer_.bytes() > part_bytes) {
         status = Emit(low, made);
         low = cursor.word();
       }
-      Gather(entry.word, entry, entry.value.bytes());
+      writer_.Copy(cursor);
     }
     if (status.ok()) status = cursor.status();
-    if (status.ok()) status = tablet->file->CheckAgain();
+    if (status.ok()) status = CheckLayersAgain(*tablet);
     if (!status.ok()) break;
   }
   return Finish(std::move(status), low, made_before, made);
@@ -298,27 +302,16 @@ Status TabletMerger::Filter(std::span<const TabletPtr> tablets, const Keep& keep
 
 Status TabletMerger::Salvage(const Tablet& tablet, std::string_view end,
                              std::vector<TabletPtr>* made, std::vector<WordRange>* lost) {
-  Begin(nullptr);
-  (void)tablet.file->CheckAgain();  // what of it is damaged is what this is for
-  const size_t made_before = made->size();
-  // Between the words before and behind; the former is there twice then, which does no harm.
-  std::string before = tablet.record.low;
-  bool in_gap = false;
-  const auto end_gap = [&](std::string_view word) {
-    if (in_gap) AddRange(lost, {before, std::string(word)});
-    in_gap = false;
+  // Finds the rest of the corruption.
+  for (size_t i = 0; i < tablet.layers(); ++i) (void)tablet.layer(i)->CheckAgain();
+  const SalvagedTablet salvaged = SalvageTablet(tablet, end);
+  for (const WordRange& range : salvaged.lost) AddRange(lost, range);
+  if (salvaged.rest == nullptr) return Status::Ok();
+  // The other replicas may have purged a lost tombstone, so nothing would delete its word again.
+  const auto is_sure = [&](const Entry& entry) {
+    return !AnyContains(salvaged.doubtful, entry.word);
   };
-  BaseSalvage salvage(
-      tablet.file.get(),
-      [&](const BaseCursor& cursor) {
-        end_gap(cursor.word());
-        before = cursor.word();
-        Gather(cursor.word(), cursor.StateWithoutValue(), cursor.value());
-      },
-      [&] { in_gap = true; });
-  salvage.Run();
-  end_gap(end);
-  return Finish(Status::Ok(), tablet.record.low, made_before, made);
+  return Filter({&salvaged.rest, 1}, is_sure, 0, made);
 }
 
 }  // namespace trifecta::storage

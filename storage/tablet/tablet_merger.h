@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -14,15 +13,10 @@
 #include "storage/base/file_system.h"
 #include "storage/base/status.h"
 #include "storage/memtable/memtable.h"
-#include "storage/tablet/base_file_builder.h"
-#include "storage/tablet/entry_buffer.h"
 #include "storage/tablet/tablet_map.h"
+#include "storage/tablet/tablet_writer.h"
 
 namespace trifecta::storage {
-
-// So many bytes of values count as one toward the size of a tablet. A search takes time per tablet
-// and reads few values, but a merge holds those of one output in memory, twice.
-inline constexpr uint64_t kValueDiscount = 4;
 
 // The size that counts, of base files with `file_bytes` of which `value_bytes` are values.
 inline uint64_t CountedBytes(uint64_t file_bytes, uint64_t value_bytes) {
@@ -30,16 +24,27 @@ inline uint64_t CountedBytes(uint64_t file_bytes, uint64_t value_bytes) {
 }
 
 struct MergeInput {
-  TabletPtr tablet;  // null: there is no base yet
-  const Memtable* memtable = nullptr;
-  std::string_view low, end;  // the range: from `low` on, below `end` (empty: no bound)
+  TabletPtr tablet;                    // null: there is no base yet
+  const Memtable* memtable = nullptr;  // may be null
+  std::string_view low, end;           // the range: from `low` on, below `end` (empty: no bound)
+  // The oldest layers of the tablet that stay. The others and the memtable's entries become one
+  // slice of a delta, or with 0, base files.
+  size_t kept_layers = 0;
 };
+
+using MemtableRecords = std::span<const MemtableRecord* const>;
+// Those of the input's range, in order.
+std::vector<const MemtableRecord*> RecordsOf(const MergeInput& input);
+
+// Whether the tablet is one intact file with only words below `word`.
+bool EndsBefore(const Tablet& tablet, std::string_view word);
+
+// Removes the files of `made` that are not those of `kept`. What stays, the next start removes.
+void RemoveNewFiles(FileSystem* file_system, std::span<const TabletPtr> made,
+                    std::span<const TabletPtr> kept);
 
 // Not thread-safe. Holds the entries of one output file in memory, which takes 5 to 15 times
 // `tablet_bytes`, the most for short words.
-//
-// An output keeps the codebook of the tablet that it replaces, and with it the codes of most
-// suffixes, until its entries have doubled or many of them are unlike the old ones.
 class TabletMerger {
  public:
   // `tablet_bytes`: about how large an output may be; more input makes more outputs.
@@ -47,16 +52,16 @@ class TabletMerger {
   TabletMerger(FileSystem* file_system, std::string folder, uint64_t tablet_bytes,
                uint64_t* next_file, Encoding encoding = Encoding::kCompact)
       : file_system_(file_system),
-        folder_(std::move(folder)),
         tablet_bytes_(tablet_bytes),
-        next_file_(next_file),
-        encoding_(encoding) {}
+        writer_(file_system, std::move(folder), next_file, encoding) {}
 
   // Writes and syncs the outputs (the folder's sync is the caller's), and appends them to `made` in
   // order, mapped; the tablet itself where the memtable has nothing of its range, or only
   // words beyond a well-filled one. On an error the
   // files it made are removed; `input` is as it was.
   Status Merge(const MergeInput& input, std::vector<TabletPtr>* made);
+  // The same for neighbors that keep layers, and then share their new delta files.
+  Status MergeDeltas(std::span<const MergeInput> inputs, std::vector<TabletPtr>* made);
 
   using Keep = std::function<bool(const Entry& entry)>;
   // What a tablet would be without the entries that `keep` refuses.
@@ -76,42 +81,25 @@ class TabletMerger {
   Status Salvage(const Tablet& tablet, std::string_view end, std::vector<TabletPtr>* made,
                  std::vector<WordRange>* lost);
 
-  uint64_t written_bytes() const { return written_bytes_; }
+  uint64_t written_bytes() const { return writer_.written_bytes(); }
 
  private:
-  // The output that is being gathered.
-  struct Output {
-    double bytes = 0;        // estimated
-    size_t from_source = 0;  // entries
-    size_t new_run = 0;      // new entries since the last one of the source
-    size_t unfamiliar = 0;   // new entries far from any of the source
-  };
-  using Records = std::span<const MemtableRecord* const>;
+  // A slice whose file is not written yet, and the tablet that gets it.
+  using WaitingSlice = std::pair<std::shared_ptr<Tablet>, DeltaRecord>;
 
-  void Begin(const Tablet* source);
   double PartBytes(double bytes) const;
-  bool CanAppend(const Tablet& tablet, Records records) const;
-  Status MergeRecords(Records records, const Tablet* tablet, std::string_view first_low,
+  bool CanAppend(const Tablet& tablet, MemtableRecords records) const;
+  void InheritFrom(const Tablet& tablet);
+  Status MergeRecords(MemtableRecords records, const Tablet* tablet, std::string_view first_low,
                       std::vector<TabletPtr>* made);
   Status Finish(Status status, std::string_view low, size_t made_before,
                 std::vector<TabletPtr>* made);
-  void Gather(std::string_view word, const WordState& state, std::string_view value);
-  void GatherFromSource(const BaseCursor& cursor, const WordState& state, std::string_view value);
-  const Codebook* FittingCodebook();
   Status Emit(std::string_view low, std::vector<TabletPtr>* made);
+  Status EmitDelta(std::vector<WaitingSlice>* waiting);
 
   FileSystem* const file_system_;
-  const std::string folder_;
   const uint64_t tablet_bytes_;
-  uint64_t* const next_file_;
-  const Encoding encoding_;
-  uint64_t written_bytes_ = 0;
-
-  const BaseFile* source_ = nullptr;  // the file that Merge replaces
-  double source_entry_bytes_ = 0;     // its mean, without values
-  std::optional<Codebook> codebook_;  // its own, if that can be kept
-  EntryBuffer buffer_;
-  Output output_;
+  TabletWriter writer_;
 };
 
 }  // namespace trifecta::storage

@@ -6,6 +6,7 @@
 
 #include "storage/base/key.h"
 #include "storage/base/word.h"
+#include "storage/tablet/tablet_cursor.h"
 #include "storage/view/older_lookup.h"
 
 namespace trifecta::storage {
@@ -62,14 +63,16 @@ Status IndexUpdate::Replace(const MemtableRecord& record, const Lookup& older) {
   return IsItem(item.key, item.body) ? Add(item) : Status::Ok();
 }
 
-Status IndexUpdate::AddFile(const BaseFile& file) {
-  BaseCursor cursor(&file);
+Status IndexUpdate::AddTablet(const Tablet& tablet) {
+  TabletCursor cursor(&tablet);
   for (cursor.Seek(kCollectionsLead); cursor.valid() && cursor.word().starts_with(kCollectionsLead);
        cursor.Next()) {
-    if (!IsItem(cursor.word(), cursor.value()) || !AnyContains(set_->unindexed, cursor.word()))
+    const BaseCursor& entry = cursor.entry();
+    if (!IsItem(cursor.word(), entry.value()) || !AnyContains(set_->unindexed, cursor.word()))
       continue;
-    TRIFECTA_RETURN_IF_ERROR(Add(
-        {copies_.emplace_back(cursor.word()), cursor.value(), cursor.StateWithoutValue().weight}));
+    TRIFECTA_RETURN_IF_ERROR(
+        Add({copies_.emplace_back(cursor.word()), copies_.emplace_back(entry.value()),
+             entry.StateWithoutValue().weight}));
   }
   return cursor.status().ok() ? Flush() : cursor.status();
 }

@@ -1,4 +1,4 @@
-// Turns the items of a memtable or a base file into new segments, in batches of bounded size.
+// Turns the items of a memtable or a tablet into new segments, in batches of bounded size.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +23,7 @@ class IndexUpdate {
   // `tablets`. The memtable takes no more writes.
   Status AddMemtable(const Memtable& memtable, const TabletMap& tablets);
   // Adds the items inside the unindexed ranges.
-  Status AddFile(const BaseFile& file);
+  Status AddTablet(const Tablet& tablet);
 
  private:
   // `older` is what the tablets have of the record's key.

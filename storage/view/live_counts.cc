@@ -39,7 +39,7 @@ Result<uint64_t> LiveCounts::BaseRank(std::string_view key) const {
   const size_t i = tablets.IndexFor(key);
   const uint64_t before = tablets.LiveBefore(i);
   if (key == tablets[i]->record.low) return before;
-  const Result<uint64_t> rank = tablets[i]->file->Rank(key);
+  const Result<uint64_t> rank = tablets[i]->Rank(key);
   if (!rank.ok()) return rank;
   return before + *rank;
 }
@@ -79,9 +79,8 @@ void LiveSearch::NarrowToTablet() {
              [&](size_t i) { return IsBehind(tablets[i]->record.low, tablets.LiveBefore(i)); });
 }
 
-void LiveSearch::NarrowToPage() {
-  const size_t tablet = view_.tablets.IndexFor(low_);
-  const BaseFile* const file = view_.tablets[tablet]->file.get();
+void LiveSearch::NarrowToPage(size_t tablet, size_t layer) {
+  const BaseFile* const file = view_.tablets[tablet]->layer(layer).get();
   status_ = file->UseIndex();
   if (!status_.ok()) return;
   BaseCursor cursor(file);
@@ -92,6 +91,7 @@ void LiveSearch::NarrowToPage() {
       status_ = cursor.status();
       return false;
     }
+    if (!view_.tablets[tablet]->deltas.empty()) return IsBehind(cursor.word());
     return IsBehind(cursor.word(), view_.tablets.LiveBefore(tablet) + file->RankOfSample(i));
   });
 }
@@ -116,7 +116,9 @@ Result<bool> LiveSearch::Run() {
   }
   if (!view_.tablets.empty()) {
     NarrowToTablet();
-    NarrowToPage();
+    const size_t tablet = view_.tablets.IndexFor(low_);
+    for (size_t i = 0; i < view_.tablets[tablet]->layers() && status_.ok(); ++i)
+      NarrowToPage(tablet, i);
   }
   if (status_.ok()) NarrowInMemtables();
   if (!status_.ok()) return status_;

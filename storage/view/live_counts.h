@@ -59,7 +59,7 @@ class LiveSearch {
   bool IsBehind(std::string_view key);
   bool IsBehind(std::string_view key, uint64_t rank);
   void NarrowToTablet();
-  void NarrowToPage();
+  void NarrowToPage(size_t tablet, size_t layer);
   void NarrowInMemtables();
 
   const View& view_;

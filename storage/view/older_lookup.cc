@@ -30,6 +30,7 @@ Status OlderLookup::Find(std::span<const Entry> entries, std::span<Lookup> older
     const auto run = entries.subspan(begin, count);
     FindInFrozen(run, older.subspan(begin, count));
     if (view_.tablets.empty()) continue;
+    if (view_.tablets.delta_files() != 0) FindInDeltas(run, older.subspan(begin, count));
     if (!sparse_ && count == kRun && InOrder(run)) {
       FindInOrder(run, older.subspan(begin, count));
       continue;
@@ -63,13 +64,29 @@ void OlderLookup::FindInFrozen(std::span<const Entry> entries, std::span<Lookup>
   }
 }
 
+// At most kRun entries.
+void OlderLookup::FindInDeltas(std::span<const Entry> entries, std::span<Lookup> older) {
+  const Tablet* tablets[kRun];
+  FilterKey bits[kRun];
+  for (size_t i = 0; i < entries.size(); ++i) {
+    tablets[i] = &view_.tablets.For(entries[i].word);
+    bits[i] = tablets[i]->FetchFilters(entries[i].word);
+  }
+  for (size_t i = 0; i < entries.size(); ++i) {
+    (void)Good(tablets[i]->FindAbove(0, entries[i].word, bits[i], &older[i]));
+  }
+}
+
 BaseCursor* OlderLookup::CursorOf(const BaseFile* file) {
   if (file_ != file) cursor_.emplace(file);
   file_ = file;
   return &*cursor_;
 }
 
-void OlderLookup::Take(Lookup* older) const { *older = Lookup(cursor_->state()); }
+void OlderLookup::Take(Lookup* older) {
+  *older = Lookup(cursor_->state());
+  if (!Good(cursor_->status())) *older = {};
+}
 
 // True when the cursor came to the first entry not below `word`, or to the end of its file, without
 // a descent.

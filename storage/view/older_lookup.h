@@ -22,17 +22,18 @@ class OlderLookup {
   explicit OlderLookup(const View& view) : view_(view) {}
 
   // Fills an `older` for each entry. Gives the first failure (kDataDamaged): its word's older entry
-  // is then unknown, and those of the other words are right all the same.
+  // is then unknown or outdated, and those of the other words are right all the same.
   Status Find(std::span<const Entry> entries, std::span<Lookup> older);
 
  private:
   void FindInOrder(std::span<const Entry> entries, std::span<Lookup> older);
   void FindAtOnce(std::span<const Entry> entries, std::span<Lookup> older);
   void FindInFrozen(std::span<const Entry> entries, std::span<Lookup> older) const;
+  void FindInDeltas(std::span<const Entry> entries, std::span<Lookup> older);
   bool ReadOn(std::string_view word);
   BaseCursor* CursorOf(const BaseFile* file);
   bool Good(const Status& status);
-  void Take(Lookup* older) const;
+  void Take(Lookup* older);
 
   const View& view_;
   Status status_;                   // the first failure

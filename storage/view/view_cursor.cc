@@ -4,7 +4,7 @@ namespace trifecta::storage {
 
 void TabletsCursor::SkipEmpty() {
   while (!cursor_->valid() && cursor_->status().ok() && index_ + 1 < tablets_->size()) {
-    cursor_.emplace((*tablets_)[++index_]->file.get());
+    cursor_.emplace((*tablets_)[++index_].get());
     cursor_->Seek("");
     entered_ = true;
   }
@@ -23,7 +23,7 @@ void TabletsCursor::BeginSeek(std::string_view key) {
   if (tablets_->empty()) return;
   index_ = tablets_->IndexFor(key);
   const BaseFile* file = (*tablets_)[index_]->file.get();
-  cursor_.emplace(file);
+  cursor_.emplace((*tablets_)[index_].get());
   if (key.size() <= kKeyBytesMax && file->UseIndex().ok()) probe_.emplace(file, key);
 }
 
@@ -35,11 +35,7 @@ bool TabletsCursor::StepSeek() {
 
 void TabletsCursor::FinishSeek(std::string_view key) {
   if (!cursor_.has_value()) return;
-  if (probe_.has_value()) {
-    cursor_->Seek(*probe_);
-  } else {
-    cursor_->Seek(key);
-  }
+  cursor_->Seek(key, probe_.has_value() ? &*probe_ : nullptr);
   SkipEmpty();
 }
 
@@ -52,24 +48,24 @@ void TabletsCursor::Next() {
 
 void ReverseTabletsCursor::SkipEmpty() {
   while (!cursor_->valid() && cursor_->status().ok() && index_ > 0) {
-    cursor_.emplace((*tablets_)[--index_]->file.get());
-    cursor_->SeekToLast();
+    cursor_.emplace((*tablets_)[--index_].get());
+    cursor_->Seek(std::nullopt);
   }
 }
 
 void ReverseTabletsCursor::SeekBefore(std::string_view key) {
   if (tablets_->empty()) return;
   index_ = tablets_->IndexFor(key);
-  cursor_.emplace((*tablets_)[index_]->file.get());
-  cursor_->SeekBefore(key);
+  cursor_.emplace((*tablets_)[index_].get());
+  cursor_->Seek(key);
   SkipEmpty();
 }
 
 void ReverseTabletsCursor::SeekToLast() {
   if (tablets_->empty()) return;
   index_ = tablets_->size() - 1;
-  cursor_.emplace((*tablets_)[index_]->file.get());
-  cursor_->SeekToLast();
+  cursor_.emplace((*tablets_)[index_].get());
+  cursor_->Seek(std::nullopt);
   SkipEmpty();
 }
 

@@ -11,14 +11,13 @@
 #include "storage/base/word_head.h"
 #include "storage/memtable/memtable.h"
 #include "storage/memtable/memtable_set.h"
-#include "storage/tablet/base_cursor.h"
 #include "storage/tablet/base_probe.h"
-#include "storage/tablet/base_reverse_cursor.h"
+#include "storage/tablet/tablet_cursor.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {
 
-// The base files in ascending order, one after the other.
+// The tablets in ascending order, one after the other.
 class TabletsCursor {
  public:
   explicit TabletsCursor(const TabletMap* tablets) : tablets_(tablets) {}
@@ -29,9 +28,9 @@ class TabletsCursor {
   void FinishSeek(std::string_view key);
   void Next();
   bool valid() const { return cursor_.has_value() && cursor_->valid(); }
-  const BaseCursor& entry() const { return *cursor_; }
+  const BaseCursor& entry() const { return cursor_->entry(); }
   // After Next: bytes at least that the word shares with the one before it.
-  size_t shared() const { return entered_ ? 0 : cursor_->shared(); }
+  size_t shared() const { return entered_ ? 0 : SharedOf(*cursor_); }
   bool ok() const { return !cursor_.has_value() || cursor_->status().ok(); }
   Status status() const { return cursor_.has_value() ? cursor_->status() : Status::Ok(); }
 
@@ -40,7 +39,7 @@ class TabletsCursor {
   const TabletMap* tablets_;
   size_t index_ = 0;
   bool entered_ = true;  // the entry is the first that was read of its file
-  std::optional<BaseCursor> cursor_;
+  std::optional<TabletCursor> cursor_;
   std::optional<BaseProbe> probe_;  // of a Seek in steps
 };
 
@@ -52,7 +51,7 @@ class ReverseTabletsCursor {
   void SeekToLast();
   void Next();
   bool valid() const { return cursor_.has_value() && cursor_->valid(); }
-  const BaseReverseCursor& entry() const { return *cursor_; }
+  const BaseReverseCursor& entry() const { return cursor_->entry(); }
   size_t shared() const { return 0; }
   bool ok() const { return !cursor_.has_value() || cursor_->status().ok(); }
   Status status() const { return cursor_.has_value() ? cursor_->status() : Status::Ok(); }
@@ -61,7 +60,7 @@ class ReverseTabletsCursor {
   void SkipEmpty();
   const TabletMap* tablets_;
   size_t index_ = 0;
-  std::optional<BaseReverseCursor> cursor_;
+  std::optional<ReverseTabletCursor> cursor_;
 };
 
 // The merge. `Direction` names the layers' cursors and which word comes first.

@@ -73,6 +73,8 @@ void ScanDown(const BaseFile& file, const std::string* key, uint64_t most) {
 void LookUp(const BaseFile& file, const std::string& key) {
   trifecta::Lookup found;
   MustBeDamage(file.Find(key, &found));
+  (void)file.MayHold(trifecta::storage::FilterKey(key));
+  MustBeDamage(file.CheckAgain({"", key}));
   MustBeDamage(file.Rank(key).status());
 }
 

@@ -118,7 +118,7 @@ TEST_CASE("The room that is left to merges grows with tablets that hold values",
   auto store = MustOpen(options);
   EntryMap entries;
   for (uint64_t i = 0; i < 150; ++i) {
-    entries[Word(i)] = WordState::Added({1, 1}, kNoWeight, Value(std::string(1'000, 'v')));
+    entries[Word(i)] = WordState::Added({1, 1}, kNoWeight, test::IncompressibleValue(i, 1'000));
   }
   REQUIRE(WriteAll(store.get(), entries).ok());
   REQUIRE(store->Close().ok());

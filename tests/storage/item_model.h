@@ -92,6 +92,7 @@ class ItemModel {
     store_ = test::MustOpen(options_);
   }
   Store& store() { return *store_; }
+  const std::string& directory() const { return options_.folder; }
 
   void Stop() { store_.reset(); }
   // Stops the store, and checks its directory.

@@ -159,7 +159,8 @@ class ModelRun {
     REQUIRE(store_->Purge(keep).ok());
     REQUIRE(model_.Purge(keep).ok());
     coverage_->purged += before - Model().size();
-    REQUIRE(store_->Stats().base_entries == Model().size());
+    // A word may be in several layers of a tablet that the purge did not change.
+    if (store_->Stats().delta_files == 0) REQUIRE(store_->Stats().base_entries == Model().size());
     CompareAll();
   }
 

@@ -297,7 +297,7 @@ TEST_CASE("Tablets split as they grow, and base files that are no longer named g
     ++files;
     bytes += *fixture.files.Size(fixture.dir.File(name));
   }
-  CHECK(files == stats.tablets);
+  CHECK(files == stats.tablets + stats.delta_files);
   CHECK(bytes == stats.base_bytes);
 }
 

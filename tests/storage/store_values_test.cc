@@ -24,7 +24,9 @@ WordState Valued(uint64_t time, size_t bytes) {
 
 test::EntryMap ValuedWords(size_t count, size_t bytes) {
   test::EntryMap entries;
-  for (size_t i = 0; i < count; ++i) entries["w" + std::to_string(1000 + i)] = Valued(1, bytes);
+  for (size_t i = 0; i < count; ++i)
+    entries["w" + std::to_string(1000 + i)] =
+        WordState::Added({1, 1}, kNoWeight, test::IncompressibleValue(i, bytes));
   return entries;
 }
 
@@ -177,7 +179,7 @@ TEST_CASE("A corrupt value is neither served nor merged, and Discard marks its w
   options.tablet_bytes = 1U << 20;
   options.tolerate_damage = true;
   test::EntryMap entries = ValuedWords(200, 1000);
-  entries["w1100"].value = Value("the value that gets corrupted");
+  entries["w1100"].value = Value("it gets corrupted");
   auto store = test::MustOpen(options);
   REQUIRE(test::WriteAll(store.get(), entries).ok());
   REQUIRE(store->Close().ok());

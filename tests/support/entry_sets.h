@@ -51,6 +51,14 @@ EntryMap RandomExtendedEntries(Twister* random, size_t count);
 // For BuildBaseFile; the words are the map's.
 std::vector<Entry> EntriesIn(const EntryMap& entries);
 
+// A value that takes its full size on disk.
+inline Value IncompressibleValue(uint64_t seed, size_t bytes) {
+  Twister random(seed);
+  std::string noise(bytes, 'v');
+  for (size_t i = 1; i < bytes; ++i) noise[i] = static_cast<char>(random());
+  return Value(noise);
+}
+
 // Keys worth seeking: words, what lies just beside them, and strings that are no word.
 std::vector<std::string> Probes(Twister* random, const EntryMap& entries, size_t count);
 

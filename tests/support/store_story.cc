@@ -48,6 +48,11 @@ std::vector<StoreStory::Part> StoreStory::Parts() {
   parts.push_back({kWrite, Words(5, 150 * scale, 2, 20, false)});
   parts.push_back({kWrite, Words(0, 20, 10, 21, true)});
   parts.push_back({kCheckpoint});
+  // Three deltas, which become one.
+  for (uint64_t i = 0; i < 3; ++i) {
+    parts.push_back({kWrite, Words(5 + i, 4, 70 * scale, 21, i == 0)});
+    parts.push_back({kCheckpoint});
+  }
   parts.push_back({kWrite, Extended(Words(1, 25, 3, 22, true))});
   parts.push_back({kWrite, {{"late and older", {{5, 1}, false}}}});
   parts.push_back({kKill});

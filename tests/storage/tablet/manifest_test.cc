@@ -122,9 +122,9 @@ TEST_CASE("A manifest that breaks a rule is refused although its checksum is rig
   }
 
   std::string version = EncodeManifest(Sample());
-  version[8] = 3;
+  version[8] = 4;
   CHECK(DecodeManifest(Sealed(version)).status().message() ==
-        "offset 8: format version 3; this program reads up to version 2");
+        "offset 8: format version 4; this program reads up to version 3");
   std::string fewer = EncodeManifest(Sample());
   fewer[24 + 24] = 3;  // three tablets, it says
   CHECK(DecodeManifest(Sealed(fewer)).status().code() == StatusCode::kDataDamaged);
@@ -268,7 +268,7 @@ TEST_CASE(
   CHECK(*DecodeManifest(bytes) == manifest);
   bytes[8] = 1;
   CHECK_FALSE(DecodeManifest(Sealed(bytes)).ok());
-  manifest.tablets[0].format = kStampedBaseFormat + 1;
+  manifest.tablets[0].format = kLayeredBaseFormat + 1;
   CHECK_FALSE(DecodeManifest(EncodeManifest(manifest)).ok());
 }
 

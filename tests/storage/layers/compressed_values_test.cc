@@ -1,0 +1,120 @@
+#include <cstdlib>
+
+#include "storage/base/file_names.h"
+#include "storage/base/item.h"
+#include "storage/base/key.h"
+#include "storage/tablet/base_file_builder.h"
+#include "storage/tablet/manifest.h"
+#include "storage/tablet/tablet_cursor.h"
+#include "tests/storage/layers/layered_store.h"
+#include "tests/support/folder_image.h"
+
+namespace trifecta::storage {
+namespace {
+
+constexpr const char* kFormat7Directory = TRIFECTA_SOURCE "/tests/golden/format-7";
+
+std::unique_ptr<BaseFile> FirstBaseFile(const std::string& directory) {
+  const Manifest manifest = ReadManifest(PosixFileSystem(), directory)->value_or(Manifest());
+  return std::move(
+      *BaseFile::Open(PathIn(directory, BaseName(manifest.tablets.at(0).file_number))));
+}
+
+test::EntryMap Links(uint64_t first, uint64_t count, uint64_t step = 1, uint64_t time = 1) {
+  test::EntryMap links;
+  for (uint64_t i = first; links.size() < count; i += step) {
+    links[StrCat(i)] = WordState::Added({time, 1}, i % 50, UrlOfLink(i * time));
+  }
+  return links;
+}
+
+TEST_CASE("values take less than half their bytes, and a merge keeps a dictionary that fits") {
+  LayeredStore layered(1 << 20);
+  layered.Flush(Links(0, 2'500));
+  const BaseHeader first = FirstBaseFile(layered.directory.path())->header();
+  CHECK(first.entry_values.bytes < 2'500 * UrlOfLink(0).size() / 2);
+  layered.Flush(layered.Changes(300));
+  CHECK(FirstBaseFile(layered.directory.path())->header().dictionary_id == first.dictionary_id);
+  layered.CompareReads(5);
+  CHECK(layered.Check() == 0);
+}
+
+TEST_CASE("unlike values get a new dictionary, and the longest and incompressible ones survive") {
+  LayeredStore layered(1 << 20);
+  layered.Flush(Links(0, 2'500));
+  const uint64_t first = FirstBaseFile(layered.directory.path())->header().dictionary_id;
+  test::EntryMap items;
+  for (int i = 0; i < 2'000; ++i) {
+    const Item item{StrCat(i),
+                    StrCat("STAINLESS KITCHEN KNIFE WITH A WALNUT HANDLE, BLADE OF ", i, " MM")};
+    items[LeadOfWords("shop", 1) + item.id] = WordState::Added({1, 1}, 1, EncodeItem(item, 0));
+  }
+  items["noise"] = WordState::Added({1, 1}, 1, test::IncompressibleValue(1, kEntryValueBytesMax));
+  items["same"] = WordState::Added({1, 1}, 1, Value(std::string(kEntryValueBytesMax, '1')));
+  layered.Flush(items);
+  layered.Flush(Links(0, 1, 1, 2));  // copies the compressed bodies
+  const auto file = FirstBaseFile(layered.directory.path());
+  CHECK(file->header().dictionary_id != first);
+  CHECK(file->has_items());
+  layered.CompareReads(0);
+  CHECK(layered.Check() == 0);
+}
+
+TEST_CASE("values stay uncompressed while the store may be rolled back") {
+  LayeredStore layered(1 << 20);
+  layered.store->AllowNewFormats(true);
+  layered.Flush(Links(0, 2'500));
+  CHECK(FirstBaseFile(layered.directory.path())->header().format == kCompactBaseFormat);
+}
+
+TEST_CASE("a value that cannot be decompressed is reported as corruption") {
+  EntryBuffer entries;
+  entries.Add("key", {{1, 1}, false}, "value");
+  entries.Recode({"a dictionary"}, [](size_t) { return StoredValue{"\xff\xff\xff", true}; });
+  const auto file =
+      BaseFile::FromString("base", BuildBaseFile(1, &entries, Encoding::kCompact).bytes);
+  Lookup found;
+  CHECK((*file)->Find("key", &found).code() == StatusCode::kDataDamaged);
+}
+
+// Compressed bytes depend on the release of zstd, so these files are only read.
+std::vector<test::EntryMap> FlushesOfFormat7() {
+  std::vector<test::EntryMap> flushes{Links(0, 2'500), Links(1, 200, 13, 2), Links(1, 40, 71, 3)};
+  flushes[0]["plain"] = WordState::Added({1, 1}, 1, Value("7"));
+  flushes[0]["5"].stamp = UpdateStamp::Of(1, 1);
+  flushes[1]["17"] = flushes[2]["14"] = flushes[2]["absent"] = {{4, 1}, true};
+  return flushes;
+}
+
+TEST_CASE("a directory of format 7 passes the check and holds what was written") {
+  LayeredStore layered(1 << 20);
+  layered.store.reset();
+  test::WriteFolder(layered.directory.path(), test::ReadFolder(kFormat7Directory));
+  for (const test::EntryMap& flush : FlushesOfFormat7()) {
+    for (const auto& [key, state] : flush) test::Merge(&layered.model, key, state);
+  }
+  CHECK(layered.Check() == 0);
+  CHECK(FirstBaseFile(layered.directory.path())->has_dictionary());
+  layered.Restart();
+  CHECK(layered.store->Stats().delta_files == 2);
+  layered.CompareReads(1);
+}
+
+// TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-7]", until the format is released.
+TEST_CASE("writes the golden files of format 7", "[.][write-golden-7]") {
+  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
+  LayeredStore layered(1 << 20);
+  for (const test::EntryMap& flush : FlushesOfFormat7()) {
+    layered.Flush(flush);
+    layered.options.tablet_bytes = 8'000;
+    layered.Restart();
+  }
+  REQUIRE(layered.store->Close().ok());
+  test::FolderImage image = test::ReadFolder(layered.directory.path());
+  image.erase("LOCK");
+  REQUIRE(PosixFileSystem()->CreateFolder(kFormat7Directory).ok());
+  test::WriteFolder(kFormat7Directory, image);
+}
+
+}  // namespace
+}  // namespace trifecta::storage
