@@ -9,14 +9,22 @@
 namespace trifecta::net {
 namespace {
 
+// The offset of the quote that closes the string which opens at `begin`, or npos.
+size_t ClosingQuote(std::string_view text, size_t begin) {
+  for (size_t at = begin; (at = text.find('"', at + 1)) != std::string_view::npos;) {
+    const size_t backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
+    if (backslashes % 2 == 0) return at;
+  }
+  return std::string_view::npos;
+}
+
 // The offset of the first character outside strings that is `wanted`, or the size of `text`.
 template <typename Predicate>
 size_t FindUnquoted(std::string_view text, Predicate wanted) {
-  bool in_string = false;
   for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '"') in_string = !in_string;
-    if (!in_string && wanted(text[i])) return i;
-    if (in_string && text[i] == '\\') ++i;
+    if (text[i] == '"') i = ClosingQuote(text, i);
+    if (i == std::string_view::npos) break;
+    if (wanted(text[i])) return i;
   }
   return text.size();
 }
