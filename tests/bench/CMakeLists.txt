@@ -22,7 +22,8 @@ target_link_libraries(bench_days PRIVATE trifecta_replication)
 target_sources(bench_relevance PRIVATE relevance/catalog_files.cc relevance/judged_queries.cc)
 target_link_libraries(bench_relevance PRIVATE trifecta_cmd)
 
+target_sources(bench_links PRIVATE links/link_set.cc links/link_stores.cc)
 # They start the real programs.
-foreach(name collections items relevance scale search_box tables tls topology updates)
+foreach(name collections items links relevance scale search_box tables tls topology updates)
   add_dependencies(bench_${name} trifecta trifectad)
 endforeach()

@@ -80,6 +80,8 @@ SECTIONS = (
               "--engines trifecta,leveldb,marisa --rounds 1 --queries 200k --seconds 1",
               "--engines trifecta,leveldb,marisa --quick", ("Engine", "Ratio"), 180)
       for name in ("paths", "urls")),
+    Section("links", "links", {}, "--count 100m --parts load,growth,rocksdb",
+            "--count 100k --parts load,rocksdb", ("Load", "Lookups"), 1200),
     Section("scale", "scale", {"--phrases": "phrases"}, "--rounds 3 --keys-max 30m", "--quick",
             ("URLs", "Engine", "Ratio"), 780, plot="scale.svg"),
 )

@@ -61,6 +61,8 @@ ClusterMetrics LoadedCluster::ReadMetrics() const {
       }
       if (name == "trifecta_peer_requests_total") metrics.peer_requests += value;
       if (name == "trifecta_index_merge_pending") metrics.pending_merges += value;
+      if (name == "trifecta_merge_backlog_bytes") metrics.pending_merges += value > 0 ? 1 : 0;
+      if (name == "trifecta_tablet_layers_max") metrics.layers_max += value;
       if (name == "trifecta_memtable_entries") metrics.memtable_entries += value;
     }
   }
@@ -86,7 +88,7 @@ void LoadedCluster::WaitUntilIdle() const {
     return ReadMetrics().pending_merges == 0;
   };
   if (ReadMetrics().pending_merges > 0 && !test::Await(merged, std::chrono::minutes(30))) {
-    Die("index segments are still being merged after 30 minutes");
+    Die("files are still being merged after 30 minutes");
   }
   double cpu_seconds = ReadMetrics().cpu_seconds;
   const auto idle = [&] {

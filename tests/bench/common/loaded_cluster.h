@@ -18,6 +18,7 @@ struct ClusterMetrics {
   double peer_requests = 0;
   double memtable_entries = 0;
   double pending_merges = 0;
+  double layers_max = 0;
   std::vector<double> node_cpu_seconds;
 };
 
