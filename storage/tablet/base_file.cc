@@ -236,6 +236,12 @@ Status BaseFile::Take(const BaseCursor& cursor, Lookup* found) {
   return cursor.status();
 }
 
+void BaseFile::CountBulkLookup() const {
+  if (++bulk_lookups_ != kBulkLookups) return;
+  ReadAhead(header_.filter.offset, header_.filter.bytes);
+  ReadAhead(header_.sections[kEntries].offset, SectionBytes(kEntries));
+}
+
 bool BaseFile::MayHold(FilterKey key) const {
   const uint64_t offset = FilterOffset(key);
   return header_.filter.bytes == 0 || !CheckPages(offset, offset + kFilterBlockBytes).ok() ||

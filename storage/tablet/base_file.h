@@ -90,6 +90,12 @@ class BaseFile {
   void ReadAhead(uint64_t offset, uint64_t bytes) const {
     if (mapping_ != nullptr) mapping_->ReadAhead(offset, bytes);
   }
+  // Counts a lookup of a bulk load or a replay. Those go on to touch every page of the buckets, and
+  // of a delta's filter, so after a few these are read ahead, once.
+  void NoteBulkLookup() const {
+    if (bulk_lookups_.load(std::memory_order_relaxed) < kBulkLookups) [[unlikely]]
+      CountBulkLookup();
+  }
 
   // Live words below `key`. For a delta, what it adds to those of the layers below, modulo 2^64.
   Result<uint64_t> Rank(std::string_view key) const;
@@ -119,8 +125,11 @@ class BaseFile {
   friend class BestWords;
   friend class RankedBucket;
 
+  static constexpr uint32_t kBulkLookups = 32;
+
   BaseFile() = default;
 
+  void CountBulkLookup() const;
   static Status Take(const BaseCursor& cursor, Lookup* found);
   uint64_t FilterOffset(FilterKey key) const {
     return header_.filter.offset + key.BlockOffset(header_.filter.bytes);
@@ -159,6 +168,7 @@ class BaseFile {
 
   Status unreadable_;
   mutable std::atomic<bool> damaged_{false};
+  mutable std::atomic<uint32_t> bulk_lookups_{0};
   // Held by the one thread that sets up what follows. It changes no more once index_ready_ is
   // stored, and is read without the lock then: so the analysis cannot guard it.
   mutable Mutex set_up_;

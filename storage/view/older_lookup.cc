@@ -25,6 +25,7 @@ bool InOrder(std::span<const Entry> entries) {
 Status OlderLookup::Find(std::span<const Entry> entries, std::span<Lookup> older) {
   std::fill(older.begin(), older.end(), Lookup());
   if (view_.frozen == nullptr && view_.tablets.empty()) return Status::Ok();
+  is_bulk_ = entries.size() > 4 * kRun;
   for (size_t begin = 0; begin < entries.size(); begin += kRun) {
     const size_t count = std::min(kRun, entries.size() - begin);
     const auto run = entries.subspan(begin, count);
@@ -71,6 +72,7 @@ void OlderLookup::FindInDeltas(std::span<const Entry> entries, std::span<Lookup>
   for (size_t i = 0; i < entries.size(); ++i) {
     tablets[i] = &view_.tablets.For(entries[i].word);
     bits[i] = tablets[i]->FetchFilters(entries[i].word);
+    if (is_bulk_) std::ranges::for_each(tablets[i]->deltas, &BaseFile::NoteBulkLookup);
   }
   for (size_t i = 0; i < entries.size(); ++i) {
     (void)Good(tablets[i]->FindAbove(0, entries[i].word, bits[i], &older[i]));
@@ -78,6 +80,7 @@ void OlderLookup::FindInDeltas(std::span<const Entry> entries, std::span<Lookup>
 }
 
 BaseCursor* OlderLookup::CursorOf(const BaseFile* file) {
+  if (is_bulk_) file->NoteBulkLookup();
   if (file_ != file) cursor_.emplace(file);
   file_ = file;
   return &*cursor_;

@@ -36,7 +36,8 @@ class OlderLookup {
   void Take(Lookup* older);
 
   const View& view_;
-  Status status_;                   // the first failure
+  Status status_;  // the first failure
+  bool is_bulk_ = false;
   bool sparse_ = false;             // words come in order, but too far apart for reading on
   std::string_view last_;           // the word before
   const BaseFile* file_ = nullptr;  // where cursor_ is
