@@ -50,7 +50,6 @@ class Section:
     quick_flags: str
     tables: tuple[str, ...]  # the first heading of each table to keep
     seconds: int  # the part of the time limit that earlier sections must leave for this one
-    baseline: str = ""  # the commit whose daemon is passed with --beside
     plot: str = ""  # the file beside the page that gets what the program writes to --svg
 
 
@@ -58,12 +57,11 @@ WORKLOADS = "box,mixed,few,plain,asc,one,add,hot,load"
 SECTIONS = (
     Section("search-box", "search-box", {"--phrases": "phrases 3000000"},
             f"--workloads {WORKLOADS} --rounds 7", f"--workloads {WORKLOADS} --quick",
-            ("Workload", "Ratio", "Rate / baseline"), 450, baseline="8568f730"),
+            ("Workload",), 300),
     Section("collections", "collections", {"--phrases": "phrases 1000000"}, "--rounds 7",
-            "--quick", ("Workload", "Ratio", "Size or time"), 480, baseline="bb8d40cb"),
+            "--quick", ("Workload", "Size or time"), 400),
     Section("items", "items", {"--packages": "packages", "--cities": "cities"}, "--rounds 5",
-            "--quick", ("Top 10, mean µs", "Worst query", "Server", "Workload", "Ratio",
-                        "Comparison"), 720),
+            "--quick", ("Top 10, mean µs", "Worst query", "Server", "Workload"), 720),
     Section("relevance", "relevance", {"--packages": "packages", "--cities": "cities"}, "",
             "--quick", ("Relevance: cities", "Relevance: packages"), 180),
     Section("tables", "tables", {"--phrases": "phrases 1000000"}, "--rounds 7", "--quick",
@@ -75,15 +73,15 @@ SECTIONS = (
     Section("tls", "tls", {}, "--keys 100k --rounds 5", "--keys 20k --rounds 1",
             ("Cost of TLS",), 40),
     Section("words", "storage", {"--set": "words"}, "--rounds 3 --queries 200k --seconds 1",
-            "--quick", ("Engine", "Ratio"), 240),
+            "--quick", ("Engine",), 240),
     *(Section(name, "storage", {"--set": name},
               "--engines trifecta,leveldb,marisa --rounds 1 --queries 200k --seconds 1",
-              "--engines trifecta,leveldb,marisa --quick", ("Engine", "Ratio"), 180)
+              "--engines trifecta,leveldb,marisa --quick", ("Engine",), 180)
       for name in ("paths", "urls")),
     Section("links", "links", {}, "--count 100m --parts load,growth,rocksdb",
-            "--count 100k --parts load,rocksdb", ("Load", "Lookups"), 1200),
+            "--count 100k --parts load,rocksdb", ("Load", "Lookups"), 3000),
     Section("scale", "scale", {"--phrases": "phrases"}, "--rounds 3 --keys-max 30m", "--quick",
-            ("URLs", "Engine", "Ratio"), 780, plot="scale.svg"),
+            ("URLs", "Engine"), 780, plot="scale.svg"),
 )
 
 
@@ -142,21 +140,13 @@ def describe_setup(programs: Path) -> str:
     return "\n".join(["| Item | Value |", "|---|---|", *lines])
 
 
-def generated_file(script: str, arguments: str) -> Path:
-    """Returns the file that a script of tests/bench generates on first use."""
-    made = subprocess.run([str(ROOT / "tests/bench" / script), *arguments.split()],
+def data_file(data_set: str) -> Path:
+    """Returns the file of a data set, which is generated on first use."""
+    made = subprocess.run([str(ROOT / "tests/bench/datasets.sh"), *data_set.split()],
                           stdout=subprocess.PIPE, text=True, check=False)
     if made.returncode != 0:
-        raise ReportError(f"'{script} {arguments}' failed: see the message above")
+        raise ReportError(f"'datasets.sh {data_set}' failed: see the message above")
     return Path(made.stdout.strip())
-
-
-def data_file(data_set: str) -> Path:
-    return generated_file("datasets.sh", data_set)
-
-
-def release_daemon(release: str) -> Path:
-    return generated_file("release_daemon.sh", release)
 
 
 def describe_data(data_set: str) -> str:
@@ -195,12 +185,19 @@ def run(command: list[str], timeout: float) -> str:
     return output
 
 
+def without_targets(rows: list[str]) -> str:
+    """Joins the rows of a table, without what only contributors need."""
+    cells = [row.split("|") for row in rows]
+    kept = [i for i, heading in enumerate(cells[0]) if heading.strip() not in ("Target", "Met")]
+    return "\n".join("|".join(row[i] for i in kept) for row in cells)
+
+
 def find_table(output: str, heading: str) -> str:
     """Returns the Markdown table in `output` whose first heading is `heading`."""
     for paragraph in output.split("\n\n"):
         rows = [line for line in paragraph.splitlines() if line.startswith("|")]
         if rows and rows[0].split("|")[1].strip() == heading:
-            return "\n".join(rows)
+            return without_targets(rows)
     raise ReportError(f"the benchmark printed no table '{heading}'; rebuild it. "
                       f"Its output was:\n{output}")
 
@@ -213,9 +210,6 @@ def measure(section: Section, programs: Path, quick: bool, timeout: float) -> st
     for flag, data_set in section.data.items():
         command += [flag, str(data_file(data_set))]
         shown += [flag, f'"$(tests/bench/datasets.sh {data_set})"' if " " in data_set else data_set]
-    if section.baseline:
-        command += ["--beside", str(release_daemon(section.baseline))]
-        shown += ["--beside", f'"$(tests/bench/release_daemon.sh {section.baseline})"']
     if section.plot:
         command += ["--svg", str(programs.parent / section.plot)]
     begin, stolen = time.monotonic(), stolen_seconds()
@@ -254,9 +248,9 @@ def parse_arguments() -> argparse.Namespace:
                         help="use tiny samples: a smoke test, not a measurement")
     parser.add_argument("--page", type=Path, default=PAGE, metavar="FILE",
                         help="the page that --update rewrites (default: docs/benchmarks.md)")
-    parser.add_argument("--time-limit", type=int, default=5400, metavar="SECONDS",
+    parser.add_argument("--time-limit", type=int, default=9000, metavar="SECONDS",
                         help="for all sections together, excluding the generation of data sets "
-                             "and the build of the baseline (default: %(default)s)")
+                             "(default: %(default)s)")
     arguments = parser.parse_args()
     if arguments.quick and arguments.update and arguments.page.resolve() == PAGE:
         parser.error("cannot update docs/benchmarks.md: --quick is not a measurement; "
@@ -291,8 +285,6 @@ def report(arguments: argparse.Namespace) -> list[str]:
         try:
             for data_set in section.data.values():
                 data_file(data_set)
-            if section.baseline:
-                release_daemon(section.baseline)
             pending.append(section)
         except ReportError as error:
             fail(section.name, error)
