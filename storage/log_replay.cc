@@ -55,22 +55,33 @@ Status LogReplay::Finish() {
   Status status = HandOver();
   MutexLock lock(&mutex_);
   while (full_) changed_.Wait(&mutex_);
-  return status;
+  return status.ok() ? status_ : status;
+}
+
+Status LogReplay::LookUp(Batch* batch) const {
+  batch->older.resize(batch->entries.size());
+  return OlderLookup(view_).Find(batch->entries, batch->older);
 }
 
 // Leaves `filling_` empty.
 Status LogReplay::HandOver() {
   if (filling_.entries.empty()) return Status::Ok();
-  filling_.older.resize(filling_.entries.size());
-  Status status = OlderLookup(view_).Find(filling_.entries, filling_.older);
+  Status status;
   {
     MutexLock lock(&mutex_);
+    if (full_ && !std::exchange(was_idle_, false)) {
+      lock.Unlock();
+      status = LookUp(&filling_);
+      lock.Lock();
+      was_idle_ = !full_;
+    }
     while (full_) changed_.Wait(&mutex_);
     std::swap(filling_, applying_);
     full_ = true;
   }
   changed_.NotifyAll();
   filling_.entries.clear();
+  filling_.older.clear();
   filling_.letters.clear();
   filling_.value_bytes = 0;
   filling_.letters.reserve(kBatchLetters);  // the first time
@@ -83,8 +94,10 @@ void LogReplay::Apply() {
     while (!full_ && !ending_) changed_.Wait(&mutex_);
     if (!full_) return;
     lock.Unlock();
+    const Status found = applying_.older.empty() ? LookUp(&applying_) : Status::Ok();
     ApplyEntries(view_.active, applying_.entries, applying_.older, {}, nullptr);
     lock.Lock();
+    if (status_.ok()) status_ = found;
     full_ = false;
     changed_.NotifyAll();
   }

@@ -1,8 +1,8 @@
 // Enters the entries of the log into the memtables of a store that starts.
 //
 // Two threads share the work, since a store serves nobody before it is done: the caller's reads the
-// log and looks up what the tablets hold of each word, a second one applies the entries. Each takes
-// about half of the 1.1 us that an entry costs.
+// log and looks up what the tablets hold of each word, a second one applies the entries. In a large
+// store lookups take most of the time, so the second thread makes those of a batch if it is idle.
 #pragma once
 
 #include <span>
@@ -37,20 +37,23 @@ class LogReplay {
  private:
   struct Batch {
     std::vector<Entry> entries;  // their words lie in `letters`
-    std::vector<Lookup> older;
+    std::vector<Lookup> older;   // empty until they are looked up
     std::string letters;
     size_t value_bytes = 0;
   };
 
   Status HandOver();
+  Status LookUp(Batch* batch) const;
   void Apply();
 
   const View& view_;
+  bool was_idle_ = false;  // the second thread, at the end of the last lookup by the first
   Batch filling_;
   Batch applying_;  // the second thread's, while `full_`
   Mutex mutex_;
   Condition changed_;
   bool full_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  Status status_ TRIFECTA_GUARDED_BY(mutex_);  // of the second thread's lookups, for Finish
   bool ending_ TRIFECTA_GUARDED_BY(mutex_) = false;
   std::thread thread_;  // last: it uses the others
 };
