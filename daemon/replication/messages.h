@@ -81,6 +81,7 @@ struct EntryOutcome {
   Version before;        // of that before the entry, live or not; zero: there was none
   // The entry sets a weight, and the replica holds that in a newer version.
   bool outweighed = false;
+  UpdateStamp before_stamp{};  // orders presences with the same version `before`
 };
 // One for each entry of a WriteRequest, in order.
 struct WriteReply {

@@ -24,6 +24,7 @@ class RecentWrites {
   struct Before {
     Version version;  // zero: nothing is remembered
     bool existed = false;
+    UpdateStamp stamp{};
   };
 
   void Note(std::string_view word, Version version, const Before& before) {
@@ -42,7 +43,7 @@ class RecentWrites {
   }
 
  private:
-  static constexpr size_t kPlaces = size_t{1} << 14;  // 900 KB, once there is anything to remember
+  static constexpr size_t kPlaces = size_t{1} << 14;  // 1 MB, once there is anything to remember
 
   // The last entry of the words that share it.
   struct Place {

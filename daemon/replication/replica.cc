@@ -62,8 +62,12 @@ Status CheckKnown(const LostRanges& lost, const List& list) {
 // What is told of an entry that was stored.
 EntryOutcome OutcomeOf(const Entry& entry, const WriteOutcome& outcome) {
   const bool sets_weight = entry.weight_version != Version();
-  return {outcome.existed, outcome.applied, outcome.newest.version, outcome.before.version,
-          sets_weight && outcome.newest.weight_version > entry.weight_version};
+  return {outcome.existed,
+          outcome.applied,
+          outcome.newest.version,
+          outcome.before.version,
+          sets_weight && outcome.newest.weight_version > entry.weight_version,
+          outcome.before.presence_stamp()};
 }
 
 // Whether replicas compare themselves by such requests.
@@ -388,9 +392,11 @@ void Batch::AnswerWrite(const Pending& write, const Status& status) {
       if (before.version != Version()) {
         outcome.before = before.version;
         outcome.existed = before.existed;
+        outcome.before_stamp = before.stamp;
       }
     } else if (outcome.applied && outcome.before != Version()) {
-      recent_->Note(entry.word, entry.version, {outcome.before, outcome.existed});
+      recent_->Note(entry.word, entry.version,
+                    {outcome.before, outcome.existed, outcome.before_stamp});
     }
     reply.outcomes.push_back(outcome);
   }

@@ -15,10 +15,10 @@ constexpr uint8_t kScanEnd = 1, kScanBusy = 2;
 // An outcome's byte. What is not said is as in the outcome before: a bulk load has one version, and
 // finds nothing before it.
 constexpr uint8_t kExisted = 1, kApplied = 2, kNewestFollows = 4, kHadBefore = 8,
-                  kBeforeFollows = 16, kOutweighed = 32;
-constexpr uint8_t kOutcomeFlags =
-    kExisted | kApplied | kNewestFollows | kHadBefore | kBeforeFollows | kOutweighed;
-constexpr size_t kOutcomeBytesMax = 1 + 2 * 10;
+                  kBeforeFollows = 16, kOutweighed = 32, kBeforeStamped = 64;
+constexpr uint8_t kOutcomeFlags = kExisted | kApplied | kNewestFollows | kHadBefore |
+                                  kBeforeFollows | kOutweighed | kBeforeStamped;
+constexpr size_t kOutcomeBytesMax = 1 + 3 * 10;
 
 // Two lengths, and one byte of a word or none.
 constexpr size_t kPageEntryBytesMin = 2;
@@ -44,9 +44,11 @@ void PutOutcome(FieldWriter* to, const EntryOutcome& outcome, OutcomeContext* co
   to->Byte(static_cast<uint8_t>((outcome.existed ? kExisted : 0) |
                                 (outcome.applied ? kApplied : 0) | (newest ? kNewestFollows : 0) |
                                 (had_before ? kHadBefore : 0) | (before ? kBeforeFollows : 0) |
-                                (outcome.outweighed ? kOutweighed : 0)));
+                                (outcome.outweighed ? kOutweighed : 0) |
+                                (outcome.before_stamp.empty() ? 0 : kBeforeStamped)));
   if (newest) to->PutVersion(context->newest = outcome.newest);
   if (before) to->PutVersion(context->before = outcome.before);
+  if (!outcome.before_stamp.empty()) to->Varint(outcome.before_stamp.bits);
 }
 
 EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
@@ -59,6 +61,7 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   outcome.outweighed = (flags & kOutweighed) != 0;
   outcome.newest = context->newest;
   if ((flags & kHadBefore) != 0) outcome.before = context->before;
+  if ((flags & kBeforeStamped) != 0) outcome.before_stamp = {from->Varint()};
   return outcome;
 }
 

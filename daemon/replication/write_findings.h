@@ -22,9 +22,10 @@ class WriteFindings {
   // A replica's outcome of a word that was sent in this version.
   void Note(uint32_t word, Version sent, const EntryOutcome& outcome) {
     Found& found = words_[word];
-    if (outcome.before > found.before && outcome.before != own_[0] && outcome.before != own_[1] &&
-        outcome.before != sent) {
+    if (std::pair(outcome.before, outcome.before_stamp) > std::pair(found.before, found.stamp) &&
+        outcome.before != own_[0] && outcome.before != own_[1] && outcome.before != sent) {
       found.before = outcome.before;
+      found.stamp = outcome.before_stamp;
       found.live = outcome.existed;
     }
     knew_before_ |= outcome.before == sent;
@@ -67,6 +68,7 @@ class WriteFindings {
  private:
   struct Found {
     Version before;
+    UpdateStamp stamp;
     bool live = false;
     bool overtaken = false;
     bool outweighed = false;

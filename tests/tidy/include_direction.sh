@@ -29,7 +29,7 @@ net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology daemon/protocol2
 daemon/protocol2: $store net net/ring daemon/topology daemon/replication daemon/coordinator
-daemon/update: storage/base net daemon/replication
+daemon/update: storage storage/base net daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring

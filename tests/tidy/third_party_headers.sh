@@ -28,7 +28,7 @@ only_in 'archive' 'cmd/load/(input|zip_file)\.cc'
 only_in 'csv' 'net/table/csv_reader\.cc'
 only_in 'expat' 'cmd/load/xml_parser\.cc'
 only_in 'zlib' 'net/inflater\.cc'
-only_in 'zstd' '(net/zstd_decompressor|net/ring/difference|cmd/backup/backup_writer)\.cc'
+only_in 'zstd' '(storage/tablet/value_(en|de)coder|net/zstd_decompressor|net/ring/difference|cmd/backup/backup_writer)\.cc'
 only_in 'catch2/' 'none'
 
 # One place is one file.

@@ -181,6 +181,18 @@ TEST_CASE_METHOD(Updaters, "a plain write that meets an increment of itself is n
   CHECK(Repaired().weight == 501);
 }
 
+TEST_CASE_METHOD(Updaters, "a plain write reports a block that one of its replicas has missed") {
+  const auto [stale, current] = GENERATE(table<NodeNumber, NodeNumber>({{1, 2}, {2, 1}}));
+  Do(3, UpdateKind::kPut, 7);
+  Reach({current, 3});
+  Do(3, UpdateKind::kBlock);
+  Reach({1, 2});
+  WriteOperation write = Set(stale, 1);
+  Run(&write, stale);
+  REQUIRE(write.status().ok());
+  CHECK_FALSE(write.existed()[0]);
+}
+
 TEST_CASE_METHOD(Updaters, "a rewrite does not undo a concurrent weight, whatever the clocks say") {
   wall += GENERATE(0U, 3'600'000U);
   WriteOperation first = Set(2, 7), second = Set(2, 500);
