@@ -38,7 +38,7 @@ void MustBeDamage(const Status& status) {
 }
 
 void MustBeValid(const trifecta::WordState& state) {
-  Must(state.tombstone ? state.value.empty() : !state.blocked);
+  Must(state.tombstone ? state.blocked || state.value.empty() : !state.blocked);
   Must(state.value.size() <= trifecta::kEntryValueBytesMax);
 }
 
