@@ -28,6 +28,8 @@ inline constexpr ProtocolVersion kSetSearchProtocol = 3;
 inline constexpr ProtocolVersion kRelevanceProtocol = 3;
 // Updates under ballots, their stamps, and partial updates.
 inline constexpr ProtocolVersion kUpdateProtocol = 3;
+// The first version that lists items by tag.
+inline constexpr ProtocolVersion kListingProtocol = 3;
 // The first version with tags of more than 64 bytes.
 inline constexpr ProtocolVersion kLongTagsProtocol = 3;
 

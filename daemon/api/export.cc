@@ -6,6 +6,7 @@
 
 #include "daemon/api/collection_request.h"
 #include "daemon/api/current_weight.h"
+#include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/block_list.h"
@@ -19,8 +20,6 @@ namespace {
 using net::Request;
 using net::Response;
 
-// Words read at once, and one chunk of the answer: some 40 KB; with the largest items, 35 MB.
-constexpr size_t kPageWords = 4096;
 // A page is a read of its own, with the time that an ordinary request has.
 constexpr std::chrono::seconds kPageTime{10};
 
@@ -67,12 +66,12 @@ std::optional<ExportFormat> Negotiate(std::string_view accept) {
 class Export {
  public:
   // `blocked` lists the blocks instead of the words.
-  Export(const ApiContext& context, Scope scope, std::string_view prefix, std::string_view after,
+  Export(const ApiContext& context, Scope scope, EntryFilter filter, std::string_view after,
          bool weights, bool raw_weights, bool blocked, const CallOptions& options,
          ExportFormat format)
       : context_(context),
         scope_(std::move(scope)),
-        prefix_(prefix),
+        filter_(std::move(filter)),
         weights_(weights),
         raw_weights_(raw_weights),
         blocked_(blocked),
@@ -113,18 +112,14 @@ class Export {
 
  private:
   Result<storage::Page> ReadWords(const CallOptions& options) const {
-    Result<SearchResult> found =
-        context_.coordinator->SearchAndWait({.prefix = scope_.KeyOf(prefix_),
-                                             .after = {after_.empty() ? "" : scope_.KeyOf(after_)},
-                                             .limit = kPageWords,
-                                             .values = format_ == ExportFormat::kNdjson},
-                                            options);
-    if (!found.ok()) return found.status();
-    return std::move(found->page);
+    return ReadEntryPage(context_.coordinator, scope_, filter_, after_,
+                         format_ == ExportFormat::kNdjson, options);
   }
 
   Result<storage::Page> ReadBlocks(const CallOptions& options) const {
-    return BlockList(context_.coordinator, scope_.lead, options).List(prefix_, after_, kPageWords);
+    if (!filter_.tags.empty()) return InvalidArgument("blocks have no tags; omit tag or blocked");
+    return BlockList(context_.coordinator, scope_.lead, options)
+        .List(filter_.prefix, after_, kPageWords);
   }
 
   void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
@@ -157,7 +152,7 @@ class Export {
 
   const ApiContext& context_;
   Scope scope_;
-  const std::string prefix_;
+  const EntryFilter filter_;
   const bool weights_, raw_weights_, blocked_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
@@ -167,14 +162,14 @@ class Export {
 };
 
 void RunExport(const ApiContext& context, const Request& request, Response& response) {
-  const Result<std::string_view> prefix = PrefixParameter(request, "q");
+  const Result<EntryFilter> filter = EntryFilter::Of(request);
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<std::string_view> after = PrefixParameter(request, "after");
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
   const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
   const Result<size_t> blocked = ChoiceParameter(request, "blocked", {"false", "true"});
   const Result<CollectionRef> collection = CollectionOf(request);
-  if (Refuses(&response, collection.status(), prefix.status(), after.status(), weights.status(),
+  if (Refuses(&response, collection.status(), filter.status(), after.status(), weights.status(),
               raw.status(), blocked.status(), options.status())) {
     return;
   }
@@ -195,7 +190,7 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   }
   const std::string generation =
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
-  auto words = std::make_shared<Export>(context, std::move(*scope), *prefix, *after, *weights == 1,
+  auto words = std::make_shared<Export>(context, std::move(*scope), *filter, *after, *weights == 1,
                                         *raw == 1, *blocked == 1, *options, *format);
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
   if (const Status read = words->ReadPage(); !read.ok()) {
@@ -218,7 +213,9 @@ std::vector<ApiRoute> ExportRoutes() {
                        RunExport,
                        {"q", "after", "weights", "raw_weights", "blocked", "consistency"},
                        net::Lane::kStream};
-  return {route, InCollection(route, "/api/v1/collections/*/export")};
+  ApiRoute named = InCollection(route, "/api/v1/collections/*/export");
+  named.parameters.emplace_back("tag");
+  return {route, named};
 }
 
 }  // namespace trifecta::daemon

@@ -61,7 +61,7 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from) {
   return options;
 }
 
-std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, bool has_relevance,
+std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, uint8_t flags,
                                                         storage::Cursor* after) {
   const std::string_view text = from->Text(kWordBytesMax);
   after->tier = static_cast<unsigned>(from->Number(storage::kQueryErrorsMax, "too many errors"));
@@ -73,9 +73,12 @@ std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, bool 
     tags_left -= filter.size();
     for (std::string& tag : filter) tag = from->Bytes(kTagBytesMax, "a tag is too long");
   }
+  const bool has_relevance = (flags & storage::SearchPlan::kRelevance) != 0;
   auto relevance = has_relevance ? std::optional(ReadRelevance(from)) : std::nullopt;
   if (!from->ok()) return nullptr;
-  auto query = storage::ItemQuery::Parse(text, std::move(filters), std::move(relevance));
+  auto query = (flags & storage::SearchPlan::kListing) != 0
+                   ? storage::ItemQuery::Listing(text, std::move(filters))
+                   : storage::ItemQuery::Parse(text, std::move(filters), std::move(relevance));
   if (query.ok()) return std::move(*query);
   from->Fail("invalid item query");
   return nullptr;
@@ -101,11 +104,11 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   plan.limit = from->Number(kPageEntriesMax, "the limit is too high");
   if (plan.limit == 0) from->Fail("the limit is 0");
   const uint8_t flags = from->Flags(Plan::kDescending | Plan::kRanked | Plan::kValues |
-                                    Plan::kItems | Plan::kRelevance);
+                                    Plan::kItems | Plan::kRelevance | Plan::kListing);
   const bool has_relevance = (flags & Plan::kRelevance) != 0;
   plan.values = (flags & Plan::kValues) != 0;
-  if (flags >= Plan::kItems &&
-      (flags & ~Plan::kRelevance) != (Plan::kRanked | Plan::kValues | Plan::kItems)) {
+  if (flags >= Plan::kItems && (flags & ~(has_relevance ? Plan::kRelevance : Plan::kListing)) !=
+                                   (Plan::kRanked | Plan::kValues | Plan::kItems)) {
     from->Fail("a search of items is ranked and has values");
   }
   if ((flags & Plan::kRanked) == 0) {
@@ -119,7 +122,7 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   if (typos.allowed > storage::Pattern::kErrorsMax) from->Fail("the typo limit is too high");
   if ((flags & Plan::kItems) == 0) {
     plan.query = storage::PrefixQuery{fold, typos};
-  } else if (auto parsed = ReadItemQuery(from, has_relevance, &plan.after)) {
+  } else if (auto parsed = ReadItemQuery(from, flags, &plan.after)) {
     storage::TermQuery query{std::move(parsed), typos};
     if (has_relevance)
       query.tier_max = static_cast<unsigned>(from->Number(query.tier_max, "a tier is too high"));

@@ -65,8 +65,7 @@ bool IndexScan::Open(const SegmentPart& part) {
 }
 
 void IndexScan::Propose() {
-  const uint32_t end =
-      batches_.NextEnd(next_, required_.empty() ? batches_.rows : required_.front().count);
+  const uint32_t end = batches_.NextEnd(next_, candidates());
   if (required_.empty()) {
     for (candidates_.clear(); next_ < end; ++next_) candidates_.push_back(next_);
     return;

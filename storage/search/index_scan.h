@@ -32,6 +32,10 @@ class IndexScan {
   bool Open(const SegmentPart& part);
   // Whether it reads all terms. If not, its matches may have more errors, or be none.
   bool is_exact() const { return drives_.size() <= kDrivingTermsMax; }
+  // There are no more matches than this.
+  uint64_t candidates() const {
+    return required_.empty() ? batches_.rows : required_.front().count;
+  }
   // No match has fewer errors.
   unsigned errors_min() const { return errors_min_; }
   // No further match has a lower rank. At the end, it is not below the number of rows.

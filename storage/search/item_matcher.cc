@@ -57,6 +57,11 @@ std::optional<unsigned> ItemMatcher::ErrorsOf(const ItemView& item) {
 
 SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_view value) {
   const std::string_view id = TextOf(key);
+  if (query_->is_listing()) {
+    const bool matches =
+        id.starts_with(query_->text()) && IsItemBody(value) && PassesFilters({id, value});
+    return {matches ? 0 : SortKey::kNoMatch, 0, 0, key};
+  }
   SortKey row{SortKey::kNoMatch, weight, TextLengthOf(id, value), key};
   if (!IsItemBody(value)) return row;
   const ItemView item(id, value);

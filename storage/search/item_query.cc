@@ -6,6 +6,25 @@
 #include "storage/base/text.h"
 
 namespace trifecta::storage {
+namespace {
+
+Status CheckTagFilters(std::span<const TagFilter> filters) {
+  size_t tags = 0;
+  for (const TagFilter& filter : filters) {
+    tags += filter.size();
+    for (const std::string& tag : filter) {
+      if (const Status valid = ValidateTag(tag); !valid.ok())
+        return InvalidArgument(valid.message());
+    }
+  }
+  if (tags > kQueryTagsMax) {
+    return InvalidArgument(
+        StrCat("the query has ", tags, " tags, and the limit is ", kQueryTagsMax));
+  }
+  return Status::Ok();
+}
+
+}  // namespace
 
 void AppendTagFilters(std::span<const std::string> tags, std::vector<TagFilter>* filters) {
   const auto name_of = [](std::string_view tag) { return tag.substr(0, tag.find('=')); };
@@ -21,25 +40,24 @@ void AppendTagFilters(std::span<const std::string> tags, std::vector<TagFilter>*
 Result<std::shared_ptr<const ItemQuery>> ItemQuery::Parse(
     std::string_view text, std::vector<TagFilter> filters,
     std::optional<RelevanceOptions> relevance) {
+  TRIFECTA_RETURN_IF_ERROR(CheckTagFilters(filters));
   auto query = std::make_shared<ItemQuery>();
-  size_t tags = 0;
-  for (const TagFilter& filter : filters) {
-    tags += filter.size();
-    for (const std::string& tag : filter) {
-      if (const Status valid = ValidateTag(tag); !valid.ok())
-        return InvalidArgument(valid.message());
-    }
-  }
-  if (tags > kQueryTagsMax) {
-    return InvalidArgument(
-        StrCat("the query has ", tags, " tags, and the limit is ", kQueryTagsMax));
-  }
   query->text_ = text;
   if (relevance) {
     query->relevance_.emplace(query->text_, std::move(*relevance));
   } else {
     query->terms_ = TermsOfQuery(text);
   }
+  query->filters_ = std::move(filters);
+  return std::shared_ptr<const ItemQuery>(std::move(query));
+}
+
+Result<std::shared_ptr<const ItemQuery>> ItemQuery::Listing(std::string_view prefix,
+                                                            std::vector<TagFilter> filters) {
+  TRIFECTA_RETURN_IF_ERROR(CheckTagFilters(filters));
+  auto query = std::make_shared<ItemQuery>();
+  query->is_listing_ = true;
+  query->text_ = prefix;
   query->filters_ = std::move(filters);
   return std::shared_ptr<const ItemQuery>(std::move(query));
 }

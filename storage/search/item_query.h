@@ -35,7 +35,11 @@ class ItemQuery {
   static Result<std::shared_ptr<const ItemQuery>> Parse(
       std::string_view text, std::vector<TagFilter> filters = {},
       std::optional<RelevanceOptions> relevance = {});
+  // Matches the items whose ids begin with `prefix`, which becomes text(), and orders them by id.
+  static Result<std::shared_ptr<const ItemQuery>> Listing(std::string_view prefix,
+                                                          std::vector<TagFilter> filters);
 
+  bool is_listing() const { return is_listing_; }
   const std::string& text() const { return text_; }
   // Null under Ranking::kWeight, which alone has terms().
   const RelevanceQuery* relevance() const { return relevance_ ? &*relevance_ : nullptr; }
@@ -45,6 +49,7 @@ class ItemQuery {
   unsigned typos_max() const;
 
  private:
+  bool is_listing_ = false;
   std::string text_;
   std::vector<QueryTerm> terms_;
   std::vector<TagFilter> filters_;

@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "storage/base/key.h"
+#include "storage/search/item_listing.h"
 
 namespace trifecta::storage {
 
 ItemSearch::ItemSearch(const View& view, const SearchPlan& plan, size_t limit)
     : view_(view),
       plan_(plan),
+      limit_(limit),
       lead_(plan.prefix),
       relevance_(std::get<TermQuery>(plan.query).parsed->relevance()),
       deadline_(plan.deadline),
@@ -18,6 +20,7 @@ ItemSearch::ItemSearch(const View& view, const SearchPlan& plan, size_t limit)
 
 Status ItemSearch::Fill(Page* page) {
   const auto& query = std::get<TermQuery>(plan_.query);
+  if (query.parsed->is_listing()) return List(page);
   TRIFECTA_RETURN_IF_ERROR(relevance_ == nullptr ? SearchByWeight(query)
                                                  : SearchByRelevance(query));
   TRIFECTA_RETURN_IF_ERROR(results_.Fetch(page));
@@ -50,7 +53,7 @@ std::vector<const RecentItems*> ItemSearch::Memtables() const {
   return all;
 }
 
-Status ItemSearch::SearchLayers(const auto& search, const auto& may_enter) {
+Status ItemSearch::SearchLayers(const auto& search, const auto& judge) {
   for (const LiveSegment& segment : view_.index->segments) {
     if (const std::optional<SegmentPart> part = segment->Find(lead_))
       TRIFECTA_RETURN_IF_ERROR(search(IndexSource{*part, &segment}));
@@ -73,8 +76,7 @@ Status ItemSearch::SearchLayers(const auto& search, const auto& may_enter) {
     bool in_time = true;
     items->VisitTail(read == snapshots.end() ? items->origin() : *read->second,
                      [&](const MemtableRecord* record) {
-                       if (record->word().starts_with(lead_) && may_enter(record->weight()))
-                         results_.Judge(record);
+                       if (record->word().starts_with(lead_)) judge(record);
                        return in_time = deadline_.Spend(1);
                      });
     if (!in_time) return Deadline::Exceeded();
@@ -82,12 +84,29 @@ Status ItemSearch::SearchLayers(const auto& search, const auto& may_enter) {
   return Status::Ok();
 }
 
+Status ItemSearch::List(Page* page) {
+  ItemListing listing(view_, plan_, limit_, &deadline_, page);
+  const auto measure = [&](const IndexSource& source) {
+    listing.Measure(source);
+    return Status::Ok();
+  };
+  TRIFECTA_RETURN_IF_ERROR(SearchLayers(measure, [](const MemtableRecord*) {}));
+  TRIFECTA_RETURN_IF_ERROR(listing.Walk());
+  const auto collect = [&](const auto& layer) { return listing.Collect(layer); };
+  while (!listing.done()) {
+    TRIFECTA_RETURN_IF_ERROR(SearchLayers(collect, collect));
+    TRIFECTA_RETURN_IF_ERROR(listing.TakeCollected());
+  }
+  return CheckIndex();
+}
+
 Status ItemSearch::SearchByWeight(const TermQuery& query) {
   const auto search = [this](const ItemMatcher& matcher, unsigned errors_min) {
     IndexScan scan(&matcher);
     return SearchLayers([&](const IndexSource& source) { return Scan(source, &scan, errors_min); },
-                        [&](uint64_t weight) {
-                          return results_.WouldEnter({errors_min, weight});
+                        [&](const MemtableRecord* record) {
+                          if (results_.WouldEnter({errors_min, record->weight()}))
+                            results_.Judge(record);
                         });
   };
   if (plan_.after.tier == 0) TRIFECTA_RETURN_IF_ERROR(search({query.parsed.get(), 0}, 0));
@@ -146,7 +165,7 @@ Status ItemSearch::SearchByRelevance(const TermQuery& query) {
     if (tier < plan_.after.tier) continue;
     TRIFECTA_RETURN_IF_ERROR(
         SearchLayers([&](const IndexSource& source) { return Scan(source, &scan, tier); },
-                     [](uint64_t) { return true; }));
+                     [this](const MemtableRecord* record) { results_.Judge(record); }));
     if (results_.last_tier() <= tier || tier == query.tier_max) break;
   }
   return Status::Ok();

@@ -42,9 +42,9 @@ class ItemSearch {
 
   Status SearchByWeight(const TermQuery& query);
   Status SearchByRelevance(const TermQuery& query);
-  // Calls `search(source)` for each index, and judges the records of the tails if
-  // `may_enter(weight)`.
-  Status SearchLayers(const auto& search, const auto& may_enter);
+  Status List(Page* page);
+  // Calls `search(source)` for each index, and `judge(record)` for the records of the tails.
+  Status SearchLayers(const auto& search, const auto& judge);
   // The memtables that may hold items of the collection that the segments lack.
   std::vector<const RecentItems*> Memtables() const;
   // These add the results with at least `errors_min` errors, or up to a tier.
@@ -57,6 +57,7 @@ class ItemSearch {
 
   const View& view_;
   const SearchPlan& plan_;
+  const size_t limit_;
   const std::string_view lead_;
   const RelevanceQuery* const relevance_;
   Deadline deadline_;

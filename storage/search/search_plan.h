@@ -56,7 +56,14 @@ struct TermQuery {
 
 struct SearchPlan {
   // In the encoding. DO NOT CHANGE.
-  enum Flags : uint8_t { kDescending = 1, kRanked = 2, kValues = 4, kItems = 8, kRelevance = 16 };
+  enum Flags : uint8_t {
+    kDescending = 1,
+    kRanked = 2,
+    kValues = 4,
+    kItems = 8,
+    kRelevance = 16,
+    kListing = 32
+  };
 
   std::string prefix{};
   std::variant<ByteRange, PrefixQuery, TermQuery> query{};

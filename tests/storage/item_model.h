@@ -135,6 +135,7 @@ class ItemModel {
   // Reads the first pages of a random query in each ranking.
   void CheckRandomQuery() {
     for (const bool relevance : {false, true}) CheckRandomQuery(relevance);
+    CheckRandomListing();
   }
 
  private:
@@ -191,6 +192,30 @@ class ItemModel {
       const auto& [errors, lightness, length, key] = expected[done - 1];
       options.ContinueAfter({errors, ~lightness, length, key});
     }
+  }
+
+  void CheckRandomListing() {
+    const std::string prefix =
+        test::Below(&random_, 3) == 0 ? StrCat(test::Below(&random_, 20)) : "";
+    const std::vector<std::string> tags = RandomItemTags(&random_);
+    SearchPlan plan{.prefix = ItemLead(),
+                    .query = TermQuery{*ItemQuery::Listing(prefix, {tags})},
+                    .limit = 1 + test::Below(&random_, ids_ / 10),
+                    .values = true};
+    INFO("prefix '" << prefix << "', tags " << StrJoin(tags, " ") << ", limit " << plan.limit);
+    std::vector<std::pair<std::string, WordState>> expected, listed;
+    for (const auto& [key, state] : model_) {
+      if (!key.starts_with(plan.prefix + prefix) || !IsItemBody(state.value.bytes())) continue;
+      const ItemView item(TextOf(key), state.value.bytes());
+      if (std::ranges::find_first_of(tags, item.tags()) != tags.end())
+        expected.emplace_back(key, state);
+    }
+    for (Page page;; plan.after.key = listed.back().first) {
+      REQUIRE(store_->Search(plan, &page).ok());
+      for (size_t i = 0; i < page.size(); ++i) listed.emplace_back(page.word(i), page.state(i));
+      if (page.size() < plan.limit) break;
+    }
+    REQUIRE((listed == expected));
   }
 
   using Scanned = std::tuple<unsigned, uint64_t, uint32_t, std::string>;

@@ -101,6 +101,30 @@ std::string DistinctStrings(size_t count, size_t bytes) {
 
 // Single items ------------------------------------------------------------------------------------
 
+TEST_CASE_METHOD(ItemsApi, "Counts and exports by tag filter as searches do, in the order of ids") {
+  In("PUT", "", R"({"type":"items"})");
+  std::string lines;
+  for (int i = 10'000; i < 14'200; ++i) {
+    StrAppend(&lines, R"({"text":"x","id":")", i, R"(","weight":)", i, R"(,"tags":["all","r=)",
+              i % 1'000, "\"]}\n");
+  }
+  REQUIRE(Bulk(lines).status == 200);
+  const auto count = [this](std::string_view query) {
+    return Json(In("GET", StrCat("/count?", query)))["count"].number();
+  };
+  CHECK(count("tag=all") == 4'200);
+  CHECK(count("tag=r%3D1&tag=r%3D999&tag=all") == 9);
+  CHECK(count("tag=r%3D1&tag=none") == 0);
+  CHECK(count("tag=all&q=141") == 100);
+  const std::string exported = Export("?tag=r%3D1&after=12001");
+  CHECK(exported.starts_with(R"({"id":"13001")"));
+  CHECK(exported.ends_with("\"count\":2}\n"));
+  CHECK(In("GET", "/count?tag=").status == 400);
+  CHECK(In("GET", "/export?tag=all&blocked=true").status == 400);
+  Call("PUT", "/api/v1/collections/w", R"({"type":"words"})");
+  CHECK(Call("GET", "/api/v1/collections/w/count?tag=all").status == 409);
+}
+
 TEST_CASE("The first item creates its collection, and is read and deleted by path or query") {
   ItemsApi api;
   const std::string target = GENERATE("/items/2867714", "/items?id=2867714");

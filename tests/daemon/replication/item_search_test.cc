@@ -35,9 +35,11 @@ struct ItemSearch {
   unsigned typos = 0;
   std::vector<storage::TagFilter> filters{};
   NodeNumber coordinator = 1;
+  bool lists = false;
 
   std::shared_ptr<const storage::ItemQuery> Query() const {
-    return *storage::ItemQuery::Parse(typed, filters);
+    return lists ? *storage::ItemQuery::Listing(typed, filters)
+                 : *storage::ItemQuery::Parse(typed, filters);
   }
 
   // As the daemon falls back: the local result if another replica agrees with it, or else a merge.
@@ -93,6 +95,17 @@ struct StaleItems {
 
   MiniCluster cluster;
 };
+
+TEST_CASE_METHOD(StaleItems,
+                 "A listing by tag is in the order of ids, and goes by the newest tags") {
+  Add("1", ItemState(5, 1, "kept", {"t"}));
+  Change("2", ItemState(5, 2, "lost", {"t"}), ItemState(6, 2, "lost"));
+  Change("3", ItemState(5, 3, "got"), ItemState(6, 3, "got", {"t"}));
+  Change("4", ItemState(5, 4, "gone", {"t"}), WordState({6, 1}, true));
+  const size_t limit = GENERATE(1, 10);
+  const ItemSearch listing{.typed = "", .limit = limit, .filters = {{"t"}}, .lists = true};
+  CHECK(listing.On(&cluster) == "1:kept:1 3:got:3 ");
+}
 
 TEST_CASE_METHOD(StaleItems, "A merge stops matching long items at the search's deadline") {
   const std::string text(kItemTextBytesMax, 'a');

@@ -1,0 +1,34 @@
+// Reads a collection in the order of its words or ids, a page at a time: for exports, and for
+// counts by tag.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/api/parameters.h"
+#include "daemon/coordinator/coordinator.h"
+
+namespace trifecta::daemon {
+
+// Some 40 KB of words; with the largest items, 35 MB. A shorter page is the last one.
+inline constexpr size_t kPageWords = 4096;
+
+struct EntryFilter {
+  // From the parameters `q` and `tag`.
+  static Result<EntryFilter> Of(const net::Request& request);
+
+  std::string prefix;
+  std::vector<std::string> tags;
+};
+
+// With tags, the page always has values.
+Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope,
+                                    const EntryFilter& filter, std::string_view after, bool values,
+                                    const CallOptions& options);
+
+Result<uint64_t> CountEntries(Coordinator* coordinator, const Scope& scope,
+                              const EntryFilter& filter, const CallOptions& options);
+
+}  // namespace trifecta::daemon
