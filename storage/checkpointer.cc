@@ -49,9 +49,11 @@ bool Checkpointer::Work() {
 }
 
 void Checkpointer::NoteBacklog() {
+  {
+    const Epoch::Guard guard(layers_->epoch());
+    backlog_bytes_ = DeltaPolicy(&layers_->view().tablets, options_.tablet_bytes).BacklogBytes();
+  }
   MutexLock lock(&mutex_);
-  const Epoch::Guard guard(layers_->epoch());
-  backlog_bytes_ = DeltaPolicy(&layers_->view().tablets, options_.tablet_bytes).BacklogBytes();
   if (backlog_bytes_ != 0 && !stopped_ && task_ != nullptr) task_->Request();
 }
 
@@ -319,10 +321,13 @@ Status Checkpointer::MergeFrozen(unsigned threads, uint64_t batch_bytes) {
     auto next = std::make_unique<View>(now);
     next->tablets = TabletMap(now.tablets.Replaced(begin, end, merged.made));
     const uint64_t covered = last ? now.frozen_sequence : files_->covered();
+    std::vector<LogMark> marks;
     for (const MemtableSet::Part& part : now.active.parts()) {
+      if (last) marks.push_back({part.low, part.merged});
       TRIFECTA_CHECK(covered <= part.merged);  // the log goes up to there, and these are not merged
     }
-    TRIFECTA_RETURN_IF_ERROR(health_->CheckWritten(files_->Publish(next->tablets, covered)));
+    TRIFECTA_RETURN_IF_ERROR(
+        health_->CheckWritten(files_->Publish(next->tablets, covered, {}, std::move(marks))));
     begin += merged.made.size();
     next->merged_tablets = last ? 0 : begin;
     if (last) next->frozen = nullptr;

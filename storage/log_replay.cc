@@ -1,5 +1,7 @@
 #include "storage/log_replay.h"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "storage/base/limits.h"
@@ -19,7 +21,8 @@ constexpr size_t kBatchValueBytes = 256u << 10;
 
 }  // namespace
 
-LogReplay::LogReplay(const View& view) : view_(view), thread_([this] { Apply(); }) {
+LogReplay::LogReplay(const View& view, std::vector<LogMark> marks)
+    : view_(view), marks_(std::move(marks)), thread_([this] { Apply(); }) {
   // Once for all: letters that move would leave the words of earlier entries behind.
   filling_.letters.reserve(kBatchLetters);
 }
@@ -34,9 +37,11 @@ LogReplay::~LogReplay() {
   thread_.join();
 }
 
-Status LogReplay::Add(std::span<const Entry> entries) {
+Status LogReplay::Add(std::span<const Entry> entries, uint64_t sequence) {
   Status status;
   for (const Entry& entry : entries) {
+    const auto above = std::ranges::upper_bound(marks_, entry.word, {}, &LogMark::low);
+    if (above != marks_.begin() && sequence <= std::prev(above)->sequence) continue;
     std::string& letters = filling_.letters;
     if (filling_.entries.size() == kBatchEntries || filling_.value_bytes >= kBatchValueBytes ||
         kBatchLetters - letters.size() < entry.word.size()) {

@@ -5,6 +5,7 @@
 // store lookups take most of the time, so the second thread makes those of a batch if it is idle.
 #pragma once
 
+#include <cstdint>
 #include <span>
 #include <string>
 #include <thread>
@@ -13,6 +14,7 @@
 #include "storage/base/entry.h"
 #include "storage/base/mutex.h"
 #include "storage/base/status.h"
+#include "storage/tablet/manifest.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {
@@ -21,7 +23,7 @@ namespace trifecta::storage {
 class LogReplay {
  public:
   // `view` has no frozen memtable, and outlives this object.
-  explicit LogReplay(const View& view);
+  explicit LogReplay(const View& view, std::vector<LogMark> marks = {});
   // Waits until all that was added is applied.
   ~LogReplay();
   LogReplay(const LogReplay&) = delete;
@@ -29,7 +31,8 @@ class LogReplay {
 
   // Copies the entries; they are applied in this order, later than the call perhaps. kDataDamaged:
   // the older entry of a word could not be read, and the one from the log counts.
-  Status Add(std::span<const Entry> entries);
+  // It skips those that, by the marks, the tablets hold of the frame `sequence`.
+  Status Add(std::span<const Entry> entries, uint64_t sequence = UINT64_MAX);
 
   // Returns when all that was added is applied. As Add.
   Status Finish();
@@ -47,6 +50,7 @@ class LogReplay {
   void Apply();
 
   const View& view_;
+  const std::vector<LogMark> marks_;
   bool was_idle_ = false;  // the second thread, at the end of the last lookup by the first
   Batch filling_;
   Batch applying_;  // the second thread's, while `full_`

@@ -155,7 +155,7 @@ Status StoreOnDisk::Replay() {
   if (Status status = files_->SetHasLog(false); !status.ok() && !FoundNoRoom(status)) {
     return status;
   }
-  LogReplay replay(layers_.view());
+  LogReplay replay(layers_.view(), files_->marks());
   // The older entry of a word cannot be read: the one that is replayed counts.
   const auto note = [&](Status status) -> Status {
     if (!options_.tolerate_damage || status.code() != StatusCode::kDataDamaged) return status;
@@ -163,17 +163,19 @@ Status StoreOnDisk::Replay() {
     health_.SetUnsure();
     return Status::Ok();
   };
-  Result<std::unique_ptr<Log>> log = Log::Open(
-      {options_.file_system, options_.logger, options_.folder, options_.log_segment_bytes,
-       options_.background ? options_.reserved_bytes : 0},
-      files_->covered(),
-      [&](uint64_t, std::span<const Entry> entries) { return note(replay.Add(entries)); });
+  Result<std::unique_ptr<Log>> log =
+      Log::Open({options_.file_system, options_.logger, options_.folder, options_.log_segment_bytes,
+                 options_.background ? options_.reserved_bytes : 0},
+                files_->covered(), [&](uint64_t sequence, std::span<const Entry> entries) {
+                  return note(replay.Add(entries, sequence));
+                });
   if (!log.ok()) {
     (void)files_->SetHasLog(had_log);  // nothing was removed
     return log.status();
   }
   log_ = std::move(*log);
   layers_.set_applied_sequence(log_->last_sequence());
+  TRIFECTA_RETURN_IF_ERROR(files_->LimitMarks(log_->last_sequence()));
   // Where there is no room for it, the next write tries again.
   const Status status = files_->SetHasLog(log_->segments() > 0);
   if (!status.ok() && !FoundNoRoom(status)) return status;

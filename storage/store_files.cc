@@ -12,6 +12,14 @@
 #include "storage/tablet/tablet_merger.h"
 
 namespace trifecta::storage {
+namespace {
+
+bool HasMarkAbove(const Manifest& manifest, uint64_t sequence) {
+  return std::ranges::any_of(manifest.marks,
+                             [&](const LogMark& mark) { return mark.sequence > sequence; });
+}
+
+}  // namespace
 
 Result<std::unique_ptr<StoreFiles>> StoreFiles::Open(FileSystem* file_system, Logger* logger,
                                                      std::string folder, bool tolerate_damage) {
@@ -136,25 +144,29 @@ Status StoreFiles::SetHasLog(bool has_log) {
   if (manifest_.has_log == has_log) return Status::Ok();
   Manifest next = manifest_;
   next.has_log = has_log;
-  TRIFECTA_RETURN_IF_ERROR(PublishManifest(std::move(next)));
-  RemoveOld();
-  return Status::Ok();
+  return Amend(std::move(next));
+}
+
+Status StoreFiles::LimitMarks(uint64_t last_sequence) {
+  Manifest next = manifest_;
+  if (HasMarkAbove(next, last_sequence)) next.marks.clear();
+  return Amend(std::move(next));
 }
 
 Status StoreFiles::Lose(const WordRange& range) {
   Manifest next = manifest_;
   AddRange(&next.lost, range);
-  return PublishLost(std::move(next));
+  return Amend(std::move(next));
 }
 
 Status StoreFiles::Refill(const WordRange& range) {
   Manifest next = manifest_;
   SubtractRange(&next.lost, range);
-  return PublishLost(std::move(next));
+  return Amend(std::move(next));
 }
 
-Status StoreFiles::PublishLost(Manifest next) {
-  if (next.lost == manifest_.lost) return Status::Ok();
+Status StoreFiles::Amend(Manifest next) {
+  if (next == manifest_) return Status::Ok();
   TRIFECTA_RETURN_IF_ERROR(PublishManifest(std::move(next)));
   RemoveOld();
   return Status::Ok();
@@ -177,7 +189,7 @@ Status StoreFiles::RemoveStray() {
 }
 
 Status StoreFiles::Publish(const TabletMap& tablets, uint64_t covered,
-                           std::span<const WordRange> lost) {
+                           std::span<const WordRange> lost, std::vector<LogMark> marks) {
   // The log is released up to here: what it covers must never be taken back.
   TRIFECTA_CHECK(covered >= manifest_.covered);
   Manifest next = manifest_;
@@ -185,6 +197,9 @@ Status StoreFiles::Publish(const TabletMap& tablets, uint64_t covered,
   next.tablets.clear();
   for (const TabletPtr& tablet : tablets.tablets()) next.tablets.push_back(tablet->record);
   for (const WordRange& range : lost) AddRange(&next.lost, range);
+  if (!marks.empty()) next.marks = std::move(marks);
+  // A store without deltas replays quickly, and may have to open in an earlier release.
+  if (tablets.delta_files() == 0 || !HasMarkAbove(next, covered)) next.marks.clear();
 
   // The names of new files first, then the manifest that names them.
   Status status = file_system_->SyncFolder(folder_);

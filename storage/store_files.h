@@ -43,9 +43,14 @@ class StoreFiles {
   // then removes the base files that are no longer named, and keeps those that are damaged aside.
   // The entries of `lost` were in a damaged file and are in none of `tablets`. kDiskFull or
   // kUnavailable: nothing changed, and the files that were new are removed again. Another error:
-  // what a later start finds is unknown, and the store must not go on.
-  Status Publish(const TabletMap& tablets, uint64_t covered, std::span<const WordRange> lost = {})
-      TRIFECTA_REQUIRES(mutex_);
+  // what a later start finds is unknown, and the store must not go on. `marks` replace the present
+  // ones, unless they are empty.
+  Status Publish(const TabletMap& tablets, uint64_t covered, std::span<const WordRange> lost = {},
+                 std::vector<LogMark> marks = {}) TRIFECTA_REQUIRES(mutex_);
+
+  const std::vector<LogMark>& marks() const TRIFECTA_REQUIRES(mutex_) { return manifest_.marks; }
+  // Drops the marks if the log ends before one: they would hide the next writes from a replay.
+  Status LimitMarks(uint64_t last_sequence) TRIFECTA_REQUIRES(mutex_);
 
   // Publishes whether the folder has a log (Manifest::has_log), if that changes anything. Errors as
   // of Publish.
@@ -72,8 +77,8 @@ class StoreFiles {
   Status OpenTablets(bool tolerate_damage) TRIFECTA_REQUIRES(mutex_);
   Result<BaseFilePtr> OpenFile(const LayerFile& layer) const;
   Status PublishManifest(Manifest next) TRIFECTA_REQUIRES(mutex_);
-  // The manifest as it is, but for its lost ranges.
-  Status PublishLost(Manifest next) TRIFECTA_REQUIRES(mutex_);
+  // Publishes a manifest with the same tablets, if it differs.
+  Status Amend(Manifest next) TRIFECTA_REQUIRES(mutex_);
   Status Incomplete() const TRIFECTA_REQUIRES(mutex_);
   bool RemoveOld() TRIFECTA_REQUIRES(mutex_);
   bool GiveUp(uint64_t number, const BaseFile& file);

@@ -32,7 +32,7 @@ std::optional<FileFormat> FormatOf(std::string_view name) {
   const std::optional<FileName> file = ParseFileName(name);
   if (!file) return std::nullopt;
   if (file->kind == FileKind::kManifest)
-    return {{ManifestVersion, storage::kLayeredManifestFormat, false}};
+    return {{ManifestVersion, storage::kMarkedManifestFormat, false}};
   if (file->kind == FileKind::kBase) return {{BaseFileVersion, storage::kLayeredBaseFormat, true}};
   if (file->kind != FileKind::kLog) return std::nullopt;
   return {{LogVersion, storage::kStampedLogFormatVersion, true}};

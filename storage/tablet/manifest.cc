@@ -30,6 +30,7 @@ uint32_t Checksum(std::string_view bytes) {
 
 // The lowest version that can express the manifest.
 uint32_t FormatFor(const Manifest& manifest) {
+  if (!manifest.marks.empty()) return kMarkedManifestFormat;
   for (const TabletRecord& tablet : manifest.tablets) {
     if (!tablet.deltas.empty()) return kLayeredManifestFormat;
   }
@@ -109,6 +110,24 @@ Status ReadDeltas(Decoder* from, Manifest* manifest) {
   return Status::Ok();
 }
 
+void PutMarks(const std::vector<LogMark>& marks, std::string* body) {
+  PutVarint(body, marks.size());
+  for (const LogMark& mark : marks) {
+    PutBytes(body, mark.low);
+    PutVarint(body, mark.sequence);
+  }
+}
+
+Status ReadMarks(Decoder* from, std::vector<LogMark>* marks) {
+  for (uint64_t left = from->Varint(); left > 0 && from->ok(); --left) {
+    LogMark mark{std::string(from->LengthPrefixed()), from->Varint()};
+    if (mark.low.size() > kKeyBytesMax || (!marks->empty() && mark.low <= marks->back().low))
+      return Damaged(kHeaderBytes, "the log marks are out of order");
+    marks->push_back(std::move(mark));
+  }
+  return Status::Ok();
+}
+
 void PutLost(const std::vector<WordRange>& lost, std::string* body) {
   PutVarint(body, lost.size());
   for (const WordRange& range : lost) {
@@ -177,10 +196,10 @@ Status CheckWhole(std::string_view bytes) {
 }
 
 Status CheckVersion(uint32_t version) {
-  if (version >= kManifestFormat && version <= kLayeredManifestFormat) return Status::Ok();
+  if (version >= kManifestFormat && version <= kMarkedManifestFormat) return Status::Ok();
   return Damaged(kMagic.size(),
                  StrCat("format version ", version, "; this program reads up to version ",
-                        kLayeredManifestFormat));
+                        kMarkedManifestFormat));
 }
 
 struct FoundManifest {
@@ -273,7 +292,8 @@ std::string EncodeManifest(const Manifest& manifest) {
   for (const TabletRecord& tablet : manifest.tablets) PutTablet(&body, tablet, version);
   PutFixed(&body, static_cast<uint8_t>(manifest.has_log));
   PutLost(manifest.lost, &body);
-  if (version == kLayeredManifestFormat) PutDeltas(manifest.tablets, &body);
+  if (version >= kLayeredManifestFormat) PutDeltas(manifest.tablets, &body);
+  if (version >= kMarkedManifestFormat) PutMarks(manifest.marks, &body);
 
   std::string bytes(kMagic);
   PutFixed(&bytes, version);
@@ -300,7 +320,8 @@ Result<Manifest> DecodeManifest(std::string_view bytes) {
   if (has_log > 1) return Damaged(kHeaderBytes, "invalid log flag");
   manifest.has_log = has_log == 1;
   manifest.lost = ReadLost(&body);
-  if (version == kLayeredManifestFormat) TRIFECTA_RETURN_IF_ERROR(ReadDeltas(&body, &manifest));
+  if (version >= kLayeredManifestFormat) TRIFECTA_RETURN_IF_ERROR(ReadDeltas(&body, &manifest));
+  if (version >= kMarkedManifestFormat) TRIFECTA_RETURN_IF_ERROR(ReadMarks(&body, &manifest.marks));
   if (!body.ok()) return Damaged(kHeaderBytes, "the manifest is too short for its fields");
   if (!body.empty())
     return Damaged(kHeaderBytes, "the manifest has trailing bytes after its fields");

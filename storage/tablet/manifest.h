@@ -34,6 +34,8 @@ inline constexpr uint32_t kExtendedManifestFormat = 2;
 
 // Of a manifest that names a delta file.
 inline constexpr uint32_t kLayeredManifestFormat = 3;
+// Of one that also has log marks.
+inline constexpr uint32_t kMarkedManifestFormat = 4;
 inline constexpr size_t kDeltasMax = 8;  // of one tablet
 
 // A tablet's slice of a delta file.
@@ -78,6 +80,13 @@ struct TabletRecord {
 // disk.
 uint64_t FingerprintOf(const TabletRecord& tablet, std::string_view end);
 
+// From the key `low` to the next mark, the tablets hold everything of the log up to `sequence`.
+struct LogMark {
+  std::string low;
+  uint64_t sequence = 0;
+  bool operator==(const LogMark&) const = default;
+};
+
 struct Manifest {
   uint64_t generation = 0;
   uint64_t covered = 0;               // the log sequence up to which the base files hold everything
@@ -88,6 +97,7 @@ struct Manifest {
   bool has_log = false;
   // Where entries were given up with damaged files (Store::Discard) and have not been written anew.
   std::vector<WordRange> lost;
+  std::vector<LogMark> marks{};  // ascending; they only save a replay work
   bool operator==(const Manifest&) const = default;
 };
 

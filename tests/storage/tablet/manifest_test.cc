@@ -122,9 +122,9 @@ TEST_CASE("A manifest that breaks a rule is refused although its checksum is rig
   }
 
   std::string version = EncodeManifest(Sample());
-  version[8] = 4;
+  version[8] = 5;
   CHECK(DecodeManifest(Sealed(version)).status().message() ==
-        "offset 8: format version 4; this program reads up to version 3");
+        "offset 8: format version 5; this program reads up to version 4");
   std::string fewer = EncodeManifest(Sample());
   fewer[24 + 24] = 3;  // three tablets, it says
   CHECK(DecodeManifest(Sealed(fewer)).status().code() == StatusCode::kDataDamaged);
