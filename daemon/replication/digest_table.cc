@@ -12,16 +12,10 @@
 namespace trifecta::replication {
 namespace {
 
-// Entries read at a time while a partition is counted: writes wait for some 50 us.
+// Entries read at a time while a partition is counted.
 constexpr size_t kFillEntries = 1'000;
 // Ranking more changed entries would cost as much as a second search.
 constexpr size_t kChangedKeysMax = 32;
-
-void RemoveEntry(const Entry& entry, Digest* from) {
-  --from->entries;
-  if (!entry.tombstone) --from->live;
-  from->sum -= EntryHash(entry);
-}
 
 }  // namespace
 
@@ -56,6 +50,20 @@ uint64_t EntryHash(const Entry& entry) {
   }
   if (!entry.stamp.empty()) hash = fold(entry.stamp.order() ^ kSecond, hash ^ kFirst);
   return net::StableMix(hash ^ net::StableMix(rest ^ kSecond));
+}
+
+void DigestTable::Counted::Add(const Entry& entry, uint64_t horizon) {
+  if (IsForgotten(entry, horizon)) return;
+  AddEntry(entry, horizon, &digest);
+  bytes += entry.word.size() + entry.value.size() + kEntryBytes;
+}
+
+void DigestTable::Counted::Remove(const Entry& entry, uint64_t horizon) {
+  if (IsForgotten(entry, horizon)) return;
+  --digest.entries;
+  if (!entry.tombstone) --digest.live;
+  digest.sum -= EntryHash(entry);
+  bytes -= entry.word.size() + entry.value.size() + kEntryBytes;
 }
 
 size_t DigestTable::IndexOf(std::string_view word) const {
@@ -106,17 +114,13 @@ void DigestTable::OnApplied(std::span<const storage::AppliedEntry> entries) {
     const size_t index = IndexOf(applied.entry.word);
     Counted& partition = partitions_[index];
     const uint64_t sum = partition.digest.sum;
-    // What will be read, now or later, is not taken twice.
-    const bool was_read = partition.count == Count::kRunning && applied.entry.word <= counted_to_;
-    if (partition.count != Count::kDone && !was_read) continue;
-    if (applied.before.known && !IsForgotten(applied.before, horizon_)) {
-      RemoveEntry({applied.entry.word, applied.before}, &partition.digest);
-      partition.bytes -= applied.before.value.size();
-    } else {
-      partition.bytes += applied.entry.word.size() + kEntryBytes;
+    if (partition.count == Count::kNone) continue;
+    if (partition.count == Count::kRunning && applied.entry.word > counted_to_) {
+      racing_[std::string(applied.entry.word)] = static_cast<const WordState&>(applied.entry);
+      continue;
     }
-    partition.bytes += applied.entry.value.size();
-    AddEntry(applied.entry, horizon_, &partition.digest);
+    if (applied.before.known) partition.Remove({applied.entry.word, applied.before}, horizon_);
+    partition.Add(applied.entry, horizon_);
     if (is_bulk || partition.count != Count::kDone) continue;
     if (recent_.size() == kRecentChangesMax) recent_.pop_back();
     recent_.push_front({index, partition.digest.sum - sum, std::string(applied.entry.word)});
@@ -158,40 +162,54 @@ Status DigestTable::Fill(const storage::Store& store, const std::atomic<bool>& s
 
 Status DigestTable::CountPartition(const storage::Store& store, const WordRange& partition,
                                    const std::atomic<bool>& stop) {
+  MutexLock lock(&mutex_);
+  const uint64_t horizon = horizon_;  // another one ends the count
+  lock.Unlock();
   storage::Page page;
   WordRange rest = partition;
   Status status;
-  bool end = false;
-  while (!end && status.ok() && !stop) {
-    // Between writes: so each entry is either in the page or told by OnApplied after it, not both.
-    store.BetweenWrites([&] {
-      status = ReadRange(store, rest, kFillEntries, &page, &end);
-      if (!status.ok()) return;
-      const MutexLock lock(&mutex_);
-      const size_t index = IndexOf(partition.low);
-      Counted& counted = partitions_[index];
-      if (counted.count != Count::kRunning || RangeAt(index) != partition) {
-        end = true;  // a later ring has divided it, or it was forgotten: then it is counted anew
-        return;
-      }
-      for (size_t i = 0; i < page.size(); ++i) {
-        if (IsForgotten(page.state(i), horizon_)) {
-          ++forgotten_;
-          continue;
-        }
-        AddEntry(page.entry(i), horizon_, &counted.digest);
-        counted.bytes += page.word(i).size() + page.state(i).value.size() + kEntryBytes;
-      }
-      if (!page.empty()) {
-        counted_to_ = page.word(page.size() - 1);
-        rest.low = Behind(counted_to_);
-      }
-      if (!end) return;
-      counted.count = Count::kDone;
-      SetReady();
-    });
+  for (bool more = true; more && !stop;) {
+    // Beside writes, which must not wait for a cold disk.
+    bool is_last = false;
+    status = ReadRange(store, rest, kFillEntries, &page, &is_last);
+    if (!status.ok()) break;
+    Counted sums;
+    for (size_t i = 0; i < page.size(); ++i) sums.Add(page.entry(i), horizon);
+    forgotten_ += page.size() - sums.digest.entries;
+    store.BetweenWrites([&] { more = TakePage(partition, page, is_last, sums); });
+    if (!page.empty()) rest.low = Behind(page.word(page.size() - 1));
   }
+  lock.Lock();
+  Count& count = partitions_[IndexOf(partition.low)].count;
+  if (count == Count::kRunning) count = Count::kNone;
+  racing_.clear();
   return status;
+}
+
+bool DigestTable::TakePage(const WordRange& partition, const storage::Page& page, bool is_last,
+                           Counted sums) {
+  const MutexLock lock(&mutex_);
+  const size_t index = IndexOf(partition.low);
+  Counted& counted = partitions_[index];
+  // A later ring has divided it, or it was forgotten: then it is counted anew.
+  if (counted.count != Count::kRunning || RangeAt(index) != partition) return false;
+  if (!page.empty()) counted_to_ = page.word(page.size() - 1);
+  size_t at = 0;
+  for (const auto& [word, state] : racing_) {
+    if (!is_last && word > counted_to_) break;
+    while (at < page.size() && page.word(at) < word) ++at;
+    if (at < page.size() && page.word(at) == word) sums.Remove(page.entry(at), horizon_);
+    sums.Add({word, state}, horizon_);
+  }
+  racing_.clear();
+  counted.digest.entries += sums.digest.entries;
+  counted.digest.live += sums.digest.live;
+  counted.digest.sum += sums.digest.sum;
+  counted.bytes += sums.bytes;
+  if (!is_last) return true;
+  counted.count = Count::kDone;
+  SetReady();
+  return false;
 }
 
 const DigestTable::Counted* DigestTable::Find(const WordRange& partition) const {

@@ -13,6 +13,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -85,6 +86,10 @@ class DigestTable : public storage::EntryObserver {
     Digest digest;
     uint64_t bytes = 0;
     Count count = Count::kNone;
+
+    // Both ignore forgotten deletions.
+    void Add(const Entry& entry, uint64_t horizon);
+    void Remove(const Entry& entry, uint64_t horizon);
   };
 
   struct Numbered {
@@ -110,6 +115,9 @@ class DigestTable : public storage::EntryObserver {
   std::optional<WordRange> BeginNext() TRIFECTA_REQUIRES(mutex_);
   Status CountPartition(const storage::Store& store, const WordRange& partition,
                         const std::atomic<bool>& stop) TRIFECTA_REQUIRES(fill_mutex_);
+  // Counts a page that was read beside writes; `sums` are those of its entries as they were read.
+  // Between writes only. Returns whether the partition has more to count.
+  bool TakePage(const WordRange& partition, const storage::Page& page, bool is_last, Counted sums);
 
   std::atomic<bool> ready_ = false;  // written under mutex_
   std::atomic<bool> busy_ = false;   // a bulk write has the lock, or waits for it
@@ -127,6 +135,8 @@ class DigestTable : public storage::EntryObserver {
   // Up to this word the partition that is being counted has its entries in its digest; later ones
   // will be read.
   std::string counted_to_ TRIFECTA_GUARDED_BY(mutex_);
+  // Its later entries that have changed since the last page was counted.
+  std::map<std::string, WordState> racing_ TRIFECTA_GUARDED_BY(mutex_);
 };
 
 }  // namespace trifecta::replication
