@@ -82,6 +82,7 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                    *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
+  if (view.ring->protocol < net::kUpdateProtocol) sole_.promises()->NoteNoBallotsYet();
   cluster.store->Observe(&digests_);
   lost_.Set(cluster.store->Stats().lost_ranges);  // from before the last stop
   TakeLexicon(*view.ring);

@@ -424,8 +424,7 @@ Status Collections::Publish(const std::string& name, Generation generation,
                                           options));
     }
     const replication::ViewPtr view = runtime_->view();
-    const bool is_skewed = view->stamper != view->self && !view->IsSole();
-    intent = PublishIntent{generation, std::max(is_skewed ? 0 : runtime_->WallMilliseconds(),
+    intent = PublishIntent{generation, std::max(view->IsSkewed() ? 0 : runtime_->WallMilliseconds(),
                                                 Version{view->ring->horizon}.milliseconds() + 1)};
   }
   record = CompletePublish(name, *intent, options);

@@ -39,6 +39,8 @@ Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan
   if (items == nullptr) return Status::Ok();
   for (const storage::TagFilter& filter : items->parsed->filters())
     TRIFECTA_RETURN_IF_ERROR(CheckTagLengths(parts, filter));
+  if (items->parsed->is_listing())
+    return parts.gate->view()->CheckProtocol(net::kListingProtocol, "counts and exports by tag");
   if (!plan.has_relevance_or_many_terms()) return Status::Ok();
   return parts.gate->view()->CheckProtocol(net::kRelevanceProtocol,
                                            "relevance and queries of more than 8 terms");
@@ -160,6 +162,7 @@ std::optional<Status> Coordinator::Start(WriteKind kind, WordList list, const Ca
           [&](const auto& operation) { return Run(operation, options); }, written);
       if (!status.nothing_done() || !HasUpdates()) return status;
     }
+    AwaitUnfencedUpdates(parts_, options);
     return Update(*update, list, options, written);
   }
   if (const auto alone = parts_.EnterIfAlone()) {

@@ -1,6 +1,9 @@
 #include "daemon/protocol2/unfenced_updates.h"
 
+#include <algorithm>
+#include <chrono>
 #include <numeric>
+#include <thread>
 #include <unordered_map>
 #include <unordered_set>
 
@@ -103,6 +106,13 @@ Status UpdateUnfenced(const CoordinatorParts& parts, WriteKind kind, const WordL
   }
   sums.Answer(before, after, written);
   return Status::Ok();
+}
+
+void AwaitUnfencedUpdates(const CoordinatorParts& parts, const CallOptions& options) {
+  constexpr std::chrono::milliseconds kDrainTime{1'500};
+  const auto now = std::chrono::steady_clock::now();
+  std::this_thread::sleep_for(
+      std::min(parts.gate->switched_at() + kDrainTime - now, (options.deadline - now) / 2));
 }
 
 Status CompleteWeights(KeySpace* space, const CallOptions& options, WordList* list,

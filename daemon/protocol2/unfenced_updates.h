@@ -18,4 +18,8 @@ Status UpdateUnfenced(const CoordinatorParts& parts, WriteKind kind, const WordL
 Status CompleteWeights(KeySpace* space, const CallOptions& options, WordList* list,
                        std::vector<uint64_t>* weights);
 
+// Holds an update back just after the switch, because the first ballot makes unfenced updates fail
+// that are still in progress on any node. Safety does not depend on it.
+void AwaitUnfencedUpdates(const CoordinatorParts& parts, const CallOptions& options);
+
 }  // namespace trifecta::daemon

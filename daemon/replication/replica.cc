@@ -113,8 +113,10 @@ class Batch {
     return parts_.promises != nullptr &&
            (ring_->protocol >= net::kUpdateProtocol || parts_.promises->in_use());
   }
+  // Until then, the updates of protocol 2 may finish.
+  bool MayHavePromised() const { return HasBallots() && !parts_.promises->untouched(); }
   ReplyHead HeadWithPromise() const {
-    return {Refusal::kNone, ring_->epoch, {}, HasBallots() ? parts_.promises->highest() : 0};
+    return {Refusal::kNone, ring_->epoch, {}, MayHavePromised() ? parts_.promises->highest() : 0};
   }
   // The replica set of admitted fences, if the ballot covers them.
   Result<QuorumSet> SetUnder(const Ballot& ballot, std::span<const PartitionFence> fences) const;
@@ -482,7 +484,8 @@ void Batch::States(size_t index, const StatesRequest& request) {
 // that is under way at the time.
 void Batch::Increment(size_t index, const IncrementRequest& request) {
   if (!Admits(index, request.fences)) return;
-  if (HasBallots()) return Refuse(index, Refused(Refusal::kUnavailable, std::string(kSwitched)));
+  if (MayHavePromised())
+    return Refuse(index, Refused(Refusal::kUnavailable, std::string(kSwitched)));
   const auto word_of = [](const WordIncrement& one) { return one.word; };
   if (!Concern(request.words, request.fences, word_of)) return Refuse(index, NotItsPartition());
   const LostRanges before = lost();
@@ -504,7 +507,7 @@ void Batch::Increment(size_t index, const IncrementRequest& request) {
   if (!*answered)
     return Refuse(index,
                   Refused(Refusal::kNotAdding, "another replica applies increments to this word"));
-  if (HasBallots()) return Refuse(index, Refused(Refusal::kFailed, std::string(kSwitched)));
+  if (MayHavePromised()) return Refuse(index, Refused(Refusal::kFailed, std::string(kSwitched)));
   if (lost() != before) {
     return Refuse(index, Refused(Refusal::kFailed, std::string(kLostMeanwhile)));
   }

@@ -48,6 +48,8 @@ struct ClusterView {
   // Null when there is none; valid as long as this view.
   const NodeView* Find(NodeNumber number) const;
   bool IsLive(NodeNumber number) const;
+  // Whether other members find this node's clock wrong.
+  bool IsSkewed() const { return stamper != self && !sole; }
   // True when every partition is this node's alone and none moves: no other node has to be asked.
   bool IsSole() const { return sole; }
   bool sole = false;  // kept by Finish

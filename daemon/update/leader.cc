@@ -110,8 +110,7 @@ Status Leader::Attempt(Round* round) {
 }
 
 uint64_t Leader::TimelyBallot(const ClusterView& view) const {
-  const bool is_skewed = view.stamper != view.self && !view.IsSole();
-  return is_skewed ? 0 : std::max(runtime_.wall(), kBallotLag) - kBallotLag;
+  return view.IsSkewed() ? 0 : std::max(runtime_.wall(), kBallotLag) - kBallotLag;
 }
 
 Status Leader::Lead(Round* round) {

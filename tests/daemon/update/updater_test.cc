@@ -237,29 +237,48 @@ TEST_CASE_METHOD(Updaters, "a blocked entry holds its weight and value, with the
   CHECK((lifted.live() && lifted.weight == 8 && lifted.value.bytes() == "body"));
 }
 
-TEST_CASE_METHOD(Updaters,
-                 "an increment of protocol 2 is not acknowledged after the first ballot") {
-  net::Ring ring = *node(1).ring;
-  ring.protocol = net::kCollectionsProtocol;
-  InstallEverywhere(ring);
-  const auto increment = [this] {
+struct Switching : Updaters {
+  Switching() {
+    SwitchTo(net::kCollectionsProtocol);
+    for (NodeNumber number = 1; number <= size(); ++number)
+      node(number).promises->NoteNoBallotsYet();
+  }
+  void SwitchTo(net::ProtocolVersion protocol) {
+    net::Ring ring = *node(1).ring;
+    ring.protocol = protocol;
+    ++ring.epoch;
+    InstallEverywhere(ring);
+  }
+  Status ClickUnfenced() {
     const WordIncrement one{kKey, 1, {}};
     std::vector<Lookup> before, after;
     return ApplyIncrements({&one, 1}, false, now() + 5'000, node(1).stamper.get(), RunnerOf(1),
                            &before, &after);
-  };
-  REQUIRE(increment().ok());
+  }
+};
+
+TEST_CASE_METHOD(Switching,
+                 "an increment of protocol 2 is not acknowledged after the first ballot") {
+  REQUIRE(ClickUnfenced().ok());
   CHECK(Try(2, UpdateKind::kIncrement).status().nothing_done());
   CHECK(Repaired().stamp.empty());
   before_write = [&] {
-    ring.protocol = net::kUpdateProtocol;
-    ++ring.epoch;
-    InstallEverywhere(ring);
+    SwitchTo(net::kUpdateProtocol);
     CHECK(Click(2) == 2);
   };
-  CHECK_FALSE(increment().ok());
-  CHECK(increment().nothing_done());
+  CHECK_FALSE(ClickUnfenced().ok());
+  CHECK(ClickUnfenced().nothing_done());
   CHECK(Repaired().weight == 2);
+}
+
+TEST_CASE_METHOD(Switching,
+                 "increments of protocol 2 finish between the switch and the first ballot") {
+  before_write = [&] { SwitchTo(net::kUpdateProtocol); };
+  CHECK(ClickUnfenced().ok());
+  CHECK(ClickUnfenced().ok());
+  CHECK(Click(2) == 3);
+  for (NodeNumber number = 1; number <= size(); ++number) Reboot(number);
+  CHECK(ClickUnfenced().nothing_done());
 }
 
 }  // namespace
