@@ -53,6 +53,13 @@ class UrlShortener(unittest.TestCase):
         link = json.loads(request(NODE, "GET", WORDS + "/brief")[2])
         self.assertEqual(link, {"word": "brief", "weight": 0, "value": "https://example.org/new"})
 
+    def test_a_query_string_is_ignored_and_head_redirects_without_counting(self):
+        target = "https://example.org/fair"
+        self.assertEqual(request(8081, "POST", "/fair", target)[0], 201)
+        self.assertEqual(request(8082, "GET", "/fair?utm_source=x")[:2], (302, target))
+        self.assertEqual(request(8083, "HEAD", "/fair")[:2], (302, target))
+        self.assertEqual(json.loads(request(NODE, "GET", WORDS + "/fair")[2])["weight"], 1)
+
     def test_an_invalid_target_does_not_claim_the_path(self):
         for target, status in [
             ("javascript:alert(1)", 400),
