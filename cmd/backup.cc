@@ -39,17 +39,7 @@ class Backup {
               ? "'-' and --json both need standard output"
               : "cannot write a backup to a terminal; name a file or redirect standard output"));
     }
-    // The backup names its cluster; the progress line shows a share of its number of words.
-    const auto document = context_.client().Cluster();
-    if (!document.ok()) return context_.FailCall();
-    const auto cluster = ParseCluster(*document);
-    if (!cluster.ok()) return FailAnswer(cluster.status());
-    context_.client().LearnNodes();
-    head_ = {cluster->name, context_.client().options().cluster, Now()};
-    const std::string& selected = context_.settings().collection;
-    words_in_all_ = selected.empty() ? cluster->words.value_or(0) : 0;
-    has_features_ = cluster->protocol_version >= net::kCollectionsProtocol;
-    has_synonyms_ = cluster->protocol_version >= net::kRelevanceProtocol;
+    if (const auto failed = InspectCluster()) return *failed;
     const Result<bool> extended = NeedsFormat2();
     if (!extended.ok()) return FailRead(0);
     head_.format = *extended ? 2 : 1;
@@ -70,6 +60,32 @@ class Backup {
     std::vector<net::WordObject> entries;
     bool complete = false;  // false: it is large, or a request failed
   };
+
+  // The backup names its cluster; the progress line shows a share of its number of words. Returns
+  // the exit status of a failure.
+  std::optional<int> InspectCluster() {
+    net::Client& client = context_.client();
+    const bool is_whole = context_.settings().collection.empty();
+    const auto document = client.Cluster();
+    head_ = {"", client.options().cluster, Now()};
+    if (!document.ok()) {
+      if (is_whole || client.problem().http_status != 403) return context_.FailCall();
+      // A token for some collections learns the protocol only by using it.
+      net::SearchRequest probe;
+      probe.ranking = "relevance";
+      has_features_ = true;
+      has_synonyms_ = client.Search(probe).ok() || !client.problem().NeedsUpgrade();
+      return std::nullopt;
+    }
+    const auto cluster = ParseCluster(*document);
+    if (!cluster.ok()) return FailAnswer(cluster.status());
+    client.LearnNodes();
+    head_.cluster = cluster->name;
+    words_in_all_ = is_whole ? cluster->words.value_or(0) : 0;
+    has_features_ = cluster->protocol_version >= net::kCollectionsProtocol;
+    has_synonyms_ = cluster->protocol_version >= net::kRelevanceProtocol;
+    return std::nullopt;
+  }
 
   // Format 1, which older releases read, is used if it holds everything. Only reading all words
   // shows whether one has a value: a file is begun again then, but standard output cannot be.

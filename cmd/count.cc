@@ -1,4 +1,5 @@
 #include "cmd/cli/command.h"
+#include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
 #include "net/json.h"
 #include "storage/base/text.h"
@@ -14,6 +15,7 @@ int RunCount(Context& context) {
     return out.Fail(
         {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
   }
+  if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   auto count = context.client().Count(prefix);
   if (!count.ok()) return context.FailCall();
   if (out.json()) {

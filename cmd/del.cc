@@ -1,7 +1,93 @@
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cmd/load/bulk_queue.h"
+#include "cmd/load/load_failure.h"
+#include "cmd/tag_option.h"
 #include "cmd/words.h"
+#include "net/entry_json.h"
+#include "net/limits.h"
+#include "storage/base/text.h"
 
 namespace trifecta::cmd {
+namespace {
 
-int RunDel(Context& context) { return ChangeWords(context, WordChange::kDelete); }
+// Whether the item has one of the `filters` for each of their names.
+bool PassesFilters(const Item& item, const std::vector<std::string>& filters) {
+  const auto name_of = [](std::string_view tag) { return tag.substr(0, tag.find('=')); };
+  return std::ranges::all_of(filters, [&](const std::string& filter) {
+    return std::ranges::any_of(item.tags, [&](const std::string& tag) {
+      return name_of(tag) == name_of(filter) && std::ranges::count(filters, tag) > 0;
+    });
+  });
+}
+
+// Returns why not all of them were deleted.
+std::optional<Error> DeleteSelected(Context& context, uint64_t* deleted) {
+  net::Client& client = context.client();
+  const SendOptions send{.op = net::BulkOp::kDelete,
+                         .patience = context.settings().timeout * kPatienceTimeouts};
+  const auto count = [deleted](const Batch& batch, const net::BulkSummary& summary) {
+    *deleted += DeletedBy(batch, summary);
+  };
+  std::optional<BulkQueue> queue;
+  const Status read = client.ExportAll("", false, [&](const net::ExportedEntry& entry) {
+    // If a node or proxy ignored the filter, everything would be deleted.
+    if (!entry.item || !PassesFilters(*entry.item, client.scope().tags)) return Status::Ok();
+    if (!queue) {
+      // In a replacement of the collection, these ids may have other tags.
+      net::ClientOptions options = client.options();
+      options.scope.generation = client.exported_generation();
+      queue.emplace(options, send, net::kBulkBatchWords, true, count);
+    }
+    return queue->Add(net::ItemJson({{entry.word, {}}})) ? Status::Ok()
+                                                         : Status(StatusCode::kCancelled, "");
+  });
+  const std::optional<net::Problem> problem = queue ? queue->Finish() : std::nullopt;
+  if (read.ok() && !problem) return std::nullopt;
+  return ExplainIncomplete(
+      context, problem.value_or(client.problem()), read,
+      queue ? StrCat(Thousands(*deleted), " deleted so far. Run the same command again.")
+            : "Nothing was deleted.");
+}
+
+int DeleteByTags(Context& context) {
+  if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
+  net::Client& client = context.client();
+  if (!context.arguments().Has("yes")) {
+    const Result<uint64_t> count = client.Count("");
+    if (!count.ok()) return context.FailCall();
+    const auto declined =
+        context.Confirm(StrCat("delete ", Thousands(*count), *count == 1 ? " item" : " items",
+                               " from '", context.settings().collection, "'"));
+    if (declined) return *declined;
+  }
+  client.LearnNodes();
+  Output& out = context.out();
+  uint64_t deleted = 0;
+  if (const auto error = DeleteSelected(context, &deleted)) return out.Fail(*error);
+  if (out.json()) {
+    out.Data(StrCat(R"({"deleted":)", deleted, "}\n"));
+  } else {
+    out.Note(StrCat(Thousands(deleted), " deleted"));
+  }
+  return deleted > 0 ? kExitDone : kExitNo;
+}
+
+}  // namespace
+
+int RunDel(Context& context) {
+  const Arguments& arguments = context.arguments();
+  const bool by_tag = arguments.Has("tag");
+  if (by_tag != arguments.positional.empty()) {
+    return context.FailUsage(InvalidArgument(by_tag ? "--tag cannot be given together with ids"
+                                                    : "'del' needs WORD... | -, or --tag"));
+  }
+  return by_tag ? DeleteByTags(context) : ChangeWords(context, WordChange::kDelete);
+}
 
 }  // namespace trifecta::cmd

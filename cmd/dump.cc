@@ -1,4 +1,5 @@
 #include "cmd/cli/command.h"
+#include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
 #include "net/entry_json.h"
 #include "storage/base/text.h"
@@ -89,6 +90,7 @@ int RunDump(Context& context) {
     return context.out().Fail(
         {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
   }
+  if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
   return Dump(&context, prefix).Run();
 }
 

@@ -6,11 +6,11 @@
 #include <utility>
 
 #include "cmd/cli/command.h"
+#include "cmd/tag_option.h"
 #include "net/json.h"
 #include "net/search_key.h"
 #include "net/secret_file.h"
 #include "storage/base/clock.h"
-#include "storage/base/item.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -29,14 +29,13 @@ Result<uint64_t> ParseKeyLifetime(std::string_view text) {
 }
 
 Result<net::SearchScope> ScopeOfKey(const Context& context) {
-  net::SearchScope scope;
-  if (!context.settings().collection.empty()) scope.collection = context.settings().collection;
-  scope.tags = context.arguments().Values("tag");
-  for (const std::string& tag : scope.tags) {
-    if (ValidateTag(tag).ok()) continue;
-    return InvalidArgument(StrCat("--tag '", tag, "': expected 1 to ", kTagBytesMax,
-                                  " bytes of UTF-8 without control characters"));
+  net::SearchScope scope{context.settings().collections, context.arguments().Values("tag")};
+  if (scope.collections.size() > net::kSearchKeyCollectionsMax) {
+    return InvalidArgument(StrCat("-C names ", scope.collections.size(),
+                                  " collections, and the limit for a key is ",
+                                  net::kSearchKeyCollectionsMax));
   }
+  TRIFECTA_RETURN_IF_ERROR(ValidateTagOptions(scope.tags));
   return scope;
 }
 
@@ -64,7 +63,7 @@ int RunKey(Context& context) {
   if (secrets->front().size() < net::kSearchSecretBytesAdvised) {
     out.Warn("the secret is short enough to be guessed; create one with: openssl rand -hex 32");
   }
-  if (!scope->tags.empty() && !scope->collection) {
+  if (!scope->tags.empty() && scope->collections.empty()) {
     out.Warn("nodes will refuse this key: the default collection has no tags; add -C NAME");
   }
 

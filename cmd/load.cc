@@ -2,6 +2,7 @@
 
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_job.h"
+#include "cmd/tag_option.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -50,21 +51,36 @@ Status ReadNumbers(const Arguments& arguments, LoadOptions* options) {
   return Status::Ok();
 }
 
-// What cannot go with --replace, with the reason.
+// What cannot go with --replace or --sync, with the reason.
 Status CheckReplace(const Arguments& arguments) {
-  if (!arguments.Has("replace")) {
-    return arguments.Has("yes") ? Usage("--yes requires --replace") : Status::Ok();
+  const std::string_view mode = arguments.Has("sync") ? "sync" : "replace";
+  if (!arguments.Has(mode)) {
+    return arguments.Has("yes") ? Usage("--yes requires --replace or --sync") : Status::Ok();
   }
-  for (const char* key : {"delete", "increment", "update"}) {
-    if (arguments.Has(key))
-      return Usage(StrCat("--replace and --", key, " cannot be used together"));
+  for (const char* key : {"delete", "increment", "update", "replace"}) {
+    if (key != mode && arguments.Has(key))
+      return Usage(StrCat("--", mode, " and --", key, " cannot be used together"));
   }
   if (arguments.Has("start-line")) {
-    return Usage(
-        "--replace needs the whole list: with --start-line, the words before that line would be "
-        "deleted");
+    return Usage(StrCat(
+        "--", mode,
+        " needs the whole list: with --start-line, the words before that line would be deleted"));
   }
   return Status::Ok();
+}
+
+Status ReadSyncOptions(const Arguments& arguments, LoadOptions* options) {
+  options->syncs = arguments.Has("sync");
+  for (const char* key : {"keep-weights", "tag", "expect"}) {
+    if (arguments.Has(key) && !options->syncs) return Usage(StrCat("--", key, " requires --sync"));
+  }
+  if (arguments.Values("tag").size() > 1) return Usage("--sync takes only one --tag");
+  options->sync.keep_weights = arguments.Has("keep-weights");
+  options->sync.tag = arguments.Value("tag");
+  if (!arguments.Has("expect")) return Status::Ok();
+  const auto rows = arguments.Number("expect", 0, 0, UINT64_MAX);
+  if (rows.ok()) options->sync.expect = *rows;
+  return rows.status();
 }
 
 Result<LoadOptions> ReadOptions(const Arguments& arguments) {
@@ -83,6 +99,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
     options.op = net::BulkOp::kUpdate;
   }
   TRIFECTA_RETURN_IF_ERROR(CheckReplace(arguments));
+  TRIFECTA_RETURN_IF_ERROR(ReadSyncOptions(arguments, &options));
   options.replace = arguments.Has("replace");
   options.yes = arguments.Has("yes");
   options.skip_named = arguments.Value("on-error") == "skip";
@@ -126,6 +143,7 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
 int RunLoad(Context& context) {
   auto options = ReadOptions(context.arguments());
   if (!options.ok()) return context.FailUsage(options.status());
+  if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
   options->atomic = options->replace && !options->dry_run && !context.settings().collection.empty();
   return RunLoadJob(context, *options);
 }

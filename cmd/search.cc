@@ -2,6 +2,7 @@
 #include <sstream>
 
 #include "cmd/cli/command.h"
+#include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
 #include "net/json.h"
 #include "storage/base/text.h"
@@ -204,10 +205,7 @@ int RunSearch(Context& context) {
       return context.FailUsage(
           InvalidArgument(StrCat("'search': unexpected argument '", terms[1], "'")));
     }
-    if (context.arguments().Has("tag")) {
-      return context.FailUsage(InvalidArgument(
-          "--tag filters items, but the default collection holds words; add -C NAME"));
-    }
+    if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
     for (const std::string_view option : {"ranking", "match", "explain"}) {
       if (!context.arguments().Has(option)) continue;
       return context.FailUsage(InvalidArgument(StrCat(

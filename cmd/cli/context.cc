@@ -66,7 +66,7 @@ std::string AnswerHint(const net::Problem& problem) {
   if (problem.NeedsUpgrade()) {
     return "Upgrade every node first; 'trifecta cluster-status' shows their releases.";
   }
-  if (IsLasting(problem)) return "";
+  if (IsLasting(problem) || problem.code == "token_out_of_scope") return "";
   if (problem.code == "collection_not_found") {
     return "'trifecta collection list' lists the collections.";
   }

@@ -50,6 +50,17 @@ constexpr OptionSpec kUpdateOptions[] = {
     {"--remove-tag", "TAG", "tag to remove; may be repeated", ""},
 };
 
+constexpr OptionSpec kTagFilterOption = {
+    "--tag", "TAG",
+    "only items with this NAME=VALUE; repeated: OR within a name, AND between names", ""};
+
+constexpr OptionSpec kDelOptions[] = {
+    kTagFilterOption,
+    {"--yes", "", "with --tag: do not ask for confirmation", ""},
+};
+
+constexpr OptionSpec kCountOptions[] = {kTagFilterOption};
+
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
@@ -68,8 +79,7 @@ constexpr OptionSpec kSearchOptions[] = {
      "typos to allow: 0, 1, 2, or auto: only if nothing else matches (default: 0 for words, auto "
      "for items)",
      "auto|0|1|2"},
-    {"--tag", "TAG",
-     "only items with this NAME=VALUE; repeated: OR within a name, AND between names", ""},
+    kTagFilterOption,
     {"--ranking", "RANKING",
      "rank items by weight or relevance (default: the collection's setting)", "weight|relevance"},
     {"--match", "TERMS", "under relevance, items need all terms, or most (default)", "all|most"},
@@ -93,6 +103,7 @@ constexpr OptionSpec kDropOptions[] = {
 };
 
 constexpr OptionSpec kDumpOptions[] = {
+    kTagFilterOption,
     {"--ndjson", "", "print a JSON object per line, with weight and value", ""},
     {"--blocked", "", "print the blocked words instead", ""},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
@@ -117,7 +128,12 @@ constexpr OptionSpec kLoadOptions[] = {
     {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
     {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
-    {"--yes", "", "with --replace: delete every word if the list is empty", ""},
+    {"--sync", "", "write only what differs, keep other weights, and delete what is not listed",
+     ""},
+    {"--keep-weights", "", "with --sync: use the listed weights for new entries only", ""},
+    {"--tag", "TAG", "with --sync: sync only the items with this tag, and add it to each row", ""},
+    {"--expect", "N", "with --sync: change nothing unless the input has N rows", ""},
+    {"--yes", "", "let --sync delete more than half, and --replace accept an empty list", ""},
     {"--format", "FORMAT",
      "auto, lines, counts (a number and a word, in either order), csv, tsv, xlsx, json, or ndjson "
      "(one {\"word\":\"...\"} per line) (default: auto)",
@@ -211,16 +227,12 @@ constexpr CommandSpec kCommands[] = {
      "Keeps everything else, including concurrent increments and updates. The item must exist.",
      "trifecta -C shop update 42 --add-tag sale", 1, 1, ArgumentKind::kWord, kUpdateOptions,
      RunUpdate},
-    {"del",
-     "WORD... | -",
-     "delete words, or items by id",
-     "With -, words are read from standard input, one per line.",
-     "trifecta del trial",
-     1,
-     kManyArguments,
-     ArgumentKind::kWord,
-     {},
-     RunDel},
+    {"del", "WORD... | -", "delete words, or items by id or tag",
+     "With -, words are read from standard input, one per line. With --tag in place of words, the "
+     "items that 'dump --tag' lists are deleted, after a confirmation.",
+     "trifecta del trial\n"
+     "trifecta -C shop del --tag vendor=acme",
+     0, kManyArguments, ArgumentKind::kWord, kDelOptions, RunDel},
     {"get", "WORD...", "print the given words, or items by id",
      "The exit status is 1 if none of them exists, and 4 if the collection does not. Of an item, "
      "the text is printed; a terminal and --json get all of its parts.",
@@ -263,16 +275,9 @@ constexpr CommandSpec kCommands[] = {
      "trifecta search '' --all --order desc\n"
      "trifecta -C cities search york new --tag country=US",
      1, kManyArguments, ArgumentKind::kWord, kSearchOptions, RunSearch},
-    {"count",
-     "[PREFIX]",
-     "count the words that start with a prefix",
-     "For items, PREFIX applies to their ids.",
-     "trifecta count tri",
-     0,
-     1,
-     ArgumentKind::kWord,
-     {},
-     RunCount},
+    {"count", "[PREFIX]", "count the words that start with a prefix",
+     "For items, PREFIX applies to their ids.", "trifecta count tri", 0, 1, ArgumentKind::kWord,
+     kCountOptions, RunCount},
     {"load", "[FILE...|-]", "add or delete words or items in bulk",
      "Input is a table (CSV, TSV or xlsx), JSON, or one word per line, optionally followed by a "
      "tab "
@@ -287,7 +292,8 @@ constexpr CommandSpec kCommands[] = {
      "trifecta load words.txt.gz --rejects bad.txt\n"
      "sort queries.log | uniq -c | trifecta load --format counts\n"
      "trifecta load Queries.csv --weight-field Impressions\n"
-     "trifecta -C cities load --items --tag-field country cities.xlsx",
+     "trifecta -C cities load --items --tag-field country cities.xlsx\n"
+     "trifecta -C shop load --items --sync products.csv",
      0, kManyArguments, ArgumentKind::kFile, kLoadOptions, RunLoad},
     {"dump", "[PREFIX]", "print all words with a prefix, in byte order",
      "Items are printed as a JSON object per line, which load reads back. For them, PREFIX and the "

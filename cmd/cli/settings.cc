@@ -213,8 +213,13 @@ Status ResolveCollection(const Arguments& arguments, const GetEnvironment& envir
   const auto value = Sources(arguments, environment).Find(kCollection);
   if (!value) return Status::Ok();
   // An empty name is an error too: -C "$UNSET" must not select the default collection.
-  TRIFECTA_RETURN_IF_ERROR(ValidateCollectionName(value->text).WithContext(value->source));
-  settings->collection = value->text;
+  for (size_t begin = 0; begin <= value->text.size();) {
+    const size_t end = command.name == "key" ? value->text.find(',', begin) : std::string::npos;
+    const std::string& name = settings->collections.emplace_back(value->text, begin, end - begin);
+    TRIFECTA_RETURN_IF_ERROR(ValidateCollectionName(name).WithContext(value->source));
+    begin += name.size() + 1;
+  }
+  settings->collection = settings->collections[0];
   settings->sources.push_back(StrCat("collection = ", value->text, " (", value->source, ")"));
   return Status::Ok();
 }

@@ -21,9 +21,10 @@ using GetEnvironment = std::function<std::optional<std::string>(const std::strin
 
 struct Settings {
   std::vector<net::Endpoint> nodes;
-  bool nodes_named = false;  // false: the default, 127.0.0.1:8000
-  std::string collection;    // a valid name; empty: the default collection
-  std::string consistency;   // empty: what the node defaults to
+  bool nodes_named = false;              // false: the default, 127.0.0.1:8000
+  std::string collection;                // a valid name; empty: the default collection
+  std::vector<std::string> collections;  // all that are named; only `key` takes several
+  std::string consistency;               // empty: what the node defaults to
   std::chrono::milliseconds timeout{5000};
   std::string token;       // what the token file holds
   net::TlsContextPtr tls;  // where a node is named with https://

@@ -28,7 +28,7 @@ struct Batch {
   bool blocks = false;              // the lines are blocks
   bool ndjson = false;              // the body's format
   uint64_t empty = 0;               // lines that were skipped
-  uint64_t kept = 0;                // and those whose words the cluster has
+  uint64_t kept = 0;                // and those whose words the cluster has, or a sync holds back
   std::string body;                 // the others, a newline after each
   uint64_t words = 0;               // lines of the body
   bool begun = false;               // a request that failed may have stored a part of it

@@ -132,7 +132,7 @@ Status Inputs::ReadBegin(BegunInput* begun) const {
 std::optional<ListKind> Inputs::TableOf(const BegunInput& begun, std::string_view sample) const {
   const bool guessed_lines = options_.format == LoadFormat::kAuto && !options_.null &&
                              !begun.kind.refused && begun.kind.format == LoadFormat::kLines;
-  if (!options_.replace || !guessed_lines) return std::nullopt;
+  if (!options_.deletes_unlisted() || !guessed_lines) return std::nullopt;
   const std::string member = begun.input().FileName();
   std::optional<ListKind> table =
       RefuseRowLikeLines(sample, WithoutPacking(member.empty() ? begun.input().name() : member));
@@ -152,7 +152,7 @@ std::string Inputs::Suggest(size_t index, const std::string& producer, std::stri
   // In a pipe, a converter that fails looks like the end of the list.
   const bool stdin_is_free =
       options_.files[index] == "-" || std::ranges::count(options_.files, "-") == 0;
-  const bool piped = !options_.replace && stdin_is_free;
+  const bool piped = !options_.deletes_unlisted() && stdin_is_free;
   const std::string converted = piped ? "-" : UnusedFileName();
   for (size_t i = 0; i < options_.files.size(); ++i) {
     const std::string& file = options_.files[i];
@@ -164,8 +164,9 @@ std::string Inputs::Suggest(size_t index, const std::string& producer, std::stri
   if (producer.empty()) return StrCat(" To load it, run:\n  ", command, load);
   if (piped) return StrCat(" To load its words, run:\n  ", command, " | ", load);
   return StrCat(" Write its words to a file first:\n  ", command, " > ", converted, "\n",
-                options_.replace
-                    ? "Check that file, because --replace deletes every word that is not listed. "
+                options_.deletes_unlisted()
+                    ? StrCat("Check that file, because ", options_.syncs ? "--sync" : "--replace",
+                             " deletes every word that is not listed. ")
                     : "",
                 "Then run:\n  ", load);
 }
@@ -213,7 +214,7 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
     for (const std::string& step : steps) {
       command += command.empty() ? WithFile(step, path) : " | " + WithFile(step, "");
     }
-    if (options_.replace && !inner.empty()) {
+    if (options_.deletes_unlisted() && !inner.empty()) {
       // Replacing with this member alone would delete the words of the others.
       hint += StrCat(
           " Extract the archive, convert this member, and load all its files in one "

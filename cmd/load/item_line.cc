@@ -18,8 +18,9 @@ namespace {
 // Finds the role of each member of one valid JSON object.
 class ItemMembers {
  public:
-  ItemMembers(std::string_view object, const net::Fields& fields)
-      : fields_(fields), members_(MembersOf(object)), named_(fields.Names()) {}
+  ItemMembers(std::string_view object, const net::Fields& fields,
+              std::span<const std::string> named)
+      : fields_(fields), members_(MembersOf(object)), named_(named) {}
 
   Status Convert(const net::NoteSink& note, net::ItemObject* entry) {
     std::string_view name = fields_.word, parent;
@@ -106,7 +107,7 @@ class ItemMembers {
 
   const net::Fields& fields_;
   const std::vector<MemberText> members_;
-  const std::vector<std::string> named_;
+  const std::span<const std::string> named_;
   net::Record record_{.is_json = true, .is_item = true};
   Status repeated_;  // a member that is read is given twice
 };
@@ -121,7 +122,7 @@ bool LooksLikeItem(std::string_view value) {
 }
 
 Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields,
-                               const net::NoteSink& note) {
+                               std::span<const std::string> named, const net::NoteSink& note) {
   if (fields.empty() && !fields.items) {
     Result<net::ItemObject> object = net::ParseItemObject(value);
     if (object.ok()) return ItemLine{std::move(*object), true};
@@ -135,7 +136,7 @@ Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields
     const net::Record record{.is_json = true, .is_item = true, .text{"text", value}};
     TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record, fields, note, &line.object));
   } else {
-    TRIFECTA_RETURN_IF_ERROR(ItemMembers(value, fields).Convert(note, &line.object));
+    TRIFECTA_RETURN_IF_ERROR(ItemMembers(value, fields, named).Convert(note, &line.object));
   }
   return line;
 }

@@ -1,6 +1,8 @@
 // A JSON value of a load's input as an item.
 #pragma once
 
+#include <span>
+#include <string>
 #include <string_view>
 
 #include "net/client/client.h"
@@ -19,9 +21,9 @@ struct ItemLine {
   bool verbatim = false;  // a bulk request may hold the value as it is
 };
 
-// A string or a word becomes the item with that id and text.
+// A string or a word becomes the item with that id and text. `named` is `fields.Names()`.
 Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields,
-                               const net::NoteSink& note);
+                               std::span<const std::string> named, const net::NoteSink& note);
 
 // Validates the item for `op`, and removes what `op` does not take.
 Status FitToOperation(net::BulkOp op, ItemLine* line);

@@ -14,7 +14,9 @@ std::vector<MemberText> MembersOf(std::string_view value) {
   value = net::WithoutJsonSpace(value);
   std::vector<MemberText> members;
   if (!value.starts_with('{')) return members;
-  for (std::string_view member : net::JsonParts(value)) {
+  const std::vector<std::string_view> parts = net::JsonParts(value);
+  members.reserve(parts.size());
+  for (std::string_view member : parts) {
     const auto [label, text] = net::SplitJsonMember(member);
     const std::string_view quoted = net::WithoutJsonSpace(label);
     if (quoted.empty()) continue;

@@ -247,6 +247,10 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
     if (fields.word.empty() && kind.items) {
       fields.word = UsualMember(uses, values.size(), &MemberUse::texts, net::MatchWordName);
     }
+    if (fields.word.empty() && fields.items && uses.contains("geometry")) {  // GeoJSON
+      fields.word = "properties.name";
+      if (!most(has_word)) fields.word.clear();
+    }
   }
   const bool needs_word = options.op == net::BulkOp::kAdd || fields.id.empty() || !lacks_word;
   if (!is_native && needs_word && !most(has_word))

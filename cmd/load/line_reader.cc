@@ -10,7 +10,7 @@ bool LineReader::Next(Line* line) {
   }
   const size_t length = piece_.find(terminator_);
   if (length == std::string_view::npos) return NextAcrossPieces(line);
-  if (length > net::kBulkLineBytesMax) return NextAcrossPieces(line);
+  if (length > bytes_max_) return NextAcrossPieces(line);
   *line = {piece_.substr(0, length), ++number_, length};
   piece_.remove_prefix(length + 1);
   return true;
@@ -28,11 +28,11 @@ bool LineReader::Refill() {
 }
 
 void LineReader::Grow(std::string_view bytes) {
-  const bool was_overlong = begun_bytes_ > net::kBulkLineBytesMax;
-  const size_t kept = std::min(bytes.size(), net::kBulkLineBytesMax - begun_.size());
+  const bool was_overlong = begun_bytes_ > bytes_max_;
+  const size_t kept = std::min(bytes.size(), bytes_max_ - begun_.size());
   begun_.append(bytes.substr(0, kept));
   begun_bytes_ += bytes.size();
-  if (begun_bytes_ <= net::kBulkLineBytesMax || !on_overlong) return;
+  if (begun_bytes_ <= bytes_max_ || !on_overlong) return;
   if (was_overlong) {
     on_overlong(bytes);
   } else {
@@ -52,7 +52,7 @@ bool LineReader::NextAcrossPieces(Line* line) {
     if (!whole && Refill()) continue;
     if (!status_.ok()) return false;  // what was read of the line is dropped
     if (!whole && begun_bytes_ == 0) return false;
-    *line = {begun_, ++number_, begun_bytes_};
+    *line = {begun_, ++number_, begun_bytes_, 0, !whole};
     return true;
   }
 }

@@ -13,20 +13,26 @@
 namespace trifecta::cmd {
 
 struct Line {
-  std::string_view text;  // without its end; of an overlong line the first net::kBulkLineBytesMax
-  uint64_t number = 0;    // from 1
-  uint64_t bytes = 0;     // of the whole line
-  uint64_t more = 0;      // further lines that a table's row takes
-  // Longer than any word is in any format: it is handed over in pieces, so that memory stays flat.
-  bool overlong() const { return bytes > net::kBulkLineBytesMax; }
+  std::string_view text;      // without its end; of an overlong line only the beginning
+  uint64_t number = 0;        // from 1
+  uint64_t bytes = 0;         // of the whole line
+  uint64_t more = 0;          // further lines that a table's row takes
+  bool unterminated = false;  // the input ends within this line
+  // Longer than its reader keeps: it is handed over in pieces, so that memory stays flat.
+  bool overlong() const { return bytes > text.size(); }
 };
 
 class LineReader {
  public:
   // `terminator` ends a line: '\n' or '\0'. Nothing else is removed: a word may begin with U+FEFF.
   // `begin` was read from the input already, and stays valid.
-  LineReader(Input* input, char terminator, std::string_view begin = {})
-      : input_(input), terminator_(terminator), piece_(begin), started_(!begin.empty()) {}
+  LineReader(Input* input, char terminator, std::string_view begin = {},
+             size_t bytes_max = net::kBulkLineBytesMax)
+      : input_(input),
+        terminator_(terminator),
+        bytes_max_(bytes_max),
+        piece_(begin),
+        started_(!begin.empty()) {}
 
   // The next line, valid until the next call. False at the end, and on a failure: see status().
   bool Next(Line* line);
@@ -42,8 +48,9 @@ class LineReader {
 
   Input* const input_;
   const char terminator_;
+  const size_t bytes_max_;
   std::string_view piece_;  // what is left of the input's last piece
-  std::string begun_;       // a line that began in an earlier piece, at most net::kBulkLineBytesMax
+  std::string begun_;       // a line that began in an earlier piece, at most bytes_max_
   uint64_t begun_bytes_ = 0;
   uint64_t number_ = 0;
   bool started_;

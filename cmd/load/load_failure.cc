@@ -52,6 +52,7 @@ std::string HowFarHint(const LoadOptions& options, const LoadPosition& position)
 
 std::string GoOnHint(const LoadOptions& options, const LoadPosition& position) {
   if (options.dry_run) return "";
+  if (options.syncs) return "Nothing was changed.";
   if (options.terse) return AgainHint(options, position);
   if (options.atomic) return "Nothing was published. Run the same command again.";
   if (options.replace) {
@@ -89,10 +90,23 @@ Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool n
     return error;
   }
   if (!failure.reading.ok()) {
+    if (options.syncs) return {kExitUsage, "input", Escaped(failure.reading.message()), hint};
     return {kExitPartial, "input", Escaped(failure.reading.message()),
             HowFarHint(options, failure.stored)};
   }
   return {kExitPartial, "stopped", "stopped at the first rejected line", hint};
+}
+
+Error ExplainIncomplete(const Context& context, const std::optional<net::Problem>& problem,
+                        const Status& failure, std::string_view consequence) {
+  Error error{kExitServerError, "incomplete", Escaped(failure.message()), ""};
+  if (context.interrupted()) {
+    error = {kExitInterrupted, "interrupted", "interrupted", ""};
+  } else if (problem) {
+    error = ExplainProblem(*problem, context.settings().nodes_named);
+  }
+  StrAppend(&error.hint, error.hint.empty() || consequence.empty() ? "" : "\n", consequence);
+  return error;
 }
 
 std::string CommandOf(const Arguments& arguments,

@@ -39,6 +39,11 @@ struct LoadFailure {
 // `nodes_named`: as for ExplainProblem.
 Error ExplainLoad(const LoadFailure& failure, const LoadOptions& options, bool nodes_named);
 
+// For work that ended early: by an interrupt, else by `problem`, else by `failure`. `consequence`
+// ends the hint.
+Error ExplainIncomplete(const Context& context, const std::optional<net::Problem>& problem,
+                        const Status& failure, std::string_view consequence);
+
 // Every option as it was given, quoted for a shell, but `left_out` and the files: so that a command
 // which goes on asks the same cluster and does the same.
 std::string CommandOf(const Arguments& arguments, std::initializer_list<std::string_view> left_out);

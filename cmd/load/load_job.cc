@@ -17,6 +17,7 @@
 #include "cmd/load/record_parser.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
+#include "cmd/load/sync.h"
 #include "net/table/table_reader.h"
 #include "storage/base/text.h"
 
@@ -40,7 +41,7 @@ struct RowLines {
   bool Next(Line* line) const {
     if (!table->Next()) return false;
     *line = {table->text(), table->line(), table->row().overlong ? UINT64_MAX : 0,
-             table->last_line() - table->line()};
+             table->last_line() - table->line(), table->row().unterminated};
     return true;
   }
   const Status& status() const { return table->status(); }
@@ -73,7 +74,7 @@ class LoadJob final : RecordParser::Sink {
                                               context_.process().in_fd, Terminator());
       if (!opened.ok()) return FailRejects(opened);
     }
-    if (!options_.dry_run || options_.replace) {
+    if (!options_.dry_run || options_.deletes_unlisted()) {
       if (!context_.client().Ping().ok()) return context_.FailCall();
       context_.client().LearnNodes();
     }
@@ -91,6 +92,7 @@ class LoadJob final : RecordParser::Sink {
       return context_.FailCall();
     }
     start_ = steady_clock::now();
+    if (options_.syncs) BeginSync();
     progress_.emplace(&out_, options_.progress, [this] { return State(); });
     sender_.emplace(
         MakeSendOptions(options_.op), [this](size_t worker) { return MakeClient(worker); },
@@ -100,6 +102,7 @@ class LoadJob final : RecordParser::Sink {
     }
     ReadAll();
     sender_->Drain();
+    if (sync_ && IsStored()) not_replaced_ = FinishSync();
     if (replacement_ && IsStored()) Replace();
     if (publication_ && IsStored()) {
       not_replaced_ =
@@ -117,7 +120,7 @@ class LoadJob final : RecordParser::Sink {
   }
 
   std::string_view AsWordsHint() const {
-    return options_.fields.makes_items()
+    return options_.fields.makes_items() || !options_.sync.tag.empty()
                ? "."
                : ", or add --field text to load only their texts as words.";
   }
@@ -138,46 +141,61 @@ class LoadJob final : RecordParser::Sink {
   std::optional<int> ResolveType() {
     const std::string& name = context_.settings().collection;
     if (name.empty()) return std::nullopt;
-    totals_.of_items = !inputs_.with_items().empty();
+    const std::string items =
+        options_.sync.tag.empty() ? inputs_.with_items() : Escaped(InputName(options_, 0));
+    totals_.of_items = !items.empty();
     net::Client& client = context_.client();
     const auto found = client.FindCollection(name);
     if (!found.ok()) {
-      const bool offline = options_.dry_run && client.problem().code == "unreachable";
+      const bool offline =
+          options_.dry_run && !options_.syncs && client.problem().code == "unreachable";
       return offline ? std::nullopt : std::optional(context_.FailCall());
     }
     if (!found->has_value()) {
       const bool adds = options_.op == net::BulkOp::kAdd || options_.op == net::BulkOp::kIncrement;
       if (!totals_.of_items || !adds || options_.dry_run) return std::nullopt;
-      return CreateItems(name);
+      sync_creates_ = options_.syncs;
+      return sync_creates_ || CreateItems(name) ? std::nullopt : std::optional(context_.FailCall());
     }
     if (totals_.of_items && !(*found)->has_items()) {
-      return out_.Fail({kExitRefused, "wrong_collection_type",
-                        StrCat("cannot load the items of ", inputs_.with_items(), ": collection '",
-                               name, "' holds words"),
-                        StrCat("Nothing was sent. Name a new collection with -C, or drop this one "
-                               "first",
-                               AsWordsHint())});
+      return out_.Fail(
+          {kExitRefused, "wrong_collection_type",
+           StrCat("cannot load the items of ", items, ": collection '", name, "' holds words"),
+           StrCat("Nothing was sent. Name a new collection with -C, or drop this one "
+                  "first",
+                  AsWordsHint())});
     }
     totals_.of_items = (*found)->has_items();
+    half_life_ = (*found)->half_life;
     return std::nullopt;
   }
 
-  std::optional<int> CreateItems(const std::string& name) {
+  bool CreateItems(const std::string& name) {
     net::CollectionInfo collection{name, "items"};
     if (options_.fields.items) collection.ranking = "relevance";
-    if (!context_.client().CreateCollection(collection).ok()) return context_.FailCall();
-    if (out_.json()) return std::nullopt;
-    out_.Note(options_.fields.items
-                  ? StrCat("created collection '", name, "' of items, ranked by relevance")
-                  : StrCat("note: '", name,
-                           "' ranks by weight; for relevance, create collections with load "
-                           "--items, or run: trifecta collection set ",
-                           name, " ranking relevance"));
-    return std::nullopt;
+    if (!context_.client().CreateCollection(collection).ok()) return false;
+    Note(options_.fields.items
+             ? StrCat("created collection '", name, "' of items, ranked by relevance")
+             : StrCat("note: '", name,
+                      "' ranks by weight; for relevance, create collections with load "
+                      "--items, or run: trifecta collection set ",
+                      name, " ranking relevance"));
+    return true;
+  }
+
+  void BeginSync() {
+    const net::CollectionInfo collection{"", totals_.of_items ? "items" : "words", half_life_};
+    sync_ = std::make_unique<Sync>(&context_, options_, collection,
+                                   [this](size_t input, const RejectedLine& line) {
+                                     rejects_.Take(InputName(options_, input), line);
+                                     ++rejected_;
+                                     --words_;
+                                   });
   }
 
   void Note(std::string_view line) {
-    if (!out_.json() && !out_.quiet()) progress_->Print(line);
+    if (out_.json() || out_.quiet()) return;
+    progress_ ? progress_->Print(line) : out_.Note(line);
   }
 
   void NoteOnLine(uint64_t line, std::string_view sentence) override {
@@ -218,6 +236,7 @@ class LoadJob final : RecordParser::Sink {
     state.bytes = bytes_;
     state.size = inputs_.size();
     state.seconds = std::chrono::duration<double>(steady_clock::now() - start_).count();
+    if (sync_) sync_->Describe(&state);
     return state;
   }
 
@@ -260,13 +279,13 @@ class LoadJob final : RecordParser::Sink {
     if (begun.kind.table) return ReadTable(source, begun.kind, first);
     parser_.Begin(begun.kind, totals_.of_items);
     if (begun.kind.format != LoadFormat::kJson) {
-      LineReader reader(&begun.text(), Terminator(), begun.begin());
+      LineReader reader(&begun.text(), Terminator(), begun.begin(), parser_.RecordBytesMax());
       reader.on_overlong = [this](std::string_view piece) { TakePiece(piece); };
       if (!ReadLines(&reader, first)) return false;
       failure_ = inputs_.CheckNoTable(begun, parser_.sample());
       return failure_.ok();
     }
-    JsonReader reader(source, begun.kind.json_member);
+    JsonReader reader(source, begun.kind.json_member, parser_.RecordBytesMax());
     if (!ReadLines(&reader, first)) return false;
     // The beginning, by which the input was judged, had no such object.
     if (!reader.found_beside().empty() && options_.fields.word.empty()) {
@@ -292,9 +311,15 @@ class LoadJob final : RecordParser::Sink {
       line.number += lines_before_;
       if (line.number < first) continue;
       if (!HasRoom(line) && !Submit()) return false;
-      if (const Status parsed = parser_.Parse(line); !parsed.ok()) Reject(line, parsed);
+      const Status parsed = parser_.Parse(line);
+      if (!parsed.ok()) Reject(line, parsed);
+      if (sync_ && parser_.IsCutOff(line, parsed)) {
+        failure_ = InvalidArgument(
+            StrCat(input_->name(), ":", line.number, ": the input ends in the middle of this row",
+                   parsed.ok() ? "; if it is complete, end it with a line break" : ""));
+      }
       batch_->end_line = line.number + line.more + 1;
-      if (!failure_.ok()) return false;  // the word cannot be kept for the replacement
+      if (!failure_.ok()) return false;
       if (rejected_stop_) {
         batch_->end_line = line.number;  // where to go on
         Submit();
@@ -350,6 +375,11 @@ class LoadJob final : RecordParser::Sink {
   void SkipEmpty() override { ++batch_->empty; }
 
   void Take(const Line& line, const LoadEntry& entry) override {
+    if (sync_) {
+      ++batch_->kept;
+      failure_ = sync_->Add(batch_->input, line, entry);
+      return;
+    }
     const bool json = parser_.EncodesJson();
     // Blocks go in batches of their own, because a response counts them like added words. After a
     // failure here, the next Submit fails too.
@@ -360,7 +390,8 @@ class LoadJob final : RecordParser::Sink {
     if (rejects_.has_file()) {
       batch_->originals.emplace_back(line.text);
       // Rows may be long.
-      if (parser_.format() == LoadFormat::kCsv) batch_->rejected_bytes += line.text.size();
+      if (parser_.format() == LoadFormat::kCsv || options_.fields.items)
+        batch_->rejected_bytes += line.text.size();
     }
     if (entry.blocks) return;
     const std::string_view word = entry.key, text = entry.text.empty() ? word : entry.text;
@@ -424,7 +455,7 @@ class LoadJob final : RecordParser::Sink {
     }
     uint64_t end_line = batch.end_line;
     const uint64_t taken = options_.dry_run
-                               ? batch.words
+                               ? batch.words + batch.kept
                                : summary.changed + summary.unchanged + summary.missing + batch.kept;
     if (summary.stopped && !batch.rejected.empty()) {
       end_line = batch.rejected.back().line;
@@ -455,6 +486,20 @@ class LoadJob final : RecordParser::Sink {
     replacing_ = true;
     not_replaced_ = replacement_->DeleteOthers(rejected_);
     if (!not_replaced_) totals_.replaced = replacement_->replaced();
+  }
+
+  std::optional<Error> FinishSync() {
+    if (auto refusal = sync_->Plan(parser_.rows(), rejected_)) return refusal;
+    if (const std::string objection = sync_->Objection(); !objection.empty()) {
+      Note("note: " + totals_.notes.emplace_back("a real run needs --yes, because " + objection));
+    }
+    if (sync_creates_ && sync_->adds() && !CreateItems(context_.settings().collection)) {
+      return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
+    }
+    std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
+    totals_.synced = sync_->result();
+    totals_.blocked = sync_->result().blocked;
+    return error;
   }
 
   int Report() {
@@ -524,6 +569,9 @@ class LoadJob final : RecordParser::Sink {
   std::optional<Replacement> replacement_;  // with any other
   std::optional<Error> not_replaced_;       // why other words are still there
   std::atomic<bool> replacing_ = false;
+  std::unique_ptr<Sync> sync_;
+  bool sync_creates_ = false;  // the collection, once the guards have passed
+  std::string half_life_;
 
   std::optional<Progress> progress_;
   std::optional<BatchSender> sender_;  // last: its threads end before what they use

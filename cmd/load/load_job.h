@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,12 @@ enum class LoadFormat {
   kBackup,  // what `trifecta backup` writes
 };
 
+struct SyncOptions {
+  bool keep_weights = false;
+  std::string tag;                 // empty: all entries are in scope
+  std::optional<uint64_t> expect;  // rows
+};
+
 struct LoadOptions {
   net::BulkOp op = net::BulkOp::kAdd;
   std::vector<std::string> files = {"-"};
@@ -43,7 +50,7 @@ struct LoadOptions {
   uint64_t batch_lines = net::kBulkBatchWords;
   uint64_t parallel = 4;
   bool replace = false;     // delete every other word at the end
-  bool yes = false;         // with `replace`: even if the list is empty
+  bool yes = false;         // even if the list is empty, or a sync deletes most entries
   bool skip_named = false;  // with `replace`: even if lines were rejected
   bool atomic = false;      // with `replace`: through a hidden generation
   bool stop = false;        // at the first bad line
@@ -54,6 +61,10 @@ struct LoadOptions {
   ProgressKind progress = ProgressKind::kAuto;
   bool terse = false;           // the summary is that of add and del
   uint64_t weight = kNoWeight;  // of each word whose line has none
+  bool syncs = false;
+  SyncOptions sync;
+
+  bool deletes_unlisted() const { return replace || syncs; }
 };
 
 // Runs a load, reports its result or failure, and returns the exit status.

@@ -14,7 +14,28 @@ std::string Plural(uint64_t count, std::string_view one, std::string_view many) 
   return StrCat(Thousands(count), " ", count == 1 ? one : many);
 }
 
+std::string SyncOutcome(const LoadTotals& totals, bool dry_run) {
+  std::string text = "nothing was sent";
+  if (const auto& synced = totals.synced) {
+    text =
+        StrCat(dry_run ? text + "; a real run would report " : "", Thousands(synced->added),
+               " added, ", Thousands(synced->changed), " changed, ", Thousands(synced->unchanged),
+               " unchanged, ", Thousands(synced->deleted), " deleted");
+    if (synced->repeated > 0) StrAppend(&text, ", ", Thousands(synced->repeated), " repeated");
+  }
+  return text;
+}
+
+std::string Skipped(const LoadTotals& totals) {
+  std::string text;
+  if (totals.blocked > 0) text += StrCat(", ", Thousands(totals.blocked), " skipped as blocked");
+  if (totals.rejected > 0) text += StrCat(", ", Thousands(totals.rejected), " rejected");
+  if (totals.empty > 0) text += StrCat(", ", Plural(totals.empty, "empty line", "empty lines"));
+  return text;
+}
+
 std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
+  if (options.syncs) return SyncOutcome(totals, options.dry_run) + Skipped(totals);
   const bool adding = options.op != net::BulkOp::kDelete;
   const std::string_view least = totals.repeated ? "at least " : "";
   const std::string_view most = totals.repeated ? "at most " : "";
@@ -46,10 +67,7 @@ std::string Outcome(const LoadTotals& totals, const LoadOptions& options) {
   if (missing > 0) text += StrCat(", ", Thousands(missing), " not found");
   if (totals.blocks > 0 && !options.dry_run)
     text += StrCat(", ", Thousands(totals.blocks), " blocked");
-  if (totals.blocked > 0) text += StrCat(", ", Thousands(totals.blocked), " skipped as blocked");
-  if (totals.rejected > 0) text += StrCat(", ", Thousands(totals.rejected), " rejected");
-  if (totals.empty > 0) text += StrCat(", ", Plural(totals.empty, "empty line", "empty lines"));
-  return text;
+  return text + Skipped(totals);
 }
 
 }  // namespace
@@ -72,6 +90,7 @@ std::string SummaryText(const LoadTotals& totals, const LoadOptions& options) {
   if (options.op == net::BulkOp::kDelete) verb = "unloaded ";
   if (options.op >= net::BulkOp::kIncrement) verb = "counted ";
   if (options.format == LoadFormat::kBackup) verb = "restored ";
+  if (options.syncs) verb = totals.synced ? "synced " : "checked ";
   if (options.dry_run) verb = "checked ";
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
   const bool only_items = totals.of_items || (totals.items > 0 && totals.items == totals.words);
@@ -90,7 +109,12 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
   const double rate = totals.seconds > 0 ? static_cast<double>(totals.words) / totals.seconds : 0;
   net::JsonWriter json;
   json.BeginObject().Key("lines").Number(totals.lines).Key("words").Number(totals.words);
-  if (const auto& replaced = totals.replaced) {
+  if (options.syncs) {
+    const Synced synced = totals.synced.value_or(Synced());
+    json.Key("added").Number(synced.added).Key("changed").Number(synced.changed);
+    json.Key("unchanged").Number(synced.unchanged).Key("deleted").Number(synced.deleted);
+    json.Key("repeated").Number(synced.repeated);
+  } else if (const auto& replaced = totals.replaced) {
     json.Key("added").Number(options.dry_run ? replaced->listed : totals.changed);
     json.Key("deleted").Number(replaced->deleted).Key("kept").Number(totals.kept());
   } else {
@@ -106,11 +130,11 @@ std::string SummaryJson(const LoadTotals& totals, const LoadOptions& options,
   json.Key("rejected").Number(totals.rejected).Key("empty").Number(totals.empty);
   json.Key("seconds").Number(totals.seconds, 3).Key("words_per_second").Number(rate, 0);
   json.Key("dry_run").Bool(options.dry_run).Key("complete").Bool(complete);
-  if (!complete && !options.replace && options.format != LoadFormat::kBackup) {
+  if (!complete && !options.deletes_unlisted() && options.format != LoadFormat::kBackup) {
     json.Key("file").String(Escaped(options.files[position.input]));
     json.Key("start_line").Number(position.line);
   }
-  if (options.dry_run) {
+  if (options.dry_run && !options.syncs) {
     json.Key("first_words").BeginArray();
     for (const ShownWord& shown : first_words) json.String(shown.word);
     json.EndArray().Key("first_weights").BeginArray();

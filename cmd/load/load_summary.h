@@ -20,6 +20,13 @@ struct Replaced {
   uint64_t deleted = 0;  // not in the list; in a dry run, to be deleted
 };
 
+// What a sync did, or in a dry run would do.
+struct Synced {
+  uint64_t added = 0, changed = 0, unchanged = 0, deleted = 0;
+  uint64_t blocked = 0;   // skipped
+  uint64_t repeated = 0;  // rows that a later one with the same key replaced
+};
+
 struct LoadTotals {
   std::vector<std::string> notes;  // on what was assumed or passed over
   uint64_t lines = 0;              // done, all kinds
@@ -40,6 +47,7 @@ struct LoadTotals {
   bool repeated = false;
   double seconds = 0;
   std::optional<Replaced> replaced;  // once the list is all that there is
+  std::optional<Synced> synced;      // once a sync has passed its guards
 
   // Words of the list that were there before, of a replacement.
   uint64_t kept() const { return replaced->both - std::min(replaced->both, changed); }

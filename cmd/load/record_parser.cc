@@ -1,6 +1,8 @@
 #include "cmd/load/record_parser.h"
 
 #include <algorithm>
+#include <optional>
+#include <utility>
 
 #include "cmd/load/json_reader.h"
 #include "cmd/load/text_line.h"
@@ -18,11 +20,17 @@ constexpr size_t kRecordNotesMax = 30;
 // Ids whose repetition is noticed. They take about 10 MB.
 constexpr size_t kRememberedIdsMax = 250'000;
 
+Status RemoveBlockMember(std::optional<bool>* blocked) {
+  if (std::exchange(*blocked, std::nullopt) != true) return Status::Ok();
+  return InvalidArgument("--sync does not change blocks; load this line without it");
+}
+
 }  // namespace
 
 void RecordParser::Begin(const ListKind& kind, bool of_items, net::TableReader* table) {
   kind_ = kind;
   if (kind_.fields.empty()) kind_.fields = options_.fields;
+  field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   table_ = table;
   sample_.clear();
@@ -42,23 +50,55 @@ Status RecordParser::Parse(const Line& line) {
     sink_.SkipEmpty();
     return Status::Ok();
   }
+  if (IsJson() && net::ParseExportEnd(text)) return Status::Ok();
+  ++rows_;
   if (table_ != nullptr) {
     TRIFECTA_RETURN_IF_ERROR(table_->Convert(&row_.object, of_items_));
-    return of_items_ ? TakeItem(line, text, &row_) : TakeWord(line, &row_.object);
+    return TakeRow(line, text);
   }
   if (line.overlong()) {
     return {of_items_ ? StatusCode::kInvalidItem : StatusCode::kInvalidWord,
-            StrCat("longer than ", of_items_ ? net::kBulkLineBytesMax : kWordBytesMax,
-                   " bytes (it has ", line.bytes, ")")};
+            StrCat("longer than ", of_items_ ? RecordBytesMax() : kWordBytesMax, " bytes (it has ",
+                   line.bytes, ")")};
   }
   if (kind_.fields.patches && !IsJson()) return InvalidArgument("--update needs a table or JSON");
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
-  if (net::ParseExportEnd(text)) return Status::Ok();
   if (kind_.fields.patches && kind_.fields.empty()) return TakePatch(line, text);
-  Result<ItemLine> item =
-      ParseItemLine(text, kind_.fields, [&](std::string_view note) { Note(line, note); });
+  Result<ItemLine> item = ParseItemLine(text, kind_.fields, field_names_,
+                                        [&](std::string_view note) { Note(line, note); });
   return item.ok() ? TakeItem(line, text, &*item) : item.status();
+}
+
+size_t RecordParser::RecordBytesMax() const {
+  // An item is often a small part of its record, such as the name of a country with its borders.
+  constexpr size_t kDocumentBytesMax = size_t{16} * 1024 * 1024;
+  const bool is_document = IsJson() && kind_.fields.items && !kind_.fields.patches;
+  return is_document ? kDocumentBytesMax : net::kBulkLineBytesMax;
+}
+
+bool RecordParser::IsCutOff(const Line& line, const Status& parsed) const {
+  if (!line.unterminated) return false;
+  if (!parsed.ok() && !IsValidUtf8(line.text)) return true;
+  if (table_ == nullptr || !kind_.table)
+    return IsJson() && !parsed.ok() && !net::CheckJson(line.text).ok();
+  return !table_->row().is_blank() &&
+         table_->row().cells.size() < kind_.table->shape.columns.size();
+}
+
+Status RecordParser::TakeRow(const Line& line, std::string_view text) {
+  return of_items_ ? TakeItem(line, text, &row_) : TakeWord(line, &row_.object);
+}
+
+Status RecordParser::FitToSync(ItemLine* parsed) const {
+  TRIFECTA_RETURN_IF_ERROR(RemoveBlockMember(&parsed->object.blocked));
+  parsed->verbatim = false;
+  Item& item = parsed->object.item;
+  if (item.text.empty()) return net::MissingItemText();
+  const std::string& tag = options_.sync.tag;
+  if (tag.empty() || std::ranges::count(item.tags, tag) > 0) return Status::Ok();
+  item.tags.push_back(tag);
+  return ValidateItem(item);
 }
 
 std::string_view RecordParser::Encode(std::string_view word, uint64_t weight) {
@@ -69,11 +109,16 @@ std::string_view RecordParser::Encode(std::string_view word, uint64_t weight) {
 }
 
 Status RecordParser::TakeText(const Line& line, std::string_view text) {
-  if (options_.replace && sample_.size() < kSampleBytes) StrAppend(&sample_, text, '\n');
+  if (options_.deletes_unlisted() && sample_.size() < kSampleBytes) StrAppend(&sample_, text, '\n');
   const auto parsed = ParseTextLine(text, format(), kind_.count_behind, &kind_.weights);
   if (!parsed.ok()) return parsed.status();
   if (const auto note = kind_.weights.TakeNote()) sink_.NoteOnLine(line.number, *note);
   const uint64_t weight = parsed->weight == kNoWeight ? options_.weight : parsed->weight;
+  if (options_.syncs) {
+    row_.object = net::ItemOfWord({std::string(parsed->word), {}, {}});
+    if (weight != kNoWeight) row_.object.weight = weight;
+    return TakeRow(line, text);
+  }
   sink_.Take(line, {Encode(parsed->word, weight), parsed->word, weight});
   return Status::Ok();
 }
@@ -119,7 +164,11 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     return InvalidArgument(StrCat("no text in \"", kind_.fields.word, '"'));
   }
   TRIFECTA_RETURN_IF_ERROR(FitToOperation(options_.op, parsed));
-  if (adds_row) NoteRepeatedId(line, item);
+  if (options_.syncs) {
+    TRIFECTA_RETURN_IF_ERROR(FitToSync(parsed));
+  } else if (adds_row) {
+    NoteRepeatedId(line, item);
+  }
   if (!parsed->verbatim || format() != LoadFormat::kNdjson) text = encoded_ = net::ItemJson(object);
   sink_.Take(line, {text, object.item.id, object.weight.value_or(kNoWeight), object.blocked == true,
                     object.item.text});
@@ -138,7 +187,6 @@ Status RecordParser::TakePatch(const Line& line, std::string_view text) {
 
 Status RecordParser::TakeJson(const Line& line, std::string_view text) {
   if (!kind_.fields.empty()) {
-    if (net::ParseExportEnd(text)) return Status::Ok();
     Result<net::ItemObject> entry = EntryOfJson(text, kind_.fields);
     return entry.ok() ? TakeWord(line, &*entry) : entry.status();
   }
@@ -151,7 +199,6 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
     if (adds && object.status().code() == StatusCode::kInvalidValue && !HasForeignMember(text)) {
       return object.status();
     }
-    if (net::ParseExportEnd(text)) return Status::Ok();  // it holds no word
     object = WordOfJson(text, "");
     if (object.ok() && adds) NoteIgnoredMembers(line, text);
   }
@@ -162,7 +209,9 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
     object->value.clear();
     object->blocked.reset();
   }
-  const bool verbatim = is_entry && format() == LoadFormat::kNdjson && (adds || !has_extras);
+  if (options_.syncs) TRIFECTA_RETURN_IF_ERROR(RemoveBlockMember(&object->blocked));
+  const bool verbatim =
+      is_entry && !options_.syncs && format() == LoadFormat::kNdjson && (adds || !has_extras);
   if (!verbatim) text = encoded_ = net::WordJson(*object);
   sink_.Take(line,
              {text, object->word, object->weight.value_or(kNoWeight), object->blocked == true});

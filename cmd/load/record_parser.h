@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 #include <unordered_set>
+#include <vector>
 
 #include "cmd/load/item_line.h"
 #include "cmd/load/line_reader.h"
@@ -14,7 +15,7 @@
 namespace trifecta::cmd {
 
 struct LoadEntry {
-  std::string_view encoded;  // as a line of a bulk request
+  std::string_view encoded;  // as a line of a bulk request; for a sync, as WordJson or ItemJson
   std::string_view key;      // the word, or the item's id
   uint64_t weight = kNoWeight;
   bool blocks = false;
@@ -40,13 +41,22 @@ class RecordParser {
 
   LoadFormat format() const { return kind_.format; }
   bool EncodesJson() const {
-    return IsJson() || (table_ != nullptr && (of_items_ || !kind_.fields.values.empty()));
+    return IsJson() || options_.syncs ||
+           (table_ != nullptr && (of_items_ || !kind_.fields.values.empty()));
   }
-  // With --replace: the first lines of a text list.
+  // Longer lines and JSON values are rejected unread.
+  size_t RecordBytesMax() const;
+  // The records so far, valid or not, without empty ones.
+  uint64_t rows() const { return rows_; }
+  // Whether the input seems to end in the middle of this record, for which Parse gave `parsed`.
+  bool IsCutOff(const Line& line, const Status& parsed) const;
+  // With --replace or --sync: the first lines of a text list.
   const std::string& sample() const { return sample_; }
 
  private:
   bool IsJson() const { return format() == LoadFormat::kNdjson || format() == LoadFormat::kJson; }
+  Status TakeRow(const Line& line, std::string_view text);
+  Status FitToSync(ItemLine* parsed) const;
   Status TakeText(const Line& line, std::string_view text);
   Status TakeWord(const Line& line, net::ItemObject* entry);
   Status TakeItem(const Line& line, std::string_view text, ItemLine* parsed);
@@ -60,10 +70,12 @@ class RecordParser {
   const LoadOptions& options_;
   Sink& sink_;
   ListKind kind_;
+  std::vector<std::string> field_names_;
   bool of_items_ = false;
   net::TableReader* table_ = nullptr;
   ItemLine row_;
   std::string encoded_, sample_;
+  uint64_t rows_ = 0;
   bool noted_members_ = false;
   std::set<std::string, std::less<>> noted_;
   std::string previous_id_;         // of the last item with a text

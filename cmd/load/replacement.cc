@@ -1,7 +1,6 @@
 #include "cmd/load/replacement.h"
 
 #include "cmd/load/begun_input.h"
-#include "net/limits.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -40,22 +39,16 @@ std::optional<Error> Replacement::Refusal(uint64_t rejected) const {
 
 std::optional<Error> Replacement::DeleteOthers(uint64_t rejected) {
   if (auto refusal = Refusal(rejected)) return refusal;
-  batch_ = std::make_unique<Batch>();
-  sender_.emplace(
-      send_,
-      [this](size_t worker) {
-        auto client = context_.MakeClient();
-        client->PreferNode(worker);
-        return client;
-      },
-      [this](const Batch& batch, const net::BulkSummary& summary) {
-        // They were there a moment ago: those that are missing now went with the first attempt.
-        replaced_.deleted += summary.repeated ? batch.words : summary.changed;
-      });
-  const bool complete = Compare() && Submit();
-  sender_->Drain();
-  if (complete && !sender_->problem()) return std::nullopt;
-  return Explain();
+  deletions_ =
+      std::make_unique<BulkQueue>(context_.client().options(), send_, options_.batch_lines, false,
+                                  [this](const Batch& batch, const net::BulkSummary& summary) {
+                                    replaced_.deleted += DeletedBy(batch, summary);
+                                  });
+  const bool complete = Compare();
+  if (!complete) deletions_->Discard();
+  std::optional<net::Problem> problem = deletions_->Finish();
+  if (complete && !problem) return std::nullopt;
+  return Explain(std::move(problem));
 }
 
 bool Replacement::Compare() {
@@ -103,31 +96,15 @@ bool Replacement::Delete(std::string_view word) {
     ++replaced_.deleted;
     return true;
   }
-  const bool full = batch_->words >= options_.batch_lines ||
-                    batch_->body.size() + word.size() + 1 >= net::kBulkBatchBytes;
-  if (full && !Submit()) return false;
-  batch_->Add(word, batch_->words + 1);
-  return true;
+  return deletions_->Add(word);
 }
 
-bool Replacement::Submit() {
-  return batch_->words == 0 || sender_->Submit(std::exchange(batch_, std::make_unique<Batch>()));
-}
-
-Error Replacement::Explain() {
-  Error error{kExitServerError, "incomplete", failure_.message(), ""};
-  if (context_.interrupted()) {
-    error = {kExitInterrupted, "interrupted", "interrupted", ""};
-  } else if (failure_.ok()) {
-    error = ExplainProblem(sender_->problem().value_or(context_.client().problem()),
-                           context_.settings().nodes_named);
-  }
-  if (options_.dry_run) return error;
-  error.hint +=
-      StrCat(error.hint.empty() ? "" : "\n", "The whole list is stored; ",
-             replaced_.deleted == 0 ? "none" : Thousands(replaced_.deleted),
-             " of the other words were deleted. Run the same command again to delete the rest.");
-  return error;
+Error Replacement::Explain(std::optional<net::Problem> problem) {
+  if (failure_.ok() && !problem) problem = context_.client().problem();
+  const std::string consequence = StrCat(
+      "The whole list is stored; ", replaced_.deleted == 0 ? "none" : Thousands(replaced_.deleted),
+      " of the other words were deleted. Run the same command again to delete the rest.");
+  return ExplainIncomplete(context_, problem, failure_, options_.dry_run ? "" : consequence);
 }
 
 }  // namespace trifecta::cmd

@@ -12,7 +12,7 @@
 #include <string_view>
 
 #include "cmd/cli/command.h"
-#include "cmd/load/batch_sender.h"
+#include "cmd/load/bulk_queue.h"
 #include "cmd/load/load_job.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/sorted_words.h"
@@ -42,8 +42,7 @@ class Replacement {
   bool TakeStored(std::string_view word);
   bool Advance();
   bool Delete(std::string_view word);
-  bool Submit();
-  Error Explain();
+  Error Explain(std::optional<net::Problem> problem);
 
   Context& context_;
   const LoadOptions& options_;
@@ -53,8 +52,7 @@ class Replacement {
   std::string last_;                    // of the cluster's words
   Replaced replaced_;
   Status failure_;  // of sorting or comparing
-  std::unique_ptr<Batch> batch_;
-  std::optional<BatchSender> sender_;
+  std::unique_ptr<BulkQueue> deletions_;
 };
 
 }  // namespace trifecta::cmd

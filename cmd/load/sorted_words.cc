@@ -21,15 +21,17 @@ constexpr std::string_view kEnd = "\xff\n";
 
 }  // namespace
 
-Result<std::unique_ptr<SortedWords>> SortedWords::Begin(const std::string& folder) {
+Result<std::unique_ptr<SortedWords>> SortedWords::Begin(const std::string& folder,
+                                                        unsigned memory_mib) {
   std::unique_ptr<SortedWords> words(new SortedWords(folder));
-  TRIFECTA_RETURN_IF_ERROR(words->Start());
+  TRIFECTA_RETURN_IF_ERROR(words->Start(memory_mib));
   return words;
 }
 
-Status SortedWords::Start() {
+Status SortedWords::Start(unsigned memory_mib) {
   int in[2], out[2];
   if (pipe2(in, O_CLOEXEC) != 0) return ErrnoStatus(errno, "sort");
+  fcntl(in[1], F_SETPIPE_SZ, 1024 * 1024);  // lets the writer go on while a part is sorted
   to_ = fdopen(in[1], "w");
   if (pipe2(out, O_CLOEXEC) != 0) {
     close(in[0]);
@@ -45,7 +47,7 @@ Status SortedWords::Start() {
   if (errors_ != nullptr) {
     posix_spawn_file_actions_adddup2(&streams, fileno(errors_), STDERR_FILENO);
   }
-  std::string arguments[] = {"sort", "-u", "-S", "64M", "-T", folder_};
+  std::string arguments[] = {"sort", "-u", "-S", StrCat(memory_mib, "M"), "-T", folder_};
   char* argv[std::size(arguments) + 1] = {};
   for (size_t i = 0; i < std::size(arguments); ++i) argv[i] = arguments[i].data();
   std::string locale = "LC_ALL=C";  // by bytes

@@ -1,5 +1,5 @@
 // The words of a list in the order of their bytes, each once, however many there are: what does not
-// fit into 64 MiB is kept in temporary files. sort(1) does the work. It is on every Debian, uses
+// fit into memory is kept in temporary files. sort(1) does the work. It is on every Debian, uses
 // all cores, and removes its files even when this process is killed: its input ends then.
 #pragma once
 
@@ -18,7 +18,8 @@ namespace trifecta::cmd {
 class SortedWords {
  public:
   // `folder`: for the temporary files.
-  static Result<std::unique_ptr<SortedWords>> Begin(const std::string& folder);
+  static Result<std::unique_ptr<SortedWords>> Begin(const std::string& folder,
+                                                    unsigned memory_mib = 64);
   ~SortedWords();
   SortedWords(const SortedWords&) = delete;
   SortedWords& operator=(const SortedWords&) = delete;
@@ -32,7 +33,7 @@ class SortedWords {
 
  private:
   explicit SortedWords(std::string folder) : folder_(std::move(folder)) {}
-  Status Start();
+  Status Start(unsigned memory_mib);
   Status Failure() const;
 
   const std::string folder_;

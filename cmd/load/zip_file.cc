@@ -8,6 +8,7 @@
 #include <cerrno>
 #include <cstdlib>
 
+#include "cmd/load/spool.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -48,10 +49,8 @@ ZipFile::~ZipFile() {
 
 Status ZipFile::Copy(Input* input, std::string_view begin, const std::string& directory) {
   const std::string action = StrCat("cannot copy the archive to ", directory, " (set TMPDIR)");
-  std::string path = directory + "/trifecta-XXXXXX";
-  fd_ = mkostemp(path.data(), O_CLOEXEC);
+  fd_ = OpenUnnamedFile(directory);
   if (fd_ < 0) return ErrnoStatus(errno, action);
-  unlink(path.c_str());
   for (std::string_view piece = begin; !piece.empty();) {
     if (size_ + piece.size() > kZipBytesMax) return ZipTooLarge();
     const ssize_t written = write(fd_, piece.data(), piece.size());

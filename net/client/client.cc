@@ -182,12 +182,15 @@ HttpCall Client::MakeCall(
 HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
-  const auto& [collection, generation, items, raw_weights] = options_.scope;
+  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags] = options_.scope;
   if (collection.empty()) return MakeCall(method, StrCat("/api/v1/", route), query);
   HttpCall call = MakeCall(method, StrCat(kCollectionsPath, "/", collection, "/", route), query);
   if (!generation.empty()) AddParameter(&call, "generation", generation);
   if (raw_weights && (route == "export" || route == "bulk"))
     AddParameter(&call, "raw_weights", "true");
+  if (route == "export" || route == "count") {
+    for (const std::string& tag : tags) AddParameter(&call, "tag", tag);
+  }
   return call;
 }
 
@@ -264,6 +267,9 @@ void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
   if (LacksRelevance(call, problem_)) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which has no ranking, clicks or synonyms";
+  } else if (problem_.detail.starts_with("unknown query parameter 'tag'")) {
+    problem_.code = "unsupported";
+    problem_.detail = "it runs an older release, which cannot count or export by tag";
   } else if (IsUnsupported(call, problem_)) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which has no collections, values or blocks";

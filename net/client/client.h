@@ -44,7 +44,9 @@ struct Scope {
   // The collection is known to hold items. If not, a call for one entry tries the route for words,
   // and sets this when the node responds that the collection has the other type.
   bool items = false;
-  bool raw_weights = false;  // exports and bulk writes use the stored form of fading weights
+  bool raw_weights = false;         // exports and bulk writes use the stored form of fading weights
+  bool unparsed_exports = false;    // for speed, an ExportedEntry may have only `word` and `line`
+  std::vector<std::string> tags{};  // filters of counts and exports
 };
 
 struct ClientOptions {
@@ -115,6 +117,7 @@ struct WordLookup {
 // A line of an export. Of an item, `word` is the id and `value` is empty.
 struct ExportedEntry : WordObject {
   std::optional<Item> item{};  // a block that remembers nothing has only the id
+  std::string_view line{};     // as the node sent it
 };
 using ExportSink = std::function<Status(const ExportedEntry& entry)>;
 
@@ -232,7 +235,7 @@ class Client {
   // is "stale_generation".
   Status ExportAll(std::string_view prefix, bool weights, const ExportSink& sink,
                    bool blocked = false, std::string_view after = {});
-  // The generation that the last export read; empty for the default collection.
+  // The generation that the last export read or is reading; empty for the default collection.
   const std::string& exported_generation() const { return exported_generation_; }
 
   // These take a valid name, and ignore the scope.

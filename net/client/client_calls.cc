@@ -91,6 +91,17 @@ Result<ExportedEntry> ParseExportedEntry(std::string_view line) {
   return ExportedEntry{std::move(key), std::move(object->item)};
 }
 
+// Reads only the key, if that needs no parser.
+Result<ExportedEntry> SkimExportedEntry(std::string_view line) {
+  for (const std::string_view label : {R"({"id":")", R"({"word":")"}) {
+    if (!line.starts_with(label) || !line.ends_with('}')) continue;
+    const std::string_view rest = line.substr(label.size()), key = rest.substr(0, rest.find('"'));
+    if (key.size() == rest.size() || key.find('\\') != std::string_view::npos) break;
+    return ExportedEntry{{std::string(key), {}, {}}};
+  }
+  return ParseExportedEntry(line);
+}
+
 // Cuts a stream into lines; what follows the last newline waits for more.
 class LineCutter {
  public:
@@ -316,10 +327,13 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   bool began = false, whole = false;
   uint64_t words = 0;
   Status taken;  // by the sink
+  HttpReply head;
   LineCutter lines([&](std::string_view line) -> Status {
-    const Result<ExportedEntry> object = ParseExportedEntry(line);
+    Result<ExportedEntry> object =
+        options_.scope.unparsed_exports ? SkimExportedEntry(line) : ParseExportedEntry(line);
     if (object.ok() && !whole) {
-      ++words;
+      if (words++ == 0) exported_generation_ = head.Header("trifecta-generation");
+      object->line = line;
       return taken = sink(*object);
     }
     whole = ParseExportEnd(line) == words;
@@ -329,7 +343,6 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   if (!after.empty()) call.target += "&after=" + PercentEncode(after);
   if (weights) call.target += "&weights=true";
   if (blocked) call.target += "&blocked=true";
-  HttpReply head;
   call.download_head = &head;
   call.headers.emplace_back("Accept", "application/x-ndjson");
   call.download = [&](std::string_view piece) {

@@ -81,6 +81,8 @@ bool NamesOtherNumbers(std::string_view name) {
 
 bool IsSameName(std::string_view a, std::string_view b) {
   const auto is_ascii = [](char c) { return static_cast<uint8_t>(c) < 0x80; };
+  if (a.empty() || b.empty()) return a == b;
+  if (is_ascii(a[0]) && is_ascii(b[0]) && LowerCase(a[0]) != LowerCase(b[0])) return false;
   if (std::ranges::all_of(a, is_ascii) && std::ranges::all_of(b, is_ascii)) {
     return std::ranges::equal(a, b, [](char x, char y) { return LowerCase(x) == LowerCase(y); });
   }
@@ -94,7 +96,8 @@ std::string_view FindName(std::span<const std::string> names, std::string_view n
 }
 
 std::string_view FindIdName(std::span<const std::string> names) {
-  for (const std::string_view usual : {"id", "_id", "objectID", "sku", "handle"}) {
+  // Beside Shopify's URL handle, the SKU is that of a variant.
+  for (const std::string_view usual : {"id", "_id", "objectID", "URL handle", "sku", "handle"}) {
     if (const std::string_view name = FindName(names, usual); !name.empty()) return name;
   }
   return !names.empty() && WordsOfName(names[0]).ends_with(" id") ? names[0] : std::string_view();

@@ -65,6 +65,8 @@ void CsvReader::RereadFirstLine() {
 
 void CsvReader::TakeRow(size_t length) {
   row_.text = unread().substr(0, length);
+  const bool ends_in_quotes = !row_.problem.ok() && ended_ && length + 1 == unread().size();
+  row_.unterminated = length == unread().size() || ends_in_quotes;
   begin_ = std::min(buffer_.size(), begin_ + length + 1);
   if (!row_.problem.ok()) return;
   size_t cell_begin = 0;

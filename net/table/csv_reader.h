@@ -34,6 +34,7 @@ struct CsvRow {
   std::vector<std::string_view> cells;  // without quotes, or the spaces around them
   std::string_view text;                // as it is in the input, without the last newline
   uint64_t line = 0, last_line = 0;     // from 1
+  bool unterminated = false;            // the input ends within this row
   bool overlong = false;                // then `text` is empty
   Status problem;                       // then there are no cells
 

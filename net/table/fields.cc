@@ -28,7 +28,8 @@ Fields Fields::WithUsualItemParts(std::span<const std::string> names) const {
   if (const auto name = unnamed("aliases"); usual_aliases && !name.empty()) {
     all.aliases.emplace(all.aliases.begin(), name);
   }
-  if (const auto name = unnamed("tags"); usual_tags && !name.empty()) {
+  const std::string_view tags_name = FindName(names, "tags").empty() ? "_tags" : "tags";
+  if (const auto name = unnamed(tags_name); usual_tags && !name.empty()) {
     all.tags.insert(all.tags.begin(), StrCat("=", name));
   }
   return all;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "net/table/cell_list.h"
+#include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -63,6 +64,10 @@ class RecordConverter {
   Status ReadText(const RecordField& field, std::string* text) const {
     if (!record_.is_json) {
       *text = field.content;
+      return Status::Ok();
+    }
+    if (field.content.starts_with('"') && field.content.find('\\') == std::string_view::npos) {
+      *text = field.content.substr(1, field.content.size() - 2);
       return Status::Ok();
     }
     auto texts = TextsOfJson(field.content);
@@ -157,7 +162,12 @@ class RecordConverter {
       record_.is_json ? json.Raw(field.content) : json.String(field.content);
     }
     if (is_object) json.EndObject();
-    Result<std::string> value = ParseValue(json.Take());
+    item_.value = json.Take();
+    // It is valid, so only its size and its white space are in question.
+    const auto is_space = [](char c) { return static_cast<uint8_t>(c) <= ' '; };
+    const bool is_compact = !record_.is_json || std::ranges::none_of(item_.value, is_space);
+    if (is_compact && item_.value.size() <= kValueBytesMax) return Status::Ok();
+    Result<std::string> value = ParseValue(item_.value);
     if (value.ok()) item_.value = std::move(*value);
     return value.status();
   }

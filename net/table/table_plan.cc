@@ -180,7 +180,10 @@ class Planner {
     std::erase(counts, plan_.word);
     std::erase(counts, plan_.id);
     const bool needs_weight = !plan_.weight && fields_.weight.empty() && !counts.empty();
-    if (needs_weight && counts.size() == 1) plan_.weight = counts[0];
+    if (needs_weight && counts.size() == 1 &&
+        !(fields_.items && NamesOtherNumbers(columns_[counts[0]].name))) {
+      plan_.weight = counts[0];
+    }
     const TableShape& shape = plan_.shape;
     // A number before the word, with no header above it, is as likely an id or a rank.
     const bool is_pair = columns_.size() == 2 && needs_weight &&

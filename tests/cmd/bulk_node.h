@@ -38,6 +38,8 @@ class BulkNode {
  private:
   test::CannedAnswer Handle(const test::CannedRequest& request) {
     if (request.target == "/live") return test::Answer(200, "\"OK\"");
+    if (Mentions(request.target, "blocked=true"))
+      return test::Answer(200, "{\"end\":true,\"count\":0}\n");
     if (request.target.starts_with("/api/v1/export")) return Export();
     if (!request.target.starts_with("/api/v1/bulk")) return test::Answer(200, R"({"nodes":[]})");
     const int number = bulk_requests++;

@@ -47,16 +47,24 @@ TEST_CASE("key --expires limits the key's lifetime, and --json says when it ends
   CHECK_FALSE(keys.Verify((*json)["key"].string(), expires).ok());
 }
 
+TEST_CASE("key alone takes several collections, up to 16") {
+  const std::string secret = "first";
+  CHECK(RunKeyWith(secret, {"-C", "a,b"}).output ==
+        net::SearchKeys({&secret, 1}).Sign(std::nullopt, {{"a", "b"}, {}}) + "\n");
+  for (const char* names : {"a,", ",a", "a,B", "a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q"}) {
+    CHECK(RunKeyWith(secret, {"-C", names}).status == 2);
+  }
+  CHECK(Mentions(RunTool({"-C", "a,b", "check", "."}).error, "invalid collection name"));
+}
+
 TEST_CASE("key restricts the key to the collection and the tags") {
   const std::string secret = "first";
   const ToolResult result =
       RunKeyWith(secret, {"-C", "shop", "--tag", "a=\"1\"", "--tag", "b=2", "--json"});
   const auto json = net::ParseJson(result.output);
   REQUIRE(json.ok());
-  const auto scope = net::SearchKeys({&secret, 1}).Verify((*json)["key"].string(), 0);
-  REQUIRE(scope.ok());
-  CHECK(scope->collection == "shop");
-  CHECK(scope->tags == std::vector<std::string>{"a=\"1\"", "b=2"});
+  CHECK((*json)["key"].string() ==
+        net::SearchKeys({&secret, 1}).Sign(std::nullopt, {{"shop"}, {"a=\"1\"", "b=2"}}));
 }
 
 TEST_CASE("key prints no key if the file or the lifetime is unusable") {

@@ -22,6 +22,9 @@ namespace trifecta::cmd {
 
 class LiveNode {
  public:
+  LiveNode() = default;
+  explicit LiveNode(std::vector<std::string> flags) : daemon_({"", std::move(flags)}) {}
+
   uint16_t port() const { return daemon_.port(); }
 
   ToolResult Run(std::vector<std::string> arguments, ToolOptions options = {}) {

@@ -189,7 +189,8 @@ TEST_CASE("what cannot go with --replace is refused before anything is sent") {
             .error.starts_with("trifecta: --replace needs the whole list: with --start-line, the "
                                "words before that line would "
                                "be deleted\n"));
-  CHECK(node.Run({"load", "--yes"}).error.starts_with("trifecta: --yes requires --replace\n"));
+  CHECK(node.Run({"load", "--yes"})
+            .error.starts_with("trifecta: --yes requires --replace or --sync\n"));
   CHECK(node.server().requests().empty());
 }
 

@@ -225,6 +225,36 @@ TEST_CASE("the ordinary rows of exports are items, with or without --items") {
   CHECK(variants.Says(":5: 'Title' is empty"));
 }
 
+TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newer headers") {
+  CatalogLoader loader;
+  CHECK(
+      loader
+          .Items(
+              R"({"name":"towns","features":[{"id":1,"properties":{"NAME":"Rome"},"geometry":null}]})")
+          .dump == DumpedItem("1", "Rome"));
+  CHECK(loader.Items(R"({"hits":[{"name":"Lamp","_tags":["x"],"objectID":"1"}]})").dump ==
+        DumpedItem("1", "Lamp", R"("tags":["x"])"));
+  CHECK(loader.Items("Title,URL handle,SKU\nRing,ring,R-1\n,ring,R-2\n").dump ==
+        DumpedItem("ring", "Ring"));
+  CHECK(
+      loader.Load("", "zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n", {"--items"})
+          .Says("--field city -\n"));
+}
+
+TEST_CASE("--items takes an item from a JSON record of up to 16 MiB") {
+  const auto record = [](size_t bytes) {
+    return StrCat(R"({"id":2,"name":"Chile","border":")", std::string(bytes, 'x'), "\"}\n");
+  };
+  const std::string first = R"({"id":1,"name":"Peru"})", large = record(2 << 20);
+  CatalogLoader loader;
+  for (const std::string& text :
+       {StrCat(first, '\n', large), StrCat('[', first, ',', large, ']')}) {
+    CHECK(loader.Items(text).dump == DumpedItem("1", "Peru") + DumpedItem("2", "Chile"));
+  }
+  CHECK(loader.Load("", StrCat(first, '\n', record(16 << 20)), {"--items"})
+            .Says(":2: longer than 16777216 bytes"));
+}
+
 TEST_CASE("a tag may have 64 characters of any script") {
   CatalogLoader loader;
   const std::string tags[] = {"category=Мелкая бытовая техника для кухни", std::string(256, 't')};

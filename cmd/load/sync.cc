@@ -1,0 +1,205 @@
+#include "cmd/load/sync.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "cmd/load/begun_input.h"
+#include "cmd/load/bulk_queue.h"
+#include "cmd/load/load_failure.h"
+#include "net/entry_json.h"
+#include "net/half_life.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+// An origin is the index of an input times this, plus the line.
+constexpr uint64_t kOriginsPerInput = uint64_t{1} << 40;
+constexpr uint64_t kRowsPerInterruptCheck = 4096;
+
+// Below a quorum, the export could be stale, and writes could undo concurrent increments.
+net::ClientOptions SyncClientOptions(net::ClientOptions options) {
+  if (options.consistency != "all") options.consistency = "quorum";
+  options.scope.unparsed_exports = true;
+  return options;
+}
+
+}  // namespace
+
+Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionInfo& collection,
+           Reject reject)
+    : context_(*context),
+      options_(options),
+      of_items_(collection.has_items()),
+      reject_(std::move(reject)),
+      client_(SyncClientOptions(context->client().options())),
+      plan_(options.sync, net::ParseHalfLife(collection.half_life).value_or(0),
+            TemporaryDirectory(context->process())),
+      originals_(TemporaryDirectory(context->process())),
+      phase_start_(std::chrono::steady_clock::now()),
+      export_(std::async(std::launch::async, [this] { return Export(); })) {}
+
+// Even with a tag, all items are read: the input must not take the ids of the others.
+Status Sync::Export() {
+  for (const bool blocks : {false, true}) {
+    Status kept;
+    const auto keep = [&](const net::ExportedEntry& entry) {
+      ++done_;
+      return kept = abandoned_ ? Status(StatusCode::kCancelled, "")
+                               : plan_.AddStored(entry.word, entry.line, blocks);
+    };
+    const Status read = client_.ExportAll("", true, keep, blocks);
+    TRIFECTA_RETURN_IF_ERROR(kept);
+    if (!read.ok()) {
+      const net::Problem& problem = client_.problem();
+      if (problem.code == "collection_not_found" && done_ == 0) break;
+      if (blocks && problem.NeedsUpgrade()) break;  // such a cluster has none
+      problem_ = problem;
+      return read;
+    }
+    // The plan is void if the collection is replaced, and nodes then refuse this generation.
+    net::Scope scope = client_.scope();
+    scope.generation = client_.exported_generation();
+    client_.Use(std::move(scope));
+  }
+  return Status::Ok();
+}
+
+Status Sync::Add(size_t input, const Line& line, const LoadEntry& entry) {
+  const SyncRow row{entry.key, input * kOriginsPerInput + line.number, originals_.bytes(),
+                    entry.weight, entry.encoded};
+  if (!options_.rejects.empty()) TRIFECTA_RETURN_IF_ERROR(originals_.Append(line.text));
+  return plan_.AddInput(row);
+}
+
+std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
+  rejected_ = rejected;
+  if (const uint64_t expected = options_.sync.expect.value_or(rows); rows != expected) {
+    return Error{kExitUsage, "unexpected_rows",
+                 StrCat("the input has ", Thousands(rows), rows == 1 ? " row" : " rows",
+                        ", but --expect is ", Thousands(expected)),
+                 "Nothing was changed. Check that the input is complete."};
+  }
+  phase_ = "reading the collection";
+  Status status = export_.get();
+  BeginPhase("comparing", std::max<uint64_t>(rows, done_));
+  const auto step = [this] {
+    const bool ends = done_++ % kRowsPerInterruptCheck == 0 && context_.interrupted();
+    return ends ? Status(StatusCode::kCancelled, "") : Status::Ok();
+  };
+  if (status.ok()) {
+    status = plan_.Compare(step, [this](const SyncRow& row) { return RejectForeign(row); });
+  }
+  if (!status.ok()) return ExplainIncomplete(context_, problem_, status, "Nothing was changed.");
+  // This also holds if rejected lines prevent the deletions: a wrong file must not be added.
+  if (!options_.dry_run && !Objection().empty()) {
+    const bool may_lack_ids = of_items_ && adds() && !options_.fields.items;
+    return Error{kExitUsage, "too_many_deletions", Objection(),
+                 StrCat("Nothing was changed. ",
+                        may_lack_ids ? "If the collection was loaded with --items, add it. " : "",
+                        "If the input is right, add --yes.")};
+  }
+  if (options_.stop && rejected_ > 0) {
+    return Error{kExitPartial, "stopped", "stopped at a rejected line", "Nothing was changed."};
+  }
+  return std::nullopt;
+}
+
+std::string Sync::Objection() const {
+  const uint64_t deletions = plan_.deletions.count();
+  if (options_.yes || 2 * deletions <= plan_.in_scope()) return "";
+  return StrCat("more than half of the ", of_items_ ? "items" : "words",
+                options_.sync.tag.empty() ? "" : " with the tag " + Quoted(options_.sync.tag),
+                " would be deleted: the input lacks ", Thousands(deletions), " of ",
+                Thousands(plan_.in_scope()));
+}
+
+Status Sync::RejectForeign(const SyncRow& row) {
+  const Result<std::string_view> original = originals_.ReadAt(row.original);
+  if (!original.ok()) return original.status();
+  TakeRejected({row.origin, std::string(*original), "conflict",
+                StrCat("the id '", row.key, "' is stored without the tag '", options_.sync.tag,
+                       "'; use another id, or add the tag to that item")});
+  return Status::Ok();
+}
+
+void Sync::TakeRejected(RejectedLine line) {
+  ++rejected_;
+  const size_t input = line.line / kOriginsPerInput;
+  line.line %= kOriginsPerInput;
+  reject_(input, line);
+}
+
+std::optional<Error> Sync::Apply(const SendOptions& send) {
+  result_ = {.unchanged = plan_.unchanged, .blocked = plan_.blocked, .repeated = plan_.repeated};
+  BeginPhase("writing", plan_.additions.count() + plan_.changes.count());
+  Status status = Send(&plan_.additions, send, net::BulkOp::kAdd, &result_.added);
+  if (status.ok()) status = Send(&plan_.changes, send, net::BulkOp::kAdd, &result_.changed);
+  if (!status.ok())
+    return ExplainIncomplete(context_, problem_, status,
+                             "Nothing was deleted. Run the same command again.");
+  if (rejected_ > 0) {
+    return Error{
+        kExitPartial, "rejected",
+        StrCat("nothing ", options_.dry_run ? "would be" : "was", " deleted, because ",
+               Thousands(rejected_), rejected_ == 1 ? " line was" : " lines were", " rejected"),
+        "Fix the input and run the same command again."};
+  }
+  BeginPhase("deleting", plan_.deletions.count());
+  status = Send(&plan_.deletions, send, net::BulkOp::kDelete, &result_.deleted);
+  if (status.ok()) return std::nullopt;
+  return ExplainIncomplete(context_, problem_, status,
+                           "Run the same command again to delete the rest.");
+}
+
+Status Sync::Send(Spool* rows, SendOptions send, net::BulkOp op, uint64_t* count) {
+  if (options_.dry_run) *count = rows->count();
+  if (options_.dry_run || rows->count() == 0 || (send.stop && rejected_ > 0)) return Status::Ok();
+  const bool deletes = op == net::BulkOp::kDelete;
+  const auto done = [&](Batch& batch, const net::BulkSummary& summary) {
+    for (RejectedLine& line : batch.rejected) TakeRejected(std::move(line));
+    *count +=
+        deletes ? DeletedBy(batch, summary) : summary.changed + summary.unchanged - summary.blocked;
+    result_.blocked += summary.blocked;
+    done_ += batch.words;
+  };
+  send.op = op;
+  send.all_rejects = true;
+  BulkQueue queue(client_.options(), send, options_.batch_lines, true, done);
+  Result<std::string_view> read = rows->Next();
+  for (; read.ok() && !read->empty(); read = rows->Next()) {
+    const SyncRow row = SyncRow::Decode(*read);
+    read = deletes ? std::string_view() : originals_.ReadAt(row.original);
+    if (!read.ok() || !queue.Add(LineOf(row), row.origin, *read)) break;
+  }
+  problem_ = queue.Finish();
+  return problem_ ? Status(StatusCode::kUnavailable, problem_->detail) : read.status();
+}
+
+std::string Sync::LineOf(const SyncRow& row) const {
+  if (row.json.empty()) {
+    const std::string key(row.key);
+    return of_items_ ? net::ItemJson({{key, {}}}) : net::WordJson({key, {}, {}});
+  }
+  if (row.weight == kNoWeight) return std::string(row.json);
+  return StrCat(R"({"weight":)", row.weight, ',', row.json.substr(1));
+}
+
+void Sync::BeginPhase(const char* name, uint64_t entries) {
+  done_ = 0;
+  total_ = entries;
+  phase_start_ = std::chrono::steady_clock::now();
+  phase_ = name;
+}
+
+void Sync::Describe(ProgressState* state) const {
+  if (phase_ == nullptr) return;
+  state->name = phase_;
+  state->words = done_;
+  state->words_in_all = total_;
+  state->size = 0;
+  state->seconds =
+      std::chrono::duration<double>(std::chrono::steady_clock::now() - phase_start_.load()).count();
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,191 @@
+#include "cmd/load/sync_plan.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "net/entry_json.h"
+#include "net/json.h"
+
+namespace trifecta::cmd {
+namespace {
+
+constexpr unsigned kSyncSortMiB = 16;
+
+// A letter for the number of digits comes first, so that byte order is numeric order.
+void AppendSortable(std::string* line, uint64_t number) {
+  std::array<char, 21> text{};
+  const auto size = std::to_chars(&text[1], text.data() + text.size(), number).ptr - text.data();
+  text[0] = static_cast<char>('a' + size);
+  line->append(text.data(), static_cast<size_t>(size));
+}
+
+uint64_t TakeSortable(std::string_view* line) {
+  const std::string_view text = line->substr(0, static_cast<size_t>(line->front() - 'a'));
+  uint64_t number = 0;
+  std::from_chars(text.data() + 1, text.data() + text.size(), number);
+  line->remove_prefix(text.size());
+  return number;
+}
+
+// Encodes a row whose weight is in its JSON. Only strings precede it, and their quotes are escaped.
+void EncodeWeighted(SyncRow row, std::string* line) {
+  constexpr std::string_view kLabel = R"(,"weight":)";
+  const size_t at = row.json.find(kLabel);
+  if (at == std::string_view::npos) return row.Encode(line);
+  const char* const end = row.json.data() + row.json.size();
+  const char* const rest =
+      std::from_chars(row.json.data() + at + kLabel.size(), end, row.weight).ptr;
+  row.json = row.json.substr(0, at);
+  row.Encode(line);
+  line->append(rest, static_cast<size_t>(end - rest));
+}
+
+// Without this, a sync that is repeated at once would rewrite every large weight.
+double IgnoredFading(uint32_t half_life) {
+  constexpr double kSeconds = 60, kShareMax = 0.01;
+  return half_life == 0 ? 0 : std::min(kShareMax, 1 - std::exp2(-kSeconds / half_life));
+}
+
+}  // namespace
+
+// A tab sorts before every byte of a key.
+void SyncRow::Encode(std::string* line) const {
+  line->assign(key).push_back('\t');
+  AppendSortable(line, origin);
+  AppendSortable(line, original);
+  AppendSortable(line, weight == kNoWeight ? 0 : weight + 1);
+  line->append(json);
+}
+
+SyncRow SyncRow::Decode(std::string_view line) {
+  if (line.empty()) return {};
+  SyncRow row{line.substr(0, line.find('\t'))};
+  line.remove_prefix(row.key.size() + 1);
+  row.origin = TakeSortable(&line);
+  row.original = TakeSortable(&line);
+  if (const uint64_t given = TakeSortable(&line); given > 0) row.weight = given - 1;
+  row.json = line;
+  return row;
+}
+
+SyncPlan::SyncPlan(SyncOptions options, uint32_t half_life, const std::string& directory)
+    : additions(directory),
+      changes(directory),
+      deletions(directory),
+      options_(std::move(options)),
+      directory_(directory),
+      tag_json_(net::JsonWriter().String(options_.tag).Take()),
+      fading_(IgnoredFading(half_life)),
+      stored_{Spool(directory)},
+      blocks_{Spool(directory)} {}
+
+Status SyncPlan::AddInput(SyncRow row) {
+  if (!input_) {
+    auto sorter = SortedWords::Begin(directory_, kSyncSortMiB);
+    if (!sorter.ok()) return sorter.status();
+    input_ = std::move(*sorter);
+  }
+  row.weight == kNoWeight ? row.Encode(&line_) : EncodeWeighted(row, &line_);
+  return input_->Add(line_);
+}
+
+Status SyncPlan::AddStored(std::string_view key, std::string_view json, bool is_block) {
+  Export& list = is_block ? blocks_ : stored_;
+  // In another order, entries would be missed in the input, and deleted.
+  if (key <= list.last_key || key.find('\t') != std::string_view::npos) {
+    return {StatusCode::kInternal, "the cluster returned entries out of order"};
+  }
+  list.last_key = key;
+  EncodeWeighted({.key = key, .weight = 0, .json = json}, &stored_line_);
+  return list.rows.Append(stored_line_);
+}
+
+Status SyncPlan::Compare(const std::function<Status()>& step,
+                         const std::function<Status(const SyncRow&)>& reject) {
+  if (input_) TRIFECTA_RETURN_IF_ERROR(AdvanceInput());
+  TRIFECTA_RETURN_IF_ERROR(stored_.Advance());
+  TRIFECTA_RETURN_IF_ERROR(blocks_.Advance());
+  const SyncRow& stored = stored_.row;
+  while (true) {
+    const Result<SyncRow> row = NextDistinctInput();
+    if (!row.ok()) return row.status();
+    while (!stored.key.empty() && (row->key.empty() || stored.key < row->key)) {
+      TRIFECTA_RETURN_IF_ERROR(step());
+      if (IsInScope(stored)) TRIFECTA_RETURN_IF_ERROR(Put({stored.key}, &deletions));
+      TRIFECTA_RETURN_IF_ERROR(stored_.Advance());
+    }
+    if (row->key.empty()) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(step());
+    if (stored.key != row->key) {
+      TRIFECTA_RETURN_IF_ERROR(PlanNew(*row));
+      continue;
+    }
+    // Every row has the tag, so an equal entry needs no parsing.
+    const bool is_ours = stored.json == row->json || IsInScope(stored);
+    TRIFECTA_RETURN_IF_ERROR(is_ours ? PlanExisting(*row) : reject(*row));
+    TRIFECTA_RETURN_IF_ERROR(stored_.Advance());
+  }
+}
+
+Status SyncPlan::Export::Advance() {
+  const Result<std::string_view> line = rows.Next();
+  if (line.ok()) row = SyncRow::Decode(*line);
+  return line.status();
+}
+
+Status SyncPlan::AdvanceInput() {
+  const Result<std::string_view> line = input_->Next();
+  if (line.ok()) input_line_ = *line;
+  return line.status();
+}
+
+// As in a load, the last row of a key counts, and one without a weight keeps the one before.
+Result<SyncRow> SyncPlan::NextDistinctInput() {
+  SyncRow row;
+  while (!input_line_.empty()) {
+    const uint64_t earlier = row.weight;
+    row = SyncRow::Decode(distinct_line_.assign(input_line_));
+    if (row.weight == kNoWeight) row.weight = earlier;
+    TRIFECTA_RETURN_IF_ERROR(AdvanceInput());
+    if (input_line_.substr(0, input_line_.find('\t')) != row.key) break;
+    ++repeated;
+  }
+  return row;
+}
+
+Status SyncPlan::PlanNew(const SyncRow& row) {
+  while (!blocks_.row.key.empty() && blocks_.row.key < row.key) {
+    TRIFECTA_RETURN_IF_ERROR(blocks_.Advance());
+  }
+  if (blocks_.row.key != row.key) return Put(row, &additions);
+  ++blocked;
+  return Status::Ok();
+}
+
+// An exported weight is never written back: only a write without one keeps concurrent increments.
+Status SyncPlan::PlanExisting(SyncRow row) {
+  const SyncRow& stored = stored_.row;
+  const auto faded = static_cast<uint64_t>(std::round(static_cast<double>(row.weight) * fading_));
+  const bool has_weight = stored.weight <= row.weight && row.weight - stored.weight <= faded;
+  if (has_weight || options_.keep_weights) row.weight = kNoWeight;
+  if (row.weight != kNoWeight || row.json != stored.json) return Put(row, &changes);
+  ++unchanged;
+  return Status::Ok();
+}
+
+Status SyncPlan::Put(const SyncRow& row, Spool* spool) {
+  row.Encode(&line_);
+  return spool->Append(line_);
+}
+
+bool SyncPlan::IsInScope(const SyncRow& stored) const {
+  if (options_.tag.empty()) return true;
+  if (stored.json.find(tag_json_) == std::string_view::npos) return false;
+  const Result<net::ItemObject> object = net::ParseItemObject(stored.json);
+  return object.ok() && std::ranges::count(object->item.tags, options_.tag) > 0;
+}
+
+}  // namespace trifecta::cmd
