@@ -3,7 +3,6 @@ import json
 import os
 import re
 import shutil
-import subprocess
 import unittest
 
 from world import SOURCE, World, literals, section
@@ -86,17 +85,8 @@ class Stores(World):
 
     @unittest.skipIf(os.getuid() != 0, "PostgreSQL needs a user of its own")
     def test_postgresql(self):
-        folder = self.path("postgres")
-        os.mkdir(folder)
-        shutil.chown(folder, "postgres")
-        programs = subprocess.run(["pg_config", "--bindir"], capture_output=True, text=True,
-                                  check=True).stdout.strip()
-        as_postgres = ["runuser", "-u", "postgres", "--", programs + "/"]
-        subprocess.run(as_postgres[:-1] + [programs + "/initdb", "-E", "UTF8", "--no-sync", folder],
-                       check=True, capture_output=True, cwd="/", env=self.environment)
-        self.start(as_postgres[:-1] + [programs + "/postgres", "-D", folder, "-k", folder], 5432)
-        self.environment |= {"PGHOST": folder, "PGUSER": "postgres"}
-        self.run_ok(f'until pg_isready -q; do sleep 0.1; done; psql -qc "{self.table()}"')
+        self.start_postgresql()
+        self.run_ok(f'psql -qc "{self.table()}"')
         self.run_ok(lines_with("psql")[0])
         self.check_weights()
         self.check_outputs(

@@ -62,9 +62,12 @@ class World(unittest.TestCase):
             "LANG": "C.UTF-8",
             "TRIFECTA_CONFIG": "/dev/null",
         }
-        self.write("trifectad.toml", self.settings)
-        self.start(["trifectad", "--config", "trifectad.toml", "--data-dir", "data"], 8000)
+        self.configure()
+        self.node = self.start(["trifectad", "--config", "trifectad.toml", "--data-dir", "data"], 8000)
         self.run_ok("trifecta ping --wait 30s")
+
+    def configure(self):
+        self.write("trifectad.toml", self.settings)
 
     def path(self, name):
         return f"{self.folder}/{name}"
@@ -97,6 +100,21 @@ class World(unittest.TestCase):
                 with open(log.name, errors="replace") as said:
                     raise RuntimeError(f"{command[0]}: {error}\n{said.read()}") from None
         return process
+
+    def start_postgresql(self):
+        """psql then connects as its administrator. Connections over TCP need a password."""
+        folder = self.path("postgres")
+        os.mkdir(folder)
+        shutil.chown(folder, "postgres")
+        programs = subprocess.run(["pg_config", "--bindir"], capture_output=True, text=True,
+                                  check=True).stdout.strip()
+        as_postgres = ["runuser", "-u", "postgres", "--", programs + "/"]
+        subprocess.run(as_postgres[:-1] + [programs + "/initdb", "-E", "UTF8", "--no-sync",
+                                           "--auth-host", "scram-sha-256", folder],
+                       check=True, capture_output=True, cwd="/", env=self.environment)
+        self.start(as_postgres[:-1] + [programs + "/postgres", "-D", folder, "-k", folder], 5432)
+        self.environment |= {"PGHOST": folder, "PGUSER": "postgres"}
+        self.run_ok("until pg_isready -q; do sleep 0.1; done")
 
     def run_line(self, line):
         """Runs a line as a shell does: status, output, and what came on standard error."""
