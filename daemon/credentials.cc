@@ -3,6 +3,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/config/scoped_tokens.h"
 #include "daemon/config/tls_files.h"
 #include "daemon/config/token_file.h"
 #include "storage/base/text.h"
@@ -73,6 +74,15 @@ std::optional<TokenLists> ReadTokenLists(const Config& config, Logger* log) {
     if (!file->warning.empty()) log->Warning(StrCat(key, ": ", file->warning));
     *list = std::move(file->tokens);
   }
+  Result<ScopedTokens> scoped = ReadScopedTokens(config.scoped_token_file);
+  if (!scoped.ok()) {
+    log->Error(StrCat("scoped_token_file: ", scoped.status().message()));
+    return std::nullopt;
+  }
+  if (const auto warning = WarningAboutSecret(config.scoped_token_file); !warning.empty()) {
+    log->Warning(StrCat("scoped_token_file: ", warning));
+  }
+  lists.scoped = std::move(*scoped);
   return lists;
 }
 

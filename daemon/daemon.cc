@@ -5,12 +5,14 @@
 #include <future>
 #include <utility>
 
+#include "daemon/algolia/response.h"
 #include "daemon/cluster/former_folder.h"
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/write_slots.h"
 #include "daemon/data_folder.h"
 #include "daemon/reload.h"
 #include "daemon/self_check.h"
+#include "net/client_address.h"
 #include "net/socket.h"
 #include "storage/base/text.h"
 
@@ -52,6 +54,7 @@ net::HttpServerOptions ServerOptions(const Config& config, const DaemonParts& pa
   options.idle_timeout = config.idle_timeout;
   options.logger = parts.log;
   options.admit_unrouted = AdmitUnrouted(context);
+  options.rewrite_error = algolia::RewriteError;
   options.on_request = [metrics, slow_log](const net::AccessRecord& record) {
     metrics->Observe(record);
     slow_log->Observe(record);
@@ -70,6 +73,8 @@ Daemon::Daemon(Config config, DaemonParts parts)
       metrics_(TRIFECTA_VERSION),
       slow_log_(log_) {
   slow_log_.SetThreshold(config_.slow_request);
+  visitors_.Configure(config_.search_key_rate, *net::ParseIpNetworks(config_.trusted_proxies));
+  context_.visitors = &visitors_;
   context_.readiness = &readiness_;
   context_.metrics = &metrics_;
   context_.slow_log = &slow_log_;
@@ -411,6 +416,7 @@ void Daemon::TakeConfig(const Effective& fresh) {
   parts_.log->SetLevel(config_.log_level);
   parts_.log->SetFormat(config_.log_format);
   slow_log_.SetThreshold(config_.slow_request);
+  visitors_.Configure(config_.search_key_rate, *net::ParseIpNetworks(config_.trusted_proxies));
   for (const std::string& line : report.changed) log_->Info(line);
   for (const std::string& line : report.needs_restart) log_->Warning(line);
   log_->Info(StrCat("reloaded: ", report.changed.size(), " changed, ", report.needs_restart.size(),

@@ -28,6 +28,7 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/slow_log.h"
+#include "daemon/api/visitor_limits.h"
 #include "daemon/cluster/cluster.h"
 #include "daemon/config/config.h"
 #include "daemon/config/exit_status.h"
@@ -141,6 +142,7 @@ class Daemon {
   Metrics metrics_;
   SlowLog slow_log_;
   InFlight in_flight_;
+  VisitorLimits visitors_{SystemClock()};
   ApiContext context_;
   std::unique_ptr<net::HttpServer> server_;
   Endpoint bound_;  // config_.listen with the real port

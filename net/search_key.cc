@@ -1,6 +1,9 @@
 #include "net/search_key.h"
 
 #include <algorithm>
+#include <functional>
+#include <limits>
+#include <utility>
 #include <variant>
 
 #include "net/json.h"
@@ -22,43 +25,54 @@ std::optional<JsonValue> DecodeKeyPart(std::string_view part) {
   return std::move(*json);
 }
 
-Status CheckKeyTimes(const JsonValue& claims, uint64_t now) {
-  // Signers set nbf to their own time, which may be ahead of ours (RFC 7519, section 4.1.5).
-  constexpr uint64_t kNotBeforeLeewaySeconds = 60;
-  for (const std::string_view name : {"exp", "nbf"}) {
-    if (!claims.object().contains(name)) continue;
-    if (!HoldsOneOf<int64_t, uint64_t, double>(claims[name])) {
-      return InvalidArgument(StrCat("its claim ", name, " must be a number of seconds since 1970"));
-    }
-    const uint64_t leeway = name == "nbf" ? kNotBeforeLeewaySeconds : 0;
-    const bool has_passed = claims[name].real() <= static_cast<double>(now + leeway);
-    if (name == "exp" && has_passed) return InvalidArgument("it has expired; sign a new one");
-    if (name == "nbf" && !has_passed) return InvalidArgument("it is not valid yet (claim nbf)");
+Status ReadTimeClaim(const JsonValue& claims, std::string_view name, double* seconds) {
+  if (!claims.object().contains(name)) return Status::Ok();
+  if (!HoldsOneOf<int64_t, uint64_t, double>(claims[name])) {
+    return InvalidArgument(StrCat("its claim ", name, " must be a number of seconds since 1970"));
   }
+  *seconds = claims[name].real();
   return Status::Ok();
 }
 
+bool IsListOfStrings(const JsonValue& value) {
+  return HoldsOneOf<JsonValue::Array>(value) &&
+         std::ranges::all_of(value.array(), HoldsOneOf<std::string>);
+}
+
 // A claim of the wrong type is an error, null too: ignoring it would widen the key.
-Result<SearchScope> ScopeOfClaims(const JsonValue& claims) {
-  SearchScope scope;
-  if (claims.object().contains("collection")) {
-    if (!HoldsOneOf<std::string>(claims["collection"])) {
-      return InvalidArgument("its claim collection must be a string");
-    }
-    scope.collection = claims["collection"].string();
+Result<Grant> GrantOfClaims(const JsonValue& claims) {
+  Grant grant{.is_search_key = true};
+  const auto allow = [&grant](const JsonValue& name) {
+    if (!name.string().empty())
+      grant.rules.push_back({Permission::kSearch, std::string(name.string())});
+  };
+  const JsonValue& names = claims["collection"];
+  if (!claims.object().contains("collection")) {
+    grant.rules.push_back({Permission::kSearch, ""});
+  } else if (HoldsOneOf<std::string>(names)) {
+    allow(names);
+  } else if (IsListOfStrings(names) && !names.array().empty() &&
+             names.array().size() <= kSearchKeyCollectionsMax) {
+    std::ranges::for_each(names.array(), allow);
+  } else {
+    return InvalidArgument(StrCat("its claim collection must be a string, or a list of 1 to ",
+                                  kSearchKeyCollectionsMax, " strings"));
   }
-  if (claims.object().contains("tags")) {
-    const JsonValue& tags = claims["tags"];
-    if (!HoldsOneOf<JsonValue::Array>(tags) ||
-        !std::ranges::all_of(tags.array(), HoldsOneOf<std::string>)) {
-      return InvalidArgument("its claim tags must be a list of strings");
-    }
-    for (const JsonValue& tag : tags.array()) scope.tags.emplace_back(tag.string());
+  if (claims.object().contains("tags") && !IsListOfStrings(claims["tags"])) {
+    return InvalidArgument("its claim tags must be a list of strings");
   }
-  return scope;
+  for (const JsonValue& tag : claims["tags"].array()) grant.tags.emplace_back(tag.string());
+  return grant;
 }
 
 }  // namespace
+
+struct SearchKeys::Verified {
+  std::string key;
+  Grant grant;
+  double not_before = 0;
+  double expires = std::numeric_limits<double>::infinity();
+};
 
 SearchKeys::SearchKeys(std::span<const std::string> secrets) {
   for (const std::string& secret : secrets) secrets_.emplace_back(secret);
@@ -67,20 +81,49 @@ SearchKeys::SearchKeys(std::span<const std::string> secrets) {
 std::string SearchKeys::Sign(std::optional<uint64_t> expires, const SearchScope& scope) const {
   JsonWriter json;
   json.BeginObject();
-  if (scope.collection) json.Key("collection").String(*scope.collection);
-  if (expires) json.Key("exp").Number(*expires);
-  if (!scope.tags.empty()) {
-    json.Key("tags").BeginArray();
-    for (const std::string& tag : scope.tags) json.String(tag);
+  const auto list = [&json](std::string_view claim, const std::vector<std::string>& texts) {
+    if (texts.empty()) return;
+    json.Key(claim).BeginArray();
+    for (const std::string& text : texts) json.String(text);
     json.EndArray();
+  };
+  if (scope.collections.size() == 1) {  // the only form that release 0.2.0 accepts
+    json.Key("collection").String(scope.collections.front());
+  } else {
+    list("collection", scope.collections);
   }
+  if (expires) json.Key("exp").Number(*expires);
+  list("tags", scope.tags);
   const std::string claims = json.EndObject().Take();
   const std::string message =
       StrCat(EncodeBase64Url(R"({"alg":"HS256","typ":"JWT"})"), ".", EncodeBase64Url(claims));
   return StrCat(message, ".", EncodeBase64Url(secrets_.front().Sign(message)));
 }
 
-Result<SearchScope> SearchKeys::Verify(std::string_view key, uint64_t now) const {
+Result<GrantPtr> SearchKeys::Verify(std::string_view key, uint64_t now) const {
+  const size_t slot = std::hash<std::string_view>()(key) % kCachedKeys;
+  std::shared_ptr<const Verified> verified;
+  {
+    const MutexLock lock(&mutex_);
+    verified = cache_[slot];
+  }
+  if (verified == nullptr || !EqualInConstantTime(verified->key, key)) {
+    const auto decoded = Decode(key);
+    if (!decoded.ok()) return decoded.status();
+    const MutexLock lock(&mutex_);
+    cache_[slot] = verified = *decoded;
+  }
+  if (verified->expires <= static_cast<double>(now))
+    return InvalidArgument("it has expired; sign a new one");
+  // Signers set nbf to their own time, which may be ahead of ours (RFC 7519, section 4.1.5).
+  constexpr uint64_t kNotBeforeLeewaySeconds = 60;
+  if (verified->not_before > static_cast<double>(now + kNotBeforeLeewaySeconds)) {
+    return InvalidArgument("it is not valid yet (claim nbf)");
+  }
+  return GrantPtr(verified, &verified->grant);
+}
+
+Result<std::shared_ptr<const SearchKeys::Verified>> SearchKeys::Decode(std::string_view key) const {
   if (key.size() > kSearchKeyBytesMax) {
     return InvalidArgument(StrCat("it is longer than ", kSearchKeyBytesMax, " bytes"));
   }
@@ -100,8 +143,12 @@ Result<SearchScope> SearchKeys::Verify(std::string_view key, uint64_t now) const
   if ((*header)["alg"].string() != "HS256") return InvalidArgument("its algorithm is not HS256");
   // RFC 7515, section 4.1.11
   if (header->object().contains("crit")) return InvalidArgument("it requires an extension (crit)");
-  TRIFECTA_RETURN_IF_ERROR(CheckKeyTimes(*claims, now));
-  return ScopeOfClaims(*claims);
+  Result<Grant> grant = GrantOfClaims(*claims);
+  if (!grant.ok()) return grant.status();
+  Verified verified{std::string(key), std::move(*grant)};
+  TRIFECTA_RETURN_IF_ERROR(ReadTimeClaim(*claims, "exp", &verified.expires));
+  TRIFECTA_RETURN_IF_ERROR(ReadTimeClaim(*claims, "nbf", &verified.not_before));
+  return std::make_shared<const Verified>(std::move(verified));
 }
 
 std::vector<std::string> TagsOfUnverifiedKey(std::string_view key) {
@@ -111,8 +158,8 @@ std::vector<std::string> TagsOfUnverifiedKey(std::string_view key) {
   // Most keys have none. The name of a claim may be written with escapes.
   if (text.find("tags") == std::string::npos && text.find('\\') == std::string::npos) return {};
   const Result<JsonValue> claims = ParseJson(text);
-  Result<SearchScope> scope = claims.ok() ? ScopeOfClaims(*claims) : claims.status();
-  return scope.ok() ? std::move(scope->tags) : std::vector<std::string>();
+  Result<Grant> grant = claims.ok() ? GrantOfClaims(*claims) : claims.status();
+  return grant.ok() ? std::move(grant->tags) : std::vector<std::string>();
 }
 
 bool HasFormOfSearchKey(std::string_view text) { return std::ranges::count(text, '.') == 2; }

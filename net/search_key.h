@@ -1,16 +1,20 @@
-// Search keys: JSON Web Tokens (RFC 7519) signed with HS256, which allow searches and nothing else.
+// Search keys: JSON Web Tokens (RFC 7519) signed with HS256, which allow only searches and clicks.
 // Applications sign them with a secret that the nodes also have, so nothing is stored per key.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "net/grant.h"
 #include "net/tls/hmac.h"
+#include "storage/base/mutex.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -19,14 +23,15 @@ namespace trifecta::net {
 inline constexpr size_t kSearchKeyBytesMax = 4096;
 // RFC 7518, section 3.2. Anyone who has a key can try to guess its secret offline.
 inline constexpr size_t kSearchSecretBytesAdvised = 32;
+inline constexpr size_t kSearchKeyCollectionsMax = 16;
 
 // What a key is restricted to.
 struct SearchScope {
-  std::optional<std::string> collection;  // none: the default collection
-  std::vector<std::string> tags;          // filters that always apply
+  std::vector<std::string> collections;  // none: the default collection
+  std::vector<std::string> tags;         // filters that always apply
 };
 
-// Immutable and thread-safe.
+// Thread-safe.
 class SearchKeys {
  public:
   // There is at least one secret. All of them verify, and the first signs.
@@ -36,10 +41,18 @@ class SearchKeys {
   std::string Sign(std::optional<uint64_t> expires, const SearchScope& scope = {}) const;
 
   // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
-  Result<SearchScope> Verify(std::string_view key, uint64_t now) const;
+  Result<GrantPtr> Verify(std::string_view key, uint64_t now) const;
 
  private:
+  struct Verified;
+  Result<std::shared_ptr<const Verified>> Decode(std::string_view key) const;
+
   std::vector<HmacSha256> secrets_;
+  // A page sends the same key with every keystroke, so recent keys are cached by their hash.
+  static constexpr size_t kCachedKeys = 1024;
+  mutable Mutex mutex_;
+  mutable std::array<std::shared_ptr<const Verified>, kCachedKeys> cache_
+      TRIFECTA_GUARDED_BY(mutex_);
 };
 
 // The tags of a key, whoever signed it. None for other text.

@@ -1,34 +1,47 @@
 #include "net/secret_file.h"
 
 #include <algorithm>
-#include <cstddef>
 
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
 
-Result<std::vector<std::string>> ReadSecretLines(const std::string& path, std::string_view noun) {
-  constexpr size_t kSecretBytesMax = 4096;  // fits into a request's head (net/limits.h)
-  constexpr size_t kFileBytesMax = size_t{64} * 1024;
+bool HasFormOfSecret(std::string_view text) {
+  return text.size() <= kSecretBytesMax &&
+         std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
+}
+
+std::vector<std::string> AsciiLines(std::string_view bytes) {
   constexpr std::string_view kSpace = " \t\r";
+  std::string narrow;
+  if (bytes.size() % 2 == 0 && (bytes.starts_with("\xff\xfe") || bytes.starts_with("\xfe\xff"))) {
+    for (size_t low = bytes.front() == '\xff' ? 2 : 3; low < bytes.size(); low += 2) {
+      narrow.push_back(bytes[low ^ 1] == '\0' ? bytes[low] : '\x80');
+    }
+    bytes = narrow;
+  }
+  if (bytes.starts_with(kByteOrderMark)) bytes.remove_prefix(kByteOrderMark.size());
+  const char line_end = bytes.find('\n') == std::string_view::npos ? '\r' : '\n';
+  std::vector<std::string> lines;
+  while (!bytes.empty()) {
+    std::string_view line = bytes.substr(0, bytes.find(line_end));
+    bytes.remove_prefix(std::min(line.size() + 1, bytes.size()));
+    line = line.substr(0, line.find_last_not_of(kSpace) + 1);
+    lines.emplace_back(line.substr(std::min(line.size(), line.find_first_not_of(kSpace))));
+  }
+  return lines;
+}
+
+Result<std::vector<std::string>> ReadSecretLines(const std::string& path, std::string_view noun) {
+  constexpr size_t kFileBytesMax = size_t{64} * 1024;
   const Result<std::string> bytes = ReadSmallFile(path, kFileBytesMax);
   if (!bytes.ok()) return bytes.status();
-  std::vector<std::string> secrets;
-  std::string_view rest = *bytes;
-  if (rest.starts_with(kByteOrderMark)) rest.remove_prefix(kByteOrderMark.size());
-  while (!rest.empty()) {
-    std::string_view line = rest.substr(0, rest.find('\n'));
-    rest.remove_prefix(std::min(line.size() + 1, rest.size()));
-    line = line.substr(0, line.find_last_not_of(kSpace) + 1);
-    if (line.empty()) continue;
-    line.remove_prefix(line.find_first_not_of(kSpace));
-    const bool visible = std::ranges::all_of(line, [](char c) { return c > ' ' && c <= '~'; });
-    if (!visible || line.size() > kSecretBytesMax) {
-      return InvalidArgument(StrCat(path, " must contain one ", noun, " per line: up to ",
-                                    kSecretBytesMax, " visible ASCII characters, without spaces"));
-    }
-    secrets.emplace_back(line);
+  std::vector<std::string> secrets = AsciiLines(*bytes);
+  std::erase(secrets, "");
+  if (!std::ranges::all_of(secrets, HasFormOfSecret)) {
+    return InvalidArgument(StrCat(path, " must contain one ", noun, " per line: up to ",
+                                  kSecretBytesMax, " visible ASCII characters, without spaces"));
   }
   if (secrets.empty()) return InvalidArgument(StrCat(path, " contains no ", noun));
   return secrets;

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "daemon/api/key_access.h"
+#include "daemon/api/authorization.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
@@ -15,22 +15,6 @@
 namespace trifecta::daemon {
 namespace {
 
-// `sent`: the request has an Authorization header.
-net::Response Unauthorized(bool sent) {
-  net::Response response =
-      net::ProblemResponse(401, "unauthorized",
-                           sent ? "invalid token: send a token from this node's token_file as "
-                                  "'Authorization: Bearer TOKEN' (trifecta: --token-file)"
-                                : "this node requires a token: send it as 'Authorization: Bearer "
-                                  "TOKEN' (trifecta: --token-file)");
-  response.headers.emplace_back("WWW-Authenticate", "Bearer realm=\"trifecta\"");
-  return response;
-}
-
-net::Response TooWeak() {
-  return net::ProblemResponse(403, "read_only_token", "this token is read-only");
-}
-
 // Whether it comes without what the route needs: a body of known length, or its word in the query.
 bool LacksBody(const ApiRoute& route, const net::HttpHead& head) {
   if (route.instead_of_body.empty() || head.chunked || head.content_length) return false;
@@ -39,8 +23,6 @@ bool LacksBody(const ApiRoute& route, const net::HttpHead& head) {
     return parameter.first == route.instead_of_body;
   });
 }
-
-bool ChangesState(std::string_view method) { return method != "GET" && method != "HEAD"; }
 
 // The name of a precondition header (RFC 9110, section 13.1) on a write that the route does not
 // evaluate; "" if it has none. Ignoring one would apply a write that the client has ruled out.
@@ -55,59 +37,11 @@ std::string_view PreconditionOf(const ApiRoute& route, const net::HttpHead& head
   return {};
 }
 
-Right RightFor(const ApiRoute& route) {
-  if (route.lane == net::Lane::kPeer || route.lane == net::Lane::kProtocol) return Right::kPeer;
-  return ChangesState(route.method) ? Right::kChange : Right::kRead;
-}
-
-// Whether the request's token, if one is needed, allows what is asked.
-bool HasRight(const ApiContext& context, Right right, const net::HttpHead& head,
-              net::Response* refusal) {
-  if (context.token == nullptr) return true;
-  const AccessToken::Verdict verdict = context.token->Judge(head.Header("authorization"), right);
-  if (verdict == AccessToken::Verdict::kAllowed) return true;
-  if (right == Right::kPeer && context.token->NoteRefusedPeer(head.remote)) {
-    context.logger->Warning(
-        StrCat("rejected the node at ", context.token->RefusedPeer(),
-               ": its token is not in peer_token_file (or token_file, if that is not set)"));
-  }
-  *refusal = verdict == AccessToken::Verdict::kTooWeak
-                 ? TooWeak()
-                 : Unauthorized(!head.Header("authorization").empty());
-  return false;
-}
-
-bool IsForeign(const ApiContext& context, const ApiRoute& route, const net::HttpHead& head) {
-  if (route.for_nodes) return SiteRules::IsFromBrowser(head);
-  if (ChangesState(head.method)) return context.site.IsForeignPage(head);
-  return route.gated && context.site.IsReadByForeignPage(head);
-}
-
 // The gate's first half, before the body is read.
 bool Admit(const ApiContext& context, const ApiRoute& route, net::HttpHead& head,
            net::Response* refusal) {
-  if (route.gated) {
-    const KeyVerdict verdict = JudgeSearchKey(context.token, head, refusal);
-    if (verdict != KeyVerdict::kNoKey) return verdict == KeyVerdict::kAllowed;
-  }
-  const bool needs_token = context.token != nullptr && context.token->required();
-  if (!needs_token && !route.any_host && !context.site.KnowsHost(head.host)) {
-    *refusal = net::ProblemResponse(
-        421, "unknown_host",
-        StrCat("unknown host name ", Shown(head.host),
-               "; to accept it, add it to allow_hosts in the node's configuration"));
-  } else if (IsForeign(context, route, head)) {
-    *refusal = net::ProblemResponse(
-        403, "foreign_origin",
-        "cross-origin request rejected; to allow this origin, add it to allow_origins");
-  } else if (route.for_nodes && context.certified_peers && !head.certified) {
-    *refusal =
-        net::ProblemResponse(403, "certificate_required",
-                             "internode requests require a certificate signed by the cluster's CA; "
-                             "set tls_cert_file, tls_key_file and tls_ca_file");
-  } else if (route.gated && !HasRight(context, RightFor(route), head, refusal)) {
-    return false;
-  } else if (const std::string_view name = PreconditionOf(route, head); !name.empty()) {
+  if (!Authorize(context, route, head, refusal)) return false;
+  if (const std::string_view name = PreconditionOf(route, head); !name.empty()) {
     *refusal = net::ProblemResponse(
         400, "bad_request",
         StrCat(name,
@@ -154,6 +88,7 @@ bool IsForThisCluster(const ApiContext& context, const net::Request& request,
 // The gate's second half. Whether the request may reach its handler; if not, `response` says why.
 bool PassesGate(const ApiContext& context, const ApiRoute& route, const net::Request& request,
                 net::Response* response) {
+  if (!AdmitKeyRequest(context, request, response)) return false;
   Status allowed = route.gated && route.needs_ready ? context.readiness->Check() : Status::Ok();
   // A node that is ready knows its cluster.
   if (allowed.ok() && !IsForThisCluster(context, request, response)) return false;
@@ -218,9 +153,9 @@ std::string WithOutcomeUnknown(std::string_view extra) {
 std::vector<ApiRoute> PublicRoutes() {
   std::vector<ApiRoute> routes;
   for (const auto& group :
-       {WordRoutes(), ItemRoutes(), SearchRoutes(), BulkRoutes(), ExportRoutes(),
-        CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(), HealthRoutes(), OpenApiRoutes(),
-        StatusPageRoutes()}) {
+       {WordRoutes(), ItemRoutes(), SearchRoutes(), ClickRoutes(), AlgoliaRoutes(), BulkRoutes(),
+        ExportRoutes(), CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(), HealthRoutes(),
+        OpenApiRoutes(), StatusPageRoutes()}) {
     routes.insert(routes.end(), group.begin(), group.end());
   }
   return routes;
@@ -241,9 +176,10 @@ std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) 
   constexpr size_t kRoom = 128;  // for this line, and for those that the server adds
   std::string lines = context.site.CorsHeaders(head);
   if (lines.find("Access-Control-Allow-Origin") == std::string::npos) {
-    lines += SearchKeyCorsHeaders(context.token, head);
+    AppendKeyCorsHeaders(context.token, head, &lines);
   }
-  lines += SiteRules::EmbeddingHeaders(head);
+  // A beacon is no CORS request, so a browser would report its response as blocked.
+  lines += SiteRules::EmbeddingHeaders(head, head.grant != nullptr && head.grant->is_search_key);
   if (const net::NodeId cluster = ClusterOf(context); !cluster.is_zero()) {
     lines.reserve(lines.size() + kRoom);
     lines.append("\r\nTrifecta-Cluster: ");
@@ -254,8 +190,7 @@ std::string AnswerHeaders(const ApiContext& context, const net::HttpHead& head) 
 
 net::Admission AdmitUnrouted(const ApiContext& context) {
   return [&context](net::HttpHead& head, net::Response& refusal) {
-    return JudgeSearchKey(context.token, head, &refusal) == KeyVerdict::kNoKey &&
-           HasRight(context, Right::kRead, head, &refusal);
+    return AuthorizeUnrouted(context, head, &refusal);
   };
 }
 

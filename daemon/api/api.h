@@ -3,7 +3,7 @@
 // tests call it directly.
 //
 // Every route passes the same gate, in this order: the name under which the node is asked, the web
-// page that asks (both daemon/api/site_rules.h) and the bearer token, which must allow this, and
+// page that asks (both daemon/api/site_rules.h) and the credential (daemon/api/authorization.h),
 // for which the server does not wait for a body (Route::admit); the node's readiness; the cluster
 // that the request means; the names of the query parameters. /live, /ready, /metrics, /version,
 // /openapi.json and the page at / need neither token nor readiness, and take no lock that a writer
@@ -31,6 +31,7 @@ class PeerHandler;
 class Readiness;
 class RepairControl;
 class SlowLog;
+class VisitorLimits;
 
 // What handlers work with. Owned by the daemon; outlives the routes. Nothing is owned by it.
 //
@@ -40,6 +41,7 @@ class SlowLog;
 struct ApiContext {
   const Readiness* readiness = nullptr;
   Metrics* metrics = nullptr;
+  VisitorLimits* visitors = nullptr;
   const SlowLog* slow_log = nullptr;   // may be null
   const AccessToken* token = nullptr;  // may be null: no token
   Logger* logger = NullLogger();

@@ -314,7 +314,7 @@ std::vector<ApiRoute> ClusterRoutes() {
           {"GET", "/nodes", Nodes, {}},
           {"GET", "/nodes/*/ranges", Ranges, {}},
           {"GET", "/search/nodes", Owners, {"q"}},
-          {"GET", "/api/v1/collections/*/nodes", Owners, {"q", "generation", "consistency"}}};
+          InCollection({"GET", {}, Owners, {"q", "consistency"}}, "/api/v1/collections/*/nodes")};
 }
 
 }  // namespace trifecta::daemon

@@ -5,7 +5,13 @@ namespace trifecta::daemon {
 ApiRoute InCollection(ApiRoute route, std::string_view pattern) {
   route.pattern = pattern;
   route.parameters.emplace_back("generation");
+  route.resource = Resource::kCollection;
   return route;
+}
+
+std::vector<ApiRoute> OnCollection(std::vector<ApiRoute> routes) {
+  for (ApiRoute& route : routes) route.resource = Resource::kCollection;
+  return routes;
 }
 
 Result<CollectionRef> CollectionOf(const net::Request& request) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string_view>
+#include <vector>
 
 #include "daemon/api/routes.h"
 #include "daemon/coordinator/collections.h"
@@ -12,6 +13,9 @@ inline constexpr std::string_view kCollectionsPath = "/api/v1/collections/";
 
 // `route` under `pattern`, whose first wildcard is the name of a collection.
 ApiRoute InCollection(ApiRoute route, std::string_view pattern);
+
+// The routes with Resource::kCollection, which InCollection also sets.
+std::vector<ApiRoute> OnCollection(std::vector<ApiRoute> routes);
 
 // The collection and generation that the request names; the default collection on other routes.
 Result<CollectionRef> CollectionOf(const net::Request& request);

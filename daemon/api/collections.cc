@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
@@ -265,6 +266,33 @@ void ForCollection(const ApiContext& context, const Request& request, Response& 
   handler(context, request, *collection, *options, response);
 }
 
+// Collections::List for those that `grant` covers. It reads one range per rule, so its cost does
+// not depend on the other collections.
+Result<std::vector<replication::NamedRecord>> ListGranted(Collections& collections,
+                                                          const net::Grant& grant,
+                                                          std::string_view prefix,
+                                                          std::string_view after, size_t limit,
+                                                          const CallOptions& options) {
+  using replication::NamedRecord;
+  if (grant.everywhere >= net::Permission::kRead)
+    return collections.List(prefix, after, limit, options);
+  std::vector<NamedRecord> found;
+  for (const net::Grant::Rule& rule : grant.rules) {
+    const std::string_view common = rule.Matches(prefix) ? prefix : rule.name;
+    if (!common.starts_with(prefix) || (found.size() == limit && common > found.back().name))
+      continue;
+    auto part = collections.List(common, after, rule.is_prefix ? limit : 1, options);
+    if (!part.ok()) return part;
+    for (NamedRecord& one : *part) {
+      const auto place = std::ranges::lower_bound(found, one.name, {}, &NamedRecord::name);
+      const bool is_new = place == found.end() || place->name != one.name;
+      if (is_new && rule.Matches(one.name)) found.insert(place, std::move(one));
+    }
+    found.resize(std::min(found.size(), limit));
+  }
+  return found;
+}
+
 void ListCollections(const ApiContext& context, const Request& request, Response& response) {
   const Result<std::string_view> prefix = PrefixParameter(request, "q");
   const Result<std::string_view> after = PrefixParameter(request, "after");
@@ -272,7 +300,8 @@ void ListCollections(const ApiContext& context, const Request& request, Response
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, prefix.status(), after.status(), limit.status(), options.status())) return;
   // One more than the limit shows whether there is a next page.
-  const auto found = context.coordinator->collections().List(*prefix, *after, *limit + 1, *options);
+  const auto found = ListGranted(context.coordinator->collections(), *request.grant, *prefix,
+                                 *after, *limit + 1, *options);
   if (Refuses(&response, found.status())) return;
   const size_t shown = std::min<size_t>(*limit, found->size());
   JsonWriter json;
@@ -294,15 +323,20 @@ std::vector<ApiRoute> CollectionRoutes() {
   generations.needs_no_body = true;
   ApiRoute synonyms{"PUT", "/api/v1/collections/*/synonyms", ForCollection<ReplaceSynonyms>, {}};
   synonyms.body_bytes_max = net::kSynonymsJsonBytesMax;
-  return {{"GET", "/api/v1/collections", ListCollections, {"q", "limit", "after", "consistency"}},
-          {"PUT", kOne, ForCollection<CreateCollection>, {}},
-          {"GET", kOne, ForCollection<ShowCollection>, {"generation", "consistency"}},
-          {"DELETE", kOne, ForCollection<DropCollection>, {}},
-          {"PATCH", kOne, ForCollection<ChangeCollection>, {}},
-          synonyms,
-          {"GET", synonyms.pattern, ForCollection<ShowSynonyms>, {"consistency"}},
-          generations,
-          {"POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {}}};
+  ApiRoute list{
+      "GET", "/api/v1/collections", ListCollections, {"q", "limit", "after", "consistency"}};
+  list.resource = Resource::kCollections;
+  std::vector<ApiRoute> routes = OnCollection(
+      {{"PUT", kOne, ForCollection<CreateCollection>, {}},
+       {"GET", kOne, ForCollection<ShowCollection>, {"generation", "consistency"}},
+       {"DELETE", kOne, ForCollection<DropCollection>, {}},
+       {"PATCH", kOne, ForCollection<ChangeCollection>, {}},
+       synonyms,
+       {"GET", synonyms.pattern, ForCollection<ShowSynonyms>, {"consistency"}},
+       generations,
+       {"POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {}}});
+  routes.push_back(list);
+  return routes;
 }
 
 }  // namespace trifecta::daemon

@@ -157,7 +157,7 @@ std::vector<ApiRoute> ItemRoutes() {
   }
   routes.push_back({"GET", kItems, ForItem<GetItem>, {"id", "consistency", "generation"}});
   routes.push_back({"GET", kItem, ForItem<GetItem>, {"consistency", "generation"}});
-  return routes;
+  return OnCollection(std::move(routes));
 }
 
 }  // namespace trifecta::daemon

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
 #include "net/entry_json.h"
 #include "net/http_text.h"
@@ -53,10 +54,12 @@ constexpr Operation kOperations[] = {
      "Results"},
     {"GET", "/api/v1/search", "search", "Search words by prefix, or items by any term", "",
      "Results"},
-    {"GET", "/api/v1/count", "count", "Count the words with a prefix", "", "Count"},
+    {"GET", "/api/v1/count", "count", "Count the entries with a prefix, or items by tag", "",
+     "Count"},
     {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words",
      "text/plain application/x-ndjson text/csv", "Counters"},
-    {"GET", "/api/v1/export", "export", "Stream all words with a prefix, in byte order", "", kList},
+    {"GET", "/api/v1/export", "export",
+     "Stream the entries with a prefix, or items by tag, in byte order", "", kList},
     {"GET", "/api/v1/collections", "listCollections", "List the collections by name", "",
      "Collections"},
     {"PUT", kCollectionPath, "createCollection", "Create an empty collection", "CollectionSettings",
@@ -86,6 +89,12 @@ constexpr Operation kOperations[] = {
     {"PATCH", kItemPath, "updateItemByPath", "Change parts of an item", "ItemPatch", "Item"},
     {"GET", kItemPath, "getItemByPath", "Look up an item", "", "Item"},
     {"DELETE", kItemPath, "deleteItemByPath", "Delete an item", "", "ItemDeleted"},
+    {"POST", "/api/v1/collections/{name}/click", "click", "Report that a visitor chose an item",
+     "Click", ""},
+    {"POST", "/1/indexes/*/queries", "algoliaSearch", "Run up to 16 searches in Algolia's format",
+     "AlgoliaBatch", "AlgoliaResults"},
+    {"POST", "/1/indexes/{name}/query", "algoliaSearchIndex", "Run one search in Algolia's format",
+     "AlgoliaQuery", "AlgoliaResult"},
     {"GET", "/api/v1/cluster", "cluster", "Get the status of the cluster", "", "Cluster"},
     {"GET", "/api/v1/ring", "ring", "List the partitions and their replicas", "", "Ring"},
     {"GET", "/nodes", "nodes", "List the nodes of the cluster", "", "Nodes"},
@@ -116,6 +125,8 @@ constexpr Operation kOperations[] = {
     {"GET", "/openapi.json", "openapi", "Get this document", "", "Object"},
     {"GET", "/trifecta-search.js", "searchComponent", "Get the <trifecta-search> web component", "",
      "text/javascript"},
+    {"GET", "/trifecta-search.d.ts", "searchComponentTypes",
+     "Get the TypeScript declarations of <trifecta-search>", "", kText},
     {"GET", "/", "statusPage", "Get the status page", "", kHtml},
 };
 
@@ -140,6 +151,7 @@ constexpr Parameter kParameters[] = {
     {"raw_weights", kFlag, "With a half-life, weights are in their stored form, which is exact."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
     {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},
+    {kAlgoliaKeyName, kString, "A search key or a token. A header of this name also works."},
     {"op", R"({"type":"string","enum":["add","delete","increment","update"],"default":"add"})",
      "The operation to apply to each word."},
     {"on_error", R"({"type":"string","enum":["skip","stop"],"default":"skip"})",
@@ -208,7 +220,7 @@ std::vector<ObjectSchema> Schemas() {
     {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean"}}},
     {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false}}},
     {"Results", {{"results", "string[]"}, {"items", "MatchedItem[]", false},
-                 {"weights", "integer[]", false},
+                 {"weights", "integer[]", false}, {"tiers", "integer[]", false},
                  {"values", "Value[]", false}, {"next", "string?", false},
                  {"complete", "boolean", false}, {"missing", "string[]", false}}},
     {"Count", {{"prefix", "string"}, {"count", "integer"}}},
@@ -233,6 +245,20 @@ std::vector<ObjectSchema> Schemas() {
                       R"({"type":"object","additionalProperties":{"type":"integer"}})"}}},
     {"TermMatch", {{"term", "string"}, {"match", "string"}, {"text", "string", false},
                    {"cost", "integer"}}},
+
+    {"Click", {{"id", kStringOrInteger}}},
+    {"AlgoliaBatch", {{"requests", "AlgoliaQuery[]"}}},
+    {"AlgoliaQuery", {{"indexName", "string", false}, {"query", "string", false},
+                      {"hitsPerPage", "integer", false}, {"page", "integer", false},
+                      {"filters", "string", false}, {"facetFilters", "string[][]", false},
+                      {"tagFilters", "string[][]", false}, {"highlightPreTag", "string", false},
+                      {"highlightPostTag", "string", false}, {"params", "string", false}}},
+    {"AlgoliaResults", {{"results", "AlgoliaResult[]"}}},
+    {"AlgoliaResult", {{"hits", "Object[]"}, {"nbHits", "integer"}, {"nbPages", "integer"},
+                       {"page", "integer"}, {"hitsPerPage", "integer"},
+                       {"exhaustiveNbHits", "boolean"}, {"processingTimeMS", "integer"},
+                       {"index", "string"}, {"query", "string"}, {"params", "string"}}},
+    {"AlgoliaError", {{"message", "string"}, {"status", "integer"}}},
 
     {"Collections", {{"collections", "CollectionSummary[]"}, {"next", "string?"}}},
     {"CollectionSummary", {{"name", "string"}, {"type", kCollectionType},
@@ -455,10 +481,10 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   json->Key("responses").BeginObject();
   const auto success = [&](std::string_view status, std::string_view description) {
     json->Key(status).BeginObject().Key("description").String(description);
-    WriteContent(json, operation.answer);
+    if (!operation.answer.empty()) WriteContent(json, operation.answer);
     json->EndObject();
   };
-  success("200", "Success");
+  success(operation.answer.empty() ? "204" : "200", "Success");
   // A change of the cluster goes on after its answer.
   if (operation.method == "POST" && operation.path.starts_with("/api/v1/cluster/")) {
     success("202", "Accepted; the operation continues in the background");
@@ -473,7 +499,13 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
         "A rejected request, such as collection_not_found (404), conflict, wrong_collection_type "
         "or stale_generation (409), invalid_collection, invalid_generation or invalid_item (422)");
   }
-  WriteProblemResponse(json, "default", "An error (RFC 9457 problem details)");
+  if (operation.path.starts_with(kAlgoliaPath)) {
+    WriteContent(&json->Key("default").BeginObject().Key("description").String("An error"),
+                 "AlgoliaError");
+    json->EndObject();
+  } else {
+    WriteProblemResponse(json, "default", "An error (RFC 9457 problem details)");
+  }
   json->EndObject();
   // A token is needed only where the node was given one.
   json->Key("security").Raw(route.gated ? R"([{},{"token":[]}])" : "[]").EndObject();

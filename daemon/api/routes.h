@@ -22,6 +22,13 @@ using ApiHandler = void (*)(const ApiContext& context, const net::Request& reque
 // Query parameters that every gated route takes beside its own: Handle in api.cc obeys them.
 inline constexpr std::string_view kGatedParameters[] = {"timeout", "timing"};
 
+// What a credential must cover to use a route (daemon/api/authorization.h).
+enum class Resource {
+  kCluster,      // everything, so scoped tokens are refused
+  kCollection,   // the collection in the path
+  kCollections,  // the handler only reads, and checks Request::grant for each collection
+};
+
 struct ApiRoute {
   std::string_view method;
   std::string_view pattern;
@@ -45,11 +52,14 @@ struct ApiRoute {
   bool (*is_quick)(std::string_view body) = nullptr;  // net::Route::is_quick
   bool inserts = false;                               // evaluates "If-None-Match: *"
   bool needs_no_body = false;                         // net::Route::needs_no_body
+  Resource resource = Resource::kCluster;
 };
 
 std::vector<ApiRoute> WordRoutes();           // words.cc: one word
 std::vector<ApiRoute> ItemRoutes();           // items.cc: one item
 std::vector<ApiRoute> SearchRoutes();         // search.cc: search and count
+std::vector<ApiRoute> ClickRoutes();          // click.cc
+std::vector<ApiRoute> AlgoliaRoutes();        // daemon/algolia/routes.cc
 std::vector<ApiRoute> BulkRoutes();           // bulk.cc
 std::vector<ApiRoute> ExportRoutes();         // export.cc
 std::vector<ApiRoute> CollectionRoutes();     // collections.cc

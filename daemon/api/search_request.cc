@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <utility>
 
-#include "daemon/api/key_access.h"
+#include "daemon/api/authorization.h"
 #include "daemon/api/search_cursor.h"
 #include "storage/base/text.h"
 
@@ -12,7 +12,6 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr uint64_t kSearchLimitMax = 1000;
-constexpr size_t kTagParametersMax = 32;
 
 Status ParseSearchFlag(const net::Request& from, std::string_view name, bool* flag) {
   const Result<size_t> choice = ChoiceParameter(from, name, {"false", "true"});
@@ -86,7 +85,7 @@ constexpr SearchParameter kSearchParameters[] = {
        to->match_all = from.Query(name) == "all";
        return Status::Ok();
      }},
-    {{"explain", kFlag, "With relevance: say how each term matched, and which factors applied."},
+    {{"explain", kFlag, "Say why each result ranks where it does."},
      [](auto& from, auto name, auto* to) {
        to->format.explain = from.Query(name) == "true";
        return Status::Ok();
@@ -168,7 +167,7 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
     return InvalidArgument(StrCat("the search has ", search.tags.size(), " tags, and the limit is ",
                                   kTagParametersMax));
   }
-  search.key_tags = TagsOfSearchKey(request);
+  search.key_tags = request.grant->tags;
   return search;
 }
 

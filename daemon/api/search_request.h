@@ -15,6 +15,8 @@
 
 namespace trifecta::daemon {
 
+inline constexpr size_t kTagParametersMax = 32;
+
 // What a response contains.
 struct SearchFormat {
   size_t limit = 10;

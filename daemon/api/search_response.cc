@@ -14,6 +14,7 @@
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/search/item_matcher.h"
+#include "storage/search/ranker.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -70,6 +71,20 @@ void AppendWords(const storage::Page& page, size_t count, std::string* to) {
   }
 }
 
+// The first sort criterion of each result. With relevance, each item explains itself instead.
+Status AppendTiers(const SearchResult& result, size_t count, std::string* body) {
+  const auto* const terms = std::get_if<storage::TermQuery>(&result.plan.query);
+  if (!result.plan.is_ranked() || (terms != nullptr && terms->parsed->relevance() != nullptr))
+    return Status::Ok();
+  storage::Ranker ranker(&result.plan);
+  body->append(R"(,"tiers":[)");
+  for (size_t i = 0; i < count; ++i) {
+    StrAppend(body, i > 0 ? "," : "", ranker.KeyOf(result.page.word(i), result.page.state(i)).tier);
+  }
+  body->push_back(']');
+  return ranker.timed_out() ? storage::Deadline::Exceeded() : Status::Ok();
+}
+
 }  // namespace
 
 Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
@@ -89,6 +104,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
     AppendWords(page, shown, body);
   }
   body->push_back(']');
+  if (format.explain) TRIFECTA_RETURN_IF_ERROR(AppendTiers(result, shown, body));
   if (format.weights) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {

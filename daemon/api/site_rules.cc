@@ -73,8 +73,9 @@ bool SiteRules::IsFromBrowser(const net::HttpHead& head) {
 }
 
 // Programs are spared these bytes. No page can change the User-Agent of what it embeds.
-std::string_view SiteRules::EmbeddingHeaders(const net::HttpHead& head) {
+std::string_view SiteRules::EmbeddingHeaders(const net::HttpHead& head, bool is_public) {
   if (!head.Header("user-agent").starts_with("Mozilla/")) return {};
+  if (is_public) return "\r\nCross-Origin-Resource-Policy: cross-origin\r\nX-Frame-Options: DENY";
   return "\r\nCross-Origin-Resource-Policy: same-origin\r\nX-Frame-Options: DENY";
 }
 

@@ -41,8 +41,9 @@ class SiteRules {
 
   // The header lines, each with CR LF in front of it, by which a browser keeps the answer from a
   // page that embeds it. Over plain HTTP browsers say which page asks only to loopback addresses,
-  // so that IsReadByForeignPage cannot tell.
-  static std::string_view EmbeddingHeaders(const net::HttpHead& head);
+  // so that IsReadByForeignPage cannot tell. `is_public`: any page may load it, though not in a
+  // frame.
+  static std::string_view EmbeddingHeaders(const net::HttpHead& head, bool is_public);
 
   // The header lines of that form that let pages of allowed origins read the
   // answer, and after OPTIONS send the request.

@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "daemon/api/key_access.h"
+#include "daemon/api/credential.h"
 #include "daemon/coordinator/catalog_client.h"
 #include "storage/base/text.h"
 
@@ -34,7 +34,7 @@ SlowLog::Duration PlannedWait(const net::AccessRecord& record) {
 
 std::string LineFor(const net::AccessRecord& record) {
   std::string target(record.path);
-  if (!record.query.empty()) target += StrCat("?", WithoutSearchKey(record.query));
+  if (!record.query.empty()) target += StrCat("?", WithoutCredentials(record.query));
   if (target.size() > kTargetShownMax) target = target.substr(0, kTargetShownMax) + "...";
   const net::RequestTrace& trace = *record.trace;
   std::string line =

@@ -1,10 +1,10 @@
 #include "daemon/cluster/access_token.h"
 
 #include <chrono>
-#include <cstddef>
 #include <utility>
 
 #include "net/http_text.h"
+#include "net/tls/hmac.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -16,20 +16,10 @@ int64_t MonotonicMilliseconds() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
 }
 
-// Compares all bytes whatever differs first. The length of the token is not kept secret.
-bool EqualInConstantTime(std::string_view a, std::string_view b) {
-  if (a.size() != b.size()) return false;
-  unsigned char difference = 0;
-  for (size_t i = 0; i < a.size(); ++i) {
-    difference = static_cast<unsigned char>(difference | (a[i] ^ b[i]));
-  }
-  return difference == 0;
-}
-
 // Compares with every token, whichever is right.
 bool IsAmong(const std::vector<std::string>& tokens, std::string_view shown) {
   bool found = false;
-  for (const std::string& token : tokens) found = EqualInConstantTime(shown, token) || found;
+  for (const std::string& token : tokens) found = net::EqualInConstantTime(shown, token) || found;
   return found;
 }
 
@@ -44,6 +34,13 @@ std::string WarningAboutTokens(const TokenLists& lists) {
     if (IsAmong(lists.peer, token)) {
       return "a token in read_token_file is also in peer_token_file, which lets its holders act as "
              "a node; create a separate token for reading";
+    }
+  }
+  for (const auto& [token, grant] : lists.scoped) {
+    for (const auto* const wider : {&lists.all, &lists.read, &lists.peer, &lists.search_secrets}) {
+      if (!IsAmong(*wider, token)) continue;
+      return "a token in scoped_token_file is also in another token or secret file, so it is not "
+             "limited to its collections; create a separate token";
     }
   }
   for (const std::string& secret : lists.search_secrets) {
@@ -68,8 +65,24 @@ std::shared_ptr<const net::SearchKeys> AccessToken::search_keys() const {
   return search_keys_;
 }
 
+bool AccessToken::TokenEqual::operator()(std::string_view a, std::string_view b) const {
+  return net::EqualInConstantTime(a, b);
+}
+
+net::GrantPtr AccessToken::GrantOf(std::string_view token) const {
+  const MutexLock lock(&mutex_);
+  const auto found = grants_.find(token);
+  return found == grants_.end() ? nullptr : found->second;
+}
+
 bool AccessToken::Set(TokenLists lists) {
+  ScopedTokens grants = lists.scoped;
+  for (const std::string& token : lists.read) grants[token].everywhere = net::Permission::kRead;
+  for (const std::string& token : lists.all) grants[token].everywhere = net::Permission::kWrite;
   MutexLock lock(&mutex_);
+  grants_.clear();
+  for (auto& [token, grant] : grants)
+    grants_[token] = std::make_shared<net::Grant>(std::move(grant));
   const bool differ = lists_ != lists;
   lists_ = std::move(lists);
   search_keys_ = lists_.search_secrets.empty()
@@ -88,13 +101,14 @@ std::string AccessToken::ForPeers() const {
 AccessToken::Verdict AccessToken::Judge(std::string_view authorization, Right right) const {
   if (right != Right::kPeer && !required()) return Verdict::kAllowed;
   const std::string_view token = BearerOf(authorization);
-  MutexLock lock(&mutex_);
-  if (right == Right::kPeer && !lists_.peer.empty()) {
-    return IsAmong(lists_.peer, token) ? Verdict::kAllowed : Verdict::kUnknown;
+  if (right == Right::kRead) {
+    const net::GrantPtr grant = GrantOf(token);
+    if (grant == nullptr) return Verdict::kUnknown;
+    return grant->everywhere >= net::Permission::kRead ? Verdict::kAllowed : Verdict::kTooWeak;
   }
-  if (lists_.all.empty() || IsAmong(lists_.all, token)) return Verdict::kAllowed;
-  if (!IsAmong(lists_.read, token)) return Verdict::kUnknown;
-  return right == Right::kRead ? Verdict::kAllowed : Verdict::kTooWeak;
+  MutexLock lock(&mutex_);
+  const std::vector<std::string>& peers = lists_.peer.empty() ? lists_.all : lists_.peer;
+  return peers.empty() || IsAmong(peers, token) ? Verdict::kAllowed : Verdict::kUnknown;
 }
 
 bool AccessToken::NoteRefusedPeer(std::string_view remote) const {

@@ -3,11 +3,15 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <vector>
 
+#include "daemon/config/scoped_tokens.h"
+#include "net/grant.h"
 #include "net/search_key.h"
 #include "storage/base/mutex.h"
 
@@ -16,7 +20,6 @@ namespace trifecta::daemon {
 // What a request is about to do.
 enum class Right {
   kRead,
-  kChange,
   kPeer,  // what nodes ask each other
 };
 
@@ -27,11 +30,12 @@ struct TokenLists {
   std::vector<std::string> read;              // kRead
   std::vector<std::string> peer;              // kPeer
   std::vector<std::string> search_secrets{};  // sign search keys, and are no tokens themselves
+  ScopedTokens scoped{};
 
   bool operator==(const TokenLists&) const = default;
 };
 
-// Tells of a token for reading that another list has as well, in a sentence for the log; "" where
+// Tells of a limited token that another list has as well, in a sentence for the log; "" where
 // there is none.
 std::string WarningAboutTokens(const TokenLists& lists);
 
@@ -44,7 +48,7 @@ class AccessToken {
   enum class Verdict {
     kAllowed,
     kUnknown,  // no token, or not one of ours
-    kTooWeak,  // one that may only read
+    kTooWeak,  // one that does not have this right
   };
 
   // True where they differ from those before.
@@ -59,6 +63,9 @@ class AccessToken {
   // What this node itself sends to the others; "" where none is asked for.
   std::string ForPeers() const;
 
+  // What a client's token allows; null if it is not one of ours.
+  net::GrantPtr GrantOf(std::string_view token) const;
+
   // Judges an Authorization header ("": none). The time it takes tells nothing of how much of a
   // token was right.
   Verdict Judge(std::string_view authorization, Right right) const;
@@ -71,11 +78,21 @@ class AccessToken {
   std::string RefusedPeer() const;
 
  private:
+  struct TokenHash : std::hash<std::string_view> {
+    using is_transparent = void;
+  };
+  struct TokenEqual {
+    using is_transparent = void;
+    bool operator()(std::string_view a, std::string_view b) const;
+  };
+
   std::atomic<bool> required_ = false;
   // On the monotonic clock, in milliseconds; 0: never.
   mutable std::atomic<int64_t> refused_peer_at_ = 0, told_at_ = 0;
   mutable Mutex mutex_;
   TokenLists lists_ TRIFECTA_GUARDED_BY(mutex_);
+  std::unordered_map<std::string, net::GrantPtr, TokenHash, TokenEqual> grants_
+      TRIFECTA_GUARDED_BY(mutex_);
   std::shared_ptr<const net::SearchKeys> search_keys_ TRIFECTA_GUARDED_BY(mutex_);
   mutable std::string refused_peer_ TRIFECTA_GUARDED_BY(mutex_);
 };

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdio>
 
+#include "net/client_address.h"
 #include "net/host_pattern.h"
 #include "net/ring/ring.h"
 #include "storage/base/limits.h"
@@ -90,6 +91,13 @@ Status TakePath(Text text, bool may_be_empty, std::string* path) {
     return InvalidArgument("a path cannot contain a NUL character");
   *path = text;
   return Status::Ok();
+}
+
+Status TakeNetworks(Text text, std::vector<std::string>* networks) {
+  std::vector<std::string> parts = SplitList(text);
+  const auto parsed = net::ParseIpNetworks(parts);
+  if (parsed.ok()) *networks = std::move(parts);
+  return parsed.status();
 }
 
 Status TakeMemoryLimit(Text text, uint64_t* bytes) {
@@ -221,12 +229,21 @@ const Key kKeys[] = {
     {"read_token_file", kText, "FILE", "read-only tokens", true,
      [](Config* c, Text t) { return TakePath(t, true, &c->read_token_file); },
      [](const Config& c) { return c.read_token_file; }},
+    {"scoped_token_file", kText, "FILE", "tokens limited to some collections", true,
+     [](Config* c, Text t) { return TakePath(t, true, &c->scoped_token_file); },
+     [](const Config& c) { return c.scoped_token_file; }},
     {"peer_token_file", kText, "FILE", "tokens for internode requests; defaults to token_file",
      true, [](Config* c, Text t) { return TakePath(t, true, &c->peer_token_file); },
      [](const Config& c) { return c.peer_token_file; }},
     {"search_key_file", kText, "FILE", "secrets that sign search keys for web pages", true,
      [](Config* c, Text t) { return TakePath(t, true, &c->search_key_file); },
      [](const Config& c) { return c.search_key_file; }},
+    {"search_key_rate", kNumber, "N", "searches with keys per second and client; 0: any", true,
+     [](Config* c, Text t) { return Take(ParseNumber(t, 0, 1'000'000), &c->search_key_rate); },
+     [](const Config& c) { return StrCat(c.search_key_rate); }},
+    {"trusted_proxies", kList, "CIDR,...", "proxies whose X-Forwarded-For is believed", true,
+     [](Config* c, Text t) { return TakeNetworks(t, &c->trusted_proxies); },
+     [](const Config& c) { return JoinList(c.trusted_proxies); }},
     {"tls_cert_file", kText, "FILE", "this node's certificate; enables https://", false,
      [](Config* c, Text t) { return TakePath(t, true, &c->tls_cert_file); },
      [](const Config& c) { return c.tls_cert_file; }, "tls_certificate_file"},
@@ -330,7 +347,7 @@ void CheckTls(Effective* effective) {
 
 void CheckTokens(Effective* effective) {
   if (!effective->config.token_file.empty()) return;
-  for (const std::string_view key : {"read_token_file", "search_key_file"}) {
+  for (const std::string_view key : {"read_token_file", "scoped_token_file", "search_key_file"}) {
     if (AnyFaulty(*effective, {"token_file", key}) || FindKey(key)->show(effective->config).empty())
       continue;
     AddError(key, "anyone can read and write unless token_file is also set", effective);

@@ -64,9 +64,11 @@ struct Config {
 
   LogLevel log_level = LogLevel::kInfo;
   LogFormat log_format = LogFormat::kAuto;
-  std::string token_file, read_token_file, peer_token_file, search_key_file;
-  std::vector<std::string> allow_hosts;    // names, without ports
-  std::vector<std::string> allow_origins;  // "https://shop.example"
+  std::string token_file, read_token_file, scoped_token_file, peer_token_file, search_key_file;
+  unsigned search_key_rate = 0;              // per second and client; 0: no limit
+  std::vector<std::string> trusted_proxies;  // valid for net::ParseIpNetworks
+  std::vector<std::string> allow_hosts;      // names, without ports
+  std::vector<std::string> allow_origins;    // "https://shop.example"
   std::string tls_cert_file, tls_key_file, tls_ca_file;
 
   // No keys, but facts about where the daemon runs.

@@ -7,6 +7,7 @@
 #include <map>
 
 #include "daemon/config/config_file.h"
+#include "daemon/config/scoped_tokens.h"
 #include "daemon/config/tls_files.h"
 #include "daemon/config/token_file.h"
 #include "storage/base/suggest.h"
@@ -200,6 +201,11 @@ void CheckTokenFiles(Effective* effective) {
       effective->warnings.push_back(StrCat(key, ": ", file->warning));
     }
   }
+  if (const auto scoped = ReadScopedTokens(config.scoped_token_file); !scoped.ok()) {
+    AddError("scoped_token_file", scoped.status().message(), effective);
+  } else if (const auto warning = WarningAboutSecret(config.scoped_token_file); !warning.empty()) {
+    effective->warnings.push_back(StrCat("scoped_token_file: ", warning));
+  }
 }
 
 void CheckTlsFiles(Effective* effective) {
@@ -218,8 +224,8 @@ void CheckTlsFiles(Effective* effective) {
 void CheckServiceAccess(Effective* effective) {
   if (geteuid() != 0) return;
   for (const std::string_view key :
-       {"token_file", "read_token_file", "peer_token_file", "search_key_file", "tls_cert_file",
-        "tls_key_file", "tls_ca_file"}) {
+       {"token_file", "read_token_file", "scoped_token_file", "peer_token_file", "search_key_file",
+        "tls_cert_file", "tls_key_file", "tls_ca_file"}) {
     const std::string warning =
         WarningAboutReader(FindKey(key)->show(effective->config), "trifecta");
     if (!warning.empty()) effective->warnings.push_back(StrCat(key, ": ", warning));

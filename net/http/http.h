@@ -52,7 +52,7 @@ struct Request {
   // What handlers tell of the time that they take; null where nobody wants to know. It lives until
   // the answer is given.
   RequestTrace* trace = nullptr;
-  const SearchScope* key_scope = nullptr;  // of the search key that admitted it, if one did
+  const Grant* grant = nullptr;  // HttpHead::grant
 
   std::string_view Header(std::string_view name) const { return HeaderValue(headers, name); }
   // The value of a query parameter, nothing when absent. One given twice is refused before the

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/search_key.h"
+#include "net/grant.h"
 
 namespace trifecta::net {
 
@@ -39,8 +39,8 @@ struct HttpHead {
   // Not in the bytes: the connection is TLS, and the client has shown a certificate that the node's
   // CA has signed.
   bool certified = false;
-  std::string_view remote;               // the client's address and port; not in the bytes either
-  std::optional<SearchScope> key_scope;  // set by Route::admit, if a search key lets it in
+  std::string_view remote;  // the client's address and port; not in the bytes either
+  GrantPtr grant;           // set by Route::admit, if the route needs authorization
 
   bool has_body() const { return chunked || content_length.value_or(0) > 0; }
   std::string_view Header(std::string_view name) const { return HeaderValue(headers, name); }

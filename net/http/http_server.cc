@@ -88,6 +88,10 @@ class HttpServer::Impl : private HttpAcceptor::Delegate {
   }
   Response Threw(const Route& route, std::string_view what) const;
   ResponseWriter WriterFor(const PendingRequest& request) const;
+  void RewriteError(const PendingRequest& request, Response* response) const {
+    if (response->status >= 400 && options_.rewrite_error)
+      options_.rewrite_error(request.head.path, response);
+  }
   RateGuard UploadGuard() const { return {options_.least_rate, options_.rate_window}; }
   // An upload may pause while its client makes more of it; a reader that takes nothing is stuck.
   RateGuard ReaderGuard() const {
@@ -298,6 +302,7 @@ void HttpServer::Impl::Refuse(ServerConnection* connection, Response refusal) {
   refusal.close |= HasMoreOfStranger(*connection);
   const bool unread = refusal.close;
   refusal.close |= MustClose(*connection);
+  RewriteError(request, &refusal);
   std::string bytes;
   WriterFor(request).Write(refusal, nullptr, &bytes);
   Record(*connection, refusal.status);
@@ -341,6 +346,7 @@ void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Respons
   // HTTP/1.0 knows no chunks: there a stream ends with its connection.
   response.close |= MustClose(*connection) || unread || (response.stream && http10);
   std::string bytes = std::move(connection->output);  // empty, with the room of the last answer
+  RewriteError(connection->request, &response);
   const bool whole = WriterFor(connection->request).Write(response, &sink, &bytes);
   EndRequest(lane, connection, whole ? response.status : kStatusClientGone);
   if (!whole) {

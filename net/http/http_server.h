@@ -107,6 +107,8 @@ struct HttpServerOptions {
   // the request's head, which is empty where it could not be parsed. Called by any thread that
   // answers, the event loop too; it must not block. May be empty.
   std::function<std::string(const HttpHead&)> more_headers;
+  // May change each error response to a client before it is sent, as above. May be empty.
+  std::function<void(std::string_view path, Response* error)> rewrite_error;
   // Called after each answer by the thread that gave it, as above. May be empty.
   std::function<void(const AccessRecord&)> on_request;
 };

@@ -97,7 +97,7 @@ Status FillRequest(const ServerConnection& connection, BodyReader* body, Request
   request->arrived = pending.arrived;
   request->deadline = pending.deadline;
   request->body = body;
-  request->key_scope = head.key_scope ? &*head.key_scope : nullptr;
+  request->grant = head.grant.get();
   if (!head.query.empty()) {
     Result<QueryParameters> query = ParseQuery(head.query);
     if (!query.ok()) return query.status();

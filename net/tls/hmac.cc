@@ -54,8 +54,11 @@ std::string HmacSha256::Sign(std::string_view message) const {
 }
 
 bool HmacSha256::Verify(std::string_view message, std::string_view code) const {
-  const std::string right = Sign(message);
-  return code.size() == right.size() && CRYPTO_memcmp(code.data(), right.data(), code.size()) == 0;
+  return EqualInConstantTime(code, Sign(message));
+}
+
+bool EqualInConstantTime(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
 std::string EncodeBase64Url(std::string_view bytes) {

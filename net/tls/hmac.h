@@ -25,6 +25,9 @@ class HmacSha256 {
   std::shared_ptr<const evp_mac_ctx_st> keyed_;
 };
 
+// Takes the same time wherever they differ. Their lengths are not kept secret.
+bool EqualInConstantTime(std::string_view a, std::string_view b);
+
 // RFC 4648, section 5, without padding.
 std::string EncodeBase64Url(std::string_view bytes);
 // Accepts only what EncodeBase64Url returns, so that the same bytes have one encoding.

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "daemon/api/key_access.h"
+#include "daemon/api/credential.h"
 #include "net/search_key.h"
 #include "net/tls/hmac.h"
 
@@ -29,7 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     std::abort();
   }
 
-  const std::string logged = trifecta::daemon::WithoutSearchKey(std::string(text) + "&key=a.b.c");
+  const std::string logged = trifecta::daemon::WithoutCredentials(std::string(text) + "&key=a.b.c");
   if (!logged.ends_with("&key=REDACTED")) std::abort();
   return 0;
 }

@@ -82,7 +82,7 @@ TEST_CASE("A search key with an empty list of tags has no filter") {
   const std::string key = SignedKey(R"({"collection":"shop","tags":[]})");
   const auto scope = TwoSecrets().Verify(key, 1);
   REQUIRE(scope.ok());
-  CHECK(scope->tags.empty());
+  CHECK((*scope)->tags.empty());
   CHECK(TagsOfUnverifiedKey(key).empty());
 }
 
@@ -98,8 +98,29 @@ TEST_CASE("A claim of the wrong type invalidates a search key instead of widenin
 TEST_CASE("The scope of a search key is its collection and tags") {
   const auto scope = TwoSecrets().Verify(SignedKey(R"({"collection":"shop","tags":["a=b"]})"), 1);
   REQUIRE(scope.ok());
-  CHECK(scope->collection == "shop");
-  CHECK(scope->tags == std::vector<std::string>{"a=b"});
+  CHECK((*scope)->rules == std::vector<Grant::Rule>{{Permission::kSearch, "shop"}});
+  CHECK((*scope)->tags == std::vector<std::string>{"a=b"});
+}
+
+TEST_CASE("A search key names 1 to 16 collections") {
+  SearchScope scope;
+  for (size_t count = 1; count <= 17; ++count) {
+    scope.collections.push_back(StrCat("c", count));
+    const auto grant = TwoSecrets().Verify(TwoSecrets().Sign(std::nullopt, scope), 1);
+    CHECK((grant.ok() ? (*grant)->rules.size() : 0) == (count <= 16 ? count : 0));
+  }
+  CHECK_FALSE(WhyInvalid(SignedKey(R"({"collection":[]})")).empty());
+  CHECK_FALSE(WhyInvalid(SignedKey(R"({"collection":["a",null]})")).empty());
+}
+
+TEST_CASE("A cached search key still expires, and never stands in for another") {
+  const SearchKeys keys = TwoSecrets();
+  for (uint64_t expires = 1; expires < 2'000; ++expires) {
+    const std::string key = keys.Sign(expires);
+    REQUIRE(keys.Verify(key, expires - 1).ok());
+    REQUIRE_FALSE(keys.Verify(key, expires).ok());
+    REQUIRE_FALSE(keys.Verify(key + "A", 0).ok());
+  }
 }
 
 TEST_CASE("A search key beyond the size limit is invalid") {

@@ -95,6 +95,7 @@ class ChartTest(unittest.TestCase):
             "replica=3": "'replica' not allowed",
             "spread.zones=yes": "'/spread/zones': value must be one of",
             "config.drain_wait=1s": "use the value drainWaitSeconds",
+            "config.scoped_token_file=a": "use the value auth.existingSecret",
             "auth.enabled=false,service.type=NodePort": "invalid value service.type",
             "auth.enabled=false,auth.existingSecret=a": "invalid value auth.existingSecret",
             "serviceMonitor.enabled=true": "install the Prometheus Operator",
@@ -149,6 +150,19 @@ class LifeCycleTest(PlayedTest):
         self.assertEqual(http_status(url, *reader, "-X", "DELETE"), "403")
         self.assertNotEqual(http_status(url, *peer), "200")
         self.assertEqual(http_status(f"http://words-trifecta:8000/search?q=a&key={key}"), "200")
+
+    def test_a_scoped_token_needs_no_restart_and_survives_an_upgrade(self):
+        line, before = "team-token write shop-*", self.addresses()
+        run("kubectl", "patch", "secret", "words-trifecta",
+            "-p", json.dumps({"stringData": {"scoped-tokens": line}}))
+        url = "http://words-trifecta-0.words-trifecta-headless:8000/api/v1/collections"
+        team = "-H", "Authorization: Bearer team-token"
+        wait_until("the token is accepted", lambda: http_status(url, *team) == "200")
+        self.assertEqual(http_status(f"{url}/shop-a", *team), "404")
+        self.assertEqual(http_status(f"{url}/other", *team), "403")
+        self.assertEqual(self.addresses(), before)
+        self.release.apply()
+        self.assertEqual(self.release.secret("scoped-tokens"), line)
 
     def test_a_rolling_upgrade_fails_no_write_and_keeps_the_token(self):
         token, before = self.release.secret("token"), self.addresses()

@@ -17,8 +17,8 @@ config: {}
 
 auth:
   enabled: true
-  # A Secret with the key `token`, and optionally `read-token`, `peer-token` and `search-key`.
-  # Without it, the chart generates a Secret with all four.
+  # A Secret with the key `token`, and optionally `read-token`, `peer-token`, `search-key` and
+  # `scoped-tokens`. Without it, the chart generates a Secret with all five.
   existingSecret: ""
 
 tls:

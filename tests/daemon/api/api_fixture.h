@@ -10,9 +10,11 @@
 #include <vector>
 
 #include "daemon/admin/cluster_snapshot.h"
+#include "daemon/algolia/response.h"
 #include "daemon/api/api.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
+#include "daemon/api/visitor_limits.h"
 #include "daemon/cluster/own_status.h"
 #include "daemon/coordinator/coordinator.h"
 #include "daemon/coordinator/hybrid_clock.h"
@@ -79,7 +81,7 @@ inline void Serve(const net::Route& route, net::Request request, net::Response* 
   head.content_length = 0;  // known
   for (const auto& [name, value] : request.headers) head.headers.emplace_back(name, value);
   if (!route.admit(head, *response)) return;
-  if (head.key_scope) request.key_scope = &*head.key_scope;
+  request.grant = head.grant.get();
   route.handler(request, *response);
   if (const auto later = std::move(response->later)) {
     const auto late = std::make_shared<std::promise<net::Response>>();
@@ -185,6 +187,7 @@ class Api {
     context.readiness = &readiness;
     context.metrics = &metrics;
     context.token = &token;
+    context.visitors = &visitors;
     context.cluster = "words";
     context.address = "127.0.0.1:8000";
     context.version = "1.2.3";
@@ -215,6 +218,7 @@ class Api {
     request.arrived = std::chrono::steady_clock::now();
     request.deadline = deadline;
     request.body = body;
+    request.remote = remote;
     if (mark != std::string_view::npos) {
       auto query = net::ParseQuery(target.substr(mark + 1));
       REQUIRE(query.ok());
@@ -230,6 +234,7 @@ class Api {
     net::Response response;
     Serve(*match.route, request, &response,
           mark == std::string_view::npos ? "" : target.substr(mark + 1));
+    if (response.status >= 400) daemon::algolia::RewriteError(request.path, &response);
     CheckAgainstOpenApi(*match.route, response);
     return response;
   }
@@ -258,6 +263,8 @@ class Api {
   daemon::Readiness readiness;
   daemon::Metrics metrics{"1.2.3"};
   TokenSetter token;
+  daemon::VisitorLimits visitors{&wall};
+  std::string remote = "192.0.2.1:40000";
   daemon::ApiContext context;
   LoneNode members{&context, &store};
   std::unique_ptr<net::Router> router;

@@ -6,8 +6,14 @@ namespace {
 const char* const kGated[] = {"/search?q=a",      "/api/v1/search?q=a", "/api/v1/count",
                               "/api/v1/export",   "/api/v1/cluster",    "/nodes",
                               "/search/nodes?q=", "/api/v1/words/a"};
-const char* const kOpen[] = {"/live",         "/ready", "/metrics",           "/version",
-                             "/openapi.json", "/",      "/trifecta-search.js"};
+const char* const kOpen[] = {"/live",
+                             "/ready",
+                             "/metrics",
+                             "/version",
+                             "/openapi.json",
+                             "/",
+                             "/trifecta-search.js",
+                             "/trifecta-search.d.ts"};
 
 // An API whose store is not open yet.
 struct Recovering {
@@ -178,9 +184,10 @@ TEST_CASE("The status page is whole in itself, under a policy that lets nothing 
   CHECK(page.body.find("healthy: every word can be read and written") != std::string::npos);
   CHECK(page.body.find("<trifecta-search>") != std::string::npos);
   CHECK(page.body.find(api.Call("GET", "/trifecta-search.js").body) != std::string::npos);
-  for (const char* outside : {"src=\"http", "href=\"http", "@import", "url("}) {
+  for (const char* outside : {"src=\"http", "href=\"http", "url("}) {
     CHECK(page.body.find(outside) == std::string::npos);
   }
+  CHECK(page.body.find("@import") > page.body.rfind("</style>"));  // JSDoc has this tag, too
   const std::string policy = HeaderOf(page, "Content-Security-Policy");
   CHECK(policy.starts_with("default-src 'none'; script-src 'nonce-"));
   const std::string nonce = policy.substr(policy.find("'nonce-") + 7, 32);

@@ -1,5 +1,4 @@
-#include "daemon/api/key_access.h"
-
+#include "daemon/api/credential.h"
 #include "tests/daemon/api/api_fixture.h"
 #include "tests/support/signed_key.h"
 
@@ -50,6 +49,7 @@ TEST_CASE("A search key is refused on every other route that needs a token") {
   for (const daemon::ApiRoute& route : daemon::PeerRoutes()) routes.push_back(route);
   for (const daemon::ApiRoute& route : routes) {
     if (!route.gated || route.pattern == "/search" || route.pattern == "/api/v1/search") continue;
+    if (route.pattern == "/1/indexes/*/queries" || route.pattern == "/1/indexes/*/query") continue;
     INFO(route.method << " " << route.pattern);
     const Headers bearer = {{"authorization", "Bearer " + key}};
     CHECK(ProblemOf(api.Call(route.method, route.pattern, "", bearer)) == kKeyForbidden);
@@ -129,10 +129,10 @@ TEST_CASE("Pages of any origin may read the response to a search with a key, and
 }
 
 TEST_CASE("A logged query keeps everything but its search keys") {
-  CHECK(daemon::WithoutSearchKey("q=key&key=a.b.c&monkey=1") == "q=key&key=REDACTED&monkey=1");
-  CHECK(daemon::WithoutSearchKey("%6Bey=a&%zz&key=b") == "%6Bey=REDACTED&%zz&key=REDACTED");
-  CHECK(daemon::WithoutSearchKey("key") == "key");
-  CHECK(daemon::WithoutSearchKey("q=a?key=" + SignedKey("{}")) == "q=REDACTED");
+  CHECK(daemon::WithoutCredentials("q=key&key=a.b.c&monkey=1") == "q=key&key=REDACTED&monkey=1");
+  CHECK(daemon::WithoutCredentials("%6Bey=a&%zz&key=b") == "%6Bey=REDACTED&%zz&key=REDACTED");
+  CHECK(daemon::WithoutCredentials("key") == "key");
+  CHECK(daemon::WithoutCredentials("q=a?key=" + SignedKey("{}")) == "q=REDACTED");
 }
 
 }  // namespace

@@ -78,6 +78,11 @@ inline void CheckAgainstOpenApi(const net::Route& route, const net::Response& re
     if (daemon::RoutePatternOf(path) != route.pattern) continue;
     const net::JsonValue& responses = operations[net::LowerCase(route.method)]["responses"];
     const std::string status = response.status < 400 ? std::to_string(response.status) : "default";
+    if (response.status == 204) {
+      CHECK(response.body.empty());
+      CHECK_FALSE(responses[status].is_null());
+      continue;
+    }
     const Result<net::JsonValue> body = net::ParseJson(response.body);
     REQUIRE(body.ok());
     const std::string violations =

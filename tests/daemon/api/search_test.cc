@@ -270,6 +270,18 @@ TEST_CASE("A plain word as after, without order, continues in ascending byte ord
   CHECK(Results(api, "q=tri&after=3:trick") == "tribe trial");
 }
 
+TEST_CASE("explain gives the tiers of words, and of items that are ranked by weight") {
+  Api api;
+  api.store.Put({"trial", "Trials", "trail"});
+  CHECK(api.Call("GET", "/search?q=trial&fold=true&typos=1&explain=true").body ==
+        R"({"results":["trial","Trials","trail"],"tiers":[0,3,4]})");
+  CHECK(Json(api.Call("GET", "/search?order=asc&explain=true"))["tiers"].is_null());
+  api.Call("POST", "/api/v1/collections/c/items", R"({"text":"Drill"})");
+  const std::string search = "/api/v1/collections/c/search?q=drlil&explain=true";
+  CHECK(api.Call("GET", search).body.ends_with(R"("tiers":[1]})"));
+  CHECK(Json(api.Call("GET", search + "&ranking=relevance"))["tiers"].is_null());
+}
+
 TEST_CASE("Paging by last word and by cursor both reach every word, even words with colons") {
   Api api;
   const std::string all = "10:15 10:30 12: 12:12 9:00 a:b tri";

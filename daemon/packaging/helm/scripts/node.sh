@@ -17,6 +17,7 @@ pause() {
 use_optional_secrets() {
   auth=/etc/trifecta/auth
   [ ! -e $auth/read-token ] || export TRIFECTAD_READ_TOKEN_FILE=$auth/read-token
+  [ ! -e $auth/scoped-tokens ] || export TRIFECTAD_SCOPED_TOKEN_FILE=$auth/scoped-tokens
   [ ! -e $auth/peer-token ] || export TRIFECTAD_PEER_TOKEN_FILE=$auth/peer-token
   [ ! -e $auth/search-key ] || export TRIFECTAD_SEARCH_KEY_FILE=$auth/search-key
 }

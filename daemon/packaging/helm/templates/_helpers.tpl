@@ -43,7 +43,7 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- $tls := "tls.existingSecret" -}}
 {{- $auth := "auth.existingSecret" -}}
 {{- $managed := dict "listen" "listenAddress" "advertise" "clusterDomain" "seeds" "replicas"
-      "data_dir" "persistence" "drain_wait" "drainWaitSeconds" "token_file" $auth
+      "data_dir" "persistence" "drain_wait" "drainWaitSeconds" "token_file" $auth "scoped_token_file" $auth
       "read_token_file" $auth "peer_token_file" $auth "search_key_file" $auth "tls_cert_file" $tls
       "tls_certificate_file" $tls "tls_key_file" $tls "tls_ca_file" $tls -}}
 {{- $name := include "trifecta.name" . -}}

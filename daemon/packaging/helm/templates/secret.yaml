@@ -13,4 +13,5 @@ data:
   {{- range list "token" "read-token" "peer-token" "search-key" }}
   {{ . }}: {{ get $existing . | default (randAlphaNum 48 | b64enc) | quote }}
   {{- end }}
+  scoped-tokens: {{ get $existing "scoped-tokens" | default (b64enc "# TOKEN read|write PATTERN...\n") | quote }}
 {{- end }}

@@ -1,0 +1,159 @@
+#include "daemon/algolia/request.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "daemon/algolia/filters.h"
+#include "daemon/api/authorization.h"
+#include "net/json.h"
+#include "net/url.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+using net::JsonValue;
+
+constexpr size_t kHighlightTagBytesMax = 128;  // a response repeats the tags for every match
+
+// Ignoring one of these would return what the client has ruled out.
+constexpr std::string_view kUnsupportedFilters[] = {"numericFilters",    "aroundLatLng",
+                                                    "aroundLatLngViaIP", "aroundRadius",
+                                                    "insideBoundingBox", "insidePolygon"};
+
+// Widgets send such values for filters that are not in use.
+bool IsUnset(const JsonValue& value) {
+  if (const auto* const text = std::get_if<std::string>(&value.value_)) {
+    return text->empty() || *text == "[]" || *text == "false";
+  }
+  if (const auto* const flag = std::get_if<bool>(&value.value_)) return !*flag;
+  return std::holds_alternative<JsonValue::Array>(value.value_) && value.array().empty();
+}
+
+Status CheckIsString(const JsonValue& value) {
+  return std::holds_alternative<std::string>(value.value_) ? Status::Ok()
+                                                           : InvalidArgument("expected a string");
+}
+
+Status ReadText(const JsonValue& value, std::string* text) {
+  TRIFECTA_RETURN_IF_ERROR(CheckIsString(value));
+  *text = value.string();
+  const Status valid = ValidatePrefix(*text);
+  return valid.ok() ? valid : InvalidArgument(valid.message());
+}
+
+Status ReadHighlightTag(const JsonValue& value, std::string* tag) {
+  if (value.string().size() <= kHighlightTagBytesMax) return ReadText(value, tag);
+  return InvalidArgument(StrCat("longer than ", kHighlightTagBytesMax, " bytes"));
+}
+
+Status ReadCount(const JsonValue& value, size_t* count) {
+  const auto* const given = std::get_if<int64_t>(&value.value_);
+  const int64_t number =
+      given != nullptr ? *given : ParseDecimal<int64_t>(value.string()).value_or(-1);
+  if (number < 0 || number > INT32_MAX)
+    return InvalidArgument(StrCat("expected an integer from 0 to ", INT32_MAX));
+  *count = static_cast<size_t>(number);
+  return Status::Ok();
+}
+
+Status ReadParameter(std::string_view name, const JsonValue& value, Query* query,
+                     Clauses* clauses) {
+  if (name == "query") return ReadText(value, &query->search.text);
+  if (name == "page") return ReadCount(value, &query->page);
+  if (name == "hitsPerPage") return ReadCount(value, &query->hits_per_page);
+  if (name == "highlightPreTag") return ReadHighlightTag(value, &query->pre_tag);
+  if (name == "highlightPostTag") return ReadHighlightTag(value, &query->post_tag);
+  if (name == "facetFilters") return ParseFilterList(value, FilterList::kFacets, clauses);
+  if (name == "tagFilters") return ParseFilterList(value, FilterList::kTags, clauses);
+  if (name == "filters") {
+    TRIFECTA_RETURN_IF_ERROR(CheckIsString(value));
+    return ParseFilterExpression(value.string(), clauses);
+  }
+  if (name == "type" && value.string() == "facet")
+    return InvalidArgument("searching for facet values is not supported");
+  if (std::ranges::count(kUnsupportedFilters, name) > 0 && !IsUnset(value)) {
+    return InvalidArgument("numeric and geographic filters are not supported; filter by tags");
+  }
+  return Status::Ok();
+}
+
+// Parameters are members of the object or of its `params`, which may also be URL-encoded. The
+// former take precedence, but the filters of both apply.
+Status ReadParameters(const JsonValue& object, Query* query, Clauses* clauses) {
+  if (!std::holds_alternative<JsonValue::Object>(object.value_))
+    return InvalidArgument("expected an object of search parameters");
+  const JsonValue& params = object["params"];
+  if (std::holds_alternative<std::string>(params.value_)) {
+    Result<net::QueryParameters> decoded = net::ParseQuery(params.string());
+    if (!decoded.ok()) return decoded.status().WithContext("params");
+    for (auto& [name, text] : *decoded) {
+      // Version 4 of the client encodes parameters without a value like this.
+      if (name != "query" && (text == "undefined" || text == "null")) continue;
+      TRIFECTA_RETURN_IF_ERROR(
+          ReadParameter(name, {std::move(text)}, query, clauses).WithContext(name));
+    }
+  } else if (!params["params"].is_null()) {
+    return InvalidArgument("params cannot contain params");
+  } else if (!params.is_null()) {
+    TRIFECTA_RETURN_IF_ERROR(ReadParameters(params, query, clauses).WithContext("params"));
+  }
+  for (const auto& [name, value] : object.object()) {
+    if (value.is_null()) continue;
+    TRIFECTA_RETURN_IF_ERROR(ReadParameter(name, value, query, clauses).WithContext(name));
+  }
+  return Status::Ok();
+}
+
+Status ReadQuery(std::string_view index, const JsonValue& object, Query* query) {
+  Clauses clauses;
+  TRIFECTA_RETURN_IF_ERROR(ReadParameters(object, query, &clauses));
+  if (index.empty()) return InvalidArgument("indexName: expected the name of a collection");
+  Result<std::vector<std::string>> tags = TagsOfClauses(std::move(clauses));
+  if (!tags.ok()) return tags.status();
+  query->index = index;
+  query->hits_per_page = std::min<size_t>(query->hits_per_page, kKeyResultsMax);
+  SearchRequest& search = query->search;
+  search.tags = std::move(*tags);
+  // Words then match as leniently as items do by default.
+  search.fold = true;
+  search.typos = storage::TypoLimit{.automatic = true};
+  search.format = {
+      .limit = std::min<size_t>((query->page + 1) * query->hits_per_page, kKeyResultsMax),
+      .values = true,
+      .paged = true};
+  return Status::Ok();
+}
+
+}  // namespace
+
+Result<std::vector<Query>> ParseBatch(std::string_view body) {
+  const Result<JsonValue> json = net::ParseJson(body);
+  if (!json.ok()) return json.status().WithContext("request body");
+  const auto* const requests = std::get_if<JsonValue::Array>(&(*json)["requests"].value_);
+  if (requests == nullptr || requests->size() > kBatchQueriesMax) {
+    return InvalidArgument(
+        StrCat("requests: expected a list of up to ", kBatchQueriesMax, " searches"));
+  }
+  std::vector<Query> queries(requests->size());
+  for (size_t i = 0; i < queries.size(); ++i) {
+    const JsonValue& request = (*requests)[i];
+    const Status status = ReadQuery(request["indexName"].string(), request, &queries[i]);
+    if (!status.ok()) return status.WithContext(StrCat("requests[", i, "]"));
+  }
+  return queries;
+}
+
+Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body) {
+  const Result<JsonValue> json = net::ParseJson(body.empty() ? "{}" : body);
+  if (!json.ok()) return json.status().WithContext("request body");
+  std::vector<Query> queries(1);
+  TRIFECTA_RETURN_IF_ERROR(ReadQuery(index, *json, &queries.front()));
+  return queries;
+}
+
+}  // namespace trifecta::daemon::algolia

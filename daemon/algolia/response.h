@@ -1,0 +1,24 @@
+// Results and errors in the shapes that Algolia's clients expect.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "daemon/algolia/request.h"
+#include "daemon/coordinator/requests.h"
+#include "net/http/http.h"
+
+namespace trifecta::daemon::algolia {
+
+// Appends the result of `query.search`. `now` is in milliseconds since 1970. kTimeout if
+// highlighting outlasts the plan's deadline.
+Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
+                    std::chrono::milliseconds took, std::string* body);
+
+// For net::HttpServerOptions::rewrite_error. Under Algolia's path it turns a problem document,
+// whichever layer made it, into {"message":"...","status":403}.
+void RewriteError(std::string_view path, net::Response* error);
+
+}  // namespace trifecta::daemon::algolia

@@ -1,0 +1,144 @@
+// Algolia's two search routes: authorizes the searches of a request, and runs them concurrently.
+#include "daemon/api/routes.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "daemon/algolia/request.h"
+#include "daemon/algolia/response.h"
+#include "daemon/api/authorization.h"
+#include "daemon/api/credential.h"
+#include "daemon/api/parameters.h"
+#include "daemon/api/visitor_limits.h"
+#include "storage/base/clock.h"
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon {
+namespace algolia {
+namespace {
+
+net::Response SearchProblem(const Query& query, const Status& status) {
+  if (status.code() == StatusCode::kPermissionDenied)
+    return net::ProblemResponse(403, "search_key_forbidden", status.message());
+  if (status.code() != StatusCode::kWrongCollectionType) return net::ResponseFor(status);
+  return net::ResponseFor(InvalidArgument(
+      StrCat("collection ", Shown(query.index), " has words, which cannot be filtered")));
+}
+
+// Each search fills in its own outcome, and the last one to finish responds.
+class Batch : public std::enable_shared_from_this<Batch> {
+ public:
+  // There is at least one query. `is_list`: the results are wrapped in an object.
+  Batch(std::vector<Query> queries, bool is_list, const CallOptions& options)
+      : queries_(std::move(queries)),
+        is_list_(is_list),
+        options_(options),
+        outcomes_(queries_.size()),
+        left_(queries_.size()) {}
+
+  void Start(Collections* collections, const net::ResponseCallback& respond) {
+    respond_ = respond;
+    if (is_list_) outcomes_.front().json = R"({"results":[)";
+    for (size_t i = 0; i < queries_.size(); ++i) {
+      CallOptions options = options_;
+      if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
+      collections->Search(
+          {queries_[i].index},
+          [this, i](const Scope& scope) { return CompileSearch(queries_[i].search, scope); },
+          options,
+          [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
+            self->Finish(i, status, result);
+          });
+    }
+  }
+
+ private:
+  struct Outcome {
+    Status status;
+    std::string json;
+  };
+
+  void Finish(size_t i, const Status& status, const SearchResult& result) {
+    Clock* const clock = SystemClock();
+    const auto took =
+        std::chrono::ceil<std::chrono::milliseconds>(clock->Monotonic() - options_.read_at);
+    outcomes_[i].status = status.ok() ? AppendResult(queries_[i], result, clock->WallMilliseconds(),
+                                                     took, &outcomes_[i].json)
+                                      : status;
+    if (--left_ == 0) respond_(Join());
+  }
+
+  net::Response Join() {
+    net::Response response;
+    response.body = std::move(outcomes_.front().json);
+    for (size_t i = 0; i < outcomes_.size(); ++i) {
+      if (!outcomes_[i].status.ok()) return SearchProblem(queries_[i], outcomes_[i].status);
+      if (i > 0) response.body.append(",").append(outcomes_[i].json);
+    }
+    if (is_list_) response.body.append("]}");
+    return response;
+  }
+
+  const std::vector<Query> queries_;
+  const bool is_list_;
+  const CallOptions options_;
+  net::ResponseCallback respond_;
+  std::vector<Outcome> outcomes_;
+  std::atomic<size_t> left_;
+};
+
+template <bool is_list>
+void Search(const ApiContext& context, const net::Request& request, net::Response& response) {
+  const std::string& index = request.segments.front();
+  if (is_list && index != "*") {
+    response = net::ProblemResponse(404, "not_found", "no such route; use /1/indexes/*/queries");
+    return;
+  }
+  std::string room;
+  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  if (!body) return;
+  Result<std::vector<Query>> queries = is_list ? ParseBatch(*body) : ParseSingle(index, *body);
+  const Result<CallOptions> options = CallOptionsOf(request);
+  if (Refuses(&response, queries.status(), options.status())) return;
+  if (queries->empty()) {
+    response.body = R"({"results":[]})";
+    return;
+  }
+  for (Query& query : *queries) {
+    if (!AuthorizeSearch(*request.grant, query.index, &response)) return;
+    if (const Status valid = ValidateCollectionName(query.index); !valid.ok()) {
+      response = net::ResponseFor(InvalidArgument(valid.message()));
+      return;
+    }
+    query.search.key_tags = request.grant->tags;
+  }
+  if (!context.visitors->AdmitSearches(request, queries->size(), &response)) return;
+  auto batch = std::make_shared<Batch>(std::move(*queries), is_list, *options);
+  response.later = [&context, batch = std::move(batch)](const net::ResponseCallback& respond) {
+    batch->Start(&context.coordinator->collections(), respond);
+  };
+}
+
+}  // namespace
+}  // namespace algolia
+
+std::vector<ApiRoute> AlgoliaRoutes() {
+  std::vector<ApiRoute> routes = {
+      {"POST", "/1/indexes/*/queries", algolia::Search<true>, {kAlgoliaKeyName, "consistency"}},
+      {"POST", "/1/indexes/*/query", algolia::Search<false>, {kAlgoliaKeyName, "consistency"}}};
+  for (ApiRoute& route : routes) {
+    route.resource = Resource::kCollections;
+    route.any_parameters = true;
+  }
+  return routes;
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,117 @@
+// POST /api/v1/collections/NAME/click: the one write that a search key allows.
+#include <algorithm>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "daemon/api/collection_request.h"
+#include "daemon/api/entry_write.h"
+#include "daemon/api/parameters.h"
+#include "daemon/api/visitor_limits.h"
+#include "net/json.h"
+#include "storage/base/item.h"
+#include "storage/base/text.h"
+#include "storage/search/item_query.h"
+
+namespace trifecta::daemon {
+namespace {
+
+Result<std::string> ClickedId(std::string_view body) {
+  const Result<net::JsonValue> json = net::ParseJson(body);
+  if (!json.ok()) return json.status();
+  const auto& id = (*json)["id"].value_;
+  if (const auto* const number = std::get_if<int64_t>(&id)) return StrCat(*number);
+  if (const auto* const number = std::get_if<uint64_t>(&id)) return StrCat(*number);
+  const auto* const text = std::get_if<std::string>(&id);
+  if (text == nullptr) return InvalidArgument(R"(expected the id of an item, as in {"id":"42"})");
+  TRIFECTA_RETURN_IF_ERROR(ValidateItemId(*text));
+  return *text;
+}
+
+bool MaySee(const net::Grant& grant, const ItemView& item) {
+  std::vector<storage::TagFilter> filters;
+  storage::AppendTagFilters(grant.tags, &filters);
+  return std::ranges::all_of(filters, [&](const storage::TagFilter& filter) {
+    return std::ranges::find_first_of(filter, item.tags()) != filter.end();
+  });
+}
+
+// The memory that the coordinator reads until it reports.
+struct ClickedKey {
+  explicit ClickedKey(std::string text) : key(std::move(text)) {}
+  const std::string key;
+  const std::string_view view = key;
+};
+
+void AddClick(const ApiContext& context, const std::string& key, uint64_t click,
+              const CallOptions& options, const net::ResponseCallback& respond) {
+  const auto clicked = std::make_shared<ClickedKey>(key);
+  auto done = [&context, clicked, click, respond](const Status& status,
+                                                  std::span<const Written> written) {
+    if (!status.ok()) {
+      if (status.nothing_done() || status.code() == StatusCode::kDiskFull)
+        context.visitors->ForgetClick(click);
+      return respond(WriteProblem(status, true));
+    }
+    if (!written[0].existed || written[0].blocked) {
+      return respond(EntryNotFound(CollectionType::kItems, TextOf(clicked->key)));
+    }
+    net::Response counted;
+    counted.status = 204;
+    respond(std::move(counted));
+  };
+  context.coordinator->Write(WriteKind::kIncrementExisting, {{&clicked->view, 1}}, options,
+                             std::move(done));
+}
+
+void Click(const ApiContext& context, const net::Request& request, net::Response& response) {
+  if (!context.visitors->AdmitClickRequest(request, &response)) return;
+  std::string room;
+  const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
+  if (!body) return;
+  const Result<std::string> id = ClickedId(*body);
+  Result<CollectionRef> collection = CollectionOf(request);
+  if (Refuses(&response, collection.status(), id.status().WithContext("request body"),
+              CheckTakesWords(context)))
+    return;
+
+  collection->type = CollectionType::kItems;
+  const CallOptions options = CallOptionsOf(request, Consistency::kQuorum);
+  const Result<Scope> scope =
+      context.coordinator->collections().ResolveAndWait(*collection, Access::kChangeWords, options);
+  if (scope.ok() ? !scope->clicks : scope.status().code() == StatusCode::kWrongCollectionType) {
+    response = net::ProblemResponse(403, "clicks_disabled",
+                                    StrCat("this collection does not count clicks; for one of "
+                                           "items, run: trifecta collection set ",
+                                           collection->name, " clicks true"));
+    return;
+  }
+  if (Refuses(&response, scope.status())) return;
+
+  const std::string key = scope->KeyOf(*id);
+  const Result<Lookup> found = context.coordinator->Find(key, options);
+  if (Refuses(&response, found.status())) return;
+  if (!found->live() || !MaySee(*request.grant, {*id, found->value.bytes()})) {
+    response = EntryNotFound(CollectionType::kItems, *id);  // the same whatever the cause
+    return;
+  }
+  const uint64_t click = context.visitors->ClickOf(request, collection->name, *id);
+  if (!context.visitors->AdmitClick(click, &response)) return;
+  response.later = [&context, key, click, options](const net::ResponseCallback& respond) {
+    AddClick(context, key, click, options, respond);
+  };
+}
+
+}  // namespace
+
+std::vector<ApiRoute> ClickRoutes() {
+  return OnCollection({{"POST", "/api/v1/collections/*/click", Click, {"key"}}});
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,63 @@
+#include "daemon/api/credential.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "daemon/cluster/access_token.h"
+#include "net/http_text.h"
+#include "net/url.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// Calls `visit(name, value)` for each parameter, with the name decoded and the value as sent.
+// Unlike ParseQuery it also reads the rest of a malformed query.
+template <typename Visit>
+void VisitParameters(std::string_view query, const Visit& visit) {
+  while (!query.empty()) {
+    const std::string_view parameter = query.substr(0, query.find('&'));
+    const std::string_view name = parameter.substr(0, parameter.find('='));
+    const std::string_view value = parameter.substr(std::min(name.size() + 1, parameter.size()));
+    name.find('%') == name.npos ? visit(name, value) : visit(DecodedOrAsSent(name), value);
+    query.remove_prefix(std::min(parameter.size() + 1, query.size()));
+  }
+}
+
+}  // namespace
+
+std::string DecodedOrAsSent(std::string_view text) {
+  Result<std::string> decoded = net::PercentDecode(text);
+  return decoded.ok() ? std::move(*decoded) : std::string(text);
+}
+
+Credential CredentialOf(const net::HttpHead& head) {
+  Credential sent;
+  const bool is_algolia = head.path.starts_with(kAlgoliaPath);
+  VisitParameters(head.query, [&](std::string_view name, std::string_view value) {
+    if (name == kKeyParameter) sent.key = DecodedOrAsSent(value);
+    if (is_algolia && net::EqualsIgnoringCase(name, kAlgoliaKeyName))
+      sent.bearer = DecodedOrAsSent(value);
+  });
+  if (sent.bearer.empty() && is_algolia) sent.bearer = head.Header(kAlgoliaKeyName);
+  if (sent.bearer.empty()) sent.bearer = BearerOf(head.Header("authorization"));
+  return sent;
+}
+
+std::string WithoutCredentials(std::string_view query) {
+  std::string shown;
+  const char* copied = query.data();
+  VisitParameters(query, [&](std::string_view name, std::string_view value) {
+    // Keys begin with "eyJ", which also finds one under a mistyped name or in another value. The
+    // application ID and the API key are easily swapped.
+    const bool is_secret = name == kKeyParameter || value.find("eyJ") != value.npos ||
+                           net::EqualsIgnoringCase(name, kAlgoliaKeyName) ||
+                           net::EqualsIgnoringCase(name, "x-algolia-application-id");
+    if (!is_secret || value.empty()) return;
+    shown.append(copied, value.data()).append("REDACTED");
+    copied = value.data() + value.size();
+  });
+  return shown.append(copied, query.data() + query.size());
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,100 @@
+#include "daemon/api/visitor_limits.h"
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "storage/base/text.h"
+
+namespace trifecta::daemon {
+namespace {
+
+constexpr std::string_view kClickTableFull = "this node is receiving too many clicks";
+
+net::Response RateLimited(std::string_view cause, std::chrono::nanoseconds wait) {
+  net::Response response =
+      net::ProblemResponse(429, "rate_limited", StrCat(cause, "; retry later"));
+  response.headers = {
+      {"Retry-After", StrCat(std::chrono::ceil<std::chrono::seconds>(wait).count())}};
+  return response;
+}
+
+}  // namespace
+
+VisitorLimits::VisitorLimits(trifecta::Clock* clock, size_t entries_max)
+    : clock_(clock),
+      searches_(std::chrono::seconds(1), entries_max),
+      click_requests_(std::chrono::minutes(1), entries_max),
+      clicks_(std::chrono::minutes(1), entries_max) {}
+
+void VisitorLimits::Configure(unsigned search_key_rate,
+                              std::vector<net::IpNetwork> trusted_proxies) {
+  const MutexLock lock(&mutex_);
+  search_key_rate_ = search_key_rate;
+  trusted_proxies_ = std::move(trusted_proxies);
+}
+
+net::ClientId VisitorLimits::ClientOf(const net::Request& request) const {
+  return net::IdentifyClient(request.remote, net::HeaderList(request.headers, "x-forwarded-for"),
+                             trusted_proxies_);
+}
+
+bool VisitorLimits::AdmitSearches(const net::Request& request, size_t count,
+                                  net::Response* response) {
+  const unsigned rate = search_key_rate_;
+  if (rate == 0 || !request.grant->is_search_key) return true;
+  const MutexLock lock(&mutex_);
+  const auto now = clock_->Monotonic();
+  WindowCounter::Window* const window = searches_.Find(ClientOf(request), now);
+  if (window == nullptr) return true;
+  if (window->count + count <= rate) {
+    window->count += count;
+    return true;
+  }
+  *response = RateLimited(
+      StrCat("more than ", rate, " searches per second from this address (search_key_rate)"),
+      window->end - now);
+  return false;
+}
+
+bool VisitorLimits::AdmitClickRequest(const net::Request& request, net::Response* response) {
+  const MutexLock lock(&mutex_);
+  const auto now = clock_->Monotonic();
+  WindowCounter::Window* const window = click_requests_.Find(ClientOf(request), now);
+  if (window == nullptr) {
+    *response = RateLimited(kClickTableFull, click_requests_.oldest_end() - now);
+    return false;
+  }
+  if (++window->count <= kClickRequestsPerMinute) return true;
+  *response = RateLimited(
+      StrCat("more than ", kClickRequestsPerMinute, " clicks per minute from this address"),
+      window->end - now);
+  return false;
+}
+
+uint64_t VisitorLimits::ClickOf(const net::Request& request, std::string_view collection,
+                                std::string_view id) {
+  const MutexLock lock(&mutex_);
+  return std::hash<std::string>()(StrCat(ClientOf(request), "/", collection, "/", id));
+}
+
+bool VisitorLimits::AdmitClick(uint64_t click, net::Response* response) {
+  const MutexLock lock(&mutex_);
+  const auto now = clock_->Monotonic();
+  WindowCounter::Window* const window = clicks_.Find(click, now);
+  if (window == nullptr) {
+    *response = RateLimited(kClickTableFull, clicks_.oldest_end() - now);
+    return false;
+  }
+  if (++window->count == 1) return true;
+  response->status = 204;
+  return false;
+}
+
+void VisitorLimits::ForgetClick(uint64_t click) {
+  const MutexLock lock(&mutex_);
+  if (auto* const window = clicks_.Find(click, clock_->Monotonic())) window->count = 0;
+}
+
+}  // namespace trifecta::daemon

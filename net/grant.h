@@ -1,0 +1,44 @@
+// What a credential allows. Tokens, scoped tokens and search keys all resolve to a Grant.
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace trifecta::net {
+
+// Each level includes those before it.
+enum class Permission { kNone, kSearch, kRead, kWrite };
+
+struct Grant {
+  struct Rule {
+    Permission permission;
+    std::string name;        // empty: the default collection
+    bool is_prefix = false;  // then it matches named collections only
+
+    bool Matches(std::string_view collection) const {
+      return is_prefix ? !collection.empty() && collection.starts_with(name) : collection == name;
+    }
+    bool operator==(const Rule&) const = default;
+  };
+
+  Permission everywhere = Permission::kNone;  // on the cluster and on all collections
+  std::vector<Rule> rules{};
+  std::vector<std::string> tags{};  // filters that apply to every search and click
+  bool is_search_key = false;
+
+  Permission For(std::string_view collection) const {
+    Permission most = everywhere;
+    for (const Rule& rule : rules) {
+      if (rule.Matches(collection)) most = std::max(most, rule.permission);
+    }
+    return most;
+  }
+  bool operator==(const Grant&) const = default;
+};
+
+using GrantPtr = std::shared_ptr<const Grant>;
+
+}  // namespace trifecta::net

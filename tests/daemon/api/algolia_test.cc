@@ -1,0 +1,257 @@
+// Algolia's search routes. tests/browser runs the real clients.
+#include <fstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/credential.h"
+#include "tests/daemon/api/shop_fixture.h"
+#include "tests/support/daemon_process.h"
+#include "tests/support/raw_client.h"
+
+namespace trifecta::test {
+namespace {
+
+struct AlgoliaApi : ShopApi {
+  net::Response Post(std::string_view route, std::string_view body) {
+    return Call("POST", StrCat("/1/indexes/", route, "?x-algolia-agent=a&x-algolia-api-key=", key),
+                body, headers);
+  }
+  net::Response Query(std::string_view params, std::string_view index = "shop") {
+    return Post(StrCat(index, "/query"), StrCat("{", params, "}"));
+  }
+  net::Response Batch(const std::vector<std::string>& indexes) {
+    std::vector<std::string> requests;
+    for (const std::string& index : indexes)
+      requests.push_back(StrCat(R"({"query":"Dri","indexName":")", index, R"("})"));
+    return Post("*/queries", StrCat(R"({"requests":[)", StrJoin(requests, ","), "]}"));
+  }
+  // The ids of the hits, or the status and the message.
+  std::string Ids(std::string_view params) {
+    const net::JsonValue result = Json(Query(params));
+    if (result["hits"].is_null())
+      return StrCat(result["status"].number(), " ", result["message"].string());
+    std::string ids;
+    for (const auto& hit : result["hits"].array()) ids += hit["objectID"].string();
+    return ids;
+  }
+  std::string Highlight(std::string_view params, std::string_view index = "shop") {
+    const net::JsonValue result = Json(Query(params, index));
+    return std::string(result["hits"].array().at(0)["_highlightResult"]["text"]["value"].string());
+  }
+
+  Headers headers;
+};
+
+TEST_CASE("An Algolia hit has the value's members as they were written, and then its own") {
+  AlgoliaApi api;
+  CHECK(
+      api.Query(R"("query":"dri","hitsPerPage":1,"facets":["vendor"])")
+          .body.starts_with(
+              R"({"hits":[{"price":5.50,"objectID":"1","text":"Drill","weight":30,)"
+              R"("_tags":["vendor=acme","sale"],"_highlightResult":{"text":{"value":"<em>Dri</em>ll",)"
+              R"("matchLevel":"full","matchedWords":["Dri"]}}}],"nbHits":2,"nbPages":2,"page":0,)"));
+  for (const char* value :
+       {"{}", "{ }", "[1]", R"("text")",
+        R"({"objectID":0,"te\u0078t":0,"weight":0,"_tags":0,"_highlightResult":0})",
+        R"({"_snippetResult":{"text":{"value":"<img>"}}})"}) {
+    api.AddProduct(StrCat(R"({"id":"4","text":"Nail","value":)", value, "}"));
+    CHECK(api.Query(R"("query":"nail")").body.starts_with(R"({"hits":[{"objectID":"4",)"));
+  }
+  api.AddProduct(R"({"id":"4","text":"Nail","value":{"a":{"text":1},"text":2,"b":"text"}})");
+  CHECK(
+      api.Query(R"("query":"nail")").body.starts_with(R"({"hits":[{"a":{"text":1},"b":"text","o)"));
+}
+
+TEST_CASE("An Algolia batch returns items and words in the order of its up to 16 requests") {
+  AlgoliaApi api;
+  const auto results = Json(api.Batch({"queries", "shop"}))["results"].array();
+  REQUIRE(results.size() == 2);
+  CHECK(results[0]["hits"].array().at(0)["objectID"].string() == "drill press");
+  CHECK(results[1]["index"].string() == "shop");
+  CHECK(results[1]["nbHits"].number() == 2);
+  CHECK(api.Batch({}).body == R"({"results":[]})");
+  CHECK(api.Batch(std::vector<std::string>(16, "shop")).status == 200);
+  CHECK(api.Batch(std::vector<std::string>(17, "shop")).status == 400);
+  CHECK(api.Batch({"shop", "absent"}).status == 404);
+}
+
+TEST_CASE("Algolia highlights are escaped if their tags are HTML, and never show an alias") {
+  AlgoliaApi api;
+  api.AddProduct(R"({"id":"4","text":"<b> Nut & \"bolt's\""})");
+  for (const char* settings : {R"({"ranking":"weight"})", R"({"ranking":"relevance"})"}) {
+    api.Admin("PATCH", "shop", settings);
+    CHECK(api.Highlight(R"("query":"nut")") ==
+          "&lt;b&gt; <em>Nut</em> &amp; &quot;bolt&#39;s&quot;");
+    CHECK(api.Highlight(R"("query":"nut","highlightPreTag":"[","highlightPostTag":"]")") ==
+          "<b> [Nut] & \"bolt's\"");
+    CHECK(api.Highlight(R"("query":"blade")") == "Saw");
+    CHECK(api.Highlight("") == "Drill");
+  }
+  CHECK(api.Highlight(R"("query":"DRILL p")", "queries") == "<em>drill</em> <em>p</em>ress");
+  CHECK(api.Highlight(R"("query":"drlil")", "queries") == "<em>drill</em> press");
+}
+
+TEST_CASE("Algolia pages join up within 100 results, and the count is exact on the last") {
+  AlgoliaApi api;
+  const auto page = [&](int number, int size) {
+    const auto result = Json(api.Query(StrCat(R"("page":)", number, R"(,"hitsPerPage":)", size)));
+    return StrCat(result["hits"].array().size(), " of ", result["nbHits"].number(),
+                  result["exhaustiveNbHits"].boolean() ? "" : "+", " in ",
+                  result["nbPages"].number());
+  };
+  CHECK(api.Ids(R"("hitsPerPage":2)") + api.Ids(R"("hitsPerPage":2,"page":1)") == "123");
+  CHECK(page(0, 1) == "1 of 2+ in 2");
+  CHECK(page(2, 1) == "1 of 3 in 3");
+  CHECK(page(9, 2) == "0 of 3 in 2");
+  CHECK(page(0, 0) == "0 of 1+ in 0");
+  for (int i = 0; i < 100; ++i) api.AddProduct(StrCat(R"({"text":"Nail )", i, R"("})"));
+  CHECK(page(0, 1000) == "100 of 100+ in 1");
+  CHECK(page(3, 30) == "10 of 100+ in 4");
+  CHECK(page(2'147'483'647, 30) == "0 of 100+ in 4");
+}
+
+TEST_CASE("Algolia filters of every form become tags") {
+  AlgoliaApi api;
+  for (const auto& [params, ids] :
+       {std::pair{R"("facetFilters":["vendor:acme"])", "13"},
+        {R"("facetFilters":"vendor:Big Co")", "2"},
+        {R"("facetFilters":[["vendor:acme","vendor:Big Co"],"size:\\-1"])", "2"},
+        {R"("tagFilters":["sale","vendor=acme"])", "1"},
+        {R"("filters":"(vendor:acme OR vendor:'Big Co') AND _tags:sale")", "1"},
+        {R"("filters":" \"vendor\" : acme AND sale ")", "1"},
+        {R"("filters":"vendor:acme OR vendor:'Big Co'","facetFilters":["vendor:acme"])", "13"},
+        {R"("params":"query=dri&facetFilters=%5B%22vendor%3Aacme%22%5D&page=undefined")", "1"},
+        {R"("params":{"filters":"sale"},"filters":"vendor:acme")", "1"},
+        {R"("filters":"","tagFilters":"","facetFilters":[[]],"numericFilters":[])", "123"}}) {
+    INFO(params);
+    CHECK(api.Ids(params) == ids);
+  }
+}
+
+TEST_CASE("An Algolia filter that tags cannot express is refused, as is a malformed parameter") {
+  AlgoliaApi api;
+  for (const char* filter :
+       {"NOT a:b", "a:-b", "price > 5", "price=5", "price:1 TO 5", "a:b<score=2>", "a:1 OR b:2",
+        "a:1 AND a:2", "a:1 OR a:2 AND b:3", "(a:1 AND a:2) OR a:3", "objectID:1", "a:", "a:b c",
+        "a:b AND", "(a:b", "a:b)", "()", "a:'b"}) {
+    INFO(filter);
+    CHECK(api.Query(StrCat(R"("filters":")", filter, '"')).status == 400);
+  }
+  for (const char* params : {R"("facetFilters":["a:-b"])",
+                             R"("facetFilters":["a"])",
+                             R"("facetFilters":[[["a:b"]]])",
+                             R"("facetFilters":{})",
+                             R"("tagFilters":["-a"])",
+                             R"("tagFilters":"a,b")",
+                             R"("filters":["a:b"])",
+                             R"("numericFilters":["a>1"])",
+                             R"("aroundLatLng":"1,2")",
+                             R"("params":"aroundLatLngViaIP=true")",
+                             R"("insideBoundingBox":[[1,2,3,4]])",
+                             R"("type":"facet")",
+                             R"("query":7)",
+                             R"("page":-1)",
+                             R"("hitsPerPage":1.5)",
+                             R"("params":"query=%ff")",
+                             R"("params":"highlightPreTag=%ff")",
+                             R"("params":"%")",
+                             R"("params":7)",
+                             ","}) {
+    INFO(params);
+    CHECK(api.Query(params).status == 400);
+  }
+  CHECK(api.Ids(StrCat(R"("filters":")", std::string(50'000, '('), '"')) ==
+        "400 filters: parentheses are nested too deeply");
+  CHECK(api.Query(R"("filters":"a:b")", "queries").status == 400);
+  CHECK(api.Batch({""}).status == 400);
+}
+
+TEST_CASE("Each request of an Algolia batch is authorized and counted by itself") {
+  AlgoliaApi api;
+  CHECK(api.Batch({"shop", "other"}).body ==
+        R"({"message":"this search key is for another collection","status":403})");
+  api.visitors.Configure(3, {});
+  CHECK(api.Batch({"shop", "shop"}).status == 200);
+  CHECK(api.Batch({"shop", "shop"}).status == 429);
+  CHECK(api.Batch({"shop"}).status == 200);
+  api.visitors.Configure(0, {});
+  for (const auto& [key, status] : {std::pair{"full", 200},
+                                    {"reader", 200},
+                                    {"team", 200},
+                                    {"viewer", 403},
+                                    {"", 401},
+                                    {"wrong", 401},
+                                    {"a.b.c", 401}}) {
+    api.key = key;
+    CHECK(api.Batch({"shop", "queries"}).status == status);
+  }
+  api.key = api.acme_key;
+  CHECK(api.Ids(R"("filters":"vendor:acme OR vendor:'Big Co'")") == "13");
+  CHECK(api.Batch({"queries"}).status == 403);
+}
+
+TEST_CASE("Only a valid search key lifts the origin check of Algolia's routes") {
+  AlgoliaApi api;
+  api.headers = api.foreign_page;
+  CHECK(api.Query("").status == 200);
+  api.key = "full";
+  CHECK(api.Query("").status == 403);
+  api.key = api.acme_key;
+  api.token.Set("");
+  CHECK(api.Query("").status == 403);
+  api.headers.clear();
+  CHECK(api.Ids("") == "13");
+}
+
+TEST_CASE("Algolia's API key counts only on its routes, and is not logged") {
+  AlgoliaApi api;
+  const Headers header = {{"X-Algolia-API-Key", "full"}};
+  CHECK(api.Call("POST", "/1/indexes/shop/query", "{}", header).status == 200);
+  CHECK(api.Call("GET", "/search?x-algolia-api-key=full", "", header).status == 401);
+  CHECK(daemon::WithoutCredentials("X-Algolia-API-Key=full&a=b") ==
+        "X-Algolia-API-Key=REDACTED&a=b");
+}
+
+TEST_CASE("Errors of every layer reach a page in Algolia's shape") {
+  const TempDir folder;
+  std::ofstream(folder.File("token")) << "full";
+  std::ofstream(folder.File("secret")) << "secret";
+  DaemonProcess node({"",
+                      {"--token-file", folder.File("token"), "--search-key-file",
+                       folder.File("secret"), "--search-key-rate", "1"}});
+  REQUIRE(node.running());
+  const std::string key = SignedKey(R"({"collection":"a"})");
+  const auto post = [&](std::string_view route, std::string_view sent, std::string_view body) {
+    RawAnswer answer =
+        RawClient(node.port())
+            .Ask("POST", StrCat("/1/indexes/", route, "?x-algolia-api-key=", sent),
+                 StrCat("Origin: https://shop.example\r\nContent-Length: ", body.size(), "\r\n"),
+                 body);
+    CHECK(answer.headers["access-control-allow-origin"] == "*");
+    CHECK(answer.body.starts_with(R"({"message":")"));
+    CHECK(answer.body.ends_with(StrCat(R"(","status":)", answer.status, "}")));
+    return answer.status;
+  };
+  CHECK(post("a/query", key, "{") == 400);
+  CHECK(post("a/query", "a.b.c", "{}") == 401);
+  CHECK(post("a/query", "full", "{}") == 403);
+  CHECK(post("a/batch", key, "{}") == 403);
+  CHECK(post("a/query", key, "{}") == 404);
+  CHECK(post("a/query", key, std::string(70'000, ' ')) == 413);
+  CHECK(post("*/queries", key, R"({"requests":[{"indexName":"a"},{"indexName":"a"}]})") == 429);
+  for (const char* path : {"/1/indexes/*/queries", "/api/v1/collections/a/click"}) {
+    CHECK(RawClient(node.port()).Ask("OPTIONS", path).headers["access-control-allow-methods"] ==
+          "POST");
+  }
+}
+
+TEST_CASE("A node that is not ready makes Algolia's clients try another host") {
+  AlgoliaApi api;
+  api.readiness.Set(daemon::Phase::kDraining, "draining");
+  CHECK(api.Ids("").starts_with("503 "));
+}
+
+}  // namespace
+
+}  // namespace trifecta::test
