@@ -15,10 +15,11 @@ target_link_libraries(trifecta_upgrade PUBLIC trifecta_net trifecta_storage)
 
 # The daemon: joins the store and the network.
 file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc admin/*.cc cluster/*.cc
-     api/*.cc protocol2/unfenced_updates.cc)
+     api/*.cc algolia/*.cc protocol2/unfenced_updates.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
-foreach(file status_page.html status_page.css cluster.js search_box.js trifecta-search.js)
+foreach(file status_page.html status_page.css cluster.js search_box.js trifecta-search.js
+             trifecta-search.d.ts)
   file(READ api/page/${file} ${file})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS api/page/${file})
 endforeach()

@@ -12,6 +12,7 @@
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/status_page_files.h"
+#include "net/html.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -21,27 +22,7 @@ using Values = std::vector<std::pair<std::string_view, std::string>>;
 
 std::string Escaped(std::string_view text) {
   std::string html;
-  for (char c : text) {
-    switch (c) {
-      case '&':
-        html.append("&amp;");
-        break;
-      case '<':
-        html.append("&lt;");
-        break;
-      case '>':
-        html.append("&gt;");
-        break;
-      case '"':
-        html.append("&quot;");
-        break;
-      case '\'':
-        html.append("&#39;");
-        break;
-      default:
-        html.push_back(c);
-    }
-  }
+  net::AppendHtmlEscaped(&html, text);
   return html;
 }
 
@@ -156,6 +137,11 @@ void SearchComponent(const ApiContext&, const net::Request&, net::Response& resp
   response.headers = {{"Cache-Control", "public, max-age=3600"}};
 }
 
+void SearchComponentTypes(const ApiContext&, const net::Request&, net::Response& response) {
+  response.body = kSearchComponentTypes;
+  response.content_type = "text/plain; charset=utf-8";
+}
+
 }  // namespace
 
 std::vector<ApiRoute> StatusPageRoutes() {
@@ -164,7 +150,10 @@ std::vector<ApiRoute> StatusPageRoutes() {
   ApiRoute component{"GET", kSearchComponentPath, SearchComponent, {}};
   component.gated = false;
   component.any_host = true;
-  return {page, component};
+  ApiRoute types{"GET", "/trifecta-search.d.ts", SearchComponentTypes, {}};
+  types.gated = false;
+  types.any_host = true;
+  return {page, component, types};
 }
 
 }  // namespace trifecta::daemon

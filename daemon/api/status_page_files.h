@@ -12,5 +12,6 @@ extern const std::string_view kStatusPageStyle;
 extern const std::string_view kClusterScript;
 extern const std::string_view kSearchComponentScript;
 extern const std::string_view kSearchBoxScript;  // uses what the other two define
+extern const std::string_view kSearchComponentTypes;
 
 }  // namespace trifecta::daemon

@@ -6,21 +6,7 @@
 (() => {
   'use strict';
 
-  /**
-   * @typedef {object} Item A search result. A word is an item whose id and text are the word.
-   * @property {string} id
-   * @property {string} text
-   * @property {number} [weight]
-   * @property {string[]} [tags]
-   * @property {unknown} [value]
-   * @property {string[]} [matched] The text or an alias in pieces; those at odd indexes matched.
-   *
-   * @typedef {object} Results
-   * @property {Item[]} items
-   * @property {string} [message] Shown below them.
-   *
-   * @typedef {Error & { status?: number, code?: string }} SearchError
-   */
+  /** @import { Item, Results, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
   const TIMEOUT_MS = 10_000;
 
@@ -29,7 +15,8 @@
     :where(trifecta-search) { display: block; position: relative; }
     :where(trifecta-search[hidden]) { display: none; }
     :where(trifecta-search > label) { display: block; margin-block-end: .3em; }
-    :where(trifecta-search > input) { box-sizing: border-box; width: 100%; padding: .5em .65em; font: inherit; }
+    :where(trifecta-search > :is(input, textarea)) { box-sizing: border-box; width: 100%;
+      padding: .5em .65em; font: inherit; }
     trifecta-search :where(.trifecta-popup) { position: absolute; z-index: 1000; inset-inline: 0;
       top: calc(100% + .25em); padding: .3em; text-align: start; border-radius: .45em;
       border: 1px solid var(--trifecta-border, GrayText); box-shadow: 0 .5em 1.5em #0004;
@@ -42,8 +29,18 @@
     trifecta-search :where([role=option][aria-selected=true]) { forced-color-adjust: none;
       background: var(--trifecta-accent, SelectedItem); color: var(--trifecta-on-accent, SelectedItemText); }
     trifecta-search :where(mark) { padding: 0; background: none; color: inherit; font-weight: bold; }
-    trifecta-search :where(.trifecta-detail, .trifecta-message) { font-size: .875em; }
-    trifecta-search :where(.trifecta-alias, .trifecta-detail):where(:not([aria-selected=true] *)) { opacity: .75; }
+    trifecta-search :where([role=option]:has(> .trifecta-image)) { position: relative; align-content: center;
+      box-sizing: content-box; min-height: var(--trifecta-image-size, 2.5em);
+      padding-inline-start: calc(var(--trifecta-image-size, 2.5em) + 1.25em); }
+    trifecta-search :where(.trifecta-image) { position: absolute; inset-block: 0; inset-inline-start: .5em;
+      width: var(--trifecta-image-size, 2.5em); height: var(--trifecta-image-size, 2.5em); margin-block: auto;
+      object-fit: cover; border-radius: .3em; }
+    trifecta-search :where(.trifecta-image:not([src])) { visibility: hidden; }
+    trifecta-search :where(.trifecta-image + .trifecta-text) { flex: 1 1 50%; }
+    trifecta-search :where(.trifecta-missing) { flex-basis: 100%; }
+    trifecta-search :where(.trifecta-detail, .trifecta-missing, .trifecta-message) { font-size: .875em; }
+    trifecta-search :where(.trifecta-alias, .trifecta-detail, .trifecta-missing):where(:not([aria-selected=true] *)) {
+      opacity: .75; }
     trifecta-search :where(.trifecta-message) { padding: .45em .6em; overflow-wrap: anywhere; }
     trifecta-search :where(.trifecta-status) { position: absolute; width: 1px; height: 1px; overflow: hidden;
       clip-path: inset(50%); white-space: nowrap; }`;
@@ -98,11 +95,35 @@
    * A template that is a single placeholder stands for a whole URL; in any other, they are encoded.
    * @param {string} template
    * @param {Item} item
+   * @param {string[]} schemes Allowed in addition.
    */
-  function linkTo(template, item) {
+  function linkTo(template, item, ...schemes) {
     const address = fill(template, item, /^\{[^{}]+\}$/.test(template) ? undefined : encodeURIComponent);
     const link = element('a', { href: address });
-    return address && ['http:', 'https:', location.protocol].includes(link.protocol) ? link.href : null;
+    return address && ['http:', 'https:', location.protocol, ...schemes].includes(link.protocol) ? link.href : null;
+  }
+
+  /**
+   * An absent or broken image leaves a gap, so that the texts stay aligned.
+   * @param {string} template
+   * @param {Item} item
+   */
+  function thumbnail(template, item) {
+    const image = element('img', { class: 'trifecta-image', alt: '' }), address = linkTo(template, item, 'data:');
+    image.addEventListener('error', () => image.removeAttribute('src'));
+    if (address) image.src = address;
+    return image;
+  }
+
+  /**
+   * The text of a label, without that of a search box inside it.
+   * @param {Node} node
+   * @returns {string}
+   */
+  function labelText(node) {
+    if (node instanceof Text) return node.data;
+    if (!(node instanceof Element) || node.matches('trifecta-search, [hidden], [aria-hidden=true]')) return '';
+    return node.ariaLabel ?? node.getAttribute('alt') ?? [...node.childNodes].map(labelText).join('');
   }
 
   /**
@@ -156,15 +177,17 @@
     }
   }
 
+  /** @implements {TrifectaSearchElement} */
   class TrifectaSearch extends HTMLElement {
     static formAssociated = true;
-    static observedAttributes = ['url', 'key', 'search-key', 'tags', 'limit', 'label', 'placeholder'];
+    static observedAttributes =
+      ['url', 'key', 'search-key', 'tags', 'limit', 'label', 'placeholder', 'id', 'required', 'required-text'];
 
-    /** @type {Record<string, string>} Request headers, such as Authorization. */
+    /** @type {TrifectaSearchElement['headers']} */
     headers = {};
-    /** @type {(query: string, signal: AbortSignal) => Promise<Results>} Where results come from. */
+    /** @type {TrifectaSearchElement['source']} */
     source = (query, signal) => this.#fetch(query, signal);
-    /** @type {(item: Item, items: Item[]) => string} The text beside a result. */
+    /** @type {TrifectaSearchElement['describe']} */
     describe = (item, items) => {
       const template = this.getAttribute('detail');
       return template === null ? distinction(item, items) : fill(template, item);
@@ -172,6 +195,7 @@
 
     #internals = this.attachInternals();
     #id = `trifecta-search-${++instances}`;
+    /** @type {HTMLInputElement | HTMLTextAreaElement} */
     #input = element('input', { id: this.#id, class: 'trifecta-input', type: 'text' });
     #label = element('label', { for: this.#id, class: 'trifecta-label' });
     #list = element('div', { role: 'listbox', tabindex: '-1' });
@@ -182,6 +206,9 @@
 
     #built = false;
     #composing = false;
+    #replacing = false;  // while the input fires the events of our own edit
+    /** @type {Set<string>} The input's attributes that mirror this element's state. */
+    #mirrored = new Set();
     #wanted = false;  // from a search until the popup is dismissed
     #active = -1;
     /** @type {Item[]} */
@@ -191,8 +218,15 @@
     /** @type {AbortController | null} The only request whose response may be shown. */
     #request = null;
 
-    /** The chosen item, or null if the text has been edited since. */
     get item() { return this.#chosen; }
+    get disabled() { return this.hasAttribute('disabled'); }
+    set disabled(value) { this.toggleAttribute('disabled', Boolean(value)); }
+    get required() { return this.hasAttribute('required'); }
+    set required(value) { this.toggleAttribute('required', Boolean(value)); }
+    get validity() { return this.#internals.validity; }
+    get validationMessage() { return this.#internals.validationMessage; }
+    checkValidity() { return this.#internals.checkValidity(); }
+    reportValidity() { return this.#internals.reportValidity(); }
 
     /** @param {FocusOptions} [options] */
     focus(options) { this.#input.focus(options); }
@@ -200,20 +234,27 @@
     connectedCallback() {
       const root = /** @type {Document | ShadowRoot} */ (this.getRootNode());
       if (!root.adoptedStyleSheets.includes(sheet)) root.adoptedStyleSheets = [sheet, ...root.adoptedStyleSheets];
-      if (document.readyState === 'loading' && !this.nextSibling) {
-        // The parser may not have reached the page's own input yet.
-        document.addEventListener('DOMContentLoaded', () => this.#build());
-      } else {
+      // The parser may not have reached the page's own input or label yet.
+      const loading = document.readyState === 'loading';
+      const connect = () => {
         this.#build();
-      }
+        this.#update();
+      };
+      if (loading) document.addEventListener('DOMContentLoaded', connect);
+      if (!loading || this.nextSibling) connect();
     }
 
     disconnectedCallback() { this.close(); }
 
     attributeChangedCallback() {
-      if (!this.#built) return;
-      this.#showLabel();
+      this.#update();
       if (this.#wanted) this.search();
+    }
+
+    /** @param {boolean} disabled By its attribute, or by a fieldset. */
+    formDisabledCallback(disabled) {
+      if (disabled) this.close();
+      this.#update();
     }
 
     formResetCallback() {
@@ -236,9 +277,9 @@
       else document.addEventListener('DOMContentLoaded', restore);
     }
 
-    /** Searches for the input's text. The popup opens only if the input has the focus. */
     async search() {
-      const query = this.#input.value;
+      const query = this.#query();
+      if (query === null || this.#input.disabled || this.#input.readOnly) return this.close();
       this.#request?.abort();
       const request = this.#request = new AbortController();
       const timer = setTimeout(() => request.abort(), TIMEOUT_MS);
@@ -263,11 +304,18 @@
       }
     }
 
-    /** Closes the popup, and keeps a pending response from opening it again. */
     close() {
       this.#request?.abort();
       this.#request = null;
       this.#hide();
+    }
+
+    /** The whole text or, with a trigger, what lies between it and the caret; null if there is no such word. */
+    #query() {
+      const { value, selectionEnd } = this.#input, trigger = this.getAttribute('trigger');
+      if (!trigger) return value;
+      const word = value.slice(0, selectionEnd ?? undefined).split(/[\s([]/).at(-1);
+      return word?.startsWith(trigger) ? word.slice(trigger.length) : null;
     }
 
     /**
@@ -282,28 +330,49 @@
           : `cannot reach ${url.host}, or it does not allow requests from this page`);
       });
       const body = await response.json().catch(() => null);
-      if (response.ok && Array.isArray(body?.results)) return { items: body.items ?? wordsAsItems(body, query) };
+      if (response.ok && Array.isArray(body?.results)) {
+        /** @type {Item[]} */
+        const items = body.items ?? wordsAsItems(body, query);
+        return { items: body.tiers ? items.map((item, i) => ({ ...item, tier: body.tiers[i] })) : items };
+      }
       throw Object.assign(new Error(body?.detail ?? `unexpected response from ${url.host} (HTTP ${response.status})`),
         { status: response.status, code: body?.code });
     }
 
-    /** @param {string} query */
-    #urlFor(query) {
+    /** @param {string} route Under the collection. */
+    #endpoint(route) {
       const collection = this.getAttribute('url');
       if (!collection) throw new Error("the url attribute is missing; set it to the collection's URL");
       const url = new URL(collection, document.baseURI);
-      url.pathname = url.pathname.replace(/\/?$/, '/search');
-      const parameters = url.searchParams;
+      url.pathname = url.pathname.replace(/\/?$/, '/' + route);
+      // As a parameter, the key needs no CORS preflight. React and Vue reserve the attribute "key".
+      const key = this.getAttribute('search-key') ?? this.getAttribute('key');
+      if (key) url.searchParams.set('key', key);
+      return url;
+    }
+
+    /** @param {string} query */
+    #urlFor(query) {
+      const url = this.#endpoint('search'), parameters = url.searchParams, limit = this.getAttribute('limit');
       for (const [name, value] of Object.entries({ fold: 'true', typos: 'auto', weights: 'true', values: 'true' })) {
         if (!parameters.has(name)) parameters.set(name, value);
       }
-      // As a parameter, the key needs no CORS preflight. React and Vue reserve the attribute "key".
-      const key = this.getAttribute('search-key') ?? this.getAttribute('key'), limit = this.getAttribute('limit');
-      if (key) parameters.set('key', key);
       if (limit) parameters.set('limit', limit);
       for (const tag of parseTags(this.getAttribute('tags') ?? '')) parameters.append('tag', tag);
       parameters.set('q', query);
       return url;
+    }
+
+    /**
+     * The request outlives the page, and as text/plain needs no preflight.
+     * @param {Item} item
+     */
+    async #reportClick({ id }) {
+      const url = this.#endpoint('click'), key = url.searchParams.get('key');
+      url.search = String(new URLSearchParams(key ? { key } : {}));
+      const response = await fetch(url,
+        { method: 'POST', body: JSON.stringify({ id }), headers: this.headers, keepalive: true });
+      if (!response.ok) throw new Error((await response.json().catch(() => null))?.detail ?? `HTTP ${response.status}`);
     }
 
     #build() {
@@ -312,14 +381,15 @@
       // A clone, or a page restored from its HTML, has the parts of another instance.
       this.querySelectorAll('.trifecta-label, .trifecta-input, .trifecta-popup, .trifecta-status')
         .forEach(part => part.remove());
-      const input = this.#input = this.querySelector('input') ?? this.appendChild(this.#input);
+      this.#input = this.querySelector('input') ?? this.querySelector('textarea') ?? this.appendChild(this.#input);
+      const input = /** @type {HTMLElement} */ (this.#input);
       this.#list.id = `${input.id || this.#id}-results`;
       for (const [name, value] of Object.entries({
-        role: 'combobox', 'aria-autocomplete': 'list', 'aria-controls': this.#list.id,
-        autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false',
+        'aria-autocomplete': 'list', 'aria-controls': this.#list.id, autocomplete: 'off',
+        ...input instanceof HTMLInputElement && { role: 'combobox' },  // ARIA has no multi-line combobox
+        ...!this.hasAttribute('trigger') && { autocapitalize: 'none', spellcheck: 'false' },
       })) input.setAttribute(name, value);
       this.append(this.#popup, this.#status);
-      this.#showLabel();
       this.#hide();
 
       input.addEventListener('input', () => this.#edited());
@@ -329,52 +399,94 @@
         this.#edited();
       });
       input.addEventListener('keydown', event => this.#pressed(event));
-      input.addEventListener('focus', () => { if (!this.#chosen) this.search(); });
-      input.addEventListener('click', () => { if (!this.#wanted) this.search(); });
+      input.addEventListener('focus', () => {
+        this.#update();  // the page may have changed its label
+        if (!this.#chosen) this.search();
+      });
+      input.addEventListener('click', () => { if (!this.#wanted || this.hasAttribute('trigger')) this.search(); });
       input.addEventListener('blur', () => this.#hide());
       this.#popup.addEventListener('mousedown', event => event.preventDefault());  // keeps the focus
+      this.#popup.addEventListener('click', event => event.preventDefault());  // is no click on a label around it
+      this.addEventListener('click', event => { if (event.target === this) this.focus(); });  // as from a label
+      // React clears a controlled input without an event, but it updates the attribute.
+      new MutationObserver(() => { if (this.#chosen && !this.#input.value) this.formResetCallback(); })
+        .observe(input, { attributeFilter: ['value'] });
     }
 
-    // An input that the page supplied keeps the label and placeholder that the page gave it.
-    #showLabel() {
-      const label = this.getAttribute('label'), placeholder = this.getAttribute('placeholder') ?? '';
-      const input = this.#input;
-      if (input.id !== this.#id) return;
-      input.placeholder = placeholder;
-      input.ariaLabel = label ? null : placeholder || 'Search';
-      this.#label.textContent = label;
-      if (label) input.before(this.#label); else this.#label.remove();
+    /** Passes the label and the form state on to the input. */
+    #update() {
+      if (!this.#built) return;
+      const input = this.#input, isOurs = input.id === this.#id;
+      if (isOurs) {
+        input.placeholder = this.getAttribute('placeholder') ?? '';
+        const label = this.getAttribute('label') ?? '';
+        if (this.#label.textContent !== label) this.#label.textContent = label;
+        if (!label) this.#label.remove();
+        else if (!this.#label.parentNode) input.before(this.#label);
+      }
+      const name = [...this.#internals.labels].map(labelText).join(' ').trim();
+      this.#mirror('aria-label', !input.labels?.length && (name || isOurs && (input.placeholder || 'Search')));
+      this.#mirror('aria-required', this.required && 'true');
+      this.#mirror('disabled', this.matches(':disabled') && 'disabled');
+      this.#internals.setValidity({ valueMissing: this.required && !this.#chosen },
+        this.getAttribute('required-text') || 'Choose a result from the list.', this.contains(input) ? input : undefined);
+    }
+
+    /**
+     * Sets or removes an attribute of the input, unless the page has set it.
+     * @param {string} name
+     * @param {string | false} value
+     */
+    #mirror(name, value) {
+      if (!value) {
+        if (this.#mirrored.delete(name)) this.#input.removeAttribute(name);
+      } else if (this.#mirrored.has(name) || !this.#input.hasAttribute(name)) {
+        this.#mirrored.add(name);
+        this.#input.setAttribute(name, value);
+      }
     }
 
     #edited() {
       // Choosing an item ends a composition, whose last events are not an edit.
-      if (this.#chosen?.text === this.#input.value) return;
+      if (this.#replacing || this.#chosen?.text === this.#input.value) return;
       this.#setChosen(null);
-      this.#activate(-1);
+      this.#activate(this.#preselected());
       this.search();
     }
+
+    /** Within a message, Enter completes the first result. In a search box, it submits the typed text. */
+    #preselected() { return this.hasAttribute('trigger') && this.#items.length ? 0 : -1; }
 
     /** @param {KeyboardEvent} event */
     #pressed(event) {
       // These keys belong to the input method. Safari marks the Enter that ends it only by the code 229.
       if (event.isComposing || event.keyCode === 229) return;
       const count = this.#items.length, step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
+      const inline = this.hasAttribute('trigger');
       if (step && count) {
-        this.#activate(this.#active < 0 && step < 0 ? count - 1 : (this.#active + step + count) % count);
-      } else if (step) {
-        this.search();
-      } else if (event.key === 'Enter' && this.#active >= 0) {
+        this.#move(step);
+      } else if (step && !inline) {
+        const shown = this.search(), request = this.#request;
+        if (!event.altKey) shown.then(() => { if (this.#request === request) this.#move(step); });
+      } else if ((event.key === 'Enter' || inline && event.key === 'Tab' && !event.shiftKey) && this.#active >= 0) {
         this.#choose(this.#items[this.#active]);
       } else if (event.key === 'Escape' && !this.#popup.hidden) {
         this.close();
-      } else if (event.key === 'Escape' && this.#input.value) {
+      } else if (event.key === 'Escape' && this.#input.value && !this.#input.readOnly && !inline) {
         this.#replaceText(null);
       } else {
-        if (event.key === 'Enter' || event.key === 'Escape') this.close();
-        if (['ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(event.key)) this.#activate(-1);
+        const movesCaret = /^(Arrow|Page|Home|End)/.test(event.key);
+        if (event.key === 'Enter' || event.key === 'Escape' || movesCaret && inline) this.close();
+        if (movesCaret) this.#activate(-1);
         return;
       }
       event.preventDefault();
+    }
+
+    /** @param {number} step 1 or -1. */
+    #move(step) {
+      const count = this.#items.length;
+      if (count) this.#activate(this.#active < 0 && step < 0 ? count - 1 : (this.#active + step + count) % count);
     }
 
     /**
@@ -383,9 +495,9 @@
      */
     #show(items, message) {
       if (/** @type {Document | ShadowRoot} */ (this.getRootNode()).activeElement !== this.#input) return this.#hide();
-      const activeId = this.#items[this.#active]?.id;
+      const activeId = this.#active > this.#preselected() ? this.#items[this.#active].id : null;
       this.#render(items, message);
-      this.#activate(items.findIndex(item => item.id === activeId));
+      this.#activate(Math.max(items.findIndex(item => item.id === activeId), this.#preselected()));
     }
 
     #hide() {
@@ -400,26 +512,37 @@
      */
     #render(items, message) {
       this.#items = items;
-      this.#list.replaceChildren(...items.map((item, i) => {
-        const option = element('div', { id: `${this.#list.id}-${i}`, role: 'option' },
-          element('span', { class: 'trifecta-text', dir: 'auto' }, ...highlighted(item)));
-        const detail = this.describe(item, items);
-        if (detail) option.append(element('span', { class: 'trifecta-detail', dir: 'auto' }, detail));
-        option.addEventListener('click', () => this.#choose(item));
-        return option;
-      }));
+      this.#list.replaceChildren(...items.map((item, i) => this.#option(item, i)));
       this.#list.ariaLabel = this.#input.labels?.[0]?.textContent || this.#input.ariaLabel || 'Results';
       this.#list.hidden = !items.length;
       this.#list.scrollTop = 0;
       this.#message.textContent = message;
       this.#message.hidden = !message;
       this.#popup.hidden = !items.length && !message;
-      this.#input.ariaExpanded = String(items.length > 0);
+      if (this.#input instanceof HTMLInputElement) this.#input.ariaExpanded = String(items.length > 0);
 
       const count = this.getAttribute('count-text') ?? (items.length === 1 ? '1 result' : '{count} results');
       const status = [items.length ? count.replace('{count}', String(items.length)) : '', message]
         .filter(Boolean).join('; ');
       if (this.#status.textContent !== status) this.#status.textContent = status;
+    }
+
+    /**
+     * @param {Item} item
+     * @param {number} index
+     */
+    #option(item, index) {
+      const option = element('div', { id: `${this.#list.id}-${index}`, role: 'option' },
+        element('span', { class: 'trifecta-text', dir: 'auto' }, ...highlighted(item)));
+      const image = this.getAttribute('image'), detail = this.describe(item, this.#items);
+      if (image) option.prepend(thumbnail(image, item));
+      if (detail) option.append(element('span', { class: 'trifecta-detail', dir: 'auto' }, detail));
+      if (item.missing?.length) {
+        option.append(element('span', { class: 'trifecta-missing' }, this.getAttribute('missing-text') ?? 'Missing:',
+          ...item.missing.flatMap(term => [' ', element('s', { dir: 'auto' }, term)])));
+      }
+      option.addEventListener('click', () => this.#choose(item));
+      return option;
     }
 
     /** @param {number} index Of the option that Enter would choose, or -1. */
@@ -434,7 +557,12 @@
 
     /** @param {Item} item */
     #choose(item) {
-      this.#replaceText(item);
+      if (this.hasAttribute('clicks')) {
+        this.#reportClick(item).catch(error => console.warn(`trifecta-search: click not counted: ${error.message}`));
+      }
+      const query = this.#query();
+      if (!this.hasAttribute('trigger')) this.#replaceText(item);
+      else if (query !== null) this.#complete(query, item);
       if (!this.#emit('select', item)) return;
       const link = linkTo(this.getAttribute('href') ?? '', item);
       if (link) location.assign(link);
@@ -444,16 +572,41 @@
     /** @param {Item | null} item Null clears the input. */
     #replaceText(item) {
       this.#setChosen(item);
-      this.#input.value = item?.text ?? '';
+      this.#write(item?.text ?? '');
+    }
+
+    /**
+     * Replaces the query, which ends at the caret, with the item's id and a space.
+     * @param {string} query
+     * @param {Item} item
+     */
+    #complete(query, { id }) {
+      const { value, selectionEnd } = this.#input, caret = selectionEnd ?? value.length;
+      const head = `${value.slice(0, caret - query.length)}${id} `;
+      this.#write(head + value.slice(caret).replace(/^ /, ''));
+      this.#input.setSelectionRange(head.length, head.length);
+    }
+
+    /**
+     * Sets the text as if the user had typed it, and closes the popup.
+     * @param {string} text
+     */
+    #write(text) {
+      const input = this.#input;
+      // React wraps the input's own setter, and ignores the events of a value that went through it.
+      Reflect.set(Object.getPrototypeOf(input), 'value', text, input);
       this.#composing = false;
       this.close();
-      this.#input.dispatchEvent(new Event('change', { bubbles: true }));
+      this.#replacing = true;
+      for (const type of ['input', 'change']) input.dispatchEvent(new Event(type, { bubbles: true }));
+      this.#replacing = false;
     }
 
     /** @param {Item | null} item */
     #setChosen(item) {
       this.#chosen = item;
       this.#internals.setFormValue(item?.id ?? null, item && JSON.stringify(item));
+      this.#update();
     }
 
     /**

@@ -1,0 +1,81 @@
+// TypeScript declarations of <trifecta-search>. See docs/search-box.md in Trifecta's source.
+
+/** A search result. A word is an item whose id and text are the word. */
+export interface Item {
+  id: string;
+  text: string;
+  weight?: number;
+  aliases?: string[];
+  tags?: string[];
+  value?: unknown;
+  /** The text or an alias in pieces; those at odd indexes matched. */
+  matched?: string[];
+  /** The typed terms that the item lacks. */
+  missing?: string[];
+  /** With `?explain=true` in `url`, under relevance ranking. */
+  explain?: {
+    cost: number;
+    exact_name: boolean;
+    terms: { term: string; match: string; text?: string; cost: number }[];
+    factors: Record<string, number>;
+  };
+  /** With `?explain=true` in `url`, under other rankings. Lower tiers come first. */
+  tier?: number;
+}
+
+export interface Results {
+  items: Item[];
+  /** Shown below the items. */
+  message?: string;
+}
+
+/** Has the response's status and error code, if there was a response. */
+export interface SearchError extends Error {
+  status?: number;
+  code?: string;
+}
+
+export interface TrifectaSearchEventMap {
+  'trifecta-select': CustomEvent<Item>;
+  'trifecta-results': CustomEvent<{ query: string; items: Item[] }>;
+  'trifecta-error': CustomEvent<SearchError>;
+}
+
+export interface TrifectaSearchElement extends HTMLElement {
+  /** The chosen item, or null if the text has been edited since. */
+  readonly item: Item | null;
+  /** Request headers, such as Authorization. */
+  headers: Record<string, string>;
+  /** Where results come from. By default, a request to `url`. */
+  source: (query: string, signal: AbortSignal) => Promise<Results>;
+  /** What is shown beside a result. A string is never interpreted as HTML. */
+  describe: (item: Item, items: Item[]) => string | Node;
+  disabled: boolean;
+  required: boolean;
+  readonly validity: ValidityState;
+  readonly validationMessage: string;
+  checkValidity(): boolean;
+  reportValidity(): boolean;
+  /** Searches for the input's text. The popup opens only if the input has the focus. */
+  search(): Promise<void>;
+  /** Closes the popup, and keeps a pending response from opening it again. */
+  close(): void;
+}
+
+/** The attributes, properties and event handlers, as JSX sets them. */
+export type TrifectaSearchProps = Partial<
+  Record<'url' | 'search-key' | 'tags' | 'label' | 'placeholder' | 'name' | 'trigger', string> &
+  Record<'detail' | 'image' | 'href', string> &
+  Record<`${'no-results' | 'error' | 'count' | 'missing' | 'required'}-text`, string> &
+  Record<'limit' | 'min-length', number | `${number}`> &
+  Record<'clicks' | 'submit' | 'required' | 'disabled', boolean> &
+  Pick<TrifectaSearchElement, 'headers' | 'source' | 'describe'> &
+  { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void }
+>;
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'trifecta-search': TrifectaSearchElement;
+  }
+  interface GlobalEventHandlersEventMap extends TrifectaSearchEventMap {}
+}
