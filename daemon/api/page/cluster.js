@@ -48,6 +48,13 @@ function write(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
+// Leaves the same rows in place, so that the focus stays.
+function showRows(body, shown) {
+  if (shown.length !== body.children.length || shown.some((row, i) => row !== body.children[i])) {
+    body.replaceChildren(...shown);
+  }
+}
+
 function make(tag, properties, ...children) {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(properties)) element.setAttribute(name, value);
@@ -149,11 +156,7 @@ function showNodes(nodes) {
   const troubled = nodes.filter(node => node.state !== 'up');
   const chosen = new Set(unfolded ? nodes
     : [...troubled, ...nodes.filter(node => node.state === 'up')].slice(0, ROWS));
-  const shown = nodes.filter(node => chosen.has(node)).map(showRow);
-  const body = $('rows');
-  if (shown.length !== body.children.length || shown.some((row, i) => row !== body.children[i])) {
-    body.replaceChildren(...shown);
-  }
+  showRows($('rows'), nodes.filter(node => chosen.has(node)).map(showRow));
   $('all-nodes').hidden = nodes.length <= ROWS;
   $('all-nodes').setAttribute('aria-expanded', String(unfolded));
   write($('all-nodes'), unfolded ? `Show only ${ROWS}` : `Show all ${number(nodes.length)} nodes`);

@@ -1,4 +1,4 @@
-// The collection chooser and the search box: two <trifecta-search> elements.
+// The list of collections, and two <trifecta-search> elements: the collection chooser and the search box.
 'use strict';
 
 // --- Collections ---
@@ -9,6 +9,7 @@ const NAMES_LISTED = 10;
 
 let collection = '';     // the one that is searched; '' is the default collection
 let holdsItems = false;  // known once its size is
+let halfLife = '';       // likewise
 let sizing = null;       // the request for its size, while one is in progress
 
 const chooser = $('collection').parentElement, box = $('search').parentElement;
@@ -17,10 +18,14 @@ const typedName = () => $('collection').value.trim().toLowerCase();
 // The name is checked here because the browser would resolve ".." to the default collection's routes.
 const hasValidName = () => !collection || NAME.test(collection);
 
+const pathOf = name => name ? 'api/v1/collections/' + name : 'api/v1';
+
 function collectionPath() {
   if (!hasValidName()) throw new Error(NAME_RULE);
-  return collection ? 'api/v1/collections/' + collection : 'api/v1';
+  return pathOf(collection);
 }
+
+const inspect = (path, signal) => ask(path === pathOf('') ? path + '/count' : path, signal);
 
 // During an upgrade, a load balancer may pass a request to a node that lacks these routes.
 const messageOf = error => error.code === 'not_found'
@@ -43,7 +48,9 @@ async function showSize() {
   sizing?.abort();
   const request = sizing = new AbortController();
   try {
-    const { count, type } = await ask(collectionPath() + (collection ? '' : '/count'), request.signal);
+    const { count, type, half_life } = await inspect(collectionPath(), request.signal);
+    halfLife = half_life;
+    showCount(collection, number(count));
     write($('collection-size'),
       `${several(count, type === 'items' ? 'item' : 'word')} in ${collection || 'the default collection'}`);
     if (holdsItems !== (type === 'items')) {
@@ -77,6 +84,99 @@ function followUrl() {
   useCollection();
 }
 
+// --- The list of collections ---
+
+// Each row costs a count, so the list is refreshed less often than the nodes.
+const CATALOG_MS = 30_000;
+
+const cursors = [''];  // of each page up to the one that is shown
+let nextCursor = null;
+let catalogRows = new Map();  // by name
+let catalogDue = 0;
+let listing = null;  // the requests for the page
+
+function catalogRow({ name, type, ranking = 'weight', half_life, clicks }) {
+  let row = catalogRows.get(name);
+  if (!row) {
+    const link = make('a', { href: '#' + new URLSearchParams({ collection: name }) }, name || $('collection').placeholder);
+    link.addEventListener('click', () => setTimeout(() => box.focus()));  // following the link resets the focus
+    row = make('tr', { role: 'row' }, make('th', { role: 'rowheader', scope: 'row' }, link),
+      ...['type', 'number', 'settings'].map(kind => make('td', { role: 'cell', class: kind })));
+  }
+  write(row.querySelector('.type'), type);
+  write(row.querySelector('.settings'), type !== 'items' ? ''
+    : [`ranking by ${ranking}`, half_life && `half-life ${half_life}`, clicks && 'clicks on'].filter(Boolean).join(', '));
+  return row;
+}
+
+function showCount(name, text) {
+  if (catalogRows.has(name)) write(catalogRows.get(name).querySelector('.number'), text);
+}
+
+async function showCatalog() {
+  listing?.abort();
+  const { signal } = listing = new AbortController(), after = cursors.at(-1);
+  catalogDue = performance.now() + CATALOG_MS;
+  const { collections = [], next = null, problem = '' } = await ask(
+    `api/v1/collections?limit=${NAMES_LISTED}&after=${after}`, signal).catch(error => ({ problem: messageOf(error) }));
+  if (signal.aborted) return;
+  if (problem) catalogDue = 0;
+  if (!after) collections.unshift({ name: '', type: 'words' });
+  catalogRows = new Map(collections.map(one => [one.name, catalogRow(one)]));
+  showRows($('collections'), [...catalogRows.values()]);
+  nextCursor = next;
+  write($('catalog-error'), problem);
+  $('catalog-previous').ariaDisabled = String(!after);
+  $('catalog-next').ariaDisabled = String(!next);
+  $('catalog-pages').hidden = !after && !next;
+  $('catalog').hidden = false;
+  for (const { name } of collections) {  // one at a time, which leaves the browser's connections to searches
+    const text = await inspect(pathOf(name), signal).then(({ count }) => number(count), () => 'unknown');
+    if (signal.aborted) return;
+    showCount(name, text);
+  }
+}
+
+$('catalog-previous').addEventListener('click', () => {
+  if (cursors.length > 1) cursors.pop();
+  nextCursor = null;
+  showCatalog();
+});
+$('catalog-next').addEventListener('click', () => {
+  if (nextCursor) cursors.push(nextCursor);
+  nextCursor = null;
+  showCatalog();
+});
+
+// --- Why a result ranks where it does: the node's explanation, in the order in which it sorts ---
+
+// By tier: Closeness in storage/match/query.h.
+const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, accents and marks',
+  'begins with the query', 'begins with the query, ignoring case, accents and marks',
+  '1 typo from the query', 'begins 1 typo from the query', '2 typos from the query', 'begins 2 typos from the query'];
+
+function relevanceReasons({ cost, exact_name, terms, factors }, weight) {
+  const matches = terms.map(({ term, match, text, cost }) =>
+    `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${cost ? ' +' + cost : ''})`);
+  const product = Object.values(factors).reduce((a, b) => a * b, 1);
+  const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${factor}\u00a0${name}`).join('');
+  // A decayed weight is reported rounded, so its product would not be what the node compares.
+  const score = halfLife ? `Score: decayed weight of about ${number(weight)}`
+    : `Score ${number((weight + 1) * product)}: (weight ${number(weight)} + 1)`;
+  return [...exact_name ? ['Exact name'] : [], ...terms.length ? [`Cost ${cost}: ${matches.join(', ')}`] : [],
+          score + named];
+}
+
+function explanationOf({ explain, tier, weight = 0 }) {
+  // A node of an older release reports no tier.
+  const match = tier === undefined ? '' : `Match: ${holdsItems ? several(tier, 'typo') : WORD_MATCHES[tier]}. `;
+  const reasons = explain ? relevanceReasons(explain, weight) : [`${match}Weight ${number(weight)}`];
+  return make('span', { class: 'reasons' }, ...reasons.map(reason => make('span', {}, reason)));
+}
+
+const orderOf = ({ explain }) => 'Sorted by ' + (explain ? 'exact name, lower cost, higher score, shorter text, then id'
+  : holdsItems ? 'fewer typos, higher weight, shorter text, then id' : 'closer match, higher weight, then byte order');
+
 // --- Words and items ---
 
 let counting = null;  // the request for the number of matching words
@@ -84,7 +184,7 @@ let listed = 0;       // results of the last search
 
 function aimSearchBox() {
   box.headers = token ? { Authorization: 'Bearer ' + token } : {};
-  const url = hasValidName() ? root + collectionPath() : '';
+  const url = hasValidName() ? root + collectionPath() + ($('explain').checked ? '?explain=true' : '') : '';
   if (box.getAttribute('url') !== url) box.setAttribute('url', url);
 }
 
@@ -104,7 +204,19 @@ async function describeSearch() {
   }
 }
 
-box.describe = ({ tags = [], weight }) => [...tags, ...weight ? [number(weight)] : []].join(' \u00b7 ');
+const searchNode = box.source;
+box.source = async (query, signal) => {
+  const { items } = await searchNode(query, signal);
+  return { items, message: $('explain').checked && items.length ? orderOf(items[0]) : undefined };
+};
+box.describe = item => $('explain').checked ? explanationOf(item)
+  : [...item.tags ?? [], ...item.weight ? [number(item.weight)] : []].join(' \u00b7 ');
+$('explain').addEventListener('change', () => {
+  aimSearchBox();
+  if (!$('search').value) return;
+  box.focus();
+  box.search();
+});
 box.addEventListener('trifecta-results', ({ detail }) => {
   listed = detail.items.length;
   describeSearch();
@@ -133,10 +245,11 @@ $('collection-form').addEventListener('submit', event => {
 function refreshed() {
   aimSearchBox();
   if (!sizing) showSize();
+  if (performance.now() >= catalogDue) showCatalog();
 }
 document.addEventListener('refreshed', refreshed);
 window.addEventListener('hashchange', followUrl);
-$('collection-form').hidden = false;
+$('collection-form').hidden = $('explain-label').hidden = false;
 aimSearchBox();
 followUrl();
 if (cluster) refreshed();  // the first refresh may finish before this script runs
