@@ -12,13 +12,13 @@ COLLECTIONS = "http://127.0.0.1:8000/api/v1/collections/"
 
 
 class Page(html.parser.HTMLParser):
-    """The attributes of the scripts and search boxes in the recipe's index.html."""
+    """The attributes of the scripts and search boxes in a recipe's page."""
 
-    def __init__(self) -> None:
+    def __init__(self, path: str = "index.html") -> None:
         super().__init__()
         self.scripts: list[dict[str, str]] = []
         self.boxes: list[dict[str, str]] = []
-        self.feed(Path("index.html").read_text())
+        self.feed(Path(path).read_text())
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         attributes = {name: value or "" for name, value in attrs}

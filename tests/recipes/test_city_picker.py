@@ -29,6 +29,11 @@ class CityPicker(unittest.TestCase):
             self.assertEqual((item["text"], item["matched"]), ("Munich", ["", "München"]))
         self.assertEqual(ids(ANYWHERE, "mun"), ["de-muc", "us-mie"])
 
+    def test_a_region_puts_the_smaller_namesake_first(self):
+        self.assertEqual(ids(ANYWHERE, "paris"), ["fr-par", "us-prx"])
+        for typed in ("paris texas", "Paris, Tex", "texas paris"):
+            self.assertEqual(ids(ANYWHERE, typed)[0], "us-prx")
+
     def test_the_first_box_finds_only_one_country(self):
         self.assertEqual(ids(ANYWHERE, "york"), ["gb-yrk", "us-nyc"])
         self.assertEqual(ids(IN_THE_US, "york"), ["us-nyc"])

@@ -27,9 +27,15 @@ def request(node, path, tenant, method="GET", **query):
 
 class Mentions(unittest.TestCase):
     def search(self, node, tenant, **query):
-        status, body = request(node, f"collections/{tenant}/search", tenant, values="true", **query)
+        status, body = request(node, f"collections/{tenant}/search", tenant, **query)
         self.assertEqual(status, 200, body)
-        return [{"word": w, "value": v} for w, v in zip(body["results"], body["values"])]
+        return [{name: item[name] for name in ("id", "text", "aliases", "value")}
+                for item in body["items"]]
+
+    def test_a_user_is_found_by_first_name_surname_or_handle(self):
+        for typed in ("alicia", "chen", "achen"):
+            self.assertEqual([user["id"] for user in self.search(0, "tenant-1", q=typed)],
+                             ["achen"])
 
     def test_each_tenant_finds_exactly_its_own_users(self):
         self.assertEqual(len(TENANTS), 1000)
@@ -39,10 +45,10 @@ class Mentions(unittest.TestCase):
     def test_typo_correction_never_finds_a_user_of_another_tenant(self):
         corrected = 0
         for n, tenant in enumerate(TENANTS):
-            handle = users.users_of(TENANTS[n - 1])[0]["word"]
-            for user in self.search(n, tenant, q=handle[:8].upper(), fold="true", typos=2):
+            handle = users.users_of(TENANTS[n - 1])[0]["id"]
+            for user in self.search(n, tenant, q=handle[:3].upper(), typos=2):
                 self.assertIn(user, users.users_of(tenant))
-                corrected += user["word"][:8] != handle[:8]
+                corrected += user["id"][:3] != handle[:3]
         self.assertGreater(corrected, 500)
 
     def test_a_key_is_refused_on_every_other_route(self):
@@ -56,8 +62,8 @@ class Mentions(unittest.TestCase):
                 ("GET", "collections/tenant-1"),
                 ("GET", "collections/tenant-1/count"),
                 ("GET", "collections/tenant-1/export"),
-                ("GET", "collections/tenant-1/words/alice.barker"),
-                ("PUT", "collections/tenant-1/words/new.user"),
+                ("GET", "collections/tenant-1/items/abarker"),
+                ("PUT", "collections/tenant-1/items/new.user"),
                 ("DELETE", "collections/tenant-1"),
             ]:
                 status, body = request(node, path, "tenant-1", method)

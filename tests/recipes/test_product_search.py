@@ -3,15 +3,15 @@
 
 import subprocess
 import unittest
-from concurrent.futures import ThreadPoolExecutor
 
 from recipe import Page, as_backend, fetch, ids, search
 
-[BOX] = Page().boxes
+[BOX] = Page("site/index.html").boxes
 
 
 def click(sku):
-    return fetch("http://127.0.0.1:8080" + BOX["href"].format(id=sku))
+    return fetch(f"{BOX['url']}/click?key={BOX['key']}", {"id": sku},
+                 {"Origin": "https://example.org"})[0]
 
 
 def clicks(sku):
@@ -26,29 +26,39 @@ class ProductSearch(unittest.TestCase):
     def test_the_suggested_queries_find_their_products(self):
         self.assertCountEqual(ids(BOX, "tshirt"), ["TS-100", "TS-200"])
         self.assertEqual(ids(BOX, "mens tee"), ["TS-100", "TS-200"])
-        self.assertEqual([item["value"] for item in search(BOX, "snaekers")], [{"price": "$89"}])
+        self.assertEqual(ids(BOX, "snaekers"), ["SH-300"])
 
-    def test_each_concurrent_click_opens_the_product_and_counts(self):
-        before = clicks("TS-100")
-        with ThreadPoolExecutor(4) as pool:
-            pages = list(pool.map(click, ["TS-100"] * 20))
-        self.assertEqual(pages, [(200, "The page of /products/TS-100")] * 20)
-        self.assertEqual(clicks("TS-100"), before + 20)
-        self.assertEqual(ids(BOX, "t-shirt"), ["TS-100", "TS-200"])
+    def test_the_site_serves_each_thumbnail_and_no_secret(self):
+        site = "http://127.0.0.1:8080/"
+        self.assertEqual([fetch(site + item["value"]["image"])[0] for item in search(BOX, "")],
+                         [200] * 6)
+        self.assertEqual(fetch(site + "token")[0], 404)
+
+    def test_a_click_raises_the_product_and_a_repeat_does_not_count(self):
+        self.assertEqual(ids(BOX, "tshirt"), ["TS-100", "TS-200"])
+        self.assertEqual([click("TS-200"), click("TS-200")], [204, 204])
+        self.assertEqual(clicks("TS-200"), 1)
+        self.assertEqual(ids(BOX, "tshirt"), ["TS-200", "TS-100"])
 
     def test_a_click_on_an_unknown_id_creates_nothing(self):
-        click("XX-1")
+        self.assertEqual(click("XX-1"), 404)
         self.assertEqual(as_backend("products/items/XX-1")[0], 404)
 
-    def test_counts_survive_a_reload_of_the_catalog_and_a_block(self):
+    def test_a_sold_out_product_stays_hidden_and_returns_with_its_clicks_and_new_price(self):
         click("SH-300")
-        trifecta("load", "--items", "products.ndjson")
-        self.assertEqual(clicks("SH-300"), 1)
-        trifecta("block", "SH-300")
-        trifecta("load", "--items", "products.ndjson")
-        self.assertEqual(ids(BOX, "shoes running"), [])
-        trifecta("unblock", "SH-300")
-        self.assertEqual([item["weight"] for item in search(BOX, "shoes running")], [1])
+        trifecta("update", "SH-300", "--remove-tag", "stock=in")
+        trifecta("update", "SH-300", "--value-json", '{"price":"$55"}')
+        self.assertEqual(ids(BOX, "sneakers"), [])
+        trifecta("update", "SH-300", "--add-tag", "stock=in")
+        [item] = search(BOX, "sneakers")
+        self.assertEqual((item["weight"], item["value"]["price"]), (1, "$55"))
+
+    def test_clicks_survive_a_sync_of_the_catalog(self):
+        click("SH-400")
+        trifecta("load", "--items", "--sync", "--tag-field", "stock", "--value-field", "price",
+                 "--value-field", "image", "products.csv")
+        [item] = search(BOX, "leather")
+        self.assertEqual((item["weight"], item["value"]["price"]), (1, "$139"))
 
 
 unittest.main(verbosity=2)
