@@ -1,13 +1,20 @@
 // A real Chromium without a window, driven through Debian's chromedriver: W3C WebDriver over HTTP, so
 // that nothing has to be installed from npm.
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
+
+// `./dev browser` installs the packages of package.json here, and the tests leave their screenshots beside them.
+export const output = fileURLToPath(new URL('../../build/browser/', import.meta.url));
+export const packages = output + 'node_modules/';
 
 // More than anything here ever takes; a busy machine takes its time.
 const PATIENCE_MS = 60_000;
 
 export const DOWN = '\uE015', UP = '\uE013', LEFT = '\uE012', ENTER = '\uE007', ESCAPE = '\uE00C', TAB = '\uE004';
+export const ALT = '\uE00A', BACKSPACE = '\uE003';
 
 // Calls `look` again and again until it returns something, and returns that.
 export async function until(what, look) {
@@ -46,6 +53,14 @@ export function start(command, args, pattern) {
   });
 }
 
+// Starts a node on a free port, and resolves with its address.
+export async function startNode(directory, ...args) {
+  const [, address] = await start(process.env.TRIFECTA_BIN + '/trifectad',
+    ['--config', '/dev/null', '--data-dir', directory, '--listen', '127.0.0.1:0', ...args],
+    /ready on (127\.0\.0\.1:\d+)/);
+  return address;
+}
+
 export class Browser {
   static async open() {
     const match = await start('chromedriver', ['--port=0'], /successfully on port (\d+)/);
@@ -78,6 +93,18 @@ export class Browser {
   visit(url) { return this.call('POST', '/url', { url }); }
   // What a function body returns in the page; a promise is waited for.
   run(script, ...args) { return this.call('POST', '/execute/sync', { script, args }); }
+  // Waits until an expression has this value in the page.
+  async becomes(expression, expected) {
+    let last;
+    await until(`${expression} to be ${JSON.stringify(expected)}`,
+      async () => isDeepStrictEqual(last = await this.run('return ' + expression), expected))
+      .catch(error => { throw new Error(`${error.message}; it is ${JSON.stringify(last)}`); });
+  }
+  // Waits until these are the visible texts of the matching elements, with " | " between lines.
+  shows(selector, expected) {
+    return this.becomes(`[...document.querySelectorAll(${JSON.stringify(selector)})].filter(one => one.checkVisibility())
+      .map(one => one.innerText.trim().replace(/[\\n\\t]+/g, ' | ').replace(/\\s/g, ' '))`, expected);
+  }
   async element(selector) {
     const found = await this.call('POST', '/element', { using: 'css selector', value: selector });
     return Object.values(found)[0];
@@ -105,11 +132,15 @@ export class Browser {
   }
   // Rules of WCAG 2.2 that a program can check, contrast among them.
   accessibilityFaults() {
-    return this.run(`${readFileSync(process.env.TRIFECTA_WIDGETS + '/node_modules/axe-core/axe.min.js', 'utf8')}
+    return this.run(`${readFileSync(packages + 'axe-core/axe.min.js', 'utf8')}
       return axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'] })
         .then(found => found.violations.flatMap(rule =>
           rule.nodes.map(node => rule.id + ': ' + node.html + ' ' + node.failureSummary)))`);
   }
-  async screenshot() { return Buffer.from(await this.call('GET', '/screenshot'), 'base64'); }
+  // `clip` is a part of the page: {x, y, width, height, scale}.
+  async screenshot(name, clip) {
+    const { data } = await this.command('Page.captureScreenshot', { clip });
+    writeFileSync(`${output}${name}.png`, data, 'base64');
+  }
   close() { return this.call('DELETE', ''); }
 }

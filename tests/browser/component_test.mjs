@@ -1,13 +1,12 @@
 // Tests <trifecta-search> in Chromium, in pages of another origin than the node that serves it.
-// `./dev browser` runs it, with the variables of search_box_test.mjs, and leaves screenshots in build/dev.
+// `./dev browser` runs it, with the variables of search_box_test.mjs.
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
-import { isDeepStrictEqual } from 'node:util';
-import { Browser, DOWN, ENTER, ESCAPE, LEFT, TAB, UP, start, stopAll, until } from './browser.mjs';
+import { ALT, Browser, DOWN, ENTER, ESCAPE, LEFT, TAB, UP, packages, startNode, stopAll, until } from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN;
 const directory = mkdtempSync(tmpdir() + '/trifecta-component-');
@@ -21,6 +20,13 @@ const cities = [
   { id: 'muc', text: 'Munich', aliases: ['München'], weight: 12, tags: ['country=DE'] },
   { id: 'tyo', text: '東京都', weight: 90 },
   { id: 'html', text: '<img src=x> zebra', aliases: ['<b>quagga</b>'], value: '<i>value</i>' },
+];
+const square = 'data:image/svg+xml,<svg xmlns="http://www.w3.org/2000/svg" style="background: teal"/>';
+const tools = [
+  { id: 'drill', text: 'Cordless Drill', weight: 4, value: { image: square } },
+  { id: 'saw', text: 'Cordless Saw', weight: 3, value: { image: 'javascript:window.ran=true' } },
+  { id: 'a"/b', text: 'Cordless Fan', weight: 2, value: { image: '/x" onerror="window.ran=true' } },
+  { id: 'lamp', text: 'Cordless Lamp', weight: 1 },
 ];
 const site = http.createServer(serve);
 let browser, node, origin, key;
@@ -42,24 +48,26 @@ async function serve(request, response) {
   if (url.searchParams.get('q') === held.query) held.responses.push({ send, response }); else send();
 }
 
-async function load(path, lines) {
+async function call(method, path, ...lines) {
   const response = await fetch(`${node}/api/v1/${path}`, {
-    method: 'POST', body: lines.map(line => JSON.stringify(line)).join('\n'),
+    method, body: lines.map(line => JSON.stringify(line)).join('\n') || null,
     headers: { Authorization: 'Bearer ' + token, 'Content-Type': 'application/x-ndjson' },
   });
-  assert.equal(response.status, 200, await response.text());
+  const body = await response.json();
+  assert.equal(response.status, 200, body.detail);
+  return body;
 }
+const load = (path, lines) => call('POST', path, ...lines);
 
 before(async () => {
   writeFileSync(directory + '/token', token, { mode: 0o600 });
   writeFileSync(directory + '/secret', 's'.repeat(64), { mode: 0o600 });
-  const [, address] = await start(bin + '/trifectad',
-    ['--config', '/dev/null', '--data-dir', directory + '/data', '--listen', '127.0.0.1:0',
-     '--token-file', directory + '/token', '--search-key-file', directory + '/secret'],
-    /ready on (127\.0\.0\.1:\d+)/);
-  node = 'http://' + address;
+  node = 'http://' + await startNode(directory + '/data',
+    '--token-file', directory + '/token', '--search-key-file', directory + '/secret');
   key = keyFor('-C', 'cities');
   await load('collections/cities/bulk', cities);
+  await call('PUT', 'collections/tools', { type: 'items', ranking: 'relevance', clicks: true });
+  await load('collections/tools/bulk', tools);
   await load('bulk', [{ word: 'Zürich', weight: 5, value: { canton: 'ZH' } }, { word: 'Zug' }]);
   await new Promise(listening => site.listen(0, '127.0.0.1', listening));
   origin = 'http://localhost:' + site.address().port;
@@ -75,25 +83,25 @@ after(async () => {
 });
 
 // Opens a page with one box in a form. Its events are collected in `events`.
-async function open(attributes = {}, { script = '', inside = '', head = '', headers = {} } = {}) {
+async function open(attributes = {}, { script = '', inside = '', head = '', around = 'BOX', headers = {} } = {}) {
   const all = { url: node + '/api/v1/collections/cities', key, label: 'City', ...attributes };
   const listed = Object.entries(all).filter(([, value]) => value !== null).map(([name, value]) => `${name}='${value}'`);
   page = { headers, html: `<!DOCTYPE html><html lang="en"><title>Test</title><link rel="icon" href="data:,">
     <meta name="color-scheme" content="light dark">${head}
     <script ${script} src="${node}/trifecta-search.js"></script>
     <main><h1>Test</h1><form action="/submitted">
-    <trifecta-search ${listed.join(' ')}>${inside}</trifecta-search><p><button>Send</button></p></form></main>` };
+    ${around.replace('BOX', `<trifecta-search ${listed.join(' ')}>${inside}</trifecta-search>`)}
+    <p><button>Send</button></p></form></main>` };
   await browser.visit(origin + '/');
   await browser.run(`window.box = document.querySelector('trifecta-search');
-    window.input = box.querySelector('input');
+    window.input = box.querySelector('input, textarea');
     window.events = { select: [], results: [], error: [] };
     for (const name in events) document.addEventListener('trifecta-' + name, event => events[name].push(event.detail));`);
 }
 
-const press = keys => browser.type('input', keys);
+const press = keys => browser.type('input, textarea', keys);
 const evaluate = expression => browser.run('return ' + expression);
-const becomes = (expression, expected) => until(`${expression} to be ${JSON.stringify(expected)}`,
-  async () => isDeepStrictEqual(await evaluate(expression), expected));
+const becomes = (expression, expected) => browser.becomes(expression, expected);
 const texts = selector => `[...document.querySelectorAll('${selector}')].map(one => one.textContent)`;
 const lists = (...expected) => becomes(texts('.trifecta-text'), expected);
 const says = pattern => until(String(pattern), async () => pattern.test(await evaluate(
@@ -361,6 +369,178 @@ test('a clone and a box inside a shadow root work, and a page can restyle them',
   assert.equal(await evaluate(`getComputedStyle(clone.querySelector('.trifecta-popup')).position`), 'absolute');
 });
 
+test('on a closed popup, Down and Up go to the first and last result, and Alt+Down only opens it', async () => {
+  await open();
+  await find('york');
+  for (const [keys, expected] of [[DOWN, 'New York City'], [UP, 'Yorkton'], [ALT + DOWN, null]]) {
+    await press(ESCAPE + keys);
+    await lists('New York City', 'York', 'Yorkton');
+    assert.equal(await active(), expected);
+  }
+});
+
+const openTools = attributes => open({ url: node + '/api/v1/collections/tools', key: keyFor('-C', 'tools'), ...attributes });
+
+test('image shows thumbnails, and an absent, broken or unsafe one leaves a gap', async () => {
+  await openTools({ image: '{value.image}' });
+  await find('cordless');
+  await becomes(`[...box.querySelectorAll('img')].map(image => image.getAttribute('src'))`, [square, null, null, null]);
+  assert.equal(await evaluate(`new Set([...box.querySelectorAll('.trifecta-text')].map(one => one.offsetLeft)).size`), 1);
+  assert.equal(await evaluate('"ran" in window'), false);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+});
+
+test('the terms that a result lacks are struck out below it', async () => {
+  for (const text of [null, 'Es fehlt:']) {
+    await openTools({ limit: 2, 'missing-text': text });
+    await find('drill cordless');
+    await browser.shows('[role=option]', ['Cordless Drill', `Cordless Saw | ${text ?? 'Missing:'} drill`]);
+    await browser.shows('s', ['drill']);
+  }
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+});
+
+test('a choice is counted only with clicks, even if it leaves the page', async () => {
+  const weight = async id => (await call('GET', 'collections/tools/items?id=' + encodeURIComponent(id))).weight;
+  for (const [typed, clicks] of [['lamp', null], ['fan', '']]) {
+    await openTools({ clicks, href: '/chosen', url: node + '/api/v1/collections/tools?typos=0' });
+    await find(typed);
+    await press(DOWN + ENTER);
+    await becomes('location.pathname', '/chosen');
+  }
+  await until('the click', async () => await weight('a"/b') === 3);
+  assert.equal(await weight('lamp'), 1);
+});
+
+test('a refused click leaves the choice intact, and the console says why', async () => {
+  await open({ clicks: '' });
+  await find('munich');
+  await press(DOWN + ENTER);
+  await until('the warning', async () => /click not counted: .*clicks/.test(await browser.complaints()));
+  assert.deepEqual(await evaluate('[box.item.id, events.error]'), ['muc', []]);
+});
+
+test("the page's label names and focuses the input: before, after or around the box", async () => {
+  const text = '<span id="text">Town</span><span aria-hidden="true">*</span>';
+  const name = async () => browser.call('GET', `/element/${await browser.element('input')}/computedlabel`);
+  for (const around of [`<label for="a">${text}</label>BOX`, `BOX<label for="a">${text}</label>`, `<label>${text} BOX</label>`]) {
+    for (const inside of ['', '<input>']) {
+      await open({ id: 'a', label: null }, { around, inside });
+      assert.equal(await name(), 'Town');
+      await browser.click('#text');
+      assert.equal(await evaluate('document.activeElement === input'), true);
+      await find('york');
+      assert.equal(await name(), 'Town');
+      assert.deepEqual(await browser.accessibilityFaults(), []);
+      await browser.click('[role=option]');
+      assert.deepEqual([await evaluate('box.item.id'), await isOpen()], ['nyc', false]);
+    }
+  }
+});
+
+test('required keeps the form from being submitted until a result is chosen', async () => {
+  const valid = () => evaluate('input.form.checkValidity()');
+  await open({ name: 'city', required: '', 'required-text': 'Bitte wählen' });
+  await browser.click('button');
+  assert.deepEqual(await evaluate('[location.pathname, document.activeElement === input, input.ariaRequired, box.validationMessage]'),
+    ['/', true, 'true', 'Bitte wählen']);
+  await find('york');
+  assert.equal(await valid(), false);
+  await press(DOWN + ENTER);
+  assert.equal(await valid(), true);
+  await press('x');
+  assert.equal(await valid(), false);
+  await evaluate('box.required = false');
+  assert.deepEqual([await valid(), await evaluate('input.ariaRequired')], [true, null]);
+});
+
+test('a disabled box, or one in a disabled fieldset, neither searches nor submits', async () => {
+  for (const [disabled, around] of [['', 'BOX'], [null, '<fieldset disabled>BOX</fieldset>']]) {
+    await open({ name: 'city', required: '', 'min-length': 0, disabled }, { around });
+    await evaluate('box.search()');
+    assert.deepEqual(await evaluate('[input.disabled, events.results, input.form.checkValidity()]'), [true, [], true]);
+    await evaluate(`(window.control = document.querySelector('[disabled]')).disabled = false`);
+    await find('munich');
+    await press(DOWN + ENTER + DOWN);
+    await lists('Munich');
+    await evaluate('control.disabled = true');
+    assert.deepEqual([await isOpen(), await evaluate('[...new FormData(input.form)]')], [false, []]);
+  }
+  await open({ disabled: '' }, { inside: '<input disabled>' });
+  await evaluate('box.disabled = false');
+  assert.equal(await evaluate('input.disabled'), true, 'the page disabled this input itself');
+});
+
+test('with a trigger, the word at the caret is completed, and the rest of the text is left alone', async () => {
+  await open({ trigger: '@' }, { inside: '<textarea aria-label="Message"></textarea>' });
+  await press('me@york' + DOWN + ESCAPE + ENTER);
+  assert.deepEqual(await evaluate('[input.value, events.results]'), ['me@york\n', []]);
+  await press('to  today' + LEFT.repeat(6) + '@muni');
+  await lists('Munich');
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+  await press(ENTER + '(@yorkt');
+  await lists('Yorkton');
+  await press(LEFT);
+  assert.equal(await isOpen(), false);
+  await press('t');
+  await lists('Yorkton');
+  await press(TAB);
+  assert.equal(await evaluate('input.value'), 'me@york\nto @muc (@a/b?c#d ttoday');
+});
+
+// Saves the served declarations and the manual's React example as a project, and returns its directory.
+async function reactProject(main) {
+  const project = mkdtempSync(directory + '/react-');
+  const manual = readFileSync(new URL('../../docs/search-box.md', import.meta.url), 'utf8');
+  symlinkSync(packages, project + '/node_modules');
+  writeFileSync(project + '/trifecta-search.d.ts', await (await fetch(node + '/trifecta-search.d.ts')).text());
+  writeFileSync(project + '/field.tsx', manual.match(/```tsx\n(.*?)```/s)[1]);
+  writeFileSync(project + '/main.tsx', main);
+  return project;
+}
+
+test('a controlled React input gets the choice, and clearing its state drops the choice', async () => {
+  const cwd = await reactProject(`import { createRoot } from 'react-dom/client';
+    import { CityField } from './field';
+    const root = createRoot(document.forms[0]);
+    window.render = props => root.render(
+      <CityField url="${node}/api/v1/collections/cities" search-key="${key}" name="city" {...props} />);`);
+  await open();
+  await browser.run(execFileSync(packages + '.bin/esbuild', ['main.tsx', '--bundle', '--minify', '--jsx=automatic'],
+    { cwd, encoding: 'utf8' }));
+  const state = `[...['input', 'output'].map(name => document.querySelector(name)?.value.trim()),
+    new FormData(document.forms[0]).get('city')]`;
+  for (const disabled of [true, false]) {
+    await browser.run('render(arguments[0])', { disabled });
+    await becomes(`document.querySelector('input').disabled`, disabled);
+  }
+  for (const clear of [() => press(ESCAPE), () => browser.click('button')]) {
+    await press('muni');
+    await lists('Munich');
+    await press(DOWN + ENTER);
+    await becomes(state, ['Munich', 'Munich muc', 'muc']);
+    await clear();
+    await becomes(state, ['', '', null]);
+  }
+});
+
+test('the served declarations make tsc accept correct uses and reject mistakes', async () => {
+  const cwd = await reactProject(`const box = document.querySelector('trifecta-search')!;
+    box.source = async query => ({ items: [{ id: query, text: query }] });
+    box.addEventListener('trifecta-select', event => event.detail.missing?.join());
+    document.addEventListener('trifecta-error', event => event.detail.status?.toFixed());
+    <trifecta-search url="/" limit={5} clicks className="wide" ref={one => one?.close()} />;
+    // @ts-expect-error
+    box.item = null;
+    // @ts-expect-error
+    box.addEventListener('trifecta-results', event => event.detail.id);
+    // @ts-expect-error
+    <trifecta-search limit="many" />;`);
+  const { status, stdout } = spawnSync(packages + '.bin/tsc', ['--noEmit', '--strict', '--jsx', 'react-jsx', '--types', 'react',
+    '--target', 'es2022', '--module', 'preserve', '--skipDefaultLibCheck', 'field.tsx', 'main.tsx'], { cwd, encoding: 'utf8' });
+  assert.equal(status, 0, stdout);
+});
+
 test('it passes the WCAG checks closed and open, narrow and wide, light and dark', async () => {
   for (const [scheme, width, label] of [['light', 800, 'City'], ['dark', 320, null]]) {
     await browser.pretend({ width, scheme });
@@ -370,6 +550,6 @@ test('it passes the WCAG checks closed and open, narrow and wide, light and dark
     await press(DOWN);
     assert.deepEqual(await browser.accessibilityFaults(), []);
     assert.ok(await evaluate('document.documentElement.scrollWidth <= innerWidth'));
-    writeFileSync(`${bin}/../search box, ${width}, ${scheme}.png`, await browser.screenshot());
+    await browser.screenshot(`search box, ${width}, ${scheme}`);
   }
 });

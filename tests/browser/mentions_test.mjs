@@ -5,10 +5,10 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { Browser, stopAll, until } from './browser.mjs';
+import { Browser, DOWN, ENTER, TAB, stopAll } from './browser.mjs';
 
 const site = 'http://127.0.0.1:8080/';
-// By tenant: [{ word, value: { id } }]
+// By tenant: [{ id, text, aliases, value }]
 const users = JSON.parse(execFileSync('python3',
   ['-c', 'import json, users; print(json.dumps({t: users.users_of(t) for t in users.TENANTS}))']));
 const tenants = Object.keys(users);
@@ -23,19 +23,33 @@ after(async () => {
 async function shows(tenant, typed, expected) {
   await browser.visit(site + tenant);
   await browser.type('#message', typed);
-  await until(`${expected} for '${typed}' in ${tenant}`, async () => isDeepStrictEqual(expected,
-    await browser.run("return [...document.querySelectorAll('#users li')].map(item => item.innerText)")));
+  await browser.shows('[role=option]', expected);
 }
 
-test('typing @ and a prefix lists the users of the tenant', async () => {
-  await shows('tenant-1', 'hello @ali', ['@alice.barker (100)', '@alicia.chen (101)']);
-  await shows('tenant-10', 'hello @ali', ['@alice.parker (1000)', '@alicia.patel (1001)']);
-  await shows('tenant-1000', '@CHLOE', ['@chloé.costa (100004)']);
+test('typing @ and the start of a first name, surname or handle lists the users of the tenant', async () => {
+  await shows('tenant-1', 'hello @ali', ['Alicia Chen | @achen', 'Alice Barker | @abarker']);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+  await browser.screenshot('mentions');
+  await shows('tenant-10', 'hello @pa', ['Alice Parker | @aparker', 'Alicia Patel | @apatel']);
+  await shows('tenant-10', '@apat', ['Alicia Patel (apatel) | @apatel']);
+  await shows('tenant-1000', '@CHLOE', ['Chloé Costa | @ccosta']);
 });
 
-test("another tenant's handle is corrected to one of the tenant's own", async () => {
-  await shows('tenant-13', '@alice.baker', ['@alice.baker (1300)']);
-  await shows('tenant-1', '@alice.baker', ['@alice.barker (100)']);
+test('Enter, Tab or a click inserts the handle, and typing continues after it', async () => {
+  for (const [choose, handle] of [[() => browser.type('#message', ENTER), 'achen'],
+                                  [() => browser.type('#message', DOWN + TAB), 'abarker'],
+                                  [() => browser.click('[role=option]:nth-child(2)'), 'abarker']]) {
+    await shows('tenant-1', 'ask @ali', ['Alicia Chen | @achen', 'Alice Barker | @abarker']);
+    await browser.shows('mark', ['Ali', 'Ali']);
+    await choose();
+    await browser.type(':focus', 'today');
+    await browser.becomes('message.value', `ask @${handle} today`);
+  }
+});
+
+test("another tenant's user is corrected to one of the tenant's own", async () => {
+  await shows('tenant-13', '@baker', ['Alice Baker | @abaker']);
+  await shows('tenant-1', '@baker', ['Alice Barker | @abarker']);
 });
 
 test("each of 1,000 keys finds only its tenant's users, typos included, and is refused for the next tenant", async () => {
@@ -43,23 +57,27 @@ test("each of 1,000 keys finds only its tenant's users, typos included, and is r
   await browser.visit(site + tenants[0]);
   for (let first = 0; first < tenants.length; first += 50) {
     const cases = tenants.slice(first, first + 50).map((tenant, i) => {
-      const other = tenants.at(first + i - 1), handle = users[tenant][0].word;
-      return { tenant, other, queries: ['', handle.replace('alice', 'alcie'), users[other][0].word, 'dnaiel'] };
+      const other = tenants.at(first + i - 1), name = users[tenant][0].text;
+      return { tenant, other, queries: ['', name.replace('Alice', 'alcie'), users[other][0].id, 'dnaiel'] };
     });
     const outcomes = await browser.run(`
       return Promise.all(arguments[0].map(async ({ tenant, other, queries }) => {
         const html = await (await fetch('/' + tenant)).text();
-        const { key } = new DOMParser().parseFromString(html, 'text/html').getElementById('message').dataset;
-        return { responses: await Promise.all(queries.map(typed => findUsers({ tenant, key }, typed))),
-                 elsewhere: await findUsers({ tenant: other, key }, 'ali') };
+        const box = document.importNode(new DOMParser().parseFromString(html, 'text/html').querySelector('trifecta-search'));
+        const find = typed => box.source(typed, new AbortController().signal);
+        box.removeAttribute('limit');
+        const responses = await Promise.all(queries.map(find));
+        box.setAttribute('url', box.getAttribute('url').replace(tenant, other));
+        return { responses, elsewhere: await find('ali').catch(({ code }) => ({ code })) };
       }))`, cases);
     for (const [i, { responses, elsewhere }] of outcomes.entries()) {
       const own = users[cases[i].tenant];
-      const found = responses.map(({ results, values }) => results.map((word, n) => ({ word, value: values[n] })));
+      const found = responses.map(({ items }) => items.map(({ id, text, aliases, value }) => ({ id, text, aliases, value }))
+        .sort((a, b) => a.value.user - b.value.user));
       const [all, mistyped, , daniels] = found;
       assert.deepEqual(all, own);
       assert.deepEqual(mistyped, [own[0]]);
-      assert.deepEqual(daniels, own.filter(user => user.word.startsWith('daniel')));
+      assert.deepEqual(daniels, own.filter(user => user.text.startsWith('Daniel')));
       assert.deepEqual(found.flat().filter(user => !own.some(one => isDeepStrictEqual(one, user))), []);
       assert.equal(elsewhere.code, 'search_key_forbidden');
     }

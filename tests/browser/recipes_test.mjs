@@ -1,10 +1,10 @@
 #!/usr/bin/env node
-// Uses the pages of the recipes with <trifecta-search> in Chromium. `./dev browser` has manual_test.sh
+// Uses the pages of the recipes in Chromium. `./dev browser` has manual_test.sh
 // run this after each recipe's examples, with the node and the backend that they started.
 import assert from 'node:assert/strict';
+import { readFileSync, symlinkSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { isDeepStrictEqual } from 'node:util';
-import { Browser, DOWN, ENTER, stopAll, until } from './browser.mjs';
+import { BACKSPACE, Browser, DOWN, ENTER, UP, packages, stopAll, until } from './browser.mjs';
 
 const site = 'http://127.0.0.1:8080/';
 let browser;
@@ -15,14 +15,39 @@ after(async () => {
   stopAll();
 });
 
-const lists = (...expected) => until(expected.join('; '), async () => isDeepStrictEqual(expected, await browser.run(
-  "return [...document.querySelectorAll('[role=option]')].map(option => option.innerText.replace('\\n', ' | '))")));
+const lists = (...expected) => browser.shows('[role=option]', expected);
 const arrivesAt = end => until(end, async () => (await browser.run('return location.href')).endsWith(end));
 
 async function typeOnSite(text) {
   await browser.visit(site);
   await browser.click('input');
   await browser.type('input', text);
+}
+
+const isCounted = sku => until('the click on ' + sku, async () => {
+  const response = await fetch('http://127.0.0.1:8000/api/v1/collections/products/items/' + sku,
+    { headers: { Authorization: 'Bearer ' + readFileSync('token', 'utf8').trim() } });
+  return (await response.json()).weight === 1;
+});
+
+async function looksRight(name) {
+  await browser.becomes('document.images.length > 0 && [...document.images].every(image => image.naturalWidth > 0)', true);
+  assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'));
+  await browser.screenshot(name);
+}
+
+// Types "run" into the drop-down of three collections, and expects one request for the focus and for each key.
+async function searchAll(width, products) {
+  await browser.pretend({ width, scheme: 'light' });
+  await browser.visit(site + 'all.html');
+  await browser.click('.aa-Input, .aa-DetachedSearchButton');
+  await browser.shows('.aa-SourceHeader', ['Popular searches', 'Categories', 'Products']);
+  await browser.type('.aa-Input', 'run');
+  await lists('running shoes', 'running shorts', 'Running', ...products);
+  await browser.shows('mark', ['run', 'run', 'Run', 'Run', 'Run', 'Run']);
+  await browser.becomes(`performance.getEntriesByType('resource').map(entry => new URL(entry.name))
+    .filter(url => url.origin !== origin).map(url => url.pathname)`, Array(4).fill('/1/indexes/*/queries'));
+  await looksRight(`three collections, ${width}`);
 }
 
 const recipes = {
@@ -38,16 +63,49 @@ const recipes = {
     await arrivesAt('?from=us-spi&to=de-muc');
     await browser.type('[name=from] input', 'york');
     await lists('New York City | New York');
+    await browser.type('[name=to] input', 'paris texas');
+    await lists('Paris | Texas, US', 'Paris | Île-de-France, FR | Missing: texas');
+    assert.deepEqual(await browser.accessibilityFaults(), []);
     assert.deepEqual(await browser.complaints(), []);
   },
 
   async 'docs/recipes/product-search.md'() {
+    const shirts = ["Men's Cotton T-Shirt | $19", "Women's Merino T-Shirt | $49"];
     await typeOnSite('tshirt');
-    await lists("Women's Merino T-Shirt | $49", "Men's Cotton T-Shirt | $19");
+    await lists(...shirts);
     await browser.click('[role=option]:nth-child(2)');
-    await arrivesAt('/products/TS-100');
+    await arrivesAt('/product.html?sku=TS-200');
+    await isCounted('TS-200');
     await typeOnSite('tshirt');
-    await lists("Men's Cotton T-Shirt | $19", "Women's Merino T-Shirt | $49");
+    await lists(...shirts.reverse());
+    for (const width of [800, 360]) {
+      await browser.pretend({ width, scheme: 'light' });
+      await typeOnSite('cap running');
+      await browser.shows('mark', ['Running', 'Cap', 'Running', 'Running']);
+      await browser.type('input', DOWN);
+      await looksRight(`products, ${width}`);
+      assert.deepEqual(await browser.accessibilityFaults(), []);
+    }
+
+    symlinkSync(packages, 'site/node_modules');  // the recipe's `npm install`; its namespace has no network
+    const shoes = 'Trail Running Shoes | $89', cap = 'Reflective Running Cap | $24', shorts = 'Lightweight Running Shorts | $34';
+    await searchAll(800, [shoes, cap, shorts]);
+    await browser.type('.aa-Input', UP);
+    await browser.shows('[aria-selected=true]', [shorts]);
+    // docs/search-box.png is a copy of this one.
+    await browser.screenshot('search-box', await browser.run(`
+      const [form, panel] = ['.aa-Form', '.aa-Panel'].map(one => document.querySelector(one).getBoundingClientRect());
+      return { x: form.x - 16, y: form.y - 12, width: form.width + 32, height: panel.bottom - form.y + 32, scale: 1 }`));
+    await browser.type('.aa-Input', ENTER);
+    await arrivesAt('/product.html?sku=RU-500');
+    await isCounted('RU-500');
+    await searchAll(360, [shorts, shoes, cap]);
+    await browser.type('.aa-Input', BACKSPACE.repeat(2) + 'eflec');
+    await browser.shows('.aa-SourceHeader, mark', ['Products', 'Reflec']);
+    await browser.click('[href$=RU-600]');
+    await arrivesAt('/product.html?sku=RU-600');
+    await isCounted('RU-600');
+    assert.deepEqual((await browser.complaints()).filter(text => !text.includes('favicon.ico')), []);
   },
 
   async 'docs/recipes/trending-queries.md'() {

@@ -2,8 +2,7 @@
 // that holds a million phrases and their counts. The pages use the function of trifecta-api(7) as it
 // stands there. `./dev browser` runs it.
 //
-// TRIFECTA_BIN is the folder of the built programs, TRIFECTA_PHRASES a file of "phrase TAB count",
-// TRIFECTA_WIDGETS the folder into which npm has installed the widgets.
+// TRIFECTA_BIN is the folder of the built programs, TRIFECTA_PHRASES a file of "phrase TAB count".
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,10 +11,9 @@ import { tmpdir } from 'node:os';
 import { extname } from 'node:path';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { Browser, start, stopAll, until } from './browser.mjs';
+import { Browser, packages, startNode, stopAll, until } from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN, file = process.env.TRIFECTA_PHRASES;
-const packages = process.env.TRIFECTA_WIDGETS + '/node_modules/';
 const manual = readFileSync(new URL('../../man/trifecta-api.7', import.meta.url), 'utf8');
 // The literal block of the manual that begins so.
 const example = begin => {
@@ -92,9 +90,7 @@ async function serve(request, response) {
 before(async () => {
   await new Promise(listening => site.listen(0, '127.0.0.1', listening));
   origin = 'http://127.0.0.1:' + site.address().port;
-  const args = ['--config', '/dev/null', '--data-dir', folder, '--listen', '127.0.0.1:0',
-                '--allow-origins', origin];
-  const [, address] = await start(bin + '/trifectad', args, /ready on (127\.0\.0\.1:\d+)/);
+  const address = await startNode(folder, '--allow-origins', origin);
   node = 'http://' + address;
   execFileSync(bin + '/trifecta', ['--node', address, '-q', 'load', file]);
   execFileSync(bin + '/trifecta', ['--node', address, '-q', 'add', wordWithTags]);
@@ -226,7 +222,7 @@ for (const [name, { opener, box, words }] of Object.entries(widgets)) {
       const wanted = best.map(({ phrase }) => phrase);
       await until(`the list after '${typed}'`, async () => isDeepStrictEqual(await seen(words), wanted));
     }
-    writeFileSync(`${bin}/../${name}.png`, await browser.screenshot());  // for people
+    await browser.screenshot(name);  // for people
     await open();
     await browser.type(box, 'librray');
     await until(`a correction in ${name}`, async () => (await seen(words))[0]?.startsWith('library'));
@@ -254,9 +250,7 @@ test('a page of any origin searches with a key signed as the manual shows, and d
   writeFileSync(keyed + '/secret', secret + '\n', { mode: 0o600 });
   writeFileSync(keyed + '/token', 'full\n', { mode: 0o600 });
   const token = ['--token-file', keyed + '/token'];
-  const [, address] = await start(bin + '/trifectad',
-    ['--config', '/dev/null', '--data-dir', keyed + '/data', '--listen', '127.0.0.1:0', ...token,
-     '--search-key-file', keyed + '/secret'], /ready on (127\.0\.0\.1:\d+)/);
+  const address = await startNode(keyed + '/data', ...token, '--search-key-file', keyed + '/secret');
   execFileSync(bin + '/trifecta', ['--node', address, ...token, '-q', 'add', 'trial']);
   await browser.visit(origin + '/search_box.html');
   const ask = (target, headers = {}) => browser.run(

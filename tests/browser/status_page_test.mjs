@@ -8,7 +8,7 @@ import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { Browser, DOWN, ENTER, ESCAPE, LEFT, UP, signal, start, stopAll, until } from './browser.mjs';
+import { Browser, DOWN, ENTER, ESCAPE, LEFT, UP, signal, startNode, stopAll, until } from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN;
 const folder = mkdtempSync(tmpdir() + '/trifecta-status-page-');
@@ -16,13 +16,6 @@ const zones = ['a', 'b', 'c'];
 const nodes = [];  // their addresses
 const proxy = http.createServer(pass);
 let browser, page;
-
-async function startNode(name, args) {
-  const [, address] = await start(bin + '/trifectad',
-    ['--config', '/dev/null', '--data-dir', `${folder}/${name}`, '--listen', '127.0.0.1:0', ...args],
-    /ready on (127\.0\.0\.1:\d+)/);
-  return address;
-}
 
 function trifecta(node, ...args) {
   return execFileSync(bin + '/trifecta', ['--node', node, ...args], { encoding: 'utf8' });
@@ -50,9 +43,9 @@ async function load(node, collection, lines, headers = {}) {
 }
 
 before(async () => {
-  nodes.push(await startNode(0, ['--zone', zones[0]]));
+  nodes.push(await startNode(folder + '/0', '--zone', zones[0]));
   nodes.push(...await Promise.all([1, 2, 3, 4].map(
-    n => startNode(n, ['--zone', zones[n % 3], '--seeds', nodes[0]]))));
+    n => startNode(`${folder}/${n}`, '--zone', zones[n % 3], '--seeds', nodes[0]))));
   trifecta(nodes[0], '-q', 'load', process.env.TRIFECTA_PHRASES);
   trifecta(nodes[0], 'add', '--weight', '7', '<b>bold</b>');
   await load(nodes[0], 'cities', ['Weimar\t65', 'Wellington\t215', '<i>Wels</i>']);
@@ -97,9 +90,7 @@ async function open(url = page) {
 }
 
 // For people: how the page looks now.
-async function keepPicture(name) {
-  writeFileSync(`${bin}/../status page, ${name}.png`, await browser.screenshot());
-}
+const keepPicture = name => browser.screenshot('status page, ' + name);
 
 test('the page says of the whole cluster what cluster-status says', async () => {
   await open();
@@ -265,6 +256,7 @@ test('during an upgrade it says why collections are unavailable, and searches th
       await open(`http://127.0.0.1:${proxy.address().port}/some/path/`);
       await browser.click('#collection');
       await lists('#collection', ['(default)', shown]);
+      await browser.becomes("document.getElementById('catalog-error').textContent", shown);
       await browser.type('#search', 'web server');
       await until('web server', async () => (await textsOf('#search-results [role=option]'))[0]?.startsWith('web server'));
       await says('#state', /every word can be read and written/);
@@ -348,7 +340,7 @@ test('without JavaScript it shows the verdict and the nodes', async () => {
 
 test('it asks for the token where one is set, and keeps it out of every address', async () => {
   writeFileSync(folder + '/token', 's3cret-of-the-cluster\n', { mode: 0o600 });
-  const node = await startNode('locked', ['--token-file', folder + '/token']);
+  const node = await startNode(folder + '/locked', '--token-file', folder + '/token');
   await browser.visit(`http://${node}/`);
   await says('#state', /token/);
   const shows = id => browser.run('return document.getElementById(arguments[0]).checkVisibility()', id);
