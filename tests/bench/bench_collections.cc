@@ -37,7 +37,7 @@ constexpr char kUsage[] = R"(usage: bench_collections [FLAGS]
   --quick            one short round, 20,000 phrases, 500 collections, and no wait for the space of
                      a dropped collection: a smoke test, not a measurement
 
-docs/benchmarks.md, "Collections", explains the method. "NO" marks a missed target.
+tests/bench/README.md, "Collections", explains the method. "NO" marks a missed target.
 )";
 
 constexpr char kBaselineCommit[] = "bb8d40cb";

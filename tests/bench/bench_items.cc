@@ -44,7 +44,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
   --dir DIR           a directory on the disk to measure (the data set cache)
   --quick             one short round on 3,000 items: a smoke test, not a measurement
 
-docs/benchmarks.md, "Items", explains the method. "NO" marks a missed target.
+tests/bench/README.md, "Items", explains the method. "NO" marks a missed target.
 )";
 
 void Run(const Flags& flags) {

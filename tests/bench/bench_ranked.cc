@@ -31,7 +31,7 @@ constexpr char kUsage[] = R"(usage: bench_ranked [FLAGS]
   --dir DIR       a directory on the disk to measure (the data set cache)
   --quick         one round, 20,000 phrases: a smoke test, not a measurement
 
-docs/benchmarks.md, "Ranked search", explains the method. "NO" marks a missed target.
+tests/bench/README.md, "Ranked search", explains the method. "NO" marks a missed target.
 )";
 
 constexpr size_t kQuickPhrases = 20'000;

@@ -1,4 +1,4 @@
-// How costs grow with the size of the data: docs/benchmarks.md, "Scale".
+// How costs grow with the size of the data: tests/bench/README.md, "Scale".
 #include <algorithm>
 #include <cstdio>
 #include <fstream>
@@ -33,7 +33,7 @@ constexpr char kUsage[] = R"(usage: bench_scale [FLAGS]
   --dir DIR       a directory on the disk to measure (the data set cache)
   --quick         30,000 keys and short rounds: a smoke test, not a measurement
 
-docs/benchmarks.md, "Scale", explains the method. "NO" marks a missed target.
+tests/bench/README.md, "Scale", explains the method. "NO" marks a missed target.
 )";
 
 constexpr uint64_t kQuickKeys = 30'000;

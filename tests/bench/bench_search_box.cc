@@ -62,7 +62,7 @@ constexpr char kUsage[] = R"(usage: bench_search_box [FLAGS]
                      the phrases, and mixed, add and hot write to it
   --quick            one short round, 20,000 phrases: a smoke test, not a measurement
 
-docs/benchmarks.md, "Search box", explains the method. "NO" marks a missed target.
+tests/bench/README.md, "Search box", explains the method. "NO" marks a missed target.
 )";
 
 constexpr size_t kPhrases = 3'000'000, kQuickPhrases = 20'000;

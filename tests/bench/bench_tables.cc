@@ -23,7 +23,7 @@ constexpr char kUsage[] = R"(usage: bench_tables [FLAGS]
   --dir DIR       a directory on the disk to measure (the data set cache)
   --quick         one round on 20,000 phrases: a smoke test, not a measurement
 
-docs/benchmarks.md, "Tables", explains the method. "NO" marks a missed target.
+tests/bench/README.md, "Tables", explains the method. "NO" marks a missed target.
 )";
 
 std::string CsvFile(const PhraseList& list, size_t copies, const WorkFolder& work) {

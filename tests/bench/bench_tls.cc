@@ -26,7 +26,7 @@ constexpr char kUsage[] = R"(usage: bench_tls [FLAGS]
   --seconds N  duration of each run (1)
   --dir DIR    a working directory (the data set cache)
 
-docs/benchmarks.md, "TLS", explains the setups.
+tests/bench/README.md, "TLS", explains the setups.
 )";
 
 struct Node {

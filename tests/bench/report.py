@@ -1,16 +1,17 @@
-#!/usr/bin/env python3
-"""Runs the benchmarks of docs/benchmarks.md and prints that page's tables as Markdown.
+#!/usr/bin/env -S python3 -B
+"""Runs the benchmarks of docs/benchmarks.md, saves their output, and prints that page's tables.
 
-With --update, each table also replaces the text between its markers on the page. A section that
-fails is reported and left as it was, the others still run, and the exit status is 1.
+The tables are always made from all saved output. If a run fails, its tables say "Not measured",
+the other runs continue, and the exit status is 1.
 """
 
 import argparse
 import contextlib
 import datetime
+import json
 import os
 import platform
-import shutil
+import re
 import signal
 import subprocess
 import sys
@@ -19,70 +20,46 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
+from report_tables import BLOCKS, NOT_MEASURED, NotMeasured, ReportError, Row, table
+
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "docs/benchmarks.md"
+PAGES = (ROOT / "docs/benchmarks.md", ROOT / "README.md")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "trifecta-bench"
-SETUP = "setup"  # the section that describes the machine, and runs no benchmark
+RUN_TIMEOUT_SECONDS = 600
 PEER_PACKAGES = {
-    "LMDB": "liblmdb-dev",
-    "LevelDB": "libleveldb-dev",
-    "RocksDB": "librocksdb-dev",
-    "SQLite": "libsqlite3-dev",
-    "marisa-trie": "libmarisa-dev",
-    "Redis": "redis-server",
     "Lucene": "liblucene4.10-java",
-    "OpenSSL": "libssl-dev",
+    "SQLite": "libsqlite3-dev",
+    "RocksDB": "librocksdb-dev",
+    "LevelDB": "libleveldb-dev",
+    "LMDB": "liblmdb-dev",
+    "marisa-trie": "libmarisa-dev",
 }
 
 
-class ReportError(Exception):
-    """A failure, worded as `what failed: cause; remedy`."""
-
-
 @dataclass(frozen=True)
-class Section:
-    """One run of a benchmark program, and the region of the page that it fills."""
+class Run:
+    """The arguments of `./dev bench`. `{NAME COUNT}` stands for a file of datasets.sh."""
 
-    name: str
-    program: str  # as ./dev bench names it
-    data: dict[str, str]  # the arguments of datasets.sh, by the flag that takes the file
-    flags: str
-    quick_flags: str
-    tables: tuple[str, ...]  # the first heading of each table to keep
-    seconds: int  # the part of the time limit that earlier sections must leave for this one
-    plot: str = ""  # the file beside the page that gets what the program writes to --svg
+    common: str
+    full: str = ""
+    quick: str = "--quick"
 
 
-WORKLOADS = "box,mixed,few,plain,asc,one,add,hot,load"
-SECTIONS = (
-    Section("search-box", "search-box", {"--phrases": "phrases 3000000"},
-            f"--workloads {WORKLOADS} --rounds 7", f"--workloads {WORKLOADS} --quick",
-            ("Workload",), 300),
-    Section("collections", "collections", {"--phrases": "phrases 1000000"}, "--rounds 7",
-            "--quick", ("Workload", "Size or time"), 400),
-    Section("items", "items", {"--packages": "packages", "--cities": "cities"}, "--rounds 5",
-            "--quick", ("Top 10, mean µs", "Worst query", "Server", "Workload"), 720),
-    Section("relevance", "relevance", {"--packages": "packages", "--cities": "cities"}, "",
-            "--quick", ("Relevance: cities", "Relevance: packages"), 180),
-    Section("tables", "tables", {"--phrases": "phrases 1000000"}, "--rounds 7", "--quick",
-            ("Load",), 60),
-    Section("ranked", "ranked", {"--phrases": "phrases 1000000"}, "--rounds 3", "--quick",
-            ("Mean µs, by prefix length in bytes", "Mistyped prefix", "Index"), 190),
-    Section("typos", "typos", {"--counts": "counts", "--misspelt": "misspelt"}, "", "--every 50",
-            ("Misspellings",), 10),
-    Section("tls", "tls", {}, "--keys 100k --rounds 5", "--keys 20k --rounds 1",
-            ("Cost of TLS",), 40),
-    Section("words", "storage", {"--set": "words"}, "--rounds 3 --queries 200k --seconds 1",
-            "--quick", ("Engine",), 240),
-    *(Section(name, "storage", {"--set": name},
-              "--engines trifecta,leveldb,marisa --rounds 1 --queries 200k --seconds 1",
-              "--engines trifecta,leveldb,marisa --quick", ("Engine",), 180)
-      for name in ("paths", "urls")),
-    Section("links", "links", {}, "--count 100m --parts load,growth,rocksdb",
-            "--count 100k --parts load,rocksdb", ("Load", "Lookups"), 3000),
-    Section("scale", "scale", {"--phrases": "phrases"}, "--rounds 3 --keys-max 30m", "--quick",
-            ("URLs", "Engine"), 780, plot="scale.svg"),
-)
+RUNS = {
+    "relevance": Run("relevance"),
+    "items": Run("items --parts http --sets cities,packages"),
+    "words": Run("search-box --workloads box,few,add,hot,load,put,click "
+                 "--phrases {phrases 1000000}", "--seconds 0.5 --loads 1"),
+    "typos": Run("typos", quick="--every 50"),
+    "size": Run("items --parts size", "--count 1m"),
+    "nodes": Run("items --parts nodes,clicks", "--count 300k"),
+    "links": Run("links --parts load,growth,rocksdb --memtable 16", "--count 3m", "--count 20k"),
+    "index": Run("items --parts engine --sets packages"),
+    "store": Run("storage --set words --engines trifecta,lmdb,leveldb,rocksdb,marisa",
+                 "--rounds 1 --queries 100k"),
+    "urls": Run("storage --set {urls 300000} --engines trifecta,leveldb,marisa",
+                "--rounds 1 --queries 100k"),
+}
 
 
 def output_of(*command: str) -> str:
@@ -105,9 +82,10 @@ def field(path: Path, name: str, separator: str) -> str:
 
 
 def commit() -> str:
-    """Names the checked-out commit. Changes to the documentation are not modifications."""
-    name = f"`{output_of('git', 'rev-parse', '--short=8', 'HEAD')}`"
-    changes = output_of("git", "status", "--porcelain", "--", ".", ":!*.md", ":!docs")
+    """Names the last commit that changed more than the documentation or this report."""
+    sources = ("--", ".", ":!*.md", ":!docs", ":!man", ":!tests/bench/*.py")
+    name = f"`{output_of('git', 'log', '-1', '--abbrev=8', '--format=%h', *sources)}`"
+    changes = output_of("git", "status", "--porcelain", *sources)
     return f"{name} with uncommitted changes" if changes else name
 
 
@@ -116,13 +94,13 @@ def package_version(package: str) -> str:
     return version.partition("+")[0] or "unknown"
 
 
-def describe_setup(programs: Path) -> str:
-    """Returns the table of the commit, hardware and software."""
+def describe_setup(programs: Path) -> Row:
+    """Returns the commit, hardware and software."""
     cpuinfo, cmake = Path("/proc/cpuinfo"), programs.parent / "CMakeCache.txt"
     virtual = "hypervisor" in field(cpuinfo, "flags", ":").split()
     memory = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") / 2**30
     compiler = output_of(field(cmake, "CMAKE_CXX_COMPILER:FILEPATH", "="), "--version")
-    rows = {
+    return {
         "Commit": commit(),
         "Date": datetime.date.today().isoformat(),
         "CPU": f"{field(cpuinfo, 'model name', ':')}, {len(os.sched_getaffinity(0))} "
@@ -133,11 +111,9 @@ def describe_setup(programs: Path) -> str:
                   f"Linux {platform.release().partition('-')[0]}",
         "Compiler": f"{compiler.splitlines()[0]}, "
                     f"`{field(cmake, 'CMAKE_CXX_FLAGS_RELEASE:STRING', '=')}`",
-        "Other software": ", ".join(f"{name} {package_version(package)}"
-                                    for name, package in PEER_PACKAGES.items()),
+        "Libraries compared": ", ".join(f"{name} {package_version(package)}"
+                                        for name, package in PEER_PACKAGES.items()),
     }
-    lines = [f"| {name} | {value} |" for name, value in rows.items()]
-    return "\n".join(["| Item | Value |", "|---|---|", *lines])
 
 
 def data_file(data_set: str) -> Path:
@@ -149,19 +125,13 @@ def data_file(data_set: str) -> Path:
     return Path(made.stdout.strip())
 
 
-def describe_data(data_set: str) -> str:
-    lines = data_file(data_set).read_bytes().splitlines()
-    mean = sum(len(line.partition(b"\t")[0]) for line in lines) / len(lines)
-    return f"`{data_set.split()[0]}` ({len(lines):,} entries, mean length {mean:.1f} bytes)"
-
-
 def stolen_seconds() -> float:
     """Returns the CPU steal time since boot, averaged over the CPUs."""
     ticks = int(Path("/proc/stat").read_text(encoding="ascii").split()[8])
     return ticks / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
 
 
-def run(command: list[str], timeout: float) -> str:
+def execute(command: list[str]) -> str:
     """Returns a benchmark's standard output. No process or file of it outlives the call."""
     with tempfile.TemporaryDirectory(prefix="report-", dir=CACHE) as directory:
         try:
@@ -172,10 +142,10 @@ def run(command: list[str], timeout: float) -> str:
                               "build it with './dev build bench'") from error
         with process:
             try:
-                output, _ = process.communicate(timeout=max(timeout, 0))
+                output, _ = process.communicate(timeout=RUN_TIMEOUT_SECONDS)
             except subprocess.TimeoutExpired as error:
                 raise ReportError(f"{command[0]} timed out after {error.timeout:.0f} s; "
-                                  "raise --time-limit") from error
+                                  "run it on an idle machine") from error
             finally:
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(process.pid, signal.SIGKILL)
@@ -185,143 +155,119 @@ def run(command: list[str], timeout: float) -> str:
     return output
 
 
-def without_targets(rows: list[str]) -> str:
-    """Joins the rows of a table, without what only contributors need."""
-    cells = [row.split("|") for row in rows]
-    kept = [i for i, heading in enumerate(cells[0]) if heading.strip() not in ("Target", "Met")]
-    return "\n".join("|".join(row[i] for i in kept) for row in cells)
-
-
-def find_table(output: str, heading: str) -> str:
-    """Returns the Markdown table in `output` whose first heading is `heading`."""
-    for paragraph in output.split("\n\n"):
-        rows = [line for line in paragraph.splitlines() if line.startswith("|")]
-        if rows and rows[0].split("|")[1].strip() == heading:
-            return without_targets(rows)
-    raise ReportError(f"the benchmark printed no table '{heading}'; rebuild it. "
-                      f"Its output was:\n{output}")
-
-
-def measure(section: Section, programs: Path, quick: bool, timeout: float) -> str:
-    """Runs a section, and returns its tables followed by how they were measured."""
-    flags = (section.quick_flags if quick else section.flags).split()
-    command = [str(programs / f"bench_{section.program.replace('-', '_')}"), *flags]
-    shown = ["./dev bench", section.program, *flags]
-    for flag, data_set in section.data.items():
-        command += [flag, str(data_file(data_set))]
-        shown += [flag, f'"$(tests/bench/datasets.sh {data_set})"' if " " in data_set else data_set]
-    if section.plot:
-        command += ["--svg", str(programs.parent / section.plot)]
+def measure(name: str, programs: Path, quick: bool) -> tuple[str, Row]:
+    """Returns the output of a run, and its row in the table of runs."""
+    run = RUNS[name]
+    line = f"{run.common} {run.quick if quick else run.full}".strip()
+    program, *flags = (str(data_file(data_set)) if data_set else word
+                       for data_set, word in re.findall(r"\{(.*?)\}|(\S+)", line))
     begin, stolen = time.monotonic(), stolen_seconds()
-    output = run(command, timeout)
-    steal = (stolen_seconds() - stolen) / (time.monotonic() - begin)
-    notes = [f"Commit {commit()}; CPU steal {steal:.1%}."]
-    if section.data:
-        notes.append(f"Data: {', '.join(map(describe_data, section.data.values()))}.")
-    if quick:
-        notes.append("Smoke test on a sample of the data: not a measurement.")
-    tables = [find_table(output, heading) for heading in section.tables]
-    if section.plot:
-        tables.insert(1, f"![The table's figures by size]({section.plot})")
-    return "\n\n".join([*tables, "\n".join(notes), f"```text\n{' '.join(shown)}\n```"])
+    output = execute([str(programs / f"bench_{program.replace('-', '_')}"), *flags])
+    seconds = time.monotonic() - begin
+    shown = line.replace("{", "$(tests/bench/datasets.sh ").replace("}", ")")
+    return output, {"Run": name, "Command": f"`./dev bench {shown}`", "Time": f"{seconds:.0f} s",
+                    "CPU steal": f"{(stolen_seconds() - stolen) / seconds:.1%}"}
 
 
-def with_region(page: Path, name: str, text: str) -> str:
-    """Returns the page's content with `text` between the markers of the section `name`."""
-    begin, end = f"<!-- begin report: {name} -->\n", f"<!-- end report: {name} -->\n"
-    before, _, rest = page.read_text(encoding="utf-8").partition(begin)
-    _, found, after = rest.partition(end)
-    if not found:
-        raise ReportError(f"cannot update {page}: the section '{name}' has no markers; "
-                          f"add the lines '{begin.strip()}' and '{end.strip()}'")
-    return f"{before}{begin}\n{text}\n\n{end}{after}"
+def render(saved: Path) -> tuple[dict[str, str], list[str]]:
+    """Returns the text of each block, and what is wrong with the saved output."""
+    records = {name: json.loads(path.read_text(encoding="utf-8"))
+               for name in RUNS if (path := saved / f"{name}.json").exists()}
+    if not records:
+        raise ReportError(f"cannot make the tables: {saved} has no output; run the benchmarks")
+    outputs = {name: (saved / f"{name}.txt").read_text(encoding="utf-8") for name in records}
+    blocks, problems = dict.fromkeys(BLOCKS, NOT_MEASURED), []
+    for name, block in BLOCKS.items():
+        try:
+            with contextlib.suppress(NotMeasured):
+                blocks[name] = block(outputs)
+        except (ReportError, LookupError, ValueError) as error:
+            problems.append(f"cannot make the table '{name}': {error}")
+    setups = [record["setup"] for record in records.values()]
+    values = {item: sorted({setup[item] for setup in setups}) for item in setups[0]}
+    if len(values["Commit"]) > 1:
+        problems.append("the runs are from different commits; repeat them all")
+    blocks["setup"] = table("Item", [{"": item, "Value": " and ".join(value)}
+                                     for item, value in values.items()], align="---")
+    blocks["runs"] = table("Run", [record["run"] for record in records.values()], align="---")
+    return blocks, problems
+
+
+def fill(page: str, blocks: dict[str, str]) -> str:
+    """Returns the page with each block between its markers."""
+    for name in re.findall(r"<!-- begin report: (\S+) -->", page):
+        before, begin, rest = page.partition(f"<!-- begin report: {name} -->")
+        _, end, after = rest.partition(f"<!-- end report: {name} -->")
+        if not end or name not in blocks:
+            raise ReportError(f"cannot fill the block '{name}': it is unknown or has no end; "
+                              "correct its markers")
+        page = f"{before}{begin}\n{blocks[name]}\n\n{end}{after}"
+    return page
+
+
+def update_pages(saved: Path) -> None:
+    blocks, _ = render(saved)
+    for page in PAGES:
+        page.write_text(fill(page.read_text(encoding="utf-8"), blocks), encoding="utf-8")
 
 
 def parse_arguments() -> argparse.Namespace:
-    names = [SETUP, *(section.name for section in SECTIONS)]
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
-    parser.add_argument("programs", type=Path, help="the directory of the bench_* programs")
-    parser.add_argument("--update", action="store_true", help="also write the tables to the page")
-    parser.add_argument("--only", action="append", choices=names, metavar="SECTION",
-                        help=f"run only this section (repeatable): {', '.join(names)}")
-    parser.add_argument("--quick", action="store_true",
-                        help="use tiny samples: a smoke test, not a measurement")
-    parser.add_argument("--page", type=Path, default=PAGE, metavar="FILE",
-                        help="the page that --update rewrites (default: docs/benchmarks.md)")
-    parser.add_argument("--time-limit", type=int, default=9000, metavar="SECONDS",
-                        help="for all sections together, excluding the generation of data sets "
-                             "(default: %(default)s)")
-    arguments = parser.parse_args()
-    if arguments.quick and arguments.update and arguments.page.resolve() == PAGE:
-        parser.error("cannot update docs/benchmarks.md: --quick is not a measurement; "
-                     "omit it, or name a copy with --page")
-    if arguments.time_limit <= 0:
-        parser.error("--time-limit must be positive")
-    arguments.only = arguments.only or names
-    return arguments
+    parser.add_argument("programs", type=Path,
+                        help="the directory of the bench_* programs; output is saved beside it, "
+                             "in report/ or report-quick/")
+    runs = parser.add_mutually_exclusive_group()
+    runs.add_argument("--only", action="append", choices=RUNS, metavar="RUN",
+                      help=f"measure only this (repeatable): {', '.join(RUNS)}")
+    runs.add_argument("--render", action="store_true", help="measure nothing")
+    purpose = parser.add_mutually_exclusive_group()
+    purpose.add_argument("--update", action="store_true",
+                         help="write the tables to docs/benchmarks.md and README.md after each run")
+    purpose.add_argument("--quick", action="store_true",
+                         help="use tiny samples: a smoke test, not a measurement")
+    return parser.parse_args()
 
 
 def report(arguments: argparse.Namespace) -> list[str]:
-    """Runs the chosen sections, and returns the names of those that failed."""
-    failed: list[str] = []
-
-    def fail(name: str, error: Exception) -> None:
-        print(f"report: section '{name}' failed: {error}", file=sys.stderr)
-        failed.append(name)
-
-    def publish(name: str, text: str) -> None:
-        print(f"## {name}\n\n{text}\n", flush=True)
-        if arguments.update:
-            arguments.page.write_text(with_region(arguments.page, name, text), encoding="utf-8")
-
-    if arguments.update:
-        for name in arguments.only:
-            with_region(arguments.page, name, "")  # finds missing markers before anything runs
-    CACHE.mkdir(parents=True, exist_ok=True)
-    pending = []
-    for section in SECTIONS:
-        if section.name not in arguments.only:
-            continue
+    """Runs the chosen benchmarks, prints the tables, and returns the problems."""
+    saved = arguments.programs.parent / ("report-quick" if arguments.quick else "report")
+    chosen = [] if arguments.render else arguments.only or list(RUNS)
+    for directory in (CACHE, saved):
+        directory.mkdir(parents=True, exist_ok=True)
+    for name in chosen:  # so that a failed or interrupted report shows no earlier figures
+        (saved / f"{name}.json").unlink(missing_ok=True)
+    setup, failures = describe_setup(arguments.programs), []
+    for name in chosen:
         try:
-            for data_set in section.data.values():
-                data_file(data_set)
-            pending.append(section)
+            output, run = measure(name, arguments.programs, arguments.quick)
         except ReportError as error:
-            fail(section.name, error)
-
-    if SETUP in arguments.only:
-        publish(SETUP, describe_setup(arguments.programs))
-    deadline = time.monotonic() + arguments.time_limit
-    while pending:
-        begin = time.monotonic()
-        section, needed = pending[0], sum(section.seconds for section in pending)
-        del pending[0]
-        # A section may use all the spare time. If there is none, the sections share what is left.
-        left = deadline - begin
-        timeout = max(left - needed + section.seconds, left * section.seconds / needed)
-        try:
-            publish(section.name, measure(section, arguments.programs, arguments.quick, timeout))
-            if arguments.update and section.plot:
-                shutil.copy(arguments.programs.parent / section.plot, arguments.page.parent)
-            print(f"report: '{section.name}' took {time.monotonic() - begin:.0f} s",
-                  file=sys.stderr)
-        except (ReportError, OSError) as error:
-            fail(section.name, error)
-    return failed
+            print(f"report: {error}", file=sys.stderr)
+            failures.append(f"the run '{name}' failed; repeat it with --only {name}")
+            continue
+        (saved / f"{name}.txt").write_text(output, encoding="utf-8")
+        (saved / f"{name}.json").write_text(json.dumps({"setup": setup, "run": run}),
+                                            encoding="utf-8")
+        print(f"report: '{name}' took {run['Time']}", file=sys.stderr)
+        if arguments.update:
+            update_pages(saved)
+    if arguments.update:
+        update_pages(saved)
+    blocks, problems = render(saved)
+    print("\n\n".join(f"## {name}\n\n{text}" for name, text in blocks.items()), flush=True)
+    return failures + problems
 
 
 def main() -> int:
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that run() cleans up
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that execute() cleans up
     try:
-        failed = report(parse_arguments())
+        problems = report(parse_arguments())
     except (ReportError, OSError) as error:
-        print(f"report: {error}", file=sys.stderr)
-        return 1
+        problems = [str(error)]
     except KeyboardInterrupt:
         return 130
-    if failed:
-        print(f"report: incomplete; repeat with --only {' --only '.join(failed)}", file=sys.stderr)
-    return 1 if failed else 0
+    for problem in problems:
+        print(f"report: {problem}", file=sys.stderr)
+    return 1 if problems else 0
 
 
 if __name__ == "__main__":

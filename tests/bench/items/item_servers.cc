@@ -19,7 +19,7 @@ void MeasureRates(const ItemSet& set, const Clusters& clusters, const Meilisearc
   const PhraseSampler sampler(set.phrases);
   const std::string file = PhrasesFile(set.phrases, run->work);
   Clusters word_nodes;
-  std::vector<Series> items(clusters.size()), words(clusters.size());
+  std::vector<Series> items(clusters.size()), relevance(clusters.size()), words(clusters.size());
   std::vector<Series*> all;
   for (size_t i = 0; i < clusters.size(); ++i) {
     const size_t nodes = run->nodes[i];
@@ -27,10 +27,11 @@ void MeasureRates(const ItemSet& set, const Clusters& clusters, const Meilisearc
                                                          StrCat("words-", nodes)));
     word_nodes[i]->Restart();
     items[i].run = ItemRounds({}, set, *clusters[i], nodes);
+    relevance[i].run = ItemRounds({.parameters = "&ranking=relevance"}, set, *clusters[i], nodes);
     words[i].run = std::bind_front(
         &WorkloadClient::Run,
         WorkloadClient(kSearchBox, *word_nodes[i], nodes, true, set.phrases, sampler));
-    all.insert(all.end(), {&items[i], &words[i]});
+    all.insert(all.end(), {&items[i], &relevance[i], &words[i]});
   }
   Series peer;
   if (meilisearch != nullptr) {
@@ -44,6 +45,7 @@ void MeasureRates(const ItemSet& set, const Clusters& clusters, const Meilisearc
     const size_t nodes = run->nodes[i];
     const Rounds& ours = items[i].rounds;
     run->rates.Add(set.name + ": items", nodes, ours);
+    run->rates.Add(set.name + ": items, relevance", nodes, relevance[i].rounds);
     run->rates.Add(set.name + ": search box on words", nodes, words[i].rounds);
     run->ratios.Add(set.name + ": rate / words", nodes, Ratios(ours, words[i].rounds),
                     {.min = 0.6});

@@ -1,0 +1,254 @@
+"""Turns the output of the benchmark programs into the generated blocks of the manual."""
+
+import re
+import textwrap
+from collections.abc import Callable, Iterable, Mapping
+from functools import partial
+
+Row = dict[str, str]  # cells by heading; the first is the row's title
+Outputs = Mapping[str, str]  # by the name of the run
+
+NOT_MEASURED = "Not measured."
+RATE = ("Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs")
+RELEVANCE = "`ranking=relevance`"
+PEER = re.compile("Meilisearch|Lucene|SQLite|RocksDB|LevelDB|LMDB|marisa")
+MORE_IS_BETTER = re.compile("Per second|M/s|, in top 5|first,")
+
+
+class ReportError(Exception):
+    """A failure, worded as `what failed: cause; remedy`."""
+
+
+class NotMeasured(Exception):
+    """A block needs a run that has no output."""
+
+
+def title(row: Row) -> str:
+    return next(iter(row.values()))
+
+
+def number(cell: str) -> float:
+    return float(cell.replace(",", ""))
+
+
+def read(outputs: Outputs, run: str, heading: str) -> list[Row]:
+    """Returns the rows of the run's table whose first heading is `heading`."""
+    if run not in outputs:
+        raise NotMeasured
+    for paragraph in outputs[run].split("\n\n"):
+        lines = [[cell.strip() for cell in line.split("|")[1:-1]]
+                 for line in paragraph.splitlines() if line.startswith("|")]
+        if lines and lines[0][0] == heading:
+            return [dict(zip(lines[0], line)) for line in lines[2:]]
+    raise ReportError(f"the run '{run}' printed no table '{heading}'; rebuild and repeat it")
+
+
+def select(rows: list[Row], titles: dict[str, str]) -> list[Row]:
+    """Returns the rows whose titles match each pattern in turn, renamed by its template."""
+    selected = []
+    for pattern, template in titles.items():
+        found = [row | {next(iter(row)): match.expand(template)}
+                 for row in rows if (match := re.fullmatch(pattern, title(row)))]
+        if not found and not PEER.search(pattern):  # a peer may not be installed
+            raise ReportError(f"no row matches '{pattern}'; rebuild and repeat the run")
+        selected += found
+    return selected
+
+
+def find(rows: list[Row], pattern: str) -> Row:
+    return select(rows, {pattern: r"\g<0>"})[0]
+
+
+def table(heading: str, rows: list[Row], columns: Iterable[str] = (), align: str = "--:") -> str:
+    columns = list(columns) or list(rows[0])[1:]
+    lines = [[heading, *columns], ["---", *[align] * len(columns)]]
+    lines += [[title(row), *(row.get(column) or "-" for column in columns)] for row in rows]
+    return "\n".join(f"| {' | '.join(line)} |" for line in lines)
+
+
+def transposed(rows: list[Row]) -> list[Row]:
+    return [{"": column} | {title(row): row[column] for row in rows}
+            for column in list(rows[0])[1:]]
+
+
+def peers_ahead(ours: Row, rows: list[Row], measures: Iterable[str]) -> str:
+    """Returns a paragraph that names the measures in which a peer's row is better than ours."""
+    def cost(row: Row, measure: str) -> float:
+        return number(row[measure]) * (-1 if MORE_IS_BETTER.search(measure) else 1)
+
+    sentences = []
+    for peer in (row for row in rows if PEER.search(title(row))):
+        better = [f"*{re.sub(', (%|[mµn]?s|M/s|MiB)$', '', measure)}*" for measure in measures
+                  if "-" not in (peer[measure], ours[measure])
+                  and cost(peer, measure) < cost(ours, measure)]
+        if better:
+            sentences.append(f"**{title(peer)} is ahead** in {'; '.join(better)}.")
+    return "\n\n" + textwrap.fill(" ".join(sentences), 120, break_on_hyphens=False) \
+        if sentences else ""
+
+
+def comparison(heading: str, rows: list[Row], columns: Iterable[str] = ()) -> str:
+    """Returns a table, and where peers are ahead of its first row."""
+    columns = list(columns) or list(rows[0])[1:]
+    measures = [column for column in columns if column not in ("Nodes", "Range", "Links")]
+    return table(heading, rows, columns) + peers_ahead(rows[0], rows, measures)
+
+
+def size_of(outputs: Outputs, run: str, pattern: str) -> str:
+    """Returns the count that a run printed where `pattern` has `#`."""
+    match = re.search(pattern.replace("#", r"(\d[\d,]*)"), outputs[run])
+    if not match:
+        raise ReportError(f"the run '{run}' printed no '{pattern}'; rebuild and repeat it")
+    return f"{number(match[1]):,.0f}"
+
+
+def items_of(outputs: Outputs, run: str, data: str) -> str:
+    return f"{size_of(outputs, run, data + ': # items')} {data}"
+
+
+def phrases_of(outputs: Outputs) -> str:
+    return f"{size_of(outputs, 'words', '# phrases')} phrases"
+
+
+def relevance(data: str, outputs: Outputs) -> str:
+    rows = read(outputs, "relevance", f"Relevance: {data}")
+    servers = select(transposed(rows), {
+        RELEVANCE: RELEVANCE, "`ranking=weight`": r"\g<0>", r"Meilisearch \S+": r"\g<0>",
+        "Meilisearch, weight first": "Meilisearch (weight first)"})
+    return (table(items_of(outputs, "relevance", data), transposed(servers))
+            + peers_ahead(servers[0], servers, [title(row) for row in rows]))
+
+
+def typos(outputs: Outputs) -> str:
+    return table("Misspellings", read(outputs, "typos", "Misspellings"),
+                 ("Searches", "Intended word first, %", "In the top 10, %"))
+
+
+def item_rates(data: str, outputs: Outputs) -> list[Row]:
+    return select(read(outputs, "items", "Workload"), {
+        f"{data}: items, relevance": RELEVANCE, f"{data}: items": "`ranking=weight`",
+        f"{data}: (Meilisearch.*)": r"\1"})
+
+
+def item_search(data: str, outputs: Outputs) -> str:
+    rows = item_rates(data, outputs)
+    return comparison(items_of(outputs, "items", data), rows, RATE)
+
+
+def word_search(outputs: Outputs) -> str:
+    rows = select(read(outputs, "words", "Workload"), {
+        "Search-box query": "64 connections", "Search-box query, (4 connections)": r"\1"})
+    return table(phrases_of(outputs), rows, RATE)
+
+
+def writes(outputs: Outputs) -> str:
+    return table("Write", select(read(outputs, "words", "Workload"), {
+        "Item write": "New item", "Increment of an item": "Increment of a random item",
+        "Add": "New word", "Increment of one word": "Increment of the same word",
+        "Bulk load, phrases": "Phrase in a bulk load"}), RATE)
+
+
+def item_sizes(data: str, outputs: Outputs) -> list[Row]:
+    return [row | {"Memory, MiB": row["After searches, MiB"]}
+            for row in select(read(outputs, "items", "Server"), {f"{data}: (.*)": r"\1"})]
+
+
+def footprint(data: str, outputs: Outputs) -> str:
+    return comparison(data.capitalize(), item_sizes(data, outputs),
+                      ("Load, s", "Disk, MiB", "Memory, MiB"))
+
+
+def more_items(outputs: Outputs) -> str:
+    rates, loads = read(outputs, "size", "Workload"), read(outputs, "size", "Comparison")
+    rows = []
+    for weight in reversed(select(rates, {r"1 × (\S+) names": r"\1"})):
+        name = f"1 × {title(weight)} names"
+        disk = number(find(loads, f"{name}: disk.*")["Measured"])
+        rows.append({"": title(weight),
+                     "Search by relevance, CPU µs": find(rates, f"{name}, relevance")["CPU, µs"],
+                     "Search by weight, CPU µs": weight["CPU, µs"],
+                     "Load, CPU µs per item": find(loads, f"{name}: load CPU.*")["Measured"],
+                     "Disk, bytes per item": f"{disk / number(title(weight)):.0f}"})
+    return table("Names on one node", rows)
+
+
+def more_nodes(outputs: Outputs) -> str:
+    ratios = select(read(outputs, "nodes", "Ratio"), {
+        "Six nodes / three: CPU per search": "Six nodes / three: all nodes together",
+        "Six nodes / three: CPU of the busiest node": "Six nodes / three: the busiest node",
+        "With / without clicks: CPU per search":
+            f"Three nodes: {size_of(outputs, 'nodes', '# clicks/s')} clicks per second / none"})
+    return table(f"CPU per search of {size_of(outputs, 'nodes', '# names')} names",
+                 [row | {"Factor": row["Measured"]} for row in ratios], ("Factor", "Range"))
+
+
+def links(outputs: Outputs) -> str:
+    rows = [load | {"Warm lookup, µs": lookup["Warm, µs"],
+                    "Bytes read per cold lookup": lookup["Cold, first 10,000: bytes read"],
+                    "Bytes read per later lookup": lookup["Next 10,000"]}
+            for load, lookup in zip(read(outputs, "links", "Load"),
+                                    read(outputs, "links", "Lookups"))]
+    ahead = peers_ahead(rows[1], rows, list(rows[1])[2:])  # rows[0] has a tenth of the links
+    for row in rows:
+        row["Load"] += f", {row.pop('Links')}"
+    return table("Links loaded", transposed(rows)) + ahead
+
+
+def item_engine(outputs: Outputs) -> str:
+    heading = "Top 10, mean µs"
+    return comparison(heading, select(read(outputs, "index", heading), {
+        ".*: without the cache": "Trifecta", ".*: ((Lucene|SQLite).*)": r"\1"}))
+
+
+def word_engine(run: str, noun: str, outputs: Outputs) -> str:
+    rows = read(outputs, run, "Engine")
+    return comparison(f"{size_of(outputs, run, ': # words')} {noun}", rows, (
+        "Bytes per word", "Hit, ns", "Miss, ns", "Completion, µs", "Sorted load, M/s",
+        "Random load, M/s", "Scan, M/s"))
+
+
+def headlines(outputs: Outputs) -> str:
+    quality = transposed(read(outputs, "relevance", "Relevance: cities"))
+    quality.sort(key=lambda row: title(row) != RELEVANCE)
+    rates, sizes = item_rates("cities", outputs), item_sizes("cities", outputs)
+    peer = next((title(row) for row in rates if PEER.search(title(row))), "Meilisearch")
+
+    def line(name: str, rows: list[Row], measure: str, unit: str = "") -> Row:
+        theirs = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
+                        reverse=bool(MORE_IS_BETTER.search(measure)))
+        return {"": name, "Trifecta": rows[0][measure] + unit,
+                peer: theirs[0] + unit if theirs else "-"}
+
+    return table(items_of(outputs, "items", "cities"), [
+        line("Keystrokes until a random city is in the top 5", quality,
+             "Keystrokes to the top 5, uniformly"),
+        line("In the top 5 despite a misspelling", quality, "Real misspelling, in top 5, %", "%"),
+        line("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
+        line("Searches per second over HTTP, 64 connections", rates, "Per second"),
+        line("Their 99th percentile latency", rates, "p99, ms", " ms"),
+        line("Load time", sizes, "Load, s", " s"),
+        line("Disk space", sizes, "Disk, MiB", " MiB")])
+
+
+Block = Callable[[Outputs], str]
+
+
+def for_each_catalog(block: Callable[[str, Outputs], str]) -> Block:
+    return lambda outputs: "\n\n".join(block(data, outputs) for data in ("cities", "packages"))
+
+
+BLOCKS: dict[str, Block] = {
+    "relevance": for_each_catalog(relevance),
+    "typos": typos,
+    "item-search": for_each_catalog(item_search),
+    "word-search": word_search,
+    "writes": writes,
+    "footprint": for_each_catalog(footprint),
+    "more-items": more_items,
+    "more-nodes": more_nodes,
+    "links": links,
+    "item-engine": item_engine,
+    "word-engine": partial(word_engine, "store", "English words"),
+    "url-engine": partial(word_engine, "urls", "URLs"),
+    "headlines": headlines,
+}
