@@ -143,7 +143,7 @@ def word_search(outputs: Outputs) -> str:
 
 def writes(outputs: Outputs) -> str:
     return table("Write", select(read(outputs, "words", "Workload"), {
-        "Item write": "New item", "Increment of an item": "Increment of a random item",
+        "Item write": "New item",
         "Add": "New word", "Increment of one word": "Increment of the same word",
         "Bulk load, phrases": "Phrase in a bulk load"}), RATE)
 
@@ -172,14 +172,21 @@ def more_items(outputs: Outputs) -> str:
     return table("Names on one node", rows)
 
 
-def more_nodes(outputs: Outputs) -> str:
-    ratios = select(read(outputs, "nodes", "Ratio"), {
-        "Six nodes / three: CPU per search": "Six nodes / three: all nodes together",
-        "Six nodes / three: CPU of the busiest node": "Six nodes / three: the busiest node",
-        "With / without clicks: CPU per search":
-            f"Three nodes: {size_of(outputs, 'nodes', '# clicks/s')} clicks per second / none"})
-    return table(f"CPU per search of {size_of(outputs, 'nodes', '# names')} names",
+def cpu_factors(outputs: Outputs, run: str, ratios: list[Row]) -> str:
+    return table(f"CPU per search of {size_of(outputs, run, '# names')} names",
                  [row | {"Factor": row["Measured"]} for row in ratios], ("Factor", "Range"))
+
+
+def more_nodes(outputs: Outputs) -> str:
+    return cpu_factors(outputs, "nodes", select(read(outputs, "nodes", "Ratio"), {
+        "(Six nodes / three): CPU per search": r"\1: all nodes together",
+        "(Six nodes / three): CPU of the busiest node": r"\1: the busiest node"}))
+
+
+def clicks(outputs: Outputs) -> str:
+    return cpu_factors(outputs, "clicks", select(read(outputs, "clicks", "Ratio"), {
+        "With / without clicks: CPU per search":
+            f"{size_of(outputs, 'clicks', '# clicks/s')} clicks per second / none"}))
 
 
 def links(outputs: Outputs) -> str:
@@ -246,6 +253,7 @@ BLOCKS: dict[str, Block] = {
     "footprint": for_each_catalog(footprint),
     "more-items": more_items,
     "more-nodes": more_nodes,
+    "clicks": clicks,
     "links": links,
     "item-engine": item_engine,
     "word-engine": partial(word_engine, "store", "English words"),
