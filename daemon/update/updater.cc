@@ -67,6 +67,15 @@ Status CheckReplicasUp(const ClusterView& view, std::string_view key) {
                  " are up, ", tally.needed, " are required")};
 }
 
+// Nodes that each began by taking over would depose each other in the middle of a round. The choice
+// varies with the set, so that leaders spread over the nodes.
+NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set) {
+  std::vector<NodeNumber> live = set.first;
+  std::erase_if(live, [&](NodeNumber node) { return !view.IsLive(node); });
+  if (live.empty()) return net::kNoNodeNumber;
+  return live[std::accumulate(live.begin(), live.end(), size_t{0}) % live.size()];
+}
+
 }  // namespace
 
 Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
@@ -110,7 +119,9 @@ Result<Lookup> Updater::Settle(std::string_view key, Millis deadline) {
 Updater::Route& Updater::RouteOf(const ClusterView& view, std::string_view key) {
   const QuorumSet set = QuorumSetOf(view.partition(view.PartitionOfWord(key)));
   const MutexLock lock(&mutex_);
-  return routes_.try_emplace(set, &runtime_, set).first->second;
+  const auto [at, is_new] = routes_.try_emplace(set, &runtime_, set);
+  if (is_new) at->second.leader = FirstLeaderOf(view, set);
+  return at->second;
 }
 
 UpdateReply Updater::Send(const ClusterView& view, const UpdateRequest& request, Millis deadline) {

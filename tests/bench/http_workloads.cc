@@ -6,8 +6,6 @@
 #include <future>
 
 #include "net/url.h"
-#include "storage/base/text.h"
-#include "tests/bench/common/collection_calls.h"
 #include "tests/bench/common/die.h"
 #include "tests/support/raw_client.h"
 
@@ -99,10 +97,6 @@ WorkloadClient::WorkloadClient(const Workload& workload, const LoadedCluster& cl
 
 RoundResult WorkloadClient::Run(double seconds) {
   const bool hot = workload_.kind == Workload::Kind::kIncrement;
-  if (hot) {  // establishes the leader; nodes that compete for that role can fail increments
-    Send(cluster_, {"POST", std::string(kWordsRoute),
-                    StrCat(R"({"word":)", JsonString(kHotWord), R"(,"increment":1})")});
-  }
   const uint64_t weight = hot ? HotWordWeight() : 0;
   const auto check = [&](const LoadResult& result) {
     CheckResponses(list_, result.samples, expect_);

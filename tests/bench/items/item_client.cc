@@ -152,11 +152,6 @@ void ItemTraffic::Check(const LoadResult& result) {
 std::function<RoundResult(double)> ItemRounds(const Workload& workload, const ItemSet& set,
                                               const LoadedCluster& cluster, size_t coordinators,
                                               size_t collections) {
-  if (workload.kind == Workload::Kind::kIncrement || workload.increments_per_second > 0) {
-    // Establishes the leader; nodes that compete for that role can fail increments.
-    Send(cluster, {"POST", ItemsRoute() + "/items",
-                   StrCat(R"({"id":)", JsonString(set.items[0].id), R"(,"increment":1})")});
-  }
   std::vector<SearchApi> apis;
   for (size_t i = 0; i < collections; ++i) {
     apis.push_back(TrifectaApi(std::string(workload.parameters), i));

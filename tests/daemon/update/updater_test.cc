@@ -237,6 +237,18 @@ TEST_CASE_METHOD(Updaters, "a blocked entry holds its weight and value, with the
   CHECK((lifted.live() && lifted.weight == 8 && lifted.value.bytes() == "body"));
 }
 
+TEST_CASE_METHOD(Updaters, "nodes that know no leader all try the same one first") {
+  std::map<NodeNumber, NodeNumber> tried;
+  fate_of = [&tried, usual = fate_of](const Flight& flight) {
+    if (*KindOf(flight.call.request) == RequestKind::kUpdate)
+      tried.emplace(flight.from, flight.call.to);
+    return usual(flight);
+  };
+  CHECK(Click(2) == 1);
+  CHECK(Click(3) == 2);
+  CHECK((tried[2] == 1 && tried[3] == 1));
+}
+
 struct Switching : Updaters {
   Switching() {
     SwitchTo(net::kCollectionsProtocol);
