@@ -21,12 +21,12 @@ LoadFormat FormatOf(const Arguments& arguments) {
   return name == "ndjson" ? LoadFormat::kNdjson : LoadFormat::kAuto;
 }
 
-net::Fields FieldsOf(const Arguments& arguments) {
+net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
   net::Fields fields = {arguments.Value("field"),      arguments.Value("weight-field"),
                         arguments.Value("id-field"),   arguments.Values("alias-field"),
                         arguments.Values("tag-field"), arguments.Values("value-field")};
   fields.patches = arguments.Has("update");
-  fields.items = arguments.Has("items") || fields.patches;
+  fields.items = of_items || arguments.Has("items") || fields.patches;
   fields.list_separator = arguments.Value("list-separator");
   if (fields.items) {
     fields.usual_aliases = std::erase(fields.aliases, "none") == 0;
@@ -144,7 +144,15 @@ int RunLoad(Context& context) {
   auto options = ReadOptions(context.arguments());
   if (!options.ok()) return context.FailUsage(options.status());
   if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
-  options->atomic = options->replace && !options->dry_run && !context.settings().collection.empty();
+  const std::string& name = context.settings().collection;
+  if (options->syncs && !options->fields.items && !name.empty()) {
+    // Read as words, the rows would lose their ids and tags.
+    const auto found = context.client().FindCollection(name);
+    if (!found.ok()) return context.FailCall();
+    const bool of_items = found->has_value() ? (*found)->has_items() : !options->sync.tag.empty();
+    options->fields = FieldsOf(context.arguments(), of_items);
+  }
+  options->atomic = options->replace && !options->dry_run && !name.empty();
   return RunLoadJob(context, *options);
 }
 

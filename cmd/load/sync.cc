@@ -93,11 +93,8 @@ std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
   if (!status.ok()) return ExplainIncomplete(context_, problem_, status, "Nothing was changed.");
   // This also holds if rejected lines prevent the deletions: a wrong file must not be added.
   if (!options_.dry_run && !Objection().empty()) {
-    const bool may_lack_ids = of_items_ && adds() && !options_.fields.items;
     return Error{kExitUsage, "too_many_deletions", Objection(),
-                 StrCat("Nothing was changed. ",
-                        may_lack_ids ? "If the collection was loaded with --items, add it. " : "",
-                        "If the input is right, add --yes.")};
+                 "Nothing was changed. If the input is right, add --yes."};
   }
   if (options_.stop && rejected_ > 0) {
     return Error{kExitPartial, "stopped", "stopped at a rejected line", "Nothing was changed."};

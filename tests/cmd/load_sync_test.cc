@@ -50,6 +50,13 @@ TEST_CASE("a sync adds, changes and deletes, and a dry run only counts") {
   shop.Sync("", {"--yes"}, 0, "3 deleted");
 }
 
+TEST_CASE("a sync of items reads ids and tags without --items") {
+  SyncedShop shop;
+  const std::string file = "sku,name,tags\nA1,Lamp,sale\nA2,Desk,new\n";
+  shop.Sync(file, {}, 0, "2 added");
+  CHECK(Mentions(shop.In({"load", "--sync"}, file).error, "0 added, 0 changed, 2 unchanged"));
+}
+
 TEST_CASE("a sync sets the listed weights, and with --keep-weights only those of new entries") {
   SyncedShop shop;
   shop.Fill();
