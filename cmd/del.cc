@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -11,20 +10,11 @@
 #include "cmd/words.h"
 #include "net/entry_json.h"
 #include "net/limits.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
-
-// Whether the item has one of the `filters` for each of their names.
-bool PassesFilters(const Item& item, const std::vector<std::string>& filters) {
-  const auto name_of = [](std::string_view tag) { return tag.substr(0, tag.find('=')); };
-  return std::ranges::all_of(filters, [&](const std::string& filter) {
-    return std::ranges::any_of(item.tags, [&](const std::string& tag) {
-      return name_of(tag) == name_of(filter) && std::ranges::count(filters, tag) > 0;
-    });
-  });
-}
 
 // Returns why not all of them were deleted.
 std::optional<Error> DeleteSelected(Context& context, uint64_t* deleted) {
@@ -37,7 +27,7 @@ std::optional<Error> DeleteSelected(Context& context, uint64_t* deleted) {
   std::optional<BulkQueue> queue;
   const Status read = client.ExportAll("", false, [&](const net::ExportedEntry& entry) {
     // If a node or proxy ignored the filter, everything would be deleted.
-    if (!entry.item || !PassesFilters(*entry.item, client.scope().tags)) return Status::Ok();
+    if (!entry.item || !PassesTagFilter(entry.item->tags, client.scope().tags)) return Status::Ok();
     if (!queue) {
       // In a replacement of the collection, these ids may have other tags.
       net::ClientOptions options = client.options();

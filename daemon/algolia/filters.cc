@@ -10,6 +10,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_request.h"
 #include "storage/base/item.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
@@ -170,16 +171,15 @@ Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* cla
 }
 
 Result<std::vector<std::string>> TagsOfClauses(Clauses clauses) {
-  const auto name_of = [](std::string_view tag) { return tag.substr(0, tag.find('=')); };
   std::ranges::sort(clauses, {}, [](const Clause& clause) { return clause.size(); });
   std::map<std::string_view, const Clause*> narrowest;
   std::vector<std::string> tags;
   for (const Clause& clause : clauses) {
-    const std::string_view name = name_of(*clause.begin());
+    const std::string_view name = NameOfTag(*clause.begin());
     for (const std::string& tag : clause) {
-      if (name_of(tag) == name) continue;
+      if (NameOfTag(tag) == name) continue;
       return InvalidArgument(StrCat("OR between different names is not supported: ", Shown(name),
-                                    " and ", Shown(name_of(tag))));
+                                    " and ", Shown(NameOfTag(tag))));
     }
     const auto [other, is_first] = narrowest.emplace(name, &clause);
     if (is_first) {

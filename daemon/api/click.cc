@@ -1,5 +1,4 @@
 // POST /api/v1/collections/NAME/click: the one write that a search key allows.
-#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -16,8 +15,8 @@
 #include "daemon/api/visitor_limits.h"
 #include "net/json.h"
 #include "storage/base/item.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
-#include "storage/search/item_query.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -32,14 +31,6 @@ Result<std::string> ClickedId(std::string_view body) {
   if (text == nullptr) return InvalidArgument(R"(expected the id of an item, as in {"id":"42"})");
   TRIFECTA_RETURN_IF_ERROR(ValidateItemId(*text));
   return *text;
-}
-
-bool MaySee(const net::Grant& grant, const ItemView& item) {
-  std::vector<storage::TagFilter> filters;
-  storage::AppendTagFilters(grant.tags, &filters);
-  return std::ranges::all_of(filters, [&](const storage::TagFilter& filter) {
-    return std::ranges::find_first_of(filter, item.tags()) != filter.end();
-  });
 }
 
 // The memory that the coordinator reads until it reports.
@@ -97,7 +88,8 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
   const std::string key = scope->KeyOf(*id);
   const Result<Lookup> found = context.coordinator->Find(key, options);
   if (Refuses(&response, found.status())) return;
-  if (!found->live() || !MaySee(*request.grant, {*id, found->value.bytes()})) {
+  if (!found->live() ||
+      !PassesTagFilter(ItemView(*id, found->value.bytes()).tags(), request.grant->tags)) {
     response = EntryNotFound(CollectionType::kItems, *id);  // the same whatever the cause
     return;
   }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "daemon/api/collection_request.h"
+#include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/search_cursor.h"
@@ -64,20 +65,20 @@ void Search(const ApiContext& context, const Request& request, Response& respons
 }
 
 void Count(const ApiContext& context, const Request& request, Response& response) {
-  const Result<std::string_view> prefix = PrefixParameter(request, "q");
+  const Result<EntryFilter> filter = EntryFilter::Of(request);
   const Result<CallOptions> options = CallOptionsOf(request);
   const Result<CollectionRef> collection = CollectionOf(request);
-  if (Refuses(&response, collection.status(), prefix.status(), options.status())) return;
+  if (Refuses(&response, collection.status(), filter.status(), options.status())) return;
   const Result<uint64_t> count = context.coordinator->collections().Read(
       *collection, Access::kInspect, *options, [&](const Scope& scope) {
-        return context.coordinator->Count(scope.KeyOf(*prefix), *options);
+        return CountEntries(context.coordinator, scope, *filter, *options);
       });
   if (!count.ok()) {
     response = net::ResponseFor(count.status());
     return;
   }
   net::JsonWriter json;
-  json.BeginObject().Key("prefix").String(*prefix).Key("count").Number(*count).EndObject();
+  json.BeginObject().Key("prefix").String(filter->prefix).Key("count").Number(*count).EndObject();
   response.body = json.Take();
 }
 
@@ -94,11 +95,9 @@ std::vector<ApiRoute> SearchRoutes() {
   const ApiRoute count{"GET", "/api/v1/count", Count, {"q", "consistency"}};
   ApiRoute named = InCollection(for_pages, "/api/v1/collections/*/search");
   named.parameters.emplace_back("tag");
-  return {for_pages,
-          {"GET", "/api/v1/search", Search, parameters},
-          count,
-          named,
-          InCollection(count, "/api/v1/collections/*/count")};
+  ApiRoute named_count = InCollection(count, "/api/v1/collections/*/count");
+  named_count.parameters.emplace_back("tag");
+  return {for_pages, {"GET", "/api/v1/search", Search, parameters}, count, named, named_count};
 }
 
 }  // namespace trifecta::daemon

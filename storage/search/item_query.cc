@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::storage {
@@ -27,12 +28,11 @@ Status CheckTagFilters(std::span<const TagFilter> filters) {
 }  // namespace
 
 void AppendTagFilters(std::span<const std::string> tags, std::vector<TagFilter>* filters) {
-  const auto name_of = [](std::string_view tag) { return tag.substr(0, tag.find('=')); };
   const auto first = std::ssize(*filters);
   for (const std::string& tag : tags) {
     const auto filter = std::find_if(
         filters->begin() + first, filters->end(),
-        [&](const TagFilter& other) { return name_of(other.front()) == name_of(tag); });
+        [&](const TagFilter& other) { return NameOfTag(other.front()) == NameOfTag(tag); });
     (filter == filters->end() ? filters->emplace_back() : *filter).push_back(tag);
   }
 }
