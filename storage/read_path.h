@@ -31,6 +31,7 @@ class ReadPath {
   Result<uint64_t> CountWithin(const WordRange& range) const;
   Result<std::vector<std::string>> ShardRoots(std::string_view prefix, unsigned k_factor,
                                               Deadline deadline) const;
+  const Searcher& searcher() const { return searcher_; }
 
  private:
   Result<Lookup> GetFromAll(const View& view, std::string_view word) const;

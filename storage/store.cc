@@ -218,6 +218,8 @@ Status StoreOnDisk::Close() {
 
 StoreStats StoreOnDisk::Stats() const {
   StoreStats stats;
+  stats.cache_hits = reads_.searcher().cache_hits();
+  stats.cache_misses = reads_.searcher().cache_misses();
   if (Result<uint64_t> words = reads_.CountWithin({}); words.ok()) stats.words = *words;
   {
     Epoch::Guard guard(layers_.epoch());

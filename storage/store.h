@@ -115,9 +115,10 @@ struct StoreStats {
   uint64_t memtable_entries = 0, memtable_bytes = 0;
   uint64_t tablets = 0, base_bytes = 0, base_entries = 0;  // the last two include deltas
   uint64_t delta_files = 0, delta_bytes = 0;
-  uint64_t layers_max = 0;           // files of one tablet
-  uint64_t merge_backlog_bytes = 0;  // due to be merged
-  uint64_t merge_written_bytes = 0;  // to base files, deltas and manifests since opening
+  uint64_t layers_max = 0;                    // files of one tablet
+  uint64_t merge_backlog_bytes = 0;           // due to be merged
+  uint64_t merge_written_bytes = 0;           // to base files, deltas and manifests since opening
+  uint64_t cache_hits = 0, cache_misses = 0;  // of the cache of pages
   uint64_t log_bytes = 0, log_segments = 0;
   uint64_t log_limit = 0;  // bytes of the log from which on a checkpoint is due
   uint64_t checkpoints = 0, checkpoint_failures = 0;

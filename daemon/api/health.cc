@@ -72,6 +72,7 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
   if (stats && cluster) stats->disk_full |= cluster->disk_full;
   NodeStats node{serves ? context.node_id : "", context.address, context.zone, {}, {}, {}};
   if (serves) node.searches = context.coordinator->search_counts();
+  if (serves) node.cached_collections = context.coordinator->collections().cached();
   if (context.server != nullptr) node.lanes = context.server->Lanes();
   if (context.slow_log != nullptr) node.slow = context.slow_log->counts();
   if (!context.data_dir.empty()) {

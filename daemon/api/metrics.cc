@@ -99,6 +99,9 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
     labels.push_back({"cluster", cluster->name});
     labels.push_back({"cluster_id", cluster->id.ToString()});
   }
+  AppendGauge(to, "trifecta_collections_cached",
+              "Recently used collections whose catalog records this node caches.",
+              Number(stats.cached_collections));
   AppendLanes(stats.lanes, "trifecta_http_requests_waiting", "Requests waiting for a worker.",
               &net::LaneStats::waiting, to);
   AppendLanes(stats.lanes, "trifecta_http_requests_in_progress", "Requests in progress.",
@@ -164,6 +167,12 @@ void AppendStore(const storage::StoreStats& stats, std::vector<MetricFamily>* to
   AppendGauge(to, "trifecta_index_incomplete",
               "1 if this replica refuses some searches of items until its index is rebuilt.",
               stats.index.incomplete ? 1 : 0);
+  AppendCounter(to, "trifecta_search_cache_hits_total",
+                "Searches of items or with values that this replica served from its cache.",
+                Number(stats.cache_hits));
+  AppendCounter(to, "trifecta_search_cache_misses_total",
+                "Searches of items or with values that this replica executed.",
+                Number(stats.cache_misses));
   AppendGauge(to, "trifecta_wal_bytes", "Size of the write-ahead log.", Number(stats.log_bytes));
   AppendGauge(to, "trifecta_wal_limit_bytes",
               "Size of the write-ahead log that triggers a checkpoint.", Number(stats.log_limit));

@@ -25,6 +25,7 @@ struct NodeStats {
   SlowLog::Counts slow;
   std::optional<uint64_t> free_bytes;  // on the disk of the data folder; nothing: not known
   SearchCounts searches{};
+  uint64_t cached_collections = 0;
 };
 
 // What a write met: `label` of trifecta_words_written_total.

@@ -39,6 +39,10 @@ class CatalogClient {
 
   // The record that this node saw last, however long ago.
   std::optional<CatalogRecord> LastKnown(const std::string& name) const;
+  size_t cached() const {
+    const MutexLock lock(&mutex_);
+    return leases_.size();
+  }
 
   // The following methods block.
 

@@ -151,6 +151,9 @@ class Collections {
   Status SetBlocked(const CollectionRef& collection, Scope scope, bool blocked, WordList list,
                     const CallOptions& options, std::vector<Written>* written);
 
+  // The number of catalog records in memory.
+  size_t cached() const { return catalog_.cached(); }
+
  private:
   struct PendingSearch;
   void SearchScope(const std::shared_ptr<PendingSearch>& search, const Scope& scope);

@@ -35,8 +35,10 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     key.reserve(kUsualKeyBytes);
     PutVarint(&key, view.freezes);
     plan.Encode(&key);
+    const bool is_hit = changes && pages_.Find(key, *changes, page);
+    (is_hit ? hits_ : misses_).fetch_add(1, std::memory_order_relaxed);
+    if (is_hit) return Status::Ok();
   }
-  if (changes && pages_.Find(key, *changes, page)) return Status::Ok();
 
   Status status;
   if (words != nullptr) {

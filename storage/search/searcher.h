@@ -1,6 +1,7 @@
 // Executes plans on one store: consults the page cache, and chooses the algorithm.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -29,10 +30,14 @@ class Searcher {
   // As Store::Search, inside a guard of the epoch. `counts_hold`: see LiveCounts.
   Status Search(const View& view, bool counts_hold, const SearchPlan& plan, Page* page);
 
+  uint64_t cache_hits() const { return hits_; }
+  uint64_t cache_misses() const { return misses_; }
+
  private:
   ResultCache* const results_;
   PageCache pages_;
   const Upkeep upkeep_;
+  std::atomic<uint64_t> hits_ = 0, misses_ = 0;
 };
 
 }  // namespace trifecta::storage

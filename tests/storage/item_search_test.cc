@@ -78,6 +78,8 @@ TEST_CASE("a cached page of items answers only the same search, and only until t
   write(0, {"b", "York", {}, {"t=2"}}, 1);
   write(1, {"c", "York"}, 1);
   CHECK(ids(ItemOptions(lead, "york")) == "ab");
+  CHECK(model.store().Stats().cache_hits == 1);
+  CHECK(model.store().Stats().cache_misses == 2);
   CHECK(ids(ItemOptions(other_lead, "york")) == "c");
   CHECK(ids(ItemOptions(lead, "york", 0, {"t=2"})) == "b");
   CHECK(ids(ItemOptions(lead, "yrok", 1)) == "ab");
