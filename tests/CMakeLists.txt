@@ -158,6 +158,8 @@ if(TRIFECTA_TESTS AND NOT TRIFECTA_SANITIZE)
   endfunction()
   trifecta_add_script_test("the commands of trifecta-cluster(7)" operators_page.sh)
   trifecta_add_script_test("the commands of the manual" manual_test.sh)
+  add_test(NAME "the tables of the benchmark report"
+           COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/bench/test_report.py)
   trifecta_add_script_test("the demo, with and without a terminal" demo_test.sh)
   trifecta_add_script_test("real word lists and a million URLs survive the loss of a node"
                            demo_checks.sh ${CMAKE_RUNTIME_OUTPUT_DIRECTORY})

@@ -24,6 +24,7 @@ target_link_libraries(bench_relevance PRIVATE trifecta_cmd)
 
 target_sources(bench_links PRIVATE links/link_set.cc links/link_stores.cc)
 # They start the real programs.
-foreach(name collections items links relevance scale search_box tables tls topology updates)
+foreach(name collections front_ends items links relevance scale search_box sync tables tls topology
+             updates)
   add_dependencies(bench_${name} trifecta trifectad)
 endforeach()

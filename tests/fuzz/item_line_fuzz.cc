@@ -15,10 +15,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       {}, {.items = true}, {"", "w", "i", {"a.b"}, {"t"}, {"v", "id"}}};
   for (const auto& fields : choices) {
     for (const BulkOp op : {BulkOp::kAdd, BulkOp::kDelete, BulkOp::kIncrement}) {
-      auto line = trifecta::cmd::ParseItemLine(text, fields, ignore);
+      auto line = trifecta::cmd::ParseItemLine(text, fields, fields.Names(), ignore);
       if (!line.ok() || !trifecta::cmd::FitToOperation(op, &*line).ok()) continue;
       const std::string sent = trifecta::net::ItemJson(line->object);
-      const auto again = trifecta::cmd::ParseItemLine(sent, {}, ignore);
+      const auto again = trifecta::cmd::ParseItemLine(sent, {}, {}, ignore);
       if (!again.ok() || trifecta::net::ItemJson(again->object) != sent) std::abort();
     }
   }
