@@ -45,7 +45,9 @@ Refusal CheckPermission(const net::Grant& grant, std::optional<std::string_view>
   if (granted >= needed) return std::nullopt;
   if (grant.is_search_key) return KeyForbidden("this search key is for another collection");
   if (granted == Permission::kRead)
-    return net::ProblemResponse(403, "read_only_token", "this token is read-only");
+    return net::ProblemResponse(
+        403, "read_only_token",
+        StrCat("this token is read-only", grant.rules.empty() ? "" : " for this collection"));
   return net::ProblemResponse(403, "token_out_of_scope",
                               collection ? StrCat("this token has no access to the collection ",
                                                   Shown(*collection), "; see scoped_token_file")

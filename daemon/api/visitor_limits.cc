@@ -53,7 +53,8 @@ bool VisitorLimits::AdmitSearches(const net::Request& request, size_t count,
     return true;
   }
   *response = RateLimited(
-      StrCat("more than ", rate, " searches per second from this address (search_key_rate)"),
+      StrCat("more than ", rate, " searches per second from this address (search_key_rate)",
+             count > rate ? "; send fewer in one request" : ""),
       window->end - now);
   return false;
 }
