@@ -72,7 +72,7 @@ void ItemListing::KeepFirstIds() {
 Status ItemListing::TakeCollected() {
   if (ids_.size() > wanted_) KeepFirstIds();
   std::ranges::sort(ids_);
-  ids_.erase(std::ranges::unique(ids_).begin(), ids_.end());
+  ids_.erase(std::unique(ids_.begin(), ids_.end()), ids_.end());
   constexpr size_t kBatchIds = 48;
   std::vector<std::string> keys(kBatchIds, std::string(lead_));
   std::vector<Entry> entries;
