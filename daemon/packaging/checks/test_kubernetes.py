@@ -45,7 +45,11 @@ def data_of(pod):
 def hold(*pods):
     """Stops the pods, and leaves their successors pending."""
     agent.held.update(pods)
-    run("kubectl", "delete", "pod", *pods)
+    # By UID, because a successor has the same name, and may appear before kubectl looks.
+    deleted = {api.get(f"pods/{pod}")["metadata"]["uid"] for pod in pods}
+    run("kubectl", "delete", "--wait=false", "pod", *pods)
+    wait_until("the pods are gone",
+               lambda: deleted.isdisjoint(pod["metadata"]["uid"] for pod in api.items("pods")))
 
 
 def uninstall(release):
