@@ -234,6 +234,8 @@ bool RankedScan::Settle(Millis now, Actions* actions) {
     }
   }
   if (!ask.empty()) {
+    // The questions would fail at once, and be asked again without end.
+    if (now >= context_->options().deadline) return false;
     const Millis deadline = std::min(context_->options().deadline, now + kOwnerPatience);
     for (auto& [source, question] : ask) {
       StatesRequest request;

@@ -107,6 +107,32 @@ TEST_CASE_METHOD(StaleItems,
   CHECK(listing.On(&cluster) == "1:kept:1 3:got:3 ");
 }
 
+TEST_CASE_METHOD(StaleItems, "A merge whose question times out at the deadline asks no more") {
+  Change("1", ItemState(5, 9, "York"), ItemState(6, 9, "Leeds"));
+  uint32_t question = 0;
+  cluster.fate_of = [&](const MiniCluster::Flight& flight) {
+    if (flight.call.to == 1 || *KindOf(flight.call.request) != RequestKind::kStates)
+      return cluster.node(flight.call.to).fate;
+    question = flight.call.id;
+    return Fate::kLoseRequest;
+  };
+  const Millis deadline = cluster.now() + 100;
+  SearchOperation search(
+      storage::SearchPlan{.prefix = ItemKey(""),
+                          .query = storage::TermQuery{ItemSearch{.typed = "york"}.Query()},
+                          .values = true},
+      false, Consistency::kQuorum, deadline);
+  cluster.Start(&search);
+  cluster.DeliverAll();
+  cluster.Forget(&search);
+  REQUIRE(question != 0);
+  Actions actions;
+  search.OnReply(question, Status(StatusCode::kTimeout, "too late"), deadline, &actions);
+  CHECK(actions.calls.empty());
+  search.OnTick(deadline, &actions);
+  CHECK(search.status().code() == StatusCode::kUnavailable);
+}
+
 TEST_CASE_METHOD(StaleItems, "A merge stops matching long items at the search's deadline") {
   const std::string text(kItemTextBytesMax, 'a');
   Change("1", ItemState(5, 9, text), ItemState(6, 8, text));
