@@ -260,7 +260,7 @@ TEST_CASE("any file of a newer release is refused as such, and the directory sta
     FolderImage image = original;
     char newer = 2;
     if (name == "marks") newer = 3;
-    if (name.starts_with("manifest-")) newer = 4;
+    if (name.starts_with("manifest-")) newer = 5;
     if (name.starts_with("log-")) newer = 5;
     if (name.starts_with("base-")) newer = 8;
     image.at(name) = WithVersion(name, image.at(name), newer);
