@@ -99,6 +99,12 @@ class LogReader {
       log_.torn = {segment->path, segment->end, reader.TornEnd() - segment->end};
     } else if (segment->empty() && sequence > next() && !gap_reported_ && !gap_at_end_) {
       gap_at_end_ = Gap(*segment, segment->end, sequence);
+      // No checksum vouches for that sequence, so it may itself be the damage.
+      if (!log_.torn && gap_at_end_->path != segment->path) {
+        gap_at_end_ = {segment->path, segment->end,
+                       StrCat("the first log frame is corrupt, or ", gap_at_end_->path,
+                              " is corrupt at offset ", gap_at_end_->offset)};
+      }
     }
     return Status::Ok();
   }

@@ -174,6 +174,17 @@ TEST_CASE("A log that is lost after a start had refused it as damaged is missed 
   CHECK(status.message().find("the log is missing") != std::string::npos);
 }
 
+TEST_CASE("A damaged sequence at the start of the last log segment names both possible places") {
+  Whole whole;
+  const auto last = std::prev(whole.image.lower_bound("manifest-"));
+  REQUIRE(last->first.starts_with("log-"));
+  Flip(&last->second, kSegmentHeaderBytes + 8);
+  const Damaged damaged(whole.image);
+  INFO(damaged.status.ToString());
+  CHECK(damaged.Names(last->first));
+  CHECK(damaged.status.message().find(std::prev(last)->first) != std::string::npos);
+}
+
 TEST_CASE("Base files that were swapped, cut, or belong to another store end the start") {
   Whole whole;
   const std::string first = NameIn(whole.image, "base-");
