@@ -16,8 +16,9 @@ bool IsJsonDelimiter(char c) {
 
 }  // namespace
 
-JsonReader::JsonReader(Source source, std::string_view member, size_t bytes_max)
-    : source_(std::move(source)), member_(member), bytes_max_(bytes_max) {}
+JsonReader::JsonReader(Source source, std::string_view member, size_t bytes_max,
+                       std::string_view name)
+    : source_(std::move(source)), member_(member), bytes_max_(bytes_max), name_(name) {}
 
 bool JsonReader::Next(Line* value) {
   for (;;) {
@@ -30,7 +31,9 @@ bool JsonReader::Next(Line* value) {
       text_ = *piece;
       if (text_.empty()) {
         if (in_value_ || in_array_ || !sought_.empty()) {
-          status_ = {StatusCode::kDataDamaged, "unexpected end of JSON input"};
+          status_ = {StatusCode::kDataDamaged,
+                     StrCat(name_, ": unexpected end of JSON input at value ", number_ + 1,
+                            "; check that the file is complete")};
         }
         return false;
       }

@@ -26,8 +26,9 @@ class JsonReader {
   // {"a":{"b":["trial"]}}. What else is at the top is a value as well: a string, an object
   // without that array, an element of an array, so that no word is passed over where layouts are
   // mixed. Empty: they are the values at the top, and the elements of arrays there. The first
-  // `bytes_max` bytes of a value are kept.
-  JsonReader(Source source, std::string_view member, size_t bytes_max = net::kBulkLineBytesMax);
+  // `bytes_max` bytes of a value are kept. `name` is that of the input, for errors.
+  JsonReader(Source source, std::string_view member, size_t bytes_max = net::kBulkLineBytesMax,
+             std::string_view name = "input");
 
   // The next value as a line: its text, its number among the values (from 1), and its length. False
   // at the end, and on a failure: see status(). kDataDamaged when the text ends within a value.
@@ -56,6 +57,7 @@ class JsonReader {
   const Source source_;
   const std::string member_;
   const size_t bytes_max_;
+  const std::string name_;
   std::string_view text_;  // read and not used yet
   // What is sought in each object that was entered: a part of member_.
   std::vector<std::string_view> sought_;

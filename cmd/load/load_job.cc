@@ -285,7 +285,7 @@ class LoadJob final : RecordParser::Sink {
       failure_ = inputs_.CheckNoTable(begun, parser_.sample());
       return failure_.ok();
     }
-    JsonReader reader(source, begun.kind.json_member, parser_.RecordBytesMax());
+    JsonReader reader(source, begun.kind.json_member, parser_.RecordBytesMax(), input_->name());
     if (!ReadLines(&reader, first)) return false;
     // The beginning, by which the input was judged, had no such object.
     if (!reader.found_beside().empty() && options_.fields.word.empty()) {

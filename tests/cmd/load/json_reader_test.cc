@@ -58,6 +58,17 @@ TEST_CASE("values are found however the JSON is laid out and cut into pieces") {
   }
 }
 
+TEST_CASE("truncated JSON is reported with the name of the input and the place") {
+  std::string_view rest = R"(["a","b)";
+  JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "", 100,
+                    "cut.json");
+  Line value;
+  REQUIRE(reader.Next(&value));
+  REQUIRE_FALSE(reader.Next(&value));
+  CHECK(
+      reader.status().message().starts_with("cut.json: unexpected end of JSON input at value 2;"));
+}
+
 TEST_CASE("of a long value only the beginning is held") {
   const std::string text = "[\"" + std::string(3 * net::kBulkLineBytesMax, 'x') + "\",\"b\"]";
   std::string_view rest = text;
