@@ -60,11 +60,15 @@ TEST_CASE("Replicas that agree send no words, whatever a search asks for") {
     INFO(query);
     const auto sends_no_words = [&] {
       const double before = BytesFromPeers(*nodes.first);
-      CHECK(Get(*nodes.first, "/search?limit=1000&" + query).size() > lines.size());
+      const auto response = RawClient(nodes.first->port()).Get("/search?limit=1000&" + query);
+      UNSCOPED_INFO(response.body.substr(0, 300));
+      if (response.status == 503) return false;
+      CHECK(response.body.size() > lines.size());
       return BytesFromPeers(*nodes.first) - before < static_cast<double>(lines.size()) / 4;
     };
-    // A search rightly merges pages if its confirmation is late, as it can be under a sanitizer.
-    CHECK((kSanitized ? Await(sends_no_words, kPatience) : sends_no_words()));
+    // Under a sanitizer, replicas can be late. A search then rightly merges pages, or gives them up
+    // after kOwnerPatience.
+    CHECK((kSanitized ? Await(sends_no_words, 2 * kPatience) : sends_no_words()));
   }
 }
 
