@@ -75,6 +75,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   slow_log_.SetThreshold(config_.slow_request);
   visitors_.Configure(config_.search_key_rate, *net::ParseIpNetworks(config_.trusted_proxies));
   context_.visitors = &visitors_;
+  context_.bulk_window = &bulk_window_;
   context_.readiness = &readiness_;
   context_.metrics = &metrics_;
   context_.slow_log = &slow_log_;

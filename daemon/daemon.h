@@ -24,6 +24,7 @@
 #include <string_view>
 
 #include "daemon/api/api.h"
+#include "daemon/api/bulk_window.h"
 #include "daemon/api/in_flight.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
@@ -143,6 +144,7 @@ class Daemon {
   SlowLog slow_log_;
   InFlight in_flight_;
   VisitorLimits visitors_{SystemClock()};
+  BulkWindow bulk_window_{config_.budget.window_words};
   ApiContext context_;
   std::unique_ptr<net::HttpServer> server_;
   Endpoint bound_;  // config_.listen with the real port

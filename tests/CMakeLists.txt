@@ -59,8 +59,8 @@ if(TRIFECTA_TESTS)
   if(TRIFECTA_SANITIZE)
     # The write and search paths, from the API to the store. The other tests of the daemon depend
     # on resource limits or on timing that a sanitizer changes.
-    set(daemon_folders api/bulk api/collections api/items api/key_access api/search
-        api/values_and_blocks api/words cluster/concurrent_load cluster/protocol_thread
+    set(daemon_folders api/bulk api/bulk_window api/collections api/items api/key_access
+        api/search api/values_and_blocks api/words cluster/concurrent_load cluster/protocol_thread
         api/catalog_client coordinator/comparison_queue coordinator/operation_runner
         coordinator/ring_gate coordinator/local_coordinator coordinator/search_router
         coordinator/task_pool coordinator/write_queue)

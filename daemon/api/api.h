@@ -23,6 +23,7 @@
 
 namespace trifecta::daemon {
 
+class BulkWindow;
 class ClusterAdmin;
 class ClusterSource;
 class Coordinator;
@@ -42,6 +43,7 @@ struct ApiContext {
   const Readiness* readiness = nullptr;
   Metrics* metrics = nullptr;
   VisitorLimits* visitors = nullptr;
+  BulkWindow* bulk_window = nullptr;
   const SlowLog* slow_log = nullptr;   // may be null
   const AccessToken* token = nullptr;  // may be null: no token
   Logger* logger = NullLogger();

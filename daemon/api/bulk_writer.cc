@@ -68,9 +68,11 @@ WordList BulkBatch::List() {
   return {words_, weights_, values_};
 }
 
-BulkWriter::BulkWriter(Coordinator* coordinator, CollectionRef collection, WriteKind kind,
-                       const CallOptions& options, std::chrono::milliseconds batch_time)
+BulkWriter::BulkWriter(Coordinator* coordinator, BulkWindow* window, CollectionRef collection,
+                       WriteKind kind, const CallOptions& options,
+                       std::chrono::milliseconds batch_time)
     : coordinator_(coordinator),
+      window_(window),
       collection_(std::move(collection)),
       kind_(kind),
       options_(options),
@@ -131,9 +133,12 @@ void BulkWriter::Store(uint64_t skipped) {
   // Shared, because set_value may still be running when Wait returns.
   const auto outcome = std::make_shared<std::promise<Result<Totals>>>();
   outcome_ = outcome->get_future();
-  const auto report = [outcome, skipped, kind = kind_, blocks = storing_.blocked.has_value(),
+  // Released when the batch is stored, not in Wait, which a slow client can delay.
+  const auto slot = std::make_shared<BulkWindow::Slot>();
+  const auto report = [outcome, slot, skipped, kind = kind_, blocks = storing_.blocked.has_value(),
                        creates = storing_.creates, lines = storing_.lines](
                           const Status& status, std::span<const Written> written) {
+    slot->reset();
     Totals totals{.words = skipped + written.size(), .blocked = skipped};
     for (const Written& one : written) {
       if (!one.problem.empty()) {
@@ -150,8 +155,10 @@ void BulkWriter::Store(uint64_t skipped) {
     if (AccessFor(kind) == Access::kAddWords) totals.existed += totals.blocked;
     outcome->set_value(status.ok() ? Result<Totals>(totals) : status);
   };
-  const CallOptions options = options_.ForPart(batch_time_);
   if (storing_.empty() || !scope_) return report(Status::Ok(), {});
+  *slot = window_->Enter(storing_.cost(), options_.deadline);
+  if (*slot == nullptr) return report(options_.CheckTime(options_.deadline), {});
+  const CallOptions options = options_.ForPart(batch_time_);
   const WriteKind kind = storing_.creates ? kind_ : WriteKind::kIncrementExisting;
   if (!storing_.blocked) return coordinator_->Write(kind, storing_.List(), options, report);
   std::vector<Written> written;

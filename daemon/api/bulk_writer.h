@@ -1,6 +1,7 @@
 // Batches of words on their way to the coordinator, one being stored while the next is filled.
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <future>
@@ -10,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/bulk_window.h"
 #include "daemon/coordinator/coordinator.h"
 #include "net/limits.h"
 #include "storage/base/status.h"
@@ -39,12 +41,12 @@ class BulkBatch {
   bool empty() const { return ends_.empty(); }
   bool has_values() const { return !values_.empty(); }
   size_t size() const { return ends_.size(); }
-  // The bound on bytes is in proportion to `words_max`.
-  bool full(size_t words_max) const {
-    return ends_.size() >= words_max ||
-           bytes_.size() + value_bytes_ >=
-               words_max * (net::kBulkBatchBytes / net::kBulkBatchWords);
+  // The number of words, or its equivalent in bytes if that is more.
+  size_t cost() const {
+    return std::max(ends_.size(),
+                    (bytes_.size() + value_bytes_) / (net::kBulkBatchBytes / net::kBulkBatchWords));
   }
+  bool full(size_t words_max) const { return cost() >= words_max; }
   void Clear() {
     bytes_.clear();
     ends_.clear();
@@ -91,9 +93,9 @@ class BulkWriter {
     std::vector<RejectedLine> rejected{};  // only of a single batch
   };
 
-  // Each batch is a write of its own, which has `batch_time`, but not beyond the deadline of
-  // `options`.
-  BulkWriter(Coordinator* coordinator, CollectionRef collection, WriteKind kind,
+  // Each batch is a write of its own, which has `batch_time` from when it enters `window`, but not
+  // beyond the deadline of `options`.
+  BulkWriter(Coordinator* coordinator, BulkWindow* window, CollectionRef collection, WriteKind kind,
              const CallOptions& options, std::chrono::milliseconds batch_time);
   ~BulkWriter() { (void)Wait(); }
   BulkWriter(const BulkWriter&) = delete;
@@ -122,6 +124,7 @@ class BulkWriter {
   void Store(uint64_t skipped);
 
   Coordinator* const coordinator_;
+  BulkWindow* const window_;
   CollectionRef collection_;
   std::optional<Scope> scope_;  // none until the collection exists
   const WriteKind kind_;

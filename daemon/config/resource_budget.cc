@@ -36,6 +36,7 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
 
   // Each replica works on the batches of every node's loads at once.
   budget.batch_words = net::kBulkBatchWords * share(256, 1, 8) / 8;
+  budget.window_words = budget.batch_words * std::max(4u, cpus);
   // The lower bounds leave room for a few of the largest messages between nodes.
   budget.connection_buffer_bytes = share(8, 24, net::kLoopBytesMax / kMiB) * kMiB;
   budget.handshakes = share(2, 64, net::kHandshakesMax);

@@ -23,6 +23,7 @@ struct ResourceBudget {
   unsigned merge_threads, close_threads;
 
   size_t batch_words;              // of a bulk load
+  size_t window_words;             // in flight, of all bulk loads
   size_t connection_buffer_bytes;  // of all connections to this node
   size_t handshakes;               // concurrent ones of TLS
   size_t peer_queue_bytes;         // waiting for one peer, per class of traffic

@@ -12,6 +12,7 @@
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/algolia/response.h"
 #include "daemon/api/api.h"
+#include "daemon/api/bulk_window.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/visitor_limits.h"
@@ -188,6 +189,7 @@ class Api {
     context.metrics = &metrics;
     context.token = &token;
     context.visitors = &visitors;
+    context.bulk_window = &bulk_window;
     context.cluster = "words";
     context.address = "127.0.0.1:8000";
     context.version = "1.2.3";
@@ -264,6 +266,7 @@ class Api {
   daemon::Metrics metrics{"1.2.3"};
   TokenSetter token;
   daemon::VisitorLimits visitors{&wall};
+  daemon::BulkWindow bulk_window{4 * net::kBulkBatchWords};
   std::string remote = "192.0.2.1:40000";
   daemon::ApiContext context;
   LoneNode members{&context, &store};
