@@ -14,7 +14,7 @@ export const packages = output + 'node_modules/';
 const PATIENCE_MS = 60_000;
 
 export const DOWN = '\uE015', UP = '\uE013', LEFT = '\uE012', ENTER = '\uE007', ESCAPE = '\uE00C', TAB = '\uE004';
-export const ALT = '\uE00A', BACKSPACE = '\uE003';
+export const ALT = '\uE00A', CONTROL = '\uE009', BACKSPACE = '\uE003';
 
 // Calls `look` again and again until it returns something, and returns that.
 export async function until(what, look) {

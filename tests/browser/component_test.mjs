@@ -6,7 +6,9 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'n
 import http from 'node:http';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
-import { ALT, Browser, DOWN, ENTER, ESCAPE, LEFT, TAB, UP, packages, startNode, stopAll, until } from './browser.mjs';
+import {
+  ALT, Browser, CONTROL, DOWN, ENTER, ESCAPE, LEFT, TAB, UP, packages, startNode, stopAll, until,
+} from './browser.mjs';
 
 const bin = process.env.TRIFECTA_BIN;
 const directory = mkdtempSync(tmpdir() + '/trifecta-component-');
@@ -261,6 +263,14 @@ test('href encodes its placeholders, opens only web addresses, and can be cancel
   await becomes('location.href', origin + '/nyc');
 });
 
+test('a click with Ctrl opens href in a new tab', async () => {
+  await open({ href: '/city/{id}' });
+  await find('muni');
+  await browser.run(`window.open = (...opened) => { window.opened = opened; };
+    box.querySelector('[role=option]').dispatchEvent(new MouseEvent('click', { ctrlKey: true }))`);
+  assert.deepEqual(await evaluate('[location.pathname, ...opened]'), ['/', origin + '/city/muc', '_blank', 'noopener']);
+});
+
 test('a late response neither replaces a newer one nor opens a dismissed popup', async () => {
   for (const [keys, expected] of [['t', ['Yorkton']], [ESCAPE, []], [TAB, []]]) {
     await open({ url: '/api/v1/collections/cities' });
@@ -486,6 +496,48 @@ test('with a trigger, the word at the caret is completed, and the rest of the te
   await lists('Yorkton');
   await press(TAB);
   assert.equal(await evaluate('input.value'), 'me@york\nto @muc (@a/b?c#d ttoday');
+});
+
+const openMessage = () => open({ trigger: '@' }, { inside: '<textarea aria-label="Message"></textarea>' });
+
+test('Enter before the results of the whole mention have arrived completes their first one', async () => {
+  await openMessage();
+  await browser.run(`window.pending = {};
+    box.source = query => new Promise(resolve => {
+      pending[query] = () => resolve({ items: [{ id: 'for-' + query, text: query }] });
+    });`);
+  await press('@e');
+  await browser.run('pending.e()');
+  await lists('e');
+  await press('mma' + ENTER);
+  assert.equal(await evaluate('input.value'), '@emma');
+  await browser.run('pending.emma()');
+  await becomes('input.value', '@for-emma ');
+});
+
+test('undo takes back a completed mention', async () => {
+  await openMessage();
+  await press('to @muni');
+  await lists('Munich');
+  await press(ENTER);
+  await becomes('input.value', 'to @muc ');
+  await press(CONTROL + 'z');
+  await becomes('input.value', 'to @muni');
+});
+
+test('punctuation ends a mention, and a completion before it adds no space', async () => {
+  for (const ending of ['!', ',', '.', ')', "'s"]) {
+    await openMessage();
+    await press('@muni');
+    await lists('Munich');
+    await press(ending + ENTER);
+    assert.equal(await evaluate('input.value'), `@muni${ending}\n`);
+  }
+  await openMessage();
+  await press(', bye' + LEFT.repeat(5) + '@muni');
+  await lists('Munich');
+  await press(ENTER);
+  await becomes('input.value', '@muc, bye');
 });
 
 // Saves the served declarations and the manual's React example as a project, and returns its directory.

@@ -9,6 +9,8 @@
   /** @import { Item, Results, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
   const TIMEOUT_MS = 10_000;
+  // A mention that ends like this is finished, and a choice would erase the ending.
+  const SENTENCE_GOES_ON = /([.,;:!?)\]"]|['\u2019]s?)$/;
 
   // :where() keeps the specificity low enough for a page to override any rule.
   const STYLE = `
@@ -213,6 +215,7 @@
     #active = -1;
     /** @type {Item[]} */
     #items = [];
+    #itemsQuery = '';  // which they are the results of
     /** @type {Item | null} */
     #chosen = null;
     /** @type {AbortController | null} The only request whose response may be shown. */
@@ -290,6 +293,7 @@
         if (this.#request !== request) return;
         // Text that is still being composed, such as Pinyin, is not expected to match.
         if (this.#composing && !items.length) return;
+        this.#itemsQuery = query;
         this.#show(items, message ?? (items.length ? '' : this.getAttribute('no-results-text') ?? 'No results'));
         this.#emit('results', { query, items });
       } catch (thrown) {
@@ -315,7 +319,8 @@
       const { value, selectionEnd } = this.#input, trigger = this.getAttribute('trigger');
       if (!trigger) return value;
       const word = value.slice(0, selectionEnd ?? undefined).split(/[\s([]/).at(-1);
-      return word?.startsWith(trigger) ? word.slice(trigger.length) : null;
+      const query = word?.startsWith(trigger) ? word.slice(trigger.length) : null;
+      return query === null || SENTENCE_GOES_ON.test(query) ? null : query;
     }
 
     /**
@@ -466,10 +471,12 @@
       if (step && count) {
         this.#move(step);
       } else if (step && !inline) {
-        const shown = this.search(), request = this.#request;
-        if (!event.altKey) shown.then(() => { if (this.#request === request) this.#move(step); });
+        this.#searchThen(() => { if (!event.altKey) this.#move(step); });
       } else if ((event.key === 'Enter' || inline && event.key === 'Tab' && !event.shiftKey) && this.#active >= 0) {
-        this.#choose(this.#items[this.#active]);
+        const choose = () => { if (this.#active >= 0) this.#choose(this.#items[this.#active]); };
+        // A fast typist means the first result of the whole text, which may not have arrived.
+        if (this.#active === this.#preselected() && this.#itemsQuery !== this.#query()) this.#searchThen(choose);
+        else choose();
       } else if (event.key === 'Escape' && !this.#popup.hidden) {
         this.close();
       } else if (event.key === 'Escape' && this.#input.value && !this.#input.readOnly && !inline) {
@@ -481,6 +488,12 @@
         return;
       }
       event.preventDefault();
+    }
+
+    /** @param {() => void} act Called once the results are shown, unless the text has changed. */
+    #searchThen(act) {
+      const shown = this.search(), request = this.#request;
+      shown.then(() => { if (this.#request === request) act(); });
     }
 
     /** @param {number} step 1 or -1. */
@@ -541,7 +554,7 @@
         option.append(element('span', { class: 'trifecta-missing' }, this.getAttribute('missing-text') ?? 'Missing:',
           ...item.missing.flatMap(term => [' ', element('s', { dir: 'auto' }, term)])));
       }
-      option.addEventListener('click', () => this.#choose(item));
+      option.addEventListener('click', event => this.#choose(item, event.ctrlKey || event.metaKey));
       return option;
     }
 
@@ -555,8 +568,11 @@
       options[index].scrollIntoView({ block: 'nearest' });
     }
 
-    /** @param {Item} item */
-    #choose(item) {
+    /**
+     * @param {Item} item
+     * @param {boolean} inNewTab
+     */
+    #choose(item, inNewTab = false) {
       if (this.hasAttribute('clicks')) {
         this.#reportClick(item).catch(error => console.warn(`trifecta-search: click not counted: ${error.message}`));
       }
@@ -565,40 +581,45 @@
       else if (query !== null) this.#complete(query, item);
       if (!this.#emit('select', item)) return;
       const link = linkTo(this.getAttribute('href') ?? '', item);
-      if (link) location.assign(link);
+      if (link && inNewTab) window.open(link, '_blank', 'noopener');
+      else if (link) location.assign(link);
       else if (this.hasAttribute('submit')) this.#input.form?.requestSubmit();
     }
 
     /** @param {Item | null} item Null clears the input. */
     #replaceText(item) {
       this.#setChosen(item);
-      this.#write(item?.text ?? '');
+      this.#edit(input => {
+        // React wraps the input's own setter, and ignores the events of a value that went through it.
+        Reflect.set(Object.getPrototypeOf(input), 'value', item?.text ?? '', input);
+        input.dispatchEvent(new Event('input', { bubbles: true }));
+      });
     }
 
     /**
-     * Replaces the query, which ends at the caret, with the item's id and a space.
+     * Replaces the query, which ends at the caret, with the item's id and, unless punctuation follows, a space.
      * @param {string} query
      * @param {Item} item
      */
     #complete(query, { id }) {
-      const { value, selectionEnd } = this.#input, caret = selectionEnd ?? value.length;
-      const head = `${value.slice(0, caret - query.length)}${id} `;
-      this.#write(head + value.slice(caret).replace(/^ /, ''));
-      this.#input.setSelectionRange(head.length, head.length);
+      this.#edit(input => {
+        const caret = input.selectionEnd ?? input.value.length, next = input.value.charAt(caret);
+        input.setSelectionRange(caret - query.length, next === ' ' ? caret + 1 : caret);
+        // The only way to edit that keeps the undo history. It fires the input event.
+        document.execCommand('insertText', false, SENTENCE_GOES_ON.test(next) ? id : id + ' ');
+      });
     }
 
     /**
-     * Sets the text as if the user had typed it, and closes the popup.
-     * @param {string} text
+     * Closes the popup, and changes the text as if the user had.
+     * @param {(input: HTMLInputElement | HTMLTextAreaElement) => void} change Also fires the input event.
      */
-    #write(text) {
-      const input = this.#input;
-      // React wraps the input's own setter, and ignores the events of a value that went through it.
-      Reflect.set(Object.getPrototypeOf(input), 'value', text, input);
+    #edit(change) {
       this.#composing = false;
       this.close();
       this.#replacing = true;
-      for (const type of ['input', 'change']) input.dispatchEvent(new Event(type, { bubbles: true }));
+      change(this.#input);
+      this.#input.dispatchEvent(new Event('change', { bubbles: true }));
       this.#replacing = false;
     }
 
