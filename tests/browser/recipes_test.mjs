@@ -100,7 +100,9 @@ const recipes = {
     await arrivesAt('/product.html?sku=RU-500');
     await isCounted('RU-500');
     await searchAll(360, [shorts, shoes, cap]);
-    await browser.type('.aa-Input', BACKSPACE.repeat(2) + 'eflec');
+    await browser.type('.aa-Input', 'zzzz');
+    await browser.shows('.aa-Panel', ['No results']);
+    await browser.type('.aa-Input', BACKSPACE.repeat(6) + 'eflec');
     await browser.shows('.aa-SourceHeader, mark', ['Products', 'Reflec']);
     await browser.click('[href$=RU-600]');
     await arrivesAt('/product.html?sku=RU-600');
