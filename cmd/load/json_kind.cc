@@ -131,6 +131,28 @@ std::string UsualMember(const MemberUses& uses, size_t objects, size_t MemberUse
   return "";
 }
 
+// A GeoJSON feature keeps its members in "properties". Chooses among them what is not chosen yet,
+// and adds them to `uses`.
+void ChooseProperties(const std::vector<std::string>& features, bool needs_weight,
+                      net::Fields* fields, MemberUses* uses) {
+  std::vector<std::string> objects, names;
+  for (const std::string& feature : features) {
+    if (const auto found = FindMember(feature, "properties"); found.ok())
+      objects.emplace_back(*found);
+  }
+  const MemberUses inner = CountMembers(objects, &names);
+  const auto choose = [](std::string* field, std::string_view name) {
+    if (field->empty() && !name.empty()) *field = StrCat("properties.", name);
+  };
+  choose(&fields->word, net::FindName(names, "name"));
+  choose(&fields->id, net::FindIdName(names));
+  if (needs_weight) {
+    choose(&fields->weight,
+           UsualMember(inner, features.size(), &MemberUse::weights, net::MatchPopularityName));
+  }
+  for (const auto& [name, use] : inner) (*uses)[StrCat("properties.", name)] = use;
+}
+
 // Whether a load with --items reads the member although no field names it.
 bool IsReadByDefault(std::string_view name, const net::Fields& fields) {
   if (name == "id") return fields.id.empty();
@@ -232,7 +254,7 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
     return kind.items && member.ok() && net::IsFigure(*member);
   };
   std::vector<std::string> names;
-  const MemberUses uses = CountMembers(values, &names);
+  MemberUses uses = CountMembers(values, &names);
   const bool lacks_word = fields.word.empty() && !most(has_word);
   const bool is_native = lacks_word && most(LooksLikeItem);
   if (fields.items) fields = fields.WithUsualItemParts(names);
@@ -247,16 +269,14 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
     if (fields.word.empty() && kind.items) {
       fields.word = UsualMember(uses, values.size(), &MemberUse::texts, net::MatchWordName);
     }
-    if (fields.word.empty() && fields.items && uses.contains("geometry")) {  // GeoJSON
-      fields.word = "properties.name";
-      if (!most(has_word)) fields.word.clear();
-    }
   }
+  const bool needs_weight = options.op != net::BulkOp::kDelete && !uses.contains("weight");
+  if (fields.items && !is_native && uses.contains("geometry"))
+    ChooseProperties(values, needs_weight, &fields, &uses);
   const bool needs_word = options.op == net::BulkOp::kAdd || fields.id.empty() || !lacks_word;
   if (!is_native && needs_word && !most(has_word))
     return RefuseWordless(values[0], uses, fields.word);
-  if (fields.weight.empty() && options.op != net::BulkOp::kDelete && !uses.contains("weight") &&
-      (fields.items || !is_native)) {
+  if (fields.weight.empty() && needs_weight && (fields.items || !is_native)) {
     fields.weight = UsualMember(uses, values.size(), &MemberUse::weights,
                                 fields.items ? net::MatchPopularityName : net::MatchWeightName);
   }

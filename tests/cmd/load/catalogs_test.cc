@@ -225,6 +225,15 @@ TEST_CASE("the ordinary rows of exports are items, with or without --items") {
   CHECK(variants.Says(":5: 'Title' is empty"));
 }
 
+TEST_CASE("--items finds the id and weight of a GeoJSON feature, and names its other properties") {
+  CatalogLoader loader;
+  const auto loaded = loader.Items(R"({"type":"FeatureCollection","features":[
+      {"properties":{"id":1,"name":"Paris","population":5,"state":"TX"},"geometry":null},
+      {"properties":{"id":2,"name":"Paris","population":9},"geometry":null}]})");
+  CHECK(loaded.dump == DumpedItem("1", "Paris", "", 5) + DumpedItem("2", "Paris", "", 9));
+  CHECK(loaded.Says(R"(not loaded: "geometry", "properties.state")"));
+}
+
 TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newer headers") {
   CatalogLoader loader;
   CHECK(
