@@ -53,7 +53,8 @@ int DeleteByTags(Context& context) {
     if (!count.ok()) return context.FailCall();
     const auto declined =
         context.Confirm(StrCat("delete ", Thousands(*count), *count == 1 ? " item" : " items",
-                               " from '", context.settings().collection, "'"));
+                               " tagged ", Escaped(StrJoin(client.scope().tags, ", ")), " from '",
+                               context.settings().collection, "'"));
     if (declined) return *declined;
   }
   client.LearnNodes();

@@ -133,7 +133,7 @@ constexpr OptionSpec kLoadOptions[] = {
     {"--keep-weights", "", "with --sync: use the listed weights for new entries only", ""},
     {"--tag", "TAG", "with --sync: sync only the items with this tag, and add it to each row", ""},
     {"--expect", "N", "with --sync: change nothing unless the input has N rows", ""},
-    {"--yes", "", "let --sync delete more than half, and --replace accept an empty list", ""},
+    {"--yes", "", "accept an empty input, and let --sync delete more than half", ""},
     {"--format", "FORMAT",
      "auto, lines, counts (a number and a word, in either order), csv, tsv, xlsx, json, or ndjson "
      "(one {\"word\":\"...\"} per line) (default: auto)",
@@ -493,9 +493,9 @@ constexpr CommandSpec kCommands[] = {
      "trifecta ping --wait 10s && trifecta load words.txt",
      0, 0, ArgumentKind::kNone, kPingOptions, RunPing},
     {"key", "", "print a search key for a web page",
-     "A search key allows searches of one collection and nothing else. It is signed with a secret "
-     "from the nodes' "
-     "search_key_file, without contacting a node.",
+     "A search key allows only searches of the collections that -C lists, separated by commas, and "
+     "clicks if they count them. It is signed with a secret from the nodes' search_key_file, "
+     "without contacting a node.",
      "trifecta key --key-file /etc/trifecta/search-secret --expires 1h", 0, 0, ArgumentKind::kNone,
      kKeyOptions, RunKey, true},
     {"check", "DIR", "verify a data directory offline (read-only)",

@@ -245,7 +245,9 @@ class LoadJob final : RecordParser::Sink {
   void ReadAll() {
     for (size_t i = 0; i < options_.files.size(); ++i) {
       reading_ = i;
+      const uint64_t rows_before = parser_.rows();
       if (!ReadInput(i)) return;
+      if (sync_ && parser_.rows() == rows_before) sync_->NoteEmptyInput(i);
     }
     complete_ = true;
   }

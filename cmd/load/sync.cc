@@ -104,11 +104,19 @@ std::optional<Error> Sync::Plan(uint64_t rows, uint64_t rejected) {
 
 std::string Sync::Objection() const {
   const uint64_t deletions = plan_.deletions.count();
-  if (options_.yes || 2 * deletions <= plan_.in_scope()) return "";
-  return StrCat("more than half of the ", of_items_ ? "items" : "words",
-                options_.sync.tag.empty() ? "" : " with the tag " + Quoted(options_.sync.tag),
-                " would be deleted: the input lacks ", Thousands(deletions), " of ",
-                Thousands(plan_.in_scope()));
+  if (options_.yes || deletions == 0) return "";
+  const std::string scope =
+      StrCat(" of the ", of_items_ ? "items" : "words",
+             options_.sync.tag.empty() ? "" : " with the tag " + Quoted(options_.sync.tag),
+             " would be deleted");
+  if (2 * deletions > plan_.in_scope()) {
+    return StrCat("more than half", scope, ": the input lacks ", Thousands(deletions), " of ",
+                  Thousands(plan_.in_scope()));
+  }
+  // One failed export among several deletes less than half.
+  if (!empty_input_) return "";
+  return StrCat(Escaped(InputName(options_, *empty_input_)), " has no rows, and ",
+                Thousands(deletions), scope);
 }
 
 Status Sync::RejectForeign(const SyncRow& row) {

@@ -32,6 +32,7 @@ class Sync {
   ~Sync() { abandoned_ = true; }
 
   Status Add(size_t input, const Line& line, const LoadEntry& entry);
+  void NoteEmptyInput(size_t input) { empty_input_ = input; }
 
   // After the whole input, which had `rows`, of which `rejected` were rejected. Writes nothing, and
   // returns why the sync must not go on.
@@ -62,6 +63,7 @@ class Sync {
   SyncPlan plan_;
   Spool originals_;                      // of all rows, with --rejects
   std::optional<net::Problem> problem_;  // if a request failed
+  std::optional<size_t> empty_input_;
   uint64_t rejected_ = 0;
   Synced result_;
 

@@ -204,8 +204,8 @@ std::optional<ListKind> RefuseRowLikeLines(std::string_view sample, std::string_
   }
   if (rows * 2 <= lines.size()) return std::nullopt;
   ListKind kind = NotAList("looks like a table, not a word list", "",
-                           "--replace would store each row as one word and delete all other "
-                           "words. To read it as a table, name its columns with --field and "
+                           "Each row would be stored as one word, and all other words would be "
+                           "deleted. To read it as a table, name its columns with --field and "
                            "--weight-field.");
   kind.is_table = true;
   return kind;

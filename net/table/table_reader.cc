@@ -123,8 +123,9 @@ bool TableReader::IsTotal() const {
                                [cell](auto name) { return EqualsIgnoringCase(cell, name); });
   };
   if (!plan_.word || !plan_.weight) return false;
-  const std::string_view word = Cell(*plan_.word);
+  const std::string_view word = Cell(*plan_.word), id = plan_.id ? Cell(*plan_.id) : "";
   if (!word.empty() && !is_name(word)) return false;
+  if (plan_.fields.items && !id.empty() && !is_name(id)) return false;
   if (word.empty() && std::ranges::any_of(row().cells, is_name)) return true;
   const Result<uint64_t> weight = WeightColumn(plan_.weights).Parse(Cell(*plan_.weight));
   return weight.ok() && weighted_rows_ > 1 && sum_ > 0 &&

@@ -93,6 +93,28 @@ TEST_CASE("an empty, broken or wrong file changes nothing, however often it is s
   shop.Sync(before + R"({"end":true,"count":4})", {"--expect", "4"}, 0, "4 unchanged");
 }
 
+TEST_CASE("an empty input among several lets a sync delete only with --yes") {
+  SyncedShop shop;
+  Files files;
+  shop.Fill();
+  const std::string before = shop.Dump(), most = "id,name\n1,Lamp\n2,Desk\n3,Sofa\n";
+  const std::string empty = files.Write("b.csv", GENERATE("", "id,name\n"));
+  shop.Sync(most, {"-", empty}, 2, "b.csv has no rows, and 1 of the items would be deleted");
+  CHECK(shop.Dump() == before);
+  shop.Sync(most + "4,Bed\n", {"-", empty}, 0, "4 unchanged");
+  shop.Sync(most, {"-", empty, "--yes"}, 0, "1 deleted");
+}
+
+TEST_CASE("a row with an id is no total, so a sync does not delete its item") {
+  SyncedShop shop;
+  shop.Fill();
+  const std::string most = "id,name,views\n1,Lamp,5\n2,Desk,6\n3,Sofa,7\n";
+  shop.Sync(most + "4,,40\n", {}, 6, "0 deleted, 1 rejected");
+  for (const char* total : {",,26\n", "Total,,26\n", ",Total,26\n"}) {
+    shop.Sync(most + "4,Bed,8\n" + total, {}, 0, "4 unchanged");
+  }
+}
+
 TEST_CASE("a sync with a rejected line writes the others and deletes nothing") {
   SyncedShop shop;
   shop.Fill();
@@ -258,7 +280,7 @@ TEST_CASE("count, dump and del select by tags as a search does, and del asks fir
   CHECK(shop.In({"dump", "--tag", "v=a", "--tag", "sale"}).output == shop.In({"dump", "1"}).output);
   CHECK(shop.In({"del", "--tag", "v=a"}).status == 2);
   CHECK(Mentions(shop.OnTerminal({"-C", "shop", "del", "--tag", "v=a"}, "no\n").error,
-                 "Delete 2 items"));
+                 "Delete 2 items tagged v=a from 'shop'"));
   CHECK(shop.OnTerminal({"-C", "shop", "del", "--tag", "v=b"}, "yes\n").status == 0);
   CHECK(shop.In({"del", "--tag", "v=a", "--yes", "--json"}).output == "{\"deleted\":2}\n");
   CHECK(shop.In({"del", "--tag", "v=a", "--yes"}).status == 1);
