@@ -19,6 +19,7 @@ struct Leader::Round {
     known.reserve(jobs.front()->request->updates.size());
     for (UpdateJob* const job : jobs) {
       deadline = std::max(deadline, job->deadline);
+      ballot_min = std::max(ballot_min, job->request->ballot_min);
       job->reply.results.resize(job->request->updates.size());
       for (const Update& update : job->request->updates) {
         const auto [at, is_new] = known.try_emplace(update.key, keys.size());
@@ -26,6 +27,20 @@ struct Leader::Round {
         places.push_back(at->second);
       }
     }
+  }
+
+  // Fails the jobs that `ballot` must not apply, and returns whether any other is left.
+  bool Admit(const Ballot& ballot) const {
+    for (UpdateJob* const job : jobs) {
+      if (!job->reply.status.ok()) continue;
+      if (ballot.number > job->request->ballot_max) {
+        const Status late(StatusCode::kUnavailable, "the update is older than the leader's ballot");
+        job->reply = finished == 0 ? UpdateReply{late.WithNothingDone(), ballot.leader}
+                                   : UpdateReply{AfterPartStored(late)};
+      }
+      job->reply.ballot = ballot.number;
+    }
+    return std::ranges::any_of(jobs, [](const UpdateJob* job) { return job->reply.status.ok(); });
   }
 
   // Applies the updates of the next keys, which have `states`. Returns the entries to write: those
@@ -38,7 +53,8 @@ struct Leader::Round {
     for (UpdateJob* const job : jobs) {
       const UpdateRequest& request = *job->request;
       for (size_t i = 0; i < request.updates.size(); ++i, ++place) {
-        if (*place < finished || *place >= finished + states.size()) continue;
+        if (!job->reply.status.ok() || *place < finished || *place >= finished + states.size())
+          continue;
         const size_t key = *place - finished;
         UpdateResult& result = job->reply.results[i];
         if (ApplyUpdate(request.kind, request.updates[i], request.now, &states[key], &result)) {
@@ -59,6 +75,7 @@ struct Leader::Round {
 
   Jobs jobs;
   Millis deadline = 0;
+  uint64_t ballot_min = 0;
   std::vector<std::string_view> keys;  // distinct
   std::vector<size_t> places;          // in `keys`, of each update of each job
   size_t finished = 0;                 // keys
@@ -81,7 +98,7 @@ void Leader::Run(Jobs jobs) {
   }
   const bool is_untouched = round.finished == 0 && !round.in_doubt;
   for (UpdateJob* const& job : jobs) {
-    if (status.ok()) break;
+    if (status.ok() || !job->reply.status.ok()) continue;
     if (!is_untouched) {
       job->reply = {AfterPartStored(status)};
     } else if (status.code() == StatusCode::kDataDamaged && jobs.size() > 1) {
@@ -94,6 +111,10 @@ void Leader::Run(Jobs jobs) {
 
 Status Leader::Attempt(Round* round) {
   TRIFECTA_RETURN_IF_ERROR(Lead(round));
+  if (!round->Admit(ballot_)) {
+    round->finished = round->keys.size();
+    return Status::Ok();
+  }
   std::vector<Lookup> states;
   std::vector<uint32_t> unsettled;
   TRIFECTA_RETURN_IF_ERROR(
@@ -124,9 +145,11 @@ Status Leader::Lead(Round* round) {
     }
     checked[partition] = true;
   }
-  const bool is_valid = ballot_.number != 0 && ballot_.epoch == view->ring->epoch &&
-                        sequence_ < UpdateStamp::kSequenceMax &&
-                        TimelyBallot(*view) < ballot_.number + kBallotLag;
+  // A new ballot in the middle of a round would fail its forwarded jobs.
+  const bool is_recent = round->finished > 0 || TimelyBallot(*view) < ballot_.number + kBallotLag;
+  const bool is_valid = ballot_.number != 0 && ballot_.number >= round->ballot_min &&
+                        ballot_.epoch == view->ring->epoch &&
+                        sequence_ < UpdateStamp::kSequenceMax && is_recent;
   return is_valid ? Status::Ok() : TakeOver(view, round);
 }
 
@@ -151,6 +174,7 @@ Status Leader::TakeOver(const ViewPtr& view, Round* round) {
   request.seen = probe->highest();
   request.ballot.number =
       1 + std::max({request.seen, highest_read_, view->ring->horizon >> 16, TimelyBallot(*view)});
+  request.ballot.number = std::max(request.ballot.number, round->ballot_min);
   TRIFECTA_RETURN_IF_ERROR(runtime_.Await(ask()));
   ballot_ = request.ballot;
   sequence_ = 0;

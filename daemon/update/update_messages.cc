@@ -24,6 +24,8 @@ std::string Encode(const UpdateRequest& request) {
   PutVarint(&bytes, static_cast<uint8_t>(request.kind));
   PutFixed(&bytes, static_cast<uint8_t>(request.with_values));
   PutVarint(&bytes, request.now);
+  PutVarint(&bytes, request.ballot_min);
+  PutVarint(&bytes, request.ballot_max);
   PutVarint(&bytes, request.updates.size());
   for (const Update& update : request.updates) {
     PutBytes(&bytes, update.key);
@@ -39,6 +41,8 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
       from.Number(static_cast<uint8_t>(UpdateKind::kPatch), "unknown kind of update"));
   request->with_values = from.Bool();
   request->now = from.Number(kBallotMax, "a time is out of range");
+  request->ballot_min = from.Number(kBallotMax, "invalid ballot");
+  request->ballot_max = from.Number(kBallotMax, "invalid ballot");
   request->updates.resize(from.Count(request->with_values ? kUpdatesWithValuesMax : kUpdatesMax, 4,
                                      "too many updates"));
   if (request->updates.empty()) from.Fail("no updates");
@@ -74,7 +78,7 @@ std::string Encode(const ReplyHead& head, const UpdateReply& reply) {
 Status Decode(std::string_view bytes, ReplyHead* head, UpdateReply* reply) {
   FieldReader from = ReadReplyHead(bytes, head);
   if (head->refusal != Refusal::kNone) return from.End();
-  *reply = {};
+  *reply = {.ballot = head->promised};
   const StatusCode code = kUpdateCodes.at(from.Number(kUpdateCodes.size() - 1, "unknown outcome"));
   if (code != StatusCode::kOk) {
     reply->status = {code, std::string(from.Text(kReplyTextBytesMax))};

@@ -23,12 +23,16 @@ struct UpdateRequest {
   std::vector<Update> updates{};
   bool with_values = false;  // in the states of the results
   uint64_t now = 0;          // the coordinator's wall clock
+  // The ballots that may apply it. A repetition lies above the request that it replaces, so that
+  // this one is void however late it arrives.
+  uint64_t ballot_min = 0, ballot_max = kBallotMax;
 };
 
 struct UpdateReply {
   Status status{};
   net::NodeNumber redirect = net::kNoNodeNumber;  // nothing was done; this node should be tried
   std::vector<UpdateResult> results{};            // if ok, one per update
+  uint64_t ballot = 0;                            // the leader's, if it had one
 };
 
 inline bool IsUpdateRequest(std::string_view request) {

@@ -16,6 +16,10 @@ namespace {
 // to spread.
 constexpr Millis kUpdatePauses[] = {0, 0, 5, 10, 20, 40, 80, 160, 320, 640};
 
+// How far a leader's ballot may have risen for it to apply a forwarded update. It covers the new
+// ballots of a leader whose rounds keep failing, as on a full disk.
+constexpr uint64_t kBallotLeeway = 256;
+
 // The updates of one request that have no result yet.
 class Backlog {
  public:
@@ -85,12 +89,15 @@ Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, M
     return may_be_applied ? AfterPartStored(status) : status.WithNothingDone();
   };
   size_t failures = 0;
+  uint64_t ballot_min = 0;
   for (Backlog backlog(request); !backlog.empty();) {
     const ViewPtr view = runtime_.view();
     UpdateRequest part = backlog.Next(*view);
     part.now = runtime_.wall();
+    part.ballot_min = ballot_min;
     if (const Status up = CheckReplicasUp(*view, part.updates[0].key); !up.ok()) return fail(up);
     UpdateReply reply = Send(*view, part, deadline);
+    ballot_min = part.ballot_min;
     const Status& status = reply.status;
     may_be_applied |= !status.nothing_done();
     if (status.ok()) {
@@ -124,19 +131,23 @@ Updater::Route& Updater::RouteOf(const ClusterView& view, std::string_view key) 
   return at->second;
 }
 
-UpdateReply Updater::Send(const ClusterView& view, const UpdateRequest& request, Millis deadline) {
+UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Millis deadline) {
   Route& route = RouteOf(view, request.updates[0].key);
   NodeNumber leader = route.leader;
   const bool is_remote = leader != view.self && view.IsLive(leader);
   const Millis began = runtime_.now();
   UpdateReply reply;
   if (is_remote) {
+    request.ballot_max =
+        std::min(kBallotMax, std::max(known_ballot_.load(), request.ballot_min) + kBallotLeeway);
     const auto forward = std::make_shared<ForwardOperation>(leader, request, deadline);
     const Status status = runtime_.Await(forward);
     reply = status.ok() ? forward->TakeReply() : UpdateReply{status};
+    if (!status.ok() && !status.nothing_done()) request.ballot_min = request.ballot_max + 1;
   } else {
     reply = route.queue.Submit({&request, deadline, route.suspect});
   }
+  if (reply.ballot > known_ballot_) known_ballot_ = reply.ballot;
   // A client with a very short timeout says nothing about the leader.
   const bool was_hasty = deadline < began + kLeaderPingDelay && runtime_.now() >= deadline;
   if (reply.status.ok()) {
@@ -161,7 +172,8 @@ std::string Updater::Serve(std::string_view bytes, Millis deadline) {
     queue.Drain();
     return EncodeRefusal({Refusal::kUnavailable, view->ring->epoch, "node is shutting down"});
   }
-  return Encode({Refusal::kNone, view->ring->epoch, {}}, queue.Submit({&request, deadline}));
+  const UpdateReply reply = queue.Submit({&request, deadline});
+  return Encode({Refusal::kNone, view->ring->epoch, {}, reply.ballot}, reply);
 }
 
 }  // namespace trifecta::replication

@@ -42,11 +42,13 @@ class Updater {
   };
 
   Route& RouteOf(const ClusterView& view, std::string_view key);
-  // One attempt, with updates of one replica set.
-  UpdateReply Send(const ClusterView& view, const UpdateRequest& request, Millis deadline);
+  // One attempt, with updates of one replica set. Raises the request's `ballot_min` if the attempt
+  // may still be on its way.
+  UpdateReply Send(const ClusterView& view, UpdateRequest& request, Millis deadline);
 
   const UpdateRuntime runtime_;
   std::atomic<bool> resigned_ = false;
+  std::atomic<uint64_t> known_ballot_ = 0;  // about the highest in any reply; only a hint
   Mutex mutex_;
   std::map<QuorumSet, Route> routes_ TRIFECTA_GUARDED_BY(mutex_);
 };

@@ -66,6 +66,12 @@ class Updaters : public test::MiniCluster {
     REQUIRE(result.ok());
     return result->state;
   }
+  UpdateReply Serve(NodeNumber at, std::string_view request) {
+    ReplyHead head;
+    UpdateReply reply;
+    REQUIRE(Decode(updaters_[at - 1].Serve(request, now() + 5'000), &head, &reply).ok());
+    return reply;
+  }
   uint64_t Click(NodeNumber at) { return Do(at, UpdateKind::kIncrement).weight; }
 
   // Node 1 stores a result alone, and is cut off.
@@ -150,6 +156,36 @@ TEST_CASE_METHOD(Updaters, "a partial write that a successor has built on stays 
   const Status status = Try(1, UpdateKind::kIncrement).status();
   CHECK((!status.ok() && !status.nothing_done()));
   CHECK(Repaired().weight == 2);
+}
+
+TEST_CASE_METHOD(Updaters, "a forwarded rewrite that arrives after its repetition is void") {
+  Click(2);
+  Click(1);
+  std::string delayed;
+  const auto usual = fate_of;
+  fate_of = [&](const Flight& flight) {
+    if (flight.from != 2 || flight.call.to != 1) return usual(flight);
+    if (IsUpdateRequest(flight.call.request)) delayed = flight.call.request;
+    return Fate::kLoseRequest;
+  };
+  Do(2, UpdateKind::kPut, kNoWeight, "old");
+  REQUIRE_FALSE(delayed.empty());
+  fate_of = usual;
+  Do(1, UpdateKind::kPut, kNoWeight, "new");
+  CHECK(Serve(1, delayed).status.nothing_done());
+  CHECK(Repaired().value.bytes() == "new");
+}
+
+TEST_CASE_METHOD(Updaters, "a leader names its ballot if a request does not allow it") {
+  UpdateRequest request{.kind = UpdateKind::kIncrement, .updates = {{kKey}}, .ballot_max = 1};
+  const UpdateReply refused = Serve(1, Encode(request));
+  CHECK((refused.status.nothing_done() && refused.redirect == 1));
+  request.ballot_max = refused.ballot;
+  CHECK(Serve(1, Encode(request)).results.at(0).state.weight == 1);
+  request.ballot_min = request.ballot_max = refused.ballot + 100;
+  const UpdateReply later = Serve(1, Encode(request));
+  CHECK(later.results.at(0).state.weight == 2);
+  CHECK(later.ballot == request.ballot_min);
 }
 
 TEST_CASE_METHOD(Updaters, "an insert that repair has spread is settled before a lookup shows it") {
