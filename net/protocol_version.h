@@ -18,7 +18,7 @@ using ProtocolVersion = uint8_t;  // from 1 on
 
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
-inline constexpr ProtocolVersion kProtocolVersion = 3;
+inline constexpr ProtocolVersion kProtocolVersion = 4;
 // The first version with named collections, values, blocks, conditional inserts and base files of
 // format 4.
 inline constexpr ProtocolVersion kCollectionsProtocol = 2;
@@ -32,6 +32,8 @@ inline constexpr ProtocolVersion kUpdateProtocol = 3;
 inline constexpr ProtocolVersion kListingProtocol = 3;
 // The first version with tags of more than 64 bytes.
 inline constexpr ProtocolVersion kLongTagsProtocol = 3;
+// The first version in which each record of a forwarded batch has its own kind.
+inline constexpr ProtocolVersion kMutationProtocol = 4;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }
