@@ -148,7 +148,7 @@ void PrintSalvagedItem(Output* out, const Entry& entry, bool ndjson) {
   object.item.id = entry.word;
   if (entry.blocked) object.blocked = true;
   if (!entry.blocked || !entry.value.empty()) {
-    object.item = net::ItemOfView({entry.word, entry.value.bytes()});
+    object.item = ItemView(entry.word, entry.value.bytes()).ToItem();
     object.weight = Decay(HalfLifeOf(entry.value.bytes()))
                         .CountOf(entry.weight, SystemClock()->WallMilliseconds());
   }

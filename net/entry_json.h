@@ -1,51 +1,18 @@
-// Words and items as JSON: the record of a write, and the one table of an item's members.
+// Words and items as JSON: the record of a write, its parsers and its writers.
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "net/json.h"
 #include "storage/base/item.h"
 
 namespace trifecta::net {
 
-// Where an attribute is in an item that is being written, and in a stored one.
-template <typename Field, typename View>
-struct ItemAttribute {
-  Field Item::*field = nullptr;
-  View (ItemView::*stored)() const = nullptr;
-
-  const Field& Of(const Item& item) const { return item.*field; }
-  View Of(const ItemView& item) const { return (item.*stored)(); }
-};
-
-struct EntryMember {
-  enum Type { kWord, kId, kString, kStrings, kJson, kWeight, kIncrement, kBlocked };
-  enum Returned { kAlways, kUnlessEmpty, kNever };
-
-  std::string_view name;
-  Type type;
-  Returned returned = kUnlessEmpty;
-  ItemAttribute<std::string, std::string_view> string{};
-  ItemAttribute<std::vector<std::string>, std::span<const std::string_view>> strings{};
-};
-
-// In the order of output. Drives the parser, the writers, the loader and the OpenAPI schemas.
-inline constexpr EntryMember kItemMembers[] = {
-    {"id", EntryMember::kId, EntryMember::kAlways, {&Item::id, &ItemView::id}},
-    {"text", EntryMember::kString, EntryMember::kAlways, {&Item::text, &ItemView::text}},
-    {"weight", EntryMember::kWeight, EntryMember::kAlways},
-    {.name = "aliases",
-     .type = EntryMember::kStrings,
-     .strings{&Item::aliases, &ItemView::aliases}},
-    {.name = "tags", .type = EntryMember::kStrings, .strings{&Item::tags, &ItemView::tags}},
-    {.name = "value", .type = EntryMember::kJson, .string{&Item::value, &ItemView::value}},
-    {"increment", EntryMember::kIncrement, EntryMember::kNever},
-    {"blocked", EntryMember::kBlocked, EntryMember::kNever}};
+struct ItemPatch;
 
 // What a word's body or NDJSON line holds: {"word": "...", "weight": 120}, or with "increment".
 struct WordObject {
@@ -69,7 +36,9 @@ struct ItemObject {
   Item item;
   std::optional<uint64_t> weight{}, increment{};
   std::optional<bool> blocked{};
-  std::string patch{};  // of a partial update (item_patch.h)
+  // Of a partial update (item_patch.h): its text, which nodes exchange, and what that says.
+  std::string patch{};
+  std::shared_ptr<const ItemPatch> parsed_patch{};
 };
 
 // ParseWordObject, as a record. If the word is `known`, the object may omit it but not differ.
@@ -94,7 +63,6 @@ std::string ItemJson(const ItemObject& object);
 // The item whose id and text are the word.
 ItemObject ItemOfWord(WordObject word);
 
-Item ItemOfView(const ItemView& view);
 // Appends the members of a stored item, without braces. Empty ones are omitted.
 void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight);
 

@@ -1,156 +1,151 @@
 #include "net/item_patch.h"
 
 #include <algorithm>
+#include <forward_list>
+#include <memory>
 #include <utility>
-#include <vector>
 
-#include "net/json_source.h"
+#include "net/entry_member.h"
+#include "net/protocol_version.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
 
-struct SourceMember {
-  std::string name;  // decoded
-  std::string_view quoted;
-  std::string value;
-};
-using SourceMembers = std::vector<SourceMember>;
-
-// None if `json` is not an object.
-SourceMembers SourceMembersOf(std::string_view json) {
-  SourceMembers members;
-  if (!json.starts_with('{')) return members;
-  for (const std::string_view part : JsonParts(json)) {
-    const auto [name, value] = SplitJsonMember(part);
-    const std::string_view quoted = WithoutJsonSpace(name);
-    if (quoted.size() < 2) continue;
-    members.push_back({std::string(quoted.substr(1, quoted.size() - 2)), quoted,
-                       std::string(WithoutJsonSpace(value))});
-    if (quoted.find('\\') == std::string_view::npos) continue;
-    if (const Result<JsonValue> decoded = ParseJson(quoted); decoded.ok()) {
-      members.back().name = decoded->string();
-    }
-  }
-  return members;
-}
-
-std::string MergeMembers(SourceMembers target, const SourceMembers& patch) {
-  for (const SourceMember& change : patch) {
-    const auto is_changed = [&](const SourceMember& one) { return one.name == change.name; };
-    if (change.value == "null") {
-      std::erase_if(target, is_changed);
-      continue;
-    }
-    // Of repeated names, most readers use the last.
-    const auto found = std::find_if(target.rbegin(), target.rend(), is_changed);
-    if (found == target.rend()) {
-      target.push_back({change.name, change.quoted, MergePatch({}, change.value)});
-    } else {
-      found->value = MergePatch(found->value, change.value);
-    }
-  }
-  std::string json = "{";
-  for (const SourceMember& member : target) {
-    StrAppend(&json, json.size() > 1 ? "," : "", member.quoted, ":", member.value);
-  }
-  return json + "}";
-}
-
-Result<SourceMembers> ReadPatch(std::string_view text) {
-  constexpr std::string_view kNames[] = {"id",   "text",  "weight",   "aliases",
-                                         "tags", "value", "add_tags", "remove_tags"};
-  if (text.size() > kPatchBytesMax) {
-    return Status(StatusCode::kInvalidItem, StrCat("the patch has ", text.size(),
-                                                   " bytes, and the limit is ", kPatchBytesMax));
-  }
-  TRIFECTA_RETURN_IF_ERROR(CheckJson(text));
-  if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
-  text = WithoutJsonSpace(text);
-  if (!text.starts_with('{')) return InvalidArgument(R"(not an object: expected {"value": {...}})");
-  SourceMembers members = SourceMembersOf(text);
-  for (const SourceMember& member : members) {
-    if (std::ranges::count(kNames, member.name) == 0) {
-      return InvalidArgument(StrCat("unknown member ", member.quoted, ": a patch has ",
+Status CheckPatchNames(dom::object object, std::string_view text) {
+  static constexpr auto kNames = ItemNamesAnd("add_tags", "remove_tags");
+  size_t index = 0;
+  const auto quoted = [&] { return MembersOf(text)[index].quoted_name; };
+  for (auto given = object.begin(); given != object.end(); ++given, ++index) {
+    if (std::ranges::count(kNames, given.key()) == 0) {
+      return InvalidArgument(StrCat("unknown member ", quoted(), ": a patch has ",
                                     StrJoin(kNames, ", "), "; put other data in \"value\""));
     }
-    if (std::ranges::count(members, member.name, &SourceMember::name) > 1) {
-      return InvalidArgument(StrCat("the member ", member.quoted, " is given twice"));
+    for (auto later = given; ++later != object.end();) {
+      if (later.key() != given.key()) continue;
+      return InvalidArgument(StrCat("the member ", quoted(), " is given twice"));
     }
   }
-  return members;
+  return Status::Ok();
 }
 
-// Removes the list `name` from the patch.
-Result<std::vector<std::string>> TakeTags(std::string_view name, SourceMembers* patch) {
-  std::vector<std::string> tags;
-  const auto member = std::ranges::find(*patch, name, &SourceMember::name);
-  if (member == patch->end()) return tags;
-  const Result<JsonValue> list = ParseJson(member->value);
-  const auto is_string = [](const JsonValue& tag) {
-    return std::holds_alternative<std::string>(tag.value_);
-  };
-  if (!list.ok() || !(list->is_null() || member->value.starts_with('[')) ||
-      !std::ranges::all_of(list->array(), is_string)) {
-    return Status(StatusCode::kInvalidItem, StrCat("\"", name, "\" must be an array of strings"));
+// New contents go to the item of `record`.
+Status ReadChange(const EntryMember& given, ItemObject* record, ItemPatch* patch) {
+  const ItemMember* const member = FindItemMember(given.name);
+  if (member != nullptr) patch->names[*member] = true;
+  if (given.value.is_null()) {
+    if (given.name == "weight") record->weight = 0;
+    return Status::Ok();
   }
-  for (const JsonValue& tag : list->array()) {
-    TRIFECTA_RETURN_IF_ERROR(ValidateTag(tags.emplace_back(tag.string())));
+  if (given.name == "add_tags" || given.name == "remove_tags") {
+    std::vector<std::string>& tags =
+        given.name == "add_tags" ? patch->add_tags : patch->remove_tags;
+    TRIFECTA_RETURN_IF_ERROR(given.ReadStrings(&tags));
+    for (const std::string& tag : tags) TRIFECTA_RETURN_IF_ERROR(ValidateTag(tag));
+    return Status::Ok();
   }
-  patch->erase(member);
-  return tags;
+  if (member == nullptr || member->type != ItemMember::kJson) return given.Read(record);
+  const std::string json = CompactJson(given.source());
+  record->item.Set(*member, {json});
+  // What it removes does not count toward the limit.
+  return json.size() <= member->bytes_max ? Status::Ok()
+                                          : CheckJsonSize(*member, MergePatch({}, json));
 }
 
-Result<ItemObject> PatchObject(std::string_view target, SourceMembers patch, std::string_view id) {
-  const auto added = TakeTags("add_tags", &patch);
-  if (!added.ok()) return added.status();
-  const auto removed = TakeTags("remove_tags", &patch);
-  if (!removed.ok()) return removed.status();
-  Result<ItemObject> object = ParseItemObject(MergeMembers(SourceMembersOf(target), patch), id);
-  if (!object.ok()) return object;
-  if (object->item.text.empty()) return MissingItemText();
-  std::vector<std::string>& tags = object->item.tags;
-  for (const std::string& tag : *removed) std::erase(tags, tag);
-  for (const std::string& tag : *added) {
-    if (std::ranges::count(tags, tag) == 0) tags.push_back(tag);
+void ChangeTags(const ItemPatch& patch, std::vector<std::string>* tags) {
+  for (const std::string& tag : patch.remove_tags) std::erase(*tags, tag);
+  for (const std::string& tag : patch.add_tags) {
+    if (std::ranges::count(*tags, tag) == 0) tags->push_back(tag);
   }
-  TRIFECTA_RETURN_IF_ERROR(ValidateItem(object->item));
-  return object;
 }
 
 }  // namespace
 
 std::string MergePatch(std::string_view target, std::string_view patch) {
   if (!patch.starts_with('{')) return std::string(patch);
-  return MergeMembers(SourceMembersOf(target), SourceMembersOf(patch));
+  std::vector<MemberText> members = MembersOf(target);
+  std::forward_list<std::string> merged;  // owns the values that have changed
+  for (const MemberText& change : MembersOf(patch)) {
+    const auto is_changed = [&](const MemberText& one) { return one.name == change.name; };
+    if (change.value == "null") {
+      std::erase_if(members, is_changed);
+      continue;
+    }
+    if (std::ranges::none_of(members, is_changed)) members.emplace_back(change).value = {};
+    // Of repeated names, most readers use the last.
+    std::string_view& value = std::find_if(members.rbegin(), members.rend(), is_changed)->value;
+    value = merged.emplace_front(MergePatch(value, change.value));
+  }
+  std::string json = "{";
+  json.reserve(target.size() + patch.size());
+  for (const MemberText& member : members) {
+    StrAppend(&json, json.size() > 1 ? "," : "", member.quoted_name, ':', member.value);
+  }
+  return std::move(json) + '}';
 }
 
 Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_id) {
-  const Result<SourceMembers> patch = ReadPatch(text);
-  if (!patch.ok()) return patch.status();
-  const auto find = [&](std::string_view name) {
-    return std::ranges::find(*patch, name, &SourceMember::name);
-  };
-  if (known_id.empty() && (find("id") == patch->end() || find("id")->value == "null")) {
-    return Status(StatusCode::kInvalidItem, "the patch has no \"id\"");
+  if (text.size() > kPatchBytesMax) {
+    return Status(StatusCode::kInvalidItem, StrCat("the patch has ", text.size(),
+                                                   " bytes, and the limit is ", kPatchBytesMax));
   }
-  // What makes the smallest item invalid makes every item invalid.
-  Result<ItemObject> smallest = PatchObject(R"({"text":"x"})", *patch, known_id);
-  if (!smallest.ok()) return smallest;
-  ItemObject record{.item = {smallest->item.id, {}}, .patch = std::string(text)};
-  if (find("text") != patch->end()) record.item.text = smallest->item.text;
-  if (find("weight") != patch->end()) record.weight = smallest->weight.value_or(0);
+  const auto patch = std::make_shared<ItemPatch>();
+  ItemObject record{.item{}, .patch = std::string(text), .parsed_patch = patch};
+  Item& item = record.item;
+  const auto read = [&](dom::element root) -> Status {
+    if (!root.is_object()) return InvalidArgument(R"(not an object: expected {"value": {...}})");
+    TRIFECTA_RETURN_IF_ERROR(CheckPatchNames(root, text));
+    if (known_id.empty() && (root["id"].error() != simdjson::SUCCESS || root["id"].is_null())) {
+      return {StatusCode::kInvalidItem, "the patch has no \"id\""};
+    }
+    size_t index = 0;
+    for (const dom::key_value_pair given : dom::object(root)) {
+      TRIFECTA_RETURN_IF_ERROR(
+          ReadChange({given.key, given.value, text, index++}, &record, patch.get()));
+    }
+    TRIFECTA_RETURN_IF_ERROR(TakeKnownId(known_id, &item));
+    return root["text"].is_null() ? MissingItemText() : ValidateItemParts(item);
+  };
+  TRIFECTA_RETURN_IF_ERROR(WithDocument(text, std::cref(read)));
+  if (!patch->add_tags.empty()) {
+    Item certain = item;  // the parts that every patched item has
+    ChangeTags(*patch, &certain.tags);
+    TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(certain));
+  }
+  patch->parts = std::exchange(item, {item.id, item.text});
   return record;
 }
 
+Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
+  Item patched = item.ToItem();
+  if (!patch.parts.text.empty()) patched.text = patch.parts.text;
+  for (const ItemMember& member : kItemMembers) {
+    if (!patch.names[member]) continue;
+    std::vector<std::string> strings = patch.parts.Get(member);
+    if (member.type == ItemMember::kJson && !strings.empty()) {
+      std::string_view stored;
+      item.ForEach(member, [&stored](std::string_view json) { stored = json; });
+      strings[0] = MergePatch(stored, strings[0]);
+      TRIFECTA_RETURN_IF_ERROR(CheckJsonSize(member, strings[0]));
+    }
+    patched.Set(member, std::move(strings));
+  }
+  ChangeTags(patch, &patched.tags);
+  TRIFECTA_RETURN_IF_ERROR(ValidateItem(patched));
+  return patched;
+}
+
 Result<Item> ApplyItemPatch(const ItemView& item, std::string_view patch) {
-  Result<SourceMembers> members = ReadPatch(patch);
-  if (!members.ok()) return members.status();
-  std::string target = "{";
-  AppendItemMembers(&target, item, 0);
-  Result<ItemObject> object = PatchObject(target + "}", std::move(*members), item.id());
-  if (!object.ok()) return object.status();
-  return std::move(object->item);
+  const Result<ItemObject> record = ParseItemPatch(patch, item.id());
+  return record.ok() ? ApplyItemPatch(item, *record->parsed_patch) : record.status();
+}
+
+ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {
+  ProtocolNeed need{kUpdateProtocol, "partial updates"};
+  for (const ItemMember& member : kItemMembers) {
+    if (patch.names[member] && member.needs.protocol > need.protocol) need = member.needs;
+  }
+  return need;
 }
 
 }  // namespace trifecta::net

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "net/entry_json.h"
 
@@ -12,12 +13,26 @@ namespace trifecta::net {
 // Enough to replace every member of the largest item, even with escapes.
 inline constexpr size_t kPatchBytesMax = 48 << 10;
 
-// Checks all that does not depend on the stored item. The record has the ID, the patch, and the
-// text and weight if the patch sets them. Fails like ParseItemObject.
+// What a patch does to the body of an item. For {"aliases":null,"value":{"a":1}}, `names` has the
+// aliases and the value, and `parts` has only the value.
+struct ItemPatch {
+  // The text unless it is kept, and the new content of each named member. That of a JSON member is
+  // merged into the stored one.
+  Item parts;
+  PerMember<bool> names{};
+  std::vector<std::string> add_tags, remove_tags;
+};
+
+// Checks all that does not depend on the stored item. The record has the ID, both forms of the
+// patch, and the text and weight if the patch sets them. Fails like ParseItemObject.
 Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_id = {});
 
 // The patched item, or why it is invalid. Tags are replaced, then removed, then added.
+Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch);
 Result<Item> ApplyItemPatch(const ItemView& item, std::string_view patch);
+
+// At least the first protocol with patches. Even to remove a member, the leader must know it.
+ProtocolNeed ProtocolNeedOf(const ItemPatch& patch);
 
 // RFC 7396, for valid documents; an empty `target` is an absent one. Members keep their order, and
 // numbers and strings their spelling.

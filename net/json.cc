@@ -132,8 +132,6 @@ Status CopyValue(dom::element from, JsonValue* to) {
   return Status::Ok();
 }
 
-}  // namespace
-
 Status MalformedBy(simdjson::error_code error) {
   switch (error) {
     case simdjson::EMPTY:
@@ -159,6 +157,8 @@ Status MalformedBy(simdjson::error_code error) {
       return InvalidArgument("not JSON: misplaced bracket, comma or quote, or trailing data");
   }
 }
+
+}  // namespace
 
 Status WithDocument(std::string_view text, const std::function<Status(dom::element)>& use) {
   static thread_local ThreadParser thread;

@@ -1,4 +1,4 @@
-// simdjson's view of a document. Only for json.cc and entry_json.cc.
+// simdjson's view of a document. Only for the parsers in this directory.
 #pragma once
 
 #include <simdjson.h>
@@ -14,6 +14,5 @@ namespace dom = simdjson::dom;
 
 // Parses `text` with the thread's parser and returns `use(root)`. The root is invalid afterwards.
 Status WithDocument(std::string_view text, const std::function<Status(dom::element)>& use);
-Status MalformedBy(simdjson::error_code error);
 
 }  // namespace trifecta::net

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 
+#include "net/json.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -63,6 +64,27 @@ std::pair<std::string_view, std::string_view> SplitJsonMember(std::string_view m
   const size_t colon = FindUnquoted(member, [](char c) { return c == ':'; });
   if (colon == member.size()) return {};
   return {member.substr(0, colon), member.substr(colon + 1)};
+}
+
+std::vector<MemberText> MembersOf(std::string_view value) {
+  value = WithoutJsonSpace(value);
+  std::vector<MemberText> members;
+  if (!value.starts_with('{')) return members;
+  const std::vector<std::string_view> parts = JsonParts(value);
+  members.reserve(parts.size());
+  for (std::string_view member : parts) {
+    const auto [label, text] = SplitJsonMember(member);
+    const std::string_view quoted = WithoutJsonSpace(label);
+    if (quoted.size() < 2) continue;
+    std::string name(quoted.substr(1, quoted.size() - 2));
+    if (name.find('\\') != std::string::npos) {
+      if (const auto json = ParseJson(quoted); json.ok()) {
+        name = json->string();
+      }
+    }
+    members.push_back({std::move(name), WithoutJsonSpace(text), quoted});
+  }
+  return members;
 }
 
 std::string_view JsonMemberAt(std::string_view object, size_t index) {

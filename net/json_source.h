@@ -2,6 +2,7 @@
 // they were written, which parsing and printing them would not guarantee.
 #pragma once
 
+#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -14,6 +15,13 @@ std::string_view WithoutJsonSpace(std::string_view text);
 // The elements of an array, or the members of an object with their names. `json` is
 // not validated, and the result is empty unless its outermost bracket is closed.
 std::vector<std::string_view> JsonParts(std::string_view json);
+
+struct MemberText {
+  std::string name;
+  std::string_view value, quoted_name;  // as they are written
+};
+// The members of the valid JSON `value`; none unless it is an object.
+std::vector<MemberText> MembersOf(std::string_view value);
 
 // The value of a member of the minified `object`, or "" if it has none of that name.
 std::string_view JsonMember(std::string_view object, std::string_view name);

@@ -95,9 +95,10 @@ class ItemMembers {
   }
 
   void NoteForeignMembers(const net::NoteSink& note) const {
+    constexpr std::string_view kOwn[] = {"id", "text", "weight", "increment", "blocked"};
     for (const MemberText& member : members_) {
       if (std::ranges::count(named_, member.name) > 0 ||
-          std::ranges::count(net::kItemMembers, member.name, &net::EntryMember::name) > 0) {
+          std::ranges::count(kOwn, member.name) > 0 || FindItemMember(member.name) != nullptr) {
         continue;
       }
       note(StrCat('"', member.name,

@@ -1,35 +1,12 @@
 #include "cmd/load/json_fields.h"
 
 #include <algorithm>
-#include <utility>
 
-#include "net/json_source.h"
 #include "net/table/column_names.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
 namespace trifecta::cmd {
-
-std::vector<MemberText> MembersOf(std::string_view value) {
-  value = net::WithoutJsonSpace(value);
-  std::vector<MemberText> members;
-  if (!value.starts_with('{')) return members;
-  const std::vector<std::string_view> parts = net::JsonParts(value);
-  members.reserve(parts.size());
-  for (std::string_view member : parts) {
-    const auto [label, text] = net::SplitJsonMember(member);
-    const std::string_view quoted = net::WithoutJsonSpace(label);
-    if (quoted.empty()) continue;
-    std::string name(quoted.substr(1, quoted.size() - 2));
-    if (name.find('\\') != std::string::npos) {
-      if (const auto json = net::ParseJson(quoted); json.ok()) {
-        name = json->string();
-      }
-    }
-    members.push_back({std::move(name), net::WithoutJsonSpace(text)});
-  }
-  return members;
-}
 
 Result<std::string_view> FindMember(std::string_view value, std::string_view path,
                                     std::string_view* parent) {

@@ -8,20 +8,16 @@
 #include <string_view>
 #include <vector>
 
+#include "net/json_source.h"
 #include "net/table/record.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
 
-struct MemberText {
-  std::string name;
-  std::string_view value;  // as it is written
-};
+using net::MembersOf;
+using net::MemberText;
 
 // The following take valid JSON.
-
-// None unless `value` is an object.
-std::vector<MemberText> MembersOf(std::string_view value);
 
 // The member `path` as it is written; empty if it is absent or null. "a.b" is member b of object a,
 // unless a member has that very name; `parent` then becomes a. Fails if the member is repeated.

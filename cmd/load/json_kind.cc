@@ -106,7 +106,7 @@ using MemberUses = std::map<std::string, MemberUse>;
 MemberUses CountMembers(const std::vector<std::string>& values, std::vector<std::string>* names) {
   MemberUses uses;
   for (const std::string& value : values) {
-    for (const auto& [name, text] : MembersOf(value)) {
+    for (const auto& [name, text, quoted_name] : MembersOf(value)) {
       if (!uses.contains(name)) names->push_back(name);
       MemberUse& use = uses[name];
       use.all += text != "null";

@@ -7,8 +7,9 @@
 
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
-#include "net/entry_json.h"
 #include "net/http_text.h"
+#include "net/json.h"
+#include "storage/base/item_members.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -185,25 +186,20 @@ struct ObjectSchema {
   std::vector<Property> properties;
 };
 
-// The members of an item in a write, or else in a response.
-std::vector<Property> ItemProperties(bool is_write) {
-  using Member = net::EntryMember;
-  std::vector<Property> properties;
-  for (const Member& member : net::kItemMembers) {
-    if (!is_write && member.returned == Member::kNever) continue;
-    std::string_view type = "string";
-    if (member.type == Member::kId && is_write) type = kStringOrInteger;
-    if (member.type == Member::kStrings) type = "string[]";
-    if (member.type == Member::kJson) type = "Value";
-    if (member.type == Member::kWeight || member.type == Member::kIncrement) type = "integer";
-    if (member.type == Member::kBlocked) type = "boolean";
-    properties.push_back({member.name, type, !is_write && member.returned == Member::kAlways});
+// The members of items, between other properties.
+std::vector<Property> ItemProperties(std::vector<Property> properties,
+                                     const std::vector<Property>& after = {}) {
+  for (const ItemMember& member : kItemMembers) {
+    const std::string_view type = member.type == ItemMember::kStrings ? "string[]" : "string";
+    properties.push_back({member.name, member.type == ItemMember::kJson ? "Value" : type, false});
   }
+  properties.insert(properties.end(), after.begin(), after.end());
   return properties;
 }
 
 std::vector<ObjectSchema> Schemas() {
-  std::vector<Property> matched_item = ItemProperties(false);
+  const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
+  std::vector<Property> matched_item = item;
   matched_item.push_back({"matched", "string[]"});
   matched_item.push_back({"missing", "string[]", false});
   matched_item.push_back({"explain", "Explanation", false});
@@ -230,15 +226,16 @@ std::vector<ObjectSchema> Schemas() {
                   {"errors", "LineError[]"}, {"ignored_columns", "string[]", false}}},
     {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
 
-    {"ItemWrite", ItemProperties(true)},
-    {"ItemPatch", {{"text", "string", false}, {"weight", "integer?", false},
-                   {"aliases", "string[]", false}, {"tags", "string[]", false},
-                   {"value", "Value", false}, {"add_tags", "string[]", false},
-                   {"remove_tags", "string[]", false}}},
+    {"ItemWrite", ItemProperties(
+        {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer", false}},
+        {{"increment", "integer", false}, {"blocked", "boolean", false}})},
+    {"ItemPatch", ItemProperties(
+        {{"text", "string", false}, {"weight", "integer?", false}},
+        {{"add_tags", "string[]", false}, {"remove_tags", "string[]", false}})},
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
                      {"blocked", "boolean", false}}},
     {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
-    {"Item", ItemProperties(false)},
+    {"Item", item},
     {"MatchedItem", matched_item},
     {"Explanation", {{"cost", "integer"}, {"exact_name", "boolean"}, {"terms", "TermMatch[]"},
                      {"factors",

@@ -1,6 +1,7 @@
 #include "storage/base/item.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "storage/base/coding.h"
 #include "storage/base/key.h"
@@ -11,11 +12,13 @@
 namespace trifecta {
 namespace {
 
-// The mark, the half-life, two counts, and a length of at most two bytes per string. A block
-// that remembers a body adds 9 bytes.
-static_assert(9 + 8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
+// A block that remembers a body adds 9 bytes.
+constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
+// A body without tagged fields always fits. It has the mark, the half-life, two counts, and a
+// length of at most two bytes per string.
+static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
                   kItemTagBytesMax + kValueBytesMax <=
-              kEntryValueBytesMax);
+              kItemBodyBytesMax);
 
 Status InvalidItem(std::string message) { return {StatusCode::kInvalidItem, std::move(message)}; }
 
@@ -32,9 +35,32 @@ Status ValidateItemField(std::string_view name, std::string_view text, size_t by
                             "; replace tabs and line breaks with spaces"));
 }
 
-void PutItemString(std::string* to, std::string_view text) {
-  PutVarint(to, text.size());
-  to->append(text);
+// JSON is validated where it is parsed.
+Status ValidateMember(const Item& item, const ItemMember& member) {
+  if (member.type == ItemMember::kJson) return Status::Ok();
+  const bool with_text = member == kAliasesMember;
+  size_t count = 0, bytes = with_text ? std::max<size_t>(item.text.size(), 1) : 0;
+  Status valid;
+  item.ForEach(member, [&](std::string_view string) {
+    if (valid.ok()) valid = ValidateItemField(member.one, string, member.string_bytes_max);
+    ++count;
+    bytes += string.size();
+  });
+  if (count > member.count_max) {
+    return InvalidItem(
+        StrCat("the item has ", count, " ", member.name, ", and the limit is ", member.count_max));
+  }
+  if (!valid.ok() || bytes <= member.bytes_max) return valid;
+  return InvalidItem(StrCat(with_text ? "text and " : "the ", member.name, " have ", bytes,
+                            " bytes together, and the limit is ", member.bytes_max));
+}
+
+// The end of `fields`, from the first one whose number is at least `number`.
+std::string_view FieldsFrom(std::string_view fields, size_t number) {
+  for (Decoder from(fields); !from.empty() && from.Varint() < number; fields = from.rest()) {
+    (void)from.LengthPrefixed();
+  }
+  return fields;
 }
 
 // Returns how many strings were read.
@@ -54,53 +80,87 @@ std::string_view ReadItemText(Decoder* from, std::string_view id) {
 
 }  // namespace
 
+std::string_view TaggedField(std::string_view fields, size_t number) {
+  Decoder from(FieldsFrom(fields, number));
+  return from.Varint() == number ? from.LengthPrefixed() : std::string_view();
+}
+
+std::vector<std::string> Item::Get(const ItemMember& member) const {
+  std::vector<std::string> strings;
+  ForEach(member, [&strings](std::string_view string) { strings.emplace_back(string); });
+  return strings;
+}
+
+void Item::Set(const ItemMember& member, std::vector<std::string> strings) {
+  if (member == kAliasesMember) std::erase(strings, "");
+  if (member == kAliasesMember || member == kTagsMember) {
+    (member == kTagsMember ? tags : aliases) = std::move(strings);
+    return;
+  }
+  std::string bytes, field;
+  for (std::string& string : strings) {
+    member.type == ItemMember::kStrings ? PutBytes(&bytes, string) : bytes.swap(string);
+  }
+  if (member == kValueMember) return value.swap(bytes);
+  if (!bytes.empty()) {
+    PutVarint(&field, member.number);
+    PutBytes(&field, bytes);
+  }
+  const std::string_view rest = FieldsFrom(fields, member.number);
+  const size_t replaced = rest.size() - FieldsFrom(rest, member.number + 1).size();
+  fields.replace(fields.size() - rest.size(), replaced, field);
+}
+
 Status ValidateItemId(std::string_view id) { return ValidateItemField("id", id, kWordBytesMax); }
 
 Status ValidateTag(std::string_view tag) { return ValidateItemField("a tag", tag, kTagBytesMax); }
 
-Status ValidateItem(const Item& item) {
-  TRIFECTA_RETURN_IF_ERROR(ValidateItemField("text", item.text, kItemTextBytesMax));
+Status ValidateItemParts(const Item& item) {
+  if (!item.text.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(ValidateItemField("text", item.text, kItemTextBytesMax));
+  }
   if (item.id.size() > kWordBytesMax && item.id == item.text) {
     return InvalidItem(StrCat("a text of more than ", kWordBytesMax,
                               " bytes cannot serve as the id; give the item an id"));
   }
   TRIFECTA_RETURN_IF_ERROR(ValidateItemId(item.id));
-  if (item.aliases.size() > kItemAliasesMax) {
-    return InvalidItem(StrCat("the item has ", item.aliases.size(), " aliases, and the limit is ",
-                              kItemAliasesMax));
+  for (const ItemMember& member : kItemMembers) {
+    TRIFECTA_RETURN_IF_ERROR(ValidateMember(item, member));
   }
-  if (item.tags.size() > kItemTagsMax) {
-    return InvalidItem(
-        StrCat("the item has ", item.tags.size(), " tags, and the limit is ", kItemTagsMax));
-  }
-  size_t bytes = item.text.size();
-  for (const std::string& alias : item.aliases) {
-    TRIFECTA_RETURN_IF_ERROR(ValidateItemField("an alias", alias, kItemTextBytesMax));
-    bytes += alias.size();
-  }
-  if (bytes > kItemTextBytesMax) {
-    return InvalidItem(StrCat("text and aliases have ", bytes, " bytes together, and the limit is ",
-                              kItemTextBytesMax));
-  }
-  size_t tag_bytes = 0;
-  for (const std::string& tag : item.tags) {
-    TRIFECTA_RETURN_IF_ERROR(ValidateTag(tag));
-    tag_bytes += tag.size();
-  }
-  if (tag_bytes <= kItemTagBytesMax) return Status::Ok();
+  return Status::Ok();
+}
+
+Status ValidateItem(const Item& item) {
+  if (item.text.empty()) return InvalidItem("text is empty");
+  TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(item));
+  const size_t bytes = item.fields.empty() ? 0 : EncodeItem(item, UINT32_MAX).size();
+  if (bytes <= kItemBodyBytesMax) return Status::Ok();
   return InvalidItem(
-      StrCat("the tags have ", tag_bytes, " bytes together, and the limit is ", kItemTagBytesMax));
+      StrCat("the item has ", bytes, " bytes in all, and the limit is ", kItemBodyBytesMax));
+}
+
+ProtocolNeed ProtocolNeedOf(const Item& item) {
+  ProtocolNeed need;
+  for (const ItemMember& member : kItemMembers) {
+    if (member.needs.protocol <= need.protocol) continue;
+    item.ForEach(member, [&](std::string_view string) {
+      if (string.size() > member.needs_above_bytes) need = member.needs;
+    });
+  }
+  if (item.fields.empty() || need.protocol >= kTaggedFieldsProtocol) return need;
+  return {kTaggedFieldsProtocol, "items with further members"};
 }
 
 Value EncodeItem(const Item& item, uint32_t half_life_seconds) {
   thread_local std::string body;  // keeps its memory
-  body.assign(1, kItemBodyMark);
+  body.assign(1, item.fields.empty() ? kItemBodyMark : kTaggedBodyMark);
   PutVarint(&body, half_life_seconds);
-  PutItemString(&body, item.text == item.id ? std::string_view() : item.text);
+  PutBytes(&body, item.text == item.id ? std::string_view() : item.text);
   for (const std::vector<std::string>* strings : {&item.aliases, &item.tags}) {
     PutFixed(&body, static_cast<uint8_t>(strings->size()));
-    for (const std::string& string : *strings) PutItemString(&body, string);
+    for (const std::string& string : *strings) PutBytes(&body, string);
   }
+  if (!item.fields.empty()) PutBytes(&body, item.fields);
   return Value(body.append(item.value));
 }
 
@@ -127,7 +187,18 @@ ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {
   texts_[0] = ReadItemText(&from, id);
   text_count_ += ReadItemStrings(&from, std::span(texts_).subspan(1));
   tag_count_ = ReadItemStrings(&from, tags_);
+  if (body[0] == kTaggedBodyMark) [[unlikely]]
+    fields_ = from.LengthPrefixed();
   value_ = from.rest();
+}
+
+Item ItemView::ToItem() const {
+  return {std::string(id_),
+          std::string(text()),
+          {aliases().begin(), aliases().end()},
+          {tags().begin(), tags().end()},
+          std::string(value_),
+          std::string(fields_)};
 }
 
 }  // namespace trifecta

@@ -11,36 +11,68 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/base/coding.h"
+#include "storage/base/item_members.h"
 #include "storage/base/status.h"
 #include "storage/base/value.h"
 
 namespace trifecta {
 
-inline constexpr size_t kItemAliasesMax = 16;
-inline constexpr size_t kItemTextBytesMax = 2048;  // of the text and the aliases together
-inline constexpr size_t kItemTagsMax = 16;
-inline constexpr size_t kTagBytesMax = 256;
-inline constexpr size_t kItemTagBytesMax = 1024;  // of the tags together
+// The bytes of one of the tagged `fields` of a body; empty if it is absent.
+std::string_view TaggedField(std::string_view fields, size_t number);
+
+// The common part of Item::ForEach and ItemView::ForEach.
+inline void ForEachStringOf(const ItemMember& member, const auto& aliases, const auto& tags,
+                            std::string_view value, std::string_view fields, const auto& use) {
+  if (member == kAliasesMember || member == kTagsMember) {
+    for (const auto& string : member == kTagsMember ? tags : aliases) use(string);
+    return;
+  }
+  Decoder from(member == kValueMember ? value : TaggedField(fields, member.number));
+  if (member.type == ItemMember::kStrings) {
+    while (!from.empty()) use(from.LengthPrefixed());
+  } else if (!from.empty()) {
+    use(from.rest());
+  }
+}
 
 struct Item {
   std::string id;
   std::string text;
   std::vector<std::string> aliases{};
   std::vector<std::string> tags{};
-  std::string value{};  // JSON of at most kValueBytesMax, or empty
+  std::string value{};   // JSON of at most kValueBytesMax, or empty
+  std::string fields{};  // the tagged fields as a body has them, including unknown ones
+
+  // Calls `use` with each string of the member.
+  void ForEach(const ItemMember& member, const auto& use) const {
+    ForEachStringOf(member, aliases, tags, value, fields, use);
+  }
+  std::vector<std::string> Get(const ItemMember& member) const;
+  // Only a list takes several strings. An empty string is no alias, and removes what is no list.
+  void Set(const ItemMember& member, std::vector<std::string> strings);
+
+  bool operator==(const Item&) const = default;
 };
 
 // These fail with kInvalidItem.
 Status ValidateItemId(std::string_view id);
 Status ValidateTag(std::string_view tag);
 Status ValidateItem(const Item& item);
+// For the parts that a patch sets, which need not include a text.
+Status ValidateItemParts(const Item& item);
+
+// What the members of the item need, beyond what every item does.
+ProtocolNeed ProtocolNeedOf(const Item& item);
 
 // The body of a valid item. With a half-life, the entry's weight is that of Decay.
 Value EncodeItem(const Item& item, uint32_t half_life_seconds = 0);
 
-// The first byte of a body. No JSON value begins with it.
-inline constexpr char kItemBodyMark = '\x01';
-inline bool IsItemBody(std::string_view value) { return value.starts_with(kItemBodyMark); }
+// The first byte of a body without tagged fields, and with them. No JSON value begins with either.
+inline constexpr char kItemBodyMark = '\x01', kTaggedBodyMark = '\x03';
+inline bool IsItemBody(std::string_view value) {
+  return !value.empty() && (value[0] == kItemBodyMark || value[0] == kTaggedBodyMark);
+}
 // Whether an entry is an item, and therefore indexed. The bodies in a block list are not.
 bool IsItem(std::string_view key, std::string_view value);
 
@@ -63,9 +95,13 @@ class ItemView {
   std::span<const std::string_view> aliases() const { return texts().subspan(1); }
   std::span<const std::string_view> tags() const { return {tags_.data(), tag_count_}; }
   std::string_view value() const { return value_; }
+  void ForEach(const ItemMember& member, const auto& use) const {
+    ForEachStringOf(member, aliases(), tags(), value_, fields_, use);
+  }
+  Item ToItem() const;
 
  private:
-  std::string_view id_, value_;
+  std::string_view id_, value_, fields_;
   size_t text_count_ = 1, tag_count_ = 0;
   std::array<std::string_view, 1 + kItemAliasesMax> texts_;
   std::array<std::string_view, kItemTagsMax> tags_;

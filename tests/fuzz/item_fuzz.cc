@@ -77,6 +77,16 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   }
 }
 
+// Any bytes can be read and changed as tagged fields.
+void CheckTaggedFields(std::string_view fields) {
+  ItemMember list = kTagsMember;
+  list.number = 'a';
+  Item item{.id = "id", .text = "text", .fields = std::string(fields)};
+  const std::vector<std::string> strings = item.Get(list);
+  item.Set(list, strings);
+  TRIFECTA_CHECK(strings.empty() || item.Get(list) == strings);
+}
+
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
@@ -103,8 +113,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
 
   // As a body.
-  const std::string key = lead + "id", body = kItemBodyMark + std::string(rest);
-  (void)matcher.Highlight(ItemView("id", body));
-  (void)FindInIndex({key, body, 0}, &matcher);
+  for (const char mark : {kItemBodyMark, kTaggedBodyMark}) {
+    const std::string key = lead + "id", body = mark + std::string(rest);
+    const ItemView view("id", body);
+    (void)matcher.Highlight(view);
+    (void)FindInIndex({key, body, 0}, &matcher);
+    TRIFECTA_CHECK(ItemView("id", EncodeItem(view.ToItem()).bytes()).ToItem() == view.ToItem());
+  }
+  CheckTaggedFields(rest);
   return 0;
 }

@@ -87,7 +87,7 @@ TEST_CASE("A stored item is written as the JSON that it was read from") {
   const std::string json =
       R"({"id":"7","text":"a","weight":0,"aliases":["b"],"tags":["t"],"value":1.50,"blocked":true})";
   const Value body = EncodeItem(ParseItemObject(json)->item);
-  CHECK(ItemJson({ItemOfView({"7", body.bytes()}), 0, {}, true}) == json);
+  CHECK(ItemJson({ItemView("7", body.bytes()).ToItem(), 0, {}, true}) == json);
   CHECK(ItemJson({{"", "a"}, {}, 2}) == R"({"text":"a","increment":2})");
 }
 

@@ -1,0 +1,45 @@
+// One member of the JSON object of a word, an item or a patch, such as "weight":120. The parsers in
+// entry_json.cc and item_patch.cc decide which names are allowed, and read each member with this.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/entry_json.h"
+#include "net/json_document.h"
+#include "net/json_source.h"
+
+namespace trifecta::net {
+
+// The names of the parts of an item in the order of output, followed by two more.
+constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
+  std::array<std::string_view, std::size(kItemMembers) + 5> names{"id", "text", "weight"};
+  for (const ItemMember& member : kItemMembers) names[2 + member.number] = member.name;
+  names[names.size() - 2] = first;
+  names.back() = second;
+  return names;
+}
+
+struct EntryMember {
+  std::string_view name;
+  dom::element value;
+  std::string_view object;  // the source text of the whole object
+  size_t index;             // in the object
+
+  std::string_view source() const { return JsonMemberAt(object, index); }
+  // Stores it in the place that its name has in the record.
+  Status Read(ItemObject* record) const;
+  Status ReadStrings(std::vector<std::string>* strings) const;
+};
+
+// Valid JSON without its insignificant white space; empty for null.
+std::string CompactJson(std::string_view source);
+// Fails with kInvalidValue.
+Status CheckJsonSize(const ItemMember& member, std::string_view json);
+// Gives the item the id that the request names, if any. Fails if the item has another.
+Status TakeKnownId(std::string_view known_id, Item* item);
+
+}  // namespace trifecta::net

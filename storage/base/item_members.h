@@ -1,0 +1,111 @@
+// The table of item members. A member is an optional part of an item, such as its tags; the id, the
+// text and the weight are not in the table. Whatever its type, the content of a member is a list of
+// strings, which is empty if the item lacks it.
+//
+// A new row is all that bodies, JSON, patches, OpenAPI, the loader and the CLI need. For example:
+//
+//   {.number = 4, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
+//    .needs{4, "notes"}, .option{"--note", "TEXT", "note on the item"},
+//    .load_option{"--note-field", "COLUMN", "column or member with the note"}},
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "storage/base/limits.h"
+
+namespace trifecta {
+
+inline constexpr size_t kItemAliasesMax = 16;
+inline constexpr size_t kItemTextBytesMax = 2048;  // of the text and the aliases together
+inline constexpr size_t kItemTagsMax = 16;
+inline constexpr size_t kTagBytesMax = 256;
+inline constexpr size_t kItemTagBytesMax = 1024;  // of the tags together
+
+// The first protocol (net/protocol_version.h) under which something may be written.
+struct ProtocolNeed {
+  uint8_t protocol = 1;
+  std::string_view feature{};  // a plural, for the error under an earlier protocol
+};
+
+struct ItemMember {
+  enum Type { kString, kStrings, kJson };
+  struct Option {
+    std::string_view flag, argument, help;
+
+    constexpr std::string_view key() const { return flag.substr(2); }
+  };
+
+  size_t number;          // of the row, from 1; it is stored, so rows are never moved or removed
+  std::string_view name;  // in JSON
+  Type type;
+  std::string_view one;  // one of its strings in a message: an article and a noun
+  size_t count_max = 1;
+  size_t bytes_max;  // of all its strings together
+  size_t string_bytes_max = bytes_max;
+  ProtocolNeed needs{};
+  size_t needs_above_bytes = 0;  // only a longer string has that need
+  Option option, load_option;    // of `trifecta add` and of `trifecta load`
+  // The columns that `load --items` reads without a flag, best first. A new row has none, so that
+  // existing files keep their meaning.
+  std::array<std::string_view, 2> usual_columns{};
+
+  // Whether a body has it in a tagged field. The first three members have fixed places.
+  constexpr bool is_tagged() const { return number > 3; }
+  constexpr std::string_view noun() const { return one.substr(one.find(' ') + 1); }
+  constexpr bool operator==(const ItemMember& other) const { return number == other.number; }
+};
+
+// clang-format off
+inline constexpr ItemMember kItemMembers[] = {
+    {.number = 1, .name = "aliases", .type = ItemMember::kStrings, .one = "an alias",
+     .count_max = kItemAliasesMax, .bytes_max = kItemTextBytesMax,
+     .option{"--alias", "TEXT", "another text by which the item is found; may be repeated"},
+     .load_option{"--alias-field", "COLUMN",
+                  "column or member with aliases of an item; may be repeated"},
+     .usual_columns{"aliases"}},
+    {.number = 2, .name = "tags", .type = ItemMember::kStrings, .one = "a tag",
+     .count_max = kItemTagsMax, .bytes_max = kItemTagBytesMax, .string_bytes_max = kTagBytesMax,
+     .needs{3, "tags of more than 64 bytes"}, .needs_above_bytes = 64,
+     .option{"--tag", "TAG", "NAME=VALUE by which searches can filter the item; may be repeated"},
+     .load_option{"--tag-field", "[NAME=]COLUMN",
+                  "column or member with a tag of an item; may be repeated"},
+     .usual_columns{"tags", "_tags"}},
+    {.number = 3, .name = "value", .type = ItemMember::kJson, .one = "the value",
+     .bytes_max = kValueBytesMax,
+     .option{"--value-json", "JSON", "store this JSON value with the words"},
+     .load_option{"--value-field", "COLUMN",
+                  "column or member with the value; repeat it for an object"}},
+};
+// clang-format on
+
+// The members that have rules of their own.
+inline constexpr const ItemMember& kAliasesMember = kItemMembers[0];
+inline constexpr const ItemMember& kTagsMember = kItemMembers[1];
+inline constexpr const ItemMember& kValueMember = kItemMembers[2];  // words have it too
+inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
+
+inline constexpr uint8_t kTaggedFieldsProtocol = 4;
+static_assert(std::ranges::all_of(kItemMembers, [](const ItemMember& member) {
+  return &member == &kItemMembers[member.number - 1] &&
+         (!member.is_tagged() || member.needs.protocol >= kTaggedFieldsProtocol);
+}));
+
+// Null if there is none of that name.
+inline const ItemMember* FindItemMember(std::string_view name) {
+  const ItemMember* const found = std::ranges::find(kItemMembers, name, &ItemMember::name);
+  return found == std::end(kItemMembers) ? nullptr : found;
+}
+
+// One T for each member.
+template <typename T>
+struct PerMember : std::array<T, std::size(kItemMembers)> {
+  T& operator[](const ItemMember& member) { return this->at(member.number - 1); }
+  const T& operator[](const ItemMember& member) const { return this->at(member.number - 1); }
+};
+
+}  // namespace trifecta
