@@ -74,11 +74,8 @@ class Story {
 
   // While it recovers.
   void KillAtStart() {
-    ProcessOptions command;
-    command.command = {DaemonProgram(),   "--config", "/dev/null",  "--data-dir",
-                       options_.data_dir, "--listen", "127.0.0.1:0"};
-    Process node(std::move(command));
-    REQUIRE(!node.WaitForError("listening on ").empty());
+    DaemonProcess node({.data_dir = options_.data_dir, .waits = false});
+    REQUIRE(!node.process().WaitForError("listening on ").empty());
     node.Kill();
   }
 

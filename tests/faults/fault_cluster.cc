@@ -16,7 +16,6 @@
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "tests/support/catch.h"
-#include "tests/support/daemon_process.h"
 
 namespace trifecta::faults {
 namespace {
@@ -76,39 +75,33 @@ void FaultCluster::Start(size_t node, std::map<std::string, std::string> environ
 
 void FaultCluster::Start(size_t node) {
   const FaultNetwork& network = FaultNetwork::Get();
-  std::vector<std::string> command = {test::DaemonProgram(),
-                                      "--config",
-                                      "/dev/null",
-                                      "--data-dir",
-                                      data_folder(node),
-                                      "--listen",
-                                      network.Address(node),
-                                      "--zone",
-                                      StrCat("zone", node % kZones),
-                                      "--seeds",
-                                      StrCat(network.Address(0), ",", network.Address(1)),
-                                      "--gossip-interval",
-                                      StrCat(options_.gossip_interval.count(), "ms"),
-                                      "--request-timeout",
-                                      StrCat(options_.request_timeout.count(), "ms"),
-                                      "--partitions",
-                                      "32"};
-  command.insert(command.end(), options_.flags.begin(), options_.flags.end());
-  if (options_.advertised.contains(node)) {
-    command.insert(command.end(), {"--advertise", address(node)});
-  }
+  std::vector<std::string> flags = {"--listen",
+                                    network.Address(node),
+                                    "--zone",
+                                    StrCat("zone", node % kZones),
+                                    "--gossip-interval",
+                                    StrCat(options_.gossip_interval.count(), "ms"),
+                                    "--request-timeout",
+                                    StrCat(options_.request_timeout.count(), "ms"),
+                                    "--partitions",
+                                    "32"};
+  flags.insert(flags.end(), options_.flags.begin(), options_.flags.end());
+  if (options_.advertised.contains(node)) flags.insert(flags.end(), {"--advertise", address(node)});
   Node& started = nodes_[node];
-  if (started.process) started.earlier_log = Log(node);
-  test::ProcessOptions process;
-  process.command = network.At(node, std::move(command));
-  process.environment = started.environment;
-  started.process = std::make_unique<test::Process>(std::move(process));
+  started.earlier_log = Log(node);
+  started.daemon = std::make_unique<test::DaemonProcess>(
+      test::DaemonProcessOptions{.data_dir = data_folder(node),
+                                 .flags = std::move(flags),
+                                 .environment = started.environment,
+                                 .waits = false,
+                                 .seeds = StrCat(network.Address(0), ",", network.Address(1)),
+                                 .wrapper = network.At(node, {})});
   started.started = true;
   Disturb(node, true);
 }
 
 bool FaultCluster::AwaitReady(size_t node, std::chrono::seconds patience) {
-  return !nodes_[node].process->WaitForError("ready on ", patience).empty();
+  return nodes_[node].daemon->AwaitReady(patience);
 }
 
 void FaultCluster::Disturb(size_t node, bool serves) {
@@ -118,7 +111,7 @@ void FaultCluster::Disturb(size_t node, bool serves) {
 
 void FaultCluster::Kill(size_t node) {
   Disturb(node, false);
-  nodes_[node].process->Kill();
+  nodes_[node].daemon->process().Kill();
 }
 
 int FaultCluster::Stop(size_t node) {
@@ -127,7 +120,7 @@ int FaultCluster::Stop(size_t node) {
 }
 
 int FaultCluster::StopAfterDrain(size_t node) {
-  test::Process& process = *nodes_[node].process;
+  test::Process& process = nodes_[node].daemon->process();
   process.Signal(SIGTERM);
   const int status = process.Wait(std::chrono::seconds(kPatience)).status;
   Disturb(node, false);
@@ -170,26 +163,26 @@ bool FaultCluster::Recover(size_t asked, const std::vector<size_t>& lost) {
 int FaultCluster::AwaitEnd(size_t node) {
   Disturb(node, false);
   nodes_[node].started = false;
-  return nodes_[node].process->Wait(std::chrono::seconds(kPatience)).status;
+  return nodes_[node].daemon->process().Wait(std::chrono::seconds(kPatience)).status;
 }
 
 void FaultCluster::Pause(size_t node) {
   Disturb(node, false);
-  nodes_[node].process->Signal(SIGSTOP);
+  nodes_[node].daemon->process().Signal(SIGSTOP);
 }
 
 void FaultCluster::Resume(size_t node) {
-  nodes_[node].process->Signal(SIGCONT);
+  nodes_[node].daemon->process().Signal(SIGCONT);
   Disturb(node, true);
 }
 
 bool FaultCluster::Runs(size_t node) {
-  return nodes_[node].process && !nodes_[node].process->Ended();
+  return nodes_[node].daemon && !nodes_[node].daemon->process().Ended();
 }
 
 void FaultCluster::KillAll() {
   for (size_t node = 0; node < kNodesMax; ++node) {
-    if (nodes_[node].process) Kill(node);
+    if (nodes_[node].daemon) Kill(node);
   }
 }
 
@@ -322,7 +315,7 @@ bool FaultCluster::AnyTakenForDead() {
 
 std::string FaultCluster::Log(size_t node) {
   const Node& asked = nodes_[node];
-  return asked.process ? asked.earlier_log + asked.process->Error() : "";
+  return asked.daemon ? asked.earlier_log + asked.daemon->process().Error() : "";
 }
 
 std::string FaultCluster::Logs() {

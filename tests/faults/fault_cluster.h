@@ -16,7 +16,7 @@
 #include "net/json.h"
 #include "tests/faults/fault_network.h"
 #include "tests/support/await.h"
-#include "tests/support/process.h"
+#include "tests/support/daemon_process.h"
 #include "tests/support/temp_dir.h"
 
 namespace trifecta::faults {
@@ -112,7 +112,7 @@ class FaultCluster {
 
  private:
   struct Node {
-    std::unique_ptr<test::Process> process;
+    std::unique_ptr<test::DaemonProcess> daemon;
     std::map<std::string, std::string> environment;
     std::string earlier_log;
     bool started = false;

@@ -30,19 +30,24 @@ void DaemonProcess::Start() {
                      options_.data_dir,
                      "--listen",
                      "127.0.0.1:0"};
+  process.command.insert(process.command.begin(), options_.wrapper.begin(), options_.wrapper.end());
+  if (!options_.seeds.empty()) {
+    process.command.insert(process.command.end(), {"--seeds", options_.seeds});
+  }
   process.command.insert(process.command.end(), options_.flags.begin(), options_.flags.end());
   process.environment = options_.environment;
   process_ = std::make_unique<Process>(std::move(process));
   if (options_.waits) AwaitReady();
 }
 
-void DaemonProcess::AwaitReady() {
-  const std::string line = process_->WaitForError("ready on ");
+bool DaemonProcess::AwaitReady(std::chrono::seconds patience) {
+  const std::string line = process_->WaitForError("ready on ", patience);
   const size_t host = line.find("ready on ");
-  if (host == std::string::npos) return;
+  if (host == std::string::npos) return false;
   const size_t end = line.find(": ", host);
   const size_t colon = line.rfind(':', end - 1);
   port_ = static_cast<uint16_t>(std::stoi(line.substr(colon + 1, end - colon - 1)));
+  return true;
 }
 
 ProcessResult DaemonProcess::Stop() {

@@ -15,11 +15,13 @@
 namespace trifecta::test {
 
 struct DaemonProcessOptions {
-  std::string data_dir;            // empty: a new temporary folder, removed at the end
-  std::vector<std::string> flags;  // more of them; "--listen" overrides 127.0.0.1:0
+  std::string data_dir = {};            // empty: a new temporary folder, removed at the end
+  std::vector<std::string> flags = {};  // more of them; "--listen" overrides 127.0.0.1:0
   std::map<std::string, std::string> environment = {};
   std::string program = "trifectad";  // one of those that the build makes, or an absolute path
   bool waits = true;                  // false: a start returns at once; call AwaitReady
+  std::string seeds = {};  // the addresses of a cluster to join; empty: it bootstraps one
+  std::vector<std::string> wrapper = {};  // a command that executes it, such as `ip netns exec a`
 };
 
 class DaemonProcess {
@@ -44,8 +46,8 @@ class DaemonProcess {
   void Start();
   // The same with another of the programs.
   void Start(const std::string& program);
-  // Waits until it is ready to serve, or has ended.
-  void AwaitReady();
+  // Waits until it is ready to serve, or has ended. Returns whether it became ready.
+  bool AwaitReady(std::chrono::seconds patience = kPatience);
 
  private:
   DaemonProcessOptions options_;
