@@ -18,13 +18,11 @@ foreach(source ${bench_programs})
   add_executable(${name} ${source})
   target_link_libraries(${name} PRIVATE bench_support)
 endforeach()
-target_link_libraries(bench_days PRIVATE trifecta_replication)
 target_sources(bench_relevance PRIVATE relevance/catalog_files.cc relevance/judged_queries.cc)
 target_link_libraries(bench_relevance PRIVATE trifecta_cmd)
 
 target_sources(bench_links PRIVATE links/link_set.cc links/link_stores.cc)
 # They start the real programs.
-foreach(name collections front_ends items links relevance scale search_box sync tables tls topology
-             updates)
+foreach(name collections items links relevance search_box sync tables topology)
   add_dependencies(bench_${name} trifecta trifectad)
 endforeach()

@@ -11,6 +11,7 @@
 #include "tests/bench/common/die.h"
 #include "tests/bench/common/flags.h"
 #include "tests/bench/common/load_generator.h"
+#include "tests/bench/common/loaded_cluster.h"
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/searches.h"
 #include "tests/bench/common/table.h"
@@ -18,8 +19,6 @@
 #include "tests/bench/common/word_list.h"
 #include "tests/bench/common/work_folder.h"
 #include "tests/support/await.h"
-#include "tests/support/daemon_process.h"
-#include "tests/support/raw_client.h"
 
 namespace trifecta::bench {
 namespace {
@@ -66,29 +65,18 @@ double Sum(const std::vector<double>& values) {
 
 class Cluster {
  public:
-  Cluster(const Plan& plan, size_t nodes) : plan_(plan) {
-    while (nodes_.size() < nodes) AddNode();
-    LoadByTool(nodes_[0]->address(), plan.words_file);
+  Cluster(const Plan& plan, size_t nodes)
+      : plan_(plan), nodes_(test::DaemonProgram(), nodes, plan.words_file, *plan.folder, "node") {
     WaitUntilEven();
   }
 
-  void AddNode() {
-    const std::string name = std::to_string(nodes_.size());
-    test::DaemonProcessOptions options;
-    options.data_dir = plan_.folder->Fresh("node" + name);
-    options.flags = {"--zone", "z" + name};
-    if (!nodes_.empty()) {
-      options.flags.insert(options.flags.end(), {"--seeds", nodes_[0]->address()});
-    }
-    nodes_.push_back(std::make_unique<test::DaemonProcess>(options));
-    if (!nodes_.back()->running()) Die("a node did not start: " + nodes_.back()->Wait().error);
-  }
+  void AddNode() { nodes_.AddNode(*plan_.folder); }
 
   bool IsEven() {
-    const ClusterWords cluster = AskForWords(nodes_[0]->port());
+    const ClusterWords cluster = AskForWords(port_);
     const std::vector<double>& words = cluster.of_nodes;
-    const double mean = Sum(words) / static_cast<double>(nodes_.size());
-    return cluster.rests && words.size() == nodes_.size() &&
+    const double mean = Sum(words) / static_cast<double>(nodes_.ports().size());
+    return cluster.rests && words.size() == nodes_.ports().size() &&
            *std::max_element(words.begin(), words.end()) <= mean * kEven;
   }
 
@@ -100,23 +88,12 @@ class Cluster {
   }
 
   // Bytes that the nodes have received from each other.
-  double ReceivedBytes() {
-    double bytes = 0;
-    for (const auto& node : nodes_) {
-      const std::string metrics = test::RawClient(node->port()).Get("/metrics").body;
-      for (size_t at = metrics.find("\ntrifecta_peer_received_bytes_total{");
-           at != std::string::npos;
-           at = metrics.find("\ntrifecta_peer_received_bytes_total{", at + 1)) {
-        bytes += std::strtod(metrics.c_str() + metrics.find("} ", at) + 2, nullptr);
-      }
-    }
-    return bytes;
-  }
+  double ReceivedBytes() { return nodes_.ReadMetrics().peer_bytes; }
 
   LoadResult Search(size_t clients, const std::vector<std::string>& targets, double seconds,
                     std::function<bool()> done = {}) {
     LoadPlan load;
-    load.port = nodes_[0]->port();
+    load.port = port_;
     load.connections = clients;
     load.seconds = seconds;
     load.done = std::move(done);
@@ -130,7 +107,8 @@ class Cluster {
 
  private:
   const Plan& plan_;
-  std::vector<std::unique_ptr<test::DaemonProcess>> nodes_;
+  LoadedCluster nodes_;
+  const uint16_t port_ = nodes_.ports()[0];
 };
 
 // Searches in the order of bytes for the first so many bytes of random words.

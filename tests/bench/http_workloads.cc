@@ -25,10 +25,22 @@ std::string NewWordBody() {
   return kBegin + std::to_string(++added) + R"("})";
 }
 
-}  // namespace
-
 void AppendIncrement(std::string_view word, std::string* text) {
   AppendPost(kWordsRoute, R"({"word":)" + JsonString(word) + R"(,"increment":1})", text);
+}
+
+}  // namespace
+
+void RoundResult::SetCosts(const ClusterMetrics& before, const ClusterMetrics& after,
+                           double requests) {
+  const size_t nodes = after.node_cpu_seconds.size();
+  cpu_us = (after.cpu_seconds - before.cpu_seconds) * 1e6 / requests;
+  for (size_t i = 0; i < nodes; ++i) {
+    const double seconds = after.node_cpu_seconds[i] - before.node_cpu_seconds.at(i);
+    busiest_cpu_us = std::max(busiest_cpu_us, seconds * 1e6 / requests);
+  }
+  if (nodes > 1) peer_requests = (after.peer_requests - before.peer_requests) / requests;
+  log_syncs = (after.log_syncs - before.log_syncs) / requests / static_cast<double>(nodes);
 }
 
 LoadPlan PlanRound(const Workload& workload, const std::vector<uint16_t>& ports, double seconds,
@@ -71,14 +83,7 @@ RoundResult MeasureRound(const LoadedCluster& cluster, const LoadPlan& plan,
     requests = static_cast<double>(result.answers);
     if (check) check(result);
   });
-  round.cpu_us = (after.cpu_seconds - before.cpu_seconds) * 1e6 / requests;
-  for (size_t i = 0; i < after.node_cpu_seconds.size(); ++i) {
-    const double seconds = after.node_cpu_seconds[i] - before.node_cpu_seconds.at(i);
-    round.busiest_cpu_us = std::max(round.busiest_cpu_us, seconds * 1e6 / requests);
-  }
-  if (cluster.ports().size() > 1) {
-    round.peer_requests = (after.peer_requests - before.peer_requests) / requests;
-  }
+  round.SetCosts(before, after, requests);
   if (increments.valid()) round.increment_rate = increments.get().rate;
   return round;
 }
@@ -96,7 +101,7 @@ WorkloadClient::WorkloadClient(const Workload& workload, const LoadedCluster& cl
       keystrokes_(list, sampler) {}
 
 RoundResult WorkloadClient::Run(double seconds) {
-  const bool hot = workload_.kind == Workload::Kind::kIncrement;
+  const bool hot = workload_.kind == Workload::Kind::kHotIncrement;
   const uint64_t weight = hot ? HotWordWeight() : 0;
   const auto check = [&](const LoadResult& result) {
     CheckResponses(list_, result.samples, expect_);
@@ -104,11 +109,11 @@ RoundResult WorkloadClient::Run(double seconds) {
     if (hot && HotWordWeight() < weight + result.answers) Die("acknowledged increments were lost");
   };
   const auto increment = [this](std::string* text) {
-    AppendIncrement(list_.phrases()[sampler_.Draw(&increment_random_)], text);
+    AppendIncrement(list_.phrases()[sampler_.Draw(&random_)], text);
   };
   const RoundResult round =
       MeasureRound(cluster_, Plan(seconds), check, workload_.increments_per_second, increment);
-  if (workload_.kind != Workload::Kind::kSearch) cluster_.WaitUntilIdle();
+  if (!workload_.reads()) cluster_.WaitUntilIdle();
   return round;
 }
 
@@ -125,6 +130,11 @@ void WorkloadClient::AppendRequest(std::string* text) {
     AppendPost(kWordsRoute, NewWordBody(), text);
   } else if (workload_.kind == Workload::Kind::kInsert) {
     AppendPost(kWordsRoute, NewWordBody(), text, "If-None-Match: *\r\n");
+  } else if (workload_.kind == Workload::Kind::kLookup) {
+    target_.assign(kWordsRoute).append("?word=");
+    AppendGet(target_.append(net::PercentEncode(list_.phrases()[random_() % list_.size()])), text);
+  } else if (workload_.kind == Workload::Kind::kIncrement) {
+    AppendIncrement(list_.phrases()[random_() % list_.size()], text);
   } else {
     AppendIncrement(kHotWord, text);
   }

@@ -16,7 +16,26 @@
 namespace trifecta::bench {
 
 struct Workload {
-  enum class Kind { kSearch, kAdd, kInsert, kIncrement, kLoad, kRepair, kRestart };
+  enum class Kind {
+    kLoad,
+    kUnweightedLoad,  // of items
+    kSearch,
+    kLookup,
+    kIncrement,     // of random words or items
+    kHotIncrement,  // of one word
+    kReplace,       // adds of stored items
+    kPatch,
+    kMixedLines,  // see increment_lines.h
+    kGroupedLines,
+    kAdd,
+    kInsert,
+    kRepair,  // see recovery.h for these four
+    kRestart,
+    kLeaderKill,
+    kLeaderPause,
+  };
+  // How searches of items reach the nodes. Algolia's route is used with a search key.
+  enum class Access { kOpen, kTls, kToken, kSearchKey, kAlgolia };
   enum class Data { kWords, kItems, kEtcd };
 
   std::string_view name = {};  // in --workloads
@@ -28,6 +47,9 @@ struct Workload {
   size_t connections = 64;
   double increments_per_second = 0;  // concurrent with the searches
   std::string_view search_route = "/search";
+  Access access = Access::kOpen;
+
+  bool reads() const { return kind == Kind::kSearch || kind == Kind::kLookup; }
 };
 
 inline constexpr std::string_view kSearchBoxParameters = "&fold=true&typos=auto";
@@ -48,13 +70,14 @@ struct RoundResult {
   double increment_rate = -1;    // of the concurrent increments
   double recovery_seconds = -1;  // of a node that was killed
   double busiest_cpu_us = -1;    // of the busiest node, per request to any node
+  double log_syncs = -1;         // per request and node
+
+  // Sets the figures that follow from the nodes' metrics around so many requests.
+  void SetCosts(const ClusterMetrics& before, const ClusterMetrics& after, double requests);
 };
 
 using RequestSource = std::function<void(std::string*)>;
 using ResponseCheck = std::function<void(const LoadResult&)>;
-
-// Appends a request that adds 1 to the weight of a word in the default collection.
-void AppendIncrement(std::string_view word, std::string* text);
 
 // A round of a workload, with its connections spread over `ports`.
 LoadPlan PlanRound(const Workload& workload, const std::vector<uint16_t>& ports, double seconds,
@@ -92,7 +115,7 @@ class WorkloadClient {
   const PhraseList& list_;
   const PhraseSampler& sampler_;
   Keystrokes keystrokes_;
-  std::mt19937_64 increment_random_{2};
+  std::mt19937_64 random_{2};
   std::string target_;  // reused between requests
 };
 

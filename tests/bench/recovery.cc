@@ -1,7 +1,9 @@
 #include "tests/bench/recovery.h"
 
 #include <numeric>
+#include <thread>
 
+#include "storage/base/random.h"
 #include "storage/base/text.h"
 #include "tests/bench/common/cluster_words.h"
 #include "tests/bench/common/collection_calls.h"
@@ -26,6 +28,37 @@ test::Process LoadNewWords(LoadedCluster* cluster, const PhraseList& list, const
 void FinishLoad(test::Process* load) {
   const test::ProcessResult result = load->Wait(kRecoveryTimeout);
   if (result.status != 0) Die("trifecta load failed: " + result.error);
+}
+
+// Repeats an increment or a conditional insert until the node acknowledges one.
+void AwaitUpdate(const LoadedCluster& cluster, size_t node, bool insert) {
+  net::HttpClient client = cluster.Connect(node);
+  const auto acknowledged = [&] {
+    const std::string body =
+        insert ? StrCat(R"({"word":"w)", RandomSeed(), R"("})") : R"({"word":"w","increment":1})";
+    net::HttpCall call = cluster.NewCall("/api/v1/words");
+    call.method = "POST";
+    call.body = body;
+    call.headers.emplace_back("Content-Type", "application/json");
+    if (insert) call.headers.emplace_back("If-None-Match", "*");
+    const auto reply = client.Send(call);
+    return reply.ok() && reply->status == 200;
+  };
+  if (!test::Await(acknowledged, test::kPatience)) Die("no update was acknowledged for 30 s");
+}
+
+// The time until each node but `except` has acknowledged both kinds of update.
+double SecondsUntilUpdates(const LoadedCluster& cluster, size_t except) {
+  const Timer timer;
+  std::vector<std::jthread> clients;
+  for (size_t node = 0; node < cluster.ports().size(); ++node) {
+    if (node == except) continue;
+    for (const bool insert : {false, true}) {
+      clients.emplace_back(AwaitUpdate, std::cref(cluster), node, insert);
+    }
+  }
+  clients.clear();
+  return timer.Seconds();
 }
 
 }  // namespace
@@ -69,6 +102,14 @@ RoundResult MeasureRestart(LoadedCluster* cluster, LoadPlan plan, const PhraseLi
   if (CountWords(*cluster) < counted) Die("words are missing after the kill");
   cluster->WaitUntilIdle();
   return round;
+}
+
+RoundResult MeasureStall(LoadedCluster cluster, size_t leader, int signal) {
+  cluster.WaitUntilIdle();
+  AwaitUpdate(cluster, leader, false);  // the coordinator of the first update leads
+  SecondsUntilUpdates(cluster, leader);
+  cluster.node(leader).process().Signal(signal);
+  return {.recovery_seconds = SecondsUntilUpdates(cluster, leader)};
 }
 
 }  // namespace trifecta::bench

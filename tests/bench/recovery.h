@@ -1,4 +1,4 @@
-// Rounds in which a node is killed. Both load the phrases again, as new words.
+// Rounds in which a node fails. Their loads store the phrases again, as new words.
 #pragma once
 
 #include "tests/bench/http_workloads.h"
@@ -14,5 +14,9 @@ RoundResult MeasureRepair(LoadedCluster* cluster, const LoadPlan& plan, const Ph
 // and measures the time until it is ready.
 RoundResult MeasureRestart(LoadedCluster* cluster, LoadPlan plan, const PhraseList& list,
                            const WorkFolder& work);
+
+// Makes a node of a new cluster the leader of updates, and sends it `signal`. Measures the time
+// until every other node acknowledges updates again.
+RoundResult MeasureStall(LoadedCluster cluster, size_t leader, int signal);
 
 }  // namespace trifecta::bench

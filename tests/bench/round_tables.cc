@@ -17,7 +17,7 @@ void RateTable::Add(const std::string& title, size_t nodes, const Rounds& rounds
   table_.Add({title, std::to_string(nodes), median(&RoundResult::rate, 0),
               RangeOf(Values(rounds, &RoundResult::rate), 0), median(&RoundResult::p50_ms, 2),
               median(&RoundResult::p99_ms, 2), median(&RoundResult::cpu_us, 1),
-              median(&RoundResult::peer_requests, 2)});
+              median(&RoundResult::peer_requests, 2), median(&RoundResult::log_syncs, 2)});
 }
 
 std::vector<double> Ratios(const Rounds& top, const Rounds& bottom, double RoundResult::*figure) {

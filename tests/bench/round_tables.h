@@ -36,7 +36,7 @@ class RateTable {
 
  private:
   Table table_{{"Workload", "Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs",
-                "Peer requests"}};
+                "Peer requests", "Log syncs"}};
 };
 
 }  // namespace trifecta::bench

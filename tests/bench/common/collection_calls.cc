@@ -15,16 +15,13 @@ namespace {
 class ApiConnection {
  public:
   ApiConnection(const LoadedCluster& cluster, size_t node)
-      : token_(cluster.token()), client_({"127.0.0.1", cluster.ports().at(node)}, {}) {}
+      : cluster_(cluster), client_(cluster.Connect(node)) {}
 
   std::string Send(const ApiRequest& request) {
-    net::HttpCall call;
+    net::HttpCall call = cluster_.NewCall(request.target);
     call.method = request.method;
-    call.target = request.target;
     call.body = request.body;
-    call.timeout = std::chrono::minutes(1);
     if (!request.body.empty()) call.headers.emplace_back("Content-Type", request.content_type);
-    if (!token_.empty()) call.headers.emplace_back("Authorization", "Bearer " + token_);
     net::HttpReply reply = Must(client_.Send(call));
     // Nodes that share the CPUs during a load can miss each other's deadlines.
     constexpr int kRetriesMax = 3;
@@ -37,7 +34,7 @@ class ApiConnection {
   }
 
  private:
-  const std::string token_;
+  const LoadedCluster& cluster_;
   net::HttpClient client_;
 };
 

@@ -192,8 +192,9 @@ class Generator {
 
 LoadResult GenerateLoad(const LoadPlan& plan) { return Generator(plan).Run(); }
 
-void AppendGet(std::string_view target, std::string* text) {
-  text->append("GET ").append(target).append(" HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+void AppendGet(std::string_view target, std::string* text, std::string_view headers) {
+  text->append("GET ").append(target).append(" HTTP/1.1\r\nHost: 127.0.0.1\r\n");
+  text->append(headers).append("\r\n");
 }
 
 void AppendPost(std::string_view target, std::string_view body, std::string* text,

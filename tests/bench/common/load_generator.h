@@ -52,7 +52,7 @@ LoadResult GenerateLoad(const LoadPlan& plan);
 
 // "GET TARGET" and "POST TARGET" with a body, as requests on a kept-alive connection. Each of
 // `headers` ends with CR LF.
-void AppendGet(std::string_view target, std::string* text);
+void AppendGet(std::string_view target, std::string* text, std::string_view headers = "");
 void AppendPost(std::string_view target, std::string_view body, std::string* text,
                 std::string_view headers = "");
 void AppendJsonRequest(std::string_view method, std::string_view target, std::string_view body,

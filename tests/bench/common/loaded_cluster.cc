@@ -13,25 +13,12 @@
 #include "tests/bench/common/table.h"
 #include "tests/bench/common/tool_load.h"
 #include "tests/support/await.h"
-#include "tests/support/raw_client.h"
 
 namespace trifecta::bench {
 
 LoadedCluster::LoadedCluster(const ClusterOptions& options, const WorkFolder& work)
-    : program_(options.program), token_(options.token) {
-  for (size_t i = 0; i < options.nodes; ++i) {
-    test::DaemonProcessOptions node;
-    node.program = options.program;
-    node.data_dir = work.Fresh(options.name + "-" + std::to_string(i));
-    node.flags = options.flags;
-    // The node keeps this port when it restarts.
-    node.flags.insert(node.flags.end(), {"--zone", "z" + std::to_string(i), "--listen",
-                                         "127.0.0.1:" + std::to_string(FreePort())});
-    if (i > 0) node.flags.insert(node.flags.end(), {"--seeds", daemons_[0]->address()});
-    auto& daemon = *daemons_.emplace_back(std::make_unique<test::DaemonProcess>(node));
-    if (!daemon.running()) Die("cannot start " + options.program + ": " + daemon.Wait().error);
-    ports_.push_back(daemon.port());
-  }
+    : options_(options) {
+  while (daemons_.size() < options.nodes) AddNode(work);
 }
 
 LoadedCluster::LoadedCluster(const std::string& program, size_t nodes, const std::string& file,
@@ -43,13 +30,39 @@ LoadedCluster::LoadedCluster(const std::string& program, size_t nodes, const std
   WaitUntilIdle();
 }
 
+void LoadedCluster::AddNode(const WorkFolder& work) {
+  const std::string number = std::to_string(daemons_.size());
+  test::DaemonProcessOptions node{.data_dir = work.Fresh(options_.name + "-" + number),
+                                  .flags = options_.flags,
+                                  .program = program()};
+  if (!daemons_.empty()) node.seeds = daemons_[0]->address();
+  // The node keeps this port when it restarts.
+  node.flags.insert(node.flags.end(), {"--zone", "z" + number, "--listen",
+                                       "127.0.0.1:" + std::to_string(FreePort())});
+  auto& daemon = *daemons_.emplace_back(std::make_unique<test::DaemonProcess>(node));
+  if (!daemon.running()) Die("cannot start " + program() + ": " + daemon.Wait().error);
+  ports_.push_back(daemon.port());
+}
+
+net::HttpClient LoadedCluster::Connect(size_t i) const {
+  return {{"127.0.0.1", ports_.at(i), tls() != nullptr},
+          {.connect_timeout = test::kPatience, .tls = tls()}};
+}
+
+net::HttpCall LoadedCluster::NewCall(const std::string& target) const {
+  net::HttpCall call;
+  call.target = target;
+  call.timeout = std::chrono::minutes(1);
+  if (!token().empty()) call.headers.emplace_back("Authorization", "Bearer " + token());
+  return call;
+}
+
 ClusterMetrics LoadedCluster::ReadMetrics() const {
   ClusterMetrics metrics;
-  const std::string headers = token_.empty() ? "" : "Authorization: Bearer " + token_ + "\r\n";
-  for (const uint16_t port : ports_) {
-    const test::RawAnswer response = test::RawClient(port).Ask("GET", "/metrics", headers);
+  for (size_t i = 0; i < ports_.size(); ++i) {
+    const net::HttpReply response = Must(Connect(i).Send(NewCall("/metrics")));
     if (response.status != 200) {
-      Die("cannot read /metrics on port " + std::to_string(port) + ": " + response.body);
+      Die("cannot read /metrics on port " + std::to_string(ports_[i]) + ": " + response.body);
     }
     std::istringstream lines(response.body);
     for (std::string line; std::getline(lines, line);) {
@@ -60,6 +73,8 @@ ClusterMetrics LoadedCluster::ReadMetrics() const {
         metrics.node_cpu_seconds.push_back(value);
       }
       if (name == "trifecta_peer_requests_total") metrics.peer_requests += value;
+      if (name == "trifecta_peer_received_bytes_total") metrics.peer_bytes += value;
+      if (name == "trifecta_wal_syncs_total") metrics.log_syncs += value;
       if (name == "trifecta_index_merge_pending") metrics.pending_merges += value;
       if (name == "trifecta_merge_backlog_bytes") metrics.pending_merges += value > 0 ? 1 : 0;
       if (name == "trifecta_tablet_layers_max") metrics.layers_max += value;

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "net/client/http_client.h"
 #include "tests/bench/common/work_folder.h"
 #include "tests/support/daemon_process.h"
 
@@ -16,6 +17,8 @@ namespace trifecta::bench {
 struct ClusterMetrics {
   double cpu_seconds = 0;
   double peer_requests = 0;
+  double peer_bytes = 0;  // received
+  double log_syncs = 0;
   double memtable_entries = 0;
   double pending_merges = 0;
   double layers_max = 0;
@@ -28,6 +31,7 @@ struct ClusterOptions {
   std::string name;                     // node N uses the directory NAME-N
   std::vector<std::string> flags = {};  // of every node
   std::string token = {};               // that the flags make the nodes require
+  net::TlsContextPtr tls = nullptr;     // of clients, if the flags turn TLS on
 };
 
 class LoadedCluster {
@@ -41,16 +45,22 @@ class LoadedCluster {
   explicit LoadedCluster(std::vector<uint16_t> ports) : ports_(std::move(ports)) {}
 
   const std::vector<uint16_t>& ports() const { return ports_; }
-  const std::string& token() const { return token_; }
-  const std::string& program() const { return program_; }
+  const std::string& token() const { return options_.token; }
+  const net::TlsContextPtr& tls() const { return options_.tls; }
+  const std::string& program() const { return options_.program; }
   test::DaemonProcess& node(size_t i) { return *daemons_.at(i); }
   double load_seconds() const { return load_seconds_; }
+  net::HttpClient Connect(size_t i) const;
+  // A request with the token.
+  net::HttpCall NewCall(const std::string& target) const;
   ClusterMetrics ReadMetrics() const;
   // The ports, process IDs and memtable size, as one line.
   std::string Describe() const;
   // Waits until the nodes use almost no CPU, for 30 s at most.
   void WaitUntilIdle() const;
 
+  // Starts an empty node that joins the others.
+  void AddNode(const WorkFolder& work);
   // Starts a node that was stopped or killed.
   void Start(size_t i);
   // Restarts the nodes one by one, which moves all entries into base files. Returns the mean size
@@ -63,7 +73,7 @@ class LoadedCluster {
  private:
   std::vector<std::unique_ptr<test::DaemonProcess>> daemons_;
   std::vector<uint16_t> ports_;
-  std::string program_, token_;
+  ClusterOptions options_;
   double load_seconds_ = 0;
 };
 

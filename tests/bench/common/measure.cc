@@ -61,16 +61,6 @@ double ProcessorSeconds(pid_t pid) {
   return (user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
 }
 
-double StolenSeconds() {
-  constexpr int kFieldsBefore = 8;  // "cpu" and seven other times
-  std::ifstream fields("/proc/stat");
-  std::string passed;
-  for (int i = 0; i < kFieldsBefore; ++i) fields >> passed;
-  double ticks = 0;
-  fields >> ticks;
-  return ticks / static_cast<double>(sysconf(_SC_CLK_TCK) * sysconf(_SC_NPROCESSORS_ONLN));
-}
-
 FolderSize SizeOfFolder(const std::string& folder) {
   FolderSize size;
   std::error_code gone;  // a file may be removed while we look

@@ -50,11 +50,6 @@ uint64_t AnonymousBytes();
 // it in hundredths of a second.
 double ProcessorSeconds(pid_t pid);
 
-// Time so far in which a processor of this virtual machine had work, but its host ran something
-// else ("steal" in proc(5)): the mean of the processors, to a hundredth of a second. 0 on a real
-// one.
-double StolenSeconds();
-
 // The size of all files in and below a folder.
 struct FolderSize {
   uint64_t bytes = 0;

@@ -4,12 +4,16 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <fstream>
 #include <memory>
 
+#include "net/search_key.h"
 #include "tests/bench/common/cluster_words.h"
 #include "tests/bench/common/collection_calls.h"
 #include "tests/bench/common/die.h"
+#include "tests/bench/common/random_words.h"
 #include "tests/bench/common/table.h"
+#include "tests/support/certificates.h"
 
 namespace trifecta::bench {
 namespace {
@@ -18,13 +22,21 @@ constexpr size_t kItemsPerRequest = 10'000;
 // Meilisearch needs longer rounds to complete enough requests for a p99.
 constexpr double kMeilisearchRoundFactor = 3;
 
+constexpr char kAccessToken[] = "benchmark";
+constexpr char kAlgoliaRoute[] = "/1/indexes/*/queries";
+constexpr uint64_t kPrices = 10'000;
+
+std::string SearchSecret() { return std::string(net::kSearchSecretBytesAdvised, 's'); }
+
 std::string ItemsRoute(size_t collection = 0) {
   return CollectionRoute(StrCat("items", collection));
 }
 
-std::string ItemJson(const std::string& id, const WeightedItem& item) {
-  std::string json = StrCat(R"({"id":)", JsonString(id), R"(,"text":)", JsonString(item.text),
-                            R"(,"weight":)", item.weight);
+std::string ItemJson(const std::string& id, const WeightedItem& item, ItemShape shape = {},
+                     uint64_t price = 0) {
+  std::string json = StrCat(R"({"id":)", JsonString(id), R"(,"text":)", JsonString(item.text));
+  if (shape.has_weight) StrAppend(&json, R"(,"weight":)", item.weight);
+  if (shape.has_value) StrAppend(&json, R"(,"value":{"stock":7,"price":)", price, "}");
   if (!item.tag.empty()) StrAppend(&json, R"(,"tags":[)", JsonString(item.tag), "]");
   if (!item.aliases.empty()) {
     json += R"(,"aliases":)";
@@ -33,12 +45,20 @@ std::string ItemJson(const std::string& id, const WeightedItem& item) {
   return json + "}";
 }
 
-std::vector<std::string> NdjsonBatches(const Items& items) {
+std::vector<std::string> NdjsonBatches(const Items& items, ItemShape shape = {}) {
   std::vector<std::string> batches((items.size() + kItemsPerRequest - 1) / kItemsPerRequest);
   for (size_t i = 0; i < items.size(); ++i) {
-    StrAppend(&batches[i / kItemsPerRequest], ItemJson(items[i].id, items[i]), "\n");
+    StrAppend(&batches[i / kItemsPerRequest], ItemJson(items[i].id, items[i], shape, i % kPrices),
+              "\n");
   }
   return batches;
+}
+
+void SendBatches(const LoadedCluster& cluster, const std::string& route,
+                 const std::vector<std::string>& batches) {
+  SendAll(cluster, batches.size(), 3, [&](size_t i) {
+    return ApiRequest{"POST", route + "/bulk", batches[i], "application/x-ndjson"};
+  });
 }
 
 // Unlike /metrics, this includes the checkpoint of a shutdown.
@@ -77,8 +97,25 @@ SearchApi MeilisearchApi(const std::string& parameters) {
   return {std::string(Meilisearch::kSearchRoute), parameters, "hits"};
 }
 
-Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections) {
-  const std::vector<std::string> batches = NdjsonBatches(items);
+void Secure(Workload::Access access, const std::string& directory, ClusterOptions* options) {
+  if (access == Workload::Access::kTls) {
+    const test::CertificateAuthority ca(directory, "ca");
+    const test::CertificateFiles own = ca.Issue("node");
+    options->flags = {"--tls-cert-file", own.certificate, "--tls-key-file",
+                      own.key,           "--tls-ca-file", ca.file()};
+    options->tls = Must(net::TlsContext::ForClient(ca.file()));
+  } else if (access != Workload::Access::kOpen) {
+    const std::string token_file = directory + "/token", secret_file = directory + "/secret";
+    std::ofstream(token_file) << kAccessToken;
+    std::ofstream(secret_file) << SearchSecret();
+    options->flags = {"--token-file", token_file, "--search-key-file", secret_file};
+    options->token = kAccessToken;
+  }
+}
+
+Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections,
+                    ItemShape shape) {
+  const std::vector<std::string> batches = NdjsonBatches(items, shape);
   const std::vector<std::string> terms = TypedTerms(items.back().text);
   const std::string probe = terms.empty() ? "" : terms[0];
   const auto cpu_seconds = [&] {
@@ -90,9 +127,7 @@ Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collectio
     const std::string route = ItemsRoute(collection);
     const Timer timer;
     Send(*cluster, {"PUT", route, R"({"type":"items"})"});
-    SendAll(*cluster, batches.size(), 3, [&](size_t i) {
-      return ApiRequest{"POST", route + "/bulk", batches[i], "application/x-ndjson"};
-    });
+    SendBatches(*cluster, route, batches);
     if (Send(*cluster, {"GET", TrifectaApi("", collection).Target(probe)})["items"]
             .array()
             .empty()) {
@@ -120,17 +155,43 @@ Footprint LoadItems(const Items& items, const Meilisearch& meilisearch) {
 
 LoadPlan ItemTraffic::Plan(const Workload& workload, const std::vector<uint16_t>& ports,
                            double seconds) {
-  return PlanRound(workload, ports, seconds, [this, kind = workload.kind](std::string* text) {
+  return PlanRound(workload, ports, seconds, [this, workload](std::string* text) {
+    using enum Workload::Kind;
     ++sent_;
-    if (kind == Workload::Kind::kSearch) {
-      AppendGet(apis_[sent_ % apis_.size()].Target(keystrokes_.Next()), text);
-    } else if (kind == Workload::Kind::kAdd) {
-      const WeightedItem& item = set_.items[random_() % set_.items.size()];
-      AppendPost(ItemsRoute() + "/items", ItemJson(StrCat("added-", sent_), item), text);
+    if (workload.kind == kSearch) return AppendSearch(workload.access, text);
+    if (workload.kind == kIncrement) return AppendClick(text);
+    const WeightedItem& item = set_.items[random_() % set_.items.size()];
+    const std::string route = ItemsRoute() + "/items";
+    if (workload.kind == kAdd) {
+      AppendPost(route, ItemJson(StrCat("added-", sent_), item), text);
+    } else if (workload.kind == kReplace) {
+      AppendPost(route, ItemJson(item.id, item, {.has_value = true}, random_() % kPrices), text);
+    } else if (workload.kind == kPatch) {
+      AppendJsonRequest("PATCH", StrCat(route, "/", net::PercentEncode(item.id)),
+                        StrCat(R"({"value":{"price":)", Scatter(sent_) % kPrices, "}}"), text);
     } else {
-      AppendClick(text);
+      AppendGet(StrCat(route, "/", net::PercentEncode(item.id)), text);
     }
   });
+}
+
+void ItemTraffic::AppendSearch(Workload::Access access, std::string* text) {
+  using enum Workload::Access;
+  static const std::string kSecret = SearchSecret();
+  static const std::string kKey =
+      net::SearchKeys({&kSecret, 1}).Sign(std::nullopt, {{"items0"}, {}});
+  const std::string_view query = keystrokes_.Next();
+  if (access == kAlgolia) {
+    return AppendPost(
+        StrCat(kAlgoliaRoute, "?x-algolia-application-id=app&x-algolia-api-key=", kKey),
+        StrCat(R"({"requests":[{"indexName":"items0","hitsPerPage":10,"query":)", JsonString(query),
+               "}]}"),
+        text);
+  }
+  std::string target = apis_[sent_ % apis_.size()].Target(query);
+  if (access == kSearchKey) StrAppend(&target, "&key=", kKey);
+  AppendGet(target, text,
+            access == kToken ? StrCat("Authorization: Bearer ", kAccessToken, "\r\n") : "");
 }
 
 void ItemTraffic::AppendClick(std::string* text) {
@@ -141,7 +202,11 @@ void ItemTraffic::AppendClick(std::string* text) {
 void ItemTraffic::Check(const LoadResult& result) {
   for (const LoadSample& sample : result.samples) {
     ++sampled_;
-    if (Must(net::ParseJson(sample.body))[apis_[0].results].array().empty()) ++empty_;
+    const net::JsonValue response = Must(net::ParseJson(sample.body));
+    const net::JsonValue& found = sample.target.starts_with(kAlgoliaRoute)
+                                      ? response["results"].array().at(0)["hits"]
+                                      : response[apis_[0].results];
+    if (found.array().empty()) ++empty_;
   }
   // Every query is taken from an item, so only a typo excuses an empty response.
   if (empty_ > 2 + sampled_ / 5) {
@@ -159,12 +224,17 @@ std::function<RoundResult(double)> ItemRounds(const Workload& workload, const It
   const auto traffic = std::make_shared<ItemTraffic>(set, std::move(apis));
   std::vector<uint16_t> ports = cluster.ports();
   ports.resize(std::min(ports.size(), coordinators));
+  if (workload.kind == Workload::Kind::kPatch) {  // it needs values to merge into
+    SendBatches(cluster, ItemsRoute(), NdjsonBatches(set.items, {.has_value = true}));
+    cluster.WaitUntilIdle();
+  }
   return [workload, traffic, ports, &cluster](double seconds) {
-    const RoundResult round =
-        MeasureRound(cluster, traffic->Plan(workload, ports, seconds),
-                     std::bind_front(&ItemTraffic::Check, traffic), workload.increments_per_second,
-                     std::bind_front(&ItemTraffic::AppendClick, traffic));
-    if (workload.kind != Workload::Kind::kSearch) cluster.WaitUntilIdle();
+    LoadPlan plan = traffic->Plan(workload, ports, seconds);
+    plan.tls = cluster.tls();
+    const RoundResult round = MeasureRound(
+        cluster, plan, std::bind_front(&ItemTraffic::Check, traffic),
+        workload.increments_per_second, std::bind_front(&ItemTraffic::AppendClick, traffic));
+    if (!workload.reads()) cluster.WaitUntilIdle();
     return round;
   };
 }

@@ -28,6 +28,15 @@ struct SearchApi {
 SearchApi TrifectaApi(const std::string& parameters, size_t collection = 0);
 SearchApi MeilisearchApi(const std::string& parameters);
 
+// Adds to `options` what the nodes need for this access. Writes their secrets to `directory`.
+void Secure(Workload::Access access, const std::string& directory, ClusterOptions* options);
+
+// What a written item has besides its ID, text, tag and aliases.
+struct ItemShape {
+  bool has_weight = true;
+  bool has_value = false;  // a stock and a price
+};
+
 struct Footprint {
   double load_seconds = 0, disk_bytes = 0, memory_bytes = -1;  // bytes per node
   double cpu_us = -1;  // of all nodes, per item, including the restart
@@ -35,7 +44,8 @@ struct Footprint {
 
 // Loads the same items into each collection of new nodes. Ends with a restart, which moves all
 // items into base files.
-Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections = 1);
+Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections = 1,
+                    ItemShape shape = {});
 Footprint LoadItems(const Items& items, const Meilisearch& meilisearch);
 
 // The requests for one server. Each round continues the stream of the one before.
@@ -46,7 +56,7 @@ class ItemTraffic {
       : set_(set), apis_(std::move(apis)) {}
   ItemTraffic(const ItemTraffic&) = delete;
 
-  // Keystrokes, new items or clicks, by the kind of the workload.
+  // Keystrokes, lookups or writes, by the kind of the workload.
   LoadPlan Plan(const Workload& workload, const std::vector<uint16_t>& ports, double seconds);
   // Increments a random item. May run concurrently with keystrokes.
   void AppendClick(std::string* text);
@@ -54,6 +64,8 @@ class ItemTraffic {
   void Check(const LoadResult& result);
 
  private:
+  void AppendSearch(Workload::Access access, std::string* text);
+
   const ItemSet& set_;
   const std::vector<SearchApi> apis_;
   const PhraseSampler sampler_{set_.phrases};

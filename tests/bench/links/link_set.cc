@@ -3,18 +3,20 @@
 #include <algorithm>
 
 #include "tests/bench/common/die.h"
-#include "tests/bench/common/host_urls.h"
 #include "tests/bench/common/measure.h"
+#include "tests/bench/common/random_words.h"
 #include "tests/bench/common/tool_load.h"
 
 namespace trifecta::bench {
 
 LinkSet::LinkSet() {
   constexpr size_t kUrls = 1'000'000;
-  const HostUrls all(0);
+  constexpr size_t kAllPaths = 100'000'000;  // more than Debian has
+  const WordList hosts(DataSetFile("hosts"));
+  const PackedWords paths = Shuffled(WordList(DataSetFile("paths", kAllPaths)), 1);
   std::string url;
   for (uint64_t i = 0; urls_.size() < kUrls; ++i) {
-    all.Make(i, &url);
+    url.assign(hosts.words()[Scatter(i) % hosts.size()]).append(paths[i % paths.size()]);
     if (url.size() < 60 || url.size() > 100 || url.find_first_of("\"\\") != std::string::npos)
       continue;
     urls_.Add('"' + url + '"');
