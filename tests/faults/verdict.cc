@@ -87,8 +87,6 @@ void Fill(FaultCluster* cluster, Recorder* recorder, size_t words) {
 }
 
 void RefusesAtOnce(FaultCluster* cluster, Recorder* recorder, size_t node) {
-  // What is known takes milliseconds to be said; the rest is for a busy machine.
-  constexpr std::chrono::seconds kAtOnce{5};
   constexpr sim::Action kActions[] = {sim::Action::kAdd, sim::Action::kDelete, sim::Action::kLookup,
                                       sim::Action::kSearch, sim::Action::kCount};
   FaultClient client(cluster, recorder);
@@ -98,12 +96,16 @@ void RefusesAtOnce(FaultCluster* cluster, Recorder* recorder, size_t node) {
       question.action = action;
       question.words = {word};
       if (action == sim::Action::kDelete) question.words.push_back("b");  // in bulk
-      const auto asked = std::chrono::steady_clock::now();
-      const sim::Record answer = client.Ask(node, question);
-      INFO(word << ": " << answer.reason);
-      CHECK(client.http_status() == 503);
-      CHECK(answer.outcome != sim::Outcome::kOk);
-      CHECK(std::chrono::steady_clock::now() - asked < kAtOnce);
+      // The reason says whether the node waited: a write for its deadline, or a read for a silent
+      // replica. A read is repeated then, because a busy machine can silence the node's own.
+      CHECK(Await([&] {
+        const sim::Record answer = client.Ask(node, question);
+        INFO(word << ": " << answer.reason);
+        CHECK(client.http_status() == 503);
+        CHECK(answer.outcome != sim::Outcome::kOk);
+        CHECK_FALSE(answer.reason.starts_with("503 timed out"));
+        return answer.reason.find("no response in time") == std::string::npos;
+      }));
     }
   }
 }

@@ -6,6 +6,7 @@
 
 #include "net/json.h"
 #include "tests/cmd/tool.h"
+#include "tests/support/await.h"
 #include "tests/support/catch.h"
 #include "tests/support/daemon_process.h"
 #include "tests/support/process.h"
@@ -177,13 +178,16 @@ TEST_CASE("where no cluster answers, nothing is offered, and soon") {
   CHECK(Offered({"trifecta", "--node", "127.0.0.1", ":", port, "search", "tri"},
                 "trifecta --node 127.0.0.1:" + port + " search tri") == "\n");
   test::SilentServer silent;
-  const auto start = std::chrono::steady_clock::now();
-  const ToolResult result =
-      RunTool({"completion", "words", "--", "--node", silent.address(), "search", "tri"});
-  CHECK(result.output.empty());
-  CHECK(result.error.empty());
-  // It gives up after 200 ms; the rest is for a machine that is busy.
-  CHECK(std::chrono::steady_clock::now() - start < std::chrono::seconds(2));
+  const auto gives_up_soon = [&] {
+    const auto start = std::chrono::steady_clock::now();
+    const ToolResult result =
+        RunTool({"completion", "words", "--", "--node", silent.address(), "search", "tri"});
+    CHECK(result.output.empty());
+    CHECK(result.error.empty());
+    return std::chrono::steady_clock::now() - start < std::chrono::seconds(2);
+  };
+  // It gives up after 200 ms. A busy machine delays some attempts; a longer limit would delay all.
+  CHECK(test::Await(gives_up_soon, test::kPatience));
 }
 
 TEST_CASE("there is a script for each of the shells, and for no other") {

@@ -12,12 +12,14 @@
 
 namespace trifecta::test {
 
-// A node that joins the cluster of `seeds`, which are addresses; empty: it founds one.
+// A node that gossips quickly, and joins the cluster of `seeds`, which are addresses; empty: it
+// founds one. The flags in `options` override those set here.
 inline std::unique_ptr<DaemonProcess> StartNode(const std::string& zone,
-                                                const std::string& seeds = "") {
-  DaemonProcessOptions options;
-  options.flags = {"--zone", zone, "--gossip-interval", "100ms", "--partitions", "16"};
-  if (!seeds.empty()) options.flags.insert(options.flags.end(), {"--seeds", seeds});
+                                                const std::string& seeds = "",
+                                                DaemonProcessOptions options = {}) {
+  options.flags.insert(options.flags.begin(), {"--gossip-interval", "100ms", "--partitions", "16"});
+  if (!zone.empty()) options.flags.insert(options.flags.begin(), {"--zone", zone});
+  options.seeds = seeds;
   return std::make_unique<DaemonProcess>(std::move(options));
 }
 

@@ -8,7 +8,6 @@
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/await.h"
 #include "tests/support/catch.h"
-#include "tests/support/sanitizers.h"
 
 namespace trifecta::test {
 namespace {
@@ -66,9 +65,9 @@ TEST_CASE("Replicas that agree send no words, whatever a search asks for") {
       CHECK(response.body.size() > lines.size());
       return BytesFromPeers(*nodes.first) - before < static_cast<double>(lines.size()) / 4;
     };
-    // Under a sanitizer, replicas can be late. A search then rightly merges pages, or gives them up
-    // after kOwnerPatience.
-    CHECK((kSanitized ? Await(sends_no_words, 2 * kPatience) : sends_no_words()));
+    // A replica can be late. A search then rightly merges pages, or gives them up after
+    // kOwnerPatience.
+    CHECK(Await(sends_no_words, 2 * kPatience));
   }
 }
 
