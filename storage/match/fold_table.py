@@ -1,4 +1,4 @@
-#!/ usr / bin / env python3
+#!/usr/bin/env python3
 """Writes fold_table.inc: what each character becomes when case and accents do not matter.
 
 Usage: fold_table.py [FOLDER with the Unicode data files] > fold_table.inc
@@ -52,15 +52,13 @@ CASE = {chr(int(row[0], 16)): text(row[2]) for row in rows("CaseFolding.txt") if
 IGNORABLE = {chr(code) for row in rows("DerivedCoreProperties.txt")
              if row[1] == "Default_Ignorable_Code_Point" for code in span(row[0])}
 INDIC = {chr(code): row[1] for row in rows("IndicSyllabicCategory.txt") for code in span(row[0])}
-#Marks that the default collation passes over at its first level : accents, points, \
-    tones.Vowel signs and
-#viramas are not among them.
+# Marks that the default collation passes over at its first level: accents, points, tones. Vowel signs and
+# viramas are not among them.
 ACCENT = {text(row[0]) for row in rows("allkeys.txt")
           if len(row) > 1 and " " not in row[0] and re.match(r"(\[\.0000\.[^]]*\])+$", row[1])}
 ACCENT = {char for char in ACCENT if CATEGORY.get(char, "")[:1] == "M"}
-#... but these are sounds of their own, with a key of their own, and never left out in writing.
-ACCENT -= {char for char in ACCENT if INDIC.get(char) in ("Bindu", "Visarga", "Gemination_Mark")
-  }
+# ... but these are sounds of their own, with a key of their own, and never left out in writing.
+ACCENT -= {char for char in ACCENT if INDIC.get(char) in ("Bindu", "Visarga", "Gemination_Mark")}
 
 OWN = {}
 
@@ -74,31 +72,29 @@ def own(pairs):
 def drop(*chars):
     OWN.update(dict.fromkeys(chars, ""))
 
-#Latin letters that have no parts in the data.As ICU's Latin-ASCII has them; of schwa and open o, which it
-#leaves alone, Azerbaijani and West African typists write e and o.
+
+# Latin letters that have no parts in the data. As ICU's Latin-ASCII has them; of schwa and open o, which it
+# leaves alone, Azerbaijani and West African typists write e and o.
 own("æ=ae œ=oe ð=d þ=th ı=i ȷ=j ŋ=n ĸ=q ə=e ǝ=e ɔ=o ɛ=e ɩ=i ʊ=u ʒ=z ƿ=w ȣ=ou ƣ=g ƕ=hv ɑ=a ɣ=g ʋ=v ɵ=o ꞌ='")
-#Cyrillic letters that a Russian keyboard lacks and its users write so(Kazakh, Tatar, Mongolian).
+# Cyrillic letters that a Russian keyboard lacks and its users write so (Kazakh, Tatar, Mongolian).
 own("ә=а ө=о ү=у һ=х")
-#Letters that old and new spellings share, or that are written with two.
+# Letters that old and new spellings share, or that are written with two.
 own("װ=וו ױ=וי ײ=יי")
-#Arabic : one letter, several keys(Persian, Urdu, Kurdish, Egyptian habits); the alef with a wasla.
+# Arabic: one letter, several keys (Persian, Urdu, Kurdish, Egyptian habits); the alef with a wasla.
 own("ٱ=ا ى=ي ی=ي ک=ك ڪ=ك ة=ه ہ=ه ھ=ه ە=ه ۃ=ه ڕ=ر ڵ=ل ۆ=و ێ=ي")
 drop("\u0640", "\u0674")  # tatweel only stretches a word; a high hamza goes as the other hamzas do
-#Hindi, Marathi, Nepali, \
-    Gujarati : n before t and d is written with anusvara or with na and virama, both
-#right and both common; \
-    candrabindu passes for anusvara.So all are na.Bengali leaves candrabindu out.
+# Hindi, Marathi, Nepali, Gujarati: n before t and d is written with anusvara or with na and virama, both
+# right and both common; candrabindu passes for anusvara. So all are na. Bengali leaves candrabindu out.
 own("\u0900=न \u0901=न \u0902=न \u0a81=ન \u0a82=ન \u0a01=\u0a02 \u0a70=\u0a02")
 drop("\u0981")
-#Bengali and Odia letters with a dot below are letters of their own : the dot stays, \
-    as a second character.
+# Bengali and Odia letters with a dot below are letters of their own: the dot stays, as a second character.
 own("\u09bc=\u09bc \u0b3c=\u0b3c")
-#Virama, from Devanagari to Sinhala : who types Latin letters for them has one in the box after each
-#consonant until its vowel comes.And the letters that stand for a consonant with one.
+# Virama, from Devanagari to Sinhala: who types Latin letters for them has one in the box after each
+# consonant until its vowel comes. And the letters that stand for a consonant with one.
 drop(*(char for char, kind in INDIC.items() if kind == "Virama" and "\u0900" <= char < "\u0e00"))
 drop("\u0d3b", "\u0d3c", "\u0dca")
 own("ൺ=ണ ൻ=ന ർ=ര ൽ=ല ൾ=ള ൿ=ക ൔ=മ ൕ=യ ൖ=ഴ ൎ=ര ৎ=ত")
-#Ethiopic syllables : the consonant(what is typed first), then the vowel as a Latin letter.
+# Ethiopic syllables: the consonant (what is typed first), then the vowel as a Latin letter.
 ORDER = {"A": "e", "U": "u", "I": "i", "AA": "a", "EE": "ie", "O": "o", "OA": "oa"}
 SYLLABLE = {name: char for char, name in NAME.items() if name.startswith("ETHIOPIC SYLLABLE ")}
 for name, char in SYLLABLE.items():
@@ -106,8 +102,8 @@ for name, char in SYLLABLE.items():
     consonant = SYLLABLE.get(match[1] + "E") if match else None
     if consonant and consonant != char:
         OWN[char] = consonant + match[2].lower() + ORDER.get(match[3], "")
-#Kana : katakana as hiragana(what stands in the box before it is converted), small as large; the two
-#sound marks stay, as a second character : か begins が, and は is not ぱ.
+# Kana: katakana as hiragana (what stands in the box before it is converted), small as large; the two
+# sound marks stay, as a second character: か begins が, and は is not ぱ.
 own("\u3099=\u3099 \u309a=\u309a ゛=\u3099 ゜=\u309a ー=ー")
 for char, name in NAME.items():
     if "\u3041" <= char <= "\u30fa" or "\u31f0" <= char <= "\u31ff":
@@ -115,14 +111,13 @@ for char, name in NAME.items():
         for other in map(chr, range(0x3041, 0x3097)):
             if plain == NAME[other] and other != char:
                 OWN[char] = other
-#Marks of punctuation that are not on the keys, and programs put in for those that are.
+# Marks of punctuation that are not on the keys, and programs put in for those that are.
 own("‘=' ’=' ‛=' ′=' ´=' ʹ=' ʻ=' ʼ=' ʽ=' ˈ=' ׳=' “=\" ”=\" „=\" ‟=\" ″=\" ״=\" ‐=- ‑=- ‒=- –=- —=- ―=- −=- ־=- ⁄=/")
 drop("ʾ", "ʿ", "·", "・")  # half rings of transliteration; dots of Catalan l·l and of foreign names in Japanese
 own("ﷺ=ﷺ")  # a phrase of 33 bytes in one character
 
-#Korean : the letters in the order in which they are typed.A double one is two, \
-    since input methods join
-#two that meet : 금쪽같다 passes through 금쪾.
+# Korean: the letters in the order in which they are typed. A double one is two, since input methods join
+# two that meet: 금쪽같다 passes through 금쪾.
 FIRST = "ㄱ ㄱㄱ ㄴ ㄷ ㄷㄷ ㄹ ㅁ ㅂ ㅂㅂ ㅅ ㅅㅅ ㅇ ㅈ ㅈㅈ ㅊ ㅋ ㅌ ㅍ ㅎ".split()
 VOWEL = "ㅏ ㅐ ㅑ ㅒ ㅓ ㅔ ㅕ ㅖ ㅗ ㅗㅏ ㅗㅐ ㅗㅣ ㅛ ㅜ ㅜㅓ ㅜㅔ ㅜㅣ ㅠ ㅡ ㅡㅣ ㅣ".split()
 LAST = ("", *"ㄱ ㄱㄱ ㄱㅅ ㄴ ㄴㅈ ㄴㅎ ㄷ ㄹ ㄹㄱ ㄹㅁ ㄹㅂ ㄹㅅ ㄹㅌ ㄹㅍ ㄹㅎ ㅁ ㅂ ㅂㅅ ㅅ ㅅㅅ ㅇ ㅈ ㅊ ㅋ ㅌ ㅍ ㅎ".split())
