@@ -1,0 +1,42 @@
+# Precompiles the standard headers, and Catch2's for the tests. That saves a second or more for each
+# of the hundred objects of a build. The presets release and clang still notice a missing #include.
+
+# Targets with the same HEADERS (in tests/support) and compile options share one precompiled file.
+function(trifecta_precompile target headers)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")  # ccache needs these options
+    target_compile_options(${target} PRIVATE "SHELL:-Xclang -fno-pch-timestamp")
+  else()
+    target_compile_options(${target} PRIVATE -fpch-preprocess)
+  endif()
+  get_target_property(options ${target} COMPILE_OPTIONS)
+  string(MD5 key "${headers};${options}")
+  set(owner precompiled_${key})
+  if(NOT TARGET ${owner})
+    file(CONFIGURE OUTPUT empty.cc CONTENT "")
+    add_library(${owner} OBJECT EXCLUDE_FROM_ALL ${CMAKE_BINARY_DIR}/empty.cc)
+    set_target_properties(${owner} PROPERTIES COMPILE_OPTIONS "${options}")
+    if(catch.h IN_LIST headers)
+      target_link_libraries(${owner} PRIVATE Catch2::Catch2)
+    endif()
+    list(TRANSFORM headers PREPEND ${CMAKE_SOURCE_DIR}/tests/support/)
+    target_precompile_headers(${owner} PRIVATE ${headers})
+  endif()
+  target_precompile_headers(${target} REUSE_FROM ${owner})
+endfunction()
+
+foreach(directory storage net daemon cmd tests)
+  get_directory_property(own_targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
+  list(APPEND all_targets ${own_targets})
+endforeach()
+if(TRIFECTA_FUZZ)
+  get_target_property(fuzz_targets fuzz MANUALLY_ADDED_DEPENDENCIES)
+endif()
+foreach(target ${all_targets} ${fuzz_targets})
+  if(target MATCHES "_tests$")
+    # Without a try block around each assertion, an exception fails the whole case.
+    target_compile_options(${target} PRIVATE -DCATCH_CONFIG_FAST_COMPILE)
+    trifecta_precompile(${target} "precompiled.h;catch.h")
+  elseif(target MATCHES "^trifecta_|_fuzz$")
+    trifecta_precompile(${target} precompiled.h)
+  endif()
+endforeach()
