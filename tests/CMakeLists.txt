@@ -8,6 +8,7 @@ target_compile_definitions(trifecta_support PUBLIC
   TRIFECTA_BIN="${CMAKE_BINARY_DIR}/bin" TRIFECTA_SOURCE="${CMAKE_SOURCE_DIR}")
 if(TRIFECTA_SANITIZE)
   target_compile_options(trifecta_support PRIVATE -O1)  # the models that tests compare with
+  include(sanitizer_exclusions.cmake)
 endif()
 
 # A test that hangs is stopped after this many seconds. The longest takes a few seconds on an idle
@@ -19,13 +20,16 @@ endif()
 # 20 rounds of killing and restarting the daemon take 20 to 40 s.
 set(crash_timeout_seconds 600)
 
-# The program LAYER_tests of all sources in FOLDERS (which may name single sources too), linked to LIBRARY,
+# The program LAYER_tests of all sources in FOLDERS, linked to LIBRARY,
 # each test stopped after TIMEOUT seconds; with a fifth argument, only those that have this tag.
 function(trifecta_add_tests layer folders library timeout)
   list(TRANSFORM folders APPEND "/*.cc" OUTPUT_VARIABLE patterns)
-  list(TRANSFORM patterns REPLACE "\\.cc/\\*\\.cc$" ".cc")
   file(GLOB sources CONFIGURE_DEPENDS ${patterns})
+  list(REMOVE_ITEM sources ${excluded_sources})
   add_executable(${layer}_tests ${sources})
+  if(NOT sources MATCHES "_test\\.cc")
+    set_target_properties(${layer}_tests PROPERTIES EXCLUDE_FROM_ALL ON)
+  endif()
   trifecta_compile_by_folder(${layer}_tests)
   if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND (TRIFECTA_SANITIZE OR NOT layer MATCHES "sim|storage"))
     # A third quicker to compile; models and simulations would run longer than that.
@@ -34,56 +38,26 @@ function(trifecta_add_tests layer folders library timeout)
   target_link_libraries(${layer}_tests PRIVATE ${library} trifecta_support Catch2::Catch2WithMain)
   set(list ${CMAKE_CURRENT_BINARY_DIR}/${layer}_tests.cmake)
   set(tsan_options suppressions=${CMAKE_CURRENT_SOURCE_DIR}/tsan.supp)
-  if(layer STREQUAL "daemon")
-    # The lock order checker aborts at 64 locks, and a batch of increments holds more.
-    string(APPEND tsan_options :detect_deadlocks=0)
-  endif()
   add_custom_command(TARGET ${layer}_tests POST_BUILD BYPRODUCTS ${list}
     COMMAND ${CMAKE_COMMAND} -D PROGRAM=$<TARGET_FILE:${layer}_tests> -D LAYER=${layer}
             -D TIMEOUT=${timeout} -D FILE=${list} -D TAG=${ARGV4}
             -D CATCH_VERSION=${Catch2_VERSION} -D "EMULATOR=${CMAKE_CROSSCOMPILING_EMULATOR}"
-            -D ENVIRONMENT=TSAN_OPTIONS=${tsan_options}
+            -D ENVIRONMENT=TSAN_OPTIONS=${tsan_options} -D EXCLUSIONS=${excluded_cases_file}
             -P ${CMAKE_CURRENT_SOURCE_DIR}/discover_tests.cmake
     VERBATIM)
+  set_property(TARGET ${layer}_tests PROPERTY LINK_DEPENDS ${excluded_cases_file})
   # A preset of which only some programs were built has no list of the others.
   file(WRITE ${list}.include "include(${list} OPTIONAL)\n")
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${list}.include)
 endfunction()
 
 if(TRIFECTA_TESTS)
-  set(storage_folders "storage;storage/*")
-  set(storage_tag)
-  set(net_folders "net;net/*")
-  set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
-      daemon/api daemon/upgrade)
-  if(TRIFECTA_SANITIZE)
-    # The write and search paths, from the API to the store. The other tests of the daemon depend
-    # on resource limits or on timing that a sanitizer changes.
-    set(daemon_folders api/bulk api/bulk_window api/collections api/items api/key_access
-        api/search api/values_and_blocks api/words cluster/concurrent_load cluster/protocol_thread
-        api/catalog_client coordinator/comparison_queue coordinator/operation_runner
-        coordinator/ring_gate coordinator/local_coordinator coordinator/search_router
-        coordinator/task_pool coordinator/write_queue)
-    list(TRANSFORM daemon_folders REPLACE ".+" "daemon/\\0_test.cc")
-  endif()
   if(TRIFECTA_SANITIZE STREQUAL "thread")
-    # In one thread this sanitizer finds nothing. Storage tests with more are tagged.
     set(storage_tag [threads])
-    set(storage_folders)
-    file(GLOB_RECURSE storage_sources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
-         storage/*.cc)
-    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${storage_sources})
-    foreach(source ${storage_sources})
-      file(STRINGS ${source} tagged REGEX "\\[threads\\]")
-      if(tagged)
-        list(APPEND storage_folders ${source})
-      endif()
-    endforeach()
-    set(net_folders "net/client;net/http;net/peer")
   endif()
-  trifecta_add_tests(storage "${storage_folders}" trifecta_storage ${test_timeout_seconds}
+  trifecta_add_tests(storage "storage;storage/*" trifecta_storage ${test_timeout_seconds}
                      ${storage_tag})
-  trifecta_add_tests(net "${net_folders}" trifecta_client ${test_timeout_seconds})
+  trifecta_add_tests(net "net;net/*" trifecta_client ${test_timeout_seconds})
   trifecta_add_tests(replication "daemon/topology;daemon/replication;daemon/repair;daemon/update"
                      trifecta_replication ${test_timeout_seconds})
   trifecta_add_tests(sim "sim;sim/collections" trifecta_replication ${test_timeout_seconds})
@@ -94,6 +68,8 @@ if(TRIFECTA_TESTS)
     target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/${part}.cc)
   endforeach()
   trifecta_compile_by_folder(sim_tests)
+  set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
+      daemon/api daemon/upgrade)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"
                      ${test_timeout_seconds})
   trifecta_add_tests(cmd "cmd;cmd/*" trifecta_cmd ${test_timeout_seconds})
@@ -103,20 +79,16 @@ if(TRIFECTA_TESTS)
                      ${test_timeout_seconds} [quick])
   target_sources(faults_tests PRIVATE sim/checker.cc sim/history.cc sim/word_timeline.cc
                                       sim/key_order.cc)
-  foreach(layer cmd crash faults)  # they start the real programs
+  foreach(layer daemon cmd crash faults)  # they start the real programs
     add_dependencies(${layer}_tests trifecta trifectad)
   endforeach()
-  add_dependencies(daemon_tests trifectad)
-  if(NOT TRIFECTA_SANITIZE)
-    add_dependencies(daemon_tests trifecta)
-    # The daemon of the next release, and of the one after it.
-    foreach(later 1 2)
-      add_executable(trifectad_${later}_later releases/later_release.cc)
-      target_compile_definitions(trifectad_${later}_later PRIVATE TRIFECTA_RELEASES_LATER=${later})
-      target_link_libraries(trifectad_${later}_later PRIVATE trifecta_daemon)
-      add_dependencies(daemon_tests trifectad_${later}_later)
-    endforeach()
-  endif()
+  # The daemon of the next release, and of the one after it.
+  foreach(later 1 2)
+    add_executable(trifectad_${later}_later releases/later_release.cc)
+    target_compile_definitions(trifectad_${later}_later PRIVATE TRIFECTA_RELEASES_LATER=${later})
+    target_link_libraries(trifectad_${later}_later PRIVATE trifecta_daemon)
+    add_dependencies(daemon_tests trifectad_${later}_later)
+  endforeach()
 
   # LAYER_tests_httplib_VERSION: the same tests with each cpp-httplib that `./dev httplib` fetched.
   # Its object precedes trifecta_net on the link line, and so replaces the one in there.

@@ -20,21 +20,41 @@ count() {
 # Prints a stage's line: name, seconds, result.
 report() { printf '%-32s %4d s   %s\n' "$1" "$2" "$3"; }
 
-# Runs a command as a stage that counts as one test. Its output is shown only if it fails.
-stage() {
-  local name=$1 log=build/test/${1//: /-}.log started=$SECONDS
+# The process of each stage that was started, by name.
+declare -gA stage_processes=()
+
+# Usage: start_stage NAME COMMAND...
+# Starts a command in the background. The last line of its log will be the seconds that it took.
+start_stage() {
+  local name=$1
   shift
   mkdir -p build/test
-  if ("$@") >"$log" 2>&1 </dev/null; then
+  {
+    trap - INT  # the shell would shield it from Ctrl-C
+    TIMEFORMAT=$'\n%0R'
+    time ("$@") || exit
+  } >"build/test/${name//: /-}.log" 2>&1 </dev/null &
+  stage_processes[$name]=$!
+}
+
+# Waits for a stage, which counts as one test. Its output is shown only if it fails.
+await_stage() {
+  local name=$1 log=build/test/${1//: /-}.log
+  if wait "${stage_processes[$name]}"; then
     count 1 0
-    report "$name" $((SECONDS - started)) ok
+    report "$name" "$(tail -n 1 "$log")" ok
     return 0
   fi
   count 0 1
-  report "$name" $((SECONDS - started)) FAILED
+  report "$name" "$(tail -n 1 "$log")" FAILED
   tail -n "$shown_lines_max" "$log"
   failures+=("$name: see $log")
   return 1
+}
+
+stage() {
+  start_stage "$@"
+  await_stage "$1"
 }
 
 # Runs the CTest tests of a preset, and counts each of them. Further arguments go to CTest.
@@ -58,11 +78,6 @@ ctest_stage() {
   failures+=("$preset: see $log; repeat: ctest --test-dir build/$preset --rerun-failed -V")
 }
 
-# Builds targets of a preset (all if none are named) and runs the tests among them.
-preset_stages() {
-  stage "$1: build" build_preset "$@" && ctest_stage "$1"
-}
-
 # Usage: layer_stages PRESET LAYER
 # Builds and runs the tests of one layer.
 layer_stages() {
@@ -70,8 +85,7 @@ layer_stages() {
 }
 
 # Runs each fuzz target for a short time, and counts each of them.
-fuzz_stages() {
-  stage "fuzz: build" build_preset asan fuzz || return 0
+fuzz_stage() {
   local log=build/test/fuzz.log started=$SECONDS good bad
   tests/fuzz/run.sh asan "$fuzz_seconds" >"$log" 2>&1 </dev/null || true
   good=$(grep -c '^ok' "$log") || true
@@ -101,7 +115,7 @@ run_test_stages() {
   if (($#)); then
     layer_stages dev "$1" || true
   else
-    preset_stages dev || true
+    if stage "dev: build" build_preset dev; then ctest_stage dev || true; fi
   fi
   finish
 }
@@ -111,9 +125,19 @@ run_check_stages() {
     export TRIFECTA_ANALYZE=1
     stage "release: build" build_preset release || true
   fi
-  stage "lint" lint_files || true
-  preset_stages asan storage_tests net_tests daemon_tests || true
-  fuzz_stages || true
-  preset_stages tsan storage_tests net_tests daemon_tests || true
+  # These stages share the CPUs, so that none is idle while the last file of a stage compiles. The
+  # tests have deadlines, and so run afterwards.
+  start_stage model tests/model/run.sh
+  start_stage lint lint_files
+  local preset built=()
+  for preset in asan tsan; do
+    if stage "$preset: build" build_preset "$preset"; then built+=("$preset"); fi
+  done
+  await_stage model || true
+  await_stage lint || true
+  for preset in "${built[@]}"; do
+    ctest_stage "$preset" || true
+    [[ $preset != asan ]] || fuzz_stage || true
+  done
   finish
 }

@@ -115,7 +115,7 @@ TEST_CASE("an item's requests have one order on a healthy cluster", "[order]") {
   race.End(false);
 }
 
-TEST_CASE("an item's requests have one order while each node is killed", "[order][kill]") {
+TEST_CASE("an item's requests have one order while each node is killed", "[quick][order][kill]") {
   RaceWhileEachNodeFails(NodeFault::kKill);
 }
 

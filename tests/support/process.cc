@@ -11,6 +11,7 @@
 
 #include <cerrno>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <stdexcept>
@@ -130,6 +131,10 @@ Process::Process(ProcessOptions options) {
 Process::~Process() {
   Kill();
   Join();
+  // A killed program's exit status hides a sanitizer's report. CTest fails a test that prints one.
+  if (error_.bytes.find("Sanitizer: ") != std::string::npos) {
+    std::fputs(error_.bytes.c_str(), stderr);
+  }
 }
 
 void Process::Collect(Stream* stream) {
