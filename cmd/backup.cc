@@ -131,13 +131,8 @@ class Backup {
     if (has_synonyms_ && info.has_items()) synonyms = context_.client().Synonyms(info.name);
     if (!synonyms.ok()) return synonyms.status();
     // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
-    const bool is_raw = has_synonyms_ && !info.half_life.empty();
-    return BackupCollection{info.name,
-                            info.type,
-                            info.half_life,
-                            info.ranking,
-                            info.clicks,
-                            std::move(*synonyms),
+    const bool is_raw = has_synonyms_ && net::HalfLifeSeconds(info.settings) != 0;
+    return BackupCollection{info.name, info.settings, std::move(*synonyms),
                             is_raw ? SystemClock()->WallMilliseconds() : 0};
   }
 
@@ -214,7 +209,7 @@ class Backup {
 
   // False if a request failed.
   static bool Prefetch(net::Client* client, const net::CollectionInfo& listed, Prefetched* to) {
-    if (listed.type != "words") return true;  // a listing lacks the other types' settings
+    if (listed.settings != net::ShownSettings({})) return true;  // it may need a later format
     size_t bytes = 0;
     const Status read = ExportCollection(client, listed.name, [&](const net::WordObject& entry) {
       to->entries.push_back(entry);
@@ -261,12 +256,12 @@ class Backup {
       TRIFECTA_RETURN_IF_ERROR(begin());
       return WriteEntry(writer, entry);
     };
-    if (info.type == "words" || info.has_items()) {
+    if (info.type() == "words" || info.has_items()) {
       TRIFECTA_RETURN_IF_ERROR(
           ExportCollection(&context_.client(), info.name, write, collection->raw_weights_at != 0));
     } else if (info.count > 0) {
       return taken_ = {StatusCode::kInternal,
-                       StrCat("collection '", info.name, "' has entries of type ", info.type,
+                       StrCat("collection '", info.name, "' has entries of type ", info.type(),
                               "; use a newer trifecta")};
     }
     return begin();
@@ -345,7 +340,7 @@ class Backup {
   BackupHead head_;
   uint64_t words_in_all_ = 0;
   bool has_features_ = false;        // the cluster supports collections, values and blocks
-  bool has_synonyms_ = false;        // and also ranking, clicks and synonyms
+  bool has_synonyms_ = false;        // and also synonyms, and settings that can change
   bool outgrown_ = false;            // something did not fit into the format
   std::unique_ptr<WholeFile> file_;  // null: standard output
   Status written_, taken_;           // by the file, and by the writer

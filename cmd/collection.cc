@@ -1,13 +1,14 @@
 // `trifecta collection list`, `create`, `set`, `show` and `drop`.
+#include <algorithm>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
 #include "net/json.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -21,17 +22,21 @@ std::optional<int> RefuseCollectionName(Context& context) {
       {kExitRefused, "invalid_collection", StrCat(Quoted(name), ": ", valid.message()), ""});
 }
 
+// Such as "half-life".
+std::string_view LabelOf(const net::Setting& setting) { return setting.flag().substr(2); }
+
 // Leaves the object open.
 net::JsonWriter CollectionJson(const net::CollectionInfo& collection) {
   net::JsonWriter json;
-  collection.WriteSettings(json.BeginObject().Key("name").String(collection.name));
+  net::WriteSettings(collection.settings, json.BeginObject().Key("name").String(collection.name));
   return json;
 }
 
 // Counting takes a request per collection, so only a terminal gets counts.
 Status AddCollectionRow(net::Client* client, const net::CollectionInfo& listed, Table* table) {
   const auto shown = client->ShowCollection(listed.name);
-  if (shown.ok()) table->Add({Escaped(listed.name), Escaped(shown->type), Thousands(shown->count)});
+  if (shown.ok())
+    table->Add({Escaped(listed.name), Escaped(shown->type()), Thousands(shown->count)});
   const bool dropped = !shown.ok() && client->problem().code == "collection_not_found";
   return dropped ? Status::Ok() : shown.status();
 }
@@ -74,11 +79,15 @@ int RunCollectionList(Context& context) {
 int RunCollectionCreate(Context& context) {
   if (const auto refused = RefuseCollectionName(context)) return *refused;
   const Arguments& arguments = context.arguments();
-  const net::CollectionInfo collection{arguments.positional[0], arguments.Value("type", "words"),
-                                       arguments.Value("half-life"), 0, arguments.Value("ranking")};
-  if (arguments.Has("half-life") &&
-      (collection.half_life.empty() || !IsValidUtf8(collection.half_life))) {
-    return context.FailUsage(InvalidArgument("--half-life: expected a duration such as 12h or 7d"));
+  net::CollectionInfo collection{arguments.positional[0], net::ShownSettings({})};
+  for (const net::Setting& setting : net::kSettings) {
+    if (!arguments.Has(LabelOf(setting))) continue;
+    const std::string text = arguments.Value(LabelOf(setting));
+    if (text.empty() || !setting.IsWellFormed(text)) {
+      return context.FailUsage(
+          InvalidArgument(StrCat(setting.flag(), ": expected ", setting.Expected())));
+    }
+    collection.settings[std::string(setting.name)] = text;
   }
   const Result<bool> created = context.client().CreateCollection(collection);
   if (!created.ok()) return context.FailCall();
@@ -95,21 +104,27 @@ int RunCollectionSet(Context& context) {
   if (const auto refused = RefuseCollectionName(context)) return *refused;
   const auto& given = context.arguments().positional;
   const std::string &name = given[0], &key = given[1], &value = given[2];
-  const bool is_ranking = key == "ranking" && (value == "weight" || value == "relevance");
-  const bool is_clicks = key == "clicks" && (value == "true" || value == "false");
-  if (!is_ranking && !is_clicks) {
-    return context.FailUsage(
-        InvalidArgument(StrCat("cannot set '", key, "' to '", value,
-                               "': expected ranking weight|relevance or clicks true|false")));
+  net::SettingValues values;
+  std::vector<std::string> expected;
+  for (const net::Setting& setting : net::kSettings) {
+    if (!setting.can_change()) continue;
+    if ((key == setting.name || key == LabelOf(setting)) && setting.IsWellFormed(value))
+      values.emplace(setting.name, value);
+    expected.push_back(StrCat(setting.name, ' ',
+                              setting.choices.empty() ? setting.placeholder() : setting.choices));
   }
-  const auto changed = is_ranking ? context.client().ChangeCollection(name, value, std::nullopt)
-                                  : context.client().ChangeCollection(name, "", value == "true");
+  if (values.empty()) {
+    return context.FailUsage(InvalidArgument(
+        StrCat("cannot set '", key, "' to '", value, "': expected ", StrJoin(expected, " or "))));
+  }
+  const auto changed = context.client().ChangeCollection(name, values);
   if (!changed.ok()) return context.FailCall();
   Output& out = context.out();
   if (out.json()) {
     out.Data(CollectionJson(*changed).EndObject().Take() + "\n");
   } else {
-    out.Note(StrCat("collection '", name, "': ", key, " is ", value));
+    out.Note(StrCat("collection '", name, "': ", key, " is ",
+                    value.empty() ? "not set" : Escaped(value)));
   }
   return kExitDone;
 }
@@ -130,12 +145,17 @@ int RunCollectionShow(Context& context) {
     out.Data(CollectionJson(*shown).Key("count").Number(shown->count).EndObject().Take() + "\n");
     return kExitDone;
   }
-  out.Data(
-      StrCat("name       ", Escaped(shown->name), "\ntype       ", Escaped(shown->type), "\n"));
-  if (!shown->half_life.empty()) out.Data(StrCat("half-life  ", Escaped(shown->half_life), "\n"));
-  if (!shown->ranking.empty()) out.Data(StrCat("ranking    ", Escaped(shown->ranking), "\n"));
-  if (shown->clicks) out.Data("clicks     true\n");
-  out.Data(StrCat("count      ", shown->count, "\n"));
+  const auto print = [&out](std::string_view label, std::string_view text) {
+    constexpr size_t kWidth = 10;
+    out.Data(StrCat(label, std::string(kWidth - std::min(kWidth, label.size()), ' '), ' ',
+                    Escaped(text), '\n'));
+  };
+  print("name", shown->name);
+  for (const net::Setting& setting : net::kSettings) {
+    if (shown->settings.contains(setting.name))
+      print(LabelOf(setting), setting.In(shown->settings));
+  }
+  print("count", StrCat(shown->count));
   return kExitDone;
 }
 

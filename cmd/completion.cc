@@ -126,9 +126,12 @@ std::optional<std::vector<std::string>> MatchingSettings(const std::vector<std::
   if (typed.command == nullptr || typed.command->name != "collection set" || given.size() < 2)
     return {};
   std::vector<std::string> words;
-  if (given.size() == 2) words = {"clicks", "ranking"};
-  if (given.size() == 3 && given[1] == "clicks") words = {"false", "true"};
-  if (given.size() == 3 && given[1] == "ranking") words = {"relevance", "weight"};
+  for (const net::Setting& setting : net::kSettings) {
+    if (!setting.can_change()) continue;
+    if (given.size() == 2) words.emplace_back(setting.name);
+    if (given.size() == 3 && given[1] == setting.name) words = setting.Choices();
+  }
+  std::ranges::sort(words);
   std::erase_if(words, [&](const std::string& word) { return !word.starts_with(begin); });
   return words;
 }

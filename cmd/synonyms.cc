@@ -28,7 +28,8 @@ int LoadSynonyms(Context& context, const std::string& name, const std::string& p
   out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()),
                   groups->size() == 1 ? " group" : " groups", " of synonyms"));
   const auto found = context.client().FindCollection(name);
-  if (!groups->empty() && found.ok() && found->value_or(net::CollectionInfo()).ranking.empty()) {
+  if (!groups->empty() && found.ok() &&
+      !found->value_or(net::CollectionInfo()).settings.contains("ranking")) {
     out.Note(StrCat("note: they apply only under relevance; run 'trifecta collection set ", name,
                     " ranking relevance'"));
   }

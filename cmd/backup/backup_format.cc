@@ -4,7 +4,6 @@
 #include <ctime>
 
 #include "net/entry_json.h"
-#include "net/half_life.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/decay.h"
 #include "storage/base/entry.h"
@@ -15,7 +14,6 @@ namespace trifecta::cmd {
 namespace {
 
 constexpr std::string_view kVersionKey = "trifecta_backup";
-constexpr uint64_t kFormatMax = 4;
 
 // What stands around the eight digits of the checksum, which covers everything before them.
 constexpr std::string_view kBeforeCrc = R"(,"crc32c":")", kBehindCrc = R"("})";
@@ -27,7 +25,8 @@ std::string Seal(std::string_view line, uint32_t crc) {
 
 std::string SettingsObject(const BackupCollection& collection, uint64_t members) {
   net::JsonWriter json;
-  collection.info().WriteSettings(json.BeginObject().Key("collection").String(collection.name));
+  json.BeginObject().Key("collection").String(collection.name);
+  net::WriteSettings(net::ShownSettings(collection.settings), json);
   if (members > 0) json.Key("synonyms").Number(members);
   if (collection.raw_weights_at != 0) json.Key("raw_weights_at").Number(collection.raw_weights_at);
   return json.EndObject().Take();
@@ -41,9 +40,19 @@ std::string SynonymObject(std::string_view member, uint64_t group) {
 
 }  // namespace
 
+uint64_t BackupCollection::format() const {
+  uint64_t format = synonyms.empty() ? 2 : 3;
+  if (raw_weights_at != 0) format = 4;
+  for (const net::Setting& setting : net::kSettings) {
+    if (settings.contains(setting.name))
+      format = std::max(format, BackupFormatOf(setting.protocol));
+  }
+  return format;
+}
+
 uint64_t BackupCollection::WeightAt(uint64_t weight, uint64_t now) const {
   if (raw_weights_at == 0 || weight == 0) return weight;
-  const Decay decay(net::ParseHalfLife(half_life).value_or(0));
+  const Decay decay(net::HalfLifeSeconds(settings));
   const uint64_t then = decay.WeightOf(1, raw_weights_at);
   return std::clamp(weight + decay.WeightOf(1, now), then + 1, then + kWeightMax) - then;
 }
@@ -86,10 +95,10 @@ Result<BackupHead> ParseHeadLine(std::string_view line) {
     return InvalidArgument("not a Trifecta backup");
   }
   const uint64_t version = (*json)[kVersionKey].number();
-  if (version < 1 || version > kFormatMax) {
+  if (version < 1 || version > kBackupFormatMax) {
     return InvalidArgument(StrCat("the backup has format ", version,
-                                  ", but this version supports only formats 1 to ", kFormatMax,
-                                  "; restore it with a newer trifecta"));
+                                  ", but this version supports only formats 1 to ",
+                                  kBackupFormatMax, "; restore it with a newer trifecta"));
   }
   return BackupHead{std::string((*json)["cluster"].string()),
                     std::string((*json)["cluster_id"].string()),
@@ -97,23 +106,17 @@ Result<BackupHead> ParseHeadLine(std::string_view line) {
 }
 
 Result<BackupCollection> ParseCollectionLine(std::string_view line, uint64_t* members) {
-  constexpr size_t kHalfLifeBytesMax = 32;
   const Status corrupt(StatusCode::kDataDamaged, "invalid collection");
   const auto json = net::ParseJson(line);
   if (!json.ok()) return corrupt;
-  BackupCollection collection{
-      std::string((*json)["collection"].string()), std::string((*json)["type"].string()),
-      std::string((*json)["half_life"].string()), (*json)["ranking"].is_null() ? "" : "relevance",
-      (*json)["clicks"].boolean()};
+  const Result<net::SettingValues> settings = net::ParseSettings(*json, true);
+  if (!settings.ok()) return corrupt;
+  BackupCollection collection{std::string((*json)["collection"].string()), *settings};
   collection.raw_weights_at = (*json)["raw_weights_at"].number();
-  if (collection.raw_weights_at != 0 && !net::ParseHalfLife(collection.half_life)) return corrupt;
+  if (collection.raw_weights_at != 0 && net::HalfLifeSeconds(*settings) == 0) return corrupt;
   *members = (*json)["synonyms"].number();
-  const bool has_settings =
-      collection.type == "words"
-          ? collection.half_life.empty() && collection.format() == 2 && *members == 0
-          : collection.type == "items" && collection.half_life.size() <= kHalfLifeBytesMax;
   // An unknown member would be a setting that a restore loses.
-  if (!ValidateCollectionName(collection.name).ok() || !has_settings ||
+  if (!ValidateCollectionName(collection.name).ok() || (*members > 0 && !collection.has_items()) ||
       SettingsObject(collection, *members) != line) {
     return corrupt;
   }

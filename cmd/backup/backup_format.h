@@ -12,6 +12,13 @@
 
 namespace trifecta::cmd {
 
+inline constexpr uint64_t kBackupFormatMax = 5;
+
+// The first format that holds the settings and item members that came with `protocol`.
+constexpr uint64_t BackupFormatOf(net::ProtocolVersion protocol) {
+  return protocol <= 3 ? protocol : protocol + 1;  // protocol 3 brought two formats
+}
+
 struct BackupHead {
   std::string cluster, cluster_id;
   std::string started;  // UTC, as UtcText gives it
@@ -20,24 +27,17 @@ struct BackupHead {
 };
 
 struct BackupCollection {
-  std::string name{};  // empty: the default collection
-  std::string type = "words";
-  std::string half_life{};  // empty: none
-  std::string ranking{};    // empty: the default
-  bool clicks = false;
+  std::string name{};             // empty: the default collection
+  net::SettingValues settings{};  // without defaults, except for the type
   net::SynonymGroups synonyms{};
   // If not 0, the weights are those of Decay, and were read at this time, in milliseconds since
   // 1970.
   uint64_t raw_weights_at = 0;
 
-  bool has_items() const { return type == "items"; }
-  net::CollectionInfo info() const { return {name, type, half_life, 0, ranking, clicks}; }
-  bool has_options() const { return !ranking.empty() || clicks || !synonyms.empty(); }
-  // The lowest format that holds it.
-  uint64_t format() const {
-    if (raw_weights_at != 0) return 4;
-    return has_options() ? 3 : 2;
-  }
+  bool has_items() const { return net::HasItems(settings); }
+  net::CollectionInfo info() const { return {name, settings}; }
+  // The lowest format that holds it, apart from its entries.
+  uint64_t format() const;
   // The weight that counts as much at `now` as `weight` did when it was read.
   uint64_t WeightAt(uint64_t weight, uint64_t now) const;
 };

@@ -122,7 +122,10 @@ class RestoreJob {
       subject = StrCat("collection '", name, "'");
       const auto shown = client_.ShowCollection(name);
       if (!shown.ok()) return FailCall();
-      if (shown->type != collection.type || shown->half_life != collection.half_life) {
+      const auto conflicts = [&](const net::Setting& one) {
+        return !one.can_change() && one.In(shown->settings) != one.In(collection.settings);
+      };
+      if (std::ranges::any_of(net::kSettings, conflicts)) {
         refusal_ = {kExitRefused, "conflict",
                     StrCat(subject, " exists with other settings than in the backup"),
                     "Drop it first, or restore other collections with -C."};
@@ -185,7 +188,7 @@ class RestoreJob {
     }
     if (!begun_ && !BeginCollection({})) return false;
     if (!IsSelected(collection_)) return true;
-    if (!CreateIfItems()) return false;
+    if (!CreateWithSettings()) return false;
     const bool blocked = item.kind == BackupItem::Kind::kBlock;
     const std::string line = has_sections_
                                  ? BulkLineOf(item, collection_.WeightAt(item.weight, begun_at_))
@@ -226,18 +229,17 @@ class RestoreJob {
     if (!collection.name.empty()) ++collections_;
     client_.Use(scope_);
     const bool exists = collection.name.empty() || existing_.contains(collection.name);
-    if (collection.has_options()) {
-      configured_.push_back(collection);
-      if (merge_ || !exists)
-        configured_.back() = {.name = collection.name, .synonyms = collection.synonyms};
-    }
+    BackupCollection rest{.name = collection.name, .synonyms = collection.synonyms};
+    if (exists && !merge_) rest.settings = net::ChangeableSettings(collection.settings);
+    if (!rest.settings.empty() || !rest.synonyms.empty()) configured_.push_back(std::move(rest));
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
     return true;
   }
 
   // The first write would create the collection, but without its settings.
-  bool CreateIfItems() {
-    if (written_ || !collection_.has_items() || existing_.contains(collection_.name)) return true;
+  bool CreateWithSettings() {
+    const bool has_settings = collection_.has_items() || collection_.settings.size() > 1;
+    if (written_ || !has_settings || existing_.contains(collection_.name)) return true;
     if (!client_.CreateCollection(collection_.info()).ok()) {
       return FailCall();
     }
@@ -316,9 +318,8 @@ class RestoreJob {
   }
 
   bool Configure(net::Client* client, const BackupCollection& collection) const {
-    const auto clicks = collection.clicks ? std::optional(true) : std::nullopt;
-    if ((clicks || !collection.ranking.empty()) &&
-        !client->ChangeCollection(collection.name, collection.ranking, clicks).ok())
+    if (!collection.settings.empty() &&
+        !client->ChangeCollection(collection.name, collection.settings).ok())
       return false;
     if (collection.synonyms.empty()) return true;
     if (merge_) {

@@ -1,14 +1,13 @@
 // Named collections as a whole: create, show, configure, list, drop, and replace by generations.
 #include <algorithm>
 #include <cstdint>
-#include <initializer_list>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
-#include "net/half_life.h"
+#include "net/collection_settings.h"
 #include "net/json.h"
 #include "net/synonyms_json.h"
 #include "storage/base/text.h"
@@ -21,66 +20,9 @@ using net::JsonWriter;
 using net::Request;
 using net::Response;
 
-Status InvalidSettings(std::string_view cause) {
-  return {StatusCode::kInvalidCollection, StrCat("invalid collection settings: ", cause)};
-}
-
-Result<CollectionSettings> SettingsOf(const JsonValue& body) {
-  CollectionSettings settings;
-  const JsonValue& type = body["type"];
-  if (type.string() == "items") {
-    settings.type = CollectionType::kItems;
-  } else if (!type.is_null() && type.string() != "words") {
-    return InvalidSettings(R"(type must be "words" or "items")");
-  }
-  if (body["half_life"].is_null()) return settings;
-  const std::optional<uint32_t> half_life = net::ParseHalfLife(body["half_life"].string());
-  if (!half_life) {
-    return InvalidSettings(
-        R"(half_life must be a duration from 1s to 3650d, such as "12h" or "7d")");
-  }
-  if (settings.type != CollectionType::kItems) {
-    return InvalidSettings(R"(half_life requires "type":"items")");
-  }
-  settings.half_life_seconds = *half_life;
-  return settings;
-}
-
-// Null stands for the default.
-Result<OptionValues> OptionValuesOf(const JsonValue& body) {
-  OptionValues values;
-  for (const auto& [name, value] : body.object()) {
-    if (name == "ranking") {
-      const bool relevance = value.string() == "relevance";
-      if (!relevance && !value.is_null() && value.string() != "weight") {
-        return InvalidSettings(R"(ranking must be "weight" or "relevance")");
-      }
-      values[Option::kRanking] = relevance ? 1 : 0;
-    } else if (name == "clicks") {
-      if (!value.is_null() && !std::holds_alternative<bool>(value.value_)) {
-        return InvalidSettings("clicks must be true or false");
-      }
-      values[Option::kClicks] = value.boolean() ? 1 : 0;
-    }
-  }
-  return values;
-}
-
 // Leaves the object open.
-JsonWriter& BeginCollection(std::string_view name, const CollectionSettings& settings,
-                            bool relevance, bool clicks, JsonWriter& json) {
-  json.BeginObject().Key("name").String(name).Key("type").String(NameOf(settings.type));
-  if (settings.half_life_seconds != 0) {
-    json.Key("half_life").String(net::HalfLifeText(settings.half_life_seconds));
-  }
-  if (relevance) json.Key("ranking").String("relevance");
-  if (clicks) json.Key("clicks").Bool(true);
-  return json;
-}
-
 JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, JsonWriter& json) {
-  return BeginCollection(name, record.settings, record.Get(Option::kRanking).value != 0,
-                         record.Get(Option::kClicks).value != 0, json);
+  return net::WriteSettings(record.Shown(), json.BeginObject().Key("name").String(name));
 }
 
 std::string GenerationBody(std::string_view name, Generation generation) {
@@ -92,7 +34,7 @@ std::string GenerationBody(std::string_view name, Generation generation) {
 
 // The body, which is empty or an object with some of `members`. Nothing: `response` says why not.
 std::optional<JsonValue> ReadObject(const Request& request,
-                                    std::initializer_list<std::string_view> members,
+                                    const std::vector<std::string_view>& members,
                                     Response* response,
                                     size_t bytes_max = net::kBufferedBodyBytes) {
   std::string room;
@@ -113,6 +55,18 @@ std::optional<JsonValue> ReadObject(const Request& request,
   return std::move(*body);
 }
 
+// The same for a body of settings; see net::ParseSettings.
+std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_new,
+                                               Response* response) {
+  std::vector<std::string_view> names;
+  for (const net::Setting& setting : net::kSettings) names.push_back(setting.name);
+  const std::optional<JsonValue> body = ReadObject(request, names, response);
+  if (!body) return std::nullopt;
+  Result<net::SettingValues> values = net::ParseSettings(*body, is_new);
+  if (Refuses(response, values.status())) return std::nullopt;
+  return std::move(*values);
+}
+
 // Responds with `body` once every node sees the change.
 void RespondAfterLeases(const ApiContext& context, std::string body, Response& response) {
   response.later = [&context, body = std::move(body)](const net::ResponseCallback& respond) {
@@ -127,19 +81,10 @@ void RespondAfterLeases(const ApiContext& context, std::string body, Response& r
 void CreateCollection(const ApiContext& context, const Request& request,
                       const CollectionRef& collection, const CallOptions& options,
                       Response& response) {
-  const std::optional<JsonValue> body =
-      ReadObject(request, {"type", "half_life", "ranking", "clicks"}, &response);
-  if (!body) return;
-  const Result<CollectionSettings> settings = SettingsOf(*body);
-  Result<OptionValues> values = OptionValuesOf(*body);
-  if (Refuses(&response, settings.status(), values.status())) return;
-  if (settings->type != CollectionType::kItems &&
-      std::ranges::any_of(*values, [](auto one) { return one.second != 0; })) {
-    values = InvalidSettings(R"(ranking and clicks require "type":"items")");
-  }
-  if (Refuses(&response, values.status(), CheckTakesWords(context))) return;
-  const auto created =
-      context.coordinator->collections().Create(collection.name, *settings, *values, options);
+  const auto values = ReadSettings(request, true, &response);
+  if (!values || Refuses(&response, CheckTakesWords(context))) return;
+  const auto created = context.coordinator->collections().Create(
+      collection.name, replication::FixedSettings(*values), *values, options);
   if (!created.ok()) {
     response = WriteProblem(created.status(), false);
     return;
@@ -152,14 +97,8 @@ void CreateCollection(const ApiContext& context, const Request& request,
 void ChangeCollection(const ApiContext& context, const Request& request,
                       const CollectionRef& collection, const CallOptions& options,
                       Response& response) {
-  const std::optional<JsonValue> body =
-      ReadObject(request, {"ranking", "clicks", "type", "half_life"}, &response);
-  if (!body) return;
-  Result<OptionValues> values = OptionValuesOf(*body);
-  if (values.ok() && values->size() < body->object().size()) {
-    values = InvalidSettings("type and half_life cannot be changed; create another collection");
-  }
-  if (Refuses(&response, values.status(), CheckTakesWords(context))) return;
+  const auto values = ReadSettings(request, false, &response);
+  if (!values || Refuses(&response, CheckTakesWords(context))) return;
   const auto record = context.coordinator->collections().Change(collection.name, *values, options);
   if (!record.ok()) {
     response = WriteProblem(record.status(), false);
@@ -203,10 +142,7 @@ void ShowCollection(const ApiContext& context, const Request& /*request*/,
         const Result<uint64_t> count = context.coordinator->Count(scope.lead, options);
         if (!count.ok()) return count.status();
         JsonWriter json;
-        BeginCollection(scope.name, scope.settings, scope.ranking == storage::Ranking::kRelevance,
-                        scope.clicks, json)
-            .Key("count")
-            .Number(*count);
+        BeginCollection(scope.name, scope.record, json).Key("count").Number(*count);
         return json.EndObject().Take();
       });
   if (!Refuses(&response, body.status())) response.body = *body;

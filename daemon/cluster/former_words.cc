@@ -120,16 +120,16 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
   const Status created = collections.Create(name, former->settings, {}, {}).status();
   if (created.code() != StatusCode::kConflict) TRIFECTA_RETURN_IF_ERROR(created);
   const auto current = collections.ReadRecord(name, {});
-  if (!current.ok() || !current->has_items()) return current.status();
-  const auto is_new = [&](Option option) {
-    return former->Get(option).value != 0 && current->Get(option).revision == 0;
-  };
-  OptionValues values;
-  for (const Option option : {Option::kRanking, Option::kClicks}) {
-    if (is_new(option)) values[option] = former->Get(option).value;
+  if (!current.ok()) return current.status();
+  net::SettingValues values = net::ChangeableSettings(former->Shown());
+  for (const net::Setting& setting : replication::kOptionSettings) {
+    if (!current->Takes(setting) || current->Get(replication::OptionOf(setting)).revision != 0)
+      values.erase(std::string(setting.name));
   }
   if (!values.empty()) TRIFECTA_RETURN_IF_ERROR(collections.Change(name, values, {}).status());
-  if (!is_new(Option::kSynonyms)) return Status::Ok();
+  if (!current->has_items() || former->Get(Option::kSynonyms).value == 0 ||
+      current->Get(Option::kSynonyms).revision != 0)
+    return Status::Ok();
   std::vector<Lookup> chunks;
   for (const std::string& key : ChunkKeys(name, former->Get(Option::kSynonyms))) {
     const Result<Lookup> chunk = store.Get(key);

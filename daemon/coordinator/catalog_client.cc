@@ -13,6 +13,9 @@ namespace {
 using replication::Millis;
 
 constexpr Millis kRenewalTimeout = 10'000;
+// Each name has a key for its record and one for each option.
+constexpr size_t kBatchNamesMax =
+    std::min(kPageEntriesMax, kWriteEntriesMax / (1 + replication::kOptionCount));
 
 Status WithCatalogContext(const Status& status) {
   return status.WithContext("cannot read the catalog of collections").WithNothingDone();
@@ -66,7 +69,7 @@ std::optional<CatalogRecord> CatalogClient::LastKnown(const std::string& name) c
 void CatalogClient::Enqueue(Queue* queue, Waiter waiter) {
   const bool starts = queue->in_flight.empty() || waiter.deadline < *queue->in_flight.begin();
   queue->waiting.push_back(std::move(waiter));
-  if (starts || queue->waiting.size() == kPageEntriesMax) StartBatch(queue);
+  if (starts || queue->waiting.size() == kBatchNamesMax) StartBatch(queue);
 }
 
 void CatalogClient::StartBatch(Queue* queue) {

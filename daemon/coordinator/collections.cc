@@ -14,6 +14,8 @@
 namespace trifecta::daemon {
 namespace {
 
+using replication::kOptionSettings;
+
 Status StaleGeneration(std::string_view name) {
   return {
       StatusCode::kStaleGeneration,
@@ -36,15 +38,17 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
   if (access >= Access::kChangeWords && !collection.generation) {
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
+  constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
+  constexpr Option kClicks = replication::OptionOf(net::SettingNamed("clicks"));
   return Scope{collection.name,
                LeadOfWords(collection.name, generation),
                generation,
                record.settings,
                leased.until,
                record.exists,
-               static_cast<storage::Ranking>(record.Get(Option::kRanking).value),
-               record.Get(Option::kClicks).value != 0,
-               record.Get(Option::kSynonyms)};
+               static_cast<storage::Ranking>(record.Get(kRanking).value),
+               record.Get(kClicks).value != 0,
+               record};
 }
 
 Generation GenerationAfter(const CatalogRecord& record, CatalogRuntime* runtime) {
@@ -133,9 +137,10 @@ void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
             if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
               return search->done(Status::Ok(), std::move(search->unconfirmed->second));
             }
-            if (scope->synonyms_revision.value == 0) return SearchScope(search, *scope);
+            const OptionState& revision = scope->record.Get(Option::kSynonyms);
+            if (revision.value == 0) return SearchScope(search, *scope);
             synonyms_.Get(
-                scope->name, scope->synonyms_revision, search->options.DeadlineMillis(),
+                scope->name, revision, search->options.DeadlineMillis(),
                 [this, search, whole = *scope](const Result<SynonymsPtr>& synonyms) mutable {
                   if (!synonyms.ok()) return search->done(synonyms.status(), {});
                   whole.synonyms = *synonyms;
@@ -172,28 +177,27 @@ Result<CatalogRecord> Collections::ReadRecord(const std::string& name, const Cal
   return catalog_.Read(name, options);
 }
 
-Status Collections::CheckHasOptions() const {
-  return CheckProtocol(net::kRelevanceProtocol, "the settings ranking and clicks, and synonyms,");
-}
-
-void Collections::Set(CatalogRecord* record, Option option, uint8_t value) {
-  record->Set(option, value, runtime_->WallMilliseconds(), runtime_->RandomBits());
+Status Collections::CheckCanStore(const net::Setting& setting) const {
+  return CheckProtocol(setting.protocol, StrCat("settings such as ", setting.name));
 }
 
 Result<Collections::Creation> Collections::Create(const std::string& name,
                                                   const CollectionSettings& settings,
-                                                  const OptionValues& values,
+                                                  const net::SettingValues& values,
                                                   const CallOptions& options) {
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
+  const auto differs = [&](const net::Setting& setting) {
+    return values.contains(setting.name) && record->Get(setting) != setting.In(values);
+  };
   const bool created = !record->exists;
   if (created) {
     record->exists = true;
     record->settings = settings;
-    for (const auto& [option, value] : values) {
-      if (record->Get(option).value == value) continue;
-      TRIFECTA_RETURN_IF_ERROR(CheckHasOptions());
-      Set(&*record, option, value);
+    for (const net::Setting& setting : kOptionSettings) {
+      if (!differs(setting)) continue;
+      TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting));
+      Set(&*record, setting, setting.In(values));
     }
     TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
     record = catalog_.Read(name, options);  // a concurrent creation may have won
@@ -208,39 +212,47 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
                          record->settings.type != settings.type ? "type" : "half_life",
                          "; drop it first, or use another name"));
   }
-  for (const auto& [option, value] : values) {
-    if (record->Get(option).value == value) continue;
+  for (const net::Setting& setting : kOptionSettings) {
+    if (!differs(setting)) continue;
     return Status(StatusCode::kConflict,
-                  StrCat("collection '", name, "' exists with another value of ",
-                         option == Option::kRanking ? "ranking" : "clicks",
+                  StrCat("collection '", name, "' exists with another value of ", setting.name,
                          "; change it with PATCH (trifecta: collection set)"));
   }
   return Creation{created, *record};
 }
 
-Result<CatalogRecord> Collections::ReadForChange(const std::string& name,
+Result<CatalogRecord> Collections::ReadForChange(const std::string& name, bool needs_items,
                                                  const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(CheckHasOptions());
+  TRIFECTA_RETURN_IF_ERROR(
+      CheckProtocol(net::kRelevanceProtocol, "synonyms and changes of settings"));
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record;
-  const Result<Scope> scope =
-      ScopeOf({name, {}, CollectionType::kItems}, Access::kChangeWords, {*record});
+  const CollectionType type = needs_items ? CollectionType::kItems : record->settings.type;
+  const Result<Scope> scope = ScopeOf({name, {}, type}, Access::kChangeWords, {*record});
   if (scope.ok()) return record;
   return scope.status();
 }
 
-Result<CatalogRecord> Collections::Change(const std::string& name, const OptionValues& values,
+Result<CatalogRecord> Collections::Change(const std::string& name, const net::SettingValues& values,
                                           const CallOptions& options) {
-  Result<CatalogRecord> record = ReadForChange(name, options);
+  bool needs_items = values.empty();
+  for (const net::Setting& setting : kOptionSettings) {
+    if (!values.contains(setting.name)) continue;
+    TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting));
+    needs_items |= setting.applies_to == net::Setting::kItems;
+  }
+  Result<CatalogRecord> record = ReadForChange(name, needs_items, options);
   if (!record.ok()) return record;
-  for (const auto& [option, value] : values) Set(&*record, option, value);
+  for (const net::Setting& setting : kOptionSettings) {
+    if (values.contains(setting.name)) Set(&*record, setting, setting.In(values));
+  }
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
   return record;
 }
 
 Status Collections::ReplaceSynonyms(const std::string& name, const storage::Synonyms& synonyms,
                                     const CallOptions& options) {
-  Result<CatalogRecord> record = ReadForChange(name, options);
+  Result<CatalogRecord> record = ReadForChange(name, true, options);
   if (!record.ok()) return record.status();
   const std::vector<Value> chunks = replication::EncodeChunks(synonyms);
   Set(&*record, Option::kSynonyms, static_cast<uint8_t>(chunks.size()));
@@ -257,7 +269,7 @@ Result<SynonymsPtr> Collections::ReadSynonyms(const std::string& name, const Cal
   if (!scope.ok()) return scope.status();
   Result<SynonymsPtr> synonyms = SynonymsPtr();
   runtime_->Wait([&](CatalogRuntime::Task wake) {
-    synonyms_.Get(name, scope->synonyms_revision, options.DeadlineMillis(),
+    synonyms_.Get(name, scope->record.Get(Option::kSynonyms), options.DeadlineMillis(),
                   [&synonyms, wake = std::move(wake)](const Result<SynonymsPtr>& read) {
                     synonyms = read;
                     wake();
@@ -268,9 +280,12 @@ Result<SynonymsPtr> Collections::ReadSynonyms(const std::string& name, const Cal
 
 Status Collections::ReadOptions(std::span<replication::NamedRecord> records,
                                 const CallOptions& options) {
+  const auto has_options = [](const CatalogRecord& record) {
+    return std::ranges::any_of(kOptionSettings, [&](const auto& one) { return record.Takes(one); });
+  };
   std::vector<std::string> keys;
   for (const auto& [name, record] : records) {
-    if (record.has_items()) replication::AppendCatalogKeys(name, true, &keys);
+    if (has_options(record)) replication::AppendCatalogKeys(name, true, &keys);
   }
   if (keys.empty() || !runtime_->view()->HasRelevance()) return Status::Ok();
   const auto states =
@@ -278,7 +293,7 @@ Status Collections::ReadOptions(std::span<replication::NamedRecord> records,
   if (!states.ok()) return states.status();
   std::span<const Lookup> rest = *states;
   for (auto& [name, record] : records) {
-    if (!record.has_items()) continue;
+    if (!has_options(record)) continue;
     const auto whole = replication::DecodeRecord(rest.first(1 + replication::kOptionCount));
     if (!whole.ok()) return whole.status();
     record.options = whole->options;

@@ -6,7 +6,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,9 +24,6 @@ using replication::CollectionType;
 using replication::Option;
 
 struct PublishIntent;
-
-// Values for some of the options other than kSynonyms.
-using OptionValues = std::map<Option, uint8_t>;
 
 // What a request names.
 struct CollectionRef {
@@ -60,7 +56,7 @@ struct Scope {
   bool exists = true;  // false for a hidden generation of a new name, whose type is still open
   storage::Ranking ranking = storage::Ranking::kWeight;
   bool clicks = false;
-  OptionState synonyms_revision{};
+  CatalogRecord record{};  // has every setting: record.Get(net::SettingNamed("clicks"))
   SynonymsPtr synonyms{};  // only in the scope that Collections::Search passes; null: none
 
   std::string KeyOf(std::string_view word) const { return lead + std::string(word); }
@@ -123,11 +119,13 @@ class Collections {
     bool created = false;
     CatalogRecord record;
   };
-  // kConflict: it exists with other settings, or with other `values`.
+  // kConflict: it exists with other settings, or with other `values`. An option that is not among
+  // them never conflicts.
   Result<Creation> Create(const std::string& name, const CollectionSettings& settings,
-                          const OptionValues& values, const CallOptions& options);
-  // These three need a collection of items. See AfterLeases for the two that write.
-  Result<CatalogRecord> Change(const std::string& name, const OptionValues& values,
+                          const net::SettingValues& values, const CallOptions& options);
+  // These three need a collection whose type has the option. See AfterLeases for the two that
+  // write.
+  Result<CatalogRecord> Change(const std::string& name, const net::SettingValues& values,
                                const CallOptions& options);
   Status ReplaceSynonyms(const std::string& name, const storage::Synonyms& synonyms,
                          const CallOptions& options);
@@ -167,10 +165,13 @@ class Collections {
                                     const CallOptions& options);
   Result<CatalogRecord> CompletePublish(const std::string& name, const PublishIntent& intent,
                                         const CallOptions& options);
-  Status CheckHasOptions() const;
-  Result<CatalogRecord> ReadForChange(const std::string& name, const CallOptions& options);
+  Status CheckCanStore(const net::Setting& setting) const;
+  Result<CatalogRecord> ReadForChange(const std::string& name, bool needs_items,
+                                      const CallOptions& options);
   Status ReadOptions(std::span<replication::NamedRecord> records, const CallOptions& options);
-  void Set(CatalogRecord* record, Option option, uint8_t value);
+  void Set(CatalogRecord* record, const auto& option, auto value) {
+    record->Set(option, value, runtime_->WallMilliseconds(), runtime_->RandomBits());
+  }
 
   CatalogRuntime* const runtime_;
   KeySpace* const coordinator_;

@@ -7,7 +7,9 @@
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "net/half_life.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/limits.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -17,9 +19,10 @@ constexpr Version kRecordVersion{1, 0};
 constexpr size_t kHalfLifeDigits = 8;
 constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
 
-// By Option. DO NOT CHANGE: the letters are stored.
-constexpr std::array<char, kOptionCount> kOptionLetters = {'r', 'c', 's'};
-constexpr std::array<uint8_t, kOptionCount> kOptionValuesMax = {1, 1, kSynonymChunksMax};
+constexpr char kSynonymsLetter = 's';                          // DO NOT CHANGE: it is stored
+constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
+static_assert(kOptionHeadBytes + net::kSettingBytesMax <= kEntryValueBytesMax);
+static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
 
 constexpr unsigned kGenerationRandomBits = 18;
 // The year 2100. Clocks and tokens stay below it, which leaves room for any number of later drops.
@@ -35,19 +38,29 @@ bool ParseHex(std::string_view text, Number* number) {
 Status MalformedRecord() { return {StatusCode::kDataDamaged, "malformed catalog record"}; }
 
 WordState EncodeOption(const OptionState& option) {
-  return WordState::Added(kRecordVersion, kNoWeight,
-                          Value(StrCat(EncodeGeneration(option.origin),
-                                       EncodeGeneration(option.revision), ToHex(option.value, 2))));
+  return WordState::Added(
+      kRecordVersion, kNoWeight,
+      Value(StrCat(EncodeGeneration(option.origin), EncodeGeneration(option.revision),
+                   ToHex(option.value, 2), option.text.bytes())));
 }
 
 bool DecodeOption(const Lookup& state, OptionState* option) {
   if (!state.known) return true;
   const std::string_view bytes = state.value.bytes();
-  if (bytes.size() < 2 * kGenerationBytes) return false;
+  if (bytes.size() < kOptionHeadBytes) return false;
   option->origin = DecodeGeneration(bytes.substr(0, kGenerationBytes)).value_or(0);
   option->revision = DecodeGeneration(bytes.substr(kGenerationBytes, kGenerationBytes)).value_or(0);
-  return ParseHex(bytes.substr(2 * kGenerationBytes), &option->value) && option->revision != 0 &&
+  option->text = Value(bytes.substr(kOptionHeadBytes));
+  return ParseHex(bytes.substr(2 * kGenerationBytes, 2), &option->value) && option->revision != 0 &&
          EncodeOption(*option) == state;
+}
+
+bool IsInRange(size_t option, const OptionState& state) {
+  if (option == kOptionSettings.size())
+    return state.value <= kSynonymChunksMax && state.text.empty();
+  const net::Setting& setting = kOptionSettings[option];
+  return setting.choices.empty() ? state.value == 0 && state.text.size() <= net::kSettingBytesMax
+                                 : !setting.Choice(state.value).empty() && state.text.empty();
 }
 
 std::vector<std::string> CatalogKeys(std::span<const std::string_view> names, bool with_options) {
@@ -101,14 +114,46 @@ std::string_view NameOf(CollectionType type) {
   return type == CollectionType::kItems ? "items" : "words";
 }
 
-OptionState CatalogRecord::Get(Option option) const {
-  return has_items() && stored(option).origin >= origin ? stored(option) : OptionState();
+CollectionSettings FixedSettings(const net::SettingValues& values) {
+  return {net::HasItems(values) ? CollectionType::kItems : CollectionType::kWords,
+          net::HalfLifeSeconds(values)};
+}
+
+const OptionState& CatalogRecord::Get(Option option) const {
+  static const OptionState kNeverSet;
+  const bool applies = option == Option::kSynonyms
+                           ? has_items()
+                           : Takes(kOptionSettings[static_cast<size_t>(option)]);
+  return applies && stored(option).origin >= origin ? stored(option) : kNeverSet;
+}
+
+std::string_view CatalogRecord::Get(const net::Setting& setting) const {
+  const OptionState& state = Get(OptionOf(setting));
+  return setting.choices.empty() ? state.text.bytes() : setting.Choice(state.value);
+}
+
+net::SettingValues CatalogRecord::Shown() const {
+  net::SettingValues values;
+  values.emplace(net::kTypeSetting.name, NameOf(settings.type));
+  if (settings.half_life_seconds != 0) {
+    values.emplace(net::kHalfLifeSetting.name, net::HalfLifeText(settings.half_life_seconds));
+  }
+  for (const net::Setting& setting : kOptionSettings) values.emplace(setting.name, Get(setting));
+  return net::ShownSettings(values);
 }
 
 void CatalogRecord::Set(Option option, uint8_t value, uint64_t wall_milliseconds, uint64_t random) {
   OptionState& state = options[static_cast<size_t>(option)];
   state = {std::max(origin, state.origin),
            NextGeneration(state.revision, wall_milliseconds, random), value};
+}
+
+void CatalogRecord::Set(const net::Setting& setting, std::string_view text,
+                        uint64_t wall_milliseconds, uint64_t random) {
+  const std::vector<std::string> choices = setting.Choices();
+  const auto index = static_cast<uint8_t>(std::ranges::find(choices, text) - choices.begin());
+  Set(OptionOf(setting), index, wall_milliseconds, random);
+  if (choices.empty()) options[static_cast<size_t>(OptionOf(setting))].text = Value(text);
 }
 
 Status CheckOnQuorum(const CatalogRecord& record) {
@@ -152,16 +197,16 @@ Result<CatalogRecord> DecodeRecord(const Lookup& state) {
 void AppendCatalogKeys(std::string_view name, bool with_options, std::vector<std::string>* keys) {
   keys->push_back(CatalogKey(name));
   if (!with_options) return;
-  for (const char letter : kOptionLetters)
-    keys->push_back(StrCat(kOptionsPrefix, name, '/', letter));
+  for (const net::Setting& setting : kOptionSettings)
+    keys->push_back(StrCat(kOptionsPrefix, name, '/', setting.letter));
+  keys->push_back(StrCat(kOptionsPrefix, name, '/', kSynonymsLetter));
 }
 
 Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states) {
   Result<CatalogRecord> record = DecodeRecord(states.front());
   for (size_t i = 0; record.ok() && i + 1 < states.size(); ++i) {
     OptionState& option = record->options[i];
-    if (!DecodeOption(states[i + 1], &option) || option.value > kOptionValuesMax[i])
-      return MalformedRecord();
+    if (!DecodeOption(states[i + 1], &option) || !IsInRange(i, option)) return MalformedRecord();
   }
   return record;
 }

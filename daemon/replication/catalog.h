@@ -18,10 +18,12 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
+#include "net/collection_settings.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
 #include "storage/store.h"
@@ -33,25 +35,36 @@ namespace trifecta::replication {
 enum class CollectionType : char { kItems = 'i', kWords = 'w' };
 std::string_view NameOf(CollectionType type);
 
+// The settings that cannot change.
 struct CollectionSettings {
   CollectionType type = CollectionType::kWords;
   uint32_t half_life_seconds = 0;  // 0: weights do not decay
 
   auto operator<=>(const CollectionSettings&) const = default;
 };
+CollectionSettings FixedSettings(const net::SettingValues& values);
 
-// The values are a storage::Ranking, a boolean, and a number of chunks. Each defaults to 0.
-enum class Option : uint8_t { kRanking, kClicks, kSynonyms };
-inline constexpr size_t kOptionCount = 3;
+// The options are the other rows of net::kSettings, in their order, and then the synonyms.
+inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
+enum class Option : uint8_t { kSynonyms = kOptionSettings.size() };
+inline constexpr size_t kOptionCount = kOptionSettings.size() + 1;
+constexpr Option OptionOf(const net::Setting& setting) {
+  return static_cast<Option>(&setting - kOptionSettings.data());
+}
 inline constexpr uint8_t kSynonymChunksMax = 32;
 
 // Merges to the greater one.
 struct OptionState {
   Generation origin = 0;    // it is void if the record's is later
   Generation revision = 0;  // 0: never set
-  uint8_t value = 0;
+  uint8_t value = 0;        // the index of a setting's choice, or the number of chunks of synonyms
+  Value text{};             // of a setting without choices
 
-  auto operator<=>(const OptionState&) const = default;
+  bool operator==(const OptionState&) const = default;
+  std::strong_ordering operator<=>(const OptionState& other) const {
+    return std::tuple(origin, revision, value, text.bytes()) <=>
+           std::tuple(other.origin, other.revision, other.value, other.text.bytes());
+  }
 };
 
 // The default is the record of a name that was never used. Records merge to the greater one.
@@ -67,10 +80,20 @@ struct CatalogRecord {
 
   bool has_items() const { return exists && settings.type == CollectionType::kItems; }
   const OptionState& stored(Option option) const { return options[static_cast<size_t>(option)]; }
+  // Whether the collection exists, with a type that has this setting.
+  bool Takes(const net::Setting& setting) const {
+    return setting.applies_to == net::Setting::kAll ? exists : has_items();
+  }
   // The state that is in effect.
-  OptionState Get(Option option) const;
-  // Gives the option a state above its stored one.
+  const OptionState& Get(Option option) const;
+  // The text that is in effect for one of kOptionSettings.
+  std::string_view Get(const net::Setting& setting) const;
+  // All settings, as net::ShownSettings.
+  net::SettingValues Shown() const;
+  // Both give the option a state above its stored one. `text` is a result of Setting::Parse.
   void Set(Option option, uint8_t value, uint64_t wall_milliseconds, uint64_t random);
+  void Set(const net::Setting& setting, std::string_view text, uint64_t wall_milliseconds,
+           uint64_t random);
 
   auto operator<=>(const CatalogRecord&) const = default;
 };

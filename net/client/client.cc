@@ -267,6 +267,11 @@ void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
   if (LacksRelevance(call, problem_)) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which has no ranking, clicks or synonyms";
+  } else if (problem_.detail.starts_with("request body: unknown member") &&
+             problem_.detail.find("type or half_life") != std::string::npos) {
+    problem_.code = "unsupported";
+    problem_.detail =
+        StrCat("it runs an older release, which lacks a setting (", problem_.detail, ")");
   } else if (problem_.detail.starts_with("unknown query parameter 'tag'")) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which cannot count or export by tag";

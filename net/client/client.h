@@ -25,6 +25,7 @@
 #include <vector>
 
 #include "net/client/http_client.h"
+#include "net/collection_settings.h"
 #include "net/endpoint.h"
 #include "net/entry_json.h"
 #include "net/json.h"
@@ -89,15 +90,21 @@ struct Problem {
 
 struct CollectionInfo {
   std::string name;
-  std::string type = "words";
-  std::string half_life{};  // empty: none
+  SettingValues settings{};  // from a node, as ShownSettings
   uint64_t count = 0;
-  std::string ranking{};  // empty: the default, which conflicts with no existing collection
-  bool clicks = false;
 
-  bool has_items() const { return type == "items"; }
-  // Appends the type and the settings that are not the default to an open object.
-  JsonWriter& WriteSettings(JsonWriter& json) const;
+  // How the loader passes its settings.
+  std::string half_life{}, ranking{};
+  CollectionInfo(std::string named = {}, SettingValues values = {}, uint64_t entries = 0)
+      : name(std::move(named)),
+        settings(std::move(values)),
+        count(entries),
+        half_life(kHalfLifeSetting.In(settings)) {}
+  CollectionInfo(std::string named, const char* type, const std::string& fading = {})
+      : CollectionInfo(std::move(named), ShownSettings({{"type", type}, {"half_life", fading}})) {}
+
+  std::string_view type() const { return kTypeSetting.In(settings); }
+  bool has_items() const { return HasItems(settings); }
 };
 inline constexpr uint64_t kCollectionsLimitMax = 1000;
 
@@ -246,9 +253,8 @@ class Client {
   Result<std::optional<CollectionInfo>> FindCollection(std::string_view name);
   // False if it already existed with these settings.
   Result<bool> CreateCollection(const CollectionInfo& collection);
-  // Changes the settings that are given: an empty `ranking` is not. The result has no count.
-  Result<CollectionInfo> ChangeCollection(std::string_view name, std::string_view ranking,
-                                          std::optional<bool> clicks);
+  // Changes the settings that are given. The result has no count.
+  Result<CollectionInfo> ChangeCollection(std::string_view name, const SettingValues& values);
   Result<SynonymGroups> Synonyms(std::string_view name);
   Status ReplaceSynonyms(std::string_view name, const SynonymGroups& groups);
   // False if it did not exist. Repeated for `patience` until it is acknowledged, as is Publish.

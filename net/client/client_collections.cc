@@ -12,22 +12,16 @@ namespace {
 constexpr std::chrono::seconds kLeaseAllowance{5};
 
 CollectionInfo CollectionOfJson(const JsonValue& json) {
-  return {std::string(json["name"].string()),      std::string(json["type"].string()),
-          std::string(json["half_life"].string()), json["count"].number(),
-          std::string(json["ranking"].string()),   json["clicks"].boolean()};
+  return {std::string(json["name"].string()), SettingsOfJson(json), json["count"].number()};
+}
+
+std::string SettingsBody(const SettingValues& values) {
+  return WriteSettings(values, JsonWriter().BeginObject()).EndObject().Take();
 }
 
 std::string CollectionPath(std::string_view name) { return StrCat(kCollectionsPath, "/", name); }
 
 }  // namespace
-
-JsonWriter& CollectionInfo::WriteSettings(JsonWriter& json) const {
-  json.Key("type").String(type);
-  if (!half_life.empty()) json.Key("half_life").String(half_life);
-  if (!ranking.empty()) json.Key("ranking").String(ranking);
-  if (clicks) json.Key("clicks").Bool(true);
-  return json;
-}
 
 Result<CollectionPage> Client::ListCollections(std::string_view prefix, std::string_view after,
                                                uint64_t limit) {
@@ -56,20 +50,18 @@ Result<std::optional<CollectionInfo>> Client::FindCollection(std::string_view na
 }
 
 Result<bool> Client::CreateCollection(const CollectionInfo& collection) {
-  const std::string body = collection.WriteSettings(JsonWriter().BeginObject()).EndObject().Take();
+  SettingValues values = collection.settings;
+  if (!collection.ranking.empty()) values["ranking"] = collection.ranking;
+  const std::string body = SettingsBody(values);
   const Result<JsonValue> json =
       CallForJson(WithJson(MakeCall("PUT", CollectionPath(collection.name), {}), body), {});
   if (!json.ok()) return json.status();
   return (*json)["created"].boolean() || unsure_;
 }
 
-Result<CollectionInfo> Client::ChangeCollection(std::string_view name, std::string_view ranking,
-                                                std::optional<bool> clicks) {
-  JsonWriter object;
-  object.BeginObject();
-  if (!ranking.empty()) object.Key("ranking").String(ranking);
-  if (clicks) object.Key("clicks").Bool(*clicks);
-  const std::string body = object.EndObject().Take();
+Result<CollectionInfo> Client::ChangeCollection(std::string_view name,
+                                                const SettingValues& values) {
+  const std::string body = SettingsBody(values);
   HttpCall call = MakeCall("PATCH", CollectionPath(name), {});
   call.timeout += kLeaseAllowance;
   const Result<JsonValue> json = CallForJson(WithJson(std::move(call), body), {});

@@ -234,7 +234,7 @@ TEST_CASE("restore and backup keep every collection with its settings, values an
   const std::string blocks = StrCat(kBlocksLine, "\nspam\t3\t[1.0]\n");
   std::string lines = "a\t1\t\"v\"\n" + blocks + SectionOf("blocks", blocks) +
                       SectionOf("empty", "") + SectionOf("large", LargeEntries() + blocks) +
-                      CollectionLine({"shop", "items", "7d"});
+                      CollectionLine({"shop", {{"type", "items"}, {"half_life", "7d"}}});
   for (int i = 100; i < 170; ++i) lines += SectionOf(StrCat("t", i), StrCat("w", i, "\t0\n"));
   LiveNode node;
   Files files;
@@ -266,7 +266,7 @@ TEST_CASE("restore checks each collection first, and -C and --merge touch nothin
   CHECK(node.Run({"-C", "c", "restore", path}).status == 2);
   CHECK(node.Run({"-C", "c", "restore", "-"}, {.input = files.Read("backup")}).status == 2);
   CHECK(node.Run({"-C", "c", "restore", "-"}, {.input = PlainBackup({{"a", 1}})}).status == 2);
-  const std::string items = SealedBackup(CollectionLine({"b", "items"}));
+  const std::string items = SealedBackup(CollectionLine({"b", {{"type", "items"}}}));
   CHECK(node.Run({"restore", "--merge", "-"}, {.input = items}).status == 4);
   CHECK(node.Contents() == before);
 

@@ -294,8 +294,9 @@ TEST_CASE("backup and restore keep items with their settings, weights and blocks
 TEST_CASE("backup and restore keep the order of items whose weights have faded to 0") {
   BackupHead head = kSomeHead;
   head.format = 4;
-  const BackupCollection trend{
-      .name = "c", .type = "items", .half_life = "1s", .raw_weights_at = 10'000'000};
+  const BackupCollection trend{.name = "c",
+                               .settings = {{"type", "items"}, {"half_life", "1s"}},
+                               .raw_weights_at = 10'000'000};
   std::string text = HeadLine(head) + CollectionLine(trend);
   for (uint64_t i = 1; i <= 3; ++i) {
     StrAppend(&text, i, '\t', Decay(1).WeightOf(i, 1'000), "\t{\"text\":\"q", i, "\"}\n");

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "net/half_life.h"
+#include "net/collection_settings.h"
 #include "storage/base/decay.h"
 #include "tests/cmd/backup/backup_text.h"
 #include "tests/cmd/tool.h"
@@ -74,7 +74,7 @@ class LiveNode {
         uint64_t members = 0;
         const BackupCollection collection = *ParseCollectionLine(line, &members);
         read_at = collection.raw_weights_at;
-        decay = Decay(read_at == 0 ? 0 : net::ParseHalfLife(collection.half_life).value_or(0));
+        decay = Decay(read_at == 0 ? 0 : net::HalfLifeSeconds(collection.settings));
         if (read_at != 0) line.replace(line.rfind(','), std::string::npos, "}");
       }
     }

@@ -55,6 +55,52 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   CHECK(node.Contents() == changed);
 }
 
+TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a restore") {
+  const net::Setting& setting =
+      net::kSettings[GENERATE(range(size_t{1}, std::size(net::kSettings)))];
+  const std::string type = GENERATE("items", "words");
+  if (type == "words" && setting.applies_to == net::Setting::kItems) return;
+  const std::string name(setting.name), example(setting.example);
+  CAPTURE(name, type);
+  LiveNode node;
+  const auto shown = [&] {
+    return net::SettingsOfJson(*net::ParseJson(node.Ok({"collection", "show", "c", "--json"})));
+  };
+  const net::SettingValues expected = {{"type", type}, {name, example}};
+  std::vector<std::string> create = {"collection", "create", "c", "--type", type};
+  if (!setting.can_change()) create.push_back(StrCat(setting.flag(), '=', example));
+  node.Ok(create);
+  CHECK(node.Run({"collection", "set", "c", name, example}).status ==
+        (setting.can_change() ? 0 : 2));
+  CHECK(Mentions(node.Ok({"completion", "collections", "--", "collection", "set", "c", name}),
+                 name) == setting.can_change());
+  for (const char* mode : {"--quiet", "--sync", "--replace"}) {
+    node.Ok({"-C", "c", "load", mode}, type == "items" ? R"({"id":"1","text":"Sofa"})" : "sofa");
+    CHECK(shown() == expected);
+  }
+  CHECK(Mentions(node.Ok({"collection", "list", "--json"}), setting.Json(example)));
+  CHECK(Mentions(node.Ok({"collection", "show", "c"}), example));
+  const std::string backup = node.Ok({"backup", "-"});
+  // Release 0.3.0 reads up to format 4, and must refuse what it does not know.
+  CHECK((ReadPlainBackup(Unpacked(backup)).head.format > 4) == (setting.protocol > 3));
+  for (const bool exists : {false, true}) {
+    node.Ok({"collection", "drop", "c", "--yes"});
+    if (exists) node.Ok(create);
+    node.Ok({"restore", "-"}, backup);
+    CHECK(shown() == expected);
+  }
+}
+
+TEST_CASE("a node that does not know a setting is reported as an older release") {
+  test::CannedServer node([](const test::CannedRequest&) {
+    return test::Answer(400, R"({"code":"bad_request","detail":"request body: unknown member 'x': )"
+                             R"(expected ranking or clicks or type or half_life"})");
+  });
+  CHECK(Mentions(
+      RunTool({"--node", node.address(), "collection", "set", "c", "clicks", "true"}, {}).error,
+      "older release, which lacks a setting"));
+}
+
 TEST_CASE("search passes ranking and match on, and prints an explanation below its item") {
   test::CannedServer node([](const test::CannedRequest&) {
     return test::Answer(

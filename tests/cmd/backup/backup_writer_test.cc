@@ -57,7 +57,8 @@ std::string BackupOfCollections() {
        {writer.Add("trial", 120), writer.Add(kBlocksLine, 1, R"({"n":1.50,"s":"\t\u0000"})"),
         writer.Add("spam", 3, "[]", true), writer.BeginCollection({"empty"}),
         writer.BeginCollection({"links"}), writer.Add("sale", 0, R"("https://example.org/x")"),
-        writer.Add("a", 0, "", true), writer.BeginCollection({"shop", "items", "7d"}),
+        writer.Add("a", 0, "", true),
+        writer.BeginCollection({"shop", {{"type", "items"}, {"half_life", "7d"}}}),
         writer.Finish("2026-12-23T16:30:02Z")}) {
     REQUIRE(status.ok());
   }
@@ -81,17 +82,19 @@ TEST_CASE("a backup of items is the golden file, and is read without loss") {
   munich.value = R"({"n":1.50,"s":"\t\u0000"})";
   Item spam;
   spam.text = "Spam";
-  const std::string text = SealedBackup(
-      StrCat(CollectionLine({"places", "items", "7d"}), "2867714\t1260391\t", ItemField(munich),
-             "\n", kBlocksLine, "\nspam\t3\t", ItemField(spam), "\nunknown\t0\n"));
+  const std::string text = SealedBackup(StrCat(
+      CollectionLine({"places", {{"type", "items"}, {"half_life", "7d"}}}), "2867714\t1260391\t",
+      ItemField(munich), "\n", kBlocksLine, "\nspam\t3\t", ItemField(spam), "\nunknown\t0\n"));
   CheckGoldenBackup("backup-2-items", text);
 }
 
 TEST_CASE("a backup of format 3 is the golden file, and no cut or changed byte of it passes") {
   BackupHead head = kSomeHead;
   head.format = 3;
-  const BackupCollection shop{"shop",      "items", "7d",
-                              "relevance", true,    {{"sofa", "couch"}, {"5\"", "fünf Zoll"}}};
+  const BackupCollection shop{
+      "shop",
+      {{"type", "items"}, {"half_life", "7d"}, {"ranking", "relevance"}, {"clicks", "true"}},
+      {{"sofa", "couch"}, {"5\"", "fünf Zoll"}}};
   std::string text = HeadLine(head) + CollectionLine(shop) + SynonymLines(shop.synonyms);
   text += EndLine({0, "", 0, 1}, Crc32c(text), 3);
   CheckGoldenBackup("backup-3", text);
@@ -99,16 +102,18 @@ TEST_CASE("a backup of format 3 is the golden file, and no cut or changed byte o
     CHECK_FALSE(ReadPlainBackup(text.substr(0, i)).status.ok());
     CHECK_FALSE(ReadPlainBackup(std::string(text).replace(i, 1, "~")).status.ok());
   }
-  CHECK_FALSE(
-      ReadPlainBackup(SealedBackup(CollectionLine({"a", "items", "", "relevance"}))).status.ok());
+  CHECK_FALSE(ReadPlainBackup(SealedBackup(CollectionLine(
+                                  {"a", {{"type", "items"}, {"ranking", "relevance"}}})))
+                  .status.ok());
 }
 
 TEST_CASE(
     "a backup of format 4 is the golden file, and its weights do not fade until the restore") {
   BackupHead head = kSomeHead;
   head.format = 4;
-  const BackupCollection trend{
-      .name = "trend", .type = "items", .half_life = "10s", .raw_weights_at = 1'798'043'400'000};
+  const BackupCollection trend{.name = "trend",
+                               .settings = {{"type", "items"}, {"half_life", "10s"}},
+                               .raw_weights_at = 1'798'043'400'000};
   std::string text =
       HeadLine(head) + CollectionLine(trend) + "q\t1798043371000000\t{\"text\":\"q\"}\n";
   text += EndLine({1, "", 0, 1}, Crc32c(text), 4);
@@ -120,9 +125,20 @@ TEST_CASE(
   CHECK(trend.WeightAt(0, trend.raw_weights_at + 5) == 0);
 }
 
+TEST_CASE("a backup of format 5 is the golden file, and has the lines of the earlier formats") {
+  BackupHead head = kSomeHead;
+  head.format = 5;
+  std::string text = HeadLine(head) +
+                     CollectionLine({"shop", {{"type", "items"}, {"clicks", "true"}}}) +
+                     "1\t2\t{\"text\":\"q\"}\n";
+  text += EndLine({1, "", 0, 1}, Crc32c(text), 5);
+  CheckGoldenBackup("backup-5", text);
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
-    return ReadPlainBackup(SealedBackup(CollectionLine({"a", "items"}) + "1\t0\t" + field + "\n"))
+    return ReadPlainBackup(
+               SealedBackup(CollectionLine({"a", {{"type", "items"}}}) + "1\t0\t" + field + "\n"))
         .status;
   };
   REQUIRE(read(R"({"text":"a","tags":["t"]})").ok());
@@ -204,8 +220,8 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":5}\n").status.message() ==
-        "text: the backup has format 5, but this version supports only formats 1 to 4; restore it "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":6}\n").status.message() ==
+        "text: the backup has format 6, but this version supports only formats 1 to 5; restore it "
         "with a "
         "newer trifecta");
 }

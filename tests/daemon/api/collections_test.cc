@@ -17,6 +17,16 @@ struct CollectionsApi : Api {
   void Load(std::string_view name, std::string_view lines, std::string_view query = {}) {
     REQUIRE(In("POST", StrCat("/", name, "/bulk", query), lines).status == 200);
   }
+  // The node "old:1" keeps the cluster at `protocol`.
+  void AddOldNode(net::ProtocolVersion protocol) {
+    replication::ClusterView view = *ViewOfLoneNode();
+    net::Ring ring = *view.ring;
+    ring.protocol = protocol;
+    ring.epoch = 2;
+    view.ring = std::make_shared<const net::Ring>(ring);
+    view.nodes.push_back({2, {}, "old:1", "", true, 0, true, protocol});
+    gate.Install(std::make_shared<const replication::ClusterView>(view));
+  }
   std::string NewGeneration(std::string_view name) {
     return std::string(Json(In("POST", StrCat("/", name, "/generations")))["generation"].string());
   }
@@ -71,6 +81,64 @@ TEST_CASE("Settings change in place, survive a publish, and go with a drop") {
   CHECK(ProblemOf(api.In("PATCH", "/words", "{}")) == "409 wrong_collection_type");
 }
 
+// A body with that one setting, and the type unless it is empty.
+std::string BodyWith(const net::Setting& setting, std::string_view text,
+                     std::string_view type = {}) {
+  return StrCat('{', type.empty() ? "" : StrCat(R"("type":")", type, "\","), '"', setting.name,
+                "\":", setting.Json(text), '}');
+}
+
+TEST_CASE("Every option is created, shown, changed, published and dropped where it applies") {
+  const net::Setting& setting =
+      replication::kOptionSettings[GENERATE(range(size_t{0}, replication::kOptionSettings.size()))];
+  const std::string type = GENERATE("words", "items");
+  CAPTURE(setting.name, type);
+  CollectionsApi api;
+  const std::string plain = StrCat(R"({"type":")", type, "\"}");
+  const std::string set = BodyWith(setting, setting.example),
+                    whole = BodyWith(setting, setting.example, type);
+  if (type == "words" && setting.applies_to == net::Setting::kItems) {
+    CHECK(ProblemOf(api.In("PUT", "/c", whole)) == "422 invalid_collection");
+    REQUIRE(api.In("PUT", "/c", BodyWith(setting, setting.default_text())).status == 200);
+    CHECK(ProblemOf(api.In("PATCH", "/c", set)) == "409 wrong_collection_type");
+    return;
+  }
+  const auto shows = [&](const net::Response& response) {
+    REQUIRE(response.status == 200);
+    return response.body.find(set.substr(1, set.size() - 2)) != std::string::npos;
+  };
+  for (const std::string& body : {whole, whole, plain}) CHECK(shows(api.In("PUT", "/c", body)));
+  CHECK(ProblemOf(api.In("PUT", "/c", BodyWith(setting, "", type))) == "409 conflict");
+  const net::Response bad = api.In("PATCH", "/c", StrCat("{\"", setting.name, "\":[]}"));
+  CHECK(ProblemOf(bad) == "422 invalid_collection");
+  CHECK(bad.body.find(setting.name) != std::string::npos);
+  CHECK_FALSE(shows(api.In("PATCH", "/c", BodyWith(setting, ""))));
+  CHECK_FALSE(shows(api.In("GET", "/c")));
+  CHECK(shows(api.In("PATCH", "/c", set)));
+  REQUIRE(api.Publish("c", api.NewGeneration("c")).status == 200);
+  CHECK(shows(api.In("GET", "/c")));
+  CHECK(shows(api.In("GET", "")));
+  REQUIRE(api.In("DELETE", "/c").status == 200);
+  CHECK_FALSE(shows(api.In("PUT", "/c", plain)));
+}
+
+TEST_CASE("Before its protocol, every option names the old nodes and stores nothing") {
+  for (const net::Setting& setting : replication::kOptionSettings) {
+    INFO(setting.name);
+    CollectionsApi api;
+    api.AddOldNode(setting.protocol - 1);
+    REQUIRE(api.In("PUT", "/c", BodyWith(setting, setting.default_text(), "items")).status == 200);
+    for (const net::Response& response :
+         {api.In("PUT", "/d", BodyWith(setting, setting.example, "items")),
+          api.In("PATCH", "/c", BodyWith(setting, setting.example)),
+          api.In("PATCH", "/c", BodyWith(setting, ""))}) {
+      CHECK(ProblemOf(response) == "503 unavailable");
+      CHECK(Json(response)["detail"].string().ends_with("old:1"));
+    }
+    CHECK(api.Words(kCatalogLead) == replication::CatalogKey("c"));
+  }
+}
+
 TEST_CASE("Synonyms are replaced whole up to their limit, and leave no chunks behind") {
   CollectionsApi api;
   const auto chunks = [&] {
@@ -113,12 +181,7 @@ TEST_CASE("A publish that follows a drop takes the half-life from its items") {
 TEST_CASE(
     "Under protocol 2, settings, synonyms and long tags name the old nodes and store nothing") {
   CollectionsApi api;
-  replication::ClusterView view = *ViewOfLoneNode();
-  net::Ring ring = *view.ring;
-  ring.protocol = ring.epoch = 2;
-  view.ring = std::make_shared<const net::Ring>(ring);
-  view.nodes.push_back({2, {}, "old:1", "", true, 0, true, 2});
-  api.gate.Install(std::make_shared<const replication::ClusterView>(view));
+  api.AddOldNode(2);
   REQUIRE(api.In("PUT", "/c", R"({"type":"items","ranking":"weight"})").status == 200);
   const std::string tag(65, 't');
   for (const net::Response& response :

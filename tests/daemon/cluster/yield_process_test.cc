@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <string>
 
+#include "net/collection_settings.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/catch.h"
 #include "tests/support/daemon_process.h"
@@ -88,13 +89,16 @@ TEST_CASE("A node that was alone merges its collections by name, and its drops c
   send(*tried, "DELETE", "shop");
   send(*tried, "PUT", "shop/words/desk", R"({"value":7})");
   send(*tried, "PUT", "shop/words/rude", R"({"blocked":true})");
-  send(*tried, "PUT", "empty", R"({"type":"items","ranking":"relevance"})");
+  net::SettingValues all;
+  for (const net::Setting& setting : net::kSettings) all.emplace(setting.name, setting.example);
+  send(*tried, "PUT", "empty",
+       WriteSettings(all, net::JsonWriter().BeginObject()).EndObject().Take());
   send(*tried, "PUT", "empty/synonyms", R"({"synonyms":[["a","b"]]})");
   const auto joined = JoinLater(tried.get(), cluster->address());
   CHECK(Get(*cluster, "/api/v1/collections/shop/search?values=true") ==
         R"({"results":["desk","lamp"],"values":[7,null]})");
   CHECK(Get(*cluster, "/api/v1/collections/shop/export?blocked=true") == "rude\n");
-  CHECK(Has(Get(*cluster, "/api/v1/collections/empty"), R"("items","ranking":"relevance")"));
+  CHECK(SettingsOfJson(*net::ParseJson(Get(*cluster, "/api/v1/collections/empty"))) == all);
   CHECK(Get(*cluster, "/api/v1/collections/empty/synonyms") == R"({"synonyms":[["a","b"]]})");
   CHECK(joined->Stop().status == 0);
 }

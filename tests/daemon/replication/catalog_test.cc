@@ -11,7 +11,7 @@
 namespace trifecta::replication {
 namespace {
 
-constexpr CatalogRecord kFirstRecord{0, true, {}};
+const CatalogRecord kFirstRecord{0, true, {}};
 
 // Cuts `node` off from the others, in both directions.
 void Isolate(MiniCluster* cluster, NodeNumber node) {
@@ -38,9 +38,32 @@ TEST_CASE(
   CHECK(entries[1].word == "\002!shop/r");
   CHECK(entries[1].value.bytes() == "---------1---------301");
   CHECK(*DecodeRecord(std::vector{Lookup(entries[0]), Lookup(entries[1])}) == shop.record);
-  CHECK(shop.record.Get(Option::kRanking).value == 1);
+  CHECK(shop.record.Get(kOptionSettings[0]) == "relevance");
   shop.record.origin = 3;
-  CHECK(shop.record.Get(Option::kRanking).value == 0);
+  CHECK(shop.record.Get(kOptionSettings[0]) == "weight");
+}
+
+TEST_CASE("Every option is stored under its letter, and one that is out of range is corrupt") {
+  for (const net::Setting& setting : kOptionSettings) {
+    INFO(setting.name);
+    NamedRecord shop{"shop", {3, true, {CollectionType::kItems}}};
+    shop.record.Set(setting, setting.example, 1, 1);
+    const auto place = static_cast<size_t>(OptionOf(setting));
+    const auto reread = [&] {
+      std::vector<std::string> keys;
+      const std::vector<Entry> entries = EncodeRecords({&shop, 1}, &keys);
+      CHECK(entries.at(1).word == std::string("\002!shop/") + setting.letter);
+      std::vector<Lookup> states(keys.size());
+      states[0] = Lookup(entries[0]);
+      states[1 + place] = Lookup(entries[1]);
+      return DecodeRecord(states);
+    };
+    CHECK(reread()->Get(setting) == setting.example);
+    shop.record.options[place].value = UINT8_MAX;
+    CHECK(reread().status().code() == StatusCode::kDataDamaged);
+    shop.record.options[place] = {0, 1, 0, Value(std::string(net::kSettingBytesMax + 1, 'x'))};
+    CHECK(reread().status().code() == StatusCode::kDataDamaged);
+  }
 }
 
 TEST_CASE("Catalog records are decoded as encoded, and their entries merge to the greater record") {

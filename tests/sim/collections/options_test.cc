@@ -7,7 +7,6 @@ namespace trifecta::sim {
 namespace {
 
 using daemon::Collections;
-using daemon::Option;
 
 // The collection "c", which all nodes search all the time, so that they hold leases.
 class SearchedCollection {
@@ -31,10 +30,9 @@ class SearchedCollection {
       return node.Create("c", {daemon::CollectionType::kItems}, {}, options()).status();
     }});
   }
-  Change Enable(Option option) const {
-    return [this, option](Collections& node) {
-      return node.Change("c", {{option, 1}}, options()).status();
-    };
+  Change Enable(const net::SettingValues& values) const {
+    return
+        [this, values](Collections& node) { return node.Change("c", values, options()).status(); };
   }
   Change Replace(const std::string& member) const {
     return [this, member](Collections& node) {
@@ -124,7 +122,7 @@ TEST_CASE("concurrent settings, synonyms and a publish all hold on every node, u
                            : generation.status();
   };
   shop.Race({shop.Replace("old")});
-  shop.Race({shop.Enable(Option::kRanking), shop.Enable(Option::kClicks), publish,
+  shop.Race({shop.Enable({{"ranking", "relevance"}}), shop.Enable({{"clicks", "true"}}), publish,
              shop.Replace("new a"), shop.Replace("new b")});
   const auto scopes = shop.Scopes();
   for (const auto& [node, scope] : scopes) {

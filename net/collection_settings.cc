@@ -1,0 +1,178 @@
+#include "net/collection_settings.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include "net/half_life.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+
+namespace trifecta::net {
+namespace {
+
+Status InvalidSetting(const Setting& setting, std::string_view fault) {
+  return {StatusCode::kInvalidCollection,
+          StrCat("invalid collection settings: ", setting.name, fault)};
+}
+
+// Writes members in the order of their names. Returns how deeply `value` is nested.
+int WriteSorted(const JsonValue& value, JsonWriter& json) {
+  int depth = 0;
+  if (std::holds_alternative<JsonValue::Object>(value.value_)) {
+    json.BeginObject();
+    for (const auto& [name, member] : value.object())
+      depth = std::max(depth, 1 + WriteSorted(member, json.Key(name)));
+    json.EndObject();
+  } else if (std::holds_alternative<JsonValue::Array>(value.value_)) {
+    json.BeginArray();
+    for (const JsonValue& one : value.array()) depth = std::max(depth, 1 + WriteSorted(one, json));
+    json.EndArray();
+  } else if (std::holds_alternative<std::string>(value.value_)) {
+    json.String(value.string());
+  } else if (std::holds_alternative<bool>(value.value_)) {
+    json.Bool(value.boolean());
+  } else if (const auto* const real = std::get_if<double>(&value.value_)) {
+    char room[32];
+    const std::string_view digits(room, std::to_chars(room, std::end(room), *real).ptr);
+    json.Raw(StrCat(digits, digits.find_first_of(".e") == std::string_view::npos ? ".0" : ""));
+  } else if (const auto* const integer = std::get_if<int64_t>(&value.value_)) {
+    json.Number(*integer);
+  } else {
+    value.is_null() ? json.Null() : json.Number(value.number());
+  }
+  return depth;
+}
+
+// Nothing if `json` is not of that type.
+std::optional<std::string> SettingText(Setting::Type type, const JsonValue& json) {
+  if (type == Setting::kString && std::holds_alternative<std::string>(json.value_)) {
+    return std::string(json.string());
+  }
+  if (type == Setting::kBoolean && std::holds_alternative<bool>(json.value_)) {
+    return json.boolean() ? "true" : "false";
+  }
+  if (type == Setting::kDuration) {
+    if (const auto seconds = ParseHalfLife(json.string())) return HalfLifeText(*seconds);
+  }
+  if (type == Setting::kObject && std::holds_alternative<JsonValue::Object>(json.value_)) {
+    if (JsonWriter text; WriteSorted(json, text) <= kSettingDepthMax) return text.Take();
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::string_view Setting::Choice(size_t index) const {
+  std::string_view rest = choices;
+  for (; index > 0 && !rest.empty(); --index) {
+    rest.remove_prefix(std::min(rest.find('|'), rest.size() - 1) + 1);
+  }
+  return rest.substr(0, rest.find('|'));
+}
+
+std::vector<std::string> Setting::Choices() const {
+  std::vector<std::string> all;
+  while (!Choice(all.size()).empty()) all.emplace_back(Choice(all.size()));
+  return all;
+}
+
+std::string_view Setting::In(const SettingValues& values) const {
+  const auto found = values.find(name);
+  return found == values.end() ? default_text() : found->second;
+}
+
+Result<std::string> Setting::Parse(const JsonValue& json) const {
+  if (json.is_null()) return std::string(default_text());
+  std::optional<std::string> text = SettingText(type, json);
+  if (!text || text->size() > kSettingBytesMax || !IsWellFormed(*text)) {
+    return InvalidSetting(*this, " must be " + Expected());
+  }
+  const Status valid = check == nullptr || text->empty() ? Status::Ok() : check(*text);
+  if (!valid.ok()) return InvalidSetting(*this, StrCat(": ", valid.message()));
+  return std::move(*text);
+}
+
+bool Setting::IsWellFormed(std::string_view text) const {
+  if (!choices.empty()) return std::ranges::count(Choices(), text) > 0;
+  return type == kObject && !text.empty() ? CheckJson(text).ok() : IsValidUtf8(text);
+}
+
+std::string Setting::Json(std::string_view text) const {
+  if (text.empty()) return "null";
+  return type == kBoolean || type == kObject ? std::string(text) : JsonWriter().String(text).Take();
+}
+
+std::string Setting::Expected() const {
+  if (type == kBoolean) return "true or false";
+  if (type == kDuration) return R"(a duration from 1s to 3650d, such as "12h" or "7d")";
+  if (!choices.empty()) return StrCat('"', StrJoin(Choices(), R"(" or ")"), '"');
+  return StrCat(type == kObject ? StrCat("an object of up to ", kSettingDepthMax, " levels and ")
+                                : "a string of up to ",
+                kSettingBytesMax, " bytes, such as ", Json(example));
+}
+
+std::string Setting::Schema() const {
+  if (type == kBoolean) return R"({"type":"boolean"})";
+  if (type == kObject) return R"({"type":"object","additionalProperties":true})";
+  std::string schema = R"({"type":"string")";
+  if (!choices.empty()) AppendJsonStrings(&schema.append(R"(,"enum":)"), Choices());
+  return schema + '}';
+}
+
+uint32_t HalfLifeSeconds(const SettingValues& values) {
+  return ParseHalfLife(kHalfLifeSetting.In(values)).value_or(0);
+}
+
+Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new) {
+  SettingValues values;
+  for (const Setting& setting : kSettings) {
+    if (!object.object().contains(setting.name)) continue;
+    if (!is_new && !setting.can_change()) {
+      return InvalidSetting(setting, " cannot be changed; create another collection");
+    }
+    Result<std::string> text = setting.Parse(object[setting.name]);
+    if (!text.ok()) return text.status();
+    if (is_new && setting.applies_to == Setting::kItems && !HasItems(values) &&
+        *text != setting.default_text()) {
+      return InvalidSetting(setting, R"( requires "type":"items")");
+    }
+    values.emplace(setting.name, std::move(*text));
+  }
+  return values;
+}
+
+SettingValues SettingsOfJson(const JsonValue& object) {
+  SettingValues values;
+  for (const Setting& setting : kSettings) {
+    if (const auto text = SettingText(setting.type, object[setting.name]))
+      values.emplace(setting.name, *text);
+  }
+  return values;
+}
+
+JsonWriter& WriteSettings(const SettingValues& values, JsonWriter& json) {
+  for (const Setting& setting : kSettings) {
+    if (values.contains(setting.name)) json.Key(setting.name).Raw(setting.Json(setting.In(values)));
+  }
+  return json;
+}
+
+SettingValues ShownSettings(const SettingValues& values) {
+  SettingValues shown;
+  for (const Setting& setting : kSettings) {
+    if (&setting == &kTypeSetting || setting.In(values) != setting.default_text())
+      shown.emplace(setting.name, setting.In(values));
+  }
+  return shown;
+}
+
+SettingValues ChangeableSettings(SettingValues values) {
+  for (const Setting& setting : kSettings) {
+    if (!setting.can_change()) values.erase(std::string(setting.name));
+  }
+  return values;
+}
+
+}  // namespace trifecta::net

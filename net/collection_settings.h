@@ -1,0 +1,102 @@
+// The settings of a collection, declared once. The API, the catalog, the CLI, OpenAPI and backups
+// loop over kSettings, so a new setting is one row there and the code that obeys it.
+//
+// Everywhere but in JSON, a value is its *text*, as it is typed on a command line: `relevance`,
+// `true`, `7d` or `{"text":"title"}`. Code that obeys a setting reads it like this:
+//
+//   if (SettingNamed("ranking").In(values) == "relevance") ...
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/json.h"
+#include "net/protocol_version.h"
+
+namespace trifecta::net {
+
+// Texts by the names of their settings.
+using SettingValues = std::map<std::string, std::string, std::less<>>;
+
+inline constexpr size_t kSettingBytesMax = 4096;
+inline constexpr int kSettingDepthMax = 8;  // of the objects and arrays in a value
+
+struct Setting {
+  enum Type { kString, kBoolean, kDuration, kObject };
+  enum Collections { kItems, kAll };
+  static constexpr char kFixed = 0;
+
+  std::string_view name;
+  char letter;  // ends the key of its catalog entry; kFixed: it has none, and cannot change
+  Type type;
+  std::string_view choices;  // "a|b": the only texts, the default first. Empty: the default is ""
+  Collections applies_to;
+  ProtocolVersion protocol;  // the first under which it can be stored
+  std::string_view usage;    // its option of `trifecta collection create`
+  std::string_view help;
+  std::string_view example;  // a text other than the default, for messages and tests
+  Status (*check)(std::string_view text) = nullptr;  // further rules for a text other than ""
+
+  constexpr bool can_change() const { return letter != kFixed; }
+  constexpr std::string_view flag() const { return usage.substr(0, usage.find(' ')); }
+  constexpr std::string_view placeholder() const { return usage.substr(usage.find(' ') + 1); }
+  // Empty if there are not that many choices.
+  std::string_view Choice(size_t index) const;
+  std::vector<std::string> Choices() const;
+  std::string_view default_text() const { return Choice(0); }
+  // Its text in `values`, or the default.
+  std::string_view In(const SettingValues& values) const;
+
+  // The one text of all equal values; null stands for the default. Fails with kInvalidCollection.
+  Result<std::string> Parse(const JsonValue& json) const;
+  // Whether Json can take `text`. Parse may still refuse the result.
+  bool IsWellFormed(std::string_view text) const;
+  std::string Json(std::string_view text) const;
+  // What a value must be, to follow "expected".
+  std::string Expected() const;
+  // Its JSON Schema.
+  std::string Schema() const;
+};
+
+// DO NOT CHANGE letters or the order of choices, which are stored. Backups store the order of rows.
+inline constexpr Setting kSettings[] = {
+    {"type", Setting::kFixed, Setting::kString, "words|items", Setting::kAll, kCollectionsProtocol,
+     "--type TYPE", "words (default), found by prefix, or items, found by any term", "items"},
+    {"half_life", Setting::kFixed, Setting::kDuration, "", Setting::kItems, kCollectionsProtocol,
+     "--half-life TIME", "with --type items: half-life of weights, such as 7d", "7d"},
+    {"ranking", 'r', Setting::kString, "weight|relevance", Setting::kItems, kRelevanceProtocol,
+     "--ranking RANKING", "with --type items: weight (default) or relevance", "relevance"},
+    {"clicks", 'c', Setting::kBoolean, "false|true", Setting::kItems, kRelevanceProtocol,
+     "--clicks BOOL", "with --type items: true to count clicks (default: false)", "true"},
+};
+
+// An unknown name does not compile.
+consteval const Setting& SettingNamed(std::string_view name) {
+  size_t row = 0;
+  while (kSettings[row].name != name) ++row;
+  return kSettings[row];
+}
+
+// These two decide what the entries of a collection mean.
+inline constexpr const Setting& kTypeSetting = SettingNamed("type");
+inline constexpr const Setting& kHalfLifeSetting = SettingNamed("half_life");
+
+inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
+// 0: weights do not decay.
+uint32_t HalfLifeSeconds(const SettingValues& values);
+
+// The settings among the members of a request. Fails with kInvalidCollection, for a new collection
+// also if one does not apply to its type, and otherwise if one cannot change.
+Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new);
+// The settings among the members of a response, unchecked.
+SettingValues SettingsOfJson(const JsonValue& object);
+// Appends them to an open object.
+JsonWriter& WriteSettings(const SettingValues& values, JsonWriter& json);
+// What describes a collection: its type, and the other values that are not the default.
+SettingValues ShownSettings(const SettingValues& values);
+SettingValues ChangeableSettings(SettingValues values);
+
+}  // namespace trifecta::net
