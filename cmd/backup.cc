@@ -1,5 +1,6 @@
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 
 #include "cmd/backup/backup_writer.h"
@@ -42,15 +43,10 @@ class Backup {
     if (const auto failed = InspectCluster()) return *failed;
     const Result<bool> extended = NeedsFormat2();
     if (!extended.ok()) return FailRead(0);
-    head_.format = *extended ? 2 : 1;
-    if (*extended && has_synonyms_ && !RaiseFormatForSettings().ok()) return FailRead(0);
+    needed_format_ = *extended ? 2 : 1;
+    if (*extended && has_synonyms_ && !RaiseFormatForCollections().ok()) return FailRead(0);
     int status = Attempt();
-    while (outgrown_ && !is_output()) {
-      ++head_.format;
-      outgrown_ = false;
-      taken_ = Status::Ok();
-      status = Attempt();
-    }
+    while (outgrown() && !is_output()) status = Attempt();
     return status;
   }
 
@@ -108,7 +104,7 @@ class Backup {
     return needed;
   }
 
-  Status RaiseFormatForSettings() {
+  Status RaiseFormatForCollections() {
     const std::string& selected = context_.settings().collection;
     std::string after;
     do {
@@ -116,15 +112,43 @@ class Backup {
       if (!page.ok()) return page.status();
       for (const net::CollectionInfo& listed : page->collections) {
         if (!selected.empty() && listed.name != selected) return Status::Ok();
-        const Result<BackupCollection> collection = WithSynonyms(listed);
-        if (!collection.ok() && !IsCollectionGone(context_.client().problem()))
-          return collection.status();
-        if (collection.ok()) head_.format = std::max(head_.format, collection->format());
+        const Status read = RaiseFormatFor(listed);
+        if (!read.ok() && !IsCollectionGone(context_.client().problem())) return read;
       }
       after = page->next;
     } while (!after.empty());
     return Status::Ok();
   }
+
+  // As with values, only reading all items shows whether one has a member of a later format.
+  Status RaiseFormatFor(const net::CollectionInfo& listed) {
+    const Result<BackupCollection> collection = WithSynonyms(listed);
+    if (!collection.ok()) return collection.status();
+    needed_format_ = std::max(needed_format_, collection->format());
+    const auto may_rise = [this] {
+      return std::ranges::any_of(kItemMembers, [this](const ItemMember& member) {
+        return ItemFormat(member.needs) > needed_format_;
+      });
+    };
+    if (!is_output() || !listed.has_items() || !may_rise()) return Status::Ok();
+    const auto look = [&](const net::WordObject&) {
+      return may_rise() ? Status::Ok() : Status(StatusCode::kCancelled, "");
+    };
+    const Status read =
+        ExportCollection(&context_.client(), listed.name, look, false, &needed_format_);
+    return may_rise() ? read : Status::Ok();
+  }
+
+  // Fails if `format`, or what was read before, needs a later format than the first line names.
+  Status Require(uint64_t format) {
+    needed_format_ = std::max(needed_format_, format);
+    if (!outgrown()) return Status::Ok();
+    return taken_ = {StatusCode::kUnavailable,
+                     StrCat(head_.format == 1 ? "the first value or block was written"
+                                              : "items, settings or synonyms changed",
+                            " during the backup; run it again")};
+  }
+  bool outgrown() const { return needed_format_ > head_.format; }
 
   Result<BackupCollection> WithSynonyms(const net::CollectionInfo& info) {
     Result<net::SynonymGroups> synonyms = net::SynonymGroups();
@@ -137,6 +161,8 @@ class Backup {
   }
 
   int Attempt() {
+    head_.format = needed_format_;
+    taken_ = Status::Ok();
     if (!is_output()) {
       file_.reset();
       auto file = WholeFile::Create(PosixFileSystem(), path_);
@@ -158,7 +184,7 @@ class Backup {
     if (read.ok()) taken_ = writer.Finish(Now());
     if (read.ok() && taken_.ok() && file_) written_ = file_->Publish();
     progress.Stop();
-    if (outgrown_ && !is_output()) return kExitServerError;  // the caller begins again
+    if (outgrown() && !is_output()) return kExitServerError;  // the caller begins again
     if (is_output() && written_.ok() && !out_.Flush()) written_ = out_.status();
     if (!written_.ok()) return FailWrite();
     if (!taken_.ok()) return FailAnswer(taken_);
@@ -169,11 +195,7 @@ class Backup {
 
   Status WriteEntry(BackupWriter* writer, const net::WordObject& entry) {
     const bool blocked = entry.blocked.value_or(false);
-    outgrown_ = head_.format == 1 && (blocked || !entry.value.empty());
-    if (outgrown_) {
-      return taken_ = {StatusCode::kUnavailable,
-                       "the first value or block was written during the backup; run it again"};
-    }
+    TRIFECTA_RETURN_IF_ERROR(Require(blocked || !entry.value.empty() ? 2 : 1));
     return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked);
   }
 
@@ -242,11 +264,7 @@ class Backup {
   Status StreamCollection(BackupWriter* writer, const net::CollectionInfo& info) {
     const Result<BackupCollection> collection = WithSynonyms(info);
     if (!collection.ok()) return collection.status();
-    outgrown_ = collection->format() > head_.format;
-    if (outgrown_) {
-      return taken_ = {StatusCode::kUnavailable,
-                       "settings or synonyms changed during the backup; run it again"};
-    }
+    TRIFECTA_RETURN_IF_ERROR(Require(collection->format()));
     bool begun = false;
     const auto begin = [&] {
       if (std::exchange(begun, true)) return Status::Ok();
@@ -257,8 +275,8 @@ class Backup {
       return WriteEntry(writer, entry);
     };
     if (info.type() == "words" || info.has_items()) {
-      TRIFECTA_RETURN_IF_ERROR(
-          ExportCollection(&context_.client(), info.name, write, collection->raw_weights_at != 0));
+      TRIFECTA_RETURN_IF_ERROR(ExportCollection(&context_.client(), info.name, write,
+                                                collection->raw_weights_at != 0, &needed_format_));
     } else if (info.count > 0) {
       return taken_ = {StatusCode::kInternal,
                        StrCat("collection '", info.name, "' has entries of type ", info.type(),
@@ -341,7 +359,7 @@ class Backup {
   uint64_t words_in_all_ = 0;
   bool has_features_ = false;        // the cluster supports collections, values and blocks
   bool has_synonyms_ = false;        // and also synonyms, and settings that can change
-  bool outgrown_ = false;            // something did not fit into the format
+  uint64_t needed_format_ = 1;       // the lowest that holds all that was read
   std::unique_ptr<WholeFile> file_;  // null: standard output
   Status written_, taken_;           // by the file, and by the writer
 };

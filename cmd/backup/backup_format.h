@@ -70,6 +70,11 @@ bool ParseSynonymLine(std::string_view line, net::SynonymGroups* groups);
 // kDataDamaged when `line`, or anything before it, is not as it was written.
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
 
+// The lowest format that holds an item with that need. Format 2 has all that release 0.3.0 knows.
+constexpr uint64_t ItemFormat(const ProtocolNeed& need) {
+  return need.protocol < kTaggedFieldsProtocol ? 2 : BackupFormatOf(need.protocol);
+}
+
 // An item is an entry with its id as the word and this as the value: its other parts but the
 // weight. Empty for a block that remembers no item.
 std::string ItemField(const Item& item);

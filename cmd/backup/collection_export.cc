@@ -1,5 +1,6 @@
 #include "cmd/backup/collection_export.h"
 
+#include <algorithm>
 #include <map>
 
 #include "cmd/backup/backup_format.h"
@@ -7,7 +8,8 @@
 namespace trifecta::cmd {
 namespace {
 
-net::WordObject EntryOfItem(const net::ExportedEntry& exported) {
+net::WordObject EntryOfItem(const net::ExportedEntry& exported, uint64_t* format) {
+  if (format != nullptr) *format = std::max(*format, ItemFormat(ProtocolNeedOf(*exported.item)));
   return {exported.word, exported.weight, {}, ItemField(*exported.item), exported.blocked};
 }
 
@@ -15,18 +17,18 @@ net::WordObject EntryOfItem(const net::ExportedEntry& exported) {
 
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const net::WordObject& entry)>& sink,
-                        bool raw_weights) {
+                        bool raw_weights, uint64_t* format) {
   // The blocks are read before and after the words. With either read alone, a word that is blocked
   // or unblocked in between would be in neither list.
   std::map<std::string, net::WordObject> blocks;
-  const auto keep = [&blocks](const net::ExportedEntry& block) {
+  const auto keep = [&](const net::ExportedEntry& block) {
     net::WordObject& kept = blocks[block.word];
-    kept = block.item ? EntryOfItem(block) : net::WordObject(block);
+    kept = block.item ? EntryOfItem(block, format) : net::WordObject(block);
     kept.blocked = true;
     return Status::Ok();
   };
-  const auto pass = [&sink](const net::ExportedEntry& entry) {
-    return entry.item ? sink(EntryOfItem(entry)) : sink(entry);
+  const auto pass = [&](const net::ExportedEntry& entry) {
+    return entry.item ? sink(EntryOfItem(entry, format)) : sink(entry);
   };
   client->Use({.collection = name, .raw_weights = raw_weights});
   TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, keep, true));

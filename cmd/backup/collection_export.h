@@ -14,9 +14,10 @@ namespace trifecta::cmd {
 // that of `sink`, or else described by the client's problem(). An empty `name` means the default
 // collection. Changes the client's scope, and keeps the blocks in memory. An item comes as in a
 // backup: see ItemField.
+// Before `sink` gets an item, `format` is raised to a backup format that holds it.
 Status ExportCollection(net::Client* client, const std::string& name,
                         const std::function<Status(const net::WordObject& entry)>& sink,
-                        bool raw_weights = false);
+                        bool raw_weights = false, uint64_t* format = nullptr);
 
 // Whether a read failed because its collection was dropped or replaced.
 bool IsCollectionGone(const net::Problem& problem);

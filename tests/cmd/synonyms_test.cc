@@ -1,7 +1,11 @@
 // Settings, synonyms and the options of a search by relevance.
+#include <fstream>
+
 #include "cmd/synonyms_file.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/canned_server.h"
+#include "tests/support/member_samples.h"
+#include "tests/support/temp_dir.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -88,6 +92,24 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
     if (exists) node.Ok(create);
     node.Ok({"restore", "-"}, backup);
     CHECK(shown() == expected);
+  }
+}
+
+TEST_CASE("a backup gets a format that 0.3.0 refuses only if an item has a later member") {
+  LiveNode node;
+  const test::TempDir dir;
+  for (const ItemMember& member : kItemMembers) {
+    const std::string name(member.name), json = test::MemberJson(member, "red");
+    INFO(name);
+    node.Ok({"collection", "create", name, "--type", "items"});
+    node.Ok({"-C", name, "load"}, StrCat(R"({"id":"1","text":"a","weight":1,)", json, "}\n"));
+    node.Ok({"-C", name, "backup", dir.File(name)});
+    std::ifstream file(dir.File(name));
+    for (const std::string& backup : {node.Ok({"-C", name, "backup", "-"}),
+                                      std::string(std::istreambuf_iterator<char>(file), {})}) {
+      CHECK(Mentions(Unpacked(backup), json));
+      CHECK((ReadPlainBackup(Unpacked(backup)).head.format > 4) == member.is_tagged());
+    }
   }
 }
 
