@@ -28,9 +28,14 @@ void PrintItem(Output* out, const net::WordLookup& entry, bool weights) {
   }
   out->Data(StrCat(Escaped(item.text), "\n  id      ", Escaped(item.id), "\n  weight  ",
                    entry.weight, "\n"));
-  for (const std::string& alias : item.aliases) out->Data("  alias   " + Escaped(alias) + "\n");
-  for (const std::string& tag : item.tags) out->Data("  tag     " + Escaped(tag) + "\n");
-  if (!item.value.empty()) out->Json("  value   " + item.value + "\n");
+  for (const ItemMember& member : kItemMembers) {
+    std::string label = StrCat("  ", member.noun(), " ");
+    if (label.size() < 10) label.resize(10, ' ');
+    for (const std::string& string : item.Get(member)) {
+      member.type == ItemMember::kJson ? out->Json(label + string + "\n")
+                                       : out->Data(label + Escaped(string) + "\n");
+    }
+  }
 }
 
 std::string LookupJson(const std::string& word, const net::WordLookup& entry, bool is_item) {

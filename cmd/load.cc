@@ -22,15 +22,15 @@ LoadFormat FormatOf(const Arguments& arguments) {
 }
 
 net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
-  net::Fields fields = {arguments.Value("field"),      arguments.Value("weight-field"),
-                        arguments.Value("id-field"),   arguments.Values("alias-field"),
-                        arguments.Values("tag-field"), arguments.Values("value-field")};
+  net::Fields fields = {arguments.Value("field"), arguments.Value("weight-field"),
+                        arguments.Value("id-field")};
   fields.patches = arguments.Has("update");
   fields.items = of_items || arguments.Has("items") || fields.patches;
   fields.list_separator = arguments.Value("list-separator");
-  if (fields.items) {
-    fields.usual_aliases = std::erase(fields.aliases, "none") == 0;
-    fields.usual_tags = std::erase(fields.tags, "none") == 0;
+  for (const ItemMember& member : kItemMembers) {
+    fields.members[member] = arguments.Values(member.load_option.key());
+    if (!fields.items || member == kValueMember) continue;
+    fields.only_named[member] = std::erase(fields.members[member], "none") > 0;
   }
   return fields;
 }
@@ -118,9 +118,11 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.continues = arguments.Has("start-line");
   options.command = CommandOf(arguments, {"start-line"});
   options.command_for_utf8 = CommandOf(arguments, {"start-line", "encoding"});
+  Arguments plain = arguments;
+  for (const auto& member : kItemMembers)
+    plain.options.erase(std::string(member.load_option.key()));
   options.command_for_text =
-      CommandOf(arguments, {"start-line", "encoding", "format", "field", "weight-field", "id-field",
-                            "alias-field", "tag-field", "value-field"});
+      CommandOf(plain, {"start-line", "encoding", "format", "field", "weight-field", "id-field"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (Status read = ReadNumbers(arguments, &options); !read.ok()) return read;

@@ -1,5 +1,7 @@
 #include "cmd/cli/command.h"
+#include "cmd/words.h"
 #include "net/item_patch.h"
+#include "net/json_source.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
@@ -15,10 +17,12 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     if (!weight.ok()) return weight.status().WithContext("option --weight");
     json.Key("weight").Number(*weight);
   }
-  if (arguments.Has("value-json")) {
-    const Result<std::string> value = net::ParseValue(arguments.Value("value-json"));
-    if (!value.ok()) return value.status().WithContext("option --value-json");
-    json.Key("value").Raw(value->empty() ? "null" : *value);
+  for (const ItemMember& member : kItemMembers) {
+    if (!arguments.Has(member.option.key())) continue;
+    net::ItemObject part;
+    TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &part.item));
+    const std::string content(net::JsonMember(net::ItemJson(part), member.name));
+    json.Key(member.name).Raw(content.empty() ? "null" : content);
   }
   for (const auto& [option, member] :
        {std::pair("add-tag", "add_tags"), std::pair("remove-tag", "remove_tags")}) {

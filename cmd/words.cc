@@ -84,23 +84,28 @@ Result<std::string> ValueOfArguments(const Arguments& arguments) {
 Result<std::optional<Item>> ItemPartsOf(const Context& context) {
   const Arguments& arguments = context.arguments();
   const bool names_one = arguments.Has("id") || arguments.Has("alias");
-  if (!names_one && !arguments.Has("tag")) return std::optional<Item>();
+  Item parts{arguments.Value("id"), {}};
+  bool is_item = names_one;
+  std::vector<std::string_view> flags = {"--id"};
+  for (const ItemMember& member : kItemMembers) {
+    if (member == kValueMember) continue;
+    flags.push_back(member.option.flag);
+    if (!arguments.Has(member.option.key())) continue;
+    TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &parts));
+    is_item = true;
+  }
+  if (!is_item) return std::optional<Item>();
   if (context.settings().collection.empty()) {
     return InvalidArgument(
-        "--id, --alias and --tag describe an item, but the default collection holds words; add -C "
-        "NAME");
+        StrCat(StrJoin(std::span(flags).first(flags.size() - 1), ", "), " and ", flags.back(),
+               " describe an item, but the default collection holds words; add -C NAME"));
   }
   if (names_one && arguments.positional.size() > 1) {
     return InvalidArgument(
         "--id and --alias describe one item, but several texts are given; quote a text that has "
         "spaces");
   }
-  Item parts;
-  parts.id = arguments.Value("id");
   if (arguments.Has("id") && parts.id.empty()) return InvalidArgument("option --id is empty");
-  parts.aliases = arguments.Values("alias");
-  std::erase(parts.aliases, "");
-  parts.tags = arguments.Values("tag");
   return std::optional(std::move(parts));
 }
 
@@ -236,6 +241,18 @@ int FailToSend(Context& context, WordChange change, const Tally& tally) {
 }
 
 }  // namespace
+
+Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, Item* item) {
+  std::vector<std::string> strings = arguments.Values(member.option.key());
+  if (member.type != ItemMember::kStrings) strings = {strings.back()};
+  if (member.type == ItemMember::kJson) {
+    const Result<std::string> json = net::ParseValue(strings[0], member);
+    if (!json.ok()) return json.status().WithContext(StrCat("option ", member.option.flag));
+    strings = {*json};
+  }
+  item->Set(member, std::move(strings));
+  return Status::Ok();
+}
 
 int ChangeWords(Context& context, WordChange change) {
   const std::vector<std::string>& words = context.arguments().positional;

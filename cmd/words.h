@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cmd/cli/command.h"
+#include "storage/base/item.h"
 
 namespace trifecta::cmd {
 
@@ -9,5 +10,8 @@ enum class WordChange { kAdd, kAddIfAbsent, kDelete, kBlock, kUnblock };
 
 // Changes the words of the command line, or with "-" the lines of standard input.
 int ChangeWords(Context& context, WordChange change);
+
+// Sets the member as its option of `add` or `update` says. The option must be given.
+Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, Item* item);
 
 }  // namespace trifecta::cmd

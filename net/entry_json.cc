@@ -91,14 +91,14 @@ Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known
 
 Status MissingItemText() { return {StatusCode::kInvalidItem, "the item has no \"text\""}; }
 
-Result<std::string> ParseValue(std::string_view text) {
+Result<std::string> ParseValue(std::string_view text, const ItemMember& member) {
   if (text.starts_with(kByteOrderMark)) text.remove_prefix(kByteOrderMark.size());
   const Status valid = text.starts_with(kByteOrderMark)
                            ? InvalidArgument("not JSON: misplaced byte order mark")
                            : CheckJson(text);
   if (!valid.ok()) return Status(StatusCode::kInvalidValue, valid.message());
   std::string value = CompactJson(text);
-  TRIFECTA_RETURN_IF_ERROR(CheckJsonSize(kValueMember, value));
+  TRIFECTA_RETURN_IF_ERROR(CheckJsonSize(member, value));
   return value;
 }
 

@@ -1,9 +1,11 @@
 #include "cmd/cli/grammar.h"
 
 #include <algorithm>
+#include <array>
 
 #include "cmd/cli/command.h"
 #include "net/http_text.h"
+#include "storage/base/item_members.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -28,27 +30,43 @@ constexpr OptionSpec kGlobalOptions[] = {
     {"-V,--version", "", "print the version", ""},
 };
 
-constexpr OptionSpec kAddOptions[] = {
+// The options of a command, with one for each of the item `members` after the option `after`.
+template <size_t kOwn, size_t kMembers>
+constexpr auto WithMembers(const OptionSpec (&own)[kOwn], std::string_view after,
+                           std::span<const ItemMember, kMembers> members,
+                           ItemMember::Option ItemMember::*which = &ItemMember::option) {
+  std::array<OptionSpec, kOwn + kMembers> all{};
+  size_t count = 0;
+  for (const OptionSpec& option : own) {
+    all[count++] = option;
+    if (option.names != after) continue;
+    for (const ItemMember& member : members) {
+      all[count++] = {(member.*which).flag, (member.*which).argument, (member.*which).help, ""};
+    }
+  }
+  return all;
+}
+
+constexpr OptionSpec kOwnAddOptions[] = {
     {"--weight", "N", "weight of the words, such as how often they are searched for", ""},
     {"--value", "TEXT", "store this string with the words", ""},
-    {"--value-json", "JSON", "store this JSON value with the words", ""},
     {"--if-absent", "", "leave an existing word unchanged, and exit with 1", ""},
     {"--id", "ID", "id of the item (default: its text)", ""},
-    {"--alias", "TEXT", "another text by which the item is found; may be repeated", ""},
-    {"--tag", "TAG", "NAME=VALUE by which searches can filter the item; may be repeated", ""},
 };
+constexpr auto kAddOptions = WithMembers(kOwnAddOptions, "--id", std::span(kItemMembers));
 
 constexpr OptionSpec kIncrementOptions[] = {
     {"--existing", "", "skip a word that does not exist instead of adding it", ""},
 };
 
-constexpr OptionSpec kUpdateOptions[] = {
+constexpr OptionSpec kOwnUpdateOptions[] = {
     {"--text", "TEXT", "new text", ""},
     {"--weight", "N", "new weight", ""},
     {"--value-json", "JSON", "members to set in the value; null removes one", ""},
     {"--add-tag", "TAG", "tag to add; may be repeated", ""},
     {"--remove-tag", "TAG", "tag to remove; may be repeated", ""},
 };
+constexpr auto kUpdateOptions = WithMembers(kOwnUpdateOptions, "--weight", kTaggedMembers);
 
 constexpr OptionSpec kTagFilterOption = {
     "--tag", "TAG",
@@ -121,7 +139,7 @@ constexpr OptionSpec kCheckOptions[] = {
     {"--ndjson", "", "print them as a JSON object per line, with values and blocks", ""},
 };
 
-constexpr OptionSpec kLoadOptions[] = {
+constexpr OptionSpec kOwnLoadOptions[] = {
     {"--items", "", "read the input as items; a new collection ranks by relevance", ""},
     {"--delete", "", "delete the words instead of adding them", ""},
     {"--update", "", "replace only the listed parts of existing items, such as all tags", ""},
@@ -141,9 +159,6 @@ constexpr OptionSpec kLoadOptions[] = {
     {"--field", "COLUMN", "column (name or number) or JSON member that holds the word or text", ""},
     {"--weight-field", "COLUMN", "column or member that holds the weight, or none", ""},
     {"--id-field", "COLUMN", "column or member that holds an item's id", ""},
-    {"--alias-field", "COLUMN", "column or member with aliases of an item; may be repeated", ""},
-    {"--tag-field", "[NAME=]COLUMN", "column or member with a tag of an item; may be repeated", ""},
-    {"--value-field", "COLUMN", "column or member with the value; repeat it for an object", ""},
     {"--list-separator", "TEXT", "split cells of tags and aliases at this text", ""},
     {"--sheet", "SHEET", "name or number of a workbook's sheet (default: the first with cells)",
      ""},
@@ -158,6 +173,8 @@ constexpr OptionSpec kLoadOptions[] = {
     {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
      "auto|bar|log|none"},
 };
+constexpr auto kLoadOptions =
+    WithMembers(kOwnLoadOptions, "--id-field", std::span(kItemMembers), &ItemMember::load_option);
 
 constexpr OptionSpec kBackupOptions[] = {
     {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",

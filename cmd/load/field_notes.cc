@@ -23,9 +23,7 @@ std::string DescribeRoles(const net::Fields& labels, bool items) {
   add("id", {labels.id});
   add(items ? "text" : "word", {labels.word});
   add("weight", {labels.weight});
-  add("alias", labels.aliases);
-  add("tag", labels.tags);
-  add("value", labels.values);
+  for (const ItemMember& member : kItemMembers) add(member.noun(), labels.members[member]);
   return StrJoin(roles, ", ");
 }
 
@@ -38,7 +36,7 @@ void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,
     kind->AddNote(Escaped(StrCat("to load one item per '", usual.id,
                                  "', found by any of its words, add --items or --id-field ",
                                  ShellWord(usual.id))));
-  } else if (usual.tags != given.tags || usual.aliases != given.aliases) {
+  } else if (usual.members != given.members) {
     kind->AddNote("to load items with their tags and aliases, add --items");
   }
   if (given.weight.empty() && net::MatchWeightName(weight) != net::MatchPopularityName(weight)) {

@@ -15,12 +15,35 @@
 namespace trifecta::cmd {
 namespace {
 
+bool NamesTaggedMember(std::string_view object) {
+  return std::ranges::any_of(kTaggedMembers, [object](const ItemMember& member) {
+    const auto has = [object](std::string_view part) { return object.find(part) < object.size(); };
+    return (has(member.name) || has("\\u00")) &&
+           std::ranges::count(MembersOf(object), member.name, &MemberText::name) > 0;
+  });
+}
+
+bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
+  return object.weight && !object.increment &&
+         net::ItemJson(object) == net::WithoutJsonSpace(value);
+}
+
+// The item, if a load reads `value` as the API does.
+std::optional<net::ItemObject> ParseApiItem(std::string_view value) {
+  Result<net::ItemObject> object = net::ParseItemObject(value);
+  if (!object.ok() || (NamesTaggedMember(value) && !IsDumpOf(*object, value))) return std::nullopt;
+  return std::move(*object);
+}
+
 // Finds the role of each member of one valid JSON object.
 class ItemMembers {
  public:
   ItemMembers(std::string_view object, const net::Fields& fields,
               std::span<const std::string> named)
-      : fields_(fields), members_(MembersOf(object)), named_(named) {}
+      : fields_(fields),
+        members_(MembersOf(object)),
+        named_(named),
+        is_dumped_(HasDumpedMembers(object)) {}
 
   Status Convert(const net::NoteSink& note, net::ItemObject* entry) {
     std::string_view name = fields_.word, parent;
@@ -66,17 +89,23 @@ class ItemMembers {
     return {name, is_named ? "" : Exact(name)};
   }
 
+  bool IsOwn(const ItemMember& member) const { return is_dumped_ || !member.is_tagged(); }
+
   void AddOwnMembers() {
     const std::string_view id = fields_.items ? Exact("id") : Unnamed("id").content;
     if (!id.empty()) record_.id = {"id", id};
-    if (fields_.usual_aliases) record_.aliases.push_back(Unnamed("aliases"));
-    if (fields_.usual_tags) record_.tags.push_back(Unnamed("tags"));
-    if (fields_.values.empty()) record_.values.push_back(Unnamed("value"));
+    for (const ItemMember& member : kItemMembers) {
+      // Named fields add to a list, and replace anything else.
+      if (member.type != ItemMember::kStrings && !fields_.members[member].empty()) continue;
+      if (IsOwn(member) && !fields_.only_named[member])
+        record_.members[member].push_back(Unnamed(member.name));
+    }
   }
 
   Status CheckOwnArrays() {
-    for (const std::string_view name : {"aliases", "tags"}) {
-      const std::string_view content = Unnamed(name).content;
+    for (const ItemMember& member : kItemMembers) {
+      if (member.type != ItemMember::kStrings || !IsOwn(member)) continue;
+      const std::string_view name = member.name, content = Unnamed(name).content;
       if (content.empty() || content.starts_with('[')) continue;
       return {StatusCode::kInvalidItem,
               StrCat('"', name, "\" must be an array of strings, unless you add --items")};
@@ -97,8 +126,11 @@ class ItemMembers {
   void NoteForeignMembers(const net::NoteSink& note) const {
     constexpr std::string_view kOwn[] = {"id", "text", "weight", "increment", "blocked"};
     for (const MemberText& member : members_) {
-      if (std::ranges::count(named_, member.name) > 0 ||
-          std::ranges::count(kOwn, member.name) > 0 || FindItemMember(member.name) != nullptr) {
+      if (std::ranges::count(named_, member.name) + std::ranges::count(kOwn, member.name) > 0)
+        continue;
+      if (const ItemMember* known = FindItemMember(member.name)) {
+        if (!IsOwn(*known))
+          note(StrCat('"', member.name, "\" is ignored without ", known->load_option.flag));
         continue;
       }
       note(StrCat('"', member.name,
@@ -109,14 +141,19 @@ class ItemMembers {
   const net::Fields& fields_;
   const std::vector<MemberText> members_;
   const std::span<const std::string> named_;
+  const bool is_dumped_;
   net::Record record_{.is_json = true, .is_item = true};
   Status repeated_;  // a member that is read is given twice
 };
 
 }  // namespace
 
+bool HasDumpedMembers(std::string_view value) {
+  return NamesTaggedMember(value) && ParseApiItem(value);
+}
+
 bool LooksLikeItem(std::string_view value) {
-  if (net::ParseItemObject(value).ok()) return true;
+  if (ParseApiItem(value)) return true;
   const auto json = net::ParseJson(value);
   return json.ok() && std::holds_alternative<std::string>((*json)["text"].value_) &&
          (*json)["word"].is_null() && (*json)["results"].is_null();
@@ -125,8 +162,7 @@ bool LooksLikeItem(std::string_view value) {
 Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields,
                                std::span<const std::string> named, const net::NoteSink& note) {
   if (fields.empty() && !fields.items) {
-    Result<net::ItemObject> object = net::ParseItemObject(value);
-    if (object.ok()) return ItemLine{std::move(*object), true};
+    if (auto object = ParseApiItem(value)) return ItemLine{std::move(*object), true};
     Result<net::WordObject> word = net::ParseWordObject(value);
     if (word.ok()) return ItemLine{net::ItemOfWord(std::move(*word))};
   }

@@ -16,6 +16,11 @@ namespace trifecta::cmd {
 // words, or one that only refers to an item by its "id".
 bool LooksLikeItem(std::string_view value);
 
+// Whether the valid JSON `value` has a tagged member (storage/base/item_members.h), and is exactly
+// what `dump` prints. In any other line, a member of that name is the user's own data, as it was
+// before items had it, and is read only if a flag names it.
+bool HasDumpedMembers(std::string_view value);
+
 struct ItemLine {
   net::ItemObject object;
   bool verbatim = false;  // a bulk request may hold the value as it is

@@ -62,11 +62,11 @@ Status ApplyFields(const std::vector<MemberText>& members, const net::Fields& fi
     TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(find(fields.weight).content, &record->weight));
   }
   if (!fields.id.empty()) record->id = find(fields.id);
-  for (const std::string& path : fields.aliases) record->aliases.push_back(find(path));
-  for (const std::string& path : fields.values) record->values.push_back(find(path));
-  for (const std::string_view tag : fields.tags) {
-    record->tags.push_back(find(tag.substr(tag.find('=') + 1)));
-    record->tags.back().tag_name = tag.substr(0, tag.find('='));
+  for (const ItemMember& member : kItemMembers) {
+    for (const std::string_view field : fields.members[member]) {
+      record->members[member].push_back(find(net::FieldPath(member, field)));
+      record->members[member].back().tag_name = field.substr(0, field.find('='));
+    }
   }
   return status;
 }

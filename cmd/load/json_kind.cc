@@ -99,6 +99,7 @@ std::vector<std::string> ObjectLines(std::string_view text, bool few_suffice) {
 struct MemberUse {
   size_t all = 0, strings = 0, weights = 0;
   size_t texts = 0;  // the strings, and if there are any, the numbers: a film may be called 300
+  bool is_dumped = false;  // see HasDumpedMembers
 };
 using MemberUses = std::map<std::string, MemberUse>;
 
@@ -106,9 +107,11 @@ using MemberUses = std::map<std::string, MemberUse>;
 MemberUses CountMembers(const std::vector<std::string>& values, std::vector<std::string>* names) {
   MemberUses uses;
   for (const std::string& value : values) {
+    const bool is_dumped = HasDumpedMembers(value);
     for (const auto& [name, text, quoted_name] : MembersOf(value)) {
       if (!uses.contains(name)) names->push_back(name);
       MemberUse& use = uses[name];
+      use.is_dumped |= is_dumped;
       use.all += text != "null";
       use.strings += text.starts_with('"');
       use.weights += net::IsFigure(text) || WeightOfJson(text).ok();
@@ -154,31 +157,36 @@ void ChooseProperties(const std::vector<std::string>& features, bool needs_weigh
 }
 
 // Whether a load with --items reads the member although no field names it.
-bool IsReadByDefault(std::string_view name, const net::Fields& fields) {
+bool IsReadByDefault(std::string_view name, const MemberUse& use, const net::Fields& fields) {
   if (name == "id") return fields.id.empty();
-  if (name == "value") return fields.values.empty();
+  if (const ItemMember* member = FindItemMember(name)) {
+    const bool is_own = member->is_tagged() ? use.is_dumped : *member == kValueMember;
+    return is_own && fields.members[*member].empty() && !fields.only_named[*member];
+  }
   return fields.word.empty() && (name == "text" || name == "blocked" || name == "increment");
 }
 
 std::string DescribeItemMembers(net::Fields fields, const MemberUses& uses) {
   const bool reads_own = fields.items || (fields.word.empty() && uses.contains("text"));
   if (reads_own) {
-    std::vector<std::string> own = {"id", "aliases", "tags"};
-    std::erase_if(own, [&uses](const std::string& name) { return !uses.contains(name); });
+    std::vector<std::string> own;
+    for (const auto& [name, use] : uses) {
+      const ItemMember* const member = FindItemMember(name);
+      if (member != nullptr || name == "id") own.push_back(name);
+      if (member != nullptr && IsReadByDefault(name, use, fields)) fields.members[*member] = {name};
+    }
     fields = fields.WithUsualItemParts(own);
   }
-  if (fields.values.empty() && reads_own && uses.contains("value")) fields.values = {"value"};
   if (fields.word.empty())
     fields.word = uses.contains("text") ? "text" : uses.contains("word") ? "word" : "";
   if (fields.weight.empty() && uses.contains("weight")) fields.weight = "weight";
   if (fields.weight == net::kNoWeightField) fields.weight.clear();
-  for (std::string& tag : fields.tags) tag.erase(0, tag.find('=') + 1);
+  for (std::string& tag : fields.members[kTagsMember]) tag.erase(0, tag.find('=') + 1);
   const auto quote = [](std::string& name) {
     if (!name.empty()) name = StrCat('\'', Escaped(name), '\'');
   };
   for (std::string* name : {&fields.id, &fields.word, &fields.weight}) quote(*name);
-  for (auto* names : {&fields.aliases, &fields.tags, &fields.values})
-    std::ranges::for_each(*names, quote);
+  for (auto& names : fields.members) std::ranges::for_each(names, quote);
   return uses.empty() ? "" : "; " + DescribeRoles(fields, true);
 }
 
@@ -196,7 +204,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
     const bool is_default = (name == "word" && fields.word.empty()) || name == "end" ||
                             (name == "weight" && fields.weight.empty()) ||
                             ((name == "value" || name == "blocked") && fields.empty()) ||
-                            (fields.items && IsReadByDefault(name, fields));
+                            (fields.items && IsReadByDefault(name, use, fields));
     if (!is_default && std::ranges::none_of(named, names_it)) {
       unused.push_back(all.back());
     }

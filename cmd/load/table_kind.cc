@@ -33,9 +33,10 @@ std::string NameOfTable(const net::TablePlan& plan, const TextOrigin& origin) {
 net::Fields LabelsOf(const net::TablePlan& plan) {
   const auto one = [&plan](std::optional<size_t> index) { return index ? plan.Label(*index) : ""; };
   net::Fields labels{one(plan.word), one(plan.weight), one(plan.id)};
-  for (const net::NamedColumn& column : plan.aliases) labels.aliases.push_back(one(column.index));
-  for (const net::NamedColumn& column : plan.tags) labels.tags.push_back(one(column.index));
-  for (const net::NamedColumn& column : plan.values) labels.values.push_back(one(column.index));
+  for (const ItemMember& member : kItemMembers) {
+    for (const auto& column : plan.members[member])
+      labels.members[member].push_back(one(column.index));
+  }
   return labels;
 }
 

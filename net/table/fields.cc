@@ -7,30 +7,37 @@
 
 namespace trifecta::net {
 
+bool Fields::has_item_parts() const {
+  const auto is_named = [this](const auto& one) {
+    return one != kValueMember && !members[one].empty();
+  };
+  return !id.empty() || std::ranges::any_of(kItemMembers, is_named);
+}
+
 std::vector<std::string> Fields::Names() const {
   std::vector<std::string> names = {word, weight == kNoWeightField ? "" : weight, id};
-  names.insert(names.end(), aliases.begin(), aliases.end());
-  names.insert(names.end(), values.begin(), values.end());
-  for (const std::string& tag : tags) names.push_back(tag.substr(tag.find('=') + 1));
+  for (const ItemMember& member : kItemMembers) {
+    for (const std::string& field : members[member]) names.emplace_back(FieldPath(member, field));
+  }
   std::erase_if(names, [](const auto& name) { return name.empty() || ParseDecimal<size_t>(name); });
   return names;
 }
 
 Fields Fields::WithUsualItemParts(std::span<const std::string> names) const {
   Fields all = *this;
-  all.values.clear();  // a field that is kept in the value still has its usual role
+  all.members[kValueMember].clear();  // a field that is kept in the value still has its usual role
   const std::vector<std::string> named = all.Names();
-  all.values = values;
-  const auto unnamed = [&](std::string_view usual) {
-    return FindName(named, usual).empty() ? FindName(names, usual) : "";
-  };
+  all.members[kValueMember] = values();
   if (id.empty()) all.id = FindIdName(names);
-  if (const auto name = unnamed("aliases"); usual_aliases && !name.empty()) {
-    all.aliases.emplace(all.aliases.begin(), name);
-  }
-  const std::string_view tags_name = FindName(names, "tags").empty() ? "_tags" : "tags";
-  if (const auto name = unnamed(tags_name); usual_tags && !name.empty()) {
-    all.tags.insert(all.tags.begin(), StrCat("=", name));
+  for (const ItemMember& member : kItemMembers) {
+    const auto* const usual = std::ranges::find_if(member.usual_columns, [names](auto name) {
+      return !name.empty() && !FindName(names, name).empty();
+    });
+    if (usual == member.usual_columns.end() || only_named[member] ||
+        !FindName(named, *usual).empty())
+      continue;
+    all.members[member].insert(all.members[member].begin(),
+                               StrCat(member == kTagsMember ? "=" : "", FindName(names, *usual)));
   }
   return all;
 }

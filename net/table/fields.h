@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/base/item_members.h"
+
 namespace trifecta::net {
 
 // The weight field that leaves a table's weights out, unless a column has this name.
@@ -15,24 +17,30 @@ inline constexpr std::string_view kNoWeightField = "none";
 struct Fields {
   std::string word{}, weight{}, id{};
   // A tag may also be NAME=FIELD. With `items`, =FIELD holds whole tags.
-  std::vector<std::string> aliases{}, tags{}, values{};
+  PerMember<std::vector<std::string>> members{};
 
   // `load --items`, which enables the rules that would change what other loads store.
   bool items = false;
-  bool usual_aliases = true, usual_tags = true;  // the fields of these names may be read
+  PerMember<bool> only_named{};  // the field with the usual name is not read
   std::string list_separator{};
   bool patches = false;  // `load --update`: a record needs no text, and has members of the value
 
-  bool has_item_parts() const { return !id.empty() || !aliases.empty() || !tags.empty(); }
+  const std::vector<std::string>& values() const { return members[kValueMember]; }
+  bool has_item_parts() const;
   bool makes_items() const { return items || has_item_parts(); }
   // Whether no field is named.
   bool empty() const {
-    return word.empty() && weight.empty() && values.empty() && !has_item_parts();
+    return word.empty() && weight.empty() && values().empty() && !has_item_parts();
   }
   // Those that are not numbers.
   std::vector<std::string> Names() const;
-  // Adds the id, tags and aliases that have usual names. `names` is in the order of the input.
+  // Adds the id and the members that have usual names. `names` is in the order of the input.
   Fields WithUsualItemParts(std::span<const std::string> names) const;
 };
+
+// One of `Fields::members` without the NAME= of a tag.
+inline std::string_view FieldPath(const ItemMember& member, std::string_view field) {
+  return member == kTagsMember ? field.substr(field.find('=') + 1) : field;
+}
 
 }  // namespace trifecta::net

@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "net/table/cell_list.h"
-#include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -46,9 +45,12 @@ class RecordConverter {
     if (record_.is_item) item_.id = item_.text = OnOneLine(std::move(item_.text));
     if (record_.id) TRIFECTA_RETURN_IF_ERROR(SetId(*record_.id));
     if (item_.text.empty() && !fields_.patches) return Status::Ok();
-    for (const RecordField& field : record_.aliases) TRIFECTA_RETURN_IF_ERROR(AddAliases(field));
-    for (const RecordField& field : record_.tags) TRIFECTA_RETURN_IF_ERROR(AddTags(field));
-    return SetValue();
+    for (const ItemMember& member : kItemMembers) {
+      if (record_.members[member].empty()) continue;
+      TRIFECTA_RETURN_IF_ERROR(member.type == ItemMember::kJson ? SetJson(member)
+                                                                : SetStrings(member));
+    }
+    return Status::Ok();
   }
 
  private:
@@ -92,17 +94,19 @@ class RecordConverter {
     return Status::Ok();
   }
 
-  // `splits`: the usual separators apply unless the user names one.
-  Result<std::vector<std::string>> ReadList(const RecordField& field, bool splits) const {
+  Result<std::vector<std::string>> ReadList(const RecordField& field,
+                                            const ItemMember& member) const {
     auto texts = record_.is_json ? TextsOfJson(field.content)
                                  : std::vector<std::string>{std::string(field.content)};
     if (!texts.ok() || texts->empty() || (record_.is_json && field.content.starts_with('['))) {
       return texts;
     }
+    if (member.type == ItemMember::kString) return texts;
     const std::string& cell = texts->front();
     auto array = TextsOfArrayCell(cell);
     if (array && fields_.items) return std::move(*array);
     if (array) note_(StrCat("'", field.name, "' has an array; to read its elements, add --items"));
+    const bool splits = member == kAliasesMember && !record_.is_json;  // at the usual separators
     if (splits || !fields_.list_separator.empty()) return SplitCell(cell, fields_.list_separator);
     if (const size_t at = cell.find_first_of(",;|"); !array && at != std::string::npos) {
       note_(StrCat("'", field.name, "' is not split; if it is a list, add --list-separator '",
@@ -111,46 +115,65 @@ class RecordConverter {
     return texts;
   }
 
-  Status AddAliases(const RecordField& field) {
-    auto aliases = ReadList(field, !record_.is_json);
-    if (!aliases.ok()) return InvalidList(field, aliases.status(), "--alias-field");
+  Status SetStrings(const ItemMember& member) {
+    std::vector<std::string> strings;
+    for (const RecordField& field : record_.members[member]) {
+      auto list = ReadList(field, member);
+      if (!list.ok()) return InvalidList(field, list.status(), member.load_option.flag);
+      for (std::string& string : *list) string = OnOneLine(std::move(string));
+      std::erase(*list, "");
+      if (member == kAliasesMember) {
+        AddAliases(std::move(*list), &strings);
+        continue;
+      }
+      for (std::string& string : *list) {
+        strings.push_back(member == kTagsMember ? TagOf(field, std::move(string))
+                                                : std::move(string));
+      }
+    }
+    if (member.type == ItemMember::kString) strings = {CutToFit(member, StrJoin(strings, " "))};
+    item_.Set(member, std::move(strings));
+    return Status::Ok();
+  }
+
+  void AddAliases(std::vector<std::string> more, std::vector<std::string>* aliases) const {
     const bool prunes = fields_.items || !record_.is_json;
     size_t bytes = item_.text.size();
-    for (const std::string& other : item_.aliases) bytes += other.size();
-    for (std::string& alias : *aliases) {
-      alias = OnOneLine(std::move(alias));
-      if (alias.empty()) continue;
-      if (prunes && (alias == item_.text || std::ranges::count(item_.aliases, alias) > 0)) continue;
+    for (const std::string& other : *aliases) bytes += other.size();
+    for (std::string& alias : more) {
+      if (prunes && (alias == item_.text || std::ranges::count(*aliases, alias) > 0)) continue;
       bytes += alias.size();
-      if (prunes && (item_.aliases.size() == kItemAliasesMax || bytes > kItemTextBytesMax)) {
+      if (prunes && (aliases->size() == kItemAliasesMax || bytes > kItemTextBytesMax)) {
         note_(StrCat("an item has at most ", kItemAliasesMax, " aliases and ", kItemTextBytesMax,
                      " bytes of text; further aliases are skipped"));
         break;
       }
-      item_.aliases.push_back(std::move(alias));
+      aliases->push_back(std::move(alias));
     }
-    return Status::Ok();
   }
 
-  Status AddTags(const RecordField& field) {
-    auto tags = ReadList(field, false);
-    if (!tags.ok()) return InvalidList(field, tags.status(), "--tag-field");
-    const bool is_named = field.tag_name && !(fields_.items && field.tag_name->empty());
-    for (std::string& tag : *tags) {
-      tag = OnOneLine(std::move(tag));
-      if (tag.empty()) continue;
-      if (is_named) tag = StrCat(*field.tag_name, "=", tag);
-      item_.tags.push_back(fields_.items ? InNfc(std::move(tag)) : std::move(tag));
+  std::string TagOf(const RecordField& field, std::string text) const {
+    if (field.tag_name && !(fields_.items && field.tag_name->empty())) {
+      text = StrCat(*field.tag_name, "=", text);
     }
-    return Status::Ok();
+    return fields_.items ? InNfc(std::move(text)) : std::move(text);
   }
 
-  Status SetValue() {
-    const std::vector<RecordField>& values = record_.values;
-    const bool is_object = values.size() > 1 || (fields_.patches && !fields_.values.empty());
+  std::string CutToFit(const ItemMember& member, std::string text) const {
+    if (text.size() <= member.bytes_max || !IsValidUtf8(text)) return text;
+    note_(StrCat('"', member.name, "\" has at most ", member.bytes_max,
+                 " bytes; longer texts are cut"));
+    for (text.resize(member.bytes_max); !IsValidUtf8(text);) text.pop_back();
+    return text;
+  }
+
+  Status SetJson(const ItemMember& member) {
+    const std::vector<RecordField>& values = record_.members[member];
+    const bool is_object = values.size() > 1 ||
+                           (fields_.patches && member == kValueMember && !fields_.values().empty());
     const auto is_empty = [](const RecordField& field) { return field.content.empty(); };
     if (fields_.patches && std::ranges::all_of(values, is_empty)) return Status::Ok();
-    if (values.empty() || (!is_object && values[0].content.empty())) return Status::Ok();
+    if (!is_object && values[0].content.empty()) return Status::Ok();
     JsonWriter json;
     if (is_object) json.BeginObject();
     for (const RecordField& field : values) {
@@ -162,13 +185,12 @@ class RecordConverter {
       record_.is_json ? json.Raw(field.content) : json.String(field.content);
     }
     if (is_object) json.EndObject();
-    item_.value = json.Take();
+    Result<std::string> value = json.Take();
     // It is valid, so only its size and its white space are in question.
     const auto is_space = [](char c) { return static_cast<uint8_t>(c) <= ' '; };
-    const bool is_compact = !record_.is_json || std::ranges::none_of(item_.value, is_space);
-    if (is_compact && item_.value.size() <= kValueBytesMax) return Status::Ok();
-    Result<std::string> value = ParseValue(item_.value);
-    if (value.ok()) item_.value = std::move(*value);
+    const bool is_compact = !record_.is_json || std::ranges::none_of(*value, is_space);
+    if (!is_compact || value->size() > member.bytes_max) value = ParseValue(*value, member);
+    if (value.ok()) item_.Set(member, {*value});
     return value.status();
   }
 

@@ -28,14 +28,15 @@ struct Record {
   RecordField text{};
   std::optional<RecordField> id{};
   std::optional<uint64_t> weight{};
-  std::vector<RecordField> aliases{}, tags{}, values{};
+  PerMember<std::vector<RecordField>> members{};
 };
 
 // Receives a sentence about the current record; the same one may come for many records.
 using NoteSink = std::function<void(std::string_view sentence)>;
 
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
-// text has only an id and a weight. Only the limits of values and aliases are applied.
+// text has only an id and a weight. The fields of a string member are joined by spaces. Only the
+// limits of such strings, of JSON and of aliases are applied.
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry);
 

@@ -31,12 +31,12 @@ class Planner {
     if (!fields_.weight.empty() && (fields_.weight != kNoWeightField || Has(kNoWeightField))) {
       plan_.weight = Find(fields_.weight).index;
     }
-    for (const std::string& field : fields_.aliases) plan_.aliases.push_back(Find(field));
-    for (const std::string& field : fields_.values) plan_.values.push_back(Find(field));
-    for (const std::string& field : fields_.tags) {
-      const size_t equals = Has(field) ? std::string::npos : field.find('=');
-      plan_.tags.push_back(Find(field.substr(equals + 1)));
-      if (equals != std::string::npos) plan_.tags.back().name = field.substr(0, equals);
+    for (const ItemMember& member : kItemMembers) {
+      for (const std::string& field : fields_.members[member]) {
+        const std::string path(Has(field) ? field : FieldPath(member, field));
+        NamedColumn& column = plan_.members[member].emplace_back(Find(path));
+        if (path != field) column.name = field.substr(0, field.find('='));
+      }
     }
     if (!plan_.problem.empty()) return;
     if (fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
@@ -129,11 +129,11 @@ class Planner {
       plan_.problem = "--update needs the items' ids; name their column with --id-field";
       plan_.is_guess = false;
     }
-    if (!fields_.values.empty()) return;
+    if (!fields_.values().empty()) return;
     for (const size_t i : plan_.Unused()) {
       if (columns_[i].name.empty()) continue;
-      plan_.values.push_back({columns_[i].name, i});
-      plan_.fields.values.push_back(columns_[i].name);
+      plan_.members[kValueMember].push_back({columns_[i].name, i});
+      plan_.fields.members[kValueMember].push_back(columns_[i].name);
     }
   }
 
@@ -212,8 +212,7 @@ bool TablePlan::Reads(size_t index) const {
   const auto has = [index](const std::vector<NamedColumn>& columns) {
     return std::ranges::count(columns, index, &NamedColumn::index) > 0;
   };
-  return index == word || index == weight || index == id || has(aliases) || has(tags) ||
-         has(values);
+  return index == word || index == weight || index == id || std::ranges::any_of(members, has);
 }
 
 std::vector<size_t> TablePlan::Unused() const {

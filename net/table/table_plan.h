@@ -25,7 +25,7 @@ struct TablePlan {
   Fields fields{};           // the user's, and the usual parts of items
   bool is_workbook = false;  // lines are rows of a sheet, which omit their last empty cells
   std::optional<size_t> word{}, weight{}, id{};  // there is a word or an id
-  std::vector<NamedColumn> aliases{}, tags{}, values{};
+  PerMember<std::vector<NamedColumn>> members{};
   WeightColumn weights{};
 
   // Why the table cannot be read; empty if it can.

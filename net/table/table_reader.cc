@@ -181,11 +181,11 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
     ++weighted_rows_;
     if (const auto note = plan_.weights.TakeNote()) Note(*note);
   }
-  for (const auto& [name, index] : plan_.aliases) record.aliases.push_back({name, Cell(index)});
-  for (const auto& [name, index] : plan_.values) record.values.push_back({name, Cell(index)});
-  for (const auto& [name, index] : plan_.tags) {
-    record.tags.push_back(
-        {name.empty() ? plan_.shape.columns[index].name : name, Cell(index), name});
+  for (const ItemMember& member : kItemMembers) {
+    for (const auto& [name, index] : plan_.members[member]) {
+      record.members[member].push_back(
+          {name.empty() ? plan_.shape.columns[index].name : name, Cell(index), name});
+    }
   }
   return ConvertRecord(
       record, plan_.fields, [this](std::string_view note) { Note(note); }, entry);

@@ -11,15 +11,18 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   (void)trifecta::cmd::LooksLikeItem(text);
   const auto ignore = [](std::string_view) {};
-  const trifecta::net::Fields choices[] = {
-      {}, {.items = true}, {"", "w", "i", {"a.b"}, {"t"}, {"v", "id"}}};
+  trifecta::net::Fields named{"", "w", "i"};
+  named.members.fill({"t"});
+  named.members[trifecta::kAliasesMember] = {"a.b"};
+  named.members[trifecta::kValueMember] = {"v", "id"};
+  const trifecta::net::Fields choices[] = {{}, {.items = true}, named};
   for (const auto& fields : choices) {
     for (const BulkOp op : {BulkOp::kAdd, BulkOp::kDelete, BulkOp::kIncrement}) {
       auto line = trifecta::cmd::ParseItemLine(text, fields, fields.Names(), ignore);
       if (!line.ok() || !trifecta::cmd::FitToOperation(op, &*line).ok()) continue;
       const std::string sent = trifecta::net::ItemJson(line->object);
-      const auto again = trifecta::cmd::ParseItemLine(sent, {}, {}, ignore);
-      if (!again.ok() || trifecta::net::ItemJson(again->object) != sent) std::abort();
+      const auto again = trifecta::net::ParseItemObject(sent);
+      if (!again.ok() || trifecta::net::ItemJson(*again) != sent) std::abort();
     }
   }
   return 0;

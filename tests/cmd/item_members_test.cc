@@ -1,0 +1,120 @@
+// Every row of the table of item members, through the CLI and a real daemon.
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "net/json.h"
+#include "tests/cmd/live_node.h"
+#include "tests/support/catch.h"
+#include "tests/support/member_samples.h"
+#include "tests/support/raw_client.h"
+#include "tests/support/temp_dir.h"
+
+namespace trifecta::cmd {
+namespace {
+
+constexpr std::string_view kBareLamp = R"({"id":"1","text":"lamp","weight":0)";
+
+// A collection with the name of a member, whose one item has that member.
+struct MemberCollection {
+  LiveNode& node;
+  const ItemMember& member;
+
+  // Runs a command, and returns the dump.
+  std::string After(std::vector<std::string> arguments, std::string input = "") const {
+    arguments.insert(arguments.begin(), {"-C", std::string(member.name)});
+    node.Ok(std::move(arguments), std::move(input));
+    return node.Ok({"-C", std::string(member.name), "dump"});
+  }
+  std::string Line(std::string_view text) const {
+    return StrCat(kBareLamp, ",", test::MemberJson(member, text), "}\n");
+  }
+  std::string Option(std::string_view text) const {
+    const std::string_view quote = member.type == ItemMember::kJson ? "\"" : "";
+    return StrCat(member.option.flag, "=", quote, text, quote);
+  }
+  std::string ColumnX() const {
+    return StrCat(member.load_option.flag, member == kTagsMember ? "==x" : "=x");
+  }
+};
+
+TEST_CASE("every item member survives add, get, update, a block, backup and restore") {
+  LiveNode node, restored;
+  for (const ItemMember& member : kItemMembers) {
+    const MemberCollection c{node, member};
+    const std::string name(member.name);
+    CHECK(c.After({"add", "lamp", "--id=1", c.Option("red")}) == c.Line("red"));
+    const std::string shown = node.OnTerminal({"-C", name, "get", "1"}).output;
+    CHECK(shown.find("red", shown.find(member.noun())) != std::string::npos);
+    CHECK(
+        Mentions(node.Ok({"-C", name, "search", "la", "--json"}), test::MemberJson(member, "red")));
+    CHECK(c.After({"update", "1", "--text=lamp"}) == c.Line("red"));
+    if (member.is_tagged() || member == kValueMember) {
+      CHECK(c.After({"update", "1", c.Option("tan")}) == c.Line("tan"));
+    }
+    CHECK(c.After({"load", "--update"}, c.Line("blue")) == c.Line("blue"));
+    CHECK(c.After({"block", "1"}).empty());
+    CHECK(c.After({"unblock", "1"}) == c.Line("blue"));
+  }
+  const test::TempDir directory;
+  node.Ok({"backup", directory.File("backup")});
+  restored.Ok({"restore", directory.File("backup")});
+  for (const ItemMember& member : kItemMembers) {
+    const MemberCollection c{restored, member};
+    CHECK(c.After({"count"}) == c.Line("blue"));
+  }
+}
+
+TEST_CASE("every item member is loaded and synced from a dump, and by its flag") {
+  LiveNode node;
+  for (const ItemMember& member : kItemMembers) {
+    const MemberCollection c{node, member};
+    CHECK(c.After({"load"}, c.Line("a")) == c.Line("a"));
+    for (const char* mode : {"--items", "--sync"}) {
+      CAPTURE(mode);
+      CHECK(c.After({"load", mode}, c.Line("b")) == c.Line("b"));
+      CHECK(c.After({"load", mode, c.ColumnX()}, "id,text,x\n1,lamp,c\n") == c.Line("c"));
+      CHECK(c.After({"load", mode, c.ColumnX()}, R"({"id":1,"name":"lamp","x":"d"})") ==
+            c.Line("d"));
+    }
+    if (member.type != ItemMember::kString) continue;
+    // Columns are joined, and cut between characters.
+    const std::string fits(member.bytes_max - 2, 'e');
+    CHECK(c.After({"load", "--items", c.ColumnX(), StrCat(member.load_option.flag, "=y")},
+                  StrCat("id,text,x,y\n1,lamp,", fits, ",é\n")) == c.Line(fits + " "));
+  }
+}
+
+TEST_CASE("a file that is no dump does not gain a tagged member without its flag") {
+  LiveNode node;
+  const std::string bare = StrCat(kBareLamp, "}\n");
+  for (const ItemMember& member : kItemMembers) {
+    const MemberCollection c{node, member};
+    const std::string own =
+        StrCat(R"({"id":"1","text":"lamp",)", test::MemberJson(member, "a"), "}");
+    for (const char* mode : {"--format=auto", "--items", "--sync"}) {
+      CHECK(c.After({"load", mode}, own) == (member.is_tagged() ? bare : c.Line("a")));
+    }
+    CHECK(c.After({"load", "--items", "--format=csv"},
+                  StrCat("id,text,", member.name, "\n1,lamp,b\n")) ==
+          (member.is_tagged() || member == kValueMember ? bare : c.Line("b")));
+  }
+}
+
+TEST_CASE("every item member is in the OpenAPI schemas and in shell completion") {
+  LiveNode node;
+  const auto api = net::ParseJson(test::RawClient(node.port()).Get("/openapi.json").body);
+  REQUIRE(api.ok());
+  const std::string completion = node.Ok({"completion", "bash"});
+  for (const ItemMember& member : kItemMembers) {
+    CAPTURE(member.name);
+    for (const char* schema : {"Item", "MatchedItem", "ItemWrite", "ItemPatch"}) {
+      CHECK_FALSE((*api)["components"]["schemas"][schema]["properties"][member.name].is_null());
+    }
+    CHECK(Mentions(completion, StrCat(member.option.flag, " ")));
+    CHECK(Mentions(completion, std::string(member.load_option.flag)));
+  }
+}
+
+}  // namespace
+}  // namespace trifecta::cmd
