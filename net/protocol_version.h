@@ -3,8 +3,9 @@
 //
 // A cluster speaks the version that its ring document names, which goes up once all members can
 // speak a higher one, so nothing new is written while a member could not read it. A node serves
-// under every earlier version, so a stopped cluster of any release can be upgraded. Only nodes that
-// run at the same time must have adjacent versions.
+// under every earlier version, so a stopped cluster of any release can be upgraded. But it refuses
+// updates below kUpdateProtocol, so an older ring rises to that version as soon as all live members
+// speak it. Only nodes that run at the same time must have adjacent versions.
 #pragma once
 
 #include <cstdint>

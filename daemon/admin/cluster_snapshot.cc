@@ -174,6 +174,12 @@ void JudgeRing(const ClusterSnapshot& cluster, ClusterHealth* health) {
 
 // Differences are there for hours at most, while nodes are upgraded one after the other.
 void JudgeVersions(const ClusterSnapshot& cluster, ClusterHealth* health) {
+  if (cluster.ring->protocol < net::kUpdateProtocol) {
+    health->healthy = false;
+    health->notes.emplace_back(
+        "increments and other updates are refused while the cluster uses the protocol of an older "
+        "release; it switches once a majority is up and every running node is upgraded");
+  }
   std::map<std::pair<net::ProtocolVersion, std::string>, size_t> releases;
   for (const NodeSnapshot& node : cluster.nodes) {
     if (node.protocol != 0) ++releases[{node.protocol, node.version}];
@@ -392,6 +398,8 @@ std::string_view FaultText(PeerFault fault) {
     case PeerFault::kTls:
       return "cannot establish TLS with this node: set tls_cert_file on both, with certificates "
              "signed by a CA that the other trusts";
+    case PeerFault::kTooOld:
+      return "runs a release that is too old for this cluster: upgrade it";
   }
   return "";
 }

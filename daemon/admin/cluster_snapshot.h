@@ -29,6 +29,7 @@ enum class PeerFault {
   kToken,      // it does not know the token of this node
   kOtherNode,  // another node listens there, or one of another cluster
   kTls,        // the two cannot agree on TLS
+  kTooOld,     // it cannot read the ring, whose protocol rose while it was cut off
 };
 // What the node does and what mends that, without its subject: "refuses the token of this node:
 // ...".
@@ -144,6 +145,8 @@ class ClusterSource {
   // Not empty: the cluster goes on without this node, which does not know that from its own ring
   // (replication::OtherClusters::GivenUp). A sentence. At once.
   virtual std::string GivenUp() const { return ""; }
+  // Whether updates are refused only until a protocol switch that is in progress. At once.
+  virtual bool IsSwitching() const { return false; }
 };
 
 }  // namespace trifecta::daemon

@@ -151,6 +151,7 @@ std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
     }
   }
   const std::string nodes = StrJoin(refusing, ", ");
+  if (fault == PeerFault::kTooOld) return StrCat("upgrade trifectad on ", nodes);
   if (fault == PeerFault::kOtherNode) {
     const bool all_others = refusing.size() > 1 && refusing.size() + 1 == cluster.nodes.size();
     return StrCat(all_others ? "if the data directory of the queried node predates a recovery, "

@@ -143,7 +143,7 @@ Status CheckRemove(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
                           " is up; use 'trifecta cluster decommission' to hand over its data"));
   }
   // Where another node runs in its place, this one is gone.
-  if (node.fault == PeerFault::kToken || node.fault == PeerFault::kTls) {
+  if (node.fault != PeerFault::kNone && node.fault != PeerFault::kOtherNode) {
     return Refused(
         StrCat("node ", node.member.address, " is running, but ", FaultText(node.fault)));
   }

@@ -10,6 +10,7 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
+#include "daemon/topology/cluster_view.h"
 #include "net/json.h"
 #include "storage/base/file_system.h"
 
@@ -35,6 +36,9 @@ std::vector<std::string> ReasonsAgainst(const ApiContext& context) {
   }
   std::string given_up = context.members == nullptr ? "" : context.members->GivenUp();
   if (!given_up.empty()) reasons.push_back(std::move(given_up));
+  if (context.members != nullptr && context.members->IsSwitching()) {
+    reasons.emplace_back(replication::kSwitchingProtocols);
+  }
   return reasons;
 }
 

@@ -169,6 +169,10 @@ replication::StatusReply RingMember::OwnReply() const {
   return status;
 }
 
+bool RingMember::IsSwitching() const {
+  return node_.gate->view()->IsAboutToServeUpdates() && !node_.protocol->disk_full();
+}
+
 ClusterSnapshot RingMember::LocalSnapshot() {
   ClusterSnapshot snapshot;
   snapshot.ring = node_.gate->view()->ring;
@@ -213,6 +217,9 @@ ClusterSnapshot RingMember::LocalSnapshot() {
       }
       if (known == nullptr || node.self) continue;
       node.liveness = known->record.liveness;
+      if (net::IsLive(node.liveness) && !net::Speaks(node.protocol, snapshot.ring->protocol)) {
+        node.fault = PeerFault::kTooOld;
+      }
       if (known->heard_at > 0) node.heard_ms_ago = now - std::min(known->heard_at, now);
       if (known->measured_at > 0) node.clock_offset_ms = known->clock_offset;
     }

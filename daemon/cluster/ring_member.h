@@ -70,6 +70,7 @@ class RingMember : public ClusterSource {
   ClusterStats LocalStats() const override;
   std::shared_ptr<const Lexicon> lexicon() const override;
   std::string GivenUp() const override { return node_.gate->view()->given_up; }
+  bool IsSwitching() const override;
 
  private:
   net::Millis Uptime() const;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "net/ring/ring_proposal.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -39,14 +40,27 @@ Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view 
     if (node.number == self || (node.live && node.protocol >= needed)) continue;
     behind.push_back(node.live ? node.address : StrCat(node.address, " (down)"));
   }
-  const std::string remedy =
-      behind.empty() ? "every node is upgraded and the cluster is about to switch; retry"
-                     : StrCat("upgrade and start these nodes: ", StrJoin(behind, ", "));
+  const bool switches =
+      behind.empty() || (needed <= net::kUpdateProtocol && IsAboutToServeUpdates());
+  const std::string remedy = switches
+                                 ? "the cluster is about to switch; retry"
+                                 : StrCat("upgrade and start these nodes: ", StrJoin(behind, ", "));
   return Status(StatusCode::kUnavailable,
                 StrCat(features,
                        " are unavailable while the cluster uses the protocol of an older release; ",
                        remedy))
       .WithNothingDone();
+}
+
+bool ClusterView::IsAboutToServeUpdates() const {
+  if (ring->protocol >= net::kUpdateProtocol) return false;
+  size_t votes = 0;
+  for (const NodeView& node : nodes) {
+    if (!node.live) continue;
+    if (node.protocol != 0 && node.protocol < net::kUpdateProtocol) return false;
+    votes += net::Votes(*ring->Find(node.number));
+  }
+  return votes >= net::Majority(net::VotersOf(*ring).size());
 }
 
 size_t ClusterView::ReadsNeeded(size_t copies, Consistency consistency) const {

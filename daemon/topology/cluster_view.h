@@ -24,6 +24,10 @@ using net::NodeNumber;
 // How many of a word's replicas must have answered before the client is.
 enum class Consistency { kOne, kQuorum, kAll };
 
+// Why a node is not ready while ClusterView::IsAboutToServeUpdates.
+inline constexpr std::string_view kSwitchingProtocols =
+    "the cluster is switching from the protocol of an older release";
+
 // A member that has not left.
 struct NodeView {
   NodeNumber number = net::kNoNodeNumber;
@@ -64,6 +68,9 @@ struct ClusterView {
   // Below protocol `needed`, kUnavailable says that `features` (a plural) are unavailable, and
   // names the nodes that hold the protocol back.
   Status CheckProtocol(net::ProtocolVersion needed, std::string_view features) const;
+  // Whether the ring is too old for updates, and will rise without an operator's help: a majority
+  // of the voters is live, and no live member is known to be too old.
+  bool IsAboutToServeUpdates() const;
 
   // How many of `copies` owners a read or a write needs: a majority, or the configured number, but
   // never more than there are copies.

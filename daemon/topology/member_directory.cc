@@ -44,7 +44,10 @@ void MemberDirectory::Tick(Millis now) {
 bool MemberDirectory::IsLive(const NodeId& node) const {
   if (node == options_.self) return true;
   const net::KnownNode* known = gossip_.Find(node);
-  return known == nullptr ? presumed_.contains(node) : net::IsLive(known->record.liveness);
+  if (known == nullptr) return presumed_.contains(node);
+  // A member that was cut off while the protocol rose still gossips, but cannot serve or vote.
+  return net::IsLive(known->record.liveness) &&
+         (!ring_ || net::Speaks(known->record.protocol, ring_->protocol));
 }
 
 bool MemberDirectory::IsPresumedLive(const NodeId& node) const {

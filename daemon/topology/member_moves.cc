@@ -307,6 +307,9 @@ void MemberMoves::Drive(Millis now) {
   const Member* driving = DrivingMember();
   if (driving == nullptr) return;
 
+  if (RaisesForUpdates() && !parts_.ring_register->proposing()) {
+    return TryPropose(net::RaiseProtocol(*ring_), now);
+  }
   if (session_ == 0) {
     if (driving != own_ || parts_.ring_register->proposing()) return;
     if (AllSpeak(ring_->protocol + 1)) return TryPropose(net::RaiseProtocol(*ring_), now);
@@ -349,6 +352,23 @@ bool MemberMoves::AllSpeak(net::ProtocolVersion version) const {
     return known != nullptr && known->record.liveness == net::Liveness::kAlive &&
            known->record.protocol >= version;
   });
+}
+
+// Updates cannot wait for a dead member, or for the end of a change. The driver may run release
+// 0.3.0, which would wait for both, so the first live voter of a later release proposes.
+bool MemberMoves::RaisesForUpdates() const {
+  if (ring_->protocol >= net::kUpdateProtocol || !parts_.directory->HasMajority()) return false;
+  const Member* proposer = nullptr;
+  for (const Member& member : ring_->members) {
+    if (member.state == MemberState::kLeft || !parts_.directory->IsLive(member.id)) continue;
+    const net::KnownNode* known = parts_.detector->members().Find(member.id);
+    if (known == nullptr || known->record.protocol < net::kUpdateProtocol) return false;
+    if (proposer == nullptr && net::Votes(member) &&
+        known->record.protocol > net::kUpdateProtocol) {
+      proposer = &member;
+    }
+  }
+  return proposer != nullptr && proposer == own_;
 }
 
 bool MemberMoves::IsJoinerGone(Millis now) {

@@ -93,6 +93,8 @@ class MemberMoves {
   const net::Member* DrivingMember() const;  // null when no member is live
   // Whether all members are alive and can speak this version.
   bool AllSpeak(net::ProtocolVersion version) const;
+  // Whether this node is to raise a ring that is too old for updates.
+  bool RaisesForUpdates() const;
   // The document by which the node joins.
   Result<net::Ring> JoinOf(const net::NewMember& member) const;
   bool TakesPart() const;

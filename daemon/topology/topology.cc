@@ -24,6 +24,9 @@ constexpr Millis kPulls = 10;
 constexpr Millis kAsksOfRing = 10;
 // Hellos per interval that the whole cluster sends to unresponsive members.
 constexpr size_t kAbsentAskers = 10;
+// How many intervals a starting node waits for a ring that allows updates. The wait is bounded
+// because a full disk can prevent that ring, and must not prevent reads.
+constexpr Millis kSwitchIntervals = 20;
 
 }  // namespace
 
@@ -412,6 +415,9 @@ std::string Topology::Waiting() const {
   if (ready_) return "";
   if (!ring_ && startup_.running()) return startup_.identity()->reason();
   if (!ring_) return joining_ ? joining_->Waiting() : "the node has not started yet";
+  if (const ViewPtr view = View(); view && view->IsAboutToServeUpdates()) {
+    return std::string(kSwitchingProtocols);
+  }
   return StrCat("joining the cluster: ",
                 moves_.session() != 0 ? moves_.Describe() : "this node is not a voting member yet");
 }
@@ -439,6 +445,7 @@ void Topology::Finish(Millis now) {
     if (ring_ && !startup_.running()) detector_.OutliveRival(now);
   }
   if (register_.ring() != ring_ && (ring_ || !startup_.running())) TakeRing(now);
+  AnnounceReady(now);
   if (const std::optional<net::ProposalResult> result = register_.TakeResult()) {
     if (result->outcome != net::ProposalOutcome::kAgreed) {
       outbox_->Log(LogLevel::kDebug, StrCat("the ring of epoch ", result->proposed->epoch,
@@ -488,8 +495,8 @@ void Topology::TakeRing(Millis now) {
   const bool first = ring_ == nullptr;
   if (!first && ring_->protocol != register_.ring()->protocol) {
     outbox_->Log(LogLevel::kInfo,
-                 StrCat("all nodes are upgraded: the cluster now uses protocol version ",
-                        register_.ring()->protocol, " and rejects nodes that do not support it"));
+                 StrCat("the cluster now uses protocol version ", register_.ring()->protocol,
+                        " and rejects nodes that do not support it"));
   }
   const net::RingPtr before = std::exchange(ring_, register_.ring());
   joining_.reset();
@@ -524,7 +531,10 @@ void Topology::TakeRing(Millis now) {
     if (is_new && member.state == MemberState::kActive) others_.Ask(member.address);
   }
   beat_due_ = now;
-  if (first) WarnOfOverrides(options_, *ring_, outbox_);
+  if (first) {
+    WarnOfOverrides(options_, *ring_, outbox_);
+    switch_awaited_until_ = now + kSwitchIntervals * options_.interval;
+  }
   events_.push_back({.kind = Event::Kind::kRing, .ring = ring_});
   CheckOwnMember();
 }
@@ -544,9 +554,13 @@ void Topology::CheckOwnMember() {
     over_ = true;
     events_.push_back({.kind = Event::Kind::kLeft,
                        .status = decommission_.completed() ? Status::Ok() : HasLeft(options_)});
-    return;
   }
-  if (own->state == MemberState::kJoining || std::exchange(ready_, true)) return;
+}
+
+void Topology::AnnounceReady(Millis now) {
+  if (ready_ || moves_.own() == nullptr || moves_.own()->state == MemberState::kJoining) return;
+  if (now < switch_awaited_until_ && View()->IsAboutToServeUpdates()) return;
+  ready_ = true;
   events_.push_back({.kind = Event::Kind::kReady, .ring = ring_});
 }
 

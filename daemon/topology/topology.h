@@ -142,6 +142,7 @@ class Topology {
   void Finish(Millis now);
   void TakeRing(Millis now);
   void CheckOwnMember();
+  void AnnounceReady(Millis now);
   void StartDetector(const NodeId& cluster, Millis now);
   void PullIfLater(const NodeId& node, net::Epoch epoch, Millis now);
   bool MayPull(Millis now);
@@ -176,6 +177,7 @@ class Topology {
   bool over_ = false;  // fatal, left, or yielding: nothing is done any more
 
   Millis beat_due_ = 0;
+  Millis switch_awaited_until_ = 0;
   Millis pull_allowed_at_ = 0;
   Millis ask_of_ring_at_ = 0;
   Millis ask_absent_at_ = 0;

@@ -121,8 +121,8 @@ struct SettingChange {
 // has had what was written until then. kAlreadyInUse while a change is under way.
 Result<Ring> RaiseHorizon(const Ring& ring, uint64_t horizon);
 
-// Has the cluster speak the next version. The caller has made sure that all members can.
-// kAlreadyInUse while a change is under way.
+// Has the cluster speak the next version. The caller has made sure that the members can.
+// kAlreadyInUse while a change is under way, unless the ring is still too old for updates.
 Result<Ring> RaiseProtocol(const Ring& ring);
 
 // Gives the cluster another number of copies, which begins a change that makes or drops them, or

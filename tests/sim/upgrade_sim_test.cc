@@ -29,6 +29,25 @@ bool RunUntilSpoken(TopologyWorld* world, net::ProtocolVersion protocol) {
                                         [&] { return world->Newest()->protocol == protocol; });
 }
 
+// Three settled nodes of an earlier release.
+void StartAt(TopologyWorld* world, net::ProtocolVersion protocol) {
+  for (const NodeIndex node : UpTo(3)) {
+    world->Add({0, 1, 2});
+    world->SetProtocol(node, protocol);
+  }
+  for (const NodeIndex node : UpTo(3)) world->Start(node);
+  REQUIRE(world->RunUntilSettled(UpTo(3)));
+}
+
+// Stops these nodes, and then starts them with today's release.
+void UpgradeTogether(TopologyWorld* world, const std::set<NodeIndex>& nodes) {
+  for (const NodeIndex node : nodes) world->Crash(node);
+  for (const NodeIndex node : nodes) {
+    world->SetProtocol(node, net::kProtocolVersion);
+    world->Start(node);
+  }
+}
+
 TEST_CASE("a cluster speaks the next version once all nodes can, and not before") {
   for (uint64_t seed = 1; seed <= test::Seeds(20); ++seed) {
     TopologyWorld world(seed, kQuick);
@@ -49,12 +68,7 @@ TEST_CASE("a cluster speaks the next version once all nodes can, and not before"
 
 TEST_CASE("the ring that brings collections renews the fence of every partition") {
   TopologyWorld world(1, kQuick);
-  for (const NodeIndex node : UpTo(3)) {
-    world.Add({0, 1, 2});
-    world.SetProtocol(node, net::kCollectionsProtocol - 1);
-  }
-  for (const NodeIndex node : UpTo(3)) world.Start(node);
-  REQUIRE(world.RunUntilSettled(UpTo(3)));
+  StartAt(&world, net::kCollectionsProtocol - 1);
   const net::RingPtr before = world.Newest();
   REQUIRE(before->protocol < net::kCollectionsProtocol);
   for (const NodeIndex node : UpTo(3)) Restart(&world, node, net::kCollectionsProtocol);
@@ -122,6 +136,81 @@ TEST_CASE("a stopped cluster skips releases, and switches once its dead node is 
   start(2, latest);
   CHECK(RunUntilSpoken(&world, latest));
   CHECK(world.RunUntilSettled(members));
+  CHECK(world.broken().empty());
+}
+
+TEST_CASE("an old ring allows updates before its nodes are ready, though a member is dead") {
+  const auto old = GENERATE(as<net::ProtocolVersion>(), 1, 2);
+  TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
+  StartAt(&world, old);
+  world.Crash(0);
+  UpgradeTogether(&world, {1, 2});
+  REQUIRE(world.network().RunUntilHolds(60'000, 1, [&] { return world.ready(1); }));
+  CHECK(world.topology(1).ring()->protocol == net::kUpdateProtocol);
+  world.Start(0);
+  world.network().RunFor(60'000);
+  CHECK(Says(world.fatal(0), "is too old"));
+  CHECK(world.Newest()->protocol == net::kUpdateProtocol);
+  UpgradeTogether(&world, {0});
+  CHECK(RunUntilSpoken(&world, net::kProtocolVersion));
+  CHECK(world.broken().empty());
+}
+
+TEST_CASE("an upgraded minority is ready, but keeps its old ring") {
+  TopologyWorld world(1, kQuick);
+  StartAt(&world, net::kCollectionsProtocol);
+  for (const NodeIndex node : {0, 1}) world.Crash(node);
+  UpgradeTogether(&world, {2});
+  world.network().RunFor(15'000);
+  CHECK(world.ready(2));
+  CHECK(world.Newest()->protocol == net::kCollectionsProtocol);
+}
+
+TEST_CASE("a member that was cut off with an old release counts as down until it is upgraded") {
+  TopologyWorld world(1, kQuick);
+  StartAt(&world, net::kCollectionsProtocol);
+  world.network().Partition({{1, 2}});
+  UpgradeTogether(&world, {1, 2});
+  REQUIRE(RunUntilSpoken(&world, net::kUpdateProtocol));
+  world.network().MendAll();
+  world.network().RunFor(60'000);
+  const net::NodeNumber old = world.Newest()->Find(world.id(0))->number;
+  REQUIRE(net::IsLive(world.topology(1).members().Find(world.id(0))->record.liveness));
+  CHECK_FALSE(world.topology(1).View()->IsLive(old));
+  CHECK(world.Newest()->protocol == net::kUpdateProtocol);
+  UpgradeTogether(&world, {0});
+  CHECK(RunUntilSpoken(&world, net::kProtocolVersion));
+  CHECK(world.topology(1).View()->IsLive(old));
+  CHECK(world.broken().empty());
+}
+
+TEST_CASE("any upgraded node raises the ring that a dead member has held back under 0.3.0") {
+  TopologyWorld world(1, kQuick);
+  StartAt(&world, net::kCollectionsProtocol);
+  world.Crash(2);
+  for (const NodeIndex node : {0, 1}) Restart(&world, node, net::kUpdateProtocol);
+  world.network().RunFor(60'000);
+  REQUIRE(world.Newest()->protocol == net::kCollectionsProtocol);
+  UpgradeTogether(&world, {GENERATE(as<NodeIndex>(), 0, 1)});
+  CHECK(RunUntilSpoken(&world, net::kUpdateProtocol));
+}
+
+TEST_CASE("an old ring allows updates without waiting for a join, which then completes") {
+  using enum net::MoveStep;
+  TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);
+  StartAt(&world, net::kCollectionsProtocol);
+  world.SetProtocol(world.Add({0, 1, 2}), net::kCollectionsProtocol);
+  world.Start(3);
+  REQUIRE(RunUntilStep(&world, GENERATE(kPlanned, kWriteBothReadOld, kStreaming)));
+  world.Crash(3);
+  UpgradeTogether(&world, UpTo(3));
+  REQUIRE(world.network().RunUntilHolds(
+      60'000, 1, [&] { return world.Newest()->protocol == net::kUpdateProtocol; }));
+  CHECK(world.Newest()->change.has_value());
+  world.SetProtocol(3, net::kProtocolVersion);
+  world.Start(3);
+  CHECK(RunUntilSpoken(&world, net::kProtocolVersion));
+  CHECK(world.RunUntilSettled(UpTo(4)));
   CHECK(world.broken().empty());
 }
 

@@ -46,6 +46,14 @@ TEST_CASE("a cluster is degraded until its recovery ends, since reads need every
   CHECK(VerdictOn(cluster).spare == "tolerates no node failure");
 }
 
+TEST_CASE("a cluster is degraded while its protocol is too old for updates") {
+  net::Ring ring = RingOf(3, 3);
+  ring.protocol = net::kUpdateProtocol;
+  CHECK(HealthOf(SnapshotOf(ring)).healthy);
+  --ring.protocol;
+  CHECK_FALSE(HealthOf(SnapshotOf(ring)).healthy);
+}
+
 TEST_CASE("nobody is told to start a node that runs, but has lost its data folder") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   TakeDown(&cluster, 1);
@@ -138,6 +146,8 @@ TEST_CASE("nodes that are drained, or refuse a token, need something else than a
   TakeDown(&cluster, 2, net::Liveness::kAlive);
   cluster.nodes[2].fault = PeerFault::kToken;
   CHECK(VerdictOn(cluster).next_step == "give 10.0.0.3:8000 and the queried node the same tokens");
+  cluster.nodes[2].fault = PeerFault::kTooOld;
+  CHECK(VerdictOn(cluster).next_step == "upgrade trifectad on 10.0.0.3:8000");
   cluster.nodes[2].fault = PeerFault::kTls;
   CHECK(VerdictOn(cluster).next_step ==
         "give 10.0.0.3:8000 and the queried node TLS certificates from the same CA");
