@@ -34,7 +34,6 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   options.merge_threads = config.budget.merge_threads;
   options.close_threads = config.budget.close_threads;
   options.tolerate_damage = *copies;
-  options.compatible_formats = true;  // until the ring rules out a rollback
   Result<std::unique_ptr<storage::Store>> store = open_store(options);
   if (!store.ok()) return store.status();
   Result<std::unique_ptr<HybridClock>> clock =

@@ -225,7 +225,6 @@ bool Checkpointer::Freeze(Next choice) {
 
 DeltaPolicy::Effort Checkpointer::Effort(const TabletMap& tablets) const {
   using enum DeltaPolicy::Effort;
-  if (files_->encoding() != Encoding::kCompact) return kOneLevel;
   if (hurries_) return kLeast;
   const uint64_t reserve = std::max(options_.reserved_bytes, tablets.RoomForMerges());
   const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
@@ -256,9 +255,9 @@ std::vector<MergeInput> Checkpointer::Plan(const Memtable* memtable, size_t begi
 }
 
 MergedBatch Checkpointer::Merge(std::span<const MergeInput> inputs, unsigned threads) {
-  MergedBatch merged = MergeBatch({options_.file_system, options_.folder, options_.tablet_bytes,
-                                   files_->next_file(), threads, files_->encoding()},
-                                  inputs);
+  MergedBatch merged = MergeBatch(
+      {options_.file_system, options_.folder, options_.tablet_bytes, files_->next_file(), threads},
+      inputs);
   files_->CountWritten(merged.written_bytes);
   return merged;
 }

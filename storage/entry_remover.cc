@@ -149,7 +149,7 @@ Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::K
   std::vector<TabletPtr> made;
   if (!filtered.empty()) {
     TabletMerger merger(options_.file_system, options_.folder, options_.tablet_bytes,
-                        files_->next_file(), files_->encoding());
+                        files_->next_file());
     const Status status = merger.Filter(filtered, keep, bytes, &made);
     files_->CountWritten(merger.written_bytes());
     TRIFECTA_RETURN_IF_ERROR(status);
@@ -192,7 +192,7 @@ Status EntryRemover::Discard(const WordRange& range) {
 Status EntryRemover::DiscardTablet(size_t index, size_t* made_count) {
   const TabletPtr tablet = layers_->view().tablets[index];
   TabletMerger merger(options_.file_system, options_.folder, options_.tablet_bytes,
-                      files_->next_file(), files_->encoding());
+                      files_->next_file());
   std::vector<TabletPtr> made;
   std::vector<WordRange> lost;
   const Status status = merger.Salvage(*tablet, layers_->view().tablets.EndOf(index), &made, &lost);

@@ -58,9 +58,6 @@ class StoreOnDisk : public Store {
     return reads_.ShardRoots(prefix, k_factor, Deadline(deadline));
   }
   Status Checkpoint() override { return checkpointer_->MergeAll(options_.merge_threads); }
-  void AllowNewFormats(bool for_rollback) override {
-    files_->set_encoding(for_rollback ? Encoding::kCompactWithIndex : Encoding::kCompact);
-  }
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override {
     return remover_->Purge(keep);
   }
@@ -106,14 +103,6 @@ Status StoreOnDisk::Recover() {
   if (!files.ok()) return files.status();
   files_ = std::move(*files);
   TRIFECTA_RETURN_IF_ERROR(Replay());
-  const auto is_layered = [](const TabletPtr& tablet) {
-    return tablet->record.Files().back().format == kLayeredBaseFormat;
-  };
-  // With such a file, there is no way back.
-  if (options_.compatible_formats &&
-      std::ranges::none_of(layers_.view().tablets.tablets(), is_layered)) {
-    files_->set_encoding(Encoding::kCompatible);
-  }
   index_ =
       std::make_unique<IndexKeeper>(options_, &index_directory_, files_.get(), &layers_, &health_);
   TRIFECTA_RETURN_IF_ERROR(index_->Open());

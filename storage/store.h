@@ -84,9 +84,6 @@ struct StoreOptions {
   // refill what is lost. Their words are in StoreStats::damaged_ranges, and asking for them gives
   // kDataDamaged. False: it fails with kDataDamaged.
   bool tolerate_damage = false;
-  // Writes no base file in a format that release 0.1.0 cannot read, unless its entries need one,
-  // until Store::AllowNewFormats.
-  bool compatible_formats = false;
   // Told of the writes, as if by Observe before the first one; outlives the store.
   EntryObserver* observer = nullptr;
 };
@@ -193,10 +190,6 @@ class Store {
   // Merges everything newer than the base into it now, and waits for that. kDiskFull leaves the
   // store as it was.
   virtual Status Checkpoint() = 0;
-
-  // Ends StoreOptions::compatible_formats. Existing files are converted when they are next merged.
-  // `for_rollback`: only those that release 0.2.0 reads.
-  virtual void AllowNewFormats(bool for_rollback) = 0;
 
   // Removes every entry, live or deleted, that `keep` refuses, and gives back its space: for words
   // that other nodes hold now, and for deletions that nobody needs any more. Rewrites the base

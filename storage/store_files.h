@@ -63,10 +63,6 @@ class StoreFiles {
   Status Refill(const WordRange& range) TRIFECTA_REQUIRES(mutex_);
   const std::vector<WordRange>& lost() const TRIFECTA_REQUIRES(mutex_) { return manifest_.lost; }
 
-  // How new base files are to be written. Any thread.
-  Encoding encoding() const { return encoding_.load(std::memory_order_relaxed); }
-  void set_encoding(Encoding encoding) { encoding_.store(encoding, std::memory_order_relaxed); }
-
   // Bytes of manifests, and of the base files that mergers have told of, since Open. Any thread.
   uint64_t written_bytes() const { return written_bytes_.load(std::memory_order_relaxed); }
   void CountWritten(uint64_t bytes) { written_bytes_.fetch_add(bytes, std::memory_order_relaxed); }
@@ -91,7 +87,6 @@ class StoreFiles {
   Logger* const logger_;
   const std::string folder_;
   std::atomic<uint64_t> written_bytes_{0};
-  std::atomic<Encoding> encoding_{Encoding::kCompact};
 
   mutable Mutex mutex_;
   Manifest manifest_ TRIFECTA_GUARDED_BY(mutex_);

@@ -122,7 +122,7 @@ Status Cluster::Begin() {
                                  std::chrono::steady_clock::time_point deadline) {
     std::vector<std::string> replies;
     const RingGate::Guard guard = gate_.Enter();
-    member_->Answer(*guard.view(), parts_.self, {&request, 1}, &replies, {}, {&deadline, 1});
+    member_->Answer(*guard.view(), {&request, 1}, &replies, {}, {&deadline, 1});
     return std::move(replies.front());
   };
   runner.pull = [this](net::NodeNumber node, net::Epoch epoch) { Pull(node, epoch); };
@@ -133,11 +133,10 @@ Status Cluster::Begin() {
 
   peers_ = std::make_unique<PeerService>(
       parts_.self, &fence_, &gate_, protocol_.get(),
-      [this](const replication::ClusterView& view, const net::NodeId& from,
-             std::span<const std::string_view> requests, std::vector<std::string>* replies,
-             const replication::Replica::Admission& admits,
+      [this](const replication::ClusterView& view, std::span<const std::string_view> requests,
+             std::vector<std::string>* replies, const replication::Replica::Admission& admits,
              replication::Replica::Deadlines deadlines) {
-        member_->Answer(view, from, requests, replies, admits, deadlines);
+        member_->Answer(view, requests, replies, admits, deadlines);
       },
       [this](std::string_view request, std::chrono::steady_clock::time_point deadline) {
         return member_->coordinator()->updater().Serve(

@@ -116,7 +116,7 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   {
     const RingGate::Guard guard = gate_->Enter();
     epoch = guard.view()->ring->epoch;
-    replica_(*guard.view(), from, requests, &replies, admits, deadlines);
+    replica_(*guard.view(), requests, &replies, admits, deadlines);
   }
 
   // A coordinator may have a later ring than this node. The guard is gone meanwhile: it would hold
@@ -136,7 +136,7 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
     std::vector<std::string> later;
     const RingGate::Guard guard = gate_->Enter();
     replica_(
-        *guard.view(), from, again, &later,
+        *guard.view(), again, &later,
         [&](size_t i, size_t bytes) { return admits(at[i], reply_bytes + bytes); },
         deadlines_again);
     for (size_t i = 0; i < at.size(); ++i) replies[at[i]] = std::move(later[i]);

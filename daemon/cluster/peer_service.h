@@ -22,9 +22,9 @@ class PeerService : public PeerHandler {
   // Answers requests by the node's replica (Replica::Answer). Called under a guard of `view`, so
   // not before the gate is open.
   using AnswerByReplica = std::function<void(
-      const replication::ClusterView& view, const net::NodeId& from,
-      std::span<const std::string_view> requests, std::vector<std::string>*,
-      const replication::Replica::Admission& admits, replication::Replica::Deadlines deadlines)>;
+      const replication::ClusterView& view, std::span<const std::string_view> requests,
+      std::vector<std::string>*, const replication::Replica::Admission& admits,
+      replication::Replica::Deadlines deadlines)>;
 
   // Replies to forwarded updates (Updater::Serve). Called without a guard, once the gate is open.
   using AnswerByLeader = std::function<std::string(std::string_view request,

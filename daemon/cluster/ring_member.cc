@@ -90,8 +90,6 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
 
 void RingMember::OnView(const ViewPtr& view) {
   TakeLexicon(*view->ring);
-  if (view->ring->protocol >= net::kCollectionsProtocol)
-    cluster_.store->AllowNewFormats(view->ring->protocol == net::kCollectionsProtocol);
   sole_.incrementer()->OnRing(*view->ring);
   insert_fence_.OnRing(view->ring, view->self, SystemClock()->WallMilliseconds(), Uptime());
   {
@@ -101,16 +99,13 @@ void RingMember::OnView(const ViewPtr& view) {
   maintenance_.OnView(view);
 }
 
-void RingMember::Answer(const replication::ClusterView& view, const net::NodeId& from,
+void RingMember::Answer(const replication::ClusterView& view,
                         std::span<const std::string_view> requests,
                         std::vector<std::string>* replies,
                         const replication::Replica::Admission& admits,
                         replication::Replica::Deadlines deadlines) {
   rate_.Count(requests.size(), Uptime());
-  const bool legacy_fold = std::ranges::any_of(view.nodes, [&](const replication::NodeView& node) {
-    return node.legacy_fold && node.id == from;
-  });
-  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines, legacy_fold);
+  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines);
   if (std::any_of(requests.begin(), requests.end(), MayStore)) node_.protocol->OnStored();
 }
 

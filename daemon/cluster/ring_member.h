@@ -54,9 +54,8 @@ class RingMember : public ClusterSource {
   void Stop();
 
   // Answers what coordinators ask, this node's own included. The caller holds a guard of `view`.
-  void Answer(const replication::ClusterView& view, const net::NodeId& from,
-              std::span<const std::string_view> requests, std::vector<std::string>* replies,
-              const replication::Replica::Admission& admits,
+  void Answer(const replication::ClusterView& view, std::span<const std::string_view> requests,
+              std::vector<std::string>* replies, const replication::Replica::Admission& admits,
               replication::Replica::Deadlines deadlines);
 
   Coordinator* coordinator() { return &coordinator_; }

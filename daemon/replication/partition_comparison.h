@@ -1,5 +1,4 @@
-// Asks a replica what it holds beyond another one, whose recent digests are given. Before protocol
-// 3 it can only find out that both hold the same.
+// Asks a replica what it holds beyond another one, whose recent digests are given.
 #pragma once
 
 #include <string_view>
@@ -32,12 +31,9 @@ class PartitionComparison : public Operation {
   bool done() const override { return answered_; }
 
  private:
-  void TakeDigests(std::string_view reply);
-
   const NodeNumber with_;
   const ChangesRequest request_;
   const Millis deadline_;
-  std::vector<PartitionFence> digested_;  // before protocol 3: the fences of all histories, sorted
   ChangesReply reply_;
   bool answered_ = false;
 };

@@ -83,20 +83,9 @@ bool RankedScan::TakeSame() {
       return false;
   }
   if (first == nullptr || (!first->end && first->page.size() < sink_->wanted())) return false;
-  if (spec_.plan.has_legacy_order() && !IsInOrder(first->page)) return false;
   for (size_t i = 0; i < first->page.size() && sink_->Take(first->page.entry(i)); ++i) {
   }
   running_ = false;
-  return true;
-}
-
-bool RankedScan::IsInOrder(const storage::Page& page) {
-  storage::SortKey last = settled_.view();
-  for (size_t i = 0; i < page.size(); ++i) {
-    const storage::SortKey next = PlaceOf(page.word(i), page.state(i));
-    if (!last.key.empty() && !storage::ComesFirst(last, next)) return false;
-    last = next;
-  }
   return true;
 }
 

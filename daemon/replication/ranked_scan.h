@@ -86,9 +86,6 @@ class RankedScan : public QuorumScan {
   // Whether all sources that have answered say the same, and as much as is wanted: then that is
   // given out, and the scan has ended.
   bool TakeSame();
-  // Whether the page is in ranked order and follows the cursor. A replica of release 0.1.0 ranks
-  // some matches differently.
-  bool IsInOrder(const storage::Page& page);
   // Makes candidates of the words that were named.
   void TakeNamed();
   // Gives out what is certain. False: answers are awaited, or the scan has ended.

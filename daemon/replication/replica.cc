@@ -83,13 +83,8 @@ ReplyHead NotItsPartition() {
 class Batch {
  public:
   Batch(const Replica::Parts& parts, RecentWrites* recent, const net::RingPtr& ring,
-        net::NodeNumber self, bool legacy_sender, std::vector<std::string>* replies)
-      : parts_(parts),
-        recent_(recent),
-        ring_(ring.get()),
-        self_(self),
-        legacy_sender_(legacy_sender),
-        replies_(*replies) {}
+        net::NodeNumber self, std::vector<std::string>* replies)
+      : parts_(parts), recent_(recent), ring_(ring.get()), self_(self), replies_(*replies) {}
 
   // Answers it, unless it is a write: that waits for Flush.
   void Take(size_t index, std::string_view request, Deadline::TimePoint deadline);
@@ -164,7 +159,6 @@ class Batch {
   RecentWrites* const recent_;
   const net::Ring* const ring_;
   const net::NodeNumber self_;
-  const bool legacy_sender_;
   std::vector<std::string>& replies_;
   std::vector<Pending> pending_;
   std::vector<Entry> entries_;
@@ -519,7 +513,7 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   const LostRanges before = lost();
   ScanReply reply;
   const WordRange fenced = RangeOf(request.fences);
-  storage::SearchPlan plan = request.plan.ForMerge(fenced, legacy_sender_);
+  storage::SearchPlan plan = request.plan.ForMerge(fenced);
   plan.deadline = deadline_;
   const Status status = parts_.store->Search(plan, &reply.page);
   if (!status.ok()) return Refuse(index, Refused(status));
@@ -619,9 +613,9 @@ void Batch::Shards(size_t index) {
 
 void Replica::Answer(const net::RingPtr& ring, net::NodeNumber self,
                      std::span<const std::string_view> requests, std::vector<std::string>* replies,
-                     const Admission& admits, Deadlines deadlines, bool legacy_sender) {
+                     const Admission& admits, Deadlines deadlines) {
   replies->assign(requests.size(), {});
-  Batch batch(parts_, &recent_, ring, self, legacy_sender, replies);
+  Batch batch(parts_, &recent_, ring, self, replies);
   size_t reply_bytes = 0;
   for (size_t i = 0; i < requests.size(); ++i) {
     if (admits && !admits(i, reply_bytes)) continue;

@@ -62,11 +62,10 @@ class Replica {
   // one, so that they share a sync. `ring` is the document in force, null before there is one;
   // the caller holds it in force until this returns (daemon/coordinator/ring_gate.h). A request
   // with a later fence than the ring's is refused as kBehind: the caller fetches the document and
-  // calls again. Without `admits` all requests are answered. `legacy_sender`: the sender runs
-  // release 0.1.0, whose paging fails unless folded searches are ranked by its rules.
+  // calls again. Without `admits` all requests are answered.
   void Answer(const net::RingPtr& ring, net::NodeNumber self,
               std::span<const std::string_view> requests, std::vector<std::string>* replies,
-              const Admission& admits = {}, Deadlines deadlines = {}, bool legacy_sender = false);
+              const Admission& admits = {}, Deadlines deadlines = {});
 
  private:
   Parts parts_;

@@ -8,9 +8,6 @@
 namespace trifecta::replication {
 namespace {
 
-// Before protocol 3, a comparison costs a digest per partition.
-constexpr size_t kLegacyComparedMax = 64;
-
 std::span<const NodeNumber> ReadersOf(const ClusterView& view, uint32_t partition) {
   return net::OwnersFor(view.partition(partition)).read;
 }
@@ -80,8 +77,7 @@ std::vector<SearchShare> CoverBySets(const ClusterView& view, std::vector<uint32
   size_t copies = 0;
   for (const uint32_t one : partitions) copies = std::max(copies, ReadersOf(view, one).size());
   const size_t needed = view.ReadsNeeded(copies, consistency);
-  const bool legacy = view.ring->protocol < net::kSetSearchProtocol;
-  if (needed > 2 || (legacy && partitions.size() > kLegacyComparedMax)) return {};
+  if (needed > 2 || view.ring->protocol < net::kSetSearchProtocol) return {};
   std::vector<SearchShare> shares;
   for (NodeNumber searcher = view.self;;) {
     std::vector<uint32_t> searched = TakeReadable(view, searcher, &partitions);
@@ -94,7 +90,6 @@ std::vector<SearchShare> CoverBySets(const ClusterView& view, std::vector<uint32
       const NodeNumber witness = witnesses.front();
       shares.push_back(ShareFor(view, searcher, witness, TakeReadable(view, witness, &searched)));
     }
-    if (legacy && (shares.size() > 1 || !partitions.empty())) return {};
     if (partitions.empty()) return shares;
     std::vector<NodeNumber> candidates = WidestReaders(view, partitions, view.self, paused);
     if (candidates.empty()) return {};

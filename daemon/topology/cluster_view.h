@@ -36,7 +36,7 @@ struct NodeView {
   net::Zone zone;
   bool live = true;          // alive or suspect, as the membership has it; this node itself always
   Millis round_trip = 0;     // 0: not measured yet
-  bool legacy_fold = false;  // it runs release 0.1.0 (storage::PrefixQuery::legacy_fold)
+  bool legacy_fold = false;  // unused
   net::ProtocolVersion protocol = 0;  // the latest that it speaks; 0: unknown
 };
 

@@ -82,8 +82,7 @@ void IndexCheck::AddTablet(const Tablet& tablet, std::string_view end) {
   SubtractRange(&unverified_, {tablet.record.low, std::string(end)});
   if (!tablet.has_items()) return;
   std::vector<uint64_t> tokens;
-  ItemTokens item_tokens(ItemTokens::Set::kAll,
-                         [&](std::string_view token) { tokens.push_back(HashBytes(token)); });
+  ItemTokens item_tokens([&](std::string_view token) { tokens.push_back(HashBytes(token)); });
   TabletCursor cursor(&tablet);
   for (cursor.Seek(""); cursor.valid(); cursor.Next()) {
     if (!IsItem(cursor.word(), cursor.entry().value())) continue;

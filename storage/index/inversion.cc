@@ -84,8 +84,7 @@ void SortPostings(const TokenNumbers& tokens, const std::vector<Posting>& postin
 
 }  // namespace
 
-Inversion::Inversion(std::span<const IndexedItem>* items, ItemTokens::Set set)
-    : lead(LeadOf(items->front().key)) {
+Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->front().key)) {
   for (; !items->empty() && items->front().key.starts_with(lead); *items = items->subspan(1)) {
     const IndexedItem& item = items->front();
     const SortKey row = RowOf(item.key.substr(lead.size()), item.weight, item.body);
@@ -100,7 +99,7 @@ Inversion::Inversion(std::span<const IndexedItem>* items, ItemTokens::Set set)
   std::vector<Posting> postings;
   std::vector<uint32_t> last_rank;  // by token
   uint32_t rank = 0;
-  ItemTokens item_tokens(set, [&](std::string_view text) {
+  ItemTokens item_tokens([&](std::string_view text) {
     const uint32_t token = numbers.NumberOf(text);
     if (token == last_rank.size()) last_rank.push_back(UINT32_MAX);
     if (std::exchange(last_rank[token], rank) != rank) postings.push_back({token, rank});
@@ -121,14 +120,14 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
                                 std::vector<uint32_t>* places) {
   SegmentWriter writer(directory);
   while (!items.empty()) {
-    const Inversion part(&items, ItemTokens::Set::kAll);
+    const Inversion part(&items);
     for (const Inversion::Row& row : part.rows) {
       writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())});
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
     }
     RankSet ranks(static_cast<uint32_t>(part.rows.size()));
     for (uint32_t i = 0; i < part.tokens(); ++i) {
-      for (const uint32_t rank : part.Ranks(i, i + 1)) ranks.Add(rank);
+      for (const uint32_t rank : part.Ranks(i)) ranks.Add(rank);
       writer.AddToken(part.Token(i), &ranks);
     }
     TRIFECTA_RETURN_IF_ERROR(writer.EndPart(part.lead));

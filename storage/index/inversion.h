@@ -29,16 +29,16 @@ inline SortKey RowOf(std::string_view id, uint64_t weight, std::string_view body
 struct Inversion {
   // Takes those of the first lead off the front of `items`, which are in strictly ascending order
   // of their keys and outlive the result.
-  Inversion(std::span<const IndexedItem>* items, ItemTokens::Set set);
+  explicit Inversion(std::span<const IndexedItem>* items);
 
   uint32_t tokens() const { return static_cast<uint32_t>(token_ends.size() - 1); }
   // In byte order.
   std::string_view Token(uint32_t i) const {
     return {token_bytes.data() + token_ends[i], token_ends[i + 1] - token_ends[i]};
   }
-  // The ascending ranks of each token from `first` up to `end`.
-  std::span<const uint32_t> Ranks(uint32_t first, uint32_t end) const {
-    return {ranks.data() + rank_ends[first], ranks.data() + rank_ends[end]};
+  // The ascending ranks of a token.
+  std::span<const uint32_t> Ranks(uint32_t i) const {
+    return {ranks.data() + rank_ends[i], ranks.data() + rank_ends[i + 1]};
   }
 
   struct Row {

@@ -16,7 +16,7 @@ void ItemTokens::Visit(const ItemView& item) {
   for (const std::string_view& text : item.texts()) {
     terms_.Assign(text);
     for (size_t i = 0; i < terms_.size(); ++i) visitor_(terms_[i]);
-    if (set_ == Set::kAll) VisitParts(text, &text != item.texts().data());
+    VisitParts(text, &text != item.texts().data());
   }
   for (const std::string_view tag : item.tags()) {
     if (tag.size() <= kTagBytesMax) VisitMarked(kTagTokenMark, tag);

@@ -19,12 +19,10 @@ std::string IdentityToken(std::string_view identity);
 // One thread. Reuses its memory from item to item.
 class ItemTokens {
  public:
-  // Release 0.2.0 knows only terms and tags.
-  enum class Set : bool { kTermsAndTags, kAll };
   // Gets each token, perhaps more than once.
   using Visitor = std::function<void(std::string_view token)>;
 
-  ItemTokens(Set set, Visitor visitor) : set_(set), visitor_(std::move(visitor)) {}
+  explicit ItemTokens(Visitor visitor) : visitor_(std::move(visitor)) {}
 
   void Visit(const ItemView& item);
 
@@ -32,7 +30,6 @@ class ItemTokens {
   void VisitParts(std::string_view text, bool is_alias);
   void VisitMarked(char mark, std::string_view text);
 
-  const Set set_;
   const Visitor visitor_;
   ItemTerms terms_;
   TextParts parts_;

@@ -50,11 +50,6 @@ char32_t TakeCharacter(std::string_view* text) {
   return character;
 }
 
-const FoldTable& FoldTable::Case() {
-  static const FoldTable table(kCaseRuns, false);
-  return table;
-}
-
 const FoldTable& FoldTable::CaseAndMarks() {
   static const FoldTable table = [] {
     FoldTable with_marks(kCaseRuns, false);

@@ -37,9 +37,8 @@ class Letters {
 // Immutable, any thread.
 class FoldTable {
  public:
-  // Capitals become small letters; nothing else changes.
-  static const FoldTable& Case();
-  // The same, and Unicode's spaces, dashes and apostrophes become those of ASCII.
+  // Capitals become small letters, and Unicode's spaces, dashes and apostrophes become those of
+  // ASCII.
   static const FoldTable& CaseAndMarks();
   // Accents go, too, and what people type alike becomes alike.
   static const FoldTable& Full();

@@ -72,23 +72,21 @@ uint64_t SkeletonByte(char32_t letter) { return letter < 0x80 ? letter : 0x80 | 
 
 }  // namespace
 
-Query::Query(std::string_view prefix, bool fold, unsigned typos, bool legacy)
-    : lead_(LeadOf(prefix)) {
+Query::Query(std::string_view prefix, bool fold, unsigned typos) : lead_(LeadOf(prefix)) {
   using enum Closeness;
   using enum Pattern::Extent;
   const std::string_view text = prefix.substr(lead_.size());
   fold = fold && !IsNothing(text);
   const FoldTable* const table = fold ? &FoldTable::Full() : nullptr;
-  const auto marks = fold && !legacy ? Pattern::Marks::kLenient : Pattern::Marks::kExact;
+  const auto marks = fold ? Pattern::Marks::kLenient : Pattern::Marks::kExact;
   const std::string_view beginning = fold ? WithoutOpenSyllable(text) : text;
   has_folded_ = fold && beginning.size() == text.size();
   levels_.reserve(4 + 2 * typos);
   if (!text.empty()) levels_.push_back({kTyped, Pattern(text, nullptr, kWhole, 0)});
   if (fold) {
     levels_.push_back({kEqual, Pattern(text, table, kWhole, 0, marks)});
-    if (legacy || !has_folded_ || HasAccents(text)) {
-      const FoldTable& as_typed = legacy ? FoldTable::Case() : FoldTable::CaseAndMarks();
-      levels_.push_back({kBegins, Pattern(text, &as_typed, kBeginning, 0, marks)});
+    if (!has_folded_ || HasAccents(text)) {
+      levels_.push_back({kBegins, Pattern(text, &FoldTable::CaseAndMarks(), kBeginning, 0, marks)});
     }
   }
   levels_.push_back({fold ? kFolded : kBegins, Pattern(beginning, table, kBeginning, 0, marks)});

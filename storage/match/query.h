@@ -42,8 +42,7 @@ class Query {
 
   // `typos`: how many errors are allowed, Pattern::kErrorsMax at most. `prefix`, a lead followed by
   // the typed text, is copied.
-  // `legacy`: see PrefixQuery::legacy_fold.
-  Query(std::string_view prefix, bool fold, unsigned typos, bool legacy = false);
+  Query(std::string_view prefix, bool fold, unsigned typos);
 
   // The closest first.
   const std::vector<Level>& levels() const { return levels_; }

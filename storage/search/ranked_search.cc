@@ -96,7 +96,7 @@ bool RankedSearch::IsByBytes(const View& view, const SearchPlan& plan) {
 }
 
 Status RankedSearch::Fill(size_t limit, Page* page) {
-  if (plan_.after.empty() && !words_.legacy_fold && limit > 0) {
+  if (plan_.after.empty() && limit > 0) {
     if (!plan_.values) return FillFirstPage(limit, page);
     const Result<bool> filled = FillFirstPageWithStates(limit, page);
     if (!filled.ok() || *filled) return filled.status();
@@ -267,7 +267,7 @@ Status RankedSearch::FillWithFew(std::span<const std::string_view> beginnings,
 }
 
 Status RankedSearch::FillByQuery(size_t limit, Page* page) {
-  const Query query(plan_.prefix, words_.fold, words_.typos.allowed, words_.legacy_fold);
+  const Query query(plan_.prefix, words_.fold, words_.typos.allowed);
   const Closeness from =
       plan_.after.empty() ? Closeness::kTyped : query.ClosenessOf(plan_.after.key);
   const RankedWalk::Place after{plan_.after.score, plan_.after.key};
@@ -407,7 +407,7 @@ Status RankedSearch::FindLevel(const Query& query, const Query::Level& level,
 Status RankedSearch::FindMatchesWithCache(const Pattern& pattern, PatternMatches* matches) {
   std::vector<std::string> within;
   const ResultCache::Key key{plan_.prefix, words_.fold, pattern.errors(), view_.freezes};
-  if (words_.legacy_fold || !cache_->FindBeginnings(key, &within)) within.emplace_back(lead_);
+  if (!cache_->FindBeginnings(key, &within)) within.emplace_back(lead_);
   TRIFECTA_RETURN_IF_ERROR(FindMatches(pattern, within, matches));
   if (pattern.errors() == words_.typos.allowed) beginnings_ = matches->beginnings;
   return Status::Ok();

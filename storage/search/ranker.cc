@@ -7,7 +7,7 @@ Ranker::Ranker(const SearchPlan* plan)
 
 Ranker::Matcher Ranker::MatcherOf(const SearchPlan& plan) {
   if (const auto* const words = std::get_if<PrefixQuery>(&plan.query)) {
-    return Query(plan.prefix, words->fold, words->typos.allowed, words->legacy_fold);
+    return Query(plan.prefix, words->fold, words->typos.allowed);
   }
   const auto& terms = std::get<TermQuery>(plan.query);
   return ItemMatcher(terms.parsed.get(), terms.typos.allowed);

@@ -41,8 +41,6 @@ bool SearchPlan::has_scattered_matches() const {
   return words != nullptr && (words->fold || words->typos.allowed > 0) && !TextOf(prefix).empty();
 }
 
-bool SearchPlan::has_legacy_order() const { return Folds(*this); }
-
 bool SearchPlan::has_relevance_or_many_terms() const {
   const auto* const terms = std::get_if<TermQuery>(&query);
   return terms != nullptr && (terms->parsed->relevance() != nullptr ||
@@ -105,11 +103,10 @@ std::optional<SearchPlan> SearchPlan::Widened() const {
   return SearchPlan{prefix.substr(0, prefix.size() - text.size() + kept.size()), query};
 }
 
-SearchPlan SearchPlan::ForMerge(const WordRange& range, bool legacy) const {
+SearchPlan SearchPlan::ForMerge(const WordRange& range) const {
   SearchPlan plan = *this;
   if (auto* const bytes = std::get_if<ByteRange>(&plan.query))
     *bytes = {bytes->descending, true, range};
-  if (Folds(plan)) std::get<PrefixQuery>(plan.query).legacy_fold = legacy;
   return plan;
 }
 

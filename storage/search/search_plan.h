@@ -42,9 +42,6 @@ struct ByteRange {
 struct PrefixQuery {
   bool fold = false;  // case and accents do not matter
   TypoLimit typos{};
-  // Folds as release 0.1.0 does: marks count like letters, and words with accents that were not
-  // typed rank last.
-  bool legacy_fold = false;
 };
 
 // The best items under the prefix, which is a lead. The plan has `values`.
@@ -78,8 +75,6 @@ struct SearchPlan {
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
   // Whether a match may lack the bytes of the prefix. Ranker::MayMatchBetween says where they lie.
   bool has_scattered_matches() const;
-  // Whether a node of release 0.1.0 ranks the matches differently.
-  bool has_legacy_order() const;
   // Whether a node of release 0.2.0 refuses it.
   bool has_relevance_or_many_terms() const;
 
@@ -97,8 +92,8 @@ struct SearchPlan {
   // A plan that matches whatever this one does, and that many searches have in common.
   std::optional<SearchPlan> Widened() const;
   // What a replica runs for a merge by version: in byte order, it covers the tombstones too, and
-  // only `range`. `legacy`: the coordinator runs release 0.1.0.
-  SearchPlan ForMerge(const WordRange& range, bool legacy = false) const;
+  // only `range`.
+  SearchPlan ForMerge(const WordRange& range) const;
 
   // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
   // They omit the deadline and what ForMerge sets.

@@ -29,7 +29,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
 
   std::optional<uint64_t> changes;
   std::string key;
-  if (plan.values && (words == nullptr || !words->legacy_fold)) {
+  if (plan.values) {
     constexpr size_t kUsualKeyBytes = 96;
     changes = results_->ChangesOf(plan.prefix, words == nullptr ? 0 : words->typos.allowed);
     key.reserve(kUsualKeyBytes);

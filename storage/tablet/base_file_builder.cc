@@ -7,7 +7,6 @@
 #include "storage/base/crc32c.h"
 #include "storage/tablet/base_file.h"
 #include "storage/tablet/bucket_writer.h"
-#include "storage/tablet/rollback_index.h"
 #include "storage/tablet/symbol_trainer.h"
 #include "storage/tablet/trie_builder.h"
 #include "storage/tablet/value_decoder.h"
@@ -80,7 +79,6 @@ std::vector<uint8_t> FilterOf(const EntryBuffer& entries) {
 void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
                     const BucketWriter& buckets, std::string_view symbols, bool is_delta,
                     BaseHeader* header, std::string* file) {
-  const std::string item_index = BuildRollbackIndex(buckets.items());
   const std::vector<uint8_t> filter = is_delta ? FilterOf(entries) : std::vector<uint8_t>();
   const ValueDictionary& dictionary = entries.dictionary();
   const std::string versions = entries.versions().Serialize();
@@ -96,13 +94,12 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
                                        trie.best_lists()};
   static_assert(kLabels + std::size(sections) == kChecksums);
   // Reserved at once, because a reallocation would hold the values once more.
-  size_t bytes = file->size() + entries.values().size() + item_index.size() + filter.size() +
-                 dictionary.bytes.size() + 2 * kBasePageBytes;
+  size_t bytes = file->size() + entries.values().size() + filter.size() + dictionary.bytes.size() +
+                 2 * kBasePageBytes;
   for (const std::string_view section : sections) bytes += section.size();
   file->reserve(bytes + bytes / 512);
 
   if (!entries.values().empty()) header->entry_values = AppendSection(entries.values(), file);
-  if (!item_index.empty()) header->item_index = AppendSection(item_index, file);
   if (!dictionary.bytes.empty()) {
     header->dictionary = AppendSection(dictionary.bytes, file);
     header->dictionary_id = DictionaryIdOf(dictionary.bytes);
@@ -117,11 +114,10 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
   }
 }
 
-uint32_t FormatOf(const EntryBuffer& entries, const BucketWriter& buckets, Encoding encoding) {
+uint32_t FormatOf(const EntryBuffer& entries, Encoding encoding) {
   if (entries.stamped()) return kStampedBaseFormat;
-  if (entries.has_items() && buckets.items().empty()) return kItemBaseFormat;
+  if (entries.has_items()) return kItemBaseFormat;
   if (encoding == Encoding::kCompact) return kCompactBaseFormat;
-  if (entries.has_items()) return kIndexedBaseFormat;
   return entries.extended() ? kExtendedBaseFormat : kBaseFormat;
 }
 
@@ -133,10 +129,8 @@ Codebook::Codebook(const BaseFile& file)
 BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding encoding,
                             const Codebook* codebook, bool is_delta) {
   const bool is_layered = is_delta || !buffer->dictionary().bytes.empty();
-  // No older release can read such a file anyway.
-  if (is_layered || buffer->stamped()) encoding = Encoding::kCompact;
-  const bool with_index = encoding != Encoding::kCompact;
-  if (encoding == Encoding::kCompactWithIndex) encoding = Encoding::kCompact;
+  // Only the compact formats can hold these.
+  if (is_layered || buffer->stamped() || buffer->has_items()) encoding = Encoding::kCompact;
   buffer->Finish();
   const EntryBuffer& entries = *buffer;
   const bool compact = encoding == Encoding::kCompact, trains = codebook == nullptr;
@@ -152,14 +146,14 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
   std::string file;
   file.reserve(2 * kBasePageBytes + 5 * entries.size() + entries.suffix_bytes() / 2);
   file.resize(kBasePageBytes);
-  BucketWriter buckets(entries, symbols, heads, with_index, &file);
+  BucketWriter buckets(entries, symbols, heads, &file);
   for (const BucketRange& bucket : trie.buckets()) trie.SetOffset(bucket, buckets.Write(bucket));
   BaseHeader header{};
   header.sections[kEntries] = EndSection(kBasePageBytes, &file);
   AppendSections(entries, trie, buckets, symbols.Serialize(encoding), is_delta, &header, &file);
 
   header.magic = kBaseMagic;
-  header.format = is_layered ? kLayeredBaseFormat : FormatOf(entries, buckets, encoding);
+  header.format = is_layered ? kLayeredBaseFormat : FormatOf(entries, encoding);
   header.has_items = header.format >= kStampedBaseFormat && entries.has_items() ? 1 : 0;
   header.file_number = file_number;
   header.live = entries.live();

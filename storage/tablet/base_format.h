@@ -32,7 +32,6 @@ constexpr bool IsKnownBaseFormat(uint32_t format) {
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
   kCompact,     // formats 4 to 7: thousands of symbols of up to 16 bytes, and trained entry heads
-  kCompactWithIndex,  // for writing only: format 4 even with items, which release 0.2.0 can read
 };
 constexpr Encoding EncodingOf(uint32_t format) {
   return format >= kCompactBaseFormat ? Encoding::kCompact : Encoding::kCompatible;
@@ -83,7 +82,7 @@ struct BaseHeader {
   // The values of the entries, in their order, between kEntries and kLabels. Zero if there are
   // none.
   SectionExtent entry_values;
-  // Between the values and kLabels (rollback_index.h). Zero without items, and in format 5.
+  // Between the values and kLabels in formats 3 and 4 with items. Only release 0.2.0 reads it.
   SectionExtent item_index;
   // In format 4: the number of entries for which the symbols and entry heads were trained.
   uint64_t trained_entries;
@@ -122,11 +121,6 @@ inline constexpr size_t kBucketEntriesMax = 32;
 // A subtrie of at most this many words is written as one bucket.
 constexpr size_t BucketEntriesOf(Encoding encoding) {
   return encoding == Encoding::kCompact ? kBucketEntriesMax : 24;
-}
-
-// Where the item index says that an entry is. The bucket repeats its whole path.
-constexpr uint64_t ItemPlaceOf(uint32_t bucket_offset, size_t position) {
-  return uint64_t{bucket_offset} * kBucketEntriesMax + position;
 }
 
 // The bits of a bucket's depth field from this one on give the width of its values' lengths: 1 or

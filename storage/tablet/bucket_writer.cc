@@ -4,7 +4,6 @@
 #include <bit>
 
 #include "storage/base/coding.h"
-#include "storage/base/item.h"
 #include "storage/tablet/bucket_weights.h"
 
 namespace trifecta::storage {
@@ -20,24 +19,22 @@ unsigned WidthOf(uint64_t number) {
 }  // namespace
 
 BucketWriter::BucketWriter(const EntryBuffer& entries, const SymbolEncoder& symbols,
-                           const EntryWriter& heads, bool with_index, std::string* file)
+                           const EntryWriter& heads, std::string* file)
     : entries_(entries),
       versions_(entries.versions()),
       symbols_(symbols),
       heads_(heads),
-      with_index_(with_index),
       file_(file),
       section_(file->size()) {}
 
 // A reader that comes through the trie knows a bucket's path. One that comes from the previous
 // bucket knows only what the last word shares with it, so the first entry repeats the rest. One
-// that comes through the ranks or the item index knows nothing, so those buckets repeat all of it.
+// that comes through the ranks knows nothing, so those buckets repeat all of it.
 uint32_t BucketWriter::Write(const BucketRange& bucket) {
   const size_t begin = bucket.begin, end = bucket.end;
   const auto offset = static_cast<uint32_t>(file_->size() - section_);
   const bool begins_page = SampleRanks(offset);
   const unsigned value_width = ValueWidthOf(begin, end);
-  const bool has_items = with_index_ && value_width != 0 && CollectItems(bucket, offset);
   uint8_t flags = 0;
   for (size_t i = begin; i < end; ++i) {
     live_ += LiveChangeOf(entries_.flags(i));
@@ -53,7 +50,7 @@ uint32_t BucketWriter::Write(const BucketRange& bucket) {
   if (value_width != 0) PutValueBlock(begin, end, value_width);
   PutVersions(begin, end, mode);
   if (entries_.has_weights()) PutWeights(begin, end);
-  PutEntries(bucket, begins_page || has_items, flags != 0);
+  PutEntries(bucket, begins_page, flags != 0);
   file_->append(reinterpret_cast<const char*>(bucket_.data()),
                 static_cast<size_t>(out_ - bucket_.data()));
   return offset;
@@ -67,20 +64,6 @@ bool BucketWriter::SampleRanks(uint32_t offset) {
     ranks_.push_back({offset, static_cast<uint32_t>(live_)});
   }
   return ranks_.size() > before;
-}
-
-// Returns whether the index needs any of the bucket.
-bool BucketWriter::CollectItems(const BucketRange& bucket, uint32_t offset) {
-  const size_t before = items_.size();
-  for (size_t i = bucket.begin; i < bucket.end; ++i) {
-    const std::string_view value = entries_.ValueWithoutStamp(i);
-    if (!IsItemBody(value)) continue;
-    const std::string_view key = entries_.Word(i, word_);
-    if (!IsItem(key, value)) continue;
-    items_.push_back({item_keys_.emplace_back(key), value, entries_.weight(i),
-                      ItemPlaceOf(offset, i - bucket.begin)});
-  }
-  return items_.size() > before;
 }
 
 void BucketWriter::PutNumber(uint64_t number, unsigned width) {

@@ -4,12 +4,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "storage/index/inversion.h"
 #include "storage/tablet/base_format.h"
 #include "storage/tablet/entry_buffer.h"
 #include "storage/tablet/entry_heads.h"
@@ -23,21 +21,18 @@ class BucketWriter {
   // Appends to `file`, where the entries section begins at the current end. The entries are encoded
   // with `symbols`. All must outlive the writer.
   BucketWriter(const EntryBuffer& entries, const SymbolEncoder& symbols, const EntryWriter& heads,
-               bool with_index, std::string* file);
+               std::string* file);
 
   // Writes the next bucket, and returns its offset in the section.
   uint32_t Write(const BucketRange& bucket);
 
   const std::vector<RankSample>& ranks() const { return ranks_; }
-  // Empty unless `with_index`.
-  const std::vector<IndexedItem>& items() const { return items_; }
 
  private:
   // The worst case of an entry: every byte escaped, and its lengths, versions and weight.
   static constexpr size_t kEntryBytesMax = 2 * kKeyBytesMax + 64;
 
   bool SampleRanks(uint32_t offset);
-  bool CollectItems(const BucketRange& bucket, uint32_t offset);
   void PutNumber(uint64_t number, unsigned width);
   void PutVarint(uint64_t number);
   unsigned ValueWidthOf(size_t begin, size_t end) const;
@@ -52,7 +47,6 @@ class BucketWriter {
   const VersionDictionary& versions_;
   const SymbolEncoder& symbols_;
   const EntryWriter& heads_;
-  const bool with_index_;
   std::string* const file_;
   const size_t section_;  // offset in the file
 
@@ -66,8 +60,6 @@ class BucketWriter {
   uint64_t live_ = 0;
   uint64_t value_bytes_ = 0;
   std::vector<RankSample> ranks_;
-  std::deque<std::string> item_keys_;
-  std::vector<IndexedItem> items_;
 };
 
 // The shared length that entry `i` of a bucket stores, unless it repeats the whole path. The first

@@ -86,7 +86,7 @@ size_t DeltaPolicy::LayersToKeep(const Tablet& tablet, MemtableRecords records,
     return tablet.layers();
   }
   // A record lacks the older state if that was unreadable, so it must not hide a corrupt layer.
-  if (is_small_ || effort == Effort::kOneLevel || tablet.damaged()) return 0;
+  if (is_small_ || tablet.damaged()) return 0;
   if (effort == Effort::kReclaim && HasDeletions(tablet, records)) return 0;
   if (ChangedShare(tablet, records) >= (effort == Effort::kLeast ? 2 : 1) * kRewriteShare) return 0;
   const bool is_sorted_load =

@@ -14,8 +14,7 @@ class DeltaPolicy {
   enum class Effort : uint8_t {
     kLeast,  // puts off what can wait
     kUsual,
-    kReclaim,   // also rewrites every tablet with deleted keys, because the disk is nearly full
-    kOneLevel,  // writes no deltas
+    kReclaim,  // also rewrites every tablet with deleted keys, because the disk is nearly full
   };
 
   struct Choice {

@@ -35,7 +35,7 @@ struct Work {
 
 void MergeSome(Work* work) {
   TabletMerger merger(work->options.file_system, work->options.folder, work->options.tablet_bytes,
-                      work->options.next_file, work->options.encoding);
+                      work->options.next_file);
   while (!work->failed) {
     const size_t i = work->next++;
     if (i >= work->jobs.size()) break;

@@ -19,7 +19,6 @@ struct MergeBatchOptions {
   uint64_t tablet_bytes;
   uint64_t* next_file;  // nobody else uses it meanwhile
   unsigned threads;  // each holds the words of an output in memory (storage/tablet/tablet_merger.h)
-  Encoding encoding = Encoding::kCompact;
 };
 
 struct MergedBatch {

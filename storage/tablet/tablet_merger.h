@@ -50,10 +50,10 @@ class TabletMerger {
   // `tablet_bytes`: about how large an output may be; more input makes more outputs.
   // `next_file` is counted up for each file made; mergers on several threads may share it.
   TabletMerger(FileSystem* file_system, std::string folder, uint64_t tablet_bytes,
-               uint64_t* next_file, Encoding encoding = Encoding::kCompact)
+               uint64_t* next_file)
       : file_system_(file_system),
         tablet_bytes_(tablet_bytes),
-        writer_(file_system, std::move(folder), next_file, encoding) {}
+        writer_(file_system, std::move(folder), next_file) {}
 
   // Writes and syncs the outputs (the folder's sync is the caller's), and appends them to `made` in
   // order, mapped; the tablet itself where the memtable has nothing of its range, or only

@@ -38,12 +38,12 @@ void TabletWriter::Begin(const BaseFile* source, bool writes_deltas) {
   // Not from the file's size, whose fixed part would make the entries of a small file look large.
   const auto bucket_bytes = static_cast<double>(source_->header().sections[kEntries].bytes);
   source_entry_bytes_ = kTrieBytes + bucket_bytes / static_cast<double>(source_->entries());
-  if (encoding_ == Encoding::kCompatible || source_->header().format < kCompactBaseFormat) return;
+  if (source_->header().format < kCompactBaseFormat) return;
   if (!codebook_.emplace(*source_).heads.IsComplete()) codebook_.reset();
 }
 
 void TabletWriter::Inherit(const BaseFilePtr& file) {
-  if (donor_ == nullptr && encoding_ == Encoding::kCompact && file->has_dictionary()) donor_ = file;
+  if (donor_ == nullptr && file->has_dictionary()) donor_ = file;
 }
 
 void TabletWriter::Add(std::string_view key, const WordState& state, StoredValue value,
@@ -93,11 +93,10 @@ const Codebook* TabletWriter::FittingCodebook() {
 }
 
 Result<BaseFilePtr> TabletWriter::Emit() {
-  if (encoding_ == Encoding::kCompact)
-    TRIFECTA_RETURN_IF_ERROR(CompressValues(donor_.get(), &buffer_));
+  TRIFECTA_RETURN_IF_ERROR(CompressValues(donor_.get(), &buffer_));
   const uint64_t number = std::atomic_ref<uint64_t>(*next_file_)++;
   const BuiltBaseFile built =
-      BuildBaseFile(number, &buffer_, encoding_, FittingCodebook(), writes_deltas_);
+      BuildBaseFile(number, &buffer_, Encoding::kCompact, FittingCodebook(), writes_deltas_);
   buffer_.Clear();
   output_ = {};
 

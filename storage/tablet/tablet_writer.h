@@ -30,12 +30,8 @@ double EstimateEntry(size_t suffix_bytes, const WordState& state, size_t value_b
 class TabletWriter {
  public:
   // `next_file` is counted up for each file; writers on several threads may share it.
-  TabletWriter(FileSystem* file_system, std::string directory, uint64_t* next_file,
-               Encoding encoding)
-      : file_system_(file_system),
-        directory_(std::move(directory)),
-        next_file_(next_file),
-        encoding_(encoding) {}
+  TabletWriter(FileSystem* file_system, std::string directory, uint64_t* next_file)
+      : file_system_(file_system), directory_(std::move(directory)), next_file_(next_file) {}
 
   // Discards what was gathered. `source` is the base file that the next outputs replace, or null.
   void Begin(const BaseFile* source, bool writes_deltas = false);
@@ -69,7 +65,6 @@ class TabletWriter {
   FileSystem* const file_system_;
   const std::string directory_;
   uint64_t* const next_file_;
-  const Encoding encoding_;
   uint64_t written_bytes_ = 0;
 
   bool writes_deltas_ = false;

@@ -83,16 +83,13 @@ TEST_CASE_METHOD(IndexedStore,
   CHECK(test::NameIn(Close(), "index-").empty());
 }
 
-TEST_CASE_METHOD(IndexedStore,
-                 "Base files with items keep their own index only while a rollback is possible") {
-  const bool for_rollback = GENERATE(true, false);
+TEST_CASE_METHOD(IndexedStore, "Base files with items have format 5, and no index of their own") {
   Open();
-  store->AllowNewFormats(for_rollback);
   Put(NumberedItems(10));
   test::FolderImage image = Close();
   const auto header = LoadFixed<BaseHeader>(image[test::NameIn(image, "base-")].data());
-  CHECK(header.format == (for_rollback ? kCompactBaseFormat : kItemBaseFormat));
-  CHECK((header.item_index.bytes > 0) == for_rollback);
+  CHECK(header.format == kItemBaseFormat);
+  CHECK(header.item_index.bytes == 0);
 }
 
 TEST_CASE_METHOD(IndexedStore,

@@ -1,11 +1,7 @@
 // Searches of items in a store, held against a full scan.
-//
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-3]"` writes tests/golden/format-3, until it
-// is released.
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <cstdlib>
 #include <memory>
 #include <string>
 #include <thread>
@@ -16,7 +12,6 @@
 #include "storage/base/text.h"
 #include "storage/store.h"
 #include "storage/tablet/base_file.h"
-#include "storage/tablet/manifest.h"
 #include "tests/storage/item_model.h"
 #include "tests/support/await.h"
 #include "tests/support/catch.h"
@@ -150,39 +145,12 @@ TEST_CASE("a search that passes thousands of deleted items starts a checkpoint")
 
 constexpr const char* kFormat3Directory = TRIFECTA_SOURCE "/tests/golden/format-3";
 
-// Two collections; arrays, bitmaps and unions; every rule of the tokenizer.
-test::FolderImage WriteFormat3() {
-  EntryMap entries = NumberedItems(300);
-  const Item item{"x",
-                  "Men’s T-Shirt, C++ 東京タワー",
-                  {"München", std::string(40, 'a')},
-                  {"size=L", "sale"},
-                  R"({"url":"/x"})"};
-  entries[ItemLead(1) + item.id] = WordState::Added({1, 1}, kWeightMax, EncodeItem(item, 86'400));
-  entries[ItemLead(1) + "same"] = ItemState(1, 0, {"same", "same"});
-  entries[ItemLead(1) + "gone"] = WordState::Blocked({1, 1});
-  const BuiltBaseFile built = BuildBaseFile(1, test::EntriesIn(entries), Encoding::kCompatible);
-  Manifest manifest;
-  manifest.generation = 1;
-  manifest.next_file = 2;
-  manifest.tablets.push_back(
-      {1, built.bytes.size(), built.header_crc, built.live, built.tombstones, "", built.format});
-  return {{BaseName(1), built.bytes}, {ManifestName(1), EncodeManifest(manifest)}};
-}
-
-TEST_CASE("the files of format 3 are written byte for byte, and their items are found") {
+TEST_CASE("the items in the files of format 3 are found") {
   const test::FolderImage golden = test::ReadFolder(kFormat3Directory);
-  CHECK((WriteFormat3() == golden));
   const test::TempDir copy;
   test::WriteFolder(copy.path(), golden);
   const auto store = test::MustOpen(test::SmallStore(PosixFileSystem(), copy.path()));
   CHECK(FoundIds(*store, "1 ite") == "199 198 197");
-}
-
-TEST_CASE("Writes the golden files of format 3", "[.][write-golden-3]") {
-  if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kFormat3Directory).ok());
-  test::WriteFolder(kFormat3Directory, WriteFormat3());
 }
 
 }  // namespace

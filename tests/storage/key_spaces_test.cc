@@ -60,8 +60,7 @@ std::string RandomTextUnder(std::string_view lead, Twister* random, size_t parts
 // The reference: ranks the texts under the lead as a query of the default collection does.
 KeyedStates RankedByScan(const EntryMap& entries, std::string_view lead,
                          const SearchOptions& options) {
-  const Query query(options.prefix.substr(lead.size()), options.fold, options.typos,
-                    options.legacy_fold);
+  const Query query(options.prefix.substr(lead.size()), options.fold, options.typos);
   std::vector<SortKey> ranked;
   for (const auto& [key, state] : entries) {
     if (state.tombstone || LeadOf(key) != lead) continue;
@@ -139,7 +138,6 @@ class KeySpaces {
   void CheckKeystrokes() {
     SearchOptions options = RankedOptions("");
     options.fold = Below(&random_, 3) != 0;
-    options.legacy_fold = Below(&random_, 10) == 0;
     options.typos = static_cast<unsigned>(Below(&random_, 4) % 3);
     const std::vector<std::string> leads = {AnyLead(), AnyLead()};
     std::string text;

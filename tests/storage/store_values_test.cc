@@ -47,7 +47,7 @@ std::vector<uint32_t> VersionsIn(const std::string& directory) {
           HighestVersion(directory, "manifest-")};
 }
 
-TEST_CASE("A compatible directory has format 1 as long as it holds no value, block or lead") {
+TEST_CASE("The log has version 1 as long as it holds no value, block or lead") {
   const auto [word, state] =
       GENERATE(std::pair(std::string("b"), Valued(2, 1)),
                std::pair(std::string("b"), WordState::Blocked({2, 1})),
@@ -56,27 +56,26 @@ TEST_CASE("A compatible directory has format 1 as long as it holds no value, blo
   const test::TempDir dir;
   test::FaultFileSystem files;
   StoreOptions options = test::SmallStore(&files, dir.path());
-  options.compatible_formats = true;
   auto store = test::MustOpen(options);
   REQUIRE(test::WriteOne(store.get(), "a", {1, 1}).ok());
   REQUIRE(store->Checkpoint().ok());
-  CHECK(VersionsIn(dir.path()) == Versions{1, 1, 1});
+  CHECK(VersionsIn(dir.path()) == Versions{1, 4, 2});
 
   REQUIRE(test::WriteAll(store.get(), {{word, state}}).ok());
   store.reset();
   files.Crash();
-  CHECK(VersionsIn(dir.path()) == Versions{3, 1, 1});
+  CHECK(VersionsIn(dir.path()) == Versions{3, 4, 2});
 
   store = test::MustOpen(options);
   REQUIRE(store->Close().ok());
   store.reset();
-  CHECK(VersionsIn(dir.path()) == Versions{0, 2, 2});
+  CHECK(VersionsIn(dir.path()) == Versions{0, 4, 2});
 
   store = test::MustOpen(options);
   CHECK(*store->Get(word) == Lookup(state));
   REQUIRE(store->Purge([](const Entry& entry) { return entry.word == "a"; }).ok());
   REQUIRE(test::WriteOne(store.get(), "c", {3, 1}).ok());
-  CHECK(VersionsIn(dir.path()) == Versions{1, 1, 1});
+  CHECK(VersionsIn(dir.path()) == Versions{1, 4, 2});
 }
 
 TEST_CASE("No power loss leaves a value in a log segment of version 1") {

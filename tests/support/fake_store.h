@@ -46,7 +46,6 @@ class FakeStore : public storage::Store {
       std::chrono::steady_clock::time_point deadline =
           std::chrono::steady_clock::time_point::max()) const override;
   Status Checkpoint() override;
-  void AllowNewFormats(bool) override {}
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override;
   Status PurgeRanges(const std::vector<WordRange>& ranges) override {
     return Purge([&](const Entry& entry) { return !AnyContains(ranges, entry.word); });

@@ -22,7 +22,6 @@ struct SearchOptions {
   unsigned typos = 0;
   bool weights_alone = false;
   std::string_view low{}, end{};
-  bool legacy_fold = false;
   Deadline::TimePoint deadline = Deadline::kNone;
   std::shared_ptr<const ItemQuery> items{};
   unsigned after_tier = 0;
@@ -45,7 +44,7 @@ struct SearchOptions {
   }
   decltype(SearchPlan::query) query() const {
     if (items != nullptr) return TermQuery{items, {typos}};
-    if (order == Order::kRanked) return PrefixQuery{fold, {typos}, legacy_fold};
+    if (order == Order::kRanked) return PrefixQuery{fold, {typos}};
     return ByteRange{order == Order::kDescending, tombstones, {std::string(low), std::string(end)}};
   }
 };

@@ -21,7 +21,7 @@ class ServiceWithReplica {
  public:
   explicit ServiceWithReplica(size_t reply_bytes)
       : service_({}, nullptr, &gate_, nullptr,
-                 [this, reply_bytes](const replication::ClusterView&, const net::NodeId&,
+                 [this, reply_bytes](const replication::ClusterView&,
                                      std::span<const std::string_view> requests,
                                      std::vector<std::string>* replies,
                                      const replication::Replica::Admission& admits,

@@ -216,23 +216,15 @@ TEST_CASE_METHOD(ReplicaSets,
   if (node == 4) CHECK(cluster.now() - began <= kSearcherPatience);
 }
 
-TEST_CASE_METHOD(ReplicaSets,
-                 "Before protocol 3, only a local search is confirmed, by equal digests") {
+TEST_CASE_METHOD(ReplicaSets, "Before protocol 3, no search goes by replica sets") {
   Place({{1, 2, 3}, {1, 2, 4}});
   ring.protocol = 2;
   cluster.InstallEverywhere(ring);
   Add("a", 1);
   Add("b", 2);
   CHECK(Ids(4) == "fallback");
-  CHECK(calls.empty());
-  CHECK(Ids() == "ba");
-  DigestRequest digests;
-  for (const uint32_t partition : PartitionsToSearch(ring, SetPlan(""))) {
-    digests.fences.push_back({partition, ring.partitions[partition].changed});
-  }
-  CHECK(request == Encode(digests));
-  Put({2}, "c", Item(0));
   CHECK(Ids() == "fallback");
+  CHECK(calls.empty());
 }
 
 TEST_CASE_METHOD(ReplicaSets, "One call confirms a hundred partitions") {

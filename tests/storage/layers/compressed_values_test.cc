@@ -60,13 +60,6 @@ TEST_CASE("unlike values get a new dictionary, and the longest and incompressibl
   CHECK(layered.Check() == 0);
 }
 
-TEST_CASE("values stay uncompressed while the store may be rolled back") {
-  LayeredStore layered(1 << 20);
-  layered.store->AllowNewFormats(true);
-  layered.Flush(Links(0, 2'500));
-  CHECK(FirstBaseFile(layered.directory.path())->header().format == kCompactBaseFormat);
-}
-
 TEST_CASE("a value that cannot be decompressed is reported as corruption") {
   EntryBuffer entries;
   entries.Add("key", {{1, 1}, false}, "value");

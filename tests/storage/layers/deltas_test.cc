@@ -65,10 +65,9 @@ TEST_CASE("scattered changes write one small delta, and no tablet") {
   CHECK(after.merge_written_bytes - before.merge_written_bytes < before.base_bytes / 20);
 }
 
-TEST_CASE("a small store, a sorted load and a store that may be rolled back keep one level") {
-  const std::string_view kind = GENERATE("small", "sorted", "rollback");
+TEST_CASE("a small store and a sorted load keep one level") {
+  const std::string_view kind = GENERATE("small", "sorted");
   LayeredStore layered(kind == "small" ? 1 << 20 : 2'000);
-  layered.store->AllowNewFormats(kind == "rollback");
   for (uint64_t i = 0; i < 12; ++i) {
     layered.Flush(kind == "sorted" ? NumberedKeys(i * 200, 200, 1, {{1, 1}, false})
                                    : layered.Changes(100));

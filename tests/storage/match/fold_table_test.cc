@@ -69,7 +69,7 @@ TEST_CASE("of ASCII only the case changes") {
 TEST_CASE("a capital and its small letter fold alike") {
   std::string others;
   ForEachCharacter([&](char32_t c, const std::string& character) {
-    for (const char32_t small : FoldTable::Case().Fold(c)) {
+    for (const char32_t small : FoldTable::CaseAndMarks().Fold(c)) {
       if (Fold(Utf8(small)) != Fold(character)) others += character;
     }
   });
@@ -77,7 +77,7 @@ TEST_CASE("a capital and its small letter fold alike") {
 }
 
 TEST_CASE("a block of characters is left out only where none of it can begin with the letter") {
-  for (const FoldTable* table : {&FoldTable::Case(), &FoldTable::Full()}) {
+  for (const FoldTable* table : {&FoldTable::CaseAndMarks(), &FoldTable::Full()}) {
     size_t faults = 0;
     ForEachCharacter([&](char32_t c, const std::string&) {
       const Letters letters = table->Fold(c);

@@ -78,7 +78,7 @@ TEST_CASE("a pattern of a whole word matches no longer one, but for what folds t
 
 TEST_CASE("a pattern says of a beginning whether all, some or none of its words match") {
   using enum Pattern::Share;
-  const Pattern cafe("Cafe\u0301", &FoldTable::Case(), kBeginning, 0);
+  const Pattern cafe("Cafe\u0301", &FoldTable::CaseAndMarks(), kBeginning, 0);
   CHECK(cafe.ShareOf("caf") == kSome);
   CHECK(cafe.ShareOf("cafe") == kSome);
   CHECK(cafe.ShareOf("cafe\u0301") == kAll);

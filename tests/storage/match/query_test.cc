@@ -61,12 +61,6 @@ TEST_CASE("with fold marks cost no typo and do not affect the rank") {
   CHECK(Sorted(Query("mens", false, 0), words) == Found{"mens shed"});
 }
 
-TEST_CASE("legacy folding keeps marks, and ranks accents that were not typed last") {
-  const Words words = {{"Zürich", 400'000}, {"zurna", 1}, {"zu-r", 5}};
-  CHECK(Sorted(Query("zur", true, 0), words) == Found{"zu-r", "Zürich", "zurna"});
-  CHECK(Sorted(Query("zur", true, 0, true), words) == Found{"zurna", "Zürich"});
-}
-
 // Every way to type an ASCII word, with hyphens as spaces.
 std::vector<std::string> WaysToType(std::string_view word) {
   std::vector<std::string> ways = {""};

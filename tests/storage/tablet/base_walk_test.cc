@@ -59,7 +59,7 @@ std::string RandomQuery(Twister* random, const EntryMap& entries) {
 
 Pattern RandomPattern(Twister* random, const EntryMap& entries) {
   const std::string query = RandomQuery(random, entries);
-  const FoldTable* const tables[] = {nullptr, &FoldTable::Case(), &FoldTable::Full()};
+  const FoldTable* const tables[] = {nullptr, &FoldTable::CaseAndMarks(), &FoldTable::Full()};
   const FoldTable* const table = tables[Below(random, 3)];
   const bool is_whole = Below(random, 3) == 0;
   const auto errors = static_cast<unsigned>(Below(random, query.empty() ? 1 : 3));

@@ -4,6 +4,7 @@
 
 #include "storage/base/text.h"
 #include "storage/tablet/base_cursor.h"
+#include "storage/tablet/base_file_builder.h"
 #include "storage/tablet/tablet_merger.h"
 #include "tests/support/catch.h"
 #include "tests/support/entry_sets.h"
@@ -18,8 +19,20 @@ class MergedTablet {
  public:
   explicit MergedTablet(uint64_t tablet_bytes = uint64_t{8} << 20) : tablet_bytes_(tablet_bytes) {}
 
+  // Begins with a file in the encoding of release 0.1.0.
+  void BeginCompatible(const test::EntryMap& entries) {
+    const uint64_t number = next_file_++;
+    const BuiltBaseFile built =
+        BuildBaseFile(number, test::EntriesIn(entries), Encoding::kCompatible);
+    tablets_ = {std::make_shared<const Tablet>(
+        Tablet{{number, built.bytes.size(), built.header_crc, built.live, built.tombstones, "",
+                built.format},
+               std::move(*BaseFile::FromString("base", built.bytes))})};
+    expected_ = entries;
+  }
+
   // Merges into the last tablet, and verifies all of them.
-  void Merge(const test::EntryMap& entries, Encoding encoding = Encoding::kCompact) {
+  void Merge(const test::EntryMap& entries) {
     Epoch epoch;
     Memtable memtable(&epoch, 0);
     for (const auto& [word, state] : entries) {
@@ -28,7 +41,7 @@ class MergedTablet {
     }
     const TabletPtr last = tablets_.empty() ? nullptr : tablets_.back();
     if (last != nullptr) tablets_.pop_back();
-    TabletMerger merger(PosixFileSystem(), dir_.path(), tablet_bytes_, &next_file_, encoding);
+    TabletMerger merger(PosixFileSystem(), dir_.path(), tablet_bytes_, &next_file_);
     const std::string low = last == nullptr ? "" : last->record.low;
     REQUIRE(merger.Merge({last, &memtable, low, {}}, &tablets_).ok());
 
@@ -99,7 +112,7 @@ TEST_CASE("A few words beyond a well-filled tablet join it") {
   CHECK(tablet.tablets().size() == 1);
 }
 
-TEST_CASE("Merges keep every entry, with kept codebooks and from one encoding to the other") {
+TEST_CASE("Merges keep every entry, with kept codebooks and from the earlier encoding") {
   for (uint64_t seed = 1; seed <= 12; ++seed) {
     INFO("seed " << seed);
     test::Twister random(seed);
@@ -110,9 +123,12 @@ TEST_CASE("Merges keep every entry, with kept codebooks and from one encoding to
       for (const auto& entry : all) {
         if (test::Below(&random, round == 0 ? 2 : 8) == 0) some.insert(entry);
       }
-      const bool compact = test::Below(&random, 4) != 0;
-      tablet.Merge(some, compact ? Encoding::kCompact : Encoding::kCompatible);
-      REQUIRE((tablet.header().format >= kCompactBaseFormat) == compact);
+      if (round == 0 && seed % 2 == 0) {
+        tablet.BeginCompatible(some);
+        continue;
+      }
+      tablet.Merge(some);
+      REQUIRE(tablet.header().format >= kCompactBaseFormat);
     }
   }
 }
