@@ -17,6 +17,8 @@ from typing import Any
 
 DEADLINE_SECONDS = 120
 POLL_SECONDS = 0.05
+# The lowest protocol version under which the new programs serve updates.
+UPDATE_PROTOCOL = 3
 ENVIRONMENT = {
     "PATH": os.environ.get("PATH", ""),
     "LC_ALL": "C.UTF-8",
@@ -30,6 +32,10 @@ Completed = subprocess.CompletedProcess[str]
 
 class Failure(Exception):
     """A requirement of the test does not hold."""
+
+
+class RequestFailed(Failure):
+    """The request was not acknowledged. A write may or may not have been applied."""
 
 
 def require(condition: bool, message: str) -> None:
@@ -104,6 +110,17 @@ class Endpoint:
             response = connection.getresponse()
             return Response(response.status, response.headers, response.read().decode())
 
+    def send(self, method: str, target: str, body: str | None = None,
+             headers: Mapping[str, str] | None = None) -> str:
+        """The body of a successful response. Raises RequestFailed otherwise."""
+        try:
+            response = self.request(method, target, body, headers)
+        except CONNECTION_ERRORS as error:
+            raise RequestFailed(f"{method} {target}: {error!r}") from error
+        if response.status >= 300:
+            raise RequestFailed(f"{method} {target}: {response.status} {response.body}")
+        return response.body
+
     def command(self, programs: Programs, *arguments: str, stdin: str = "") -> Completed:
         return run([programs.cli, "--node", self.address, *arguments], stdin)
 
@@ -143,9 +160,17 @@ class Node(Endpoint):
         self.start(programs)
         return self.wait_for_exit(), self.log.read_bytes()[logged:].decode()
 
-    def stop(self) -> None:
+    def send_signal(self, number: int) -> None:
         assert self._process is not None
-        self._process.terminate()
+        self._process.send_signal(number)
+
+    def restart(self, programs: Programs) -> None:
+        self.stop()
+        self.start(programs)
+        self.wait_until_ready()
+
+    def stop(self) -> None:
+        self.send_signal(signal.SIGTERM)
         status = self.wait_for_exit()
         require(status == 0, f"{self.name} exited with {status} on SIGTERM")
 
@@ -172,9 +197,11 @@ class Node(Endpoint):
 
     def view(self) -> Any:
         """The cluster as this node sees it."""
-        response = self.request("GET", "/api/v1/cluster")
-        require(response.status == 200, f"{self.name}: /api/v1/cluster: {response.body}")
-        return json.loads(response.body)
+        return json.loads(self.send("GET", "/api/v1/cluster"))
+
+    def protocol(self) -> int:
+        """The cluster's protocol version; 0 in release 7ed675a, which has none."""
+        return int(self.view().get("protocol_version", 0))
 
 
 class Cluster:

@@ -1,35 +1,14 @@
-"""The features of protocol version 2, which a cluster offers once no node runs release bcc00388."""
+"""Uses collections, values, blocks and conditional inserts, which release 0.1.0 lacks."""
 import json
 import re
 from typing import Any
 
-from cluster import Cluster, Node, Programs, Response, output_of, require, run, wait_until
+from cluster import Cluster, Node, Programs, Response, output_of, require, run
 
 COLLECTIONS = "/api/v1/collections"
 JSON = {"Content-Type": "application/json"}
 NDJSON = {"Content-Type": "application/x-ndjson"}
 IF_ABSENT = {**JSON, "If-None-Match": "*"}
-
-# Each word starts with "gated". None may ever be stored.
-GATED_REQUESTS: list[tuple[str, str, str | None, dict[str, str]]] = [
-    ("GET", COLLECTIONS, None, {}),
-    ("GET", f"{COLLECTIONS}/gated", None, {}),
-    ("PUT", f"{COLLECTIONS}/gated", None, {}),
-    ("DELETE", f"{COLLECTIONS}/gated", None, {}),
-    ("POST", f"{COLLECTIONS}/gated/generations", None, {}),
-    ("PUT", f"{COLLECTIONS}/gated/words/gated", None, {}),
-    ("POST", f"{COLLECTIONS}/gated/bulk", '{"word":"gated"}\n', NDJSON),
-    ("GET", f"{COLLECTIONS}/gated/search?q=", None, {}),
-    ("GET", f"{COLLECTIONS}/gated/count", None, {}),
-    ("GET", f"{COLLECTIONS}/gated/export", None, {}),
-    ("POST", "/api/v1/words", '{"word":"gated-value","value":1}', JSON),
-    ("POST", "/api/v1/words", '{"word":"gated-block","blocked":true}', JSON),
-    ("POST", "/api/v1/words", '{"word":"gated-unblock","blocked":false}', JSON),
-    ("POST", "/api/v1/words", '{"word":"gated-insert"}', IF_ABSENT),
-    ("PUT", "/api/v1/words/gated-put", None, {"If-None-Match": "*"}),
-    ("POST", "/api/v1/bulk", '{"word":"gated-bulk-value","value":1}\n', NDJSON),
-    ("POST", "/api/v1/bulk", '{"word":"gated-bulk-block","blocked":true}\n', NDJSON),
-]
 
 # What use_features() leaves in the default collection, with the weights.
 DEFAULT_WORDS = {"valued": 7, "inserted": 0}
@@ -52,33 +31,7 @@ def blocked_words(node: Node) -> list[str]:
     return expect(200, node, "GET", "/api/v1/export?blocked=true").body.splitlines()
 
 
-def require_features_off(node: Node, old_nodes: list[Node]) -> None:
-    """Requires that an upgraded node refuses the new features and names the old nodes."""
-    def names_old_nodes(response: Response) -> bool:
-        named = set(re.findall(r"127\.0\.0\.1:\d+", json.loads(response.body)["detail"]))
-        return named == {old.address for old in old_nodes}
-
-    # The version of a node that has just restarted spreads by gossip.
-    wait_until(lambda: names_old_nodes(expect(503, node, "GET", COLLECTIONS)),
-               f"{node.name} names exactly the old nodes")
-    for request in GATED_REQUESTS:
-        response = expect(503, node, *request)
-        require(json.loads(response.body)["code"] == "unavailable" and names_old_nodes(response),
-                f"{request[:3]} on {node.name} does not name the old nodes: {response.body}")
-    require(get(node, "/api/v1/count?q=gated")["count"] == 0 and not blocked_words(node),
-            f"{node.name} stored a write that it refused")
-    require(node.view()["protocol_version"] == 1, f"{node.name} reports a new protocol version")
-
-
 def use_features(cluster: Cluster, old: Programs) -> None:
-    """Requires that the features switch on by themselves, and uses each of them."""
-    for node in cluster.nodes:
-        wait_until(lambda: node.request("GET", COLLECTIONS).status == 200,
-                   f"{node.name} offers collections")
-        require(node.view()["protocol_version"] >= 2, f"{node.name} reports the old protocol")
-        require(get(node, COLLECTIONS)["collections"] == [] and not blocked_words(node),
-                f"{node.name} has a collection or block that was refused")
-
     first, second, third = cluster.nodes
     expect(200, first, "POST", "/api/v1/words", '{"word":"valued","weight":7,"value":{"a":1}}')
     require(get(third, "/api/v1/words/valued").get("value") == {"a": 1}, "the value is missing")
@@ -89,14 +42,7 @@ def use_features(cluster: Cluster, old: Programs) -> None:
     expect(200, first, "POST", "/api/v1/words", '{"word":"valued"}')
     expect(200, second, "POST", "/api/v1/words", '{"word":"hidden","blocked":true}')
     expect(200, third, "POST", f"{COLLECTIONS}/shop/words", '{"word":"item","value":"x"}')
-
-    # Inserts are refused for a moment after a change of the ring.
-    def insert() -> bool:
-        response = first.request("POST", "/api/v1/words", '{"word":"inserted"}', IF_ABSENT)
-        require(response.status in (200, 503), f"the first insert failed: {response.body}")
-        return response.status == 200
-
-    wait_until(insert, "a conditional insert succeeds")
+    expect(200, first, "POST", "/api/v1/words", '{"word":"inserted"}', IF_ABSENT)
     expect(412, second, "POST", "/api/v1/words", '{"word":"inserted"}', IF_ABSENT)
     # A word that the old release wrote exists too.
     expect(412, third, "POST", "/api/v1/words", '{"word":"item0001"}', IF_ABSENT)

@@ -8,8 +8,9 @@ import sys
 import time
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlencode
 
-from cluster import Endpoint, Failure, Programs, output_of, require
+from cluster import Endpoint, Failure, Programs, output_of, require, run
 
 # The relative error of a faded weight: several minutes of a half-life of one year.
 FADE_TOLERANCE = 1e-5
@@ -28,6 +29,8 @@ def require_match(actual: Any, recorded: Any, fade: float | None, where: str) ->
                 rounding = (1 + fade) / 2
                 require(abs(actual[key] - value * fade) <= rounding + value * fade * FADE_TOLERANCE,
                         f"{where} has weight {actual[key]}, not {value * fade}")
+            elif key == "next" and value is not None and fade is not None:
+                require(isinstance(actual[key], str), f"{where} has no cursor")
             else:
                 require_match(actual[key], value, fade, f"{where}.{key}")
     elif isinstance(recorded, list) and isinstance(actual, list):
@@ -62,19 +65,45 @@ class Recording:
                         f"{where}: an entry has gained a member")
 
         for exchange in parse_lines(self._read("responses.jsonl")):
-            target = exchange["target"]
-            if self._restored and self._state["unpublished"]["generation"] in target:
-                continue  # a backup holds only what is published
+            # A backup holds only what is published.
+            unpublished = self._state["unpublished"]["generation"] in exchange["target"]
+            if not (self._restored and unpublished):
+                self._replay(node, exchange)
+
+    def check_search_key(self, node: Endpoint, token: str) -> None:
+        """The node must have the recorded secret. Clicks on one item."""
+        recorded = json.loads(self._read("search-key.json"))
+        for exchange in recorded["responses"]:
+            self._replay(node, exchange)
+        path = f"/api/v1/collections/{recorded['click']['collection']}"
+        item = {"id": recorded["click"]["id"]}
+
+        def weight() -> int:
+            return int(json.loads(node.send("GET", f"{path}/items?{urlencode(item)}", None,
+                                            {"Authorization": f"Bearer {token}"}))["weight"])
+
+        before = weight()
+        node.send("POST", f"{path}/click?key={recorded['key']}", json.dumps(item))
+        require(weight() == before + 1, f"a click did not add 1 to {item}")
+
+    def _replay(self, node: Endpoint, exchange: Any) -> None:
+        target = exchange["target"]
+        if "request" in exchange:
+            response = node.request("POST", target, json.dumps(exchange["request"]))
+        else:
             response = node.request("GET", target)
-            where = f"{node.address}{target}"
-            require(response.status == exchange["status"],
-                    f"{where} returned {response.status}: {response.body}")
-            collection = target.removeprefix("/api/v1/collections/").partition("/")[0]
-            require_match(json.loads(response.body), exchange["body"], self._fade(collection),
-                          f"{where}: body")
+        where = f"{node.address}{target}"
+        require(response.status == exchange["status"],
+                f"{where} returned {response.status}: {response.body}")
+        collection = target.removeprefix("/api/v1/collections/").partition("/")[0]
+        require_match(json.loads(response.body), exchange["body"], self._fade(collection),
+                      f"{where}: body")
 
     def _read(self, name: str) -> str:
-        return (self._directory / name).read_text(encoding="utf-8")
+        path = self._directory / name
+        if path.exists():
+            return path.read_text(encoding="utf-8")
+        return output_of(run(["zstd", "-dc", f"{path}.zst"]))
 
     def _fade(self, collection: str) -> float | None:
         half_life = self._state["half_life_seconds"].get(collection)
@@ -87,10 +116,14 @@ def main() -> None:
     parser.add_argument("cli", type=Path)
     parser.add_argument("port", type=int)
     parser.add_argument("--restored", action="store_true")
+    parser.add_argument("--token", help="check the search key instead, on a node with this token")
     arguments = parser.parse_args()
+    recording, node = Recording(arguments.recording, arguments.restored), Endpoint(arguments.port)
     try:
-        Recording(arguments.recording, arguments.restored).check(
-            Endpoint(arguments.port), Programs("new", arguments.cli.parent))
+        if arguments.token:
+            recording.check_search_key(node, arguments.token)
+        else:
+            recording.check(node, Programs("new", arguments.cli.parent))
     except Failure as failure:
         sys.exit(f"FAILED: {failure}")
 

@@ -18,8 +18,7 @@ def recorded_upgrade(old: Programs, new: Programs) -> None:
         cluster.wait_until_healthy()
         first, second, third = cluster.nodes
         for node, programs in (first, new), (second, new), (first, old), (first, new), (third, new):
-            node.stop()
-            node.start(programs)
+            node.restart(programs)
             cluster.wait_until_healthy()
             if node is third:
                 cluster.wait_until_switched()

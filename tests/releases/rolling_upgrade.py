@@ -2,15 +2,14 @@
 
 The clients are plain HTTP, for words and for items, the old CLI and the new CLI. Each writer has
 its own entries and knows the state that each must be in. A request may fail only if it overlaps
-with a node's shutdown, and only if it was sent to that node or is an increment, which that node may
+with a node's shutdown, and only if it was sent to that node or is an update, which that node may
 have been applying. The switch of the protocol excuses no failure.
 
-Until the last node is upgraded, the new features are refused and a node can be rolled back. Given
-several releases, the same cluster passes through each of them.
+Until the last node is upgraded, a node can be rolled back, and the old release must read all that
+the new one wrote.
 """
 import contextlib
 import functools
-import itertools
 import json
 import random
 import threading
@@ -20,15 +19,16 @@ from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Protocol
 from urllib.parse import urlencode
 
-from cluster import (CONNECTION_ERRORS, Cluster, Failure, Node, Programs, main, output_of, require,
-                     require_same_lines, temporary_cluster, wait_until)
-from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept, require_features_off,
+from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
+                     require_same_lines, run, temporary_cluster, wait_until)
+from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
                           require_old_release_refuses, use_features)
+from updates import Updates
 
 ROUNDS_PER_PHASE = 3
 # Words that never change, with distinct weights, for the readers.
 CATALOG = {f"item{i:04}": i * 37 % 1009 for i in range(1000)}
-# Words that release 0.1.0 matches and ranks differently in folded searches, heaviest first.
+# Words that differ in case, accents and marks, heaviest first.
 FOLDED = {f"{stem}{i:02}": (9 - rank) * 100 - i
           for rank, stem in enumerate(["zür", "z-ur", "zur's ", "zur", "zurs ", "Zur-s", "zxr"])
           for i in range(25)}
@@ -37,10 +37,6 @@ FOLDED = {f"{stem}{i:02}": (9 - rank) * 100 - i
 State = int | None
 # The states that each word may be in: one, or more after a write without a response.
 States = dict[str, set[State]]
-
-
-class RequestFailed(Exception):
-    """The request was not acknowledged. A write may or may not have been applied."""
 
 
 class Client(Protocol):
@@ -58,31 +54,21 @@ class HttpClient:
 
     def add(self, node: Node, word: str, weight: int | None) -> None:
         query = "" if weight is None else f"?weight={weight}"
-        self._send(node, "PUT", f"/api/v1/words/{word}{query}")
+        node.send("PUT", f"/api/v1/words/{word}{query}")
 
     def increment(self, node: Node, word: str, amount: int) -> int:
         body = json.dumps({"word": word, "increment": amount})
-        return int(json.loads(self._send(node, "POST", "/api/v1/words", body))["weight"])
+        return int(json.loads(node.send("POST", "/api/v1/words", body))["weight"])
 
     def delete(self, node: Node, word: str) -> None:
-        self._send(node, "DELETE", f"/api/v1/words/{word}")
+        node.send("DELETE", f"/api/v1/words/{word}")
 
     def get(self, node: Node, word: str) -> State:
-        export = self._send(node, "GET", f"/api/v1/export?weights=true&q={word}")
+        export = node.send("GET", f"/api/v1/export?weights=true&q={word}")
         return parse_dump(export).get(word)
 
     def search(self, node: Node, prefix: str) -> list[str]:
-        return list(json.loads(self._send(node, "GET", f"/search?q={prefix}&limit=10"))["results"])
-
-    @staticmethod
-    def _send(node: Node, method: str, target: str, body: str | None = None) -> str:
-        try:
-            response = node.request(method, target, body)
-        except CONNECTION_ERRORS as error:
-            raise RequestFailed(f"{method} {target}: {error!r}") from error
-        if response.status >= 300:
-            raise RequestFailed(f"{method} {target}: {response.status} {response.body}")
-        return response.body
+        return list(json.loads(node.send("GET", f"/search?q={prefix}&limit=10"))["results"])
 
 
 class ItemClient(HttpClient):
@@ -101,14 +87,14 @@ class ItemClient(HttpClient):
     def add(self, node: Node, word: str, weight: int | None) -> None:
         item = {"text": word, "weight": weight, "aliases": ["fine item"], "tags": ["written"],
                 "value": {"node": node.name}}
-        self._send(node, "PUT", f"{self._PATH}/items/{word}", json.dumps(item))
+        node.send("PUT", f"{self._PATH}/items/{word}", json.dumps(item))
 
     def increment(self, node: Node, word: str, amount: int) -> int:
         body = json.dumps({"text": word, "increment": amount})
-        return int(json.loads(self._send(node, "POST", f"{self._PATH}/items", body))["weight"])
+        return int(json.loads(node.send("POST", f"{self._PATH}/items", body))["weight"])
 
     def delete(self, node: Node, word: str) -> None:
-        self._send(node, "DELETE", f"{self._PATH}/items/{word}")
+        node.send("DELETE", f"{self._PATH}/items/{word}")
 
     def get(self, node: Node, word: str) -> State:
         """Reads through the index, which must reflect every acknowledged write."""
@@ -118,7 +104,7 @@ class ItemClient(HttpClient):
         return list(self._find(node, f"q=fine+{prefix}&tag=catalog&limit=10"))
 
     def _find(self, node: Node, query: str) -> dict[str, int]:
-        page = json.loads(self._send(node, "GET", f"{self._PATH}/search?typos=0&{query}"))
+        page = json.loads(node.send("GET", f"{self._PATH}/search?typos=0&{query}"))
         return {item["id"]: item["weight"] for item in page["items"]}
 
 
@@ -190,7 +176,7 @@ class Balancer:
             self._out = None
 
     @contextlib.contextmanager
-    def attempt(self, node: Node, increment: bool = False) -> Iterator[None]:
+    def attempt(self, node: Node, update: bool = False) -> Iterator[None]:
         """Suppresses a RequestFailed that a shutdown explains; any other fails the test."""
         with self._lock:
             first = len(self._stops) - (self._stopping or node is self._out)
@@ -200,16 +186,15 @@ class Balancer:
             with self._lock:
                 overlapping = self._stops[first:]
                 self.interrupted.append(str(error))
-            if not (node in overlapping or (increment and overlapping)):
+            if not (node in overlapping or (update and overlapping)):
                 raise Failure(f"a request to {node.name} failed: {error}") from error
 
 
 class Writer:
     """Writes through every node, and reads each write back through another node."""
 
-    def __init__(self, client: Client, balancer: Balancer, label: str) -> None:
+    def __init__(self, client: Client, balancer: Balancer) -> None:
         self._client = client
-        self._label = f"{client.name}-{label}"
         self._balancer = balancer
         self._random = random.Random(client.name)
         self.states: States = {}
@@ -230,7 +215,7 @@ class Writer:
         if must_exist:
             return None
         # Different first letters spread the words over the partitions.
-        word = f"{self._random.choice('bdgkmptw')}-{self._label}-{len(self.states)}"
+        word = f"{self._random.choice('bdgkmptw')}-{self._client.name}-{len(self.states)}"
         self.states[word] = {None}
         return word
 
@@ -243,7 +228,7 @@ class Writer:
         after = {"add": before or 0, "weigh": number, "increment": (before or 0) + number,
                  "delete": None}[operation]
         self.states[word] = {before, after}
-        with self._balancer.attempt(node, increment=operation == "increment"):
+        with self._balancer.attempt(node, update=operation == "increment"):
             if operation == "increment":
                 weight = self._client.increment(node, word, number)
                 require(weight == after, f"increment of {word} returned {weight}, not {after}")
@@ -265,10 +250,10 @@ class Writer:
 class SharedCounter:
     """One entry, which is incremented through all nodes at once. No increment may fail."""
 
-    def __init__(self, client: Client, balancer: Balancer, label: str) -> None:
+    def __init__(self, client: Client, balancer: Balancer) -> None:
         self._client = client
         self._balancer = balancer
-        self.word = f"counter-{label}"
+        self.word = "counter"
         self.sums: list[int] = []
 
     def round(self, turn: int) -> None:
@@ -306,32 +291,17 @@ class FoldedSearches:
     def __init__(self, old_node: Node) -> None:
         self.words = dict(FOLDED)
         self._old = {query: self._all_pages(old_node, *query, 1000) for query in self.QUERIES}
-        self._new: list[tuple[tuple[str, str], list[str]]] = []
 
     def delete_heaviest(self, node: Node, programs: Programs) -> None:
         word = max(self.words, key=self.words.__getitem__)
         output_of(node.command(programs, "del", word))
         del self.words[word]
 
-    def check(self, node: Node, upgraded: bool) -> None:
+    def check(self, node: Node) -> None:
         for query in self.QUERIES:
             found = self._all_pages(node, *query, 10)
-            if upgraded:
-                self._new.append((query, found))
-            else:
-                expected = [word for word in self._old[query] if word in self.words]
-                require(found == expected,
-                        f"{query} on {node.name} returned {found}, not {expected}")
-
-    def check_upgraded_cluster(self, node: Node) -> None:
-        """Requires that upgraded nodes gave today's results while the cluster was mixed."""
-        expected = [word for word in self.words if not word.startswith("zxr")]
-        found = self._all_pages(node, "zur", "0", 10)
-        require(found == expected, f"'zur' returned {found}, not {expected}")
-        for query, earlier in self._new:
-            found = self._all_pages(node, *query, 1000)
-            require(found == [word for word in earlier if word in self.words],
-                    f"{query} returned {earlier} in the mixed cluster, and {found} after it")
+            expected = [word for word in self._old[query] if word in self.words]
+            require(found == expected, f"{query} on {node.name} returned {found}, not {expected}")
 
     def _all_pages(self, node: Node, text: str, typos: str, limit: int) -> list[str]:
         parameters = {"q": text, "fold": "true", "typos": typos, "limit": str(limit)}
@@ -410,26 +380,22 @@ def verify(cluster: Cluster, old: Programs, new: Programs, states: States, items
 
 def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: Balancer,
                       workload: Workload, folded: FoldedSearches,
-                      counters: list[SharedCounter]) -> None:
+                      counters: list[SharedCounter], updates: Updates) -> None:
     first, second, third = cluster.nodes
-    protocol = first.view()["protocol_version"]
-    upgraded: list[Node] = []
+    protocol = first.protocol()
     across_switch = [functools.partial(counter.round, turn)
                      for counter in counters for turn in range(len(cluster.nodes))]
 
     def check_not_switched() -> None:
-        old_nodes = [node for node in cluster.nodes if node not in upgraded]
-        for node in upgraded:
-            require(node.view()["protocol_version"] == protocol, f"{node.name} switched early")
-            if protocol == 1:
-                require_features_off(node, old_nodes)
+        for node in balancer.serving():
+            require(node.protocol() == protocol, f"{node.name} switched early")
 
     workload.run_phase(f"all nodes run {old.name}")
     for node, programs in (first, new), (second, new), (first, old), (first, new), (third, new):
         balancer.stop(node)
         workload.run_phase(f"{node.name} is down")
-        if programs is new:
-            check_not_switched()  # an old node counts while it is down
+        check_not_switched()  # an old node counts while it is down
+        output_of(run([old.cli, "check", node.data_dir]))
         folded.delete_heaviest(balancer.serving()[0], new)
         with contextlib.closing(Workload(across_switch if node is third else [])):
             node.start(programs)
@@ -438,44 +404,44 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
             cluster.wait_until_healthy()
             if node is third:
                 cluster.wait_until_switched()
-        if programs is new:
-            upgraded.append(node)
-        else:
-            upgraded.remove(node)
         for coordinator in cluster.nodes:
-            folded.check(coordinator, coordinator in upgraded)
+            folded.check(coordinator)
+            updates.check(coordinator)
+        wait_until(lambda: not updates.mismatches(node, "one"),
+                   f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
-        if protocol > 1:
-            require_features_kept(cluster)
-        elif node is third:
-            use_features(cluster, old)
+        require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
 
-def upgrade(cluster: Cluster, old: Programs, new: Programs, words: States, items: States) -> None:
-    """Upgrades a running cluster by one release, and adds what it writes to `words` and `items`."""
+def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     first = cluster.nodes[0]
-    output_of(first.command(old, "add", "-", stdin=format_dump(FOLDED)))
+    output_of(first.command(old, "add", "-", stdin=format_dump(CATALOG | FOLDED)))
+    use_features(cluster, old)
+    ItemClient().load_catalog(first, old)
+    words, items = exactly(CATALOG | DEFAULT_WORDS), exactly(CATALOG)
     folded = FoldedSearches(first)
     balancer = Balancer(cluster.nodes)
     clients: list[tuple[Client, States]] = [
-        (HttpClient(), words), (CliClient(old), words), (CliClient(new), words)]
-    counters: list[tuple[SharedCounter, States]] = []
-    if first.view()["protocol_version"] > 1:
-        ItemClient().load_catalog(first, old)
-        items.update(exactly(CATALOG))
-        clients.append((ItemClient(), items))
-        counters = [(SharedCounter(HttpClient(), balancer, old.name), words),
-                    (SharedCounter(ItemClient(), balancer, old.name), items)]
-    writers = [(Writer(client, balancer, old.name), states) for client, states in clients]
+        (HttpClient(), words), (CliClient(old), words), (CliClient(new), words),
+        (ItemClient(), items)]
+    counters = [(SharedCounter(HttpClient(), balancer), words),
+                (SharedCounter(ItemClient(), balancer), items)]
+    updates = Updates()
+
+    def update() -> None:
+        for node in balancer.serving():
+            with balancer.attempt(node, update=True):
+                updates.round(node)
+
+    writers = [(Writer(client, balancer), states) for client, states in clients]
     readers = [Reader(client, balancer) for client, _ in clients]
     rounds = [writer.round for writer, _ in writers] + [reader.round for reader in readers]
-    with contextlib.closing(Workload(rounds)) as workload:
+    with contextlib.closing(Workload([*rounds, update])) as workload:
         restart_each_node(cluster, old, new, balancer, workload, folded,
-                          [counter for counter, _ in counters])
+                          [counter for counter, _ in counters], updates)
 
-    folded.check_upgraded_cluster(first)
     acknowledged: Counter[str] = Counter()
     for writer, states in writers:
         states.update(writer.states)
@@ -484,8 +450,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs, words: States, items
         states[counter.word] = {len(counter.sums)}
         acknowledged["increment across the switch"] += len(counter.sums)
     verify(cluster, old, new, words | exactly(folded.words), items=False)
-    if items:
-        verify(cluster, old, new, items, items=True)
+    verify(cluster, old, new, items, items=True)
     catalog = output_of(first.command(new, "search", "item", "--all", "--order", "asc"))
     require_same_lines(catalog, "".join(f"{word}\n" for word in CATALOG), "the catalog")
     cluster.stop_and_check(new)
@@ -493,24 +458,18 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs, words: States, items
     cluster.start(new)
     cluster.wait_until_healthy()
     require_features_kept(cluster)
+    updates.check(first)
     print(f"every node has all {acknowledged.total()} acknowledged writes "
           f"({', '.join(f'{name} {count}' for name, count in acknowledged.items())}); "
           f"{sum(reader.searches for reader in readers)} searches were exact; "
           f"shutdowns interrupted {len(balancer.interrupted)} requests")
 
 
-def rolling_upgrade(*releases: Programs) -> None:
+def rolling_upgrade(old: Programs, new: Programs) -> None:
     with temporary_cluster(3) as cluster:
-        oldest, first = releases[0], cluster.nodes[0]
-        cluster.start(oldest)
+        cluster.start(old)
         cluster.wait_until_healthy()
-        output_of(first.command(oldest, "add", "-", stdin=format_dump(CATALOG)))
-        if first.view()["protocol_version"] > 1:
-            use_features(cluster, oldest)
-        words = exactly(CATALOG | DEFAULT_WORDS)
-        items: States = {}
-        for old, new in itertools.pairwise(releases):
-            upgrade(cluster, old, new, words, items)
+        upgrade(cluster, old, new)
 
 
 if __name__ == "__main__":

@@ -1,11 +1,12 @@
-"""Upgrades a cluster of protocol version 1, which is too old to run beside the new programs.
+"""Upgrades a stopped cluster in one step, although one of its three nodes is dead.
 
-A rolling upgrade is refused and can be undone. The stopped cluster upgrades in one step, although a
-node is dead at first and then returns with the old release.
+The other two must serve updates. A release that is too old to run beside the new programs is also
+refused in a rolling upgrade, and when the dead node returns with it.
 """
-from cluster import (Node, Programs, main, output_of, require, require_same_lines, run,
-                     temporary_cluster, wait_until)
-from new_features import require_features_off, require_old_release_refuses, use_features
+from cluster import (UPDATE_PROTOCOL, Node, Programs, main, output_of, require, require_same_lines,
+                     run, temporary_cluster)
+from new_features import require_old_release_refuses, use_features
+from updates import Updates
 
 
 def require_refused(node: Node, programs: Programs, *phrases: str) -> None:
@@ -18,51 +19,57 @@ def require_refused(node: Node, programs: Programs, *phrases: str) -> None:
 def stopped_upgrade(old: Programs, new: Programs) -> None:
     with temporary_cluster(3) as cluster:
         first, second, third = cluster.nodes
+        cluster.start(old)
+        cluster.wait_until_healthy()
+        protocol = first.protocol()
+        is_refused = 0 < protocol < UPDATE_PROTOCOL
         stored: list[str] = []
+        updates = Updates()
 
         def add_words(*flags: str) -> None:
-            batch = [f"item{i:04}\t{i}\n" for i in range(len(stored), len(stored) + 500)]
+            batch = [f"item{i:04}\t{i}\n" if protocol else f"item{i:04}\n"
+                     for i in range(len(stored), len(stored) + 500)]
             output_of(first.command(old, *flags, "add", "-", stdin="".join(batch)))
             stored.extend(batch)
 
-        def require_dump(node: Node) -> None:
-            wait_until(lambda: node.is_ready() and node.command(old, "count").returncode == 0,
-                       f"{node.name} reaches a quorum")
-            require_same_lines(output_of(node.command(old, "dump", "--weights")), "".join(stored),
-                               f"the dump from {node.name}")
+        def require_served(*nodes: Node) -> None:
+            updates.require_served(*nodes)
+            for node in nodes:
+                dump = node.command(old, "dump", *(["--weights"] if protocol else []))
+                require_same_lines(output_of(dump), "".join(stored), f"the dump from {node.name}")
 
-        cluster.start(old)
-        cluster.wait_until_healthy()
         add_words("--consistency", "all")
-        third.kill()  # its words are in the log, which the refused program replays
-        require_refused(third, new, "too new", "stop all nodes and upgrade them together")
-        require_same_lines(output_of(run([old.cli, "check", "--words", third.data_dir])),
-                           "".join(stored), "the directory of the refused node")
-        third.start(old)
-        cluster.wait_until_healthy()
+        if is_refused:
+            third.kill()  # its words are in the log, which the refused program replays
+            require_refused(third, new, "too new", "stop all nodes and upgrade them together")
+            require_same_lines(output_of(run([old.cli, "check", "--words", third.data_dir])),
+                               "".join(stored), "the directory of the refused node")
+            third.start(old)
+            cluster.wait_until_healthy()
 
         third.kill()
-        for programs in (new, old, new):
+        for programs in (new, old, new) if protocol >= UPDATE_PROTOCOL else (new,):
             add_words()
             first.stop()
             second.kill()
-            for node in (first, second):
-                node.start(programs)
-            for node in (first, second):
-                require_dump(node)
-                if programs is new:
-                    require_features_off(node, [third])
-            print(f"two nodes of three serve every word with {programs.name}")
+            first.start(programs)
+            second.start(programs)
+            second.wait_until_ready()
+            require_served(first, second)
+            require(first.protocol() == max(protocol, UPDATE_PROTOCOL),
+                    "the dead node does not hold the latest protocol back")
+            print(f"two nodes of three serve every word, and updates, with {programs.name}")
 
-        require_refused(third, old, "too old")
+        if is_refused:
+            require_refused(third, old, "too old")
         third.start(new)
         cluster.wait_until_healthy()
         cluster.wait_until_switched()
-        for node in cluster.nodes:
-            require_dump(node)
+        require_served(*cluster.nodes)
         use_features(cluster, old)
         cluster.stop_and_check(new)
-        require_old_release_refuses(first, old, new)
+        if protocol:
+            require_old_release_refuses(first, old, new)
 
 
 if __name__ == "__main__":

@@ -24,14 +24,14 @@ check() {
   python3 -B -u "$here/$test.py" "${programs[@]}" "$new" || failed+=("$test ($*)")
 }
 
-check rolling_upgrade 8568f730
-check recorded_upgrade 8568f730
-check interface 8568f730
-check rolling_upgrade bcc00388 8568f730
-check stopped_upgrade bcc00388
-check interface bcc00388
+check rolling_upgrade 5264c647
+check recorded_upgrade 5264c647
+check absent_member 8568f730 5264c647
 check offline_upgrade 7ed675a
-check interface 7ed675a
+for release in 5264c647 8568f730 bcc00388 7ed675a; do
+  check stopped_upgrade "$release"
+  check interface "$release"
+done
 
 if ((${#failed[@]} > 0)); then
   echo "failed: ${failed[*]}" >&2

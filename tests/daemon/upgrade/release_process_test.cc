@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstdio>
 #include <deque>
+#include <filesystem>
 #include <memory>
 #include <string>
 #include <vector>
@@ -24,6 +25,12 @@ using Nodes = std::vector<std::unique_ptr<DaemonProcess>>;
 
 // Indexed by how much higher the program's protocol version is than today's.
 constexpr std::array kDaemons = {"trifectad", "trifectad_1_later", "trifectad_2_later"};
+
+constexpr std::array kReleases = {"7ed675a", "bcc00388", "8568f730", "5264c647"};
+
+bool IsRecorded(const std::string& release) {
+  return release != "7ed675a" && release != "bcc00388";
+}
 
 ProcessResult RunCli(std::vector<std::string> arguments) {
   ProcessOptions options;
@@ -101,7 +108,7 @@ void AwaitProtocol(DaemonProcess& node, unsigned later) {
 }
 
 void ExpectRecording(const DaemonProcess& node, const std::string& recording,
-                     bool restored = false) {
+                     const std::string& flag = "") {
   const std::string script = TRIFECTA_SOURCE "/tests/releases/recorded.py";
   ProcessOptions options;
   options.command = {"/usr/bin/env",
@@ -111,7 +118,7 @@ void ExpectRecording(const DaemonProcess& node, const std::string& recording,
                      recording,
                      DaemonProgram("trifecta"),
                      std::to_string(node.port())};
-  if (restored) options.command.emplace_back("--restored");
+  if (!flag.empty()) options.command.push_back(flag);
   const ProcessResult compared = Run(options, std::chrono::minutes(4));
   INFO(compared.error);
   CHECK(compared.status == 0);
@@ -130,20 +137,61 @@ void ExpectUpgrade(const std::string& release, const std::string& name, size_t c
     for (const auto& node : nodes) AwaitProtocol(*node, later);
     // The last node is the stale one.
     CHECK(FirstDump(*nodes.back(), release != "7ed675a") == fixture.dump());
-    if (release == "8568f730") ExpectRecording(*nodes.back(), fixture.recording());
+    if (IsRecorded(release)) ExpectRecording(*nodes.back(), fixture.recording());
     StopAndCheck(nodes);
   }
 }
 
 TEST_CASE("a stopped or killed node of each release upgrades to this release and to later ones") {
-  for (const char* release : {"7ed675a", "bcc00388", "8568f730"}) {
+  for (const char* release : kReleases) {
     for (const char* name : {"single-clean", "single-killed"}) ExpectUpgrade(release, name, 1);
   }
   ExpectUpgrade("7ed675a", "single-reused-log", 1);
 }
 
 TEST_CASE("three nodes of each release, one stale, upgrade to this release and to later ones") {
-  ExpectUpgrade(GENERATE("7ed675a", "bcc00388", "8568f730"), "cluster3-hints", 3);
+  ExpectUpgrade(GENERATE(from_range(kReleases)), "cluster3-hints", 3);
+}
+
+TEST_CASE("two nodes of three of each release serve updates once they are ready") {
+  UpgradedCopies copies;
+  for (const char* release : kReleases) copies.emplace_back(release, "cluster3-hints", 0U);
+  StartUpTo(2, &copies);
+  for (const UpgradedCopy& copy : copies) {
+    CAPTURE(copy.fixture.recording());
+    unsigned weight = 0;
+    for (const auto& node : copy.nodes) {
+      REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"can_write\":true"));
+      REQUIRE(GetUntil(*node, "/ready", R"("status":"ready")"));
+      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(net::kUpdateProtocol)));
+      CHECK(RunCli({"--node", node->address(), "increment", "counted", "1"}).output ==
+            StrCat("counted\t", ++weight, "\n"));
+    }
+  }
+}
+
+TEST_CASE("the deltas of 5264c647 are read in place under its memory limit") {
+  const ReleaseFixture fixture("5264c647", "single-clean");
+  DaemonProcess node({.data_dir = fixture.directory(), .flags = {"--memory-limit", "128MiB"}});
+  ExpectRecording(node, fixture.recording());
+  CHECK(Has(Get(node, "/metrics"), "delta_files 4"));
+}
+
+TEST_CASE("a search key of 5264c647 keeps its scope, and can click") {
+  const ReleaseFixture fixture("5264c647", "single-clean");
+  const TempDir secrets;
+  const std::string token(32, 't');
+  // The secret is the SHA-256 of the text that search-key.json names.
+  for (const auto& [name, text] :
+       {std::pair("token", token.c_str()),
+        std::pair("secret", "a597e57d2bc42808b75aae181d706ff737dd15031c67902a80419131631b4f74")}) {
+    ReplaceFile(secrets.File(name), text);
+    std::filesystem::permissions(secrets.File(name), std::filesystem::perms::owner_read);
+  }
+  const DaemonProcess node({.data_dir = fixture.directory(),
+                            .flags = {"--token-file", secrets.File("token"), "--search-key-file",
+                                      secrets.File("secret")}});
+  ExpectRecording(node, fixture.recording(), "--token=" + token);
 }
 
 TEST_CASE("five nodes of 7ed675a serve their exact dump while and after they move to 3 replicas") {
@@ -187,13 +235,13 @@ TEST_CASE("a replica of 7ed675a with a corrupt base file is rebuilt from the oth
 }
 
 TEST_CASE("a backup of each release restores to its exact contents") {
-  const std::string release = GENERATE("bcc00388", "8568f730");
+  const std::string release = GENERATE("bcc00388", "8568f730", "5264c647");
   DaemonProcess node;
   const std::string golden =
       StrCat(TRIFECTA_SOURCE "/tests/golden/release-", release, "/single-clean");
   CHECK(RunCli({"--node", node.address(), "restore", golden + ".backup.zst"}).status == 0);
   CHECK(FirstDump(node, true) == FileBytes(golden + ".dump"));
-  if (release == "8568f730") ExpectRecording(node, golden + ".expected", true);
+  if (IsRecorded(release)) ExpectRecording(node, golden + ".expected", "--restored");
 }
 
 TEST_CASE("check verifies and lists a directory of 7ed675a without changing it") {

@@ -1,0 +1,124 @@
+"""Upgrades clusters that still use protocol 2, while an absent member has release 0.2.0.
+
+The others switch to protocol 3 without it, and no acknowledged increment may be lost.
+"""
+import contextlib
+import functools
+import json
+import signal
+
+from cluster import (UPDATE_PROTOCOL, Cluster, Node, Programs, RequestFailed, main, require,
+                     temporary_cluster, wait_until)
+from rolling_upgrade import HttpClient, Workload
+from updates import Updates
+
+# Different first letters spread the words over the partitions, and so over the leaders.
+WORDS = ["0-count", "c-count", "m-count", "w-count"]
+
+
+class Counters:
+    """Increments, of which a failed one may or may not count. Any thread."""
+
+    def __init__(self) -> None:
+        self._sent: list[str] = []
+        self._acknowledged: list[str] = []
+
+    def round(self, node: Node) -> None:
+        for word in WORDS:
+            self._sent.append(word)
+            HttpClient().increment(node, word, 1)
+            self._acknowledged.append(word)
+
+    def attempt(self, node: Node) -> None:
+        with contextlib.suppress(RequestFailed):
+            self.round(node)
+
+    def check(self, node: Node) -> None:
+        for word in WORDS:
+            weight = HttpClient().get(node, word) or 0
+            least, most = self._acknowledged.count(word), self._sent.count(word)
+            require(least <= weight <= most,
+                    f"{word} weighs {weight} on {node.name}, not {least} to {most}")
+
+
+def finish(cluster: Cluster, new: Programs, counters: Counters, updates: Updates) -> None:
+    cluster.wait_until_healthy()
+    cluster.wait_until_switched()
+    updates.require_served(*cluster.nodes)
+    for node in cluster.nodes:
+        counters.check(node)
+    cluster.stop_and_check(new)
+
+
+def cut_off_member(oldest: Programs, new: Programs) -> None:
+    """The founder, which drives ring changes, runs on alone, is paused, and then reconnects."""
+    with temporary_cluster(3) as cluster:
+        absent, *others = cluster.nodes
+        counters, updates = Counters(), Updates()
+        cluster.start(oldest)
+        cluster.wait_until_healthy()
+        counters.round(absent)
+        for node in others:
+            node.stop()
+        absent.send("PUT", "/api/v1/words/lonely?weight=5&consistency=one")
+        absent.send_signal(signal.SIGSTOP)
+        for node in others:
+            node.start(new)
+        updates.require_served(*others)
+        counters.round(others[0])
+
+        absent.send_signal(signal.SIGCONT)
+        for node in others:
+            wait_until(lambda: f"upgrade trifectad on {absent.address}" in json.dumps(node.view()),
+                       f"{node.name} asks for the upgrade of {absent.name}")
+            counters.attempt(absent)
+            counters.round(node)
+            counters.check(node)
+        updates.require_served(*others)
+        for method in ("GET", "PUT"):
+            response = absent.request(method, f"/api/v1/words/{WORDS[0]}?timeout=1s")
+            require(response.status >= 500, f"the old member reached a quorum: {response.body}")
+
+        absent.stop()
+        absent.start(new)
+        wait_until(lambda: others[0].request(
+            "GET", "/api/v1/words/lonely?consistency=one").status == 200,
+            "the write that only the old member had has spread")
+        finish(cluster, new, counters, updates)
+        print(f"no write was lost beside a member that still ran {oldest.name}")
+
+
+def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> None:
+    """A dead member has kept the previous release at protocol 2. The driver is upgraded last."""
+    with temporary_cluster(3) as cluster:
+        first, second, absent = cluster.nodes
+        counters, updates = Counters(), Updates()
+        cluster.start(oldest)
+        cluster.wait_until_healthy()
+        absent.kill()
+        for node in (first, second):
+            node.restart(previous)
+        require(first.protocol() < UPDATE_PROTOCOL, f"{previous.name} has switched by itself")
+
+        with contextlib.closing(Workload([functools.partial(counters.attempt, first)])) as workload:
+            workload.run_phase(f"{previous.name} increments under protocol 2")
+            second.restart(new)
+            counters.round(second)
+            workload.run_phase("the first upgraded node has switched the cluster")
+        for node, programs in (second, previous), (second, new), (first, new):
+            updates.require_served(second, first)
+            node.restart(programs)
+            counters.check(node)
+            require(node.protocol() == UPDATE_PROTOCOL, f"{node.name} has another protocol")
+        absent.start(new)
+        finish(cluster, new, counters, updates)
+        print(f"no write was lost in a cluster of {previous.name} that had not switched")
+
+
+def absent_member(oldest: Programs, previous: Programs, new: Programs) -> None:
+    cut_off_member(oldest, new)
+    unswitched_cluster(oldest, previous, new)
+
+
+if __name__ == "__main__":
+    main(absent_member)
