@@ -10,7 +10,6 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "daemon/topology/cluster_view.h"
 #include "net/json.h"
 #include "storage/base/file_system.h"
 

@@ -54,13 +54,13 @@ Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view 
 
 bool ClusterView::IsAboutToServeUpdates() const {
   if (ring->protocol >= net::kUpdateProtocol) return false;
-  size_t votes = 0;
   for (const NodeView& node : nodes) {
-    if (!node.live) continue;
-    if (node.protocol != 0 && node.protocol < net::kUpdateProtocol) return false;
-    votes += net::Votes(*ring->Find(node.number));
+    if (node.live && node.protocol != 0 && node.protocol < net::kUpdateProtocol) return false;
   }
-  return votes >= net::Majority(net::VotersOf(*ring).size());
+  const auto votes = std::ranges::count_if(ring->members, [this](const net::Member& member) {
+    return net::Votes(member) && IsLive(member.number);
+  });
+  return static_cast<size_t>(votes) >= net::Majority(net::VotersOf(*ring).size());
 }
 
 size_t ClusterView::ReadsNeeded(size_t copies, Consistency consistency) const {

@@ -34,9 +34,8 @@ struct NodeView {
   net::NodeId id;
   net::Address address;
   net::Zone zone;
-  bool live = true;          // alive or suspect, as the membership has it; this node itself always
-  Millis round_trip = 0;     // 0: not measured yet
-  bool legacy_fold = false;  // unused
+  bool live = true;       // alive or suspect, as the membership has it; this node itself always
+  Millis round_trip = 0;  // 0: not measured yet
   net::ProtocolVersion protocol = 0;  // the latest that it speaks; 0: unknown
 };
 

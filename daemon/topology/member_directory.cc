@@ -82,7 +82,7 @@ ViewPtr MemberDirectory::View(std::string given_up) const {
     if (member.state == net::MemberState::kLeft) continue;
     const net::KnownNode* known = gossip_.Find(member.id);
     view->nodes.push_back({member.number, member.id, AddressOf(member.id, ring_), member.zone,
-                           IsLive(member.id), known == nullptr ? 0 : known->round_trip, false,
+                           IsLive(member.id), known == nullptr ? 0 : known->round_trip,
                            known != nullptr ? known->record.protocol : net::ProtocolVersion{0}});
   }
   view->Finish();

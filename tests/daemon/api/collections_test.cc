@@ -24,7 +24,7 @@ struct CollectionsApi : Api {
     ring.protocol = protocol;
     ring.epoch = 2;
     view.ring = std::make_shared<const net::Ring>(ring);
-    view.nodes.push_back({2, {}, "old:1", "", true, 0, true, protocol});
+    view.nodes.push_back({2, {}, "old:1", "", true, 0, protocol});
     gate.Install(std::make_shared<const replication::ClusterView>(view));
   }
   std::string NewGeneration(std::string_view name) {
@@ -367,8 +367,8 @@ TEST_CASE("Until the protocol rises, new features name the old nodes and store n
   ring.protocol = 1;
   ring.epoch = 2;
   view.ring = std::make_shared<const net::Ring>(ring);
-  view.nodes.push_back({2, {}, "old:1", "", true, 0, true, 1});
-  view.nodes.push_back({3, {}, "new:1", "", true, 0, false, 2});
+  view.nodes.push_back({2, {}, "old:1", "", true, 0, 1});
+  view.nodes.push_back({3, {}, "new:1", "", true, 0, net::kProtocolVersion});
   api.gate.Install(std::make_shared<const replication::ClusterView>(view));
   const Headers ndjson = {{"content-type", "application/x-ndjson"}};
   for (const net::Response& response :
