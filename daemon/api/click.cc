@@ -76,7 +76,8 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
   const CallOptions options = CallOptionsOf(request, Consistency::kQuorum);
   const Result<Scope> scope =
       context.coordinator->collections().ResolveAndWait(*collection, Access::kChangeWords, options);
-  if (scope.ok() ? !scope->clicks : scope.status().code() == StatusCode::kWrongCollectionType) {
+  if (scope.ok() ? scope->record.Get(net::SettingNamed("clicks")) != "true"
+                 : scope.status().code() == StatusCode::kWrongCollectionType) {
     response = net::ProblemResponse(403, "clicks_disabled",
                                     StrCat("this collection does not count clicks; for one of "
                                            "items, run: trifecta collection set ",

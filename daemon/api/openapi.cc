@@ -4,9 +4,11 @@
 #include "daemon/api/openapi.h"
 
 #include <algorithm>
+#include <map>
 
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
+#include "net/collection_settings.h"
 #include "net/http_text.h"
 #include "net/json.h"
 #include "storage/base/item_members.h"
@@ -169,7 +171,6 @@ constexpr Parameter kListParameters[] = {
 
 constexpr std::string_view kCollectionName =
     R"({"type":"string","pattern":"^[a-z0-9][a-z0-9_.-]{0,47}$"})";
-constexpr std::string_view kCollectionType = R"({"type":"string","enum":["words","items"]})";
 constexpr std::string_view kIfNoneMatch =
     R"({"name":"If-None-Match","in":"header","schema":{"type":"string","enum":["*"]},)"
     R"("description":"Add the word or item only if it is neither stored nor blocked."})";
@@ -197,14 +198,38 @@ std::vector<Property> ItemProperties(std::vector<Property> properties,
   return properties;
 }
 
+Property SettingProperty(const net::Setting& setting, bool required) {
+  static const auto schemas = [] {
+    std::map<std::string_view, std::string> all;
+    for (const net::Setting& one : net::kSettings) all[one.name] = one.Schema();
+    return all;
+  }();
+  return {setting.name, schemas.at(setting.name), required};
+}
+
+// The settings in a response, after its other properties.
+std::vector<Property> WithSettings(std::vector<Property> properties) {
+  for (const net::Setting& setting : net::kSettings) {
+    properties.push_back(SettingProperty(setting, &setting == &net::kTypeSetting));
+  }
+  return properties;
+}
+
+// The settings in a request that creates or changes a collection.
+std::vector<Property> RequestedSettings(bool is_new) {
+  std::vector<Property> properties;
+  for (const net::Setting& setting : net::kSettings) {
+    if (is_new || setting.can_change()) properties.push_back(SettingProperty(setting, false));
+  }
+  return properties;
+}
+
 std::vector<ObjectSchema> Schemas() {
   const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
   std::vector<Property> matched_item = item;
   matched_item.push_back({"matched", "string[]"});
   matched_item.push_back({"missing", "string[]", false});
   matched_item.push_back({"explain", "Explanation", false});
-  const Property ranking{"ranking", R"({"type":"string","enum":["weight","relevance"]})", false};
-  const Property clicks{"clicks", "boolean", false};
   // clang-format off
   return {
     {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false},
@@ -258,17 +283,12 @@ std::vector<ObjectSchema> Schemas() {
     {"AlgoliaError", {{"message", "string"}, {"status", "integer"}}},
 
     {"Collections", {{"collections", "CollectionSummary[]"}, {"next", "string?"}}},
-    {"CollectionSummary", {{"name", "string"}, {"type", kCollectionType},
-                           {"half_life", "string", false}, ranking, clicks}},
-    {"CollectionSettings", {{"type", kCollectionType, false}, {"half_life", "string", false},
-                            ranking, clicks}},
-    {"CollectionChange", {ranking, clicks}},
+    {"CollectionSummary", WithSettings({{"name", "string"}})},
+    {"CollectionSettings", RequestedSettings(true)},
+    {"CollectionChange", RequestedSettings(false)},
     {"Synonyms", {{"synonyms", "string[][]"}}},
-    {"CollectionCreated", {{"name", "string"}, {"type", kCollectionType},
-                           {"half_life", "string", false}, {"created", "boolean"},
-                           ranking, clicks}},
-    {"Collection", {{"name", "string"}, {"type", kCollectionType}, {"count", "integer"},
-                    {"half_life", "string", false}, ranking, clicks}},
+    {"CollectionCreated", WithSettings({{"name", "string"}, {"created", "boolean"}})},
+    {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}})},
     {"CollectionDropped", {{"name", "string"}, {"existed", "boolean"}}},
     {"Generation", {{"name", "string"}, {"generation", "string"}}},
     {"PublishRequest", {{"generation", "string"}, {"expect", "integer", false}}},

@@ -39,7 +39,6 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
     TRIFECTA_RETURN_IF_ERROR(CheckOnQuorum(record));
   }
   constexpr Option kRanking = replication::OptionOf(net::SettingNamed("ranking"));
-  constexpr Option kClicks = replication::OptionOf(net::SettingNamed("clicks"));
   return Scope{collection.name,
                LeadOfWords(collection.name, generation),
                generation,
@@ -47,7 +46,6 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
                leased.until,
                record.exists,
                static_cast<storage::Ranking>(record.Get(kRanking).value),
-               record.Get(kClicks).value != 0,
                record};
 }
 

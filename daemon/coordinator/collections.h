@@ -55,7 +55,6 @@ struct Scope {
   replication::Millis safe_until = replication::kNever;
   bool exists = true;  // false for a hidden generation of a new name, whose type is still open
   storage::Ranking ranking = storage::Ranking::kWeight;
-  bool clicks = false;
   CatalogRecord record{};  // has every setting: record.Get(net::SettingNamed("clicks"))
   SynonymsPtr synonyms{};  // only in the scope that Collections::Search passes; null: none
 
