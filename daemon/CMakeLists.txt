@@ -1,8 +1,6 @@
 # The protocols: what coordinators, replicas and members say to each other, without sockets, threads
 # or clocks, so that tests and simulations run the same code as the daemon.
-file(GLOB replication_sources CONFIGURE_DEPENDS topology/*.cc replication/*.cc repair/*.cc update/*.cc
-     protocol2/*.cc)
-list(FILTER replication_sources EXCLUDE REGEX unfenced_updates)  # it needs the coordinator
+file(GLOB replication_sources CONFIGURE_DEPENDS topology/*.cc replication/*.cc repair/*.cc update/*.cc)
 add_library(trifecta_replication STATIC ${replication_sources})
 trifecta_compile_by_folder(trifecta_replication)
 target_link_libraries(trifecta_replication PUBLIC trifecta_net trifecta_storage)
@@ -15,7 +13,7 @@ target_link_libraries(trifecta_upgrade PUBLIC trifecta_net trifecta_storage)
 
 # The daemon: joins the store and the network.
 file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc admin/*.cc cluster/*.cc
-     api/*.cc algolia/*.cc protocol2/unfenced_updates.cc)
+     api/*.cc algolia/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
 foreach(file status_page.html status_page.css cluster.js search_box.js trifecta-search.js

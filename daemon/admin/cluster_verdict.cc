@@ -4,7 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "daemon/protocol2/insert_fence.h"
 #include "net/ring/preference.h"
 #include "storage/base/text.h"
 
@@ -33,15 +32,6 @@ std::vector<std::string> AddressesIn(const ClusterSnapshot& cluster, std::string
   return addresses;
 }
 
-// Under protocol 2, a conditional insert needs the first replica of its partition.
-bool LacksInserter(const ClusterSnapshot& cluster) {
-  return cluster.ring->protocol == net::kCollectionsProtocol &&
-         std::ranges::any_of(cluster.ring->partitions, [&](const net::Partition& partition) {
-           const NodeSnapshot* node = cluster.Find(replication::InserterOf(partition));
-           return node != nullptr && (!node->answers() || (node->status && !node->status->writes));
-         });
-}
-
 std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& health) {
   if (std::min(health.partitions_without_reads, health.partitions_without_writes) ==
       cluster.ring->partitions.size()) {
@@ -57,8 +47,8 @@ std::string_view WhatWorks(const ClusterSnapshot& cluster, const ClusterHealth& 
                ? "reads work, some writes are refused"
                : "reads work, writes are refused";
   }
-  return LacksInserter(cluster)
-             ? "reads work, some conditional inserts are refused, other writes work"
+  return cluster.ring->protocol < net::kUpdateProtocol
+             ? "reads work, updates are refused, other writes work"
              : "every word can be read and written";
 }
 

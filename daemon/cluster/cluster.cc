@@ -157,11 +157,7 @@ void Cluster::SayGoodbye() {
 
 void Cluster::Leave() {
   if (peers_ == nullptr) return;
-  // The writes of what was added come within a millisecond, but not where their coordinator has
-  // died.
-  constexpr milliseconds kMost{200};
   if (ready()) member_->coordinator()->updater().Resign();
-  if (ready()) member_->incrementer()->End(kMost);
   const auto end = std::chrono::steady_clock::now() + kGoodbyeTime;
   SayGoodbye();
   bool said = false;

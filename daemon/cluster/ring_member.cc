@@ -5,7 +5,6 @@
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/processor_wait.h"
 #include "daemon/cluster/write_slots.h"
-#include "daemon/protocol2/increment_operation.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/status_operation.h"
 #include "net/peer/peer_refusal.h"
@@ -67,13 +66,9 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
       replica_({.store = cluster.store,
                 .digests = &digests_,
                 .stamper = &stamper_,
-                .incrementer = sole_.incrementer(),
                 .status = [this] { return OwnReply(); },
                 .lost = &lost_,
                 .is_busy = WaitsForProcessors,
-                .adds = std::bind_front(&RingMember::Adds, this),
-                .now = [this] { return Uptime(); },
-                .insert_fence = &insert_fence_,
                 .promises = sole_.promises()}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_,
                     cluster.config->budget.search_threads}),
@@ -82,7 +77,6 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                    *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
-  if (view.ring->protocol < net::kUpdateProtocol) sole_.promises()->NoteNoBallotsYet();
   cluster.store->Observe(&digests_);
   lost_.Set(cluster.store->Stats().lost_ranges);  // from before the last stop
   TakeLexicon(*view.ring);
@@ -90,8 +84,6 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
 
 void RingMember::OnView(const ViewPtr& view) {
   TakeLexicon(*view->ring);
-  sole_.incrementer()->OnRing(*view->ring);
-  insert_fence_.OnRing(view->ring, view->self, SystemClock()->WallMilliseconds(), Uptime());
   {
     MutexLock lock(&pace_mutex_);
     pace_.OnRing(*view->ring, Uptime());
@@ -119,18 +111,6 @@ void RingMember::TakeLexicon(const net::Ring& ring) {
 std::shared_ptr<const Lexicon> RingMember::lexicon() const {
   MutexLock lock(&lexicon_mutex_);
   return lexicon_;
-}
-
-// While nodes come and go, not all know the same of them at the same instant. Two owners that add
-// to one weight would lose increments of one of them, so each looks whether it is its turn, and one
-// that has just started waits until the one that did its work has heard of that, and has ended what
-// was under way.
-bool RingMember::Adds(uint32_t partition, std::span<const net::NodeNumber> passed_by) const {
-  constexpr net::Millis kNewsTime = 200;
-  if (Uptime() < began_ + kNewsTime || sole_.incrementer()->ended()) return false;
-  const ViewPtr view = node_.gate->view();
-  return partition < view->ring->partitions.size() &&
-         replication::AdderOf(*view, view->partition(partition), passed_by) == view->self;
 }
 
 void RingMember::Stop() {

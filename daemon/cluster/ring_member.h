@@ -62,7 +62,6 @@ class RingMember : public ClusterSource {
   Maintenance* maintenance() { return &maintenance_; }
   Repair* repair() { return &repair_; }
   MemberChange* change() { return &change_; }
-  replication::Incrementer* incrementer() { return sole_.incrementer(); }
 
   ClusterSnapshot Snapshot(std::chrono::steady_clock::time_point deadline) override;
   ClusterSnapshot LocalSnapshot() override;
@@ -73,19 +72,15 @@ class RingMember : public ClusterSource {
 
  private:
   net::Millis Uptime() const;
-  // Whether this node adds what increments bring to the words of a partition.
-  bool Adds(uint32_t partition, std::span<const net::NodeNumber> passed_by) const;
   replication::StatusReply OwnReply() const;
   void TakeLexicon(const net::Ring& ring);
 
   const ClusterParts& cluster_;
   const NodeParts node_;
-  const net::Millis began_ = Uptime();  // it is a member since
   ClockStamper stamper_;
   replication::DigestTable digests_;
   replication::LostWords lost_;
   replication::DeadRanges dead_;
-  replication::InsertFence insert_fence_;
   mutable RequestRate rate_;  // of what Answer has had
   LocalCoordinator sole_;
   replication::Replica replica_;

@@ -22,8 +22,7 @@ inline constexpr size_t kPeerWorkersMax = 2 * kPeerWritersMax + 500;
 inline bool MayStore(std::string_view request) {
   using replication::RequestKind;
   const Result<RequestKind> kind = replication::KindOf(request);
-  return kind.ok() && (*kind == RequestKind::kWrite || *kind == RequestKind::kIncrement ||
-                       *kind == RequestKind::kInsert || *kind == RequestKind::kIncrementItems);
+  return kind.ok() && *kind == RequestKind::kWrite;
 }
 
 // Thread-safe.

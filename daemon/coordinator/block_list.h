@@ -6,7 +6,7 @@
 // superset whatever fails or races, and the flags decide.
 //
 // Blocking and unblocking are updates, and the blocked entry itself remembers the weight and value.
-// With protocol 2 or consistency one they are plain writes, and only the index remembers. The same
+// With consistency one they are plain writes, and only the index remembers. The same
 // holds for the copies that a publish makes.
 #pragma once
 
@@ -56,9 +56,7 @@ class BlockList {
  private:
   struct Earlier;
   Result<Earlier> ReadEarlier(std::span<const std::string_view> keys);
-  bool UsesUpdates() const {
-    return coordinator_->HasUpdates() && options_.consistency != Consistency::kOne;
-  }
+  bool UsesUpdates() const { return options_.consistency != Consistency::kOne; }
   Status Update(WriteKind kind, const WordList& list, const Earlier& earlier,
                 std::vector<Written>* written);
   std::string IndexKey(std::string_view key) const;

@@ -374,15 +374,13 @@ Status Collections::CheckCount(const std::string& lead, const std::string& curre
 
 Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishIntent intent,
                                                const CallOptions& options) {
-  if (coordinator_->HasUpdates()) {
-    const std::string key = PublishIntent::Key(name);
-    const Entry entry(key, intent.Encode());
-    TRIFECTA_RETURN_IF_ERROR(runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis()));
-    // A concurrent attempt may have announced another version.
-    const Result<PublishIntent> merged = ReadIntent(name, options);
-    if (!merged.ok()) return merged.status();
-    if (merged->generation == intent.generation) intent = *merged;
-  }
+  const std::string key = PublishIntent::Key(name);
+  const Entry entry(key, intent.Encode());
+  TRIFECTA_RETURN_IF_ERROR(runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis()));
+  // A concurrent attempt may have announced another version.
+  const Result<PublishIntent> merged = ReadIntent(name, options);
+  if (!merged.ok()) return merged.status();
+  if (merged->generation == intent.generation) intent = *merged;
   BlockList blocks(coordinator_, LeadOfWords(name, intent.generation), options);
   Result<CatalogRecord> record = catalog_.Read(name, options);
   while (record.ok() && record->generation < intent.generation) {
@@ -424,11 +422,11 @@ Result<CatalogRecord> Collections::CompletePublish(const std::string& name,
 
 Status Collections::Publish(const std::string& name, Generation generation,
                             std::optional<uint64_t> expected, const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kUpdateProtocol, "publishes"));
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
   if (record->generation > generation) return StaleGeneration(name);
-  Result<PublishIntent> intent =
-      coordinator_->HasUpdates() ? ReadIntent(name, options) : PublishIntent();
+  Result<PublishIntent> intent = ReadIntent(name, options);
   if (!intent.ok()) return intent.status().WithNothingDone();
   if (intent->generation != generation) {
     if (expected && record->generation < generation) {
@@ -453,8 +451,7 @@ Status Collections::SetBlocked(const CollectionRef& collection, Scope scope, boo
     return blocked ? blocks.Block(list, results) : blocks.Unblock(list, collection.type, results);
   };
   TRIFECTA_RETURN_IF_ERROR(change(written));
-  if (scope.name.empty() || !coordinator_->HasUpdates() ||
-      options.consistency == Consistency::kOne) {
+  if (scope.name.empty() || options.consistency == Consistency::kOne) {
     return Status::Ok();
   }
   CallOptions quorum = options;

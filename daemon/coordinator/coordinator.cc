@@ -6,8 +6,6 @@
 #include <unordered_set>
 #include <utility>
 
-#include "daemon/protocol2/insert_fence.h"
-#include "daemon/protocol2/unfenced_updates.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/shards_operation.h"
@@ -73,6 +71,29 @@ bool HasItemWithoutWeight(const WordList& list) {
   return false;
 }
 
+Status CompleteWeights(KeySpace* space, const CallOptions& options, WordList* list,
+                       std::vector<uint64_t>* weights) {
+  const auto lacks_weight = [list](size_t i) {
+    return list->weight(i) == kNoWeight && IsItemBody(list->values[i].bytes());
+  };
+  std::vector<std::string_view> keys;
+  for (size_t i = 0; i < list->values.size(); ++i) {
+    if (lacks_weight(i)) keys.push_back(list->words[i]);
+  }
+  if (keys.empty()) return Status::Ok();
+  const Result<std::vector<Lookup>> states = space->States(keys, options);
+  if (!states.ok()) return states.status().WithNothingDone();
+  std::unordered_map<std::string_view, uint64_t> latest;
+  for (size_t i = 0; i < keys.size(); ++i) latest[keys[i]] = (*states)[i].weight;
+  for (size_t i = 0; i < list->words.size(); ++i) {
+    const auto known = latest.find(list->words[i]);
+    weights->push_back(lacks_weight(i) ? known->second : list->weight(i));
+    if (known != latest.end() && weights->back() != kNoWeight) known->second = weights->back();
+  }
+  list->weights = *weights;
+  return Status::Ok();
+}
+
 }  // namespace
 
 Coordinator::Coordinator(const CoordinatorParts& parts)
@@ -123,11 +144,6 @@ void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions&
   const net::Partition& partition = view->partition(view->PartitionOfWord(list.words[0]));
   std::vector<net::NodeNumber> replicas = net::PreferenceList(partition);
   std::sort(replicas.begin(), replicas.end());
-  // An insert that no live replica can decide must not fail or delay the others of its batch.
-  if (kind == WriteKind::kInsert && !HasUpdates() &&
-      !view->IsLive(replication::InserterOf(partition))) {
-    replicas.push_back(replication::InserterOf(partition));
-  }
   queue_.Add({kind, options.consistency, std::move(replicas)},
              {list.words[0], list.weight(0), options, std::move(done), list.value(0)});
 }
@@ -146,23 +162,12 @@ void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOption
 
 std::optional<Status> Coordinator::Start(WriteKind kind, WordList list, const CallOptions& options,
                                          const OnWritten& done, std::vector<Written>* written) {
-  if (kind == WriteKind::kPatch) {
-    TRIFECTA_RETURN_IF_ERROR(
-        parts_.gate->view()->CheckProtocol(net::kUpdateProtocol, "partial updates"));
-  }
   std::vector<uint64_t> weights;
-  if (kind == WriteKind::kRewrite && (!HasUpdates() || options.consistency == Consistency::kOne)) {
+  if (kind == WriteKind::kRewrite && options.consistency == Consistency::kOne) {
     TRIFECTA_RETURN_IF_ERROR(CompleteWeights(this, options, &list, &weights));
     kind = WriteKind::kAdd;
   }
   if (const std::optional<UpdateKind> update = UpdateKindOf(kind)) {
-    if (!HasUpdates()) {
-      Status status = UpdateUnfenced(
-          parts_, kind, list, options,
-          [&](const auto& operation) { return Run(operation, options); }, written);
-      if (!status.nothing_done() || !HasUpdates()) return status;
-    }
-    AwaitUnfencedUpdates(parts_, options);
     return Update(*update, list, options, written);
   }
   if (const auto alone = parts_.EnterIfAlone()) {
@@ -217,8 +222,7 @@ Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOpt
   }
   if (entries.empty()) return Status::Ok();
   return Read(std::make_shared<replication::WriteOperation>(
-                  entries, std::vector<replication::GroupHolder>(), Consistency::kAll,
-                  options.DeadlineMillis(), parts_.stamper),
+                  entries, Consistency::kAll, options.DeadlineMillis(), parts_.stamper),
               options);
 }
 

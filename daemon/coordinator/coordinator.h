@@ -46,9 +46,6 @@ class Coordinator final : public KeySpace {
   // them may be written before.
   Status CheckHasCollections() const override { return parts_.gate->view()->CheckHasCollections(); }
 
-  bool HasUpdates() const override {
-    return parts_.gate->view()->ring->protocol >= net::kUpdateProtocol;
-  }
   replication::Updater& updater() { return updater_; }
 
   // The following methods block.

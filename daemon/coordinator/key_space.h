@@ -10,8 +10,6 @@ class KeySpace {
   virtual ~KeySpace() = default;
   virtual void Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) = 0;
   virtual Status CheckHasCollections() const = 0;
-  // Whether the cluster's protocol has updates under ballots.
-  virtual bool HasUpdates() const = 0;
   virtual Status WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
                               std::vector<Written>* written) = 0;
   virtual Result<std::vector<Lookup>> States(std::span<const std::string_view> words,

@@ -38,8 +38,6 @@ LocalCoordinator::LocalCoordinator(storage::Store* store, HybridClock* clock, ui
       clock_(clock),
       node_(node),
       k_factor_(k_factor),
-      stamper_(clock, node, NullLogger()),
-      incrementer_(store, &stamper_),
       promises_(clock->Latest(), std::bind_front(&HybridClock::Persist, clock)) {}
 
 Status LocalCoordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,

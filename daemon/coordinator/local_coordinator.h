@@ -9,10 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/coordinator/clock_stamper.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/coordinator/requests.h"
-#include "daemon/protocol2/incrementer.h"
 #include "daemon/replication/catalog.h"
 #include "daemon/replication/promises.h"
 
@@ -36,9 +34,6 @@ class LocalCoordinator {
   Status WriteRecords(std::span<const replication::NamedRecord> records);
 
   storage::Store* store() { return store_; }
-  // Adds to weights in this node's store; the replica uses it too.
-  replication::Incrementer* incrementer() { return &incrementer_; }
-  const replication::Incrementer* incrementer() const { return &incrementer_; }
   // Those of this node's replica. Writes that bypass it must respect their floor too.
   replication::Promises* promises() { return &promises_; }
 
@@ -64,8 +59,6 @@ class LocalCoordinator {
   HybridClock* const clock_;
   const uint16_t node_;
   const unsigned k_factor_;
-  ClockStamper stamper_;
-  replication::Incrementer incrementer_;
   replication::Promises promises_;
 };
 

@@ -41,8 +41,6 @@ void RingGate::Install(replication::ViewPtr view) {
   TRIFECTA_CHECK(view->ring->epoch >= epoch());
   epoch_.store(view->ring->epoch, std::memory_order_release);
   before = std::move(current_);
-  if (before != nullptr && before->view->ring->protocol != view->ring->protocol)
-    switched_at_ = std::chrono::steady_clock::now();
   const bool same = before != nullptr && before->view->ring->epoch == view->ring->epoch;
   std::shared_ptr<Use> use = same ? before->use : std::make_shared<Use>(&released_);
   if (before != nullptr && !same) older_.emplace_back(before->view->ring->epoch, before->use);

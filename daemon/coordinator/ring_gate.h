@@ -67,11 +67,7 @@ class RingGate {
   // first. What this node may announce.
   net::Epoch oldest() const;
 
-  // When a document last changed the protocol; the clock's epoch if none has.
-  std::chrono::steady_clock::time_point switched_at() const { return switched_at_; }
-
  private:
-  std::atomic<std::chrono::steady_clock::time_point> switched_at_{};
   const std::function<void()> released_;
   std::atomic<net::Epoch> epoch_ = 0;
   // What has to hold whenever nobody has the lock.

@@ -60,9 +60,8 @@ Status SystemRuntime::WriteRecords(std::span<const replication::NamedRecord> rec
 
 Status SystemRuntime::WriteEntries(std::span<const Entry> entries, Millis deadline) {
   for (const Entry& entry : entries) parts_.stamper->Observe(entry.version);
-  const auto write = std::make_shared<replication::WriteOperation>(
-      entries, std::vector<replication::GroupHolder>(), Consistency::kQuorum, deadline,
-      parts_.stamper);
+  const auto write = std::make_shared<replication::WriteOperation>(entries, Consistency::kQuorum,
+                                                                   deadline, parts_.stamper);
   TRIFECTA_RETURN_IF_ERROR(RunOn(parts_.runner)(write));
   return write->status();
 }

@@ -80,8 +80,8 @@ class NoStamper : public Stamper {
 Status StoreRecords(std::span<const Entry> entries, Millis deadline, Stamper* stamper,
                     const RunOperation& run) {
   if (entries.empty()) return Status::Ok();
-  const auto write = std::make_shared<WriteOperation>(entries, std::vector<GroupHolder>(),
-                                                      Consistency::kQuorum, deadline, stamper);
+  const auto write =
+      std::make_shared<WriteOperation>(entries, Consistency::kQuorum, deadline, stamper);
   TRIFECTA_RETURN_IF_ERROR(run(write));
   return write->status();
 }

@@ -84,13 +84,6 @@ std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, uint8
   return nullptr;
 }
 
-RequestKind KindOfIncrement(const IncrementRequest& request) {
-  if (request.inserts()) return RequestKind::kInsert;
-  const auto has_value = [](const WordIncrement& one) { return !one.value.empty(); };
-  return std::ranges::any_of(request.words, has_value) ? RequestKind::kIncrementItems
-                                                       : RequestKind::kIncrement;
-}
-
 void PutScan(std::string* to, const ScanRequest& request) {
   PutFences(to, request.fences);
   request.plan.Encode(to);
@@ -169,24 +162,6 @@ std::string Encode(const StatesRequest& request) {
   PutVarint(&bytes, request.words.size());
   for (const std::string_view word : request.words) PutBytes(&bytes, word);
   if (request.ballot.number != 0) PutBallot(&bytes, request.ballot);
-  return bytes;
-}
-
-std::string Encode(const IncrementRequest& request) {
-  const RequestKind kind = KindOfIncrement(request);
-  std::string bytes = BeginRequest(kind);
-  PutFences(&bytes, request.fences);
-  PutFixed(&bytes, static_cast<uint8_t>(request.existing));
-  PutVarint(&bytes, request.words.size());
-  for (const WordIncrement& one : request.words) {
-    PutBytes(&bytes, one.word);
-    PutVarint(&bytes, one.by);
-    PutLookup(&bytes, one.known);
-    if (request.inserts()) PutLookup(&bytes, one.insert);
-    if (kind == RequestKind::kIncrementItems) PutBytes(&bytes, one.value.bytes());
-  }
-  PutVarint(&bytes, request.passed_by.size());
-  for (const net::NodeNumber node : request.passed_by) PutVarint(&bytes, node);
   return bytes;
 }
 
@@ -280,32 +255,6 @@ Status Decode(std::string_view bytes, StatesRequest* request) {
   request->words.resize(from.Count(kWriteEntriesMax, 2, "too many words"));
   for (std::string_view& word : request->words) word = from.Word();
   request->ballot = from.TrailingBallot();
-  return from.End();
-}
-
-Status Decode(std::string_view bytes, IncrementRequest* request) {
-  const Result<RequestKind> kind = KindOf(bytes);
-  const bool inserts = kind.ok() && *kind == RequestKind::kInsert;
-  const bool items = kind.ok() && *kind == RequestKind::kIncrementItems;
-  FieldReader from = ReadRequest(inserts || items ? *kind : RequestKind::kIncrement, bytes);
-  request->fences = from.Fences();
-  request->existing = from.Bool();
-  request->words.resize(from.Count(kWriteEntriesMax, 4, "too many words"));
-  for (WordIncrement& one : request->words) {
-    one.word = from.Word();
-    one.by = from.Number(kWeightMax, "an increment is too high");
-    one.known = from.ReadLookup();
-    one.insert = inserts ? from.ReadLookup() : Lookup();
-    if (inserts && !one.insert.live()) from.Fail("an insert has no live state");
-    const std::string_view value =
-        items ? from.Bytes(kEntryValueBytesMax, "a value is too long") : "";
-    one.value = Value(from.ok() ? value : "");
-  }
-  if (inserts && request->words.empty()) from.Fail("no inserts");
-  request->passed_by.resize(from.Count(net::kCopiesMax, 1, "too many replicas"));
-  for (net::NodeNumber& node : request->passed_by) {
-    node = static_cast<net::NodeNumber>(from.Number(UINT16_MAX, "invalid node number"));
-  }
   return from.End();
 }
 

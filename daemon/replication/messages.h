@@ -43,10 +43,10 @@ enum class RequestKind : uint8_t {
   kShards = 7,           // how the words begin that a node holds
   kStatus = 8,           // what cluster-status shows of a node
   kStates = 9,           // the entries of many words
-  kIncrement = 10,       // add to the weights of words
+  kIncrement = 10,       // an update of protocol 2; refused
   kAgree = 11,           // whether a search finds the same here
-  kInsert = 12,          // store entries whose words are absent; protocol 2
-  kIncrementItems = 13,  // kIncrement with the values of what it creates; protocol 2
+  kInsert = 12,          // an update of protocol 2; refused
+  kIncrementItems = 13,  // an update of protocol 2; refused
   kSearch = 14,          // the best entries of some partitions; protocol 3
   kChanges = 15,         // what is held here beyond another replica; protocol 3
   kBallot = 16,          // promise a ballot; protocol 3
@@ -67,8 +67,7 @@ struct WriteRequest {
   // the operation under way.
   net::Epoch session = 0;
   std::vector<Entry> entries;  // words not owned
-  // Not zero: the entries are sums that this replica has added ahead, in this lifetime
-  // (IncrementReply); refused where it has forgotten them.
+  // Not zero only for the increments of protocol 2, which are refused.
   uint64_t lifetime = 0;
   Ballot ballot{};  // if the entries are results of updates
 };
@@ -99,47 +98,11 @@ struct StatesRequest {
   std::vector<std::string_view> words;
   Ballot ballot{};  // if a leader reads them for updates
 };
-// A reply ends early, after the state with which its values exceed this many bytes. An increment
-// carries them twice in one reply.
+// A reply ends early, after the state with which its values exceed this many bytes.
 inline constexpr size_t kStatesValueBytesMax = size_t{2} << 20;
 // One for each word, in order, up to that limit.
 struct StatesReply {
   std::vector<Lookup> states;
-};
-
-// Words whose weights are to grow. The replica that is asked adds to what it holds itself, and
-// tells the state that comes of it: the coordinator has the other owners store that.
-struct WordIncrement {
-  std::string_view word;
-  uint64_t by = 1;  // at most kWeightMax; a weight stays at that
-  Lookup known;     // what is known of the word elsewhere: merged first
-  // If known, this is a conditional insert and no increment: the state is stored unless the word is
-  // live or blocked, or has a newer tombstone.
-  Lookup insert{};
-  Value value{};  // of the entry, if the increment creates it: the body of an item
-};
-struct IncrementRequest {
-  std::vector<PartitionFence> fences;  // of all partitions that the words are in
-  bool existing = false;               // leaves out words that are absent, instead of adding them
-  std::vector<WordIncrement> words;
-  // Owners that come first, and have passed these words on (IncrementReply); at most kCopiesMax.
-  std::vector<net::NodeNumber> passed_by = {};
-
-  // Either all words are inserts, and the request is of kind kInsert, or none is.
-  bool inserts() const { return !words.empty() && words.front().insert.known; }
-};
-// The states before and after, one for each word; the same state twice: the word was left out.
-struct IncrementReply {
-  std::vector<Lookup> before, after;
-  // Not zero: the replica has the sums in its memory alone, and stores them when a write names
-  // this.
-  uint64_t lifetime = 0;
-  // The replica's disk is full: it has added nothing, tells what it holds, and lets the next owner
-  // add for kPassTime.
-  bool passes = false;
-  // Not zero: the last such time ended so many ms ago. The replica has missed what was added until
-  // then, unless the coordinator has read it since.
-  uint64_t passed_ago = 0;
 };
 
 // The entries that begin with the prefix, from the first to the last of the partitions that are
@@ -272,7 +235,6 @@ Result<RequestKind> KindOf(std::string_view request);
 std::string Encode(const WriteRequest& request);
 std::string Encode(const LookupRequest& request);
 std::string Encode(const StatesRequest& request);
-std::string Encode(const IncrementRequest& request);
 std::string Encode(const ScanRequest& request);
 std::string Encode(const AgreeRequest& request);
 std::string Encode(const SearchRequest& request);
@@ -285,7 +247,6 @@ std::string EncodeStatusRequest();
 Status Decode(std::string_view bytes, WriteRequest* request);
 Status Decode(std::string_view bytes, LookupRequest* request);
 Status Decode(std::string_view bytes, StatesRequest* request);
-Status Decode(std::string_view bytes, IncrementRequest* request);
 Status Decode(std::string_view bytes, ScanRequest* request);
 Status Decode(std::string_view bytes, AgreeRequest* request);
 Status Decode(std::string_view bytes, SearchRequest* request);
@@ -305,16 +266,13 @@ enum class Refusal : uint8_t {
   kUnavailable = 6,  // starting, stopping or too busy; of a write also: its word is lost here
   kClosed = 7,       // the stream's session is not the one under way
   kFailed = 8,       // anything else
-  kNotAdding = 9,    // the ballot is outdated, or another replica applies increments
+  kNotAdding = 9,    // the ballot is outdated
   kLost = 10,        // of a read: words are lost here that the answer may lack
 };
 
 // The text of a kUnavailable refusal by a replica that stopped a read at its deadline. DO NOT
 // CHANGE: coordinators compare it.
 inline constexpr std::string_view kReadTimedOut = "the read did not finish before its deadline";
-
-// Why an increment or insert of protocol 2 fails once ballots are in use.
-inline constexpr std::string_view kSwitched = "the cluster has switched to protocol 3";
 
 // Every reply begins with one of these.
 struct ReplyHead {
@@ -330,7 +288,6 @@ Result<Refusal> RefusalOf(std::string_view reply);
 std::string Encode(const ReplyHead& head, const WriteReply& reply);
 std::string Encode(const ReplyHead& head, const Lookup& reply);
 std::string Encode(const ReplyHead& head, const StatesReply& reply);
-std::string Encode(const ReplyHead& head, const IncrementReply& reply);
 std::string Encode(const ReplyHead& head, const ScanReply& reply);
 std::string Encode(const ReplyHead& head, const AgreeReply& reply);
 std::string Encode(const ReplyHead& head, const SearchReply& reply);
@@ -344,7 +301,6 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply);
 Status Decode(std::string_view bytes, ReplyHead* head, WriteReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, Lookup* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply);
-Status Decode(std::string_view bytes, ReplyHead* head, IncrementReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, AgreeReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply);

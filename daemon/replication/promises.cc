@@ -16,7 +16,6 @@ Promises::Promises(uint64_t persisted, Persist persist)
       least_(highest_) {}
 
 Status Promises::Inherit(uint64_t number) {
-  if (number != 0 && !inherited_) inherited_ = true;
   if (number <= highest_) return Status::Ok();
   TRIFECTA_RETURN_IF_ERROR(persist_((number + kBallotLag) << 16));
   const MutexLock lock(&mutex_);

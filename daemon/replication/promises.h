@@ -33,10 +33,6 @@ class Promises {
   uint64_t highest() const { return highest_; }
   // Whether this process has served any request about ballots.
   bool in_use() const { return ring_ != 0; }
-  // Says that the ring is of protocol 2, so that no earlier process has promised anything.
-  void NoteNoBallotsYet() { began_without_ = true; }
-  // Whether this node is known never to have met a ballot.
-  bool untouched() const { return began_without_ && !in_use() && !inherited_; }
 
   // The set's latest promise; none after a restart.
   Result<Ballot> Probe(const QuorumSet& set, net::Epoch ring);
@@ -68,7 +64,6 @@ class Promises {
   Condition stored_;
   std::atomic<uint64_t> highest_;  // this and the next are written under mutex_
   std::atomic<net::Epoch> ring_ = 0;
-  std::atomic<bool> began_without_ = false, inherited_ = false;
   uint64_t least_ TRIFECTA_GUARDED_BY(mutex_);  // promised for every set
   std::map<QuorumSet, Ballot> promises_ TRIFECTA_GUARDED_BY(mutex_);
   std::list<Storing> storing_ TRIFECTA_GUARDED_BY(mutex_);

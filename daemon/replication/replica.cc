@@ -43,6 +43,9 @@ ReplyHead Refused(const Status& status) {
   }
 }
 
+// For a node of release 0.3.0 whose ring has not risen to protocol 3 yet.
+constexpr std::string_view kNeedsBallots = "this replica serves updates only under protocol 3";
+
 constexpr std::string_view kLostMeanwhile =
     "this replica lost or refetched words during the request";
 
@@ -98,7 +101,6 @@ class Batch {
     size_t first;
     size_t count;
     LostRanges lost;  // as it was when none of its words was among them
-    uint64_t lifetime;
     Promises::Ticket ticket;
   };
 
@@ -108,10 +110,8 @@ class Batch {
     return parts_.promises != nullptr &&
            (ring_->protocol >= net::kUpdateProtocol || parts_.promises->in_use());
   }
-  // Until then, the updates of protocol 2 may finish.
-  bool MayHavePromised() const { return HasBallots() && !parts_.promises->untouched(); }
   ReplyHead HeadWithPromise() const {
-    return {Refusal::kNone, ring_->epoch, {}, MayHavePromised() ? parts_.promises->highest() : 0};
+    return {Refusal::kNone, ring_->epoch, {}, HasBallots() ? parts_.promises->highest() : 0};
   }
   // The replica set of admitted fences, if the ballot covers them.
   Result<QuorumSet> SetUnder(const Ballot& ballot, std::span<const PartitionFence> fences) const;
@@ -135,7 +135,6 @@ class Batch {
   void Lookup(size_t index, const LookupRequest& request);
   void States(size_t index, const StatesRequest& request);
   void Vote(size_t index, const BallotRequest& request);
-  void Increment(size_t index, const IncrementRequest& request);
   void Scan(size_t index, const ScanRequest& request);
   void Agree(size_t index, const AgreeRequest& request);
   void Search(size_t index, const SearchRequest& request);
@@ -212,7 +211,7 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
     case RequestKind::kIncrement:
     case RequestKind::kIncrementItems:
     case RequestKind::kInsert:
-      return Decoded(index, request, &Batch::Increment);
+      return Refuse(index, Refused(Refusal::kUnavailable, std::string(kNeedsBallots)));
     case RequestKind::kScan:
       return Decoded(index, request, &Batch::Scan);
     case RequestKind::kAgree:
@@ -332,6 +331,8 @@ void Batch::Vote(size_t index, const BallotRequest& request) {
 
 void Batch::Write(size_t index, const WriteRequest& request) {
   if (!Admits(index, request.fences)) return;
+  if (request.lifetime != 0)
+    return Refuse(index, Refused(Refusal::kFailed, std::string(kNeedsBallots)));
   if (request.session != 0 && (!ring_->change || ring_->change->session != request.session)) {
     return Refuse(index, Refused(Refusal::kClosed, StrCat("the topology change of epoch ",
                                                           request.session, " is not in progress")));
@@ -350,8 +351,7 @@ void Batch::Write(size_t index, const WriteRequest& request) {
         set.ok() ? parts_.promises->AdmitWrite(*set, ring_->epoch, request.ballot) : set.status();
     if (!ticket.ok()) return Refuse(index, Refused(ticket.status()));
   }
-  pending_.push_back(
-      {index, entries_.size(), request.entries.size(), before, request.lifetime, *ticket});
+  pending_.push_back({index, entries_.size(), request.entries.size(), before, *ticket});
   entries_.insert(entries_.end(), request.entries.begin(), request.entries.end());
   for (Entry& entry : std::span(entries_).last(request.entries.size())) {
     entry.stamp.set_accepted(*ticket != nullptr);
@@ -366,17 +366,11 @@ Status Batch::Store(std::span<const Pending> writes) {
 }
 
 void Batch::AnswerWrite(const Pending& write, const Status& status) {
-  if (!status.ok() && write.lifetime != 0) parts_.incrementer->OnNotStored();
   if (!status.ok()) return Refuse(write.index, Refused(status));
   if (lost() != write.lost) {
     // The write is stored, but what was there before it may have been lost first: the outcome is
     // not known.
     return Refuse(write.index, Refused(Refusal::kFailed, std::string(kLostMeanwhile)));
-  }
-  const std::span<const Entry> entries = std::span(entries_).subspan(write.first, write.count);
-  if (write.lifetime != 0 && !parts_.incrementer->OnStored(write.lifetime, entries)) {
-    return Refuse(write.index, Refused(Refusal::kFailed,
-                                       "the replica has restarted since it applied the increment"));
   }
   WriteReply reply;
   reply.outcomes.reserve(write.count);
@@ -470,40 +464,6 @@ void Batch::States(size_t index, const StatesRequest& request) {
     if (!KnowsAll(index, before, {text, text + '\0'})) return;
     reply.states.push_back(*found);
     value_bytes += found->value.size();
-  }
-  replies_[index] = Encode(head(), reply);
-}
-
-// Writes that came in the same batch are not stored yet: an increment may miss them, as any write
-// that is under way at the time.
-void Batch::Increment(size_t index, const IncrementRequest& request) {
-  if (!Admits(index, request.fences)) return;
-  if (MayHavePromised())
-    return Refuse(index, Refused(Refusal::kUnavailable, std::string(kSwitched)));
-  const auto word_of = [](const WordIncrement& one) { return one.word; };
-  if (!Concern(request.words, request.fences, word_of)) return Refuse(index, NotItsPartition());
-  const LostRanges before = lost();
-  const Status known = CheckKnown(before, request.words);
-  if (!known.ok()) return Refuse(index, Refused(known));
-  const auto is_own = [&](const PartitionFence& fence) {
-    if (request.inserts()) return InserterOf(ring_->partitions[fence.partition]) == self_;
-    return !parts_.adds || parts_.adds(fence.partition, request.passed_by);
-  };
-  const auto is_held_back = [this](const WordIncrement& one) {
-    return one.insert.known && parts_.insert_fence != nullptr &&
-           !parts_.insert_fence->Admits(ring_->epoch, one.insert.version, parts_.now());
-  };
-  IncrementReply reply;
-  Result<bool> answered = std::ranges::all_of(request.fences, is_own) &&
-                          std::ranges::none_of(request.words, is_held_back);
-  if (*answered) answered = parts_.incrementer->Answer(request, *ring_, parts_.now(), &reply);
-  if (!answered.ok()) return Refuse(index, Refused(answered.status()));
-  if (!*answered)
-    return Refuse(index,
-                  Refused(Refusal::kNotAdding, "another replica applies increments to this word"));
-  if (MayHavePromised()) return Refuse(index, Refused(Refusal::kFailed, std::string(kSwitched)));
-  if (lost() != before) {
-    return Refuse(index, Refused(Refusal::kFailed, std::string(kLostMeanwhile)));
   }
   replies_[index] = Encode(head(), reply);
 }

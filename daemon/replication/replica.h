@@ -11,8 +11,6 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/protocol2/incrementer.h"
-#include "daemon/protocol2/insert_fence.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/lost_words.h"
 #include "daemon/replication/messages.h"
@@ -32,20 +30,12 @@ class Replica {
     storage::Store* store = nullptr;
     const DigestTable* digests = nullptr;
     Stamper* stamper = nullptr;
-    Incrementer* incrementer = nullptr;  // of the same store
     std::function<StatusReply()> status;
     const LostWords* lost = nullptr;
     // Whether requests wait for processors here (ScanReply::busy); null: never. Asked at each scan,
     // in the thread that answers it.
     std::function<bool()> is_busy = {};
-    // Whether this node is the one that adds to the words of a partition, where these owners have
-    // passed them on; null: always.
-    std::function<bool(uint32_t partition, std::span<const net::NodeNumber> passed_by)> adds = {};
-    // A steady clock; only increments ask it.
-    std::function<net::Millis()> now = [] { return net::Millis{0}; };
-    // Null: conditional inserts are never held back after a change of the ring.
-    const InsertFence* insert_fence = nullptr;
-    Promises* promises = nullptr;  // null: it knows no ballots, as in protocol 2
+    Promises* promises = nullptr;  // null: it knows no ballots
   };
   explicit Replica(Parts parts) : parts_(std::move(parts)) {}
 

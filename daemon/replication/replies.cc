@@ -143,19 +143,6 @@ std::string Encode(const ReplyHead& head, const StatesReply& reply) {
   return bytes;
 }
 
-std::string Encode(const ReplyHead& head, const IncrementReply& reply) {
-  std::string bytes = BeginReply(head);
-  PutVarint(&bytes, reply.lifetime);
-  PutFixed(&bytes, static_cast<uint8_t>(reply.passes));
-  PutVarint(&bytes, reply.passed_ago);
-  PutVarint(&bytes, reply.after.size());
-  for (size_t i = 0; i < reply.after.size(); ++i) {
-    PutLookup(&bytes, reply.before[i]);
-    PutLookup(&bytes, reply.after[i]);
-  }
-  return bytes;
-}
-
 std::string Encode(const ReplyHead& head, const ScanReply& reply) {
   std::string bytes = BeginReply(head);
   PutFixed(&bytes, static_cast<uint8_t>((reply.end ? kScanEnd : 0) | (reply.busy ? kScanBusy : 0)));
@@ -251,21 +238,6 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
     reply->states.resize(from->Count(kWriteEntriesMax, 1, "too many states"));
     for (Lookup& state : reply->states) state = from->ReadLookup();
-  });
-}
-
-Status Decode(std::string_view bytes, ReplyHead* head, IncrementReply* reply) {
-  return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    reply->lifetime = from->Varint();
-    reply->passes = from->Bool();
-    reply->passed_ago = from->Varint();
-    const uint64_t count = from->Count(kWriteEntriesMax, 2, "too many states");
-    reply->before.resize(count);
-    reply->after.resize(count);
-    for (uint64_t i = 0; i < count; ++i) {
-      reply->before[i] = from->ReadLookup();
-      reply->after[i] = from->ReadLookup();
-    }
   });
 }
 

@@ -28,7 +28,6 @@ StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis
 }
 
 void StatesOperation::Begin(Millis now, Actions* actions) {
-  began_ = std::min(began_, now);
   std::vector<uint32_t> partition_of;
   partition_of.reserve(words_.size());
   for (const std::string_view word : words_) {

@@ -27,9 +27,6 @@ class StatesOperation : public ReadOperation {
   // Whether a replica could not read a word because of corruption.
   bool met_damage() const { return met_damage_; }
 
-  // When it was first started.
-  Millis began() const { return began_; }
-
  private:
   void Begin(Millis now, Actions* actions) override;
   void TakeReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
@@ -49,7 +46,6 @@ class StatesOperation : public ReadOperation {
   std::vector<Lookup> states_;
   std::vector<uint32_t> divergent_, unsettled_;
   bool met_damage_ = false;
-  Millis began_ = kNever;
 };
 
 // Replaces `states` with one for each word, by as many operations as the size of their values

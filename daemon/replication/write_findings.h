@@ -33,7 +33,6 @@ class WriteFindings {
     // Where the replica has taken the weight alone, the word is overtaken all the same. The other
     // way round does not occur: no weight is newer than its word.
     if (open_ && outcome.newest > sent) found.overtaken = true;
-    found.outweighed |= outcome.outweighed;
   }
 
   // A replica had an entry of this write before the write itself came, from a reader or a repair:
@@ -52,16 +51,6 @@ class WriteFindings {
     return overtaken;
   }
   bool is_overtaken(uint32_t word) const { return words_[word].overtaken; }
-  // The words of which a replica holds a newer weight than the one that was sent.
-  std::vector<uint32_t> Outweighed() const {
-    std::vector<uint32_t> outweighed;
-    for (uint32_t word = 0; word < words_.size(); ++word) {
-      if (words_[word].outweighed) outweighed.push_back(word);
-    }
-    return outweighed;
-  }
-  // The newest version that a replica had before, other than the write's own.
-  Version before(uint32_t word) const { return words_[word].before; }
   // Whether the word was live before.
   bool existed(uint32_t word) const { return words_[word].live; }
 
@@ -71,7 +60,6 @@ class WriteFindings {
     UpdateStamp stamp;
     bool live = false;
     bool overtaken = false;
-    bool outweighed = false;
   };
 
   std::vector<Found> words_;

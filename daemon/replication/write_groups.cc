@@ -61,12 +61,6 @@ void WriteGroups::Replace(const ClusterView& view, size_t index) {
   }
 }
 
-bool WriteGroups::WasStoredEarlier(const WriteGroup& group, NodeNumber node) const {
-  if (group.in_place_of == WriteGroup::kNone) return false;
-  const WriteGroup& earlier = groups_[group.in_place_of];
-  return earlier.quorum.Has(node, WriteQuorum::State::kStored) || WasStoredEarlier(earlier, node);
-}
-
 std::vector<std::span<const uint32_t>> WriteGroups::CutIntoCalls(
     std::span<const uint32_t> list) const {
   std::vector<std::span<const uint32_t>> parts;
@@ -82,9 +76,8 @@ std::vector<std::span<const uint32_t>> WriteGroups::CutIntoCalls(
 }
 
 std::string WriteGroups::Encode(std::span<const uint32_t> list, const Version* versions,
-                                uint64_t lifetime, const Ballot& ballot) const {
+                                const Ballot& ballot) const {
   WriteRequest request;
-  request.lifetime = lifetime;
   request.ballot = ballot;
   size_t count = 0;
   for (const uint32_t index : list) count += groups_[index].count;

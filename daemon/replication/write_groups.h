@@ -37,15 +37,6 @@ struct WriteGroup {
   WriteQuorum quorum;
 };
 
-// An owner that has the words of a partition already; `changed` is the fence under which it has
-// taken them.
-struct GroupHolder {
-  uint32_t partition = 0;
-  net::Epoch changed = 0;
-  NodeNumber node = net::kNoNodeNumber;
-  uint64_t lifetime = 0;  // 0: on disk; else in memory (IncrementReply)
-};
-
 class WriteGroups {
  public:
   // `weights` and `values` as for a WordBatch. `blocked` makes the tombstones blocks.
@@ -98,13 +89,10 @@ class WriteGroups {
            (group.in_place_of != WriteGroup::kNone && MayBeStored(groups_[group.in_place_of]));
   }
 
-  // Whether `node` has confirmed a group that this one replaces, directly or not.
-  bool WasStoredEarlier(const WriteGroup& group, NodeNumber node) const;
-
   // Parts of `list`, which names groups, of which each makes a call.
   std::vector<std::span<const uint32_t>> CutIntoCalls(std::span<const uint32_t> list) const;
   // A write request; `versions` by round, the rest as in WriteRequest.
-  std::string Encode(std::span<const uint32_t> list, const Version* versions, uint64_t lifetime,
+  std::string Encode(std::span<const uint32_t> list, const Version* versions,
                      const Ballot& ballot) const;
 
  private:

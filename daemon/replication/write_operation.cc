@@ -5,7 +5,6 @@
 #include <numeric>
 #include <utility>
 
-#include "daemon/protocol2/increment_operation.h"
 #include "net/ring/preference.h"
 #include "storage/base/check.h"
 #include "storage/base/text.h"
@@ -27,12 +26,11 @@ WriteOperation::WriteOperation(std::span<const std::string_view> words, bool tom
       groups_(words, weights, tombstone, consistency, values, blocked),
       findings_(groups_.batch().size()) {}
 
-WriteOperation::WriteOperation(std::span<const Entry> entries, std::vector<GroupHolder> holders,
-                               Consistency consistency, Millis deadline, Stamper* stamper)
+WriteOperation::WriteOperation(std::span<const Entry> entries, Consistency consistency,
+                               Millis deadline, Stamper* stamper)
     : tombstone_(false),
       deadline_(deadline),
       stamper_(stamper),
-      holders_(std::move(holders)),
       groups_(entries, consistency),
       findings_(groups_.batch().size()) {}
 
@@ -42,7 +40,6 @@ void WriteOperation::Start(ViewPtr view, Millis now, Actions* actions) {
   std::vector<uint32_t> all(groups_.batch().size());
   std::iota(all.begin(), all.end(), 0);
   groups_.AddRound(*view_, all, 0);
-  for (size_t i = 0; i < groups_.size(); ++i) holders_.Enlist(&groups_[i]);
   if (all.empty()) {
     Answer(Status::Ok(), now);
   } else {
@@ -123,17 +120,13 @@ void WriteOperation::Send(const std::vector<uint32_t>& groups, Actions* actions)
   }
   // Where all nodes own the same, which is so in a small cluster, it is encoded once.
   const std::vector<uint32_t>* encoded = nullptr;
-  uint64_t encoded_for = 0;
   std::vector<std::string> requests;
   for (auto& [node, list] : by_node) {
     const std::vector<std::span<const uint32_t>> parts = groups_.CutIntoCalls(list);
-    const uint64_t lifetime = holders_.LifetimeAt(node);
-    if (encoded == nullptr || *encoded != list || encoded_for != lifetime) {
+    if (encoded == nullptr || *encoded != list) {
       requests.clear();
-      for (const auto part : parts)
-        requests.push_back(groups_.Encode(part, versions_, lifetime, ballot_));
+      for (const auto part : parts) requests.push_back(groups_.Encode(part, versions_, ballot_));
       encoded = &list;
-      encoded_for = lifetime;
     }
     for (size_t i = 0; i < parts.size(); ++i) {
       SendCall({node, {parts[i].begin(), parts[i].end()}}, requests[i], actions);
@@ -150,8 +143,7 @@ void WriteOperation::SendCall(Sent call, std::string request, Actions* actions) 
                             .item_class = ItemClass::kWrite,
                             .request = std::move(request),
                             .deadline = deadline_,
-                            .once = ballot_.number != 0,  // a refusal must mean "not stored"
-                            .vital = holders_.LifetimeAt(to) != 0});
+                            .once = ballot_.number != 0});  // a refusal must mean "not stored"
 }
 
 // Replies -----------------------------------------------------------------------------------------
@@ -209,7 +201,6 @@ void WriteOperation::TakeOutcomes(const Sent& call, uint64_t promised) {
   for (const uint32_t index : call.groups) count += groups_[index].count;
   if (count != reply_.outcomes.size())
     return Fail(call, true, "the reply does not match the request");
-  if (promised != 0 && !holders_.empty()) return Fail(call, true, kSwitched);
   const unsigned round = groups_[call.groups.front()].round;
   if (const Version floor = FloorOf(promised); !groups_.is_given() && versions_[round] < floor) {
     stamper_->Observe(floor);
@@ -220,14 +211,11 @@ void WriteOperation::TakeOutcomes(const Sent& call, uint64_t promised) {
   const Version before = std::max(findings_.newest(), versions_[round_]);
   for (const uint32_t index : call.groups) {
     WriteGroup& group = groups_[index];
-    bool was_held = false;
     group.may_be_stored = true;
     for (const uint32_t word : groups_.words(group)) {
-      was_held |= !outcome->applied && !outcome->outweighed;
       findings_.Note(word, groups_.VersionOf(word, versions_[group.round]), *outcome++);
     }
-    if (was_held) holders_.NoteHeld(*view_, groups_, index, call.to);
-    group.quorum.Set(call.to, State::kStored);  // of a replaced group too, for WasStoredEarlier
+    group.quorum.Set(call.to, State::kStored);
   }
   if (findings_.newest() > before) stamper_->Observe(findings_.newest());
 }
@@ -302,8 +290,7 @@ void WriteOperation::OnTick(Millis now, Actions* actions) {
     if (call.groups.empty()) continue;
     ++call.tries;
     call.under_way = true;
-    std::string request =
-        groups_.Encode(call.groups, versions_, holders_.LifetimeAt(call.to), ballot_);
+    std::string request = groups_.Encode(call.groups, versions_, ballot_);
     SendCall(std::move(call), std::move(request), actions);
   }
 
@@ -345,11 +332,6 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
     return Judge(now, actions);
   }
   if (FindInRound(lacks) != nullptr) return;
-  // The lease of a full owner may be over, which then adds to the weight before these sums.
-  if (!holders_.empty() && now > deadline_) {
-    Answer({StatusCode::kUnavailable, "timed out: the write may still take effect"}, now);
-    return Judge(now, actions);
-  }
 
   // Each group has its quorum. Where a group was sent twice, the replies to the first sending tell
   // what was there before, and where an owner cannot tell that, the others do: they get a moment.
@@ -387,7 +369,7 @@ bool WriteOperation::MayWaitForReplies(Millis now) {
 
 bool WriteOperation::IsPartStored() const {
   const auto may_be_stored = [this](const WriteGroup& one) { return groups_.MayBeStored(one); };
-  return round_ == 1 || !holders_.empty() || FindInRound(may_be_stored) != nullptr;
+  return round_ == 1 || FindInRound(may_be_stored) != nullptr;
 }
 
 void WriteOperation::Answer(Status status, Millis now) {
@@ -398,12 +380,6 @@ void WriteOperation::Answer(Status status, Millis now) {
   answered_ = true;
   status_ = std::move(status);
   stored_nothing_ = !IsPartStored() && !MoreToCome();
-  outweighed_ = findings_.Outweighed();
-  met_second_adder_ = holders_.MetSecondAdder(groups_);
-  for (uint32_t word = 0;
-       ballot_.number == 0 && groups_.is_given() && word < groups_.batch().size(); ++word) {
-    preceded_by_.push_back(findings_.before(word));
-  }
   uint32_t met = 0;  // words given so far, each once
   for (const uint32_t word : groups_.batch().given()) {
     existed_.push_back(word == met ? findings_.existed(met++) : !tombstone_);
@@ -424,7 +400,7 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
   // Not a word: those of several requests may be written together.
   const std::string partition = StrCat("partition ", group.partition);
   const bool in_time = now < deadline_;
-  if (in_time && round_ == 0 && !is_sent_ && holders_.empty()) {
+  if (in_time && round_ == 0 && !is_sent_) {
     return {StatusCode::kUnavailable,
             StrCat("only ", tally.waiting, " of ", tally.copies, " replicas of ", partition,
                    " are up, ", tally.needed, " are required; this attempt stored nothing")};
@@ -436,14 +412,6 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
   if (!in_time) {
     const bool too_slow = group.waits_for_ring || group.quorum.LacksOnly(view_->self);
     code = too_slow ? StatusCode::kTimeout : StatusCode::kUnavailable;
-  }
-  if (tally.stored + tally.waiting >= tally.needed && group.quorum.LacksRequired()) {
-    return {
-        code,
-        StrCat(
-            in_time ? "" : "timed out: ", "the replica of ", partition,
-            " that applied the increment has not confirmed it; the increment may still take effect",
-            last_failure_.empty() ? "" : StrCat(" (", last_failure_, ")"))};
   }
   // Replicas that have not answered yet may have it as well.
   const size_t may_confirm = in_time ? tally.waiting : 0;

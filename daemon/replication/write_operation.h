@@ -28,7 +28,6 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/protocol2/sum_holders.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
@@ -72,16 +71,14 @@ class WriteOperation : public Operation {
                  Millis deadline, Stamper* stamper, std::span<const uint64_t> weights = {},
                  std::span<const Value> values = {}, bool blocked = false);
 
-  // Stores these entries as they are, copied, in one round: states that come of what an owner has
-  // read, and that `holders` have already. Who has them in memory alone must store them, too: it
-  // goes on from there. The words are distinct, at least one.
-  WriteOperation(std::span<const Entry> entries, std::vector<GroupHolder> holders,
-                 Consistency consistency, Millis deadline, Stamper* stamper);
+  // Stores these entries as they are, copied, in one round. The words are distinct, at least one.
+  WriteOperation(std::span<const Entry> entries, Consistency consistency, Millis deadline,
+                 Stamper* stamper);
 
   // Stores the results of updates at a quorum, as they are.
   WriteOperation(std::span<const Entry> entries, const Ballot& ballot, Millis deadline,
                  Stamper* stamper)
-      : WriteOperation(entries, {}, Consistency::kQuorum, deadline, stamper) {
+      : WriteOperation(entries, Consistency::kQuorum, deadline, stamper) {
     ballot_ = ballot;
   }
 
@@ -102,15 +99,6 @@ class WriteOperation : public Operation {
   // had before that (RecentWrites). Where it does not know it any more, and the others are silent
   // for kRepliesPatience, an older entry counts, or none.
   const std::vector<bool>& existed() const { return existed_; }
-  // Entries given of which an owner holds a newer weight, by their place in the order given.
-  const std::vector<uint32_t>& outweighed() const { return outweighed_; }
-  // Whether a replica that became the adder during this write already held one of the sums, or a
-  // greater one, from elsewhere. It is then unknown whether that increment counts.
-  bool met_second_adder() const { return met_second_adder_; }
-  // For each entry given, the newest presence other than its own that a replica had before it, by
-  // the replies up to the answer; existed() tells whether it was live. The version is zero if there
-  // was none.
-  const std::vector<Version>& preceded_by() const { return preceded_by_; }
 
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
@@ -164,7 +152,6 @@ class WriteOperation : public Operation {
   Millis deadline_;
   Stamper* const stamper_;
 
-  SumHolders holders_;
   Ballot ballot_;
   ViewPtr view_;
   WriteGroups groups_;  // of the first round, then of the second
@@ -186,9 +173,6 @@ class WriteOperation : public Operation {
   std::string last_failure_;                  // a sentence; empty: none
   Status status_;
   std::vector<bool> existed_;
-  std::vector<uint32_t> outweighed_;
-  std::vector<Version> preceded_by_;
-  bool met_second_adder_ = false;
   bool stored_nothing_ = false;
   bool answered_ = false, done_ = false;
   Millis replies_end_ = kNever;   // kRepliesPatience, once it has begun

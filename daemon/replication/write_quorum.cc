@@ -32,33 +32,17 @@ void WriteQuorum::Set(NodeNumber node, State state) {
   }
 }
 
-void WriteQuorum::Require(NodeNumber node) {
-  required_ = node;
-  for (Owner& owner : owners_) {
-    if (owner.node == node && owner.state == State::kFailed) owner.state = State::kWaiting;
-  }
-}
-
 size_t WriteQuorum::Count(size_t list, State state) const {
   return static_cast<size_t>(std::count_if(owners_.begin(), owners_.end(), [&](const Owner& owner) {
     return owner.in_list[list] && owner.state == state;
   }));
 }
 
-bool WriteQuorum::Has(NodeNumber node, State state) const {
-  if (node == net::kNoNodeNumber) return true;
-  return std::any_of(owners_.begin(), owners_.end(), [&](const Owner& owner) {
-    return owner.node == node && owner.state == state;
-  });
-}
-
 bool WriteQuorum::reached() const {
-  return Count(0, State::kStored) >= needed_[0] && Count(1, State::kStored) >= needed_[1] &&
-         !LacksRequired();
+  return Count(0, State::kStored) >= needed_[0] && Count(1, State::kStored) >= needed_[1];
 }
 
 bool WriteQuorum::reachable() const {
-  if (LacksRequired() && !Has(required_, State::kWaiting)) return false;
   for (size_t list = 0; list < 2; ++list) {
     if (Count(list, State::kStored) + Count(list, State::kWaiting) < needed_[list]) return false;
   }

@@ -30,14 +30,8 @@ class WriteQuorum {
   WriteQuorum(const ClusterView& view, const net::Partition& partition, Consistency consistency);
 
   std::span<const Owner> owners() const { return owners_; }
-  // Whether the owner is in that state; true for none.
-  bool Has(NodeNumber node, State state) const;
   // Does nothing for a node that is not an owner, or that has stored it.
   void Set(NodeNumber node, State state);
-  // Without this owner the others are never enough. It has just answered, so it is asked even if it
-  // is taken for dead by now: it may be stopping.
-  void Require(NodeNumber node);
-  bool LacksRequired() const { return !Has(required_, State::kStored); }
 
   // Enough have it.
   bool reached() const;
@@ -58,7 +52,6 @@ class WriteQuorum {
 
   std::vector<Owner> owners_;
   size_t needed_[2] = {0, 0};
-  NodeNumber required_ = net::kNoNodeNumber;
 };
 
 }  // namespace trifecta::replication

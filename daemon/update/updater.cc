@@ -83,6 +83,7 @@ NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set) {
 }  // namespace
 
 Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
+  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(net::kUpdateProtocol, "updates"));
   std::vector<UpdateResult> results(request.updates.size());
   bool may_be_applied = false;
   const auto fail = [&](const Status& status) {

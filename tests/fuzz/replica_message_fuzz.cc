@@ -76,7 +76,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeRequest<StatesRequest>(bytes);
   DecodeRequest<StampRequest>(bytes);
   DecodeRequest<DigestRequest>(bytes);
-  DecodeRequest<IncrementRequest>(bytes);  // also of kind kInsert
   DecodeRequest<AgreeRequest>(bytes);
   DecodeRequest<SearchRequest>(bytes);
   DecodeRequest<ChangesRequest>(bytes);
@@ -92,7 +91,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeReply<AgreeReply>(bytes);
   DecodeReply<SearchReply>(bytes);
   DecodeReply<ChangesReply>(bytes);
-  DecodeReply<IncrementReply>(bytes);
   DecodeReply<StampReply>(bytes);
   DecodeReply<DigestReply>(bytes);
   DecodeReply<ShardsReply>(bytes);

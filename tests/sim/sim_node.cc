@@ -127,22 +127,15 @@ Status SimNode::StartProcess() {
                                 : std::make_unique<SimStamper>(process->hybrid_clock.get(), number);
   process->stamper = std::make_unique<WatchedStamper>(
       std::move(stamper), [this](uint64_t time) { given_twice_ += !given_.insert(time).second; });
-  process->incrementer =
-      std::make_unique<replication::Incrementer>(process->store.get(), process->stamper.get());
-  if (!options_.flaws.no_ballots) {
-    process->promises = std::make_unique<replication::Promises>(
-        process->hybrid_clock->Latest(),
-        std::bind_front(&daemon::HybridClock::Persist, process->hybrid_clock.get()));
-  }
+  process->promises = std::make_unique<replication::Promises>(
+      process->hybrid_clock->Latest(),
+      std::bind_front(&daemon::HybridClock::Persist, process->hybrid_clock.get()));
   process->replica = std::make_unique<replication::Replica>(
       replication::Replica::Parts{.store = process->store.get(),
                                   .digests = process->digests.get(),
                                   .stamper = process->stamper.get(),
-                                  .incrementer = process->incrementer.get(),
                                   .status = {},
                                   .lost = &process->lost,
-                                  .now = [this] { return network_->now(); },
-                                  .insert_fence = &process->insert_fence,
                                   .promises = process->promises.get()});
   const auto view = [process] { return process->view; };
   process->runner = MakeRunner(view, true);
@@ -290,9 +283,6 @@ void SimNode::TakeView(ViewPtr view) {
   process_->view = std::move(view);
   process_->digests->SetRing(*process_->view->ring);
   process_->hybrid_clock->Observe(process_->view->ring->horizon);
-  if (!options_.flaws.no_backdate) process_->incrementer->OnRing(*process_->view->ring);
-  process_->insert_fence.OnRing(process_->view->ring, process_->view->self,
-                                clock_.WallMilliseconds(), network_->now());
   if (!process_->digests->ready()) FillDigestsLater();
   for (SimRunner* const runner :
        {process_->runner.get(), process_->read_runner.get(), process_->stream_runner.get()}) {

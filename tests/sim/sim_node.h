@@ -134,12 +134,10 @@ class SimNode {
     std::unique_ptr<storage::Store> store;
     std::unique_ptr<daemon::HybridClock> hybrid_clock;
     std::unique_ptr<replication::Stamper> stamper;
-    std::unique_ptr<replication::Incrementer> incrementer;
     std::unique_ptr<replication::Promises> promises;
     std::unique_ptr<replication::Replica> replica;
     std::unique_ptr<replication::HintStore> hints;
     replication::LostWords lost;
-    replication::InsertFence insert_fence;
     replication::DeadRanges dead;
     std::unique_ptr<SimRunner> runner, read_runner, stream_runner;
     std::unique_ptr<SimMember> member;

@@ -357,7 +357,6 @@ TEST_CASE("searches of items equal a full scan, page by page, with all faults mi
 TEST_CASE("blocks and collections outlive the tombstone horizon, in every weather", "[seeds]") {
   const Events events = MustBeGood(2, [](Random* random) {
     Scenario scenario = WithCollections(InAnyWeather(Growing(random->Below(2), 0), random), random);
-    // Created words are dated back by a quarter of the grace, which must exceed any delay.
     scenario.cluster.tombstone_grace = 60'000;
     scenario.climate.pause_max = std::min<Millis>(scenario.climate.pause_max, 4'000);
     scenario.collections.drops = scenario.collections.publishes = random->Below(2);

@@ -1,10 +1,9 @@
 #!/usr/bin/env bash
 # Includes point down only. The table has a line for each folder with sources: the folders whose
 # headers it may include beside its own. "storage" is what lies in storage/ itself, not below it.
-# daemon/protocol2 is the exception: it gathers what two layers keep for rolling upgrades.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-protocols='daemon/topology daemon/replication daemon/repair daemon/update daemon/protocol2'
+protocols='daemon/topology daemon/replication daemon/repair daemon/update'
 store='storage storage/base storage/match storage/search'
 table="
 storage/base:
@@ -27,8 +26,7 @@ net/ring: storage/base net
 net/table: storage/base net
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
-daemon/replication: $store net net/ring daemon/topology daemon/protocol2
-daemon/protocol2: $store net net/ring daemon/topology daemon/replication daemon/coordinator
+daemon/replication: $store net net/ring daemon/topology
 daemon/update: storage storage/base net daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring

@@ -190,7 +190,7 @@ TEST_CASE("the verdict names the node whose disk is full where the others take a
   CHECK(VerdictOn(cluster).next_step.starts_with("free space on the disk of 10.0.0.3:8000;"));
 }
 
-TEST_CASE("under protocol 2 the verdict says that conditional inserts need their first replica") {
+TEST_CASE("under protocol 2 the verdict says that updates are refused") {
   net::Ring ring = RingOf(3, 3);
   ring.protocol = net::kCollectionsProtocol;
   ClusterSnapshot cluster = SnapshotOf(ring);
@@ -198,8 +198,7 @@ TEST_CASE("under protocol 2 the verdict says that conditional inserts need their
   const size_t first = ring.partitions[0].owners.front() - 1U;
   SECTION("it is down") { TakeDown(&cluster, first); }
   SECTION("its disk is full") { cluster.nodes[first].status->writes = false; }
-  CHECK(VerdictOn(cluster).state.ends_with(
-      "some conditional inserts are refused, other writes work"));
+  CHECK(VerdictOn(cluster).state.ends_with("updates are refused, other writes work"));
 }
 
 TEST_CASE("the verdict says that full disks stop only the writes of their partitions") {

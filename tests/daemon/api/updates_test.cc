@@ -60,7 +60,7 @@ TEST_CASE_METHOD(LampShop, "a patch whose result is too large is rejected, alone
   CHECK(Lamp()["weight"].number() == (stops ? 7 : 3));
 }
 
-TEST_CASE_METHOD(LampShop, "a block that only the index remembers, as of protocol 2, still lifts") {
+TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") {
   REQUIRE(Send("PUT", R"({"blocked":true})", "?consistency=one").status == 200);
   if (GENERATE(false, true)) REQUIRE(Send("PUT", R"({"blocked":true})").status == 200);
   REQUIRE(Send("PUT", R"({"blocked":false})").status == 200);

@@ -52,14 +52,11 @@ bool IsMalformed(const Request& request) {
   return Decode(Encode(request), &decoded).code() == StatusCode::kDataDamaged;
 }
 
-TEST_CASE("The bytes of values, blocks, inserts and the new flags are fixed") {
+TEST_CASE("The bytes of values, blocks and the new flags are fixed") {
   const WordState valued = WordState::Added(kGoldenVersion, 7, Value("[1]"));
   CheckGolden(
       WriteRequest{{kGoldenFence}, 0, {{"a", valued}, {"b", WordState::Blocked(kGoldenVersion)}}},
       "01 01 01 fd01 ac02 00 00 02 8e8001 00000068e5cf8b01 0100 0e 03 5b315d 61 898002 62");
-  CheckGolden(
-      IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(valued)}}},
-      "01 0c 01 fd01 ac02 01 01 0161 00 00 01 868001 00000068e5cf8b01 0100 0e 03 5b315d 00");
   CheckGolden(ScanRequest{{kGoldenFence}, {.prefix = "\x02s", .values = true}},
               "01 03 01 fd01 ac02 020273 00 0a 04");
   CheckGolden(DigestRequest{{kGoldenFence}, "", true}, "01 04 01 fd01 ac02 00 01", 1);
@@ -107,7 +104,7 @@ TEST_CASE("The longest key with the largest value passes through requests and re
   CHECK(decoded.page.entry(0) == entry);
 }
 
-TEST_CASE("Values, blocks, keys and inserts that break a rule are refused") {
+TEST_CASE("Values, blocks and keys that break a rule are refused") {
   const auto writing = [](std::string_view key, const WordState& state) {
     return WriteRequest{{kGoldenFence}, 0, {{key, state}}};
   };
@@ -116,9 +113,6 @@ TEST_CASE("Values, blocks, keys and inserts that break a rule are refused") {
   CHECK(IsMalformed(writing(LeadOfWords("shop", 0), live)));
   CHECK(IsMalformed(writing(
       "a", WordState::Added(kGoldenVersion, 1, Value(std::string(kEntryValueBytesMax + 1, 'v'))))));
-  CHECK(IsMalformed(IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(deleted)}}}));
-  CHECK(IsMalformed(
-      IncrementRequest{{kGoldenFence}, true, {{"a", 0, {}, Lookup(live)}, {"b", 1, {}}}}));
   live.blocked = true;
   deleted.value = Value("1");
   CHECK(IsMalformed(writing("a", live)));
@@ -133,12 +127,9 @@ ScanRequest ItemScanRequest() {
            .values = true}};
 }
 
-TEST_CASE("The bytes of item searches and of increments that create items are fixed") {
+TEST_CASE("The bytes of item searches are fixed") {
   CheckGolden(ItemScanRequest(),
               "01 03 01 fd01 ac02 020173 00 0a 0e 00 00 00 02596f 02 ac02 02 02 0161 0162 01 0163");
-  const Value body = EncodeItem({"a", "York"}, 60);
-  CheckGolden(IncrementRequest{{kGoldenFence}, false, {{"a", 2, {}, {}, body}, {"b", 1, {}}}},
-              "01 0d 01 fd01 ac02 00 02 0161 02 00 09 013c04596f726b0000 0162 01 00 00 00");
 }
 
 TEST_CASE("The bytes of a search by relevance are fixed") {
@@ -150,7 +141,7 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
       "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 01");
 }
 
-TEST_CASE("Item searches and increments that break a rule are refused") {
+TEST_CASE("Item searches that break a rule are refused") {
   ScanRequest scan = ItemScanRequest();
   scan.plan.values = false;
   CHECK(IsMalformed(scan));
@@ -168,8 +159,6 @@ TEST_CASE("Item searches and increments that break a rule are refused") {
     bytes.replace(bytes.rfind(from), from.size(), to);
     CHECK(Decode(bytes, &scan).code() == StatusCode::kDataDamaged);
   }
-  const Value too_long(std::string(kEntryValueBytesMax + 1, 'v'));
-  CHECK(IsMalformed(IncrementRequest{{kGoldenFence}, false, {{"a", 1, {}, {}, too_long}}}));
 }
 
 TEST_CASE("Digests tell values and blocks apart, and page hashes tell values if asked") {

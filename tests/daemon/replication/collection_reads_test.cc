@@ -4,9 +4,10 @@
 #include "daemon/replication/agreed_search.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/search_operation.h"
+#include "daemon/replication/states_operation.h"
 #include "net/ring/ring_change.h"
 #include "tests/daemon/replication/collection_fixture.h"
-#include "tests/daemon/replication/increment_fixture.h"
+#include "tests/daemon/replication/write_fixture.h"
 #include "tests/support/search_options.h"
 
 namespace trifecta::replication {
@@ -90,22 +91,7 @@ TEST_CASE("A search returns the latest value, though a replica has the same weig
   CHECK(page.state(0).value.bytes() == "Leeds");
 }
 
-TEST_CASE("An increment keeps a value, and leaves a block alone, that its replica has missed") {
-  MiniCluster cluster;
-  const NodeNumber stale = GENERATE(1, 2, 3);
-  Nodes others = {1, 2, 3};
-  others.erase(stale);
-  for (const char* word : {"town", "gone"})
-    Hold(&cluster, {stale}, word, WordState::Added({5, 1}, 50, Value("York")));
-  Hold(&cluster, others, "town", WordState::Added({6, 1}, 3, Value("Leeds")));
-  Hold(&cluster, others, "gone", WordState::Blocked({6, 1}));
-  CHECK(Increment(&cluster, "town", 1) == 4);
-  CHECK(cluster.Held(stale, "town").value.bytes() == "Leeds");
-  CHECK(Increment(&cluster, "gone", 1) == 0);
-  CHECK(Read(&cluster, "gone").blocked);
-}
-
-TEST_CASE("Maximum-size values that exceed a message are written, searched and incremented") {
+TEST_CASE("Maximum-size values that exceed a message are written and searched") {
   MiniCluster cluster;
   CheckRequestSizes(&cluster);
   const LargeEntries large("w", kMoreThanAMessage);
@@ -123,10 +109,6 @@ TEST_CASE("Maximum-size values that exceed a message are written, searched and i
     REQUIRE(page.size() == words.size());
     CHECK(page.state(page.size() - 1).value == values.back());
   }
-  std::vector<WordIncrement> increments;
-  for (const std::string_view word : words) increments.push_back({word, 2, {}});
-  const std::vector<Lookup> after = Counters(&cluster).IncrementAll(increments);
-  CHECK(std::ranges::all_of(after, [](const Lookup& state) { return state.weight == 2; }));
   CHECK(large.CountOn(cluster, 3) == words.size());
 }
 

@@ -1,14 +1,13 @@
-// Searches and increments of items on replicas that differ as much as acknowledged writes allow.
+// Searches of items on replicas that differ as much as acknowledged writes allow.
 #include <algorithm>
 #include <map>
 #include <tuple>
 
 #include "daemon/replication/agreed_search.h"
 #include "daemon/replication/search_operation.h"
-#include "storage/base/decay.h"
 #include "storage/base/item.h"
 #include "tests/daemon/replication/collection_fixture.h"
-#include "tests/daemon/replication/increment_fixture.h"
+#include "tests/daemon/replication/write_fixture.h"
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/sanitizers.h"
 #include "tests/support/search_options.h"
@@ -279,84 +278,6 @@ TEST_CASE("The pages of an item search equal a full scan, whichever replica miss
       items.CheckSearch();
     }
   }
-}
-
-// Clicks on one item of a collection with a half-life.
-struct FadingClicks {
-  static constexpr uint32_t kHalfLife = 3'600;
-  static constexpr uint64_t kStart = 1'700'000'000'000;
-
-  FadingClicks() { SetClocks(kStart); }
-
-  void SetClocks(uint64_t milliseconds) {
-    for (NodeNumber node = 1; node <= cluster.size(); ++node) {
-      cluster.node(node).stamper->time = milliseconds << 16;
-    }
-  }
-  void Click(NodeNumber coordinator, const RunOperation& run) {
-    const WordIncrement click{.word = key, .by = 1, .known = {}, .value = body};
-    std::vector<Lookup> before, after;
-    REQUIRE(Counters(&cluster).Apply({&click, 1}, coordinator, run, &before, &after).ok());
-    ++clicks;
-  }
-  // Other clicks begin while this one is in progress, and their messages overtake each other.
-  void ClickAmongOthers(Random* random, int depth) {
-    const auto coordinator = static_cast<NodeNumber>(1 + random->Below(cluster.size()));
-    Click(coordinator, [&](const std::shared_ptr<Operation>& operation) {
-      operations.push_back(operation);
-      cluster.Start(operation.get(), coordinator);
-      while (!operation->answered()) {
-        if (depth > 0 && random->Below(4) == 0) ClickAmongOthers(random, depth - 1);
-        if (!cluster.flights().empty()) cluster.Deliver(random->Below(cluster.flights().size()));
-      }
-      return Status::Ok();
-    });
-  }
-  uint64_t CountAt(uint64_t milliseconds) {
-    cluster.DeliverAll();
-    return Decay(kHalfLife).CountOf(Read(&cluster, key).weight, milliseconds);
-  }
-
-  const std::string key = ItemKey("1");
-  const Value body = EncodeItem({"1", "York"}, kHalfLife);
-  MiniCluster cluster{{5, 8, 3, {}}};
-  std::vector<std::shared_ptr<Operation>> operations;  // the last replies come after the answer
-  uint64_t clicks = 0;
-};
-
-TEST_CASE("Concurrent clicks with a half-life all count, and fade from their own time on") {
-  constexpr uint64_t kHalfLifeMs = uint64_t{FadingClicks::kHalfLife} * 1'000;
-  for (uint64_t seed = 1; seed <= test::Seeds(50); ++seed) {
-    INFO("seed " << seed);
-    Random random(seed);
-    FadingClicks item;
-    while (item.clicks < 10 || item.clicks % 2 != 0) item.ClickAmongOthers(&random, 3);
-    const uint64_t early = std::exchange(item.clicks, 0);
-    REQUIRE(item.CountAt(FadingClicks::kStart) == early);
-    item.SetClocks(FadingClicks::kStart + kHalfLifeMs);
-    item.ClickAmongOthers(&random, 3);
-    REQUIRE(item.CountAt(FadingClicks::kStart + kHalfLifeMs) == early / 2 + item.clicks);
-    REQUIRE(Read(&item.cluster, item.key).value == item.body);
-  }
-}
-
-TEST_CASE_METHOD(FadingClicks,
-                 "A click that creates an item loses to a concurrent block or write") {
-  constexpr int kAddStep = 1;  // after the quorum read
-  const Version written{(kStart - 60'000) << 16, 1};
-  const WordState state = GENERATE_COPY(WordState::Blocked(written),
-                                        WordState::Added(written, 0, EncodeItem({"1", "Leeds"})));
-  const net::Ring& ring = *cluster.node(1).ring;
-  const std::vector<NodeNumber> replicas = ring.partitions[ring.PartitionOf(key)].owners;
-  cluster.node(replicas[0]).incrementer->OnRing(ring);
-  Click(1, RunOn(&cluster, 1, [&](int step) {
-          if (step == kAddStep) Hold(&cluster, {replicas[1], replicas[2]}, key, state);
-        }));
-  const Lookup found = Read(&cluster, key);
-  CHECK(found.version == written);
-  CHECK(found.blocked == state.blocked);
-  CHECK(found.value == state.value);
-  CHECK(ItemSearch{.typed = "york"}.On(&cluster).empty());
 }
 
 }  // namespace

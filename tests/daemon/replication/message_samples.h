@@ -21,7 +21,6 @@ inline std::vector<std::string> SampleRequests() {
                    {"clicked", {kOtherVersion, false, 7, kSampleVersion}}};
   ScanRequest scan{{fence}, {"tri", storage::ByteRange{.descending = true}, {"trial"}}};
   ScanRequest ranked{{fence}, {"tri", storage::PrefixQuery(), {"trial", 120}}};
-  const Lookup held(WordState(kOtherVersion, false, 7, kSampleVersion));
   return {Encode(write),
           Encode(LookupRequest{fence, "trial"}),
           Encode(scan),
@@ -31,7 +30,6 @@ inline std::vector<std::string> SampleRequests() {
           EncodeStatusRequest(),
           Encode(ranked),
           Encode(StatesRequest{{fence}, {"trial", "tribe"}}),
-          Encode(IncrementRequest{{fence}, true, {{"trial", 7, {}}, {"tribe", 1, held}}, {3, 300}}),
           Encode(AgreeRequest{ranked, 0x0123456789abcdef})};
 }
 
@@ -59,7 +57,6 @@ inline std::vector<std::string> SampleReplies() {
           Encode(head, ShardsReply{{"", "tr"}}),
           Encode(head, status),
           Encode(head, StatesReply{{held, {}}}),
-          Encode(head, IncrementReply{{{}, held}, {held, held}, 1'000, true, 2'000}),
           Encode(head, AgreeReply{true})};
 }
 

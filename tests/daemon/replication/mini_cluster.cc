@@ -50,17 +50,11 @@ MiniCluster::MiniCluster(Options options) {
 void MiniCluster::StartReplica(MiniNode* node) {
   replication::Replica::Parts parts;
   parts.lost = node->lost.get();
-  parts.insert_fence = node->insert_fence.get();
   parts.promises = node->promises.get();
   parts.store = node->store.get();
   parts.digests = node->digests.get();
   parts.is_busy = [this] { return busy; };
-  parts.adds = [this, number = node->number](uint32_t, auto) { return !adds || adds(number); };
-  parts.now = [this] { return now(); };
   parts.stamper = node->stamper.get();
-  node->incrementer =
-      std::make_unique<replication::Incrementer>(node->store.get(), node->stamper.get());
-  parts.incrementer = node->incrementer.get();
   node->replica = std::make_unique<replication::Replica>(std::move(parts));
 }
 

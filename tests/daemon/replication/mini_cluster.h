@@ -61,10 +61,8 @@ struct MiniNode {
   std::unique_ptr<replication::DigestTable> digests;  // filled, and observes the store
   std::unique_ptr<storage::Store> store;
   std::unique_ptr<CountingStamper> stamper;
-  std::unique_ptr<replication::Incrementer> incrementer;
-  std::unique_ptr<replication::LostWords> lost;            // what the replica says nothing of
-  std::unique_ptr<replication::InsertFence> insert_fence;  // may be null; read by Restart
-  std::unique_ptr<replication::Promises> promises;         // likewise
+  std::unique_ptr<replication::LostWords> lost;     // what the replica says nothing of
+  std::unique_ptr<replication::Promises> promises;  // may be null; read by Restart
   std::unique_ptr<replication::Replica> replica;
   net::RingPtr ring;           // in force here
   bool live = true;            // what the views of all say of it
@@ -141,11 +139,9 @@ class MiniCluster {
 
   // For all operations together.
   std::vector<replication::Hint> hints;
-  size_t delivered = 0;  // calls that were carried out
-  size_t scanned = 0;    // entries in the replies to scans
-  bool busy = false;     // clients of all nodes wait for processors
-  // Whether a node adds what increments bring; null: all do.
-  std::function<bool(NodeNumber node)> adds;
+  size_t delivered = 0;       // calls that were carried out
+  size_t scanned = 0;         // entries in the replies to scans
+  bool busy = false;          // clients of all nodes wait for processors
   unsigned write_quorum = 0;  // of the rings in views; 0: as the ring has it
 
   // Ends the node's process and starts it again: what it had in memory alone is gone.

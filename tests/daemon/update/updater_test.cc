@@ -3,9 +3,11 @@
 #include <deque>
 #include <map>
 
-#include "daemon/protocol2/increments.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "storage/base/decay.h"
+#include "storage/base/item.h"
+#include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/support/catch.h"
 
@@ -65,6 +67,18 @@ class Updaters : public test::MiniCluster {
     INFO(result.status().ToString());
     REQUIRE(result.ok());
     return result->state;
+  }
+  std::vector<UpdateResult> DoAll(const UpdateRequest& request) {
+    auto results = updaters_[0].Apply(request, now() + 5'000);
+    INFO(results.status().ToString());
+    REQUIRE(results.ok());
+    return *results;
+  }
+  void SwitchTo(net::ProtocolVersion protocol) {
+    net::Ring ring = *node(1).ring;
+    ring.protocol = protocol;
+    ++ring.epoch;
+    InstallEverywhere(ring);
   }
   UpdateReply Serve(NodeNumber at, std::string_view request) {
     ReplyHead head;
@@ -285,48 +299,67 @@ TEST_CASE_METHOD(Updaters, "nodes that know no leader all try the same one first
   CHECK((tried[2] == 1 && tried[3] == 1));
 }
 
-struct Switching : Updaters {
-  Switching() {
-    SwitchTo(net::kCollectionsProtocol);
-    for (NodeNumber number = 1; number <= size(); ++number)
-      node(number).promises->NoteNoBallotsYet();
-  }
-  void SwitchTo(net::ProtocolVersion protocol) {
-    net::Ring ring = *node(1).ring;
-    ring.protocol = protocol;
-    ++ring.epoch;
-    InstallEverywhere(ring);
-  }
-  Status ClickUnfenced() {
-    const WordIncrement one{kKey, 1, {}};
-    std::vector<Lookup> before, after;
-    return ApplyIncrements({&one, 1}, false, now() + 5'000, node(1).stamper.get(), RunnerOf(1),
-                           &before, &after);
-  }
-};
-
-TEST_CASE_METHOD(Switching,
-                 "an increment of protocol 2 is not acknowledged after the first ballot") {
-  REQUIRE(ClickUnfenced().ok());
-  CHECK(Try(2, UpdateKind::kIncrement).status().nothing_done());
-  CHECK(Repaired().stamp.empty());
-  before_write = [&] {
-    SwitchTo(net::kUpdateProtocol);
-    CHECK(Click(2) == 2);
-  };
-  CHECK_FALSE(ClickUnfenced().ok());
-  CHECK(ClickUnfenced().nothing_done());
-  CHECK(Repaired().weight == 2);
+TEST_CASE_METHOD(Updaters, "below protocol 3 an update is refused, and can be repeated later") {
+  SwitchTo(net::kCollectionsProtocol);
+  const Status status = Try(2, UpdateKind::kIncrement).status();
+  CHECK((status.code() == StatusCode::kUnavailable && status.nothing_done()));
+  SwitchTo(net::kUpdateProtocol);
+  CHECK(Click(2) == 1);
 }
 
-TEST_CASE_METHOD(Switching,
-                 "increments of protocol 2 finish between the switch and the first ballot") {
-  before_write = [&] { SwitchTo(net::kUpdateProtocol); };
-  CHECK(ClickUnfenced().ok());
-  CHECK(ClickUnfenced().ok());
-  CHECK(Click(2) == 3);
-  for (NodeNumber number = 1; number <= size(); ++number) Reboot(number);
-  CHECK(ClickUnfenced().nothing_done());
+TEST_CASE_METHOD(Updaters, "a replica refuses the increments and inserts of protocol 2") {
+  const net::Ring& ring = *node(1).ring;
+  const uint32_t partition = ring.PartitionOf(kKey);
+  const std::string sum = Encode(WriteRequest{
+      {{partition, ring.partitions[partition].changed}}, 0, {{kKey, {5, 1}, false}}, 1'000});
+  const std::string_view requests[] = {"\x01\x0a", "\x01\x0c", "\x01\x0d", sum};
+  std::vector<std::string> replies;
+  node(1).replica->Answer(node(1).ring, 1, requests, &replies);
+  for (const std::string& reply : replies) CHECK(reply.ends_with("only under protocol 3"));
+  CHECK_FALSE(Held(1, kKey).known);
+}
+
+TEST_CASE_METHOD(Updaters, "a leader that missed a value or a block does not undo it") {
+  const WordState newer =
+      GENERATE(WordState::Added({6, 1}, 3, Value("Leeds")), WordState::Blocked({6, 1}));
+  Hold(this, {1}, kKey, WordState::Added({5, 1}, 50, Value("York")));
+  Hold(this, {2, 3}, kKey, newer);
+  CHECK(Click(1) == (newer.blocked ? 0 : 4));
+  CHECK((Repaired().value == newer.value && Repaired().blocked == newer.blocked));
+}
+
+TEST_CASE_METHOD(Updaters,
+                 "an increment skips an absent entry if asked, and stops at the maximum") {
+  CHECK_FALSE(Do(1, UpdateKind::kIncrementExisting).known);
+  Do(1, UpdateKind::kIncrement, kWeightMax);
+  CHECK(Click(2) == kWeightMax);
+}
+
+TEST_CASE_METHOD(Updaters, "concurrent clicks all count, and fade from their own time on") {
+  constexpr uint32_t kHalfLife = 3'600;
+  wall = 1'700'000'000'000;
+  const Value body = EncodeItem({"k", "York"}, kHalfLife);
+  before_write = [&] { Do(2, UpdateKind::kIncrement, 4, body.bytes()); };
+  Do(1, UpdateKind::kIncrement, 6, body.bytes());
+  wall += kHalfLife * 1'000;
+  CHECK(Decay(kHalfLife).CountOf(Click(3), wall) == 10 / 2 + 1);
+  CHECK(Repaired().value == body);
+}
+
+TEST_CASE_METHOD(Updaters, "values that together exceed a message are inserted and incremented") {
+  const LargeEntries large("w", kMoreThanAMessage);
+  UpdateRequest inserts{UpdateKind::kInsert}, clicks{UpdateKind::kIncrement};
+  for (const Entry& entry : large.entries) {
+    inserts.updates.push_back({entry.word, 7, entry.value});
+    clicks.updates.push_back({entry.word});
+  }
+  CheckRequestSizes(this);
+  CHECK(std::ranges::none_of(DoAll(inserts), &UpdateResult::existed));
+  DoAll(clicks);
+  for (const Entry& entry : large.entries) {
+    const Lookup held = Held(3, entry.word);
+    REQUIRE((held.weight == 8 && held.value == entry.value));
+  }
 }
 
 }  // namespace

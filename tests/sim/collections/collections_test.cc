@@ -62,10 +62,8 @@ TEST_CASE("acknowledging before the sync loses values when all lose power") {
   MustBreak(Rule::kValueLost, scenario, [](Flaws* flaws) { flaws->forgetful_disk = true; });
 }
 
-TEST_CASE("a created word that is not dated back undoes a concurrent block") {
-  Scenario scenario = OverBadLinks();
-  scenario.cluster.flaws.no_ballots = true;
-  MustBreak(Rule::kBlockUndone, scenario, [](Flaws* flaws) { flaws->no_backdate = true; });
+TEST_CASE("without ballots, an increment that creates a word undoes a concurrent block") {
+  MustBreak(Rule::kBlockUndone, OverBadLinks(), [](Flaws* flaws) { flaws->no_ballots = true; });
 }
 
 TEST_CASE("without ballots, increments are lost when the network is partitioned") {

@@ -5,8 +5,6 @@
 #include <utility>
 
 #include "daemon/cluster/generation_sweeper.h"
-#include "daemon/protocol2/increments.h"
-#include "daemon/protocol2/inserts.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/search_operation.h"
@@ -111,7 +109,7 @@ Status SimCollections::Serve(CollectionRequest* request) {
   if (request->verb == Verb::kCounter) {
     const std::string lead = LeadOfWords(request->name, 0);
     if (request->update == UpdateKind::kIncrement) return Increment(request, lead);
-    const bool reads = request->update == UpdateKind::kSettle || !HasUpdates();
+    const bool reads = request->update == UpdateKind::kSettle;
     return reads ? Read(request, lead) : Update(request->update, request, lead);
   }
   using enum daemon::Access;
@@ -204,9 +202,8 @@ Status SimCollections::WriteAndWait(daemon::WriteKind kind, const daemon::WordLi
 }
 
 Status SimCollections::WriteEntries(std::span<const Entry> entries, Millis deadline) {
-  const auto write = std::make_shared<replication::WriteOperation>(
-      entries, std::vector<replication::GroupHolder>(), Consistency::kQuorum, deadline,
-      node_.stamper());
+  const auto write = std::make_shared<replication::WriteOperation>(entries, Consistency::kQuorum,
+                                                                   deadline, node_.stamper());
   if (context_.request == nullptr || !entries.front().blocked) return Await(write);
   CollectionRequest& copy = context_.history->requests.emplace_back(*context_.request);
   copy.verb = Verb::kBlock;
@@ -258,7 +255,7 @@ Status SimCollections::Write(CollectionRequest* request, const std::string& lead
   // Without the reads of BlockList::Block, during which racing increments would finish.
   if (request->verb == Verb::kBlock) {
     TRIFECTA_RETURN_IF_ERROR(Put(*request, LeadOfBlocks(lead), Verb::kPut));
-    if (HasUpdates()) return Update(UpdateKind::kBlock, request, lead);
+    return Update(UpdateKind::kBlock, request, lead);
   }
   return Put(*request, lead, request->verb);
 }
@@ -293,39 +290,21 @@ Status SimCollections::Update(UpdateKind kind, CollectionRequest* request,
 }
 
 Status SimCollections::Increment(CollectionRequest* request, const std::string& lead) {
-  const std::string key = lead + request->words.front();
-  const replication::WordIncrement increment{key, 1, {}, {}, request->value};
   const bool existing = request->name == kItemsCollection && request->value.empty();
-  if (HasUpdates()) {
-    TRIFECTA_RETURN_IF_ERROR(
-        Update(existing ? UpdateKind::kIncrementExisting : UpdateKind::kIncrement, request, lead));
-  } else {
-    std::vector<Lookup> before, after;
-    TRIFECTA_RETURN_IF_ERROR(replication::ApplyIncrements(
-        {&increment, 1}, existing, request->deadline, node_.stamper(), run_, &before, &after));
-    if (after.front().known) request->entries.Add({key, after.front()});
-  }
+  TRIFECTA_RETURN_IF_ERROR(
+      Update(existing ? UpdateKind::kIncrementExisting : UpdateKind::kIncrement, request, lead));
   const bool is_live = !request->entries.empty() && !request->entries.state(0).tombstone;
   if (flaws_.increment_adds && is_live) return Put(*request, lead, Verb::kPut);
   return Status::Ok();
 }
 
 Status SimCollections::Insert(CollectionRequest* request, const std::string& lead) {
-  if (!HasUpdates() && node_.view()->stamper != node_.view()->self) {
-    return Status(StatusCode::kUnavailable, "the clock skew is too large").WithNothingDone();
-  }
   if (flaws_.unordered_inserts) {
     TRIFECTA_RETURN_IF_ERROR(Read(request, lead));
     request->inserted = request->entries.empty();
     return request->inserted ? Put(*request, lead, Verb::kPut) : Status::Ok();
   }
-  const std::string key = lead + request->words.front();
-  const replication::WordInsert insert{key, request->weight, request->value};
-  std::vector<bool> inserted;
-  const Status status = HasUpdates() ? Update(UpdateKind::kInsert, request, lead)
-                                     : replication::ApplyInserts({&insert, 1}, request->deadline,
-                                                                 node_.stamper(), run_, &inserted);
-  if (!HasUpdates()) request->inserted = status.ok() && inserted.front();
+  const Status status = Update(UpdateKind::kInsert, request, lead);
   if (flaws_.blind_retry && !status.ok() && !status.nothing_done()) {
     request->deadline = now() + 10'000;
     (void)Put(*request, lead, Verb::kPut);

@@ -62,7 +62,6 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   uint64_t RandomBits() override { return parts_.network->random()->Next(); }
   replication::ViewPtr view() override { return node_.view(); }
   Status CheckHasCollections() const override { return node_.view()->CheckHasCollections(); }
-  bool HasUpdates() const override { return !flaws_.no_ballots; }
   void Post(Task task) override;
   void AfterLeaseWait(Task task) override {
     After(replication::kCatalogLeaseWait, std::move(task));
