@@ -36,9 +36,7 @@ struct ItemObject {
   Item item;
   std::optional<uint64_t> weight{}, increment{};
   std::optional<bool> blocked{};
-  // Of a partial update (item_patch.h): its text, which nodes exchange, and what that says.
-  std::string patch{};
-  std::shared_ptr<const ItemPatch> parsed_patch{};
+  std::shared_ptr<const ItemPatch> patch{};  // of a partial update (item_patch.h)
 };
 
 // ParseWordObject, as a record. If the word is `known`, the object may omit it but not differ.

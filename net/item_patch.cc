@@ -90,7 +90,8 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
                                                    " bytes, and the limit is ", kPatchBytesMax));
   }
   const auto patch = std::make_shared<ItemPatch>();
-  ItemObject record{.item{}, .patch = std::string(text), .parsed_patch = patch};
+  patch->text = text;
+  ItemObject record{.item{}, .patch = patch};
   Item& item = record.item;
   const auto read = [&](dom::element root) -> Status {
     if (!root.is_object()) return InvalidArgument(R"(not an object: expected {"value": {...}})");
@@ -133,11 +134,6 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
   ChangeTags(patch, &patched.tags);
   TRIFECTA_RETURN_IF_ERROR(ValidateItem(patched));
   return patched;
-}
-
-Result<Item> ApplyItemPatch(const ItemView& item, std::string_view patch) {
-  const Result<ItemObject> record = ParseItemPatch(patch, item.id());
-  return record.ok() ? ApplyItemPatch(item, *record->parsed_patch) : record.status();
 }
 
 ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {

@@ -21,15 +21,15 @@ struct ItemPatch {
   Item parts;
   PerMember<bool> names{};
   std::vector<std::string> add_tags, remove_tags;
+  std::string text;  // as it was given, which nodes exchange
 };
 
-// Checks all that does not depend on the stored item. The record has the ID, both forms of the
-// patch, and the text and weight if the patch sets them. Fails like ParseItemObject.
+// Checks all that does not depend on the stored item. The record has the ID, the patch, and
+// the text and weight if the patch sets them. Fails like ParseItemObject.
 Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_id = {});
 
 // The patched item, or why it is invalid. Tags are replaced, then removed, then added.
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch);
-Result<Item> ApplyItemPatch(const ItemView& item, std::string_view patch);
 
 // At least the first protocol with patches. Even to remove a member, the leader must know it.
 ProtocolNeed ProtocolNeedOf(const ItemPatch& patch);

@@ -8,7 +8,6 @@
 #include "daemon/api/bulk_reader.h"
 #include "daemon/api/bulk_writer.h"
 #include "daemon/api/collection_request.h"
-#include "daemon/api/entry_write.h"
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
@@ -24,12 +23,10 @@ namespace {
 using net::Request;
 using net::Response;
 
-struct BulkCall {
-  WriteKind operation = WriteKind::kAdd;
+struct BulkCall : WriteCall {
   bool stop_on_error = false;
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
-  bool raw_weights = false;  // they are already in the unit of Decay
 };
 
 std::string_view CodeOf(const Status& reason) {
@@ -53,11 +50,13 @@ Result<BulkCall> ParseCall(const Request& request) {
   if (!raw.ok()) return raw.status();
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
-  constexpr WriteKind kOperations[] = {WriteKind::kAdd, WriteKind::kDelete, WriteKind::kIncrement,
-                                       WriteKind::kPatch};
-  const bool known_only = *existing == 1 && kOperations[*operation] == WriteKind::kIncrement;
-  return BulkCall{known_only ? WriteKind::kIncrementExisting : kOperations[*operation],
-                  *on_error == 1, *options, *collection, *raw == 1};
+  BulkCall call{
+      {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
+  call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
+  call.raw_weights = *raw == 1;
+  // Whether a patch is valid shows only when it is applied.
+  call.options.stops_at_rejection = call.stop_on_error && call.operation == WriteCall::kPatch;
+  return call;
 }
 
 // What an NDJSON line makes of a collection that does not exist; nothing if it is of neither type.
@@ -109,8 +108,8 @@ class Bulk {
         lexicon_(context.members->lexicon()),
         body_(body, call.options.deadline),
         reader_(&body_, type),
-        writer_(context.coordinator, context.bulk_window, call.collection, call.operation,
-                call.options, context.request_timeout) {}
+        writer_(context.coordinator, context.bulk_window, call.collection, call, call.options,
+                context.request_timeout) {}
 
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
@@ -130,18 +129,14 @@ class Bulk {
     while (!stopped_ && failure_.ok() && more.ok() && (more = reader_.Next()).ok() && *more) {
       if (is_sampling_) StrAppend(&sample_, reader_.text(), '\n');
       // Nothing is stored before the sample is judged.
-      if (is_sampling_ && (sample_.size() >= kSampleBytes || batch_.full(context_.batch_words))) {
+      if (is_sampling_ &&
+          (sample_.size() >= kSampleBytes || writer_.IsFull(context_.batch_words))) {
         if (auto refusal = JudgeSample()) return std::move(*refusal);
       }
       if (!settings_) {
         const bool is_open = type_ == BodyType::kNdjson && !reader_.problem().ok();
         Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
       }
-      // Blocking, unblocking and increments that cannot create are writes of their own.
-      const bool differs =
-          !batch_.empty() && (batch_.blocked != record_.blocked || batch_.creates != Creates());
-      if ((batch_.full(context_.batch_words) || differs) && !SubmitBefore(reader_.line()).ok())
-        break;
       TakeLine();
     }
     if (auto refusal = is_sampling_ && more.ok() ? JudgeSample() : std::nullopt) {
@@ -152,7 +147,8 @@ class Bulk {
     (void)writer_.Wait();  // so that the totals are final
     TakeRejectedPatches();
     CountWords();
-    const bool adds_up = IsIncrement(call_.operation);
+    if (stopped_ && failure_.ok()) return Stopped();
+    const bool adds_up = call_.operation == WriteCall::kIncrement;
     if (!more.ok() && TimedOut(more.status())) {
       return WriteProblem(submitted_ ? BulkTimeout() : BulkTimeout().WithNothingDone(), adds_up,
                           Counters(true));
@@ -166,15 +162,15 @@ class Bulk {
       const bool counted = adds_up && writer_.totals().words > 0;
       return WriteProblem(counted ? AfterPartStored(failure_) : failure_, adds_up, Counters(true));
     }
-    return stopped_ ? Stopped() : Done();
+    return Done();
   }
 
  private:
   static constexpr size_t kSampleBytes = 16 * 1024;
 
   net::TableUse UseOfTable() const {
-    if (IsIncrement(call_.operation)) return net::TableUse::kIncrement;
-    return call_.operation == WriteKind::kAdd ? net::TableUse::kAdd : net::TableUse::kDelete;
+    if (call_.operation == WriteCall::kIncrement) return net::TableUse::kIncrement;
+    return call_.operation == WriteCall::kAdd ? net::TableUse::kAdd : net::TableUse::kDelete;
   }
 
   std::optional<Response> JudgeSample() {
@@ -205,43 +201,36 @@ class Bulk {
     writer_.ExpectItems();
   }
 
-  bool Patches() const { return call_.operation == WriteKind::kPatch; }
-
-  bool Creates() const {
-    return !has_items_ || call_.operation != WriteKind::kIncrement || !record_.item.text.empty();
-  }
+  bool Patches() const { return call_.operation == WriteCall::kPatch; }
 
   void TakeLine() {
-    if (Status problem = Problem(); !problem.ok())
-      return Reject({reader_.line(), std::move(problem)});
-    batch_.blocked = record_.blocked;
-    batch_.creates = Creates();
-    const uint32_t half_life = settings_ ? settings_->half_life_seconds : 0;
-    batch_.Add(reader_.word(),
-               EncodedWeight(record_, call_.operation, call_.raw_weights ? 0 : half_life),
-               AddsMissing() || Patches() ? EncodedValue(record_, half_life) : Value());
-    if (Patches()) TakePatch();
+    Result<CheckedWrite> write = CheckLine();
+    if (writer_.IsFull(context_.batch_words) ||
+        (write.ok() && !writer_.Takes(write->kind, reader_.word()))) {
+      if (!SubmitBefore(reader_.line()).ok() || stopped_) return;
+      write = CheckLine();  // the lexicon may have changed
+    }
+    if (!write.ok()) return Reject({reader_.line(), write.status()});
+    writer_.Add(reader_.line(), reader_.word(), record_, *write);
   }
 
-  // What is wrong with the line.
-  Status Problem() const {
+  Result<CheckedWrite> CheckLine() const {
     TRIFECTA_RETURN_IF_ERROR(reader_.problem());
+    // Any other bulk request can be repeated after a failure.
+    if (record_.increment && call_.operation != WriteCall::kIncrement) {
+      return InvalidArgument("\"increment\" in a bulk line requires op=increment");
+    }
     TRIFECTA_RETURN_IF_ERROR(ValidateWord(reader_.word()));
-    if (call_.operation != WriteKind::kAdd && record_.blocked) {
-      return InvalidArgument("\"blocked\" requires op=add");
+    if (call_.operation != WriteCall::kDelete) {
+      TRIFECTA_RETURN_IF_ERROR(lexicon_->Check(has_items_ ? record_.item.text : reader_.word()));
     }
-    if (IsIncrement(call_.operation) && !has_items_ && !record_.item.value.empty()) {
-      return InvalidArgument("\"value\" cannot be combined with op=increment");
-    }
-    if (call_.operation == WriteKind::kDelete) return Status::Ok();
-    if (!has_items_) return lexicon_->Check(reader_.word());
-    const std::string& text = record_.item.text;
-    const bool needs_text = call_.operation == WriteKind::kAdd && !record_.blocked;
-    return needs_text && text.empty() ? net::MissingItemText() : lexicon_->Check(text);
+    return CheckWrite(record_, call_, has_items_ ? CollectionType::kItems : CollectionType::kWords);
   }
 
   void Reject(RejectedLine rejected) {
-    ++rejected_;
+    // A patch is rejected only when it is applied, and later lines may have been read by then.
+    if (stopped_) errors_.clear();
+    rejected_ = stopped_ ? 1 : rejected_ + 1;
     stopped_ = call_.stop_on_error;
     const auto place = std::ranges::upper_bound(errors_, rejected.line, {}, &RejectedLine::line);
     errors_.insert(place, std::move(rejected));
@@ -252,42 +241,29 @@ class Bulk {
     for (RejectedLine& rejected : writer_.TakeRejected()) Reject(std::move(rejected));
   }
 
-  // Whether a patch is valid shows only when it is applied. To stop there, each must go alone.
-  void TakePatch() {
-    batch_.lines.push_back(reader_.line());
-    if (call_.stop_on_error && SubmitBefore(reader_.line() + 1).ok()) failure_ = writer_.Wait();
-    TakeRejectedPatches();
-  }
-
   // Hands over the batch, which settles the lines before `line`.
   Status SubmitBefore(uint64_t line) {
-    batch_.last_line = line - 1;
     lexicon_ = context_.members->lexicon();  // a body may come for hours
     failure_ = CheckTakesWords(context_);
     submitted_ = true;
-    if (failure_.ok()) failure_ = writer_.Submit(&batch_);
+    if (failure_.ok()) failure_ = writer_.Submit(line - 1);
+    TakeRejectedPatches();
     return failure_;
   }
 
   Status Finish() {
-    batch_.last_line = reader_.line();
-    TRIFECTA_RETURN_IF_ERROR(writer_.Submit(&batch_));
+    TRIFECTA_RETURN_IF_ERROR(writer_.Submit(reader_.line()));
     return writer_.Wait();
   }
 
   void CountWords() {
     const BulkWriter::Totals totals = writer_.totals();
-    const bool deletes = call_.operation == WriteKind::kDelete;
+    const bool deletes = call_.operation == WriteCall::kDelete;
     context_.metrics->CountWords(deletes ? WordResult::kDeleted : WordResult::kExisting,
                                  totals.existed);
-    context_.metrics->CountWords(AddsMissing() ? WordResult::kAdded : WordResult::kMissing,
+    context_.metrics->CountWords(call_.may_create() ? WordResult::kAdded : WordResult::kMissing,
                                  totals.words - totals.existed - totals.missing);
     context_.metrics->CountWords(WordResult::kMissing, totals.missing);
-  }
-
-  // Whether a word that is not there is added.
-  bool AddsMissing() const {
-    return call_.operation == WriteKind::kAdd || call_.operation == WriteKind::kIncrement;
   }
 
   // The members of the answer, without braces.
@@ -295,13 +271,13 @@ class Bulk {
     const BulkWriter::Totals totals = writer_.totals();
     const uint64_t fresh = totals.words - totals.existed;
     net::JsonWriter json;
-    json.BeginObject().Key("lines").Number(reader_.line());
-    if (call_.operation == WriteKind::kDelete) {
+    json.BeginObject().Key("lines").Number(stopped_ ? errors_.back().line : reader_.line());
+    if (call_.operation == WriteCall::kDelete) {
       json.Key("deleted").Number(totals.existed).Key("missing").Number(fresh);
     } else {
-      const uint64_t missing = AddsMissing() ? totals.missing : fresh;
+      const uint64_t missing = call_.may_create() ? totals.missing : fresh;
       json.Key("added").Number(fresh - missing).Key("existing").Number(totals.existed);
-      if (!AddsMissing() || missing > 0) json.Key("missing").Number(missing);
+      if (!call_.may_create() || missing > 0) json.Key("missing").Number(missing);
     }
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
     json.Key("rejected").Number(rejected_).Key("errors").BeginArray();
@@ -348,7 +324,6 @@ class Bulk {
   bool is_sampling_ = type_ != BodyType::kNdjson && type_ != BodyType::kTable;
   std::string sample_;  // the first lines
   BulkWriter writer_;
-  BulkBatch batch_;
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
   bool has_items_ = false;
   bool stopped_ = false;    // at a bad line, as asked

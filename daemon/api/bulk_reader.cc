@@ -138,9 +138,7 @@ Status BulkReader::ParseObject(std::string_view text) {
   if (!record.ok()) return record.status();
   record_ = std::move(*record);
   word_ = record_.item.id;
-  if (!record_.increment) return Status::Ok();
-  return InvalidArgument(
-      "\"increment\" is not allowed in a bulk line; use \"weight\" with op=increment");
+  return Status::Ok();
 }
 
 Result<bool> BulkReader::NextLine(std::string_view* text) {

@@ -1,80 +1,29 @@
 #include "daemon/api/bulk_writer.h"
 
 #include <algorithm>
-#include <bit>
 #include <memory>
 #include <utility>
 
 #include "daemon/coordinator/block_list.h"
-#include "storage/base/hash.h"
+#include "net/limits.h"
 
 namespace trifecta::daemon {
+namespace {
 
-void BulkBatch::Prepend(std::string_view lead) {
-  if (lead.empty()) return;
-  std::string keys;
-  keys.reserve(bytes_.size() + ends_.size() * lead.size());
-  uint32_t begin = 0;
-  for (uint32_t& end : ends_) {
-    keys.append(lead).append(bytes_, begin, end - begin);
-    begin = std::exchange(end, static_cast<uint32_t>(keys.size()));
-  }
-  bytes_ = std::move(keys);
+// The number of mutations, or its equivalent in bytes if that is more.
+size_t CostOfBatch(const MutationBatch& batch) {
+  return std::max(batch.size(), batch.bytes() / (net::kBulkBatchBytes / net::kBulkBatchWords));
 }
 
-void BulkBatch::Remove(const std::vector<bool>& removed) {
-  const WordList list = List();
-  BulkBatch kept;
-  for (size_t i = 0; i < size(); ++i) {
-    if (!removed[i]) kept.Add(list.words[i], list.weight(i), list.value(i));
-  }
-  kept.last_line = last_line;
-  *this = std::move(kept);
-}
-
-void BulkBatch::LetLastLineWin() {
-  if (weights_.empty() && values_.empty()) return;
-  const WordList list = List();
-  // A hash table with linear probing, which holds one more than the last line of each word.
-  std::vector<uint32_t> last(std::bit_ceil(2 * size()));
-  const auto slot_of = [&](size_t line) -> uint32_t& {
-    size_t at = HashBytes(list.words[line]) & (last.size() - 1);
-    while (last[at] != 0 && list.words[last[at] - 1] != list.words[line]) {
-      at = (at + 1) & (last.size() - 1);
-    }
-    return last[at];
-  };
-  bool has_repeats = false;
-  for (uint32_t i = 0; i < size(); ++i) {
-    const uint32_t previous = std::exchange(slot_of(i), i + 1);
-    if (previous == 0) continue;
-    has_repeats = true;
-    if (!weights_.empty() && weights_[i] == kNoWeight) weights_[i] = weights_[previous - 1];
-  }
-  for (size_t i = 0; i < size() && has_repeats; ++i) {
-    const size_t winner = slot_of(i) - 1;
-    if (!weights_.empty()) weights_[i] = weights_[winner];
-    if (!values_.empty()) values_[i] = values_[winner];
-  }
-}
-
-WordList BulkBatch::List() {
-  words_.clear();
-  uint32_t begin = 0;
-  for (const uint32_t end : ends_) {
-    words_.push_back(std::string_view(bytes_).substr(begin, end - begin));
-    begin = end;
-  }
-  return {words_, weights_, values_};
-}
+}  // namespace
 
 BulkWriter::BulkWriter(Coordinator* coordinator, BulkWindow* window, CollectionRef collection,
-                       WriteKind kind, const CallOptions& options,
+                       const WriteCall& call, const CallOptions& options,
                        std::chrono::milliseconds batch_time)
     : coordinator_(coordinator),
       window_(window),
       collection_(std::move(collection)),
-      kind_(kind),
+      access_(call.may_create() ? Access::kAddWords : Access::kChangeWords),
       options_(options),
       batch_time_(batch_time) {}
 
@@ -86,84 +35,103 @@ Status BulkWriter::Begin() {
   if (scope.ok() && scope->exists) {
     collection_.type = scope->settings.type;
     scope_ = std::move(*scope);
+    is_resolved_ = true;
   }
-  const bool creates = AccessFor(kind_) == Access::kAddWords &&
-                       scope.status().code() == StatusCode::kCollectionNotFound;
+  const bool creates =
+      access_ == Access::kAddWords && scope.status().code() == StatusCode::kCollectionNotFound;
   return creates ? Status::Ok() : scope.status();
 }
 
 std::optional<CollectionSettings> BulkWriter::settings() const {
-  return scope_ ? std::optional(scope_->settings) : std::nullopt;
+  return is_resolved_ ? std::optional(scope_.settings) : std::nullopt;
 }
 
-Result<uint64_t> BulkWriter::Prepare(BulkBatch* batch) {
-  if (batch->empty()) return 0;
+bool BulkWriter::IsFull(size_t words_max) const { return CostOfBatch(next_) >= words_max; }
+
+bool BulkWriter::Takes(MutationKind kind, std::string_view id) const {
+  if (next_.empty() || (next_.all().back().kind == kind && !options_.stops_at_rejection))
+    return true;
+  return coordinator_->MayFollow(next_.all().back(), kind, scope_.KeyOf(id), options_);
+}
+
+void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& record,
+                     const CheckedWrite& write) {
+  if (write.need.protocol > need_.protocol) need_ = write.need;
+  if (write.kind == MutationKind::kPatch) next_lines_.push_back(line);
+  CompileWrite(id, record, write, scope_, SystemClock(), &next_);
+}
+
+Result<size_t> BulkWriter::Prepare() {
+  if (next_.empty()) return 0;
+  TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckProtocol(need_));
   const CallOptions options = options_.ForPart(batch_time_);
-  if (batch->blocked || batch->has_values()) {
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->CheckHasCollections());
-  }
-  if (!scope_) {
-    Result<Scope> scope =
-        coordinator_->collections().ResolveAndWait(collection_, AccessFor(kind_), options);
+  if (!is_resolved_) {
+    Result<Scope> scope = coordinator_->collections().ResolveAndWait(collection_, access_, options);
     if (!scope.ok()) return scope.status();
     scope_ = std::move(*scope);
+    is_resolved_ = true;
+    next_ = MutationBatch(scope_.lead, next_.all());
   }
-  batch->Prepend(scope_->lead);
-  if (kind_ == WriteKind::kAdd) batch->LetLastLineWin();
-  // Increments and patches see blocks by themselves.
-  if (batch->blocked || IsIncrement(kind_) || kind_ == WriteKind::kPatch) return 0;
-  const auto blocked = BlockList(coordinator_, scope_->lead, options).Find(batch->List().words);
-  if (!blocked.ok()) return blocked.status();
-  if (!blocked->empty()) batch->Remove(*blocked);
-  return static_cast<uint64_t>(std::ranges::count(*blocked, true));
+  return BlockList(coordinator_, scope_.lead, options).SkipBlocked(&next_);
 }
 
-Status BulkWriter::Submit(BulkBatch* batch) {
+Status BulkWriter::Submit(uint64_t last_line) {
   TRIFECTA_RETURN_IF_ERROR(failure_);
-  const Result<uint64_t> skipped = Prepare(batch);  // while the previous batch is being stored
+  const Result<size_t> skipped = Prepare();  // while the previous batch is being stored
   TRIFECTA_RETURN_IF_ERROR(Wait());
+  if (is_stopped_) return Status::Ok();
   if (!skipped.ok()) return failure_ = skipped.status().WithNothingDone();
-  std::swap(storing_, *batch);
-  batch->Clear();
-  Store(*skipped);
+  std::swap(storing_, next_);
+  next_.Clear();
+  storing_lines_ = std::exchange(next_lines_, {});
+  Store(*skipped, last_line);
   return Status::Ok();
 }
 
-void BulkWriter::Store(uint64_t skipped) {
+BulkWriter::Totals BulkWriter::Count(std::span<const MutationResult> results, uint64_t skipped,
+                                     uint64_t last_line) const {
+  Totals totals{.words = skipped, .blocked = skipped, .through_line = last_line};
+  for (size_t i = 0; i < results.size(); ++i) {
+    const MutationResult& result = results[i];
+    if (result.is_rejected()) {
+      totals.rejected.push_back({storing_lines_[i], result.Rejection()});
+      if (options_.stops_at_rejection) totals.through_line = storing_lines_[i];
+      continue;
+    }
+    const MutationKind kind = storing_.all()[i].kind;
+    const bool met_block = result.state.blocked && !ChangesBlock(kind);
+    ++totals.words;
+    totals.existed += result.existed ? 1 : 0;
+    totals.blocked += met_block ? 1 : 0;
+    totals.missing +=
+        kind == MutationKind::kIncrementExisting && !result.existed && !met_block ? 1 : 0;
+  }
+  // A blocked word is not added, so it counts as existing.
+  if (access_ == Access::kAddWords) totals.existed += totals.blocked;
+  return totals;
+}
+
+void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
   // Shared, because set_value may still be running when Wait returns.
   const auto outcome = std::make_shared<std::promise<Result<Totals>>>();
   outcome_ = outcome->get_future();
   // Released when the batch is stored, not in Wait, which a slow client can delay.
   const auto slot = std::make_shared<BulkWindow::Slot>();
-  const auto report = [outcome, slot, skipped, kind = kind_, blocks = storing_.blocked.has_value(),
-                       creates = storing_.creates, lines = storing_.lines](
-                          const Status& status, std::span<const Written> written) {
+  const auto report = [this, outcome, slot, skipped, last_line](
+                          const Status& status, std::span<const MutationResult> written) {
     slot->reset();
-    Totals totals{.words = skipped + written.size(), .blocked = skipped};
-    for (const Written& one : written) {
-      if (!one.problem.empty()) {
-        totals.rejected.push_back(
-            {lines[static_cast<size_t>(&one - written.data())], one.Rejection()});
-        --totals.words;
-        continue;
-      }
-      totals.existed += one.existed ? 1 : 0;
-      totals.blocked += one.blocked && !blocks ? 1 : 0;
-      totals.missing += !creates && !one.existed && !one.blocked ? 1 : 0;
-    }
-    // A blocked word is not added, so it counts as existing.
-    if (AccessFor(kind) == Access::kAddWords) totals.existed += totals.blocked;
-    outcome->set_value(status.ok() ? Result<Totals>(totals) : status);
+    outcome->set_value(status.ok() ? Result<Totals>(Count(written, skipped, last_line)) : status);
   };
-  if (storing_.empty() || !scope_) return report(Status::Ok(), {});
-  *slot = window_->Enter(storing_.cost(), options_.deadline);
+  if (storing_.empty()) return report(Status::Ok(), {});
+  *slot = window_->Enter(CostOfBatch(storing_), options_.deadline);
   if (*slot == nullptr) return report(options_.CheckTime(options_.deadline), {});
   const CallOptions options = options_.ForPart(batch_time_);
-  const WriteKind kind = storing_.creates ? kind_ : WriteKind::kIncrementExisting;
-  if (!storing_.blocked) return coordinator_->Write(kind, storing_.List(), options, report);
-  std::vector<Written> written;
-  const Status status = coordinator_->collections().SetBlocked(
-      collection_, *scope_, *storing_.blocked, storing_.List(), options, &written);
+  if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind)) {
+    return coordinator_->Write(storing_.all(), options, report);
+  }
+  std::vector<MutationResult> written;
+  const Status status = coordinator_->collections().WriteWithBlocks(
+      collection_, scope_, storing_.all(), options, &written);
   report(status, written);
 }
 
@@ -173,12 +141,13 @@ Status BulkWriter::Wait() {
   if (!stored.ok()) return failure_ = stored.status();
   rejected_.insert(rejected_.end(), stored->rejected.begin(), stored->rejected.end());
   totals_ = {totals_.words + stored->words, totals_.existed + stored->existed,
-             totals_.blocked + stored->blocked, storing_.last_line,
+             totals_.blocked + stored->blocked, stored->through_line,
              totals_.missing + stored->missing};
-  if (!scope_) return Status::Ok();
+  is_stopped_ = options_.stops_at_rejection && !stored->rejected.empty();
+  if (!is_resolved_) return Status::Ok();
   CallOptions options = options_.ForPart(batch_time_);
   options.consistency = Consistency::kQuorum;  // a write never goes by a stale record
-  return failure_ = AfterPartStored(coordinator_->collections().Confirm(&*scope_, options));
+  return failure_ = AfterPartStored(coordinator_->collections().Confirm(&scope_, options));
 }
 
 }  // namespace trifecta::daemon

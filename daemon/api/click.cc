@@ -33,32 +33,23 @@ Result<std::string> ClickedId(std::string_view body) {
   return *text;
 }
 
-// The memory that the coordinator reads until it reports.
-struct ClickedKey {
-  explicit ClickedKey(std::string text) : key(std::move(text)) {}
-  const std::string key;
-  const std::string_view view = key;
-};
-
-void AddClick(const ApiContext& context, const std::string& key, uint64_t click,
-              const CallOptions& options, const net::ResponseCallback& respond) {
-  const auto clicked = std::make_shared<ClickedKey>(key);
-  auto done = [&context, clicked, click, respond](const Status& status,
-                                                  std::span<const Written> written) {
+void AddClick(const ApiContext& context, const std::shared_ptr<MutationBatch>& batch,
+              uint64_t click, const CallOptions& options, const net::ResponseCallback& respond) {
+  auto done = [&context, batch, click, respond](const Status& status,
+                                                std::span<const MutationResult> written) {
     if (!status.ok()) {
       if (status.nothing_done() || status.code() == StatusCode::kDiskFull)
         context.visitors->ForgetClick(click);
       return respond(WriteProblem(status, true));
     }
-    if (!written[0].existed || written[0].blocked) {
-      return respond(EntryNotFound(CollectionType::kItems, TextOf(clicked->key)));
+    if (!written[0].existed) {
+      return respond(EntryNotFound(CollectionType::kItems, TextOf(batch->all()[0].key)));
     }
     net::Response counted;
     counted.status = 204;
     respond(std::move(counted));
   };
-  context.coordinator->Write(WriteKind::kIncrementExisting, {{&clicked->view, 1}}, options,
-                             std::move(done));
+  context.coordinator->Write(batch->all(), options, std::move(done));
 }
 
 void Click(const ApiContext& context, const net::Request& request, net::Response& response) {
@@ -86,8 +77,7 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
   }
   if (Refuses(&response, scope.status())) return;
 
-  const std::string key = scope->KeyOf(*id);
-  const Result<Lookup> found = context.coordinator->Find(key, options);
+  const Result<Lookup> found = context.coordinator->Find(scope->KeyOf(*id), options);
   if (Refuses(&response, found.status())) return;
   if (!found->live() ||
       !PassesTagFilter(ItemView(*id, found->value.bytes()).tags(), request.grant->tags)) {
@@ -96,8 +86,10 @@ void Click(const ApiContext& context, const net::Request& request, net::Response
   }
   const uint64_t click = context.visitors->ClickOf(request, collection->name, *id);
   if (!context.visitors->AdmitClick(click, &response)) return;
-  response.later = [&context, key, click, options](const net::ResponseCallback& respond) {
-    AddClick(context, key, click, options, respond);
+  const auto batch = std::make_shared<MutationBatch>();
+  CompileWrite(*id, {}, {MutationKind::kIncrementExisting}, *scope, SystemClock(), batch.get());
+  response.later = [&context, batch, click, options](const net::ResponseCallback& respond) {
+    AddClick(context, batch, click, options, respond);
   };
 }
 

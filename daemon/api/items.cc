@@ -20,16 +20,17 @@ namespace {
 using net::Request;
 using net::Response;
 
-std::string ItemWritten(const SingleWrite& write, const Written& done) {
+std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
   net::JsonWriter json;
   json.BeginObject().Key("id").String(write.record.item.id);
-  if (done.blocked) return json.Key("blocked").Bool(true).EndObject().Take();
-  if (write.kind == WriteKind::kDelete) return json.Key("deleted").Bool(true).EndObject().Take();
+  if (done.state.blocked) return json.Key("blocked").Bool(true).EndObject().Take();
+  if (write.checked.kind == MutationKind::kDelete)
+    return json.Key("deleted").Bool(true).EndObject().Take();
   json.Key("created").Bool(!done.existed);
   if (write.record.blocked) json.Key("blocked").Bool(false);
-  if (IsIncrement(write.kind)) {
+  if (IsIncrement(write.checked.kind)) {
     json.Key("weight").Number(
-        Decay(done.half_life).CountOf(done.weight, SystemClock()->WallMilliseconds()));
+        Decay(done.half_life).CountOf(done.state.weight, SystemClock()->WallMilliseconds()));
   }
   return json.EndObject().Take();
 }
@@ -41,8 +42,8 @@ std::string StoredItemJson(std::string_view id, const WordState& state) {
   return json + '}';
 }
 
-std::string ItemPatched(const SingleWrite& write, const Written& done) {
-  return StoredItemJson(write.record.item.id, WordState::Added({}, done.weight, done.body));
+std::string ItemPatched(const SingleWrite& write, const MutationResult& done) {
+  return StoredItemJson(write.record.item.id, done.state);
 }
 
 // What all item routes read from the URL.
@@ -75,19 +76,12 @@ void AddItem(const ApiContext& context, const Request& request, ItemCall&& call,
   if (!body) return;
   Result<net::ItemObject> given = net::ParseItemObject(*body, call.id);
   if (Refuses(&response, given.status().WithContext("request body"))) return;
-  Result<WriteKind> kind = KindOfAdd(request, *given);
-  const bool has_text = !given->item.text.empty();
-  const Status complete = has_text || given->increment || given->blocked
-                              ? Status::Ok()
-                              : net::MissingItemText().WithContext("request body");
-  if (Refuses(&response, kind.status(), complete, CheckTakesWords(context),
+  if (Refuses(&response, CheckTakesWords(context),
               context.members->lexicon()->Check(given->item.text))) {
     return;
   }
-  if (!has_text && given->increment) kind = WriteKind::kIncrementExisting;
-  if (*kind == WriteKind::kInsert && !given->weight) given->weight = 0;
-  RunSingleWrite(context,
-                 {ItemWritten, *kind, call.options, std::move(call.collection), std::move(*given)},
+  RunSingleWrite(context, request,
+                 {ItemWritten, call.options, std::move(call.collection), std::move(*given)},
                  response);
 }
 
@@ -103,22 +97,18 @@ void PatchItem(const ApiContext& context, const Request& request, ItemCall&& cal
     return;
   }
   call.options.returns_bodies = true;
-  RunSingleWrite(
-      context,
-      {ItemPatched, WriteKind::kPatch, call.options, std::move(call.collection), std::move(*patch)},
-      response);
+  RunSingleWrite(context, request,
+                 {ItemPatched, call.options, std::move(call.collection), std::move(*patch)},
+                 response);
 }
 
-void DeleteItem(const ApiContext& context, const Request& /*request*/, ItemCall&& call,
+void DeleteItem(const ApiContext& context, const Request& request, ItemCall&& call,
                 Response& response) {
   if (Refuses(&response, CheckTakesWords(context))) return;
-  RunSingleWrite(context,
-                 {ItemWritten,
-                  WriteKind::kDelete,
-                  call.options,
-                  std::move(call.collection),
-                  {{std::move(call.id), {}}}},
-                 response);
+  RunSingleWrite(
+      context, request,
+      {ItemWritten, call.options, std::move(call.collection), {{std::move(call.id), {}}}},
+      response);
 }
 
 void GetItem(const ApiContext& context, const Request& /*request*/, ItemCall&& call,

@@ -22,7 +22,7 @@ using net::Response;
 
 ItemObject RecordOfWord(std::string_view word) { return {{std::string(word), {}}}; }
 
-std::string WordWritten(const SingleWrite& write, const Written& done) {
+std::string WordWritten(const SingleWrite& write, const MutationResult& done) {
   thread_local std::string quoted;  // keeps its memory: 6 KiB at most
   quoted.clear();
   net::AppendJsonString(&quoted, write.record.item.id);
@@ -31,13 +31,13 @@ std::string WordWritten(const SingleWrite& write, const Written& done) {
     return StrCat(R"({"message":")", before, escaped, after, R"(","word":)", quoted, members...,
                   '}');
   };
-  if (done.blocked) return body("'", "' is blocked", R"(,"blocked":true)");
-  if (write.kind == WriteKind::kDelete) {
+  if (done.state.blocked) return body("'", "' is blocked", R"(,"blocked":true)");
+  if (write.checked.kind == MutationKind::kDelete) {
     return body("Removed '", "' from Trifecta db", R"(,"deleted":true)");
   }
   const std::string_view created = done.existed ? R"(,"created":false)" : R"(,"created":true)";
-  if (!IsIncrement(write.kind)) return body("Added '", "' to Trifecta db", created);
-  return body("Added '", "' to Trifecta db", created, R"(,"weight":)", done.weight);
+  if (!IsIncrement(write.checked.kind)) return body("Added '", "' to Trifecta db", created);
+  return body("Added '", "' to Trifecta db", created, R"(,"weight":)", done.state.weight);
 }
 
 void Add(const ApiContext& context, const Request& request, ItemObject&& given,
@@ -45,16 +45,12 @@ void Add(const ApiContext& context, const Request& request, ItemObject&& given,
   Result<CollectionRef> collection = CollectionOf(request);
   const Status allowed = context.members->lexicon()->Check(given.item.id);
   const Result<CallOptions> options = CallOptionsOf(request);
-  const Result<WriteKind> kind = KindOfAdd(request, given);
-  if (Refuses(&response, collection.status(), CheckTakesWords(context), allowed, options.status(),
-              kind.status())) {
+  if (Refuses(&response, collection.status(), CheckTakesWords(context), allowed,
+              options.status())) {
     return;
   }
-  const bool is_extended =
-      !given.item.value.empty() || given.blocked || *kind == WriteKind::kInsert;
-  if (is_extended && Refuses(&response, context.coordinator->CheckHasCollections())) return;
-  RunSingleWrite(context, {WordWritten, *kind, *options, std::move(*collection), std::move(given)},
-                 response);
+  RunSingleWrite(context, request,
+                 {WordWritten, *options, std::move(*collection), std::move(given)}, response);
 }
 
 void Delete(const ApiContext& context, const Request& request, ItemObject&& given,
@@ -62,9 +58,8 @@ void Delete(const ApiContext& context, const Request& request, ItemObject&& give
   Result<CollectionRef> collection = CollectionOf(request);
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), CheckTakesWords(context), options.status())) return;
-  RunSingleWrite(context,
-                 {WordWritten, WriteKind::kDelete, *options, std::move(*collection),
-                  RecordOfWord(given.item.id)},
+  RunSingleWrite(context, request,
+                 {WordWritten, *options, std::move(*collection), RecordOfWord(given.item.id)},
                  response);
 }
 

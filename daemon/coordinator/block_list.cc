@@ -1,8 +1,10 @@
 #include "daemon/coordinator/block_list.h"
 
 #include <algorithm>
+#include <unordered_map>
 #include <unordered_set>
 
+#include "daemon/update/update.h"
 #include "storage/base/key.h"
 #include "storage/base/remembered.h"
 #include "storage/base/text.h"
@@ -16,18 +18,6 @@ constexpr size_t kBlockPageEntries = 1'000;
 std::vector<std::string_view> ViewsOf(const std::vector<std::string>& keys) {
   return {keys.begin(), keys.end()};
 }
-
-// The weights and values of a write: those that a list gives, or else those of earlier states.
-struct Contents {
-  void Add(const WordList& list, size_t i, const Lookup& earlier) {
-    const bool keeps_weight = list.weight(i) == kNoWeight && earlier.live();
-    weights.push_back(keeps_weight ? earlier.weight : list.weight(i));
-    values.push_back(list.value(i).empty() ? earlier.value : list.value(i));
-  }
-
-  std::vector<uint64_t> weights;
-  std::vector<Value> values;
-};
 
 }  // namespace
 
@@ -55,75 +45,63 @@ Result<BlockList::Earlier> BlockList::ReadEarlier(std::span<const std::string_vi
   return Earlier{std::move(index), std::move(*states), std::move(*contents)};
 }
 
-Status BlockList::Update(WriteKind kind, const WordList& list, const Earlier& earlier,
-                         std::vector<Written>* written) {
-  Contents contents;
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    const bool is_plain_block = earlier.states[i].blocked && earlier.states[i].value.empty();
-    contents.Add(list, i, is_plain_block ? earlier.contents[i] : Lookup());
+Status BlockList::Write(Mutations mutations, std::vector<MutationResult>* written) {
+  std::unordered_map<std::string_view, size_t> places;  // in `keys`
+  std::vector<std::string_view> keys;
+  for (const Mutation& one : mutations) {
+    if (ChangesBlock(one.kind) && places.try_emplace(one.key, keys.size()).second)
+      keys.push_back(one.key);
   }
-  return coordinator_->WriteAndWait(kind, {list.words, contents.weights, contents.values}, options_,
-                                    written);
-}
-
-Status BlockList::Block(const WordList& list, std::vector<Written>* written) {
-  const Result<Earlier> earlier = ReadEarlier(list.words);
+  Result<Earlier> earlier = ReadEarlier(keys);
   if (!earlier.ok()) return earlier.status();
-  Contents contents;
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    contents.Add(list, i, earlier->contents[i]);
-    if (contents.weights.back() == kNoWeight) contents.weights.back() = 0;
-  }
-  TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
-      WriteKind::kAdd, {ViewsOf(earlier->index_keys), contents.weights, contents.values}, options_,
-      written));
-  if (UsesUpdates()) return Update(WriteKind::kBlockAndRemember, list, *earlier, written);
-  TRIFECTA_RETURN_IF_ERROR(
-      coordinator_->WriteAndWait(WriteKind::kBlock, {list.words}, options_, written));
-  for (Written& one : *written) one.blocked = true;
-  return Status::Ok();
-}
-
-Status BlockList::Unblock(const WordList& list, replication::CollectionType type,
-                          std::vector<Written>* written) {
-  const Result<Earlier> earlier = ReadEarlier(list.words);
-  if (!earlier.ok()) return earlier.status();
-  if (UsesUpdates()) {
-    const bool has_items = type == replication::CollectionType::kItems;
-    return Update(has_items ? WriteKind::kUnblockItem : WriteKind::kUnblockWord, list, *earlier,
-                  written);
-  }
-  std::vector<std::string_view> added, lifted;
-  std::vector<size_t> places;  // of `added` in the list
-  Contents contents;
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    if (type == replication::CollectionType::kItems && list.value(i).empty() &&
-        earlier->contents[i].value.empty()) {
-      if (earlier->states[i].blocked) lifted.push_back(list.words[i]);
-      continue;
+  // A dry run tells what each block will hide, which the index must have first.
+  std::vector<Mutation> completed(mutations.begin(), mutations.end()), index;
+  for (Mutation& one : completed) {
+    const auto place = places.find(one.key);
+    if (place == places.end()) continue;
+    Lookup& state = earlier->states[place->second];
+    const Lookup& indexed = earlier->contents[place->second];
+    if (ChangesBlock(one.kind) && state.blocked && state.value.empty() && indexed.live()) {
+      if (one.weight == kNoWeight) one.weight = indexed.weight;
+      if (one.value.empty()) one.value = indexed.value;
     }
-    added.push_back(list.words[i]);
-    places.push_back(i);
-    // A live word keeps its value, so that repeating the request does not lose what it restored.
-    contents.Add(list, i, earlier->contents[i]);
-    if (earlier->states[i].live()) contents.weights.back() = list.weight(i);
+    MutationResult unused;
+    ApplyUpdate(one, 0, &state, &unused);
+    if (one.kind != MutationKind::kBlock) continue;
+    const Lookup hidden = RememberedBy(state);
+    index.push_back(
+        {MutationKind::kPut, earlier->index_keys[place->second], hidden.weight, hidden.value});
   }
-  std::vector<Written> each;
-  if (!lifted.empty()) {
-    TRIFECTA_RETURN_IF_ERROR(
-        coordinator_->WriteAndWait(WriteKind::kDelete, {lifted}, options_, &each));
-  }
-  if (!added.empty()) {
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
-        WriteKind::kAdd, {added, contents.weights, contents.values}, options_, &each));
-  }
-  written->assign(list.words.size(), {.existed = true});
-  for (size_t i = 0; i < places.size(); ++i) (*written)[places[i]] = each[i];
-  return Status::Ok();
+  if (!index.empty())
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(index, options_, written));
+  return coordinator_->WriteAndWait(completed, options_, written);
 }
 
-Result<std::vector<bool>> BlockList::Find(std::span<const std::string_view> keys) {
-  std::vector<bool> blocked;
+Result<size_t> BlockList::SkipBlocked(MutationBatch* batch) {
+  const Mutations all = batch->all();
+  const auto is_blind = [](const Mutation& one) {
+    return one.kind == MutationKind::kPut || one.kind == MutationKind::kDelete;
+  };
+  if (std::ranges::none_of(all, is_blind)) return 0;
+  Result<std::unordered_set<std::string_view>> blocked = Find(all);
+  if (!blocked.ok()) return blocked.status();
+  std::vector<bool> skipped;
+  for (size_t i = 0; i < all.size(); ++i) {
+    if (all[i].kind == MutationKind::kBlock) {
+      blocked->insert(all[i].key);
+    } else if (ChangesBlock(all[i].kind)) {
+      blocked->erase(all[i].key);
+    } else if (!blocked->empty() && is_blind(all[i]) && blocked->contains(all[i].key)) {
+      skipped.resize(all.size());
+      skipped[i] = true;
+    }
+  }
+  if (!skipped.empty()) batch->Remove(skipped);
+  return all.size() - batch->size();
+}
+
+Result<std::unordered_set<std::string_view>> BlockList::Find(Mutations mutations) {
+  std::unordered_set<std::string_view> blocked;
   if (!coordinator_->CheckHasCollections().ok()) return blocked;
   CallOptions options = options_;
   options.consistency = std::min(options.consistency, Consistency::kQuorum);
@@ -137,19 +115,14 @@ Result<std::vector<bool>> BlockList::Find(std::span<const std::string_view> keys
   for (size_t i = 0; is_whole && i < index->page.size(); ++i) {
     listed.insert(TextOf(index->page.word(i)));
   }
-  std::vector<size_t> places;
   std::vector<std::string_view> candidates;
-  for (size_t i = 0; i < keys.size(); ++i) {
-    if (is_whole && !listed.contains(TextOf(keys[i]))) continue;
-    places.push_back(i);
-    candidates.push_back(keys[i]);
+  for (const Mutation& one : mutations) {
+    if (!is_whole || listed.contains(TextOf(one.key))) candidates.push_back(one.key);
   }
   const Result<std::vector<Lookup>> states = coordinator_->States(candidates, options);
   if (!states.ok()) return states.status();
-  for (size_t i = 0; i < places.size(); ++i) {
-    if (!(*states)[i].blocked) continue;
-    blocked.resize(keys.size());
-    blocked[places[i]] = true;
+  for (size_t i = 0; i < candidates.size(); ++i) {
+    if ((*states)[i].blocked) blocked.insert(candidates[i]);
   }
   return blocked;
 }
@@ -187,36 +160,38 @@ Status BlockList::VisitBlocksOf(const std::string& other_lead, const Visit& visi
   for (std::string after;;) {
     const Result<storage::Page> page = other.List("", after, kBlockPageEntries);
     if (!page.ok() || page->empty()) return page.status();
-    std::vector<std::string> keys;
-    for (size_t i = 0; i < page->size(); ++i) keys.push_back(StrCat(lead_, TextOf(page->word(i))));
-    TRIFECTA_RETURN_IF_ERROR(visit(ViewsOf(keys), *page));
-    after = TextOf(keys.back());
+    MutationBatch blocks;
+    for (size_t i = 0; i < page->size(); ++i) {
+      const Entry entry = page->entry(i);
+      blocks.Add(lead_, {MutationKind::kBlock, TextOf(entry.word), entry.weight, entry.value});
+    }
+    TRIFECTA_RETURN_IF_ERROR(visit(blocks.all()));
+    after = TextOf(blocks.all().back().key);
   }
 }
 
-Status BlockList::BlockAt(Version version, const WordList& list, const WriteFlags& write) {
-  const Result<Earlier> earlier = ReadEarlier(list.words);
+Status BlockList::BlockAt(Version version, Mutations blocks, const WriteFlags& write) {
+  const Result<Earlier> earlier = ReadEarlier(KeysOf(blocks));
   if (!earlier.ok()) return earlier.status();
   std::unordered_set<std::string_view> seen;
-  std::vector<std::string_view> index;
-  Contents contents;
+  std::vector<Mutation> index;
   std::vector<Entry> flags;
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    if (!seen.insert(list.words[i]).second) continue;
+  for (size_t i = 0; i < blocks.size(); ++i) {
+    if (!seen.insert(blocks[i].key).second) continue;
     const Lookup& state = earlier->states[i];
     if (state.blocked && state.version >= version) {
-      flags.emplace_back(list.words[i], state);  // it may not be on a quorum yet
+      flags.emplace_back(blocks[i].key, state);  // it may not be on a quorum yet
       continue;
     }
-    flags.emplace_back(list.words[i],
+    flags.emplace_back(blocks[i].key,
                        WordState::Blocked(std::max(version, Version{state.version.time + 1, 0})));
-    index.push_back(earlier->index_keys[i]);
-    contents.Add(earlier->contents[i].live() ? WordList() : list, i, earlier->contents[i]);
-    if (contents.weights.back() == kNoWeight) contents.weights.back() = 0;
+    const Lookup& own = earlier->contents[i];
+    const WordState hidden =
+        own.live() ? WordState(own) : WordState::Added({}, blocks[i].weight, blocks[i].value);
+    index.push_back({MutationKind::kPut, earlier->index_keys[i], hidden.weight, hidden.value});
   }
-  if (std::vector<Written> written; !index.empty()) {
-    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(
-        WriteKind::kAdd, {index, contents.weights, contents.values}, options_, &written));
+  if (std::vector<MutationResult> written; !index.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(coordinator_->WriteAndWait(index, options_, &written));
   }
   return write(flags);
 }
@@ -224,22 +199,16 @@ Status BlockList::BlockAt(Version version, const WordList& list, const WriteFlag
 Status BlockList::CopyFrom(const std::string& other_lead, Version version,
                            const WriteFlags& write) {
   return VisitBlocksOf(other_lead,
-                       [&](const std::vector<std::string_view>& keys, const storage::Page& page) {
-                         Contents contents;
-                         for (size_t i = 0; i < page.size(); ++i)
-                           contents.Add({}, i, Lookup(page.state(i)));
-                         return BlockAt(version, {keys, contents.weights, contents.values}, write);
-                       });
+                       [&](Mutations blocks) { return BlockAt(version, blocks, write); });
 }
 
 Result<uint64_t> BlockList::CountCopiesOf(const std::string& other_lead) {
   uint64_t count = 0;
-  TRIFECTA_RETURN_IF_ERROR(VisitBlocksOf(
-      other_lead, [&](const std::vector<std::string_view>& keys, const storage::Page&) {
-        const Result<std::vector<Lookup>> states = coordinator_->States(keys, options_);
-        if (states.ok()) count += std::ranges::count(*states, true, &Lookup::blocked);
-        return states.status();
-      }));
+  TRIFECTA_RETURN_IF_ERROR(VisitBlocksOf(other_lead, [&](Mutations blocks) {
+    const Result<std::vector<Lookup>> states = coordinator_->States(KeysOf(blocks), options_);
+    if (states.ok()) count += std::ranges::count(*states, true, &Lookup::blocked);
+    return states.status();
+  }));
   return count;
 }
 

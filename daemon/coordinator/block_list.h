@@ -16,11 +16,11 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <unordered_set>
 #include <utility>
 #include <vector>
 
 #include "daemon/coordinator/key_space.h"
-#include "daemon/replication/catalog.h"
 
 namespace trifecta::daemon {
 
@@ -30,15 +30,12 @@ class BlockList {
   BlockList(KeySpace* coordinator, std::string lead, const CallOptions& options)
       : coordinator_(coordinator), lead_(std::move(lead)), options_(options) {}
 
-  // Blocks the words. Each block remembers the weight and value in the list, or else the word's.
-  Status Block(const WordList& list, std::vector<Written>* written);
-  // Adds the words. Those that were blocked get back what the list does not give them. An item
-  // cannot be added without a body: then only its block is lifted, and it counts as existing.
-  Status Unblock(const WordList& list, replication::CollectionType type,
-                 std::vector<Written>* written);
+  // Stores a batch in which some mutations block or unblock.
+  Status Write(Mutations mutations, std::vector<MutationResult>* written);
 
-  // Which of the words are blocked; empty if none is.
-  Result<std::vector<bool>> Find(std::span<const std::string_view> keys);
+  // Removes the puts and deletes that would meet a block, and returns how many those are. Other
+  // kinds see blocks by themselves.
+  Result<size_t> SkipBlocked(MutationBatch* batch);
 
   // The next blocks in byte order, with what they remember. `prefix` and `after` are words. The
   // page is shorter than `limit` only at the end.
@@ -46,8 +43,8 @@ class BlockList {
 
   using WriteFlags = std::function<Status(std::span<const Entry> flags)>;
   // Blocks the words at `version`, or just above their own. So a repetition that arrives late
-  // cannot undo what was written in between. The list gives the contents of absent words only.
-  Status BlockAt(Version version, const WordList& list, const WriteFlags& write);
+  // cannot undo what was written in between. `blocks` give the contents of absent words only.
+  Status BlockAt(Version version, Mutations blocks, const WriteFlags& write);
   // The same for every word that is blocked under `other_lead`.
   Status CopyFrom(const std::string& other_lead, Version version, const WriteFlags& write);
   // How many of those are blocked here already.
@@ -56,12 +53,11 @@ class BlockList {
  private:
   struct Earlier;
   Result<Earlier> ReadEarlier(std::span<const std::string_view> keys);
-  bool UsesUpdates() const { return options_.consistency != Consistency::kOne; }
-  Status Update(WriteKind kind, const WordList& list, const Earlier& earlier,
-                std::vector<Written>* written);
+  // The keys that are blocked before the batch.
+  Result<std::unordered_set<std::string_view>> Find(Mutations mutations);
   std::string IndexKey(std::string_view key) const;
-  // Calls `visit(keys, page)` for each page of the blocks under `other_lead`, with the keys that
-  // its words have here.
+  // Calls `visit` for each page of the blocks under `other_lead`, with the mutations that would
+  // copy them here.
   template <typename Visit>
   Status VisitBlocksOf(const std::string& other_lead, const Visit& visit);
 

@@ -443,14 +443,10 @@ Status Collections::Publish(const std::string& name, Generation generation,
   return record.status().nothing_done() ? AfterPartStored(record.status()) : record.status();
 }
 
-Status Collections::SetBlocked(const CollectionRef& collection, Scope scope, bool blocked,
-                               WordList list, const CallOptions& options,
-                               std::vector<Written>* written) {
-  const auto change = [&](std::vector<Written>* results) {
-    BlockList blocks(coordinator_, scope.lead, options);
-    return blocked ? blocks.Block(list, results) : blocks.Unblock(list, collection.type, results);
-  };
-  TRIFECTA_RETURN_IF_ERROR(change(written));
+Status Collections::WriteWithBlocks(const CollectionRef& collection, Scope scope,
+                                    Mutations mutations, const CallOptions& options,
+                                    std::vector<MutationResult>* written) {
+  TRIFECTA_RETURN_IF_ERROR(BlockList(coordinator_, scope.lead, options).Write(mutations, written));
   if (scope.name.empty() || options.consistency == Consistency::kOne) {
     return Status::Ok();
   }
@@ -459,8 +455,6 @@ Status Collections::SetBlocked(const CollectionRef& collection, Scope scope, boo
   const auto write = [&](std::span<const Entry> flags) {
     return runtime_->WriteEntries(flags, options.DeadlineMillis());
   };
-  std::vector<std::string> keys(list.words.begin(), list.words.end());
-  std::vector<std::string_view> views;
   while (true) {
     const Result<PublishIntent> intent = ReadIntent(scope.name, quorum);
     if (!intent.ok()) return AfterPartStored(intent.status());
@@ -471,14 +465,19 @@ Status Collections::SetBlocked(const CollectionRef& collection, Scope scope, boo
     Result<Scope> next = ScopeOf(collection, Access::kChangeWords, {*record});
     if (!next.ok()) return AfterPartStored(next.status());
     scope = std::move(*next);
-    for (std::string& key : keys) key = scope.KeyOf(TextOf(key));
-    views.assign(keys.begin(), keys.end());
-    list.words = views;
+    MutationBatch copies, changes;
+    for (Mutation change : mutations) {
+      if (!ChangesBlock(change.kind)) continue;
+      change.key = TextOf(change.key);
+      copies.Add(scope.lead, {MutationKind::kBlock, change.key});
+      changes.Add(scope.lead, std::move(change));
+    }
     // The nodes that copy may disagree about these words. Making the copy here keeps a late one
     // from superseding the change.
     Status status =
-        BlockList(coordinator_, scope.lead, quorum).BlockAt(intent->version(), {views}, write);
-    if (std::vector<Written> again; status.ok()) status = change(&again);
+        BlockList(coordinator_, scope.lead, quorum).BlockAt(intent->version(), copies.all(), write);
+    if (std::vector<MutationResult> again; status.ok())
+      status = BlockList(coordinator_, scope.lead, options).Write(changes.all(), &again);
     if (!status.ok()) return AfterPartStored(status);
   }
 }

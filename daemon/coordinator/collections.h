@@ -39,10 +39,8 @@ enum class Access {
   kAddWords,     // the same, and creates it
 };
 
-constexpr Access AccessFor(WriteKind kind) {
-  const bool creates = kind != WriteKind::kDelete && kind != WriteKind::kIncrementExisting &&
-                       kind != WriteKind::kPatch;
-  return creates ? Access::kAddWords : Access::kChangeWords;
+constexpr Access AccessFor(MutationKind kind) {
+  return MayCreate(kind) ? Access::kAddWords : Access::kChangeWords;
 }
 
 // One generation of a collection.
@@ -143,10 +141,10 @@ class Collections {
   // words. See AfterLeases.
   Status Publish(const std::string& name, Generation generation, std::optional<uint64_t> expected,
                  const CallOptions& options);
-  // Blocks or unblocks keys of `scope`, which `collection` resolved to. If a publish has begun to
-  // replace it, completes that publish and repeats the change in the new generation.
-  Status SetBlocked(const CollectionRef& collection, Scope scope, bool blocked, WordList list,
-                    const CallOptions& options, std::vector<Written>* written);
+  // BlockList::Write in `scope`, which `collection` resolved to. If a publish has begun to replace
+  // it, completes that publish and repeats the blocks and unblocks in the new generation.
+  Status WriteWithBlocks(const CollectionRef& collection, Scope scope, Mutations mutations,
+                         const CallOptions& options, std::vector<MutationResult>* written);
 
   // The number of catalog records in memory.
   size_t cached() const { return catalog_.cached(); }

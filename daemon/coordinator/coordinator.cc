@@ -11,6 +11,7 @@
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "daemon/update/write_route.h"
 #include "net/ring/preference.h"
 #include "storage/base/item.h"
 #include "storage/search/item_query.h"
@@ -44,54 +45,13 @@ Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan
                                            "relevance and queries of more than 8 terms");
 }
 
-using replication::UpdateKind;
-
-std::optional<UpdateKind> UpdateKindOf(WriteKind kind) {
-  constexpr std::pair<WriteKind, UpdateKind> kUpdates[] = {
-      {WriteKind::kIncrement, UpdateKind::kIncrement},
-      {WriteKind::kIncrementExisting, UpdateKind::kIncrementExisting},
-      {WriteKind::kInsert, UpdateKind::kInsert},
-      {WriteKind::kRewrite, UpdateKind::kPut},
-      {WriteKind::kPatch, UpdateKind::kPatch},
-      {WriteKind::kBlockAndRemember, UpdateKind::kBlock},
-      {WriteKind::kUnblockWord, UpdateKind::kUnblockWord},
-      {WriteKind::kUnblockItem, UpdateKind::kUnblockItem}};
-  for (const auto& [write, update] : kUpdates) {
-    if (write == kind) return update;
-  }
-  return std::nullopt;
-}
-
-// Searches are exact only if every write of a body sets the weight (ranked_scan.h), so such a write
-// must read it.
-bool HasItemWithoutWeight(const WordList& list) {
-  for (size_t i = 0; i < list.values.size(); ++i) {
-    if (list.weight(i) == kNoWeight && IsItemBody(list.values[i].bytes())) return true;
-  }
-  return false;
-}
-
-Status CompleteWeights(KeySpace* space, const CallOptions& options, WordList* list,
-                       std::vector<uint64_t>* weights) {
-  const auto lacks_weight = [list](size_t i) {
-    return list->weight(i) == kNoWeight && IsItemBody(list->values[i].bytes());
-  };
-  std::vector<std::string_view> keys;
-  for (size_t i = 0; i < list->values.size(); ++i) {
-    if (lacks_weight(i)) keys.push_back(list->words[i]);
-  }
-  if (keys.empty()) return Status::Ok();
-  const Result<std::vector<Lookup>> states = space->States(keys, options);
-  if (!states.ok()) return states.status().WithNothingDone();
-  std::unordered_map<std::string_view, uint64_t> latest;
-  for (size_t i = 0; i < keys.size(); ++i) latest[keys[i]] = (*states)[i].weight;
-  for (size_t i = 0; i < list->words.size(); ++i) {
-    const auto known = latest.find(list->words[i]);
-    weights->push_back(lacks_weight(i) ? known->second : list->weight(i));
-    if (known != latest.end() && weights->back() != kNoWeight) known->second = weights->back();
-  }
-  list->weights = *weights;
-  return Status::Ok();
+// In ascending order.
+std::vector<net::NodeNumber> ReplicasOfKey(const replication::ClusterView& view,
+                                           std::string_view key) {
+  std::vector<net::NodeNumber> replicas =
+      net::PreferenceList(view.partition(view.PartitionOfWord(key)));
+  std::ranges::sort(replicas);
+  return replicas;
 }
 
 }  // namespace
@@ -122,93 +82,91 @@ void Coordinator::Search(storage::SearchPlan plan, const CallOptions& options, O
   searches_.Search(std::move(plan), options, std::move(done));
 }
 
-void Coordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
-                        OnWritten done) {
-  for (size_t i = 0; i < list.values.size(); ++i) {
-    const std::string_view body = list.values[i].bytes();
-    if (!IsItemBody(body)) continue;
-    if (const Status known = CheckTagLengths(parts_, ItemView({}, body).tags()); !known.ok()) {
-      write_threads_.Post([known, done = std::move(done)] { done(known, {}); });
-      return;
-    }
-  }
-  if (kind == WriteKind::kAdd && HasItemWithoutWeight(list)) kind = WriteKind::kRewrite;
+void Coordinator::Write(Mutations mutations, const CallOptions& options, OnWritten done) {
   // A batch of the queue has the options of its first write.
-  if (list.words.size() != 1 || (kind == WriteKind::kPatch && !options.returns_bodies)) {
-    write_threads_.Post([this, kind, list, options, done = std::move(done)] {
-      Execute(kind, list, options, done);
-    });
+  if (mutations.size() != 1 || (mutations[0].patch && !options.returns_bodies)) {
+    write_threads_.Post(
+        [this, mutations, options, done = std::move(done)] { Execute(mutations, options, done); });
     return;
   }
-  const replication::ViewPtr view = parts_.gate->view();
-  const net::Partition& partition = view->partition(view->PartitionOfWord(list.words[0]));
-  std::vector<net::NodeNumber> replicas = net::PreferenceList(partition);
-  std::sort(replicas.begin(), replicas.end());
-  queue_.Add({kind, options.consistency, std::move(replicas)},
-             {list.words[0], list.weight(0), options, std::move(done), list.value(0)});
+  const Mutation& only = mutations[0];
+  queue_.Add({only.kind, options.consistency, ReplicasOfKey(*parts_.gate->view(), only.key),
+              RouteOf(mutations, options.consistency)},
+             {only, options, std::move(done)});
 }
 
-void Coordinator::Execute(WriteKind kind, const WordList& list, const CallOptions& options,
-                          const OnWritten& done) {
-  std::vector<Written> written;
+bool Coordinator::MayFollow(const Mutation& last, MutationKind kind, std::string_view key,
+                            const CallOptions& options) const {
+  const replication::ViewPtr view = parts_.gate->view();
+  const bool may_mix = view->ring->protocol >= net::kMutationProtocol;
+  if (!options.stops_at_rejection) return may_mix || kind == last.kind;
+  // Each change of the leader takes a round, and all rounds of a batch share its deadline.
+  return may_mix && ReplicasOfKey(*view, last.key) == ReplicasOfKey(*view, key);
+}
+
+void Coordinator::Execute(Mutations mutations, const CallOptions& options, const OnWritten& done) {
+  std::vector<MutationResult> written;
   std::optional<Status> status;
   try {
-    status = Start(kind, list, options, done, &written);
+    status = Start(mutations, options, done, &written);
   } catch (const std::exception& exception) {
     status = {StatusCode::kInternal, exception.what()};
   }
+  if (status && !status->ok()) written.clear();
   if (status) done(*status, written);
 }
 
-std::optional<Status> Coordinator::Start(WriteKind kind, WordList list, const CallOptions& options,
-                                         const OnWritten& done, std::vector<Written>* written) {
-  std::vector<uint64_t> weights;
-  if (kind == WriteKind::kRewrite && options.consistency == Consistency::kOne) {
-    TRIFECTA_RETURN_IF_ERROR(CompleteWeights(this, options, &list, &weights));
-    kind = WriteKind::kAdd;
-  }
-  if (const std::optional<UpdateKind> update = UpdateKindOf(kind)) {
-    return Update(*update, list, options, written);
-  }
+std::optional<Status> Coordinator::Start(Mutations mutations, const CallOptions& options,
+                                         const OnWritten& done,
+                                         std::vector<MutationResult>* written) {
+  const replication::WriteRoute route = RouteOf(mutations, options.consistency);
+  if (route == replication::WriteRoute::kLeader) return Update(mutations, options, written);
+  if (route == replication::WriteRoute::kPlain)
+    return StartPlain(mutations, options, done, written);
+  const Result<std::vector<Lookup>> states = States(KeysOf(mutations), options);
+  if (!states.ok()) return states.status().WithNothingDone();
+  replication::AppliedBatch applied =
+      ApplyToStates(mutations, *states, parts_.clock->WallMilliseconds());
+  *written = std::move(applied.results);
+  if (applied.writes.empty()) return Status::Ok();
+  return StartPlain(applied.writes, options, done, written);
+}
+
+std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOptions& options,
+                                              const OnWritten& done,
+                                              std::vector<MutationResult>* written) {
   if (const auto alone = parts_.EnterIfAlone()) {
-    return parts_.local->Write(kind, list, options, written);
+    std::vector<bool> existed;
+    TRIFECTA_RETURN_IF_ERROR(parts_.local->Write(mutations, options, &existed));
+    if (written->empty()) *written = replication::PlainResults(existed);
+    return Status::Ok();
   }
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
   const auto write = std::make_shared<replication::WriteOperation>(
-      list.words, kind != WriteKind::kAdd, options.consistency, options.DeadlineMillis(),
-      parts_.stamper, list.weights, list.values, kind == WriteKind::kBlock);
+      mutations, options.consistency, options.DeadlineMillis(), parts_.stamper);
   // The runner keeps the operation alive until it has called this.
-  const auto report = [write = write.get(), done] {
+  auto report = [write = write.get(), done, known = std::move(*written)] {
     const Status outcome = OutcomeOf(*write);
     if (!outcome.ok()) return done(outcome, {});
-    std::vector<Written> each;
-    for (const bool existed : write->existed()) each.push_back({existed});
-    done(outcome, each);
+    done(outcome, known.empty() ? replication::PlainResults(write->existed()) : known);
   };
-  parts_.runner->RunAsync(write, report, options.trace);
+  parts_.runner->RunAsync(write, std::move(report), options.trace);
   return std::nullopt;
 }
 
-Status Coordinator::Update(UpdateKind kind, const WordList& list, const CallOptions& options,
-                           std::vector<Written>* written) {
+Status Coordinator::Update(Mutations mutations, const CallOptions& options,
+                           std::vector<MutationResult>* written) {
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
-  replication::UpdateRequest request{kind, {}, options.returns_bodies};
-  request.updates.reserve(list.words.size());
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    request.updates.push_back({list.words[i], list.weight(i), list.value(i)});
-  }
   const StoreTimer timer(options);
-  const auto results = updater_.Apply(request, options.DeadlineMillis());
+  auto results = updater_.Apply(
+      {{mutations.begin(), mutations.end()}, options.returns_bodies, options.stops_at_rejection},
+      options.DeadlineMillis());
   if (!results.ok()) return results.status();
-  written->reserve(results->size());
-  for (const replication::UpdateResult& result : *results) {
-    const bool blocked = result.state.blocked && kind != UpdateKind::kInsert;
-    written->push_back({result.existed, result.state.weight, blocked, result.half_life,
-                        result.state.value, result.problem});
-  }
-  const bool spreads = options.consistency == Consistency::kAll &&
-                       (IsRepeatable(kind) || kind == UpdateKind::kPatch);
-  return spreads ? AfterPartStored(Spread(list.words, options)) : Status::Ok();
+  *written = std::move(*results);
+  const auto obeys_all = [](const Mutation& one) { return IsRepeatable(one.kind) || one.patch; };
+  if (options.consistency != Consistency::kAll || std::ranges::none_of(mutations, obeys_all))
+    return Status::Ok();
+  return AfterPartStored(Spread(KeysOf(mutations), options));
 }
 
 Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOptions& options) {
@@ -226,13 +184,13 @@ Status Coordinator::Spread(std::span<const std::string_view> keys, const CallOpt
               options);
 }
 
-Status Coordinator::WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
-                                 std::vector<Written>* written) {
+Status Coordinator::WriteAndWait(Mutations mutations, const CallOptions& options,
+                                 std::vector<MutationResult>* written) {
   // Shared, because set_value may still be running when this thread returns.
   const auto outcome = std::make_shared<std::promise<Status>>();
   auto future = outcome->get_future();
-  Write(kind, list, options,
-        [outcome, written](const Status& status, std::span<const Written> each) {
+  Write(mutations, options,
+        [outcome, written](const Status& status, std::span<const MutationResult> each) {
           written->assign(each.begin(), each.end());
           outcome->set_value(status);
         });

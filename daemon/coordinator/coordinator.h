@@ -32,14 +32,23 @@ class Coordinator final : public KeySpace {
   // node. Calls `done` once, on any thread, possibly before returning.
   void Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) override;
 
-  // Writes up to kWriteEntriesMax valid words under one new version. Never blocks. Calls `done`
-  // once, on another thread; `list` must stay valid until then.
+  // Stores up to kWriteEntriesMax mutations of valid keys. Never blocks. Calls `done`
+  // once, on another thread; they must stay valid until then.
   //
   // Ok means durable on as many replicas as the consistency level requires; increments, inserts and
   // patches use at least a quorum. After kDiskFull and kDataDamaged nothing was stored. After
   // kUnavailable, kTimeout and kIoError a part may be stored and may appear later, so an increment
   // or insert must not be repeated unless Status::nothing_done() is set.
-  void Write(WriteKind kind, const WordList& list, const CallOptions& options, OnWritten done);
+  void Write(Mutations mutations, const CallOptions& options, OnWritten done);
+
+  // Whether a mutation may follow `last` in one batch, if it has this kind and key.
+  bool MayFollow(const Mutation& last, MutationKind kind, std::string_view key,
+                 const CallOptions& options) const;
+  // kUnavailable until the cluster has switched to that protocol.
+  Status CheckProtocol(const ProtocolNeed& need) const {
+    return need.protocol == 1 ? Status::Ok()
+                              : collections_.CheckProtocol(need.protocol, need.feature);
+  }
 
   Collections& collections() { return collections_; }
   // kUnavailable until the cluster's protocol has collections, values, blocks and inserts. None of
@@ -50,8 +59,8 @@ class Coordinator final : public KeySpace {
 
   // The following methods block.
 
-  Status WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
-                      std::vector<Written>* written) override;
+  Status WriteAndWait(Mutations mutations, const CallOptions& options,
+                      std::vector<MutationResult>* written) override;
   // One state per word. Unlike Find, it repairs nothing.
   Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
                                      const CallOptions& options) override;
@@ -66,13 +75,16 @@ class Coordinator final : public KeySpace {
 
  private:
   // Stores one batch. Runs on `write_threads_`.
-  void Execute(WriteKind kind, const WordList& list, const CallOptions& options,
-               const OnWritten& done);
+  void Execute(Mutations mutations, const CallOptions& options, const OnWritten& done);
   // The same, but returns the outcome unless it has left the call of `done` to the runner.
-  std::optional<Status> Start(WriteKind kind, WordList list, const CallOptions& options,
-                              const OnWritten& done, std::vector<Written>* written);
-  Status Update(replication::UpdateKind kind, const WordList& list, const CallOptions& options,
-                std::vector<Written>* written);
+  std::optional<Status> Start(Mutations mutations, const CallOptions& options,
+                              const OnWritten& done, std::vector<MutationResult>* written);
+  // The same for a plain write. It reports `written` instead of its own results, unless that is
+  // empty.
+  std::optional<Status> StartPlain(Mutations mutations, const CallOptions& options,
+                                   const OnWritten& done, std::vector<MutationResult>* written);
+  Status Update(Mutations mutations, const CallOptions& options,
+                std::vector<MutationResult>* written);
   // Copies the states of the keys to all of their replicas.
   Status Spread(std::span<const std::string_view> keys, const CallOptions& options);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.

@@ -10,8 +10,8 @@ class KeySpace {
   virtual ~KeySpace() = default;
   virtual void Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) = 0;
   virtual Status CheckHasCollections() const = 0;
-  virtual Status WriteAndWait(WriteKind kind, const WordList& list, const CallOptions& options,
-                              std::vector<Written>* written) = 0;
+  virtual Status WriteAndWait(Mutations mutations, const CallOptions& options,
+                              std::vector<MutationResult>* written) = 0;
   virtual Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
                                              const CallOptions& options) = 0;
   virtual Result<SearchResult> SearchAndWait(storage::SearchPlan plan,

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 
+#include "daemon/replication/word_batch.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
@@ -40,28 +41,25 @@ LocalCoordinator::LocalCoordinator(storage::Store* store, HybridClock* clock, ui
       k_factor_(k_factor),
       promises_(clock->Latest(), std::bind_front(&HybridClock::Persist, clock)) {}
 
-Status LocalCoordinator::Write(WriteKind kind, const WordList& list, const CallOptions& options,
-                               std::vector<Written>* done) {
-  assert(list.words.size() <= kWriteEntriesMax);
+Status LocalCoordinator::Write(Mutations mutations, const CallOptions& options,
+                               std::vector<bool>* existed) {
+  assert(mutations.size() <= kWriteEntriesMax);
   const StoreTimer timer(options);
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted(timer.began()));
   static thread_local WriteBuffers buffers;
   buffers.entries.clear();
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    Entry& entry = buffers.entries.emplace_back(
-        list.words[i], kind == WriteKind::kAdd
-                           ? WordState::Added(kUnstamped, list.weight(i), list.value(i))
-                           : WordState(kUnstamped, true));
-    entry.blocked = kind == WriteKind::kBlock;
+  const replication::WordBatch batch(mutations);
+  for (uint32_t i = 0; i < batch.size(); ++i) {
+    buffers.entries.emplace_back(batch.word(i), batch.StateOf(i, kUnstamped));
   }
-  done->assign(list.words.size(), {});
+  std::vector<bool> was_live(batch.size());
   TRIFECTA_RETURN_IF_ERROR(StampAndWrite(&buffers));
-  TRIFECTA_RETURN_IF_ERROR(TakeOutcomes(&buffers, done));
-  if (buffers.entries.empty()) return Status::Ok();
-  TRIFECTA_RETURN_IF_ERROR(AfterPartStored(StampAndWrite(&buffers)));
+  TRIFECTA_RETURN_IF_ERROR(TakeOutcomes(&buffers, &was_live));
+  if (!buffers.entries.empty()) TRIFECTA_RETURN_IF_ERROR(AfterPartStored(StampAndWrite(&buffers)));
   for (size_t i = 0; i < buffers.entries.size(); ++i) {
-    (*done)[buffers.places[i]].existed = buffers.outcomes[i].existed;
+    was_live[buffers.places[i]] = buffers.outcomes[i].existed;
   }
+  *existed = batch.Existed([&](uint32_t word) -> bool { return was_live[word]; });
   return Status::Ok();
 }
 
@@ -76,7 +74,7 @@ Status LocalCoordinator::StampAndWrite(WriteBuffers* buffers) {
   return store_->Write(buffers->entries, buffers->outcomes);
 }
 
-Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done) {
+Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<bool>* existed) {
   const uint64_t given = clock_->Latest();
   uint64_t newest = 0;
   const Version floor = replication::FloorOf(promises_.in_use() ? promises_.highest() : 0);
@@ -88,7 +86,7 @@ Status LocalCoordinator::TakeOutcomes(WriteBuffers* buffers, std::vector<Written
     const bool concurrent =
         outcome.newest.version.node == node_ && outcome.newest.version.time <= given;
     if ((stands || concurrent) && buffers->entries[i].version >= floor) {
-      (*done)[i].existed = outcome.existed;
+      (*existed)[i] = outcome.existed;
     } else {
       newest = std::max(newest, outcome.newest.version.time);
       buffers->entries[buffers->places.size()] = buffers->entries[i];

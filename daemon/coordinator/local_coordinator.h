@@ -22,9 +22,8 @@ class LocalCoordinator {
   // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
   LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
-  // Plain writes only.
-  Status Write(WriteKind kind, const WordList& list, const CallOptions& options,
-               std::vector<Written>* done);
+  // Like a WriteOperation.
+  Status Write(Mutations mutations, const CallOptions& options, std::vector<bool>* existed);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   Status Search(const storage::SearchPlan& search, bool partial, const CallOptions& options,
                 SearchResult* answer);
@@ -51,7 +50,7 @@ class LocalCoordinator {
   // again: they lost to a version that this clock never gave, so perhaps to one from before the
   // request. (One that it gave since belongs to a write under way at the same time.) The clock is
   // past them then, so that once more is enough; kUnavailable where it cannot be.
-  Status TakeOutcomes(WriteBuffers* buffers, std::vector<Written>* done);
+  Status TakeOutcomes(WriteBuffers* buffers, std::vector<bool>* existed);
   // Reads what can be read, a shard at a time, and names the rest.
   Status SearchByShard(const storage::SearchPlan& search, SearchResult* answer) const;
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/replication/mutation.h"
 #include "daemon/topology/cluster_view.h"
 #include "net/client_link.h"
 #include "net/request_trace.h"
@@ -20,6 +21,11 @@
 namespace trifecta::daemon {
 
 using replication::Consistency;
+using replication::Mutation;
+using replication::MutationBatch;
+using replication::MutationKind;
+using replication::MutationResult;
+using replication::Mutations;
 
 // How a request is carried out. The API makes them in one place (CallOptionsOf in
 // daemon/api/parameters.h), so that a new field reaches every call.
@@ -33,8 +39,9 @@ struct CallOptions {
   // touched after that either.
   const net::ClientLink* client = nullptr;
   std::chrono::steady_clock::time_point read_at{};
-  bool returns_bodies = false;  // a patch fills in Written::body
-  bool partial = false;         // a search skips what cannot be read instead of failing
+  bool returns_bodies = false;      // the results of updates have their values
+  bool partial = false;             // a search skips what cannot be read instead of failing
+  bool stops_at_rejection = false;  // a batch and its results end with a rejected mutation
 
   // For a part of the request, such as a batch of a load, which may take `time` and no longer than
   // the whole. Without the trace: that belongs to one thread, and a part may run in another.
@@ -90,54 +97,10 @@ class StoreTimer {
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
 };
 
-enum class WriteKind {
-  kAdd,
-  kDelete,
-  kIncrement,          // adds to the weights of the words, and adds words that are absent
-  kIncrementExisting,  // leaves those out
-  kInsert,             // adds words that are neither live nor blocked; always by quorum
-  kRewrite,            // kAdd of items, some without a weight; Coordinator::Write chooses it
-  kPatch,              // the values are patches of items (net/item_patch.h)
-  // For BlockList. The first is a plain write of the flag alone; the others are updates.
-  kBlock,
-  kBlockAndRemember,
-  kUnblockWord,
-  kUnblockItem,
-};
-constexpr bool IsIncrement(WriteKind kind) {
-  return kind == WriteKind::kIncrement || kind == WriteKind::kIncrementExisting;
-}
-
-// The words of a write, not owned. `weights` is empty where none is given one, else has one for
-// each word, kNoWeight for those without; increments add them, 1 for kNoWeight. Deletes have none.
-// `values` is empty or has one for each word; an increment uses one only if it creates the word.
-struct WordList {
-  std::span<const std::string_view> words;
-  std::span<const uint64_t> weights = {};
-  std::span<const Value> values = {};
-
-  uint64_t weight(size_t i) const { return weights.empty() ? kNoWeight : weights[i]; }
-  Value value(size_t i) const { return values.empty() ? Value() : values[i]; }
-};
-
-// What a write has met at a word, and made of it.
-struct Written {
-  bool existed = false;    // a live word was there; for an insert, or a blocked one
-  uint64_t weight = 0;     // after an update; else 0
-  bool blocked = false;    // the word is blocked, so an increment has left it out
-  uint32_t half_life = 0;  // if not 0, `weight` is that of Decay
-  Value body{};            // see CallOptions::returns_bodies
-  Value problem{};         // why a patch was rejected
-
-  Status Rejection() const {
-    return {StatusCode::kInvalidItem,
-            "the patched item is invalid: " + std::string(problem.bytes())};
-  }
-};
-
-// Receives the outcome of a write and, if that is ok, one result per word. A word that is given
-// twice existed the second time if the first time created it. Must not block or throw.
-using OnWritten = std::function<void(const Status& status, std::span<const Written> written)>;
+// Receives the outcome of a write and, if that is ok, one result per mutation. Must not block or
+// throw.
+using OnWritten =
+    std::function<void(const Status& status, std::span<const MutationResult> written)>;
 
 struct SearchResult {
   storage::Page page;        // keys and weights; versions and values may be absent

@@ -87,9 +87,10 @@ Status SynonymStore::Write(const std::string& name, const OptionState& revision,
                            std::span<const Value> chunks, const CallOptions& options) {
   if (chunks.empty()) return Status::Ok();
   const std::vector<std::string> keys = ChunkKeys(name, revision);
-  const std::vector<std::string_view> views(keys.begin(), keys.end());
-  std::vector<Written> written;
-  return keys_->WriteAndWait(WriteKind::kAdd, {views, {}, chunks}, options, &written);
+  std::vector<Mutation> puts;
+  for (size_t i = 0; i < keys.size(); ++i) puts.push_back({.key = keys[i], .value = chunks[i]});
+  std::vector<MutationResult> written;
+  return keys_->WriteAndWait(puts, options, &written);
 }
 
 void SynonymStore::DeleteBefore(const std::string& name, const OptionState& current,
@@ -103,12 +104,13 @@ void SynonymStore::DeleteBefore(const std::string& name, const OptionState& curr
       {.prefix = replication::ChunkPrefix(name), .limit = kDeletesMax}, options);
   if (!stored.ok()) return;
   const std::string end = ChunkPrefix(name, current);
-  std::vector<std::string_view> keys;
+  std::vector<Mutation> deletes;
   for (size_t i = 0; i < stored->page.size(); ++i) {
-    if (stored->page.word(i) < end) keys.push_back(stored->page.word(i));
+    if (stored->page.word(i) < end)
+      deletes.push_back({MutationKind::kDelete, stored->page.word(i)});
   }
-  std::vector<Written> written;
-  if (!keys.empty()) (void)keys_->WriteAndWait(WriteKind::kDelete, {keys}, options, &written);
+  std::vector<MutationResult> written;
+  if (!deletes.empty()) (void)keys_->WriteAndWait(deletes, options, &written);
 }
 
 }  // namespace trifecta::daemon

@@ -36,10 +36,10 @@ void WriteQueue::Add(Key key, One one) noexcept {
     if (line->threads == kThreadsMax || line->threads > line->storing) return;
     ++line->threads;
   }
-  post_([this, kind = key.kind, line] { RunAll(kind, line); });
+  post_([this, line] { RunAll(line); });
 }
 
-void WriteQueue::RunAll(WriteKind kind, Line* line) noexcept {
+void WriteQueue::RunAll(Line* line) noexcept {
   MutexLock lock(&mutex_);
   while (!line->waiting.empty()) {
     const Clock::time_point begin_at = line->pace.BeginAt(line->waiting.size());
@@ -59,7 +59,7 @@ void WriteQueue::RunAll(WriteKind kind, Line* line) noexcept {
     ++line->storing;
     lock.Unlock();
     RefuseLate(&writes);
-    if (!writes.empty()) RunGroup(kind, line, std::move(writes));
+    if (!writes.empty()) RunGroup(line, std::move(writes));
     lock.Lock();
     --line->storing;
   }
@@ -76,9 +76,8 @@ void WriteQueue::RefuseLate(std::vector<One>* writes) {
   });
 }
 
-void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
+void WriteQueue::RunGroup(Line* line, std::vector<One> writes) {
   const auto group = std::make_shared<Group>();
-  group->kind = kind;
   group->line = line;
   group->writes = std::move(writes);
   group->began = Clock::now();
@@ -88,13 +87,9 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
   if (options.trace != nullptr) group->trace.id = options.trace->id;
   options.trace = &group->trace;
   options.client = nullptr;  // RefuseLate has asked for each
-  group->words.reserve(group->writes.size());
-  group->weights.reserve(group->writes.size());
-  group->values.reserve(group->writes.size());
+  group->mutations.reserve(group->writes.size());
   for (const One& one : group->writes) {
-    group->words.push_back(one.word);
-    group->weights.push_back(one.weight);
-    group->values.push_back(one.value);
+    group->mutations.push_back(one.mutation);
     options.deadline = std::min(options.deadline, one.options.deadline);
   }
   {
@@ -102,12 +97,11 @@ void WriteQueue::RunGroup(WriteKind kind, Line* line, std::vector<One> writes) {
     ++line->under_way;
     line->pace.Began(group->writes.size(), group->began);
   }
-  run_(kind, {group->words, group->weights, group->values}, options,
-       std::bind_front(&WriteQueue::EndGroup, this, group));
+  run_(group->mutations, options, std::bind_front(&WriteQueue::EndGroup, this, group));
 }
 
 void WriteQueue::EndGroup(const std::shared_ptr<Group>& group, const Status& status,
-                          std::span<const Written> done) {
+                          std::span<const MutationResult> done) {
   Line* const line = group->line;
   std::vector<One>& writes = group->writes;
   const size_t count = writes.size();
@@ -121,8 +115,8 @@ void WriteQueue::EndGroup(const std::shared_ptr<Group>& group, const Status& sta
     const auto half = writes.begin() + static_cast<ptrdiff_t>(count / 2);
     std::vector<One> others(std::make_move_iterator(half), std::make_move_iterator(writes.end()));
     writes.erase(half, writes.end());
-    RunGroup(group->kind, line, std::move(writes));
-    RunGroup(group->kind, line, std::move(others));
+    RunGroup(line, std::move(writes));
+    RunGroup(line, std::move(others));
   } else {
     Answer(group.get(), status, done);
   }
@@ -132,7 +126,7 @@ void WriteQueue::EndGroup(const std::shared_ptr<Group>& group, const Status& sta
   line->changed.NotifyAll();
 }
 
-void WriteQueue::Answer(Group* group, const Status& status, std::span<const Written> done) {
+void WriteQueue::Answer(Group* group, const Status& status, std::span<const MutationResult> done) {
   for (size_t i = 0; i < group->writes.size(); ++i) {
     const One& one = group->writes[i];
     if (net::RequestTrace* const own = one.options.trace) {
@@ -140,7 +134,7 @@ void WriteQueue::Answer(Group* group, const Status& status, std::span<const Writ
       own->store += group->trace.store;
       own->calls = group->trace.calls;
     }
-    one.done(status, status.ok() ? done.subspan(i, 1) : std::span<const Written>());
+    one.done(status, status.ok() ? done.subspan(i, 1) : std::span<const MutationResult>());
   }
 }
 

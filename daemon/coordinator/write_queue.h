@@ -20,6 +20,7 @@
 
 #include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/write_pace.h"
+#include "daemon/update/write_route.h"
 #include "net/request_trace.h"
 #include "storage/base/mutex.h"
 
@@ -29,18 +30,17 @@ class WriteQueue {
  public:
   // What goes together.
   struct Key {
-    WriteKind kind = WriteKind::kAdd;
+    MutationKind kind = MutationKind::kPut;
     Consistency consistency = Consistency::kQuorum;
     std::vector<net::NodeNumber> owners;  // of the word, ascending
-    uint32_t time = 0;                    // the queue's: that until the deadline, see TimeClass
+    replication::WriteRoute route{};
+    uint32_t time = 0;  // the queue's: that until the deadline, see TimeClass
     auto operator<=>(const Key&) const = default;
   };
   struct One {
-    std::string_view word;  // valid until `done` is called
-    uint64_t weight = kNoWeight;
+    Mutation mutation;  // its key is valid until `done` is called
     CallOptions options;
     OnWritten done;
-    Value value{};
     std::chrono::steady_clock::time_point added{};  // the queue's
   };
 
@@ -48,8 +48,8 @@ class WriteQueue {
   using Post = std::function<void(std::function<void()> task)>;
   // Stores a batch, in which a word may occur twice. Calls `done` once, on any thread, possibly
   // before returning; the list and the options' trace stay valid until then. Must not throw.
-  using Run = std::function<void(WriteKind kind, const WordList& list, const CallOptions& options,
-                                 const OnWritten& done)>;
+  using Run =
+      std::function<void(Mutations mutations, const CallOptions& options, const OnWritten& done)>;
   WriteQueue(Post post, Run run) : post_(std::move(post)), run_(std::move(run)) {}
 
   // Never blocks; thread-safe. A write whose deadline passes in the queue is rejected unexecuted.
@@ -79,24 +79,21 @@ class WriteQueue {
   };
   // Writes that are carried out as one.
   struct Group {
-    WriteKind kind;
     Line* line;
     std::vector<One> writes;
-    std::vector<std::string_view> words;
-    std::vector<uint64_t> weights;
-    std::vector<Value> values;
+    std::vector<Mutation> mutations;
     Clock::time_point began;
     net::RequestTrace trace;
   };
 
   // Until nothing waits in the line. Ends the process where memory is short: some would never be
   // answered.
-  void RunAll(WriteKind kind, Line* line) noexcept;
+  void RunAll(Line* line) noexcept;
   static void RefuseLate(std::vector<One>* writes);
-  void RunGroup(WriteKind kind, Line* line, std::vector<One> writes);
+  void RunGroup(Line* line, std::vector<One> writes);
   void EndGroup(const std::shared_ptr<Group>& group, const Status& status,
-                std::span<const Written> done);
-  static void Answer(Group* group, const Status& status, std::span<const Written> done);
+                std::span<const MutationResult> done);
+  static void Answer(Group* group, const Status& status, std::span<const MutationResult> done);
 
   const Post post_;
   const Run run_;

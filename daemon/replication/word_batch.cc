@@ -6,32 +6,28 @@
 
 namespace trifecta::replication {
 
-WordBatch::WordBatch(std::span<const std::string_view> words, std::span<const uint64_t> weights,
-                     std::span<const Value> values) {
+WordBatch::WordBatch(Mutations mutations) : follows_(mutations.size()) {
   size_t bytes = 0;
-  for (const std::string_view word : words) bytes += word.size();
+  for (const Mutation& mutation : mutations) bytes += mutation.key.size();
   bytes_.reserve(bytes);
-  ends_.reserve(words.size());
-  given_.reserve(words.size());
+  writes_.reserve(mutations.size());
   // Open addressing, half full at most: each place holds a word's number plus 1, or 0.
-  const size_t places = std::bit_ceil(2 * words.size() + 1);
+  const size_t places = std::bit_ceil(2 * mutations.size() + 1);
   std::vector<uint32_t> table(places);
-  for (size_t i = 0; i < words.size(); ++i) {
-    const std::string_view given = words[i];
-    size_t at = HashBytes(given) & (places - 1);
-    while (table[at] != 0 && word(table[at] - 1) != given) at = (at + 1) & (places - 1);
+  for (size_t i = 0; i < mutations.size(); ++i) {
+    const Mutation& given = mutations[i];
+    const uint64_t weight = given.kind == MutationKind::kPut ? given.weight : 0;
+    size_t at = HashBytes(given.key) & (places - 1);
+    while (table[at] != 0 && word(table[at] - 1) != given.key) at = (at + 1) & (places - 1);
     if (table[at] != 0) {
-      given_.push_back(table[at] - 1);
-      if (!weights.empty() && weights[i] != kNoWeight) weights_[table[at] - 1] = weights[i];
-      if (!values.empty()) values_[table[at] - 1] = values[i];
+      Write& write = writes_[table[at] - 1];
+      follows_[i] = write.kind;
+      write = {given.kind, write.end, weight == kNoWeight ? write.weight : weight, given.value};
       continue;
     }
-    if (!weights.empty()) weights_.push_back(weights[i]);
-    if (!values.empty()) values_.push_back(values[i]);
-    bytes_.append(given);
-    ends_.push_back(static_cast<uint32_t>(bytes_.size()));
-    given_.push_back(static_cast<uint32_t>(ends_.size() - 1));
-    table[at] = static_cast<uint32_t>(ends_.size());
+    bytes_.append(given.key);
+    writes_.push_back({given.kind, static_cast<uint32_t>(bytes_.size()), weight, given.value});
+    table[at] = static_cast<uint32_t>(writes_.size());
   }
 }
 

@@ -4,40 +4,57 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <span>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "storage/base/entry.h"
+#include "daemon/replication/mutation.h"
 
 namespace trifecta::replication {
 
 class WordBatch {
  public:
-  // `weights` is empty where no word is given one, else has one for each word, or kNoWeight. Of a
-  // word that comes twice the last weight given stays. `values` is empty or has one for each word,
-  // and the last one stays, also if it is empty.
-  explicit WordBatch(std::span<const std::string_view> words,
-                     std::span<const uint64_t> weights = {}, std::span<const Value> values = {});
+  // Puts, deletes and blocks, which set the flag alone. They share one version, so those of one key
+  // are combined: the last one decides, and keeps an earlier weight unless it gives one.
+  explicit WordBatch(Mutations mutations);
 
-  size_t size() const { return ends_.size(); }
-  // The words given, by their numbers here: a word given again has that of the first time.
-  const std::vector<uint32_t>& given() const { return given_; }
+  size_t size() const { return writes_.size(); }
   // In the order in which they were given first; valid as long as the batch.
   std::string_view word(uint32_t i) const {
-    const uint32_t begin = i == 0 ? 0 : ends_[i - 1];
-    return std::string_view(bytes_).substr(begin, ends_[i] - begin);
+    const uint32_t begin = i == 0 ? 0 : writes_[i - 1].end;
+    return std::string_view(bytes_).substr(begin, writes_[i].end - begin);
   }
-  uint64_t weight(uint32_t i) const { return weights_.empty() ? kNoWeight : weights_[i]; }
-  Value value(uint32_t i) const { return values_.empty() ? Value() : values_[i]; }
+  const Value& value(uint32_t i) const { return writes_[i].value; }
+  // What the batch stores for a word.
+  WordState StateOf(uint32_t i, Version version) const {
+    const Write& write = writes_[i];
+    if (write.kind == MutationKind::kPut)
+      return WordState::Added(version, write.weight, write.value);
+    return write.kind == MutationKind::kBlock ? WordState::Blocked(version)
+                                              : WordState(version, true);
+  }
+  // For each mutation, whether its word was live before it. `was_live(i)` tells that of word `i`
+  // before the batch.
+  std::vector<bool> Existed(const auto& was_live) const {
+    std::vector<bool> existed(follows_.size());
+    for (uint32_t i = 0, next = 0; i < follows_.size(); ++i) {
+      existed[i] = follows_[i] ? follows_[i] == MutationKind::kPut : was_live(next++);
+    }
+    return existed;
+  }
 
  private:
+  struct Write {
+    MutationKind kind;
+    uint32_t end;  // of its word in bytes_
+    uint64_t weight;
+    Value value;
+  };
+
   std::string bytes_;
-  std::vector<uint32_t> ends_;
-  std::vector<uint64_t> weights_;  // empty: none has one
-  std::vector<Value> values_;      // likewise
-  std::vector<uint32_t> given_;
+  std::vector<Write> writes_;
+  std::vector<std::optional<MutationKind>> follows_;  // per mutation: the previous one of its key
 };
 
 }  // namespace trifecta::replication

@@ -7,10 +7,10 @@
 
 namespace trifecta::replication {
 
-std::vector<std::string_view> WriteGroups::WordsOf(std::span<const Entry> entries) {
-  std::vector<std::string_view> words;
+std::vector<Mutation> WriteGroups::WordsOf(std::span<const Entry> entries) {
+  std::vector<Mutation> words;
   words.reserve(entries.size());
-  for (const Entry& entry : entries) words.push_back(entry.word);
+  for (const Entry& entry : entries) words.push_back({.key = entry.word});
   return words;
 }
 

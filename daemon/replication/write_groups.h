@@ -39,19 +39,12 @@ struct WriteGroup {
 
 class WriteGroups {
  public:
-  // `weights` and `values` as for a WordBatch. `blocked` makes the tombstones blocks.
-  WriteGroups(std::span<const std::string_view> words, std::span<const uint64_t> weights,
-              bool tombstone, Consistency consistency, std::span<const Value> values = {},
-              bool blocked = false)
-      : batch_(words, weights, values),
-        tombstone_(tombstone),
-        blocked_(blocked),
-        consistency_(consistency) {}
+  WriteGroups(Mutations mutations, Consistency consistency)
+      : batch_(mutations), consistency_(consistency) {}
 
   // Entries of distinct words, stored as they are.
   WriteGroups(std::span<const Entry> entries, Consistency consistency)
-      : batch_(WordsOf(entries), {}),
-        tombstone_(false),
+      : batch_(WordsOf(entries)),
         consistency_(consistency),
         states_(entries.begin(), entries.end()) {}
 
@@ -68,9 +61,7 @@ class WriteGroups {
 
   // What this write makes of a word.
   WordState StateOf(uint32_t word, Version version) const {
-    if (is_given()) return states_[word];
-    if (tombstone_) return blocked_ ? WordState::Blocked(version) : WordState(version, true);
-    return WordState::Added(version, batch_.weight(word), batch_.value(word));
+    return is_given() ? states_[word] : batch_.StateOf(word, version);
   }
   // The version under which a word is sent in a round that has `version`.
   Version VersionOf(uint32_t word, Version version) const {
@@ -96,11 +87,9 @@ class WriteGroups {
                      const Ballot& ballot) const;
 
  private:
-  static std::vector<std::string_view> WordsOf(std::span<const Entry> entries);
+  static std::vector<Mutation> WordsOf(std::span<const Entry> entries);
 
   const WordBatch batch_;
-  const bool tombstone_;
-  const bool blocked_ = false;
   const Consistency consistency_;
   const std::vector<WordState> states_;  // by word; empty: StateOf makes them
   std::vector<uint32_t> order_;          // words, by group

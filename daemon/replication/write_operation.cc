@@ -16,20 +16,16 @@ using State = WriteQuorum::State;
 
 }  // namespace
 
-WriteOperation::WriteOperation(std::span<const std::string_view> words, bool tombstone,
-                               Consistency consistency, Millis deadline, Stamper* stamper,
-                               std::span<const uint64_t> weights, std::span<const Value> values,
-                               bool blocked)
-    : tombstone_(tombstone),
-      deadline_(deadline),
+WriteOperation::WriteOperation(Mutations mutations, Consistency consistency, Millis deadline,
+                               Stamper* stamper)
+    : deadline_(deadline),
       stamper_(stamper),
-      groups_(words, weights, tombstone, consistency, values, blocked),
+      groups_(mutations, consistency),
       findings_(groups_.batch().size()) {}
 
 WriteOperation::WriteOperation(std::span<const Entry> entries, Consistency consistency,
                                Millis deadline, Stamper* stamper)
-    : tombstone_(false),
-      deadline_(deadline),
+    : deadline_(deadline),
       stamper_(stamper),
       groups_(entries, consistency),
       findings_(groups_.batch().size()) {}
@@ -380,10 +376,7 @@ void WriteOperation::Answer(Status status, Millis now) {
   answered_ = true;
   status_ = std::move(status);
   stored_nothing_ = !IsPartStored() && !MoreToCome();
-  uint32_t met = 0;  // words given so far, each once
-  for (const uint32_t word : groups_.batch().given()) {
-    existed_.push_back(word == met ? findings_.existed(met++) : !tombstone_);
-  }
+  existed_ = groups_.batch().Existed([this](uint32_t word) { return findings_.existed(word); });
   patience_end_ = std::min(std::max(deadline_, now), now + kLastOwnersPatience);
 }
 

@@ -63,13 +63,9 @@ inline constexpr Millis kWriteTimeMax = 60'000;
 
 class WriteOperation : public Operation {
  public:
-  // The words are valid ones, at most kWriteEntriesMax, and copied; one that is given twice is
-  // written once. `deadline` is absolute, or kNever. `stamper` is this node's and outlives the
-  // operation. `weights` and `values` as for a WordBatch; deleted words have none. `blocked` makes
-  // the tombstones blocks.
-  WriteOperation(std::span<const std::string_view> words, bool tombstone, Consistency consistency,
-                 Millis deadline, Stamper* stamper, std::span<const uint64_t> weights = {},
-                 std::span<const Value> values = {}, bool blocked = false);
+  // At most kWriteEntriesMax mutations as for a WordBatch, which copies them. `deadline` is
+  // absolute, or kNever. `stamper` is this node's and outlives the operation.
+  WriteOperation(Mutations mutations, Consistency consistency, Millis deadline, Stamper* stamper);
 
   // Stores these entries as they are, copied, in one round. The words are distinct, at least one.
   WriteOperation(std::span<const Entry> entries, Consistency consistency, Millis deadline,
@@ -148,7 +144,6 @@ class WriteOperation : public Operation {
   // Why the write fails for lack of owners that store `group`.
   Status TooFew(const WriteGroup& group, Millis now) const;
 
-  const bool tombstone_;
   Millis deadline_;
   Stamper* const stamper_;
 

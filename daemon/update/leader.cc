@@ -20,8 +20,7 @@ struct Leader::Round {
     for (UpdateJob* const job : jobs) {
       deadline = std::max(deadline, job->deadline);
       ballot_min = std::max(ballot_min, job->request->ballot_min);
-      job->reply.results.resize(job->request->updates.size());
-      for (const Update& update : job->request->updates) {
+      for (const Mutation& update : job->request->updates) {
         const auto [at, is_new] = known.try_emplace(update.key, keys.size());
         if (is_new) keys.push_back(update.key);
         places.push_back(at->second);
@@ -49,20 +48,11 @@ struct Leader::Round {
                            UpdateStamp stamp) const {
     std::vector<bool> must_write(states.size());
     for (const uint32_t key : unsettled) must_write[key] = true;
-    auto place = places.begin();
+    std::span<const size_t> rest = places;
     for (UpdateJob* const job : jobs) {
-      const UpdateRequest& request = *job->request;
-      for (size_t i = 0; i < request.updates.size(); ++i, ++place) {
-        if (!job->reply.status.ok() || *place < finished || *place >= finished + states.size())
-          continue;
-        const size_t key = *place - finished;
-        UpdateResult& result = job->reply.results[i];
-        if (ApplyUpdate(request.kind, request.updates[i], request.now, &states[key], &result)) {
-          must_write[key] = true;
-        }
-        if (must_write[key]) StampResult(stamp, &result.state);
-        if (!request.with_values) result.state.value = {};
-      }
+      const size_t count = job->request->updates.size();
+      if (job->reply.status.ok()) ApplyJob(job, rest.first(count), stamp, states, &must_write);
+      rest = rest.subspan(count);
     }
     std::vector<Entry> entries;
     entries.reserve(states.size());
@@ -71,6 +61,30 @@ struct Leader::Round {
       StampResult(stamp, &entries.emplace_back(keys[finished + key], std::move(states[key])));
     }
     return entries;
+  }
+
+  // A job that stops must be applied in order. So it is applied when its first key has been read,
+  // and only as far as its keys were read together with that one.
+  void ApplyJob(UpdateJob* job, std::span<const size_t> own_places, UpdateStamp stamp,
+                std::span<Lookup> states, std::vector<bool>* must_write) const {
+    const UpdateRequest& request = *job->request;
+    const auto is_read = [&](size_t i) {
+      return own_places[i] >= finished && own_places[i] < finished + states.size();
+    };
+    if (request.stops && !is_read(0)) return;
+    std::vector<MutationResult>& results = job->reply.results;
+    results.resize(request.updates.size());
+    for (size_t i = 0; i < results.size(); ++i) {
+      if (request.stops && i > 0 && (!is_read(i) || results[i - 1].is_rejected()))
+        return results.resize(i);
+      if (!is_read(i)) continue;
+      const size_t key = own_places[i] - finished;
+      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i])) {
+        (*must_write)[key] = true;
+      }
+      if ((*must_write)[key]) StampResult(stamp, &results[i].state);
+      if (!request.with_values) results[i].state.value = {};
+    }
   }
 
   Jobs jobs;

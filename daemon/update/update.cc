@@ -14,7 +14,7 @@
 namespace trifecta::replication {
 namespace {
 
-uint64_t WeightOr(const Update& update, uint64_t otherwise) {
+uint64_t WeightOr(const Mutation& update, uint64_t otherwise) {
   return update.weight == kNoWeight ? otherwise : update.weight;
 }
 
@@ -24,20 +24,20 @@ void MakeLive(uint64_t weight, Value value, Lookup* state) {
 }
 
 // What a block remembers, and an unblock restores.
-Lookup ContentsFor(const Update& update, const Lookup& state) {
+Lookup ContentsFor(const Mutation& update, const Lookup& state) {
   Lookup contents = state.live() ? state : RememberedBy(state);
   contents.weight = WeightOr(update, contents.weight);
   if (!update.value.empty()) contents.value = update.value;
   return contents;
 }
 
-void BlockEntry(const Update& update, Lookup* state) {
+void BlockEntry(const Mutation& update, Lookup* state) {
   const Lookup contents = ContentsFor(update, *state);
   *state = Lookup(WordState::Blocked(state->version));
   state->value = Remember(contents);
 }
 
-bool UnblockEntry(const Update& update, bool needs_body, Lookup* state, UpdateResult* result) {
+bool UnblockEntry(const Mutation& update, bool needs_body, Lookup* state, MutationResult* result) {
   const Lookup contents = ContentsFor(update, *state);
   if (!needs_body || !contents.value.empty()) {
     MakeLive(contents.weight, contents.value, state);
@@ -49,20 +49,20 @@ bool UnblockEntry(const Update& update, bool needs_body, Lookup* state, UpdateRe
   return true;
 }
 
-bool IncrementEntry(const Update& update, bool creates, uint64_t now, Lookup* state) {
+bool IncrementEntry(const Mutation& update, bool creates, uint64_t now, Lookup* state) {
   if (!state->live()) {
     if (state->blocked || !creates) return false;
     MakeLive(0, update.value, state);
   }
   const Decay decay(HalfLifeOf(state->value.bytes()));
-  state->weight = decay.Add(state->weight, WeightOr(update, 1), now);
+  state->weight = decay.Add(state->weight, update.amount, now);
   return true;
 }
 
-bool PatchEntry(const Update& update, Lookup* state, UpdateResult* result) {
+bool PatchEntry(const Mutation& update, Lookup* state, MutationResult* result) {
   if (!state->live()) return false;
   const std::string_view body = state->value.bytes();
-  const Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, update.value.bytes());
+  const Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, *update.patch);
   if (!item.ok()) {
     result->problem = Value(item.status().message());
     return false;
@@ -71,28 +71,30 @@ bool PatchEntry(const Update& update, Lookup* state, UpdateResult* result) {
   return true;
 }
 
-bool ChangeEntry(UpdateKind kind, const Update& update, uint64_t now, Lookup* state,
-                 UpdateResult* result) {
-  switch (kind) {
-    case UpdateKind::kSettle:
+bool ChangeEntry(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result) {
+  switch (update.kind) {
+    case MutationKind::kSettle:
       break;
-    case UpdateKind::kInsert:
+    case MutationKind::kInsert:
       result->existed |= state->blocked;
       if (result->existed) break;
       [[fallthrough]];
-    case UpdateKind::kPut:
+    case MutationKind::kPut:
       MakeLive(WeightOr(update, state->weight), update.value, state);
       return true;
-    case UpdateKind::kBlock:
+    case MutationKind::kBlock:
       BlockEntry(update, state);
       return true;
-    case UpdateKind::kUnblockWord:
-    case UpdateKind::kUnblockItem:
-      return UnblockEntry(update, kind == UpdateKind::kUnblockItem, state, result);
-    case UpdateKind::kIncrement:
-    case UpdateKind::kIncrementExisting:
-      return IncrementEntry(update, kind == UpdateKind::kIncrement, now, state);
-    case UpdateKind::kPatch:
+    case MutationKind::kUnblockWord:
+    case MutationKind::kUnblockItem:
+      return UnblockEntry(update, update.kind == MutationKind::kUnblockItem, state, result);
+    case MutationKind::kIncrement:
+    case MutationKind::kIncrementExisting:
+      return IncrementEntry(update, update.kind == MutationKind::kIncrement, now, state);
+    case MutationKind::kDelete:
+      *state = Lookup(WordState(state->version, true));
+      return true;
+    case MutationKind::kPatch:
       return PatchEntry(update, state, result);
   }
   return false;
@@ -100,10 +102,9 @@ bool ChangeEntry(UpdateKind kind, const Update& update, uint64_t now, Lookup* st
 
 }  // namespace
 
-bool ApplyUpdate(UpdateKind kind, const Update& update, uint64_t now, Lookup* state,
-                 UpdateResult* result) {
+bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result) {
   *result = {.existed = state->live()};
-  const bool changed = ChangeEntry(kind, update, now, state, result);
+  const bool changed = ChangeEntry(update, now, state, result);
   result->half_life = HalfLifeOf(state->value.bytes());
   result->state = *state;
   return changed;

@@ -5,6 +5,7 @@
 
 #include "daemon/replication/message_fields.h"
 #include "net/item_patch.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 
 namespace trifecta::replication {
@@ -17,28 +18,64 @@ constexpr std::array kUpdateCodes = {StatusCode::kOk, StatusCode::kDiskFull,
 // A block adds its mark and a weight to the value that it remembers.
 constexpr size_t kUpdateValueBytesMax = kEntryValueBytesMax - 9;
 
+// These stand in place of the one kind of all updates.
+constexpr uint8_t kMixedKinds = 64, kMixedKindsAndStop = 65;
+
+void PutUpdate(std::string* to, const Mutation& update) {
+  PutBytes(to, update.key);
+  PutVarint(to, (IsIncrement(update.kind) ? update.amount : update.weight) + 1);  // kNoWeight is 0
+  PutBytes(to, update.patch ? update.patch->text : update.value.bytes());
+}
+
+Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
+  if (kind > static_cast<uint8_t>(MutationKind::kDelete)) from->Fail("unknown kind of update");
+  Mutation update{static_cast<MutationKind>(kind), from->Word()};
+  if (const uint64_t number = from->Number(kWeightMax + 1, "a weight is too high"); number != 0) {
+    (IsIncrement(update.kind) ? update.amount : update.weight) = number - 1;
+  }
+  if (update.kind != MutationKind::kPatch) {
+    update.value = Value(from->Bytes(kUpdateValueBytesMax, "a value is too long"));
+    return update;
+  }
+  const std::string_view text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
+  if (!from->ok()) return update;
+  if (const auto record = net::ParseItemPatch(text, TextOf(update.key)); record.ok()) {
+    update.patch = record->patch;
+  } else {
+    from->Fail("invalid patch");
+  }
+  return update;
+}
+
 }  // namespace
+
+bool UpdateRequest::is_mixed() const {
+  return (stops && updates.size() > 1) || std::ranges::any_of(updates, [this](const Mutation& one) {
+           return one.kind != updates.front().kind || one.kind == MutationKind::kDelete;
+         });
+}
 
 std::string Encode(const UpdateRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kUpdate);
-  PutVarint(&bytes, static_cast<uint8_t>(request.kind));
+  const bool is_mixed = request.is_mixed();
+  const uint8_t mixed = request.stops ? kMixedKindsAndStop : kMixedKinds;
+  PutVarint(&bytes, is_mixed ? mixed : static_cast<uint8_t>(request.updates.front().kind));
   PutFixed(&bytes, static_cast<uint8_t>(request.with_values));
   PutVarint(&bytes, request.now);
   PutVarint(&bytes, request.ballot_min);
   PutVarint(&bytes, request.ballot_max);
   PutVarint(&bytes, request.updates.size());
-  for (const Update& update : request.updates) {
-    PutBytes(&bytes, update.key);
-    PutVarint(&bytes, update.weight + 1);  // kNoWeight becomes 0
-    PutBytes(&bytes, update.value.bytes());
+  for (const Mutation& update : request.updates) {
+    if (is_mixed) PutVarint(&bytes, static_cast<uint8_t>(update.kind));
+    PutUpdate(&bytes, update);
   }
   return bytes;
 }
 
 Status Decode(std::string_view bytes, UpdateRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kUpdate, bytes);
-  request->kind = static_cast<UpdateKind>(
-      from.Number(static_cast<uint8_t>(UpdateKind::kPatch), "unknown kind of update"));
+  const uint64_t kind = from.Number(kMixedKindsAndStop, "unknown kind of update");
+  request->stops = kind == kMixedKindsAndStop;
   request->with_values = from.Bool();
   request->now = from.Number(kBallotMax, "a time is out of range");
   request->ballot_min = from.Number(kBallotMax, "invalid ballot");
@@ -46,11 +83,8 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
   request->updates.resize(from.Count(request->with_values ? kUpdatesWithValuesMax : kUpdatesMax, 4,
                                      "too many updates"));
   if (request->updates.empty()) from.Fail("no updates");
-  const size_t bytes_max =
-      request->kind == UpdateKind::kPatch ? net::kPatchBytesMax : kUpdateValueBytesMax;
-  for (Update& update : request->updates) {
-    update = {from.Word(), from.Number(kWeightMax + 1, "a weight is too high") - 1,
-              Value(from.Bytes(bytes_max, "a value is too long"))};
+  for (Mutation& update : request->updates) {
+    update = ReadUpdate(&from, kind >= kMixedKinds ? from.Varint() : kind);
   }
   return from.End();
 }
@@ -66,7 +100,7 @@ std::string Encode(const ReplyHead& head, const UpdateReply& reply) {
     return bytes;
   }
   PutVarint(&bytes, reply.results.size());
-  for (const UpdateResult& result : reply.results) {
+  for (const MutationResult& result : reply.results) {
     PutFixed(&bytes, static_cast<uint8_t>(result.existed));
     PutVarint(&bytes, result.half_life);
     PutLookup(&bytes, result.state);
@@ -87,7 +121,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, UpdateReply* reply) {
     return from.End();
   }
   reply->results.resize(from.Count(kUpdatesMax, 4, "too many results"));
-  for (UpdateResult& result : reply->results) {
+  for (MutationResult& result : reply->results) {
     result = {from.Bool(), static_cast<uint32_t>(from.Number(UINT32_MAX, "invalid half-life")),
               from.ReadLookup(), Value(from.Text(kReplyTextBytesMax))};
   }

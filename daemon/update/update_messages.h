@@ -19,19 +19,24 @@ inline constexpr size_t kUpdateBytesMax = size_t{2} << 20;
 
 // Updates of one QuorumSet, for its leader. They are applied in order, and keys may repeat.
 struct UpdateRequest {
-  UpdateKind kind = UpdateKind::kSettle;
-  std::vector<Update> updates{};
+  std::vector<Mutation> updates{};
   bool with_values = false;  // in the states of the results
-  uint64_t now = 0;          // the coordinator's wall clock
+  // Nothing after a rejected update is applied. The leader may also stop earlier, so the reply has
+  // results only for the first updates, and at least one.
+  bool stops = false;
+  uint64_t now = 0;  // the coordinator's wall clock
   // The ballots that may apply it. A repetition lies above the request that it replaces, so that
   // this one is void however late it arrives.
   uint64_t ballot_min = 0, ballot_max = kBallotMax;
+
+  // Whether it has the form of protocol 4, with a kind for each update.
+  bool is_mixed() const;
 };
 
 struct UpdateReply {
   Status status{};
   net::NodeNumber redirect = net::kNoNodeNumber;  // nothing was done; this node should be tried
-  std::vector<UpdateResult> results{};            // if ok, one per update
+  std::vector<MutationResult> results{};          // if ok, one per update
   uint64_t ballot = 0;                            // the leader's, if it had one
 };
 

@@ -109,7 +109,8 @@ void ForwardOperation::OnReply(uint32_t id, const Result<std::string_view>& repl
   PullLaterRing(leader_, head, epoch_, actions);
   if (status.ok() && head.refusal != Refusal::kNone) {
     status = {StatusCode::kUnreachable, head.text};
-  } else if (status.ok() && reply_.status.ok() && reply_.results.size() != count_) {
+  } else if (status.ok() && reply_.status.ok() &&
+             (reply_.results.size() < count_min_ || reply_.results.size() > count_)) {
     status = {StatusCode::kDataDamaged, "the reply does not match the request"};
   }
   if (status.ok()) return Finish(status);

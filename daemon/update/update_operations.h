@@ -78,6 +78,7 @@ class ForwardOperation : public TimedOperation {
       : TimedOperation(deadline),
         leader_(leader),
         count_(request.updates.size()),
+        count_min_(request.stops ? 1 : count_),
         request_(Encode(request)) {}
 
   // If status() is ok. Otherwise the leader has not replied.
@@ -91,7 +92,7 @@ class ForwardOperation : public TimedOperation {
 
  private:
   const NodeNumber leader_;
-  const size_t count_;
+  const size_t count_, count_min_;  // of results
   std::string request_, address_;
   net::Epoch epoch_ = 0;
   Millis ping_at_ = kNever;

@@ -38,9 +38,9 @@ std::vector<UpdateQueue::Waiter*> UpdateQueue::NextBatch() {
   for (Waiter* const waiter : waiting_) {
     if (count >= kUpdatesMax || bytes >= kUpdateBytesMax) break;
     batch.push_back(waiter);
-    for (const Update& update : waiter->job.request->updates) {
+    for (const Mutation& update : waiter->job.request->updates) {
       ++count;
-      bytes += update.key.size() + update.value.size();
+      bytes += update.bytes();
     }
   }
   return batch;

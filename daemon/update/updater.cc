@@ -33,27 +33,32 @@ class Backlog {
   UpdateRequest Next(const ClusterView& view) {
     const auto partition_of = [&](size_t i) { return view.PartitionOfWord(whole_.updates[i].key); };
     const QuorumSet set = QuorumSetOf(view.partition(partition_of(left_.front())));
-    const size_t count_max = whole_.with_values ? kUpdatesWithValuesMax : kUpdatesMax;
-    UpdateRequest part{whole_.kind, {}, whole_.with_values};
+    const size_t count_max =
+        whole_.with_values || whole_.stops ? kUpdatesWithValuesMax : kUpdatesMax;
+    UpdateRequest part{{}, whole_.with_values, whole_.stops};
     std::map<uint32_t, bool> in_set;
     size_t bytes = 0;
     taken_.clear();
     for (const size_t i : left_) {
       const auto [at, is_new] = in_set.try_emplace(partition_of(i));
       if (is_new) at->second = QuorumSetOf(view.partition(at->first)) == set;
+      if (!at->second && whole_.stops) break;
       if (!at->second) continue;
       taken_.push_back(i);
-      const Update& update = part.updates.emplace_back(whole_.updates[i]);
-      bytes += update.key.size() + update.value.size();
+      bytes += part.updates.emplace_back(whole_.updates[i]).bytes();
       if (taken_.size() == count_max || bytes >= kUpdateBytesMax) break;
     }
     return part;
   }
 
   // Moves the results of the last Next to their places in `all`.
-  void Complete(std::span<UpdateResult> results, std::span<UpdateResult> all) {
-    for (size_t i = 0; i < taken_.size(); ++i) all[taken_[i]] = std::move(results[i]);
+  void Complete(std::span<MutationResult> results, std::vector<MutationResult>* all) {
+    taken_.resize(results.size());
+    for (size_t i = 0; i < taken_.size(); ++i) (*all)[taken_[i]] = std::move(results[i]);
     std::ranges::set_difference(std::exchange(left_, {}), taken_, std::back_inserter(left_));
+    if (!whole_.stops || !(*all)[taken_.back()].is_rejected()) return;
+    all->resize(taken_.back() + 1);
+    left_.clear();
   }
 
  private:
@@ -82,9 +87,10 @@ NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set) {
 
 }  // namespace
 
-Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
-  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(net::kUpdateProtocol, "updates"));
-  std::vector<UpdateResult> results(request.updates.size());
+Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
+  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(
+      request.is_mixed() ? net::kMutationProtocol : net::kUpdateProtocol, "updates"));
+  std::vector<MutationResult> results(request.updates.size());
   bool may_be_applied = false;
   const auto fail = [&](const Status& status) {
     return may_be_applied ? AfterPartStored(status) : status.WithNothingDone();
@@ -102,12 +108,13 @@ Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, M
     const Status& status = reply.status;
     may_be_applied |= !status.nothing_done();
     if (status.ok()) {
-      backlog.Complete(reply.results, results);
+      backlog.Complete(reply.results, &results);
       failures = 0;
       continue;
     }
     if (status.code() != StatusCode::kUnavailable || failures == std::size(kUpdatePauses) ||
-        !(status.nothing_done() || IsRepeatable(request.kind))) {
+        !(status.nothing_done() ||
+          std::ranges::all_of(part.updates, IsRepeatable, &Mutation::kind))) {
       return fail(status);
     }
     const Millis again = runtime_.now() + kUpdatePauses[failures++];
@@ -119,7 +126,7 @@ Result<std::vector<UpdateResult>> Updater::Apply(const UpdateRequest& request, M
 }
 
 Result<Lookup> Updater::Settle(std::string_view key, Millis deadline) {
-  const auto results = Apply({UpdateKind::kSettle, {{key}}, true}, deadline);
+  const auto results = Apply({{{MutationKind::kSettle, key}}, true}, deadline);
   if (!results.ok()) return results.status();
   return results->front().state;
 }

@@ -19,9 +19,10 @@ class Updater {
  public:
   explicit Updater(UpdateRuntime runtime) : runtime_(std::move(runtime)) {}
 
-  // Applies any number of updates, those of one key in order. Returns one result for each. After an
-  // error without nothing_done(), any of them may have been applied, or may be later.
-  Result<std::vector<UpdateResult>> Apply(const UpdateRequest& request, Millis deadline);
+  // Applies any number of updates, those of one key in order. Returns one result for each; if the
+  // request stops, only up to the first rejected one. After an error without nothing_done(), any of
+  // them may have been applied, or may be later.
+  Result<std::vector<MutationResult>> Apply(const UpdateRequest& request, Millis deadline);
 
   // The final state of a key whose lookup was not LookupOperation::settled().
   Result<Lookup> Settle(std::string_view key, Millis deadline);

@@ -107,9 +107,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
 
   // As a patch.
   const Value stored = EncodeItem({"id", "text", {"alias"}, {"tag"}, R"({"a":{"b":1}})"});
-  if (const auto patched = net::ApplyItemPatch({"id", stored.bytes()}, rest); patched.ok()) {
-    TRIFECTA_CHECK(net::ParseItemPatch(rest, "id").ok());
-    CheckValidItem(*patched, lead, &matcher);
+  if (const auto record = net::ParseItemPatch(rest, "id"); record.ok()) {
+    const auto patched = net::ApplyItemPatch({"id", stored.bytes()}, *record->patch);
+    if (patched.ok()) CheckValidItem(*patched, lead, &matcher);
   }
 
   // As a body.

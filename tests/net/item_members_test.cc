@@ -30,7 +30,8 @@ Item ItemWithUnknownFields() {
 }
 
 Item AfterPatch(const Item& item, std::string_view patch) {
-  const Result<Item> patched = ApplyItemPatch({item.id, EncodeItem(item).bytes()}, patch);
+  const Result<Item> patched =
+      ApplyItemPatch({item.id, EncodeItem(item).bytes()}, *ParseItemPatch(patch, item.id)->patch);
   INFO(patched.status().ToString());
   REQUIRE(patched.ok());
   return *patched;
@@ -75,7 +76,7 @@ TEST_CASE("An item and a patch need the protocol of their newest member") {
     item.Set(member, {std::string(member.needs_above_bytes + 1, '1')});
     CHECK(ProtocolNeedOf(item).feature == member.needs.feature);
     const auto removal = ParseItemPatch(StrCat("{\"", member.name, "\":null}"), "7");
-    CHECK(ProtocolNeedOf(*removal->parsed_patch).protocol ==
+    CHECK(ProtocolNeedOf(*removal->patch).protocol ==
           std::max(member.needs.protocol, kUpdateProtocol));
   }
   CHECK(ProtocolNeedOf(Item{"7", "a", {}, {std::string(64, 't')}}).protocol == 1);
@@ -109,8 +110,9 @@ TEST_CASE("An item whose members do not fit one entry together is invalid") {
   item.Set(UnlistedMember(100, ItemMember::kString), {std::string(kEntryValueBytesMax - 50, 'x')});
   CHECK(ValidateItem(item).ok());
   const std::string patch = StrCat(R"({"text":")", std::string(50, 'a'), "\"}");
-  CHECK(ApplyItemPatch({"7", EncodeItem(item).bytes()}, patch).status().code() ==
-        StatusCode::kInvalidItem);
+  CHECK(ApplyItemPatch({"7", EncodeItem(item).bytes()}, *ParseItemPatch(patch, item.id)->patch)
+            .status()
+            .code() == StatusCode::kInvalidItem);
 }
 
 TEST_CASE("What a patch removes from a value does not count toward its limit") {

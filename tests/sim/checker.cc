@@ -37,6 +37,7 @@ constexpr std::string_view kRuleNames[] = {
     "a search misses an item",
     "an item has the wrong weight",
     "the requests for a key have no order",
+    "an acknowledged patch is lost",
 };
 
 // Writes of a word that a violation lists, at most.

@@ -44,6 +44,7 @@ enum class Rule : uint8_t {
   kItemMissed,          // a search omits an item that matches and belongs on its page
   kWrongWeight,         // an item has a weight that its writes cannot have left
   kNoOrder,             // a key's writes, updates and lookups have no order that respects real time
+  kPatchLost,           // an item lacks the member that an acknowledged patch has set
 };
 std::string_view RuleName(Rule rule);
 

@@ -10,6 +10,7 @@
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "tests/support/mutations.h"
 #include "tests/support/search_options.h"
 
 namespace trifecta::sim {
@@ -40,8 +41,8 @@ void Run(SimRunner* runner, const std::shared_ptr<SomeOperation>& operation, Don
 void Write(SimNode* node, const Request& request, Done done) {
   const std::vector<std::string_view> words(request.words.begin(), request.words.end());
   const auto write = std::make_shared<replication::WriteOperation>(
-      words, request.action == Action::kDelete, request.consistency, request.deadline,
-      node->stamper());
+      test::PlainWrites(words, request.action == Action::kDelete), request.consistency,
+      request.deadline, node->stamper());
   Run(&node->runner(), write, std::move(done), [](const auto& operation, Answer* answer) {
     answer->found = std::count(operation.existed().begin(), operation.existed().end(), true);
   });

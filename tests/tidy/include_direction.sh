@@ -27,7 +27,7 @@ net/table: storage/base net
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology
-daemon/update: storage storage/base net daemon/replication
+daemon/update: storage storage/base net daemon/topology daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring

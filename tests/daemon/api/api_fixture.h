@@ -17,6 +17,7 @@
 #include "daemon/api/readiness.h"
 #include "daemon/api/visitor_limits.h"
 #include "daemon/cluster/own_status.h"
+#include "daemon/coordinator/clock_stamper.h"
 #include "daemon/coordinator/coordinator.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "daemon/replication/replica.h"

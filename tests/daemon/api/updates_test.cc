@@ -1,3 +1,4 @@
+#include <atomic>
 #include <string>
 
 #include "storage/base/text.h"
@@ -15,6 +16,22 @@ struct LampShop : Api {
   }
   net::JsonValue Lamp() { return *net::ParseJson(Send("GET").body); }
 
+  // Counts the writes to the store, each of which is one sync of the log.
+  std::string Load(std::string_view query, std::string_view lines) {
+    store.BeforeWrite([this] { ++writes; });
+    return Call("POST", StrCat("/api/v1/collections/shop/bulk?", query), lines,
+                {{"content-type", "application/x-ndjson"}})
+        .body;
+  }
+  void UseProtocol(net::ProtocolVersion protocol) {
+    replication::ClusterView view = *gate.view();
+    net::Ring ring = *view.ring;
+    ring.protocol = protocol;
+    view.ring = std::make_shared<const net::Ring>(ring);
+    gate.Install(std::make_shared<const replication::ClusterView>(view));
+  }
+
+  std::atomic<int> writes = 0;
   static constexpr std::string_view kLamp =
       R"({"id":"a","text":"lamp","weight":7,"tags":["new","red"],"value":{"price":60,"stock":2}})";
 };
@@ -65,6 +82,51 @@ TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") 
   if (GENERATE(false, true)) REQUIRE(Send("PUT", R"({"blocked":true})").status == 200);
   REQUIRE(Send("PUT", R"({"blocked":false})").status == 200);
   CHECK(Send("GET").body == kLamp);
+}
+
+TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync from protocol 4 on") {
+  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
+  UseProtocol(protocol);
+  std::string lines = "{\"id\":\"none\"}\n";
+  for (int i = 0; i < 20; ++i)
+    lines += "{\"id\":\"b\",\"text\":\"b\"}\n{\"id\":\"a\",\"increment\":5}\n";
+  CHECK(Load("op=increment", lines) ==
+        R"({"lines":41,"added":1,"existing":39,"missing":1,"rejected":0,"errors":[]})");
+  CHECK(Lamp()["weight"].number() == 107);
+  CHECK(writes == (protocol == net::kMutationProtocol ? 1 : 40));
+}
+
+TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect in order") {
+  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
+  UseProtocol(protocol);
+  CHECK(Load(GENERATE(as<std::string>(), "consistency=one", "consistency=quorum"),
+             R"({"id":"a","blocked":true}
+{"id":"a","text":"skipped","weight":1}
+{"id":"a","blocked":false}
+{"id":"a","text":"desk"}
+{"id":"a","blocked":true}
+{"id":"a","text":"skipped"})") ==
+        R"({"lines":6,"added":1,"existing":5,"blocked":2,"rejected":0,"errors":[]})");
+  if (protocol == net::kMutationProtocol) CHECK(writes == 2);  // the index of blocks, and the item
+  CHECK(Lamp()["blocked"].boolean());
+  REQUIRE(Send("PUT", R"({"blocked":false})").status == 200);
+  CHECK(Send("GET").body == R"({"id":"a","text":"desk","weight":7})");
+}
+
+TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync from protocol 4 on") {
+  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
+  UseProtocol(protocol);
+  std::string lines;
+  for (int line = 1; line <= 30; ++line) {
+    const std::string note(line == 21 ? kValueBytesMax - 16 : 1, 'x');
+    StrAppend(&lines, R"({"id":"a","weight":)", line, R"(,"value":{"note":")", note, "\"}}\n");
+  }
+  const net::JsonValue summary = *net::ParseJson(Load("op=update&on_error=stop", lines));
+  CHECK(summary["lines"].number() == 21);
+  CHECK(summary["durable_through_line"].number() == 21);
+  CHECK(summary["existing"].number() == 20);
+  CHECK(Lamp()["weight"].number() == 20);
+  CHECK(writes == (protocol == net::kMutationProtocol ? 1 : 20));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "tests/support/catch.h"
 #include "tests/support/fake_store.h"
 #include "tests/support/manual_clock.h"
+#include "tests/support/mutations.h"
 #include "tests/support/search_options.h"
 #include "tests/support/temp_dir.h"
 
@@ -16,9 +17,8 @@ namespace {
 
 using daemon::HybridClock;
 using daemon::LocalCoordinator;
+using daemon::MutationKind;
 using daemon::SearchResult;
-using daemon::WriteKind;
-using daemon::Written;
 
 constexpr uint16_t kNode = 7;
 
@@ -35,15 +35,15 @@ struct LoneNode {
     return std::move(*opened);
   }
   // How many of the words were there before.
-  uint64_t Write(WriteKind kind, std::vector<std::string_view> words) {
-    std::vector<Written> done;
-    REQUIRE(coordinator.Write(kind, {words}, {}, &done).ok());
+  uint64_t Write(MutationKind kind, std::vector<std::string_view> words) {
+    std::vector<bool> done;
+    REQUIRE(coordinator.Write(PlainWrites(words, kind == MutationKind::kDelete), {}, &done).ok());
     REQUIRE(done.size() == words.size());
-    return std::count_if(done.begin(), done.end(), [](const Written& one) { return one.existed; });
+    return std::ranges::count(done, true);
   }
   StatusCode TryAdd(std::vector<std::string_view> words, const daemon::CallOptions& options = {}) {
-    std::vector<Written> done;
-    return coordinator.Write(WriteKind::kAdd, {words}, options, &done).code();
+    std::vector<bool> done;
+    return coordinator.Write(PlainWrites(words), options, &done).code();
   }
   bool Contains(std::string_view word) {
     const auto found = coordinator.Find(word, {});
@@ -65,21 +65,21 @@ struct LoneNode {
 
 TEST_CASE("The words of one write get one version, and each write a later one") {
   LoneNode setup;
-  CHECK(setup.Write(WriteKind::kAdd, {"a", "b"}) == 0);
+  CHECK(setup.Write(MutationKind::kPut, {"a", "b"}) == 0);
   CHECK(setup.VersionOf("a") == setup.VersionOf("b"));
   CHECK(setup.VersionOf("a").node == kNode);
-  CHECK(setup.Write(WriteKind::kAdd, {"b", "c"}) == 1);
+  CHECK(setup.Write(MutationKind::kPut, {"b", "c"}) == 1);
   CHECK(setup.VersionOf("b") > setup.VersionOf("a"));
 }
 
 TEST_CASE("A deleted word is not there, and its tombstone is newer than it") {
   LoneNode setup;
-  setup.Write(WriteKind::kAdd, {"a"});
+  setup.Write(MutationKind::kPut, {"a"});
   const Version added = setup.VersionOf("a");
-  CHECK(setup.Write(WriteKind::kDelete, {"a"}) == 1);
+  CHECK(setup.Write(MutationKind::kDelete, {"a"}) == 1);
   CHECK_FALSE(setup.Contains("a"));
   CHECK(setup.VersionOf("a") > added);
-  CHECK(setup.Write(WriteKind::kAdd, {"a"}) == 0);
+  CHECK(setup.Write(MutationKind::kPut, {"a"}) == 0);
   CHECK(setup.Contains("a"));
 }
 
@@ -95,12 +95,12 @@ TEST_CASE("A write beats an entry from before it, however far ahead that one's c
     setup.WriteDirectly("a", {ahead, kNode}, true);
     setup.WriteDirectly("c", {ahead + 5, kNode}, false);
   }
-  CHECK(setup.Write(WriteKind::kAdd, {"a", "b", "c"}) == 1);
+  CHECK(setup.Write(MutationKind::kPut, {"a", "b", "c"}) == 1);
   CHECK(setup.Contains("a"));
   CHECK(setup.VersionOf("a").time > ahead);
   CHECK(setup.VersionOf("c").time > ahead + 5);
   CHECK(setup.VersionOf("b").time < ahead);
-  CHECK(setup.Write(WriteKind::kDelete, {"a", "b", "c"}) == 3);
+  CHECK(setup.Write(MutationKind::kDelete, {"a", "b", "c"}) == 3);
   CHECK_FALSE(setup.Contains("a"));
 }
 
@@ -109,7 +109,7 @@ TEST_CASE("A word whose entry cannot be overtaken is refused, and others can sti
   setup.WriteDirectly("a", {UINT64_MAX, 9}, true);
   CHECK(setup.TryAdd({"a"}) == StatusCode::kUnavailable);
   CHECK_FALSE(setup.Contains("a"));
-  CHECK(setup.Write(WriteKind::kAdd, {"b"}) == 0);
+  CHECK(setup.Write(MutationKind::kPut, {"b"}) == 0);
   CHECK(setup.Contains("b"));
 }
 
@@ -118,9 +118,9 @@ TEST_CASE("A write that is overtaken by a later one of this node is not repeated
   std::atomic<bool> overtaken = false;
   setup.store.BeforeWrite([&] {
     if (overtaken.exchange(true)) return;
-    std::thread([&] { setup.Write(WriteKind::kDelete, {"a"}); }).join();
+    std::thread([&] { setup.Write(MutationKind::kDelete, {"a"}); }).join();
   });
-  CHECK(setup.Write(WriteKind::kAdd, {"a"}) == 0);
+  CHECK(setup.Write(MutationKind::kPut, {"a"}) == 0);
   CHECK_FALSE(setup.Contains("a"));
 }
 
@@ -209,8 +209,8 @@ TEST_CASE("Writers on many threads agree on who added a word") {
   for (int t = 0; t < 4; ++t) {
     threads.emplace_back([&] {
       for (int i = 0; i < 200; ++i) {
-        if (setup.Write(WriteKind::kAdd, {"a"}) == 0) ++added;
-        if (setup.Write(WriteKind::kDelete, {"a"}) == 1) ++deleted;
+        if (setup.Write(MutationKind::kPut, {"a"}) == 0) ++added;
+        if (setup.Write(MutationKind::kDelete, {"a"}) == 1) ++deleted;
       }
     });
   }

@@ -23,24 +23,27 @@ void RunAtOnce(const std::function<void()>& task) { task(); }
 // Carries out increments of one word, and lets others arrive while it does.
 class Counter {
  public:
-  WriteQueue queue{RunAtOnce, [this](WriteKind kind, const WordList& list,
-                                     const CallOptions& options, const OnWritten& done) {
+  WriteQueue queue{RunAtOnce,
+                   [this](Mutations list, const CallOptions& options, const OnWritten& done) {
                      deadline = options.deadline;
-                     std::vector<Written> written;
-                     const Status ended = Run(kind, list, &written);
+                     std::vector<MutationResult> written;
+                     const Status ended = Run(list, &written);
                      done(ended, written);
                    }};
 
   void Click(uint64_t by = 1, const Key& key = kIncrement, const CallOptions& options = {}) {
-    queue.Add(key, One(by, options));
+    queue.Add(key, One(key.kind, by, options));
   }
-  WriteQueue::One One(uint64_t by = 1, const CallOptions& options = {}) {
-    return {"trial", by, options, [this](const Status& ended, std::span<const Written> done) {
-              answers.push_back(ended.ok() ? std::to_string(done[0].weight) : ended.message());
-            }};
+  WriteQueue::One One(MutationKind kind, uint64_t by, const CallOptions& options) {
+    return {
+        {.kind = kind, .key = "trial", .amount = by},
+        options,
+        [this](const Status& ended, std::span<const MutationResult> done) {
+          answers.push_back(ended.ok() ? std::to_string(done[0].state.weight) : ended.message());
+        }};
   }
 
-  static inline const Key kIncrement{WriteKind::kIncrement, {}, {1, 2, 3}};
+  static inline const Key kIncrement{MutationKind::kIncrement, {}, {1, 2, 3}};
 
   std::vector<std::string> groups;   // "3", "2 existing": how many increments each had
   std::vector<std::string> answers;  // the weights, in the order in which they came
@@ -51,14 +54,15 @@ class Counter {
   uint64_t damaged = 0;
 
  private:
-  Status Run(WriteKind kind, const WordList& list, std::vector<Written>* done) {
-    groups.push_back(std::to_string(list.words.size()) +
-                     (kind == WriteKind::kIncrementExisting ? " existing" : ""));
+  Status Run(Mutations list, std::vector<MutationResult>* done) {
+    groups.push_back(std::to_string(list.size()) +
+                     (list[0].kind == MutationKind::kIncrementExisting ? " existing" : ""));
     if (const auto now = std::exchange(meanwhile, nullptr)) now();
-    for (const uint64_t by : list.weights) {
-      if (by == damaged) return {StatusCode::kDataDamaged, "damaged"};
+    for (const Mutation& one : list) {
+      if (one.amount == damaged) return {StatusCode::kDataDamaged, "damaged"};
     }
-    for (const uint64_t by : list.weights) done->push_back({true, weight_ += by});
+    for (const Mutation& one : list)
+      done->push_back({true, 0, Lookup(WordState::Weighing(weight_ += one.amount))});
     return status;
   }
 
@@ -94,13 +98,14 @@ TEST_CASE("Adding a write stores nothing on the calling thread, and one task tak
   std::vector<std::function<void()>> tasks;
   std::vector<size_t> groups;
   WriteQueue queue([&](std::function<void()> task) { tasks.push_back(std::move(task)); },
-                   [&](WriteKind, const WordList& list, const CallOptions&, const OnWritten& done) {
-                     groups.push_back(list.words.size());
-                     done(Status::Ok(), std::vector<Written>(list.words.size()));
+                   [&](Mutations list, const CallOptions&, const OnWritten& done) {
+                     groups.push_back(list.size());
+                     done(Status::Ok(), std::vector<MutationResult>(list.size()));
                    });
   int responses = 0;
-  const auto count = [&](const Status&, std::span<const Written>) { ++responses; };
-  for (int i = 0; i < 3; ++i) queue.Add(Counter::kIncrement, {"trial", 1, {}, count});
+  const auto count = [&](const Status&, std::span<const MutationResult>) { ++responses; };
+  for (int i = 0; i < 3; ++i)
+    queue.Add(Counter::kIncrement, {{MutationKind::kIncrement, "trial"}, {}, count});
   CHECK(groups.empty());
   REQUIRE(tasks.size() == 1);
   tasks[0]();
@@ -110,9 +115,9 @@ TEST_CASE("Adding a write stores nothing on the calling thread, and one task tak
 
 TEST_CASE("What another kind of write does, or other nodes store, waits for nothing of these") {
   Counter counter;
-  const Key others[] = {{WriteKind::kIncrementExisting, {}, {1, 2, 3}},
-                        {WriteKind::kIncrement, Consistency::kAll, {1, 2, 3}},
-                        {WriteKind::kIncrement, {}, {1, 2, 4}}};
+  const Key others[] = {{MutationKind::kIncrementExisting, {}, {1, 2, 3}},
+                        {MutationKind::kIncrement, Consistency::kAll, {1, 2, 3}},
+                        {MutationKind::kIncrement, {}, {1, 2, 4}}};
   counter.meanwhile = [&] {
     counter.meanwhile = [&] {
       for (int i = 0; i < 3; ++i) counter.Click();
@@ -182,12 +187,13 @@ TEST_CASE("Each of many clients that come again and again has its answer, and is
   constexpr uint64_t kClients = 40, kClicks = 200;
   std::atomic<uint64_t> weight = 0;
   std::optional<TaskPool> pool(std::in_place, "test", 8);
-  WriteQueue queue(std::bind_front(&TaskPool::Post, &*pool),
-                   [&](WriteKind, const WordList& list, const CallOptions&, const OnWritten& done) {
-                     std::vector<Written> written;
-                     for (const uint64_t by : list.weights) written.push_back({true, weight += by});
-                     done(Status::Ok(), written);
-                   });
+  WriteQueue queue(std::bind_front(&TaskPool::Post, &*pool), [&](Mutations list, const CallOptions&,
+                                                                 const OnWritten& done) {
+    std::vector<MutationResult> written;
+    for (const Mutation& one : list)
+      written.push_back({true, 0, Lookup(WordState::Weighing(weight += one.amount))});
+    done(Status::Ok(), written);
+  });
   std::vector<std::thread> clients;
   std::atomic<uint64_t> answers = 0;
   for (uint64_t client = 0; client < kClients; ++client) {
@@ -197,12 +203,13 @@ TEST_CASE("Each of many clients that come again and again has its answer, and is
         const auto answered = std::make_shared<std::binary_semaphore>(0);
         // More keys than are kept for those that come again.
         const auto owner = static_cast<net::NodeNumber>(client % 8 == 0 ? client * kClicks + i : 0);
-        queue.Add(
-            {WriteKind::kIncrement, {}, {owner}},
-            {"trial", 1, {}, [&answers, answered](const Status& status, std::span<const Written>) {
-               answers += status.ok();
-               answered->release();
-             }});
+        queue.Add({MutationKind::kIncrement, {}, {owner}},
+                  {{MutationKind::kIncrement, "trial"},
+                   {},
+                   [&answers, answered](const Status& status, std::span<const MutationResult>) {
+                     answers += status.ok();
+                     answered->release();
+                   }});
         answered->acquire();
       }
     });
@@ -253,22 +260,20 @@ TEST_CASE("All writes of a group have the time of the one that has least") {
 
 TEST_CASE("Writes that wait for silent nodes hold up no later ones") {
   std::vector<OnWritten> silent;
-  WriteQueue queue(RunAtOnce,
-                   [&](WriteKind, const WordList& list, const CallOptions&, const OnWritten& done) {
-                     if (list.words.front() == "refused")
-                       return done({StatusCode::kUnavailable, "no quorum"}, {});
-                     silent.push_back(done);
-                   });
+  WriteQueue queue(RunAtOnce, [&](Mutations list, const CallOptions&, const OnWritten& done) {
+    if (list[0].key == "refused") return done({StatusCode::kUnavailable, "no quorum"}, {});
+    silent.push_back(done);
+  });
   std::vector<std::string> answers;
   const auto add = [&](const char* word) {
-    queue.Add({}, {word, kNoWeight, {}, [&answers, word](const Status& status, auto) {
+    queue.Add({}, {{.key = word}, {}, [&answers, word](const Status& status, auto) {
                      answers.push_back(word + (status.ok() ? "" : ": " + status.message()));
                    }});
   };
   for (const char* word : {"a", "b", "c", "d", "e", "refused"}) add(word);
   CHECK(answers == Texts{"refused: no quorum"});
   CHECK(silent.size() == 5);
-  for (const OnWritten& done : silent) done(Status::Ok(), std::vector<Written>(1));
+  for (const OnWritten& done : silent) done(Status::Ok(), std::vector<MutationResult>(1));
   CHECK(answers.size() == 6);
 }
 

@@ -10,6 +10,7 @@
 #include "tests/support/fake_store.h"
 #include "tests/support/manual_clock.h"
 #include "tests/support/memory_file_system.h"
+#include "tests/support/mutations.h"
 
 namespace trifecta::replication {
 namespace {
@@ -255,7 +256,7 @@ TEST_CASE("What a write leaves as hints makes its owners equal") {
   test.cluster.node(3).live = false;
   const std::vector<std::string_view> words = {"trial", "tribe"};
   test.cluster.Put(2, "tribe", {uint64_t{1} << 40, 2});
-  WriteOperation write(words, false, Consistency::kQuorum, 11'000,
+  WriteOperation write(trifecta::test::PlainWrites(words), Consistency::kQuorum, 11'000,
                        test.cluster.node(1).stamper.get());
   test.cluster.Run(&write);
   REQUIRE(write.status().ok());

@@ -1,7 +1,8 @@
-// What protocols 2 and 3 add to the messages between coordinators and replicas.
+// What protocols 2 to 4 add to the messages between coordinators and replicas.
 #include "daemon/replication/agreed_search.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/messages.h"
+#include "daemon/update/update_messages.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -82,6 +83,22 @@ TEST_CASE("The bytes of searches by replica set and of their confirmations are f
   for (const size_t sums : {size_t{0}, kHistorySumsMax + 1}) {
     CHECK(IsMalformed(ChangesRequest{{{fences, std::vector<uint64_t>(sums)}}}));
   }
+}
+
+TEST_CASE("Updates of one kind keep the bytes of protocol 3, and mixed ones name each kind") {
+  using enum MutationKind;
+  const Mutation click{.kind = kIncrement, .key = "a", .amount = 4}, put{kPut, "b", 7, Value("1")};
+  const Mutation patch{.kind = kPatch, .key = "c", .patch = net::ParseItemPatch("{}", "c")->patch};
+  CheckGolden(UpdateRequest{{click, click}, false, false, 1, 2, 3},
+              "01 11 05 00 01 02 03 02 0161 05 00 0161 05 00");
+  CheckGolden(UpdateRequest{{patch}, true, true, 1, 2, 3},
+              "01 11 08 01 01 02 03 01 0163 00 027b7d");
+  CheckGolden(UpdateRequest{{put, {kDelete, "a"}}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 02 01 0162 08 0131 09 0161 00 00");
+  CheckGolden(UpdateRequest{{patch, click}, false, true, 1, 2, 3},
+              "01 11 41 00 01 02 03 02 08 0163 00 027b7d 05 0161 05 00");
+  CHECK(IsMalformed(UpdateRequest{{{kPatch, "a", 1, Value("[")}}}));
+  CHECK(IsMalformed(UpdateRequest{{put, {MutationKind{10}, "a"}}}));
 }
 
 TEST_CASE("The longest key with the largest value passes through requests and replies") {

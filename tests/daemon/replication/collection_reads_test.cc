@@ -8,6 +8,7 @@
 #include "net/ring/ring_change.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/write_fixture.h"
+#include "tests/support/mutations.h"
 #include "tests/support/search_options.h"
 
 namespace trifecta::replication {
@@ -96,10 +97,10 @@ TEST_CASE("Maximum-size values that exceed a message are written and searched") 
   CheckRequestSizes(&cluster);
   const LargeEntries large("w", kMoreThanAMessage);
   const Words words(large.keys.begin(), large.keys.end());
-  std::vector<Value> values;
-  for (const Entry& entry : large.entries) values.push_back(entry.value);
-  WriteOperation write(words, false, Consistency::kAll, kDeadline, cluster.node(1).stamper.get(),
-                       {}, values);
+  std::vector<Mutation> puts;
+  for (const Entry& entry : large.entries)
+    puts.push_back({.key = entry.word, .value = entry.value});
+  WriteOperation write(puts, Consistency::kAll, kDeadline, cluster.node(1).stamper.get());
   cluster.Run(&write);
   REQUIRE(write.status().ok());
 
@@ -107,7 +108,7 @@ TEST_CASE("Maximum-size values that exceed a message are written and searched") 
     const storage::Page page = MergedPage(
         &cluster, {.prefix = "w", .after = {}, .limit = kPageEntriesMax, .order = order});
     REQUIRE(page.size() == words.size());
-    CHECK(page.state(page.size() - 1).value == values.back());
+    CHECK(page.state(page.size() - 1).value == puts.back().value);
   }
   CHECK(large.CountOn(cluster, 3) == words.size());
 }
@@ -142,7 +143,7 @@ TEST_CASE("After the protocol rises, a node with the older ring must fetch the n
   REQUIRE(raised.ok());
   for (const NodeNumber node : Nodes{2, 3}) cluster.Install(node, *raised);
   const std::string key = LeadOfWords("shop", 0) + "a";
-  WriteOperation write(Words{key, "a"}, false, Consistency::kQuorum, kDeadline,
+  WriteOperation write(test::PlainWrites(Words{key, "a"}), Consistency::kQuorum, kDeadline,
                        cluster.node(2).stamper.get());
   cluster.Run(&write, 2);
   REQUIRE(write.status().ok());

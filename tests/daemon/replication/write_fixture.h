@@ -9,6 +9,7 @@
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/support/catch.h"
 #include "tests/support/fake_store.h"
+#include "tests/support/mutations.h"
 
 namespace trifecta::replication {
 
@@ -24,7 +25,8 @@ using Flags = std::vector<bool>;  // by word given
 // A write of node 1.
 inline WriteOperation WriteOf(MiniCluster* cluster, const Words& words, bool tombstone = false,
                               Consistency consistency = Consistency::kQuorum) {
-  return {words, tombstone, consistency, kDeadline, cluster->node(1).stamper.get()};
+  return {test::PlainWrites(words, tombstone), consistency, kDeadline,
+          cluster->node(1).stamper.get()};
 }
 
 // The nodes whose entry of `word` is the newest that any node has.

@@ -18,6 +18,7 @@
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/catch.h"
 #include "tests/support/fake_store.h"
+#include "tests/support/mutations.h"
 
 namespace trifecta::replication {
 namespace {
@@ -85,10 +86,10 @@ class Model {
     for (const std::string& word : write.words) write.above[word] = acknowledged_[word];
     write.first_ring = RingOf(write.coordinator);
     const std::vector<std::string_view> words(write.words.begin(), write.words.end());
-    write.operation =
-        std::make_unique<WriteOperation>(words, random_.Below(2) == 0, write.consistency,
-                                         cluster_.now() + 100 + random_.Below(3'000),
-                                         cluster_.node(write.coordinator).stamper.get());
+    write.operation = std::make_unique<WriteOperation>(
+        test::PlainWrites(words, random_.Below(2) == 0), write.consistency,
+        cluster_.now() + 100 + random_.Below(3'000),
+        cluster_.node(write.coordinator).stamper.get());
     writes_.push_back(std::move(write));
     cluster_.Start(writes_.back().operation.get(), writes_.back().coordinator);
     NoteSent();

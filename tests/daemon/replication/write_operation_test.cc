@@ -2,6 +2,7 @@
 
 #include "storage/base/text.h"
 #include "tests/daemon/replication/write_fixture.h"
+#include "tests/support/mutations.h"
 
 namespace trifecta::replication {
 
@@ -248,7 +249,7 @@ TEST_CASE("A write without deadline ends all the same") {
   MiniCluster cluster;
   cluster.node(2).fate = cluster.node(3).fate = Fate::kLoseRequest;
   const std::string_view word = "trial";
-  WriteOperation write({&word, 1}, false, Consistency::kQuorum, kNever,
+  WriteOperation write(test::PlainWrites({&word, 1}), Consistency::kQuorum, kNever,
                        cluster.node(1).stamper.get());
   cluster.Run(&write);
   CHECK(write.status().code() == StatusCode::kUnavailable);

@@ -10,6 +10,7 @@
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/support/catch.h"
+#include "tests/support/mutations.h"
 
 namespace trifecta::replication {
 namespace {
@@ -54,21 +55,22 @@ class Updaters : public test::MiniCluster {
     };
   }
 
-  Result<UpdateResult> Try(NodeNumber at, UpdateKind kind, uint64_t weight = kNoWeight,
-                           std::string_view value = {}) {
-    auto results =
-        updaters_[at - 1].Apply({kind, {{kKey, weight, Value(value)}}, true}, now() + 5'000);
+  Result<MutationResult> Try(NodeNumber at, MutationKind kind, uint64_t weight = kNoWeight,
+                             std::string_view value = {}) {
+    Mutation mutation{.kind = kind, .key = kKey, .value = Value(value)};
+    if (weight != kNoWeight) (IsIncrement(kind) ? mutation.amount : mutation.weight) = weight;
+    auto results = updaters_[at - 1].Apply({{mutation}, true}, now() + 5'000);
     if (!results.ok()) return results.status();
     return results->front();
   }
-  Lookup Do(NodeNumber at, UpdateKind kind, uint64_t weight = kNoWeight,
+  Lookup Do(NodeNumber at, MutationKind kind, uint64_t weight = kNoWeight,
             std::string_view value = {}) {
-    const Result<UpdateResult> result = Try(at, kind, weight, value);
+    const Result<MutationResult> result = Try(at, kind, weight, value);
     INFO(result.status().ToString());
     REQUIRE(result.ok());
     return result->state;
   }
-  std::vector<UpdateResult> DoAll(const UpdateRequest& request) {
+  std::vector<MutationResult> DoAll(const UpdateRequest& request) {
     auto results = updaters_[0].Apply(request, now() + 5'000);
     INFO(results.status().ToString());
     REQUIRE(results.ok());
@@ -86,10 +88,10 @@ class Updaters : public test::MiniCluster {
     REQUIRE(Decode(updaters_[at - 1].Serve(request, now() + 5'000), &head, &reply).ok());
     return reply;
   }
-  uint64_t Click(NodeNumber at) { return Do(at, UpdateKind::kIncrement).weight; }
+  uint64_t Click(NodeNumber at) { return Do(at, MutationKind::kIncrement).weight; }
 
   // Node 1 stores a result alone, and is cut off.
-  void Orphan(UpdateKind kind, uint64_t weight, std::string_view value = {}) {
+  void Orphan(MutationKind kind, uint64_t weight, std::string_view value = {}) {
     before_write = [this] { Reach({1}); };
     const Status status = Try(1, kind, weight, value).status();
     REQUIRE((!status.ok() && !status.nothing_done()));
@@ -103,8 +105,8 @@ class Updaters : public test::MiniCluster {
   }
 
   WriteOperation Set(NodeNumber at, const uint64_t& weight) {
-    return {{&kKey, 1},  false, Consistency::kQuorum, now() + 5'000, node(at).stamper.get(),
-            {&weight, 1}};
+    return {test::PlainWrites({&kKey, 1}, false, weight), Consistency::kQuorum, now() + 5'000,
+            node(at).stamper.get()};
   }
 
   bool IsSettledAt(NodeNumber at) {
@@ -145,9 +147,9 @@ TEST_CASE_METHOD(Updaters, "a leader that is deposed between its read and its wr
 }
 
 TEST_CASE_METHOD(Updaters, "a deposed leader's greater sum does not erase an acknowledged one") {
-  Do(1, UpdateKind::kIncrement, 100);
+  Do(1, MutationKind::kIncrement, 100);
   wall += 3'600'000;
-  Orphan(UpdateKind::kIncrement, 50);
+  Orphan(MutationKind::kIncrement, 50);
   wall = 0;
   CHECK(Click(2) == 101);
   CHECK(Repaired().weight == 101);
@@ -167,7 +169,7 @@ TEST_CASE_METHOD(Updaters, "a partial write that a successor has built on stays 
     Reach({1, 2, 3});
     for (NodeNumber number = 1; number <= size(); ++number) Reboot(number);
   };
-  const Status status = Try(1, UpdateKind::kIncrement).status();
+  const Status status = Try(1, MutationKind::kIncrement).status();
   CHECK((!status.ok() && !status.nothing_done()));
   CHECK(Repaired().weight == 2);
 }
@@ -182,16 +184,16 @@ TEST_CASE_METHOD(Updaters, "a forwarded rewrite that arrives after its repetitio
     if (IsUpdateRequest(flight.call.request)) delayed = flight.call.request;
     return Fate::kLoseRequest;
   };
-  Do(2, UpdateKind::kPut, kNoWeight, "old");
+  Do(2, MutationKind::kPut, kNoWeight, "old");
   REQUIRE_FALSE(delayed.empty());
   fate_of = usual;
-  Do(1, UpdateKind::kPut, kNoWeight, "new");
+  Do(1, MutationKind::kPut, kNoWeight, "new");
   CHECK(Serve(1, delayed).status.nothing_done());
   CHECK(Repaired().value.bytes() == "new");
 }
 
 TEST_CASE_METHOD(Updaters, "a leader names its ballot if a request does not allow it") {
-  UpdateRequest request{.kind = UpdateKind::kIncrement, .updates = {{kKey}}, .ballot_max = 1};
+  UpdateRequest request{.updates = {{MutationKind::kIncrement, kKey}}, .ballot_max = 1};
   const UpdateReply refused = Serve(1, Encode(request));
   CHECK((refused.status.nothing_done() && refused.redirect == 1));
   request.ballot_max = refused.ballot;
@@ -203,15 +205,15 @@ TEST_CASE_METHOD(Updaters, "a leader names its ballot if a request does not allo
 }
 
 TEST_CASE_METHOD(Updaters, "an insert that repair has spread is settled before a lookup shows it") {
-  Orphan(UpdateKind::kInsert, 0, "first");
+  Orphan(MutationKind::kInsert, 0, "first");
   before_write = [this] {  // node 2 has read "absent"
     Reach({1, 2, 3});
     CHECK_FALSE(IsSettledAt(1));
     CHECK_FALSE(IsSettledAt(1));  // although read repair has made the replicas agree
-    CHECK(Do(1, UpdateKind::kSettle).value.bytes() == "first");
+    CHECK(Do(1, MutationKind::kSettle).value.bytes() == "first");
     CHECK(IsSettledAt(1));
   };
-  CHECK(Do(2, UpdateKind::kInsert, 0, "second").value.bytes() == "first");
+  CHECK(Do(2, MutationKind::kInsert, 0, "second").value.bytes() == "first");
   CHECK(Repaired().value.bytes() == "first");
 }
 
@@ -233,9 +235,9 @@ TEST_CASE_METHOD(Updaters, "a plain write that meets an increment of itself is n
 
 TEST_CASE_METHOD(Updaters, "a plain write reports a block that one of its replicas has missed") {
   const auto [stale, current] = GENERATE(table<NodeNumber, NodeNumber>({{1, 2}, {2, 1}}));
-  Do(3, UpdateKind::kPut, 7);
+  Do(3, MutationKind::kPut, 7);
   Reach({current, 3});
-  Do(3, UpdateKind::kBlock);
+  Do(3, MutationKind::kBlock);
   Reach({1, 2});
   WriteOperation write = Set(stale, 1);
   Run(&write, stale);
@@ -252,7 +254,7 @@ TEST_CASE_METHOD(Updaters, "a rewrite does not undo a concurrent weight, whateve
     Run(&second, 2);
     REQUIRE(second.status().ok());
   };
-  Do(1, UpdateKind::kPut, kNoWeight, "body");
+  Do(1, MutationKind::kPut, kNoWeight, "body");
   CHECK(Repaired().weight == 500);
 }
 
@@ -261,7 +263,8 @@ TEST_CASE_METHOD(Updaters, "an add that failed long ago undoes no block and no r
   Put(3, kKey, *node(3).stamper->Stamp());
   Reach({1, 2});
   wall += 2 * kBallotLag;
-  const WordState result = Do(1, GENERATE(UpdateKind::kBlock, UpdateKind::kPut), kNoWeight, "body");
+  const WordState result =
+      Do(1, GENERATE(MutationKind::kBlock, MutationKind::kPut), kNoWeight, "body");
   CHECK(Repaired() == result);
   CHECK(result.presence_stamp() == result.stamp);
 }
@@ -272,18 +275,18 @@ TEST_CASE_METHOD(Updaters, "a tombstone that only some replicas have purged undo
   InstallEverywhere(ring);
   Put(3, kKey, {ring.horizon, 3}, true);
   Reach({1, 2});
-  Do(1, UpdateKind::kInsert);
+  Do(1, MutationKind::kInsert);
   CHECK_FALSE(Repaired().tombstone);
 }
 
 TEST_CASE_METHOD(Updaters, "a blocked entry holds its weight and value, with the last click") {
-  Do(1, UpdateKind::kPut, 7, "body");
+  Do(1, MutationKind::kPut, 7, "body");
   before_write = [this] { CHECK(Click(2) == 8); };
-  Do(1, UpdateKind::kBlock);
-  CHECK(Do(2, UpdateKind::kIncrement).blocked);
-  CHECK(Do(2, UpdateKind::kInsert).blocked);
-  Do(3, UpdateKind::kBlock);
-  const Lookup lifted = Do(3, UpdateKind::kUnblockItem);
+  Do(1, MutationKind::kBlock);
+  CHECK(Do(2, MutationKind::kIncrement).blocked);
+  CHECK(Do(2, MutationKind::kInsert).blocked);
+  Do(3, MutationKind::kBlock);
+  const Lookup lifted = Do(3, MutationKind::kUnblockItem);
   CHECK((lifted.live() && lifted.weight == 8 && lifted.value.bytes() == "body"));
 }
 
@@ -301,7 +304,7 @@ TEST_CASE_METHOD(Updaters, "nodes that know no leader all try the same one first
 
 TEST_CASE_METHOD(Updaters, "below protocol 3 an update is refused, and can be repeated later") {
   SwitchTo(net::kCollectionsProtocol);
-  const Status status = Try(2, UpdateKind::kIncrement).status();
+  const Status status = Try(2, MutationKind::kIncrement).status();
   CHECK((status.code() == StatusCode::kUnavailable && status.nothing_done()));
   SwitchTo(net::kUpdateProtocol);
   CHECK(Click(2) == 1);
@@ -330,8 +333,8 @@ TEST_CASE_METHOD(Updaters, "a leader that missed a value or a block does not und
 
 TEST_CASE_METHOD(Updaters,
                  "an increment skips an absent entry if asked, and stops at the maximum") {
-  CHECK_FALSE(Do(1, UpdateKind::kIncrementExisting).known);
-  Do(1, UpdateKind::kIncrement, kWeightMax);
+  CHECK_FALSE(Do(1, MutationKind::kIncrementExisting).known);
+  Do(1, MutationKind::kIncrement, kWeightMax);
   CHECK(Click(2) == kWeightMax);
 }
 
@@ -339,8 +342,8 @@ TEST_CASE_METHOD(Updaters, "concurrent clicks all count, and fade from their own
   constexpr uint32_t kHalfLife = 3'600;
   wall = 1'700'000'000'000;
   const Value body = EncodeItem({"k", "York"}, kHalfLife);
-  before_write = [&] { Do(2, UpdateKind::kIncrement, 4, body.bytes()); };
-  Do(1, UpdateKind::kIncrement, 6, body.bytes());
+  before_write = [&] { Do(2, MutationKind::kIncrement, 4, body.bytes()); };
+  Do(1, MutationKind::kIncrement, 6, body.bytes());
   wall += kHalfLife * 1'000;
   CHECK(Decay(kHalfLife).CountOf(Click(3), wall) == 10 / 2 + 1);
   CHECK(Repaired().value == body);
@@ -348,18 +351,63 @@ TEST_CASE_METHOD(Updaters, "concurrent clicks all count, and fade from their own
 
 TEST_CASE_METHOD(Updaters, "values that together exceed a message are inserted and incremented") {
   const LargeEntries large("w", kMoreThanAMessage);
-  UpdateRequest inserts{UpdateKind::kInsert}, clicks{UpdateKind::kIncrement};
+  UpdateRequest inserts, clicks;
   for (const Entry& entry : large.entries) {
-    inserts.updates.push_back({entry.word, 7, entry.value});
-    clicks.updates.push_back({entry.word});
+    inserts.updates.push_back({MutationKind::kInsert, entry.word, 7, entry.value});
+    clicks.updates.push_back({MutationKind::kIncrement, entry.word});
   }
   CheckRequestSizes(this);
-  CHECK(std::ranges::none_of(DoAll(inserts), &UpdateResult::existed));
+  CHECK(std::ranges::none_of(DoAll(inserts), &MutationResult::existed));
   DoAll(clicks);
   for (const Entry& entry : large.entries) {
     const Lookup held = Held(3, entry.word);
     REQUIRE((held.weight == 8 && held.value == entry.value));
   }
+}
+
+TEST_CASE_METHOD(Updaters, "a mixed batch applies the mutations of a key in order") {
+  using enum MutationKind;
+  const auto results = DoAll({{{kIncrementExisting, kKey},
+                               {kPut, kKey, 7},
+                               {kIncrement, kKey},
+                               {kBlock, kKey},
+                               {kIncrement, kKey},
+                               {kUnblockWord, kKey},
+                               {kDelete, kKey},
+                               {kInsert, kKey, 2}}});
+  std::vector<uint64_t> weights;
+  for (const MutationResult& result : results) weights.push_back(result.state.weight);
+  CHECK(weights == std::vector<uint64_t>{0, 7, 8, 0, 0, 8, 0, 2});
+  CHECK(Repaired().weight == 2);
+}
+
+TEST_CASE_METHOD(Updaters, "a batch stops at its first rejection, even if it takes several reads") {
+  const auto members = [](char name, size_t bytes) {
+    return StrCat("{\"", name, "\":\"", std::string(bytes, 'x'), "\"}");
+  };
+  const Value body =
+      EncodeItem({"", std::string(1'000, 't'), {}, {}, members('a', kValueBytesMax - 50)});
+  const size_t count = kStatesValueBytesMax / body.size() + 20;
+  const LargeEntries entries("w", count);
+  const auto patch = [](std::string_view key, uint64_t weight, const std::string& value) {
+    return Mutation{MutationKind::kPatch,
+                    key,
+                    weight,
+                    {},
+                    1,
+                    net::ParseItemPatch(StrCat("{\"value\":", value, '}'), key)->patch};
+  };
+  UpdateRequest request{.stops = true};
+  for (const std::string& key : entries.keys) {
+    Hold(this, {1, 2, 3}, key, WordState::Added({5, 1}, 1, body));
+    request.updates.push_back(patch(key, 2, "{}"));
+  }
+  request.updates.push_back(patch(entries.keys.back(), 3, members('b', 100)));
+  request.updates.push_back(patch(entries.keys.front(), 3, "{}"));
+  const std::vector<MutationResult> results = DoAll(request);
+  REQUIRE(results.size() == count + 1);
+  CHECK(results.back().is_rejected());
+  for (const std::string& key : entries.keys) REQUIRE(Held(2, key).weight == 2);
 }
 
 }  // namespace

@@ -240,6 +240,7 @@ class CollectionJudge {
         by_key[{request.name, GenerationOf(request), word}].push_back(&request);
     }
     for (const auto& [key, requests] : by_key) {
+      CheckPatches(requests);
       std::vector<KeyEvent> events;
       for (const CollectionRequest* request : requests) {
         if (std::optional<KeyEvent> event = EventOf(*request)) events.push_back(std::move(*event));
@@ -252,9 +253,28 @@ class CollectionJudge {
     }
   }
 
+  // Each member of a patched value is a register of its own. `requests` are those of one key.
+  void CheckPatches(const Requests& requests) {
+    std::map<uint64_t, const CollectionRequest*> patches;  // by the number that they store
+    for (const CollectionRequest* request : requests) {
+      if (request->patch) patches[request->begin] = request;
+    }
+    for (const CollectionRequest* read : requests) {
+      if (patches.empty() || !IsAcknowledged(*read) || !LeftLive(*read)) continue;
+      const auto value = net::ParseJson(ItemView("", read->entries.state(0).value.bytes()).value());
+      for (const auto& [begin, patch] : patches) {
+        if ((EndOf(*patch) > read->begin && patch != read) || !LeftLive(*patch)) continue;
+        const auto found =
+            patches.find(value.ok() ? (*value)[patch->patched_member()].number() : 0);
+        if (found == patches.end() || EndOf(*found->second) < begin)
+          return Report(Rule::kPatchLost, *read, Describe(*patch));
+      }
+    }
+  }
+
   std::optional<KeyEvent> EventOf(const CollectionRequest& request) {
     const bool increments =
-        request.verb == Verb::kIncrement || request.update == replication::UpdateKind::kIncrement;
+        request.verb == Verb::kIncrement || request.update == replication::MutationKind::kIncrement;
     const bool is_sure = IsAcknowledged(request) && !MayBePurged(request);
     if (WritesWords(request.verb) && !increments && MayTakeEffect(request)) {
       return KeyEvent{KeyEvent::kWrite, request.begin, is_sure ? request.end : KeyEvent::kUnknown,

@@ -9,6 +9,7 @@
 // A write with an unknown outcome may take effect at any later time.
 //
 // The writes, updates and lookups of each key also have one order (tests/sim/key_order.h).
+// A member that a patch has set stays until another patch sets it.
 //
 // A page of items is held against a scan of all IDs: each result matches, in order and after the
 // cursor, and no item is omitted that matches and ranks within the page, unless a concurrent write

@@ -168,13 +168,20 @@ void CollectionClient::Race(Verb first, Verb others) {
 }
 
 void CollectionClient::RaceForCounter() {
-  using enum replication::UpdateKind;
-  // kPut would reset the weight of a blocked entry, so the two have a key each.
-  const bool blocks = random_.Below(2) == 0;
-  const replication::UpdateKind kinds[] = {
-      kIncrement, kIncrement, kIncrement, kSettle, kInsert, blocks ? kBlock : kPut, kUnblockWord};
-  CollectionRequest request{
-      .verb = Verb::kCounter, .name = "counters", .words = {blocks ? "blocked" : "rewritten"}};
+  using enum replication::MutationKind;
+  // kPut would reset the weight of a blocked entry and undo patches, so each has its own key.
+  const std::pair<const char*, replication::MutationKind> keys[] = {
+      {"blocked", kBlock}, {"rewritten", kPut}, {"patched", kPatch}};
+  const auto [key, own] = keys[random_.Below(std::size(keys))];
+  const replication::MutationKind kinds[] = {kIncrement,
+                                             kIncrement,
+                                             kIncrement,
+                                             kSettle,
+                                             kInsert,
+                                             own,
+                                             own == kPatch ? kPatch : kUnblockWord};
+  CollectionRequest request{.verb = Verb::kCounter, .name = "counters", .words = {key}};
+  if (own != kBlock) request.value = EncodeItem({key, key});
   for (int rival = 0; rival < 3; ++rival) {
     request.update = kinds[random_.Below(std::size(kinds))];
     Send(
@@ -229,6 +236,11 @@ void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest
     request->value = workload_.items ? DrawItem(unique) : Value(unique);
   } else if (workload_.items && request->verb == Verb::kIncrement && random_.Below(2) == 0) {
     request->value = DrawItem(StrCat("v", request->begin));
+  }
+  if (request->update == replication::MutationKind::kPatch) {
+    const std::string text =
+        StrCat(R"({"value":{")", request->patched_member(), "\":", request->begin, "}}");
+    request->patch = net::ParseItemPatch(text, request->words.front())->patch;
   }
   const auto end = [this, request, then](Outcome outcome) {
     if (request->outcome != Outcome::kOpen) return;

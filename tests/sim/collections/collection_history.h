@@ -59,7 +59,8 @@ struct CollectionRequest {
   storage::Cursor after{};                            // of a page of items; its key is an ID
   size_t node = 0;
   Millis deadline = 0;
-  replication::UpdateKind update{};  // of a counter; kSettle is a lookup
+  replication::MutationKind update{};             // of a counter; kSettle is a lookup
+  std::shared_ptr<const net::ItemPatch> patch{};  // sets patched_member() of the value to `begin`
 
   // Set by the client, as in Record.
   uint64_t begin = 0, end = 0;
@@ -74,6 +75,8 @@ struct CollectionRequest {
   storage::Page entries{};  // what a lookup or search found, or an increment left
   uint64_t count = 0;
   std::string failure{};
+
+  std::string patched_member() const { return std::to_string(begin % 16); }
 };
 
 struct CollectionHistory {

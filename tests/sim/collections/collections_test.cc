@@ -66,11 +66,12 @@ TEST_CASE("without ballots, an increment that creates a word undoes a concurrent
   MustBreak(Rule::kBlockUndone, OverBadLinks(), [](Flaws* flaws) { flaws->no_ballots = true; });
 }
 
-TEST_CASE("without ballots, increments are lost when the network is partitioned") {
+TEST_CASE("without ballots, increments and patches are lost when the network is partitioned") {
   Scenario scenario = CollectionsAlone();
   scenario.climate.partition = scenario.climate.cut = 1;
   scenario.collections.counter_races = 1'000;
-  MustBreak(Rule::kNoOrder, scenario, [](Flaws* flaws) { flaws->no_ballots = true; });
+  MustBreak(GENERATE(Rule::kNoOrder, Rule::kPatchLost), scenario,
+            [](Flaws* flaws) { flaws->no_ballots = true; });
 }
 
 TEST_CASE("blocks that are garbage-collected like tombstones are undone") {

@@ -3,6 +3,7 @@
 #include "tests/sim/collections/sim_collections.h"
 #include "tests/sim/sim_cluster.h"
 #include "tests/support/catch.h"
+#include "tests/support/mutations.h"
 
 namespace trifecta::sim {
 namespace {
@@ -20,9 +21,9 @@ struct RepublishedWords {
       Start(0, 0, [this, generation](auto&, daemon::KeySpace& space) {
         const std::vector<std::string> keys = KeysOf(generation);
         const std::vector<std::string_view> views(keys.begin(), keys.end());
-        const std::vector<uint64_t> weights(kWords, kWeight + generation);
-        std::vector<daemon::Written> written;
-        return space.WriteAndWait(daemon::WriteKind::kAdd, {views, weights}, options(), &written);
+        std::vector<daemon::MutationResult> written;
+        return space.WriteAndWait(test::PlainWrites(views, false, kWeight + generation), options(),
+                                  &written);
       });
     }
     Finish();
@@ -48,9 +49,10 @@ struct RepublishedWords {
       const auto scope = node.ResolveAndWait({"c"}, daemon::Access::kAddWords, options());
       if (!scope.ok()) return scope.status();
       const std::string key = scope->KeyOf(StrCat(word));
-      const std::string_view view = key;
-      std::vector<daemon::Written> written;
-      return node.SetBlocked({"c"}, *scope, blocked, {{&view, 1}}, options(), &written);
+      using enum daemon::MutationKind;
+      const daemon::Mutation change{blocked ? kBlock : kUnblockWord, key};
+      std::vector<daemon::MutationResult> written;
+      return node.WriteWithBlocks({"c"}, *scope, {&change, 1}, options(), &written);
     };
   }
   Step Publish(Generation generation) const {

@@ -10,13 +10,14 @@
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "daemon/update/write_route.h"
 #include "tests/daemon/replication/set_route.h"
 #include "tests/support/search_options.h"
 
 namespace trifecta::sim {
 namespace {
 
-using replication::UpdateKind;
+using replication::MutationKind;
 
 daemon::CallOptions OptionsOf(const CollectionRequest& request) {
   return {.deadline =
@@ -108,8 +109,8 @@ Status SimCollections::Serve(CollectionRequest* request) {
   if (request->verb >= Verb::kDrop) return ChangeGeneration(request);
   if (request->verb == Verb::kCounter) {
     const std::string lead = LeadOfWords(request->name, 0);
-    if (request->update == UpdateKind::kIncrement) return Increment(request, lead);
-    const bool reads = request->update == UpdateKind::kSettle;
+    if (request->update == MutationKind::kIncrement) return Increment(request, lead);
+    const bool reads = request->update == MutationKind::kSettle;
     return reads ? Read(request, lead) : Update(request->update, request, lead);
   }
   using enum daemon::Access;
@@ -183,22 +184,28 @@ void SimCollections::Sweep() {
 
 // What BlockList needs ----------------------------------------------------------------------------
 
-Status SimCollections::WriteAndWait(daemon::WriteKind kind, const daemon::WordList& list,
-                                    const CallOptions& options,
-                                    std::vector<daemon::Written>* written) {
-  using enum daemon::WriteKind;
-  written->resize(list.words.size());
-  if (kind != kBlockAndRemember && kind != kUnblockWord) {
-    return Await(std::make_shared<replication::WriteOperation>(
-        list.words, kind != kAdd, options.consistency, options.DeadlineMillis(), node_.stamper(),
-        list.weights, list.values, kind == kBlock));
+Status SimCollections::WriteAndWait(daemon::Mutations mutations, const CallOptions& options,
+                                    std::vector<daemon::MutationResult>* written) {
+  using enum replication::WriteRoute;
+  const replication::WriteRoute route = RouteOf(mutations, options.consistency);
+  if (route == kLeader && !flaws_.no_ballots) {
+    auto results =
+        updater_.Apply({{mutations.begin(), mutations.end()}, true}, options.DeadlineMillis());
+    if (results.ok()) *written = std::move(*results);
+    return results.status();
   }
-  replication::UpdateRequest request{
-      kind == kUnblockWord ? UpdateKind::kUnblockWord : UpdateKind::kBlock, {}, false};
-  for (size_t i = 0; i < list.words.size(); ++i) {
-    request.updates.push_back({list.words[i], list.weight(i), list.value(i)});
+  replication::AppliedBatch applied;
+  if (route != kPlain) {
+    const Result<std::vector<Lookup>> states = States(KeysOf(mutations), options);
+    if (!states.ok()) return states.status().WithNothingDone();
+    applied = ApplyToStates(mutations, *states, WallMilliseconds());
+    mutations = applied.writes;
   }
-  return updater_.Apply(request, options.DeadlineMillis()).status();
+  const auto write = std::make_shared<replication::WriteOperation>(
+      mutations, options.consistency, options.DeadlineMillis(), node_.stamper());
+  if (!mutations.empty()) TRIFECTA_RETURN_IF_ERROR(Await(write));
+  *written = route == kPlain ? replication::PlainResults(write->existed()) : applied.results;
+  return Status::Ok();
 }
 
 Status SimCollections::WriteEntries(std::span<const Entry> entries, Millis deadline) {
@@ -255,44 +262,42 @@ Status SimCollections::Write(CollectionRequest* request, const std::string& lead
   // Without the reads of BlockList::Block, during which racing increments would finish.
   if (request->verb == Verb::kBlock) {
     TRIFECTA_RETURN_IF_ERROR(Put(*request, LeadOfBlocks(lead), Verb::kPut));
-    return Update(UpdateKind::kBlock, request, lead);
+    return Update(MutationKind::kBlock, request, lead);
   }
   return Put(*request, lead, request->verb);
 }
 
 Status SimCollections::Put(const CollectionRequest& request, const std::string& lead, Verb verb) {
-  std::vector<std::string> keys;
-  for (const std::string& word : request.words) keys.push_back(lead + word);
-  const std::vector<std::string_view> views(keys.begin(), keys.end());
-  const size_t added = verb == Verb::kPut ? keys.size() : 0;
-  const std::vector<uint64_t> weights(added, request.weight);
-  const std::vector<Value> values(added, request.value);
-  return Await(std::make_shared<replication::WriteOperation>(
-      views, verb != Verb::kPut, Consistency::kQuorum, request.deadline, node_.stamper(), weights,
-      values, verb == Verb::kBlock));
+  daemon::MutationBatch batch;
+  for (const std::string& word : request.words) {
+    batch.Add(lead, {verb == Verb::kPut ? MutationKind::kPut : MutationKind::kDelete, word,
+                     request.weight, request.value});
+  }
+  std::vector<daemon::MutationResult> results;
+  return WriteAndWait(batch.all(), OptionsOf(request), &results);
 }
 
-Status SimCollections::Update(UpdateKind kind, CollectionRequest* request,
+Status SimCollections::Update(MutationKind kind, CollectionRequest* request,
                               const std::string& lead) {
-  std::vector<std::string> keys;
-  for (const std::string& word : request->words) keys.push_back(lead + word);
-  replication::UpdateRequest updates{kind, {}, true};
-  for (const std::string& key : keys) {
-    updates.updates.push_back(
-        {key, kind == UpdateKind::kInsert ? request->weight : kNoWeight, request->value});
+  daemon::MutationBatch batch;
+  for (const std::string& word : request->words) {
+    batch.Add(lead, {kind, word, kind == MutationKind::kInsert ? request->weight : kNoWeight,
+                     request->value, 1, request->patch});
+    // So that mixed batches meet faults too.
+    if (request->patch && request->begin % 2 == 0) batch.Add(lead, {MutationKind::kSettle, word});
   }
-  const auto results = updater_.Apply(updates, request->deadline);
-  if (!results.ok()) return results.status();
-  const replication::UpdateResult& first = results->front();
-  request->inserted = kind == UpdateKind::kInsert && !first.existed;
-  if (first.state.known) request->entries.Add({keys.front(), first.state});
+  std::vector<daemon::MutationResult> results;
+  TRIFECTA_RETURN_IF_ERROR(WriteAndWait(batch.all(), OptionsOf(*request), &results));
+  const daemon::MutationResult& first = results.front();
+  request->inserted = kind == MutationKind::kInsert && !first.existed;
+  if (first.state.known) request->entries.Add({batch.all()[0].key, first.state});
   return Status::Ok();
 }
 
 Status SimCollections::Increment(CollectionRequest* request, const std::string& lead) {
   const bool existing = request->name == kItemsCollection && request->value.empty();
-  TRIFECTA_RETURN_IF_ERROR(
-      Update(existing ? UpdateKind::kIncrementExisting : UpdateKind::kIncrement, request, lead));
+  TRIFECTA_RETURN_IF_ERROR(Update(
+      existing ? MutationKind::kIncrementExisting : MutationKind::kIncrement, request, lead));
   const bool is_live = !request->entries.empty() && !request->entries.state(0).tombstone;
   if (flaws_.increment_adds && is_live) return Put(*request, lead, Verb::kPut);
   return Status::Ok();
@@ -304,7 +309,7 @@ Status SimCollections::Insert(CollectionRequest* request, const std::string& lea
     request->inserted = request->entries.empty();
     return request->inserted ? Put(*request, lead, Verb::kPut) : Status::Ok();
   }
-  const Status status = Update(UpdateKind::kInsert, request, lead);
+  const Status status = Update(MutationKind::kInsert, request, lead);
   if (flaws_.blind_retry && !status.ok() && !status.nothing_done()) {
     request->deadline = now() + 10'000;
     (void)Put(*request, lead, Verb::kPut);
@@ -326,7 +331,7 @@ Status SimCollections::Read(CollectionRequest* request, const std::string& lead)
   const auto lookup =
       std::make_shared<replication::LookupOperation>(key, Consistency::kQuorum, request->deadline);
   TRIFECTA_RETURN_IF_ERROR(Await(lookup));
-  if (!lookup->settled()) return Update(UpdateKind::kSettle, request, lead);
+  if (!lookup->settled()) return Update(MutationKind::kSettle, request, lead);
   if (lookup->lookup().known) request->entries.Add({key, lookup->lookup()});
   return Status::Ok();
 }

@@ -74,8 +74,8 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   Status WriteRecords(std::span<const replication::NamedRecord> records, Millis deadline) override;
   Status WriteEntries(std::span<const Entry> entries, Millis deadline) override;
   void Search(storage::SearchPlan plan, const CallOptions& options, daemon::OnFound done) override;
-  Status WriteAndWait(daemon::WriteKind kind, const daemon::WordList& list,
-                      const CallOptions& options, std::vector<daemon::Written>* written) override;
+  Status WriteAndWait(daemon::Mutations mutations, const CallOptions& options,
+                      std::vector<daemon::MutationResult>* written) override;
   Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
                                      const CallOptions& options) override;
   Result<daemon::SearchResult> SearchAndWait(storage::SearchPlan plan,
@@ -85,7 +85,8 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   Status Serve(CollectionRequest* request);
   Status Write(CollectionRequest* request, const std::string& lead);
   Status Put(const CollectionRequest& request, const std::string& lead, Verb verb);
-  Status Update(replication::UpdateKind kind, CollectionRequest* request, const std::string& lead);
+  Status Update(replication::MutationKind kind, CollectionRequest* request,
+                const std::string& lead);
   Status Increment(CollectionRequest* request, const std::string& lead);
   Status Insert(CollectionRequest* request, const std::string& lead);
   Status Read(CollectionRequest* request, const std::string& lead);

@@ -1,0 +1,82 @@
+#include "daemon/api/write_call.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "net/item_patch.h"
+#include "storage/base/decay.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// Null if the members of the record agree with each other and with the call.
+const char* ContradictionIn(const net::ItemObject& record, const WriteCall& call) {
+  const bool is_word_with_value = record.item.text.empty() && !record.item.value.empty();
+  if (record.blocked && call.operation != WriteCall::kAdd) return "\"blocked\" requires op=add";
+  if (record.increment && record.weight) return "weight and increment cannot be combined";
+  if (call.operation == WriteCall::kIncrement) {
+    return is_word_with_value ? "\"value\" cannot be combined with op=increment" : nullptr;
+  }
+  if (record.increment && (is_word_with_value || record.blocked)) {
+    return "increment cannot be combined with value or blocked";
+  }
+  if (call.existing && !record.increment) return "existing=true requires an increment";
+  if (call.if_absent && (record.increment || record.blocked)) {
+    return "If-None-Match cannot be combined with increment or blocked";
+  }
+  return nullptr;
+}
+
+MutationKind KindOfWrite(const net::ItemObject& record, const WriteCall& call, bool is_item) {
+  using enum MutationKind;
+  if (call.operation == WriteCall::kDelete) return kDelete;
+  if (call.operation == WriteCall::kPatch) return kPatch;
+  if (call.operation == WriteCall::kIncrement || record.increment) {
+    return call.existing || (is_item && record.item.text.empty()) ? kIncrementExisting : kIncrement;
+  }
+  if (!record.blocked) return call.if_absent ? kInsert : kPut;
+  if (*record.blocked) return kBlock;
+  return is_item ? kUnblockItem : kUnblockWord;
+}
+
+ProtocolNeed NeedOfWrite(const net::ItemObject& record, MutationKind kind, bool is_item) {
+  if (kind == MutationKind::kDelete) return {};
+  if (kind == MutationKind::kPatch) return ProtocolNeedOf(*record.patch);
+  ProtocolNeed need;
+  if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};
+  if (kind != MutationKind::kPut) need = {net::kUpdateProtocol, "updates"};
+  if (!is_item) return need;
+  return std::ranges::max(need, ProtocolNeedOf(record.item), {}, &ProtocolNeed::protocol);
+}
+
+}  // namespace
+
+Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& call,
+                                CollectionType type) {
+  if (const char* const reason = ContradictionIn(record, call)) return InvalidArgument(reason);
+  const bool is_item = type == CollectionType::kItems;
+  const MutationKind kind = KindOfWrite(record, call, is_item);
+  const bool needs_text = is_item && (kind == MutationKind::kPut || kind == MutationKind::kInsert);
+  if (needs_text && record.item.text.empty()) return net::MissingItemText();
+  return CheckedWrite{kind, NeedOfWrite(record, kind, is_item), call.raw_weights};
+}
+
+void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
+                  const Scope& scope, trifecta::Clock* clock, MutationBatch* batch) {
+  const uint32_t half_life = scope.settings.half_life_seconds;
+  Mutation mutation{.kind = write.kind, .key = id, .patch = record.patch};
+  if (IsIncrement(write.kind)) {
+    mutation.amount = record.increment.value_or(record.weight.value_or(1));
+  } else if (record.weight && write.kind != MutationKind::kDelete) {
+    mutation.weight = half_life == 0 || write.raw_weight
+                          ? *record.weight
+                          : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
+  }
+  if (MayCreate(write.kind)) {
+    const Item& item = record.item;
+    mutation.value = item.text.empty() ? Value(item.value) : EncodeItem(item, half_life);
+  }
+  batch->Add(scope.lead, std::move(mutation));
+}
+
+}  // namespace trifecta::daemon

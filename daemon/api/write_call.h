@@ -1,0 +1,43 @@
+// From the record of a request to its mutation, for single writes, bulk lines and clicks. Pure.
+//
+// It takes two steps, because a write may create its collection and an invalid one must not:
+// CheckWrite comes before the collection is resolved, and CompileWrite after.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "daemon/coordinator/collections.h"
+#include "net/entry_json.h"
+#include "storage/base/clock.h"
+
+namespace trifecta::daemon {
+
+// What a request says about all of its records.
+struct WriteCall {
+  // The method of a single write, or the parameter `op`, whose choices have this order.
+  enum Operation { kAdd, kDelete, kIncrement, kPatch };
+
+  Operation operation = kAdd;
+  bool existing = false;     // increments skip absent entries
+  bool if_absent = false;    // If-None-Match
+  bool raw_weights = false;  // they are already in the unit of Decay
+
+  bool may_create() const { return operation == kAdd || (operation == kIncrement && !existing); }
+};
+
+struct CheckedWrite {
+  MutationKind kind;
+  ProtocolNeed need{};
+  bool raw_weight = false;
+};
+
+// Decides the kind of mutation, or says why the record does not fit the call.
+Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& call,
+                                CollectionType type);
+
+// Appends the mutation of the word or item `id`. `clock` is read only for a weight that fades.
+void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
+                  const Scope& scope, trifecta::Clock* clock, MutationBatch* batch);
+
+}  // namespace trifecta::daemon

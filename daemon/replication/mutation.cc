@@ -1,0 +1,60 @@
+#include "daemon/replication/mutation.h"
+
+#include <utility>
+
+#include "storage/base/key.h"
+#include "storage/base/text.h"
+
+namespace trifecta::replication {
+
+std::vector<std::string_view> KeysOf(Mutations mutations) {
+  std::vector<std::string_view> keys;
+  keys.reserve(mutations.size());
+  for (const Mutation& mutation : mutations) keys.push_back(mutation.key);
+  return keys;
+}
+
+Status MutationResult::Rejection() const {
+  return {StatusCode::kInvalidItem, StrCat("the patched item is invalid: ", problem.bytes())};
+}
+
+MutationBatch::MutationBatch(std::string_view lead, Mutations mutations) {
+  for (Mutation mutation : mutations) {
+    mutation.key = TextOf(mutation.key);
+    Add(lead, std::move(mutation));
+  }
+}
+
+void MutationBatch::Add(std::string_view lead, Mutation mutation) {
+  const size_t begin = keys_.size(), size = lead.size() + mutation.key.size();
+  if (begin + size > keys_.capacity()) {
+    std::vector<char> larger;
+    larger.reserve(2 * begin + size);
+    larger.assign(keys_.begin(), keys_.end());
+    for (Mutation& earlier : mutations_) {
+      earlier.key = {larger.data() + (earlier.key.data() - keys_.data()), earlier.key.size()};
+    }
+    keys_ = std::move(larger);
+  }
+  keys_.insert(keys_.end(), lead.begin(), lead.end());
+  keys_.insert(keys_.end(), mutation.key.begin(), mutation.key.end());
+  bytes_ += mutation.bytes();
+  mutation.key = {keys_.data() + begin, size};
+  mutations_.push_back(std::move(mutation));
+}
+
+void MutationBatch::Remove(const std::vector<bool>& removed) {
+  size_t kept = 0;
+  for (size_t i = 0; i < mutations_.size(); ++i) {
+    if (!removed[i]) std::swap(mutations_[kept++], mutations_[i]);
+  }
+  mutations_.resize(kept);
+}
+
+void MutationBatch::Clear() {
+  mutations_.clear();
+  keys_.clear();
+  bytes_ = 0;
+}
+
+}  // namespace trifecta::replication

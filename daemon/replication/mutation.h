@@ -1,0 +1,107 @@
+// A mutation is one change of one entry. It is the only form that a write has between the API,
+// which compiles it (daemon/api/write_call.h), and the entry that replicas store.
+//
+// A batch is a list of mutations, each with its own kind. Those of one key take effect in order,
+// but a batch is not atomic. daemon/update/update.h defines what each kind does, and
+// daemon/update/write_route.h decides how a batch reaches the replicas.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "net/item_patch.h"
+#include "storage/base/entry.h"
+
+namespace trifecta::replication {
+
+// DO NOT CHANGE the numbers: they are in messages.
+enum class MutationKind : uint8_t {
+  kSettle = 0,             // changes nothing, but makes the state that it returns final
+  kPut = 1,                // stores the value, and keeps the weight unless one is given
+  kBlock = 2,              // remembers the given weight and value, or else the entry's
+  kUnblockWord = 3,        // adds it with the given weight and value, or else the remembered ones
+  kUnblockItem = 4,        // the same, but without any body it only lifts the block
+  kIncrement = 5,          // creates an absent entry with the value
+  kIncrementExisting = 6,  // skips an absent entry
+  kInsert = 7,             // stores an entry that is neither live nor blocked
+  kPatch = 8,              // of a live item
+  kDelete = 9,             // in messages from protocol 4 on
+};
+
+constexpr bool IsIncrement(MutationKind kind) {
+  return kind == MutationKind::kIncrement || kind == MutationKind::kIncrementExisting;
+}
+constexpr bool ChangesBlock(MutationKind kind) {
+  return kind >= MutationKind::kBlock && kind <= MutationKind::kUnblockItem;
+}
+// Whether it may be applied again after an attempt whose outcome is unknown.
+constexpr bool IsRepeatable(MutationKind kind) {
+  return kind <= MutationKind::kUnblockItem || kind == MutationKind::kDelete;
+}
+// Whether it can store an entry where there was none.
+constexpr bool MayCreate(MutationKind kind) {
+  using enum MutationKind;
+  return kind == kPut || kind == kIncrement || kind == kInsert || ChangesBlock(kind);
+}
+
+struct Mutation {
+  MutationKind kind = MutationKind::kPut;
+  std::string_view key;         // not owned
+  uint64_t weight = kNoWeight;  // to set, in its stored form
+  Value value{};                // to store: the JSON of a word, or the body of an item
+  uint64_t amount = 1;          // that an increment adds
+  std::shared_ptr<const net::ItemPatch> patch{};
+
+  // About its size in a message.
+  size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
+};
+
+using Mutations = std::span<const Mutation>;
+
+std::vector<std::string_view> KeysOf(Mutations mutations);
+
+// A plain write reads nothing, so its result has only `existed`.
+struct MutationResult {
+  bool existed = false;    // the entry was live, or else nothing could be inserted or unblocked
+  uint32_t half_life = 0;  // of the weight
+  Lookup state{};          // after the mutation
+  Value problem{};         // why the patched item would be invalid; then nothing has changed
+
+  bool is_rejected() const { return !problem.empty(); }
+  Status Rejection() const;
+};
+
+// Mutations and the bytes of their keys. Moving a batch keeps views of it valid.
+class MutationBatch {
+ public:
+  MutationBatch() = default;
+  // The same mutations for the generation whose keys begin with `lead`.
+  MutationBatch(std::string_view lead, Mutations mutations);
+  MutationBatch(MutationBatch&&) = default;
+  MutationBatch& operator=(MutationBatch&&) = default;
+
+  // Copies the key, and puts `lead` before it.
+  void Add(std::string_view lead, Mutation mutation);
+  // `removed` has one flag per mutation.
+  void Remove(const std::vector<bool>& removed);
+  // Keeps the memory.
+  void Clear();
+
+  bool empty() const { return mutations_.empty(); }
+  size_t size() const { return mutations_.size(); }
+  // Of all mutations that were added.
+  size_t bytes() const { return bytes_; }
+  // Valid until the batch changes.
+  Mutations all() const { return mutations_; }
+
+ private:
+  std::vector<Mutation> mutations_;
+  std::vector<char> keys_;
+  size_t bytes_ = 0;
+};
+
+}  // namespace trifecta::replication

@@ -1,0 +1,59 @@
+#include "daemon/update/write_route.h"
+
+#include <string_view>
+#include <unordered_map>
+
+#include "daemon/update/update.h"
+#include "storage/base/item.h"
+
+namespace trifecta::replication {
+namespace {
+
+// Searches are exact only if every write of a body sets the weight (ranked_scan.h), so an item
+// without a weight must read it.
+bool NeedsNoRead(const Mutation& mutation) {
+  if (mutation.kind != MutationKind::kPut) return mutation.kind == MutationKind::kDelete;
+  return mutation.weight != kNoWeight || !IsItemBody(mutation.value.bytes());
+}
+
+}  // namespace
+
+WriteRoute RouteOf(Mutations mutations, Consistency consistency) {
+  WriteRoute route = WriteRoute::kPlain;
+  for (const Mutation& mutation : mutations) {
+    if (NeedsNoRead(mutation)) continue;
+    const bool may_race = mutation.kind == MutationKind::kPut || ChangesBlock(mutation.kind);
+    if (consistency != Consistency::kOne || !may_race) return WriteRoute::kLeader;
+    route = WriteRoute::kReadFirst;
+  }
+  return route;
+}
+
+AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, uint64_t now) {
+  using enum MutationKind;
+  AppliedBatch applied;
+  std::unordered_map<std::string_view, Lookup> latest;
+  for (size_t i = 0; i < mutations.size(); ++i) {
+    const Mutation& given = mutations[i];
+    Lookup& state = latest.try_emplace(given.key, states[i]).first->second;
+    const uint64_t weight_read = state.weight;
+    if (!ApplyUpdate(given, now, &state, &applied.results.emplace_back())) continue;
+    Mutation write{state.blocked ? kBlock : kDelete, given.key};
+    if (state.live()) {
+      write = {kPut, given.key, given.weight, state.value};
+      // The read may be stale, so an unchanged weight is written back only if it must be.
+      if (state.weight != weight_read || !NeedsNoRead(write)) write.weight = state.weight;
+    }
+    applied.writes.push_back(write);
+  }
+  return applied;
+}
+
+std::vector<MutationResult> PlainResults(const std::vector<bool>& existed) {
+  std::vector<MutationResult> results;
+  results.reserve(existed.size());
+  for (const bool was_live : existed) results.emplace_back().existed = was_live;
+  return results;
+}
+
+}  // namespace trifecta::replication
