@@ -3,46 +3,26 @@
 #include <algorithm>
 
 #include "net/ring/preference.h"
-#include "storage/base/check.h"
 
 namespace trifecta::replication {
 
 LookupOperation::LookupOperation(std::string_view word, Consistency consistency, Millis deadline,
                                  Millis hedge)
-    : ReadOperation({consistency, deadline, hedge}), word_(word) {}
+    : StatesOperation({&word, 1}, deadline, consistency, {}, hedge) {}
 
 void LookupOperation::Begin(Millis now, Actions* actions) {
-  const auto partition = view().PartitionOfWord(word_);
-  cover_.Begin(view(), {&partition, 1}, context().options().consistency);
-  lookups_.assign(cover_.sources().size(), {});
-  newest_ = {};
   holders_.clear();
   behind_ = 0;
   widen_at_ = kNever;
-  Go(now, actions);
-}
-
-void LookupOperation::Go(Millis now, Actions* actions) {
-  if (!cover_.Uncoverable().empty()) return Answer(context().TooFew(cover_, 0));
-  if (cover_.IsAnswered()) return Judge(now, actions);
-  for (const size_t source : cover_.Choose()) {
-    context().Ask(&cover_, source, Encode(LookupRequest{cover_.FencesOf(source).front(), word_}),
-                  now, actions);
-  }
+  StatesOperation::Begin(now, actions);
 }
 
 void LookupOperation::TakeReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                                 Actions* actions) {
-  if (!holders_.empty()) {
-    for (Holder& holder : holders_) {
-      if (holder.call == id) return TakeRepairReply(&holder, reply, now, actions);
-    }
-    return;
+  if (holders_.empty()) return StatesOperation::TakeReply(id, reply, now, actions);
+  for (Holder& holder : holders_) {
+    if (holder.call == id) return TakeRepairReply(&holder, reply, now, actions);
   }
-  const size_t source = cover_.Find(id);
-  if (source == ReadCover::kNone) return;
-  context().Accept(reply, &cover_, source, now, actions, &lookups_[source]);
-  if (!context().awaits_view()) Go(now, actions);
 }
 
 void LookupOperation::Tick(Millis now, Actions* actions) {
@@ -51,55 +31,38 @@ void LookupOperation::Tick(Millis now, Actions* actions) {
     WriteToAll(actions);
     if (!IsPossible()) return FailRepair();
   }
-  if (holders_.empty() && cover_.OnTick(now)) Go(now, actions);
+  if (holders_.empty()) StatesOperation::Tick(now, actions);
 }
 
-Millis LookupOperation::due() const { return holders_.empty() ? cover_.next_due() : widen_at_; }
+Millis LookupOperation::due() const { return holders_.empty() ? cover().next_due() : widen_at_; }
 
-bool LookupOperation::IsNewest(const Lookup& lookup) const {
-  return lookup.known == newest_.known && (!lookup.known || !Adds(newest_, lookup));
-}
-
-void LookupOperation::Judge(Millis now, Actions* actions) {
-  // With fewer owners than make a read an acknowledged word could be missed.
-  TRIFECTA_CHECK(cover_.IsAnswered());
-  bool differ = false;
-  for (size_t i = 0; i < lookups_.size(); ++i) {
-    const Lookup& lookup = lookups_[i];
-    if (cover_.source(i).state != SourceState::kAnswered || !lookup.known) continue;
-    newest_ = newest_.known ? Lookup(Merged(newest_, lookup)) : lookup;
-  }
-  const net::OwnerSets owners = net::OwnersFor(view().partition(cover_.partitions().front()));
-  bool is_final = true;
-  for (size_t i = 0; i < lookups_.size(); ++i) {
-    const bool answered = cover_.source(i).state == SourceState::kAnswered;
-    differ = differ || (answered && !IsNewest(lookups_[i]));
-    is_final &= !answered || IsFinalAt(lookups_[i], !owners.also_write.empty());
-  }
+void LookupOperation::OnMerged(Millis now, Actions* actions) {
+  const net::OwnerSets owners = net::OwnersFor(view().partition(cover().partitions().front()));
   // A read that needs fewer replicas than a write must not depend on one.
   const bool is_weak =
       context().options().consistency == Consistency::kOne ||
-      cover_.needed(0) < view().WritesNeeded(owners.read.size(), Consistency::kQuorum);
-  settled_ = is_weak || newest_.stamp.empty() || (is_final && !differ);
-  if (!differ) return Answer(Status::Ok());
+      cover().needed(0) < view().WritesNeeded(owners.read.size(), Consistency::kQuorum);
+  settled_ = is_weak || lookup().stamp.empty() || unsettled().empty();
+  if (divergent().empty()) return Answer(Status::Ok());
   BeginRepair(now, actions);
 }
 
 // Repair -----------------------------------------------------------------------------------------
 
 void LookupOperation::BeginRepair(Millis now, Actions* actions) {
-  const net::Partition& partition = view().partition(cover_.partitions().front());
+  const net::Partition& partition = view().partition(cover().partitions().front());
   const net::OwnerSets sets = net::OwnersFor(partition);
   for (const NodeNumber node : net::PreferenceList(partition)) {
     holders_.push_back(
         {node, net::Contains(sets.read, node), net::Contains(sets.also_write, node)});
   }
-  for (size_t i = 0; i < lookups_.size(); ++i) {
-    if (cover_.source(i).state != SourceState::kAnswered) continue;
+  for (size_t i = 0; i < cover().sources().size(); ++i) {
+    if (cover().source(i).state != SourceState::kAnswered) continue;
     const auto holder = std::find_if(holders_.begin(), holders_.end(), [&](const Holder& one) {
-      return one.node == cover_.source(i).node;
+      return one.node == cover().source(i).node;
     });
-    holder->holds = holder->asked = IsNewest(lookups_[i]);
+    const Lookup& held = HeldBy(i).front();
+    holder->holds = holder->asked = held.known && !Adds(lookup(), held);
     if (!holder->holds) WriteTo(&*holder, actions);
   }
   for (Holder& holder : holders_) {
@@ -113,8 +76,8 @@ void LookupOperation::WriteTo(Holder* holder, Actions* actions) {
   holder->asked = true;
   WriteRequest request;
   request.fences = {
-      {cover_.partitions().front(), view().partition(cover_.partitions().front()).changed}};
-  request.entries = {{word_, newest_}};
+      {cover().partitions().front(), view().partition(cover().partitions().front()).changed}};
+  request.entries = {{words().front(), lookup()}};
   holder->call = context().Send(holder->node, ItemClass::kWrite, Encode(request),
                                 context().options().deadline, actions);
 }
@@ -132,7 +95,7 @@ bool LookupOperation::IsRepaired() const {
     if (holder.also && holder.holds) ++also;
     if (holder.also) ++also_copies;
   }
-  if (read < cover_.needed(0)) return false;
+  if (read < cover().needed(0)) return false;
   return also_copies == 0 ||
          also >= view().WritesNeeded(also_copies, context().options().consistency);
 }

@@ -8,18 +8,18 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/replication/read_operation.h"
+#include "daemon/replication/states_operation.h"
 
 namespace trifecta::replication {
 
-class LookupOperation : public ReadOperation {
+class LookupOperation : public StatesOperation {
  public:
   // `word` is a valid one, and copied. `deadline` is absolute, `hedge` as in ReadOptions.
   LookupOperation(std::string_view word, Consistency consistency, Millis deadline,
                   Millis hedge = kHedgeDefault);
 
   // Once answered with an ok status.
-  const Lookup& lookup() const { return newest_; }
+  const Lookup& lookup() const { return states().front(); }
   // False if that is the result of an update which a quorum may not have accepted. Another update
   // could then still take its place, so the caller must use Updater::Settle.
   bool settled() const { return settled_; }
@@ -43,9 +43,7 @@ class LookupOperation : public ReadOperation {
   void Tick(Millis now, Actions* actions) override;
   Millis due() const override;
 
-  void Go(Millis now, Actions* actions);
-  void Judge(Millis now, Actions* actions);
-  bool IsNewest(const Lookup& lookup) const;
+  void OnMerged(Millis now, Actions* actions) override;
 
   void BeginRepair(Millis now, Actions* actions);
   bool IsRepaired() const;
@@ -58,10 +56,6 @@ class LookupOperation : public ReadOperation {
   bool IsPossible() const;
   void FailRepair();
 
-  const std::string word_;
-  ReadCover cover_;
-  std::vector<Lookup> lookups_;  // by source
-  Lookup newest_;
   bool settled_ = true, met_full_disk_ = false;
   std::vector<Holder> holders_;  // empty: no repair is under way
   Millis widen_at_ = kNever;     // when all that were not written to are, too

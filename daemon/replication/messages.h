@@ -35,7 +35,7 @@ inline constexpr size_t kReplyTextBytesMax = 512;
 // DO NOT CHANGE the numbers: they are in messages. Only add.
 enum class RequestKind : uint8_t {
   kWrite = 1,            // store entries
-  kLookup = 2,           // the entry of one word
+  kLookup = 2,           // the entry of one word; only release 0.3.0 sends it
   kScan = 3,             // entries in order, tombstones too
   kDigest = 4,           // digests by partition, and their live words below a prefix
   kStamp = 5,            // a version of the receiver's clock

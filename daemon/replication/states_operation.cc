@@ -16,8 +16,8 @@ bool IsComplete(const StatesReply& reply, size_t asked) {
 }  // namespace
 
 StatesOperation::StatesOperation(std::span<const std::string_view> words, Millis deadline,
-                                 Consistency consistency, const Ballot& ballot)
-    : ReadOperation({consistency, deadline, kHedgeDefault}), ballot_(ballot) {
+                                 Consistency consistency, const Ballot& ballot, Millis hedge)
+    : ReadOperation({consistency, deadline, hedge}), ballot_(ballot) {
   size_t bytes = 0;
   for (const std::string_view word : words) bytes += word.size();
   bytes_.reserve(bytes);
@@ -52,7 +52,10 @@ void StatesOperation::Begin(Millis now, Actions* actions) {
 void StatesOperation::Go(Millis now, Actions* actions) {
   const std::vector<size_t> lacking = cover_.Uncoverable();
   if (!lacking.empty()) return Answer(context().TooFew(cover_, lacking.front()));
-  if (cover_.IsAnswered()) return Merge();
+  if (cover_.IsAnswered()) {
+    Merge();
+    return OnMerged(now, actions);
+  }
   for (const size_t source : cover_.Choose()) {
     StatesRequest request;
     request.ballot = ballot_;
@@ -84,6 +87,8 @@ void StatesOperation::Tick(Millis now, Actions* actions) {
 
 void StatesOperation::Merge() {
   states_.assign(words_.size(), {});
+  divergent_.clear();
+  unsettled_.clear();
   std::vector<bool> told(words_.size()), differs(words_.size()), doubtful(words_.size());
   size_t count = words_.size();
   const bool moves = std::ranges::any_of(cover_.partitions(), [this](uint32_t partition) {
@@ -109,7 +114,6 @@ void StatesOperation::Merge() {
     if (differs[kept]) divergent_.push_back(static_cast<uint32_t>(kept));
   }
   states_.resize(kept);
-  Answer(Status::Ok());
 }
 
 Status ReadStates(std::span<const std::string_view> words, Consistency consistency, Millis deadline,

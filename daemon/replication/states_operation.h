@@ -1,5 +1,5 @@
 // What R owners of each of many words hold of it together, with one request a node: what an
-// update begins with. Unlike a lookup it repairs nothing, since a write follows.
+// update begins with. It repairs nothing; LookupOperation adds that.
 #pragma once
 
 #include <span>
@@ -15,7 +15,8 @@ class StatesOperation : public ReadOperation {
  public:
   // The words are valid and copied, at most kWriteEntriesMax. `deadline` is absolute.
   StatesOperation(std::span<const std::string_view> words, Millis deadline,
-                  Consistency consistency = Consistency::kQuorum, const Ballot& ballot = {});
+                  Consistency consistency = Consistency::kQuorum, const Ballot& ballot = {},
+                  Millis hedge = kHedgeDefault);
 
   // Once answered with an ok status: one for each word, in order. If the values exceed
   // kStatesValueBytesMax, only for the first words, but for at least one.
@@ -27,13 +28,22 @@ class StatesOperation : public ReadOperation {
   // Whether a replica could not read a word because of corruption.
   bool met_damage() const { return met_damage_; }
 
- private:
+ protected:
   void Begin(Millis now, Actions* actions) override;
   void TakeReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                  Actions* actions) override;
   void Tick(Millis now, Actions* actions) override;
   Millis due() const override { return cover_.next_due(); }
 
+  // Called once the states are known.
+  virtual void OnMerged(Millis /*now*/, Actions* /*actions*/) { Answer(Status::Ok()); }
+
+  const ReadCover& cover() const { return cover_; }
+  std::span<const std::string_view> words() const { return words_; }
+  // What a source that has answered holds of the words that it was asked for.
+  std::span<const Lookup> HeldBy(size_t source) const { return replies_[source].states; }
+
+ private:
   void Go(Millis now, Actions* actions);
   void Merge();
 

@@ -37,11 +37,7 @@ template <typename Request>
 std::string Fenced(const net::Ring& ring, const std::string& bytes) {
   Request request;
   if (!Decode(bytes, &request).ok()) return bytes;
-  if constexpr (requires { request.fence; }) {
-    SetFence(ring, &request.fence);
-  } else {
-    for (replication::PartitionFence& fence : request.fences) SetFence(ring, &fence);
-  }
+  for (replication::PartitionFence& fence : request.fences) SetFence(ring, &fence);
   return Encode(request);
 }
 
@@ -67,8 +63,8 @@ std::string WithFencesOf(const net::Ring& ring, const std::string& request) {
   switch (*kind) {
     case RequestKind::kWrite:
       return Fenced<replication::WriteRequest>(ring, request);
-    case RequestKind::kLookup:
-      return Fenced<replication::LookupRequest>(ring, request);
+    case RequestKind::kStates:
+      return Fenced<replication::StatesRequest>(ring, request);
     case RequestKind::kScan:
       return Fenced<replication::ScanRequest>(ring, request);
     case RequestKind::kDigest:
