@@ -58,6 +58,8 @@ void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& 
                      const CheckedWrite& write) {
   if (write.need.protocol > need_.protocol) need_ = write.need;
   if (write.kind == MutationKind::kPatch) next_lines_.push_back(line);
+  // A batch of this size is part of a load. Growing step by step would touch twice the memory.
+  if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
   CompileWrite(id, record, write, scope_, SystemClock(), &next_);
 }
 

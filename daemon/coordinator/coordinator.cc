@@ -105,7 +105,8 @@ bool Coordinator::MayFollow(const Mutation& last, MutationKind kind, std::string
 }
 
 void Coordinator::Execute(Mutations mutations, const CallOptions& options, const OnWritten& done) {
-  std::vector<MutationResult> written;
+  thread_local std::vector<MutationResult> spare;  // keeps its memory; `done` may call Execute
+  std::vector<MutationResult> written = std::exchange(spare, {});
   std::optional<Status> status;
   try {
     status = Start(mutations, options, done, &written);
@@ -114,6 +115,8 @@ void Coordinator::Execute(Mutations mutations, const CallOptions& options, const
   }
   if (status && !status->ok()) written.clear();
   if (status) done(*status, written);
+  written.clear();
+  spare = std::move(written);
 }
 
 std::optional<Status> Coordinator::Start(Mutations mutations, const CallOptions& options,
@@ -138,17 +141,18 @@ std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOpt
   if (const auto alone = parts_.EnterIfAlone()) {
     std::vector<bool> existed;
     TRIFECTA_RETURN_IF_ERROR(parts_.local->Write(mutations, options, &existed));
-    if (written->empty()) *written = replication::PlainResults(existed);
+    FillResults(existed, written);
     return Status::Ok();
   }
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
   const auto write = std::make_shared<replication::WriteOperation>(
       mutations, options.consistency, options.DeadlineMillis(), parts_.stamper);
   // The runner keeps the operation alive until it has called this.
-  auto report = [write = write.get(), done, known = std::move(*written)] {
+  auto report = [write = write.get(), done, results = *written]() mutable {
     const Status outcome = OutcomeOf(*write);
     if (!outcome.ok()) return done(outcome, {});
-    done(outcome, known.empty() ? replication::PlainResults(write->existed()) : known);
+    FillResults(write->existed(), &results);
+    done(outcome, results);
   };
   parts_.runner->RunAsync(write, std::move(report), options.trace);
   return std::nullopt;

@@ -22,7 +22,7 @@ class LocalCoordinator {
   // `node` is the short number in this node's versions. Store and clock outlive the coordinator.
   LocalCoordinator(storage::Store* store, HybridClock* clock, uint16_t node, unsigned k_factor);
 
-  // Like a WriteOperation.
+  // Like a WriteOperation, with which a load of words would take a third more CPU time.
   Status Write(Mutations mutations, const CallOptions& options, std::vector<bool>* existed);
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   Status Search(const storage::SearchPlan& search, bool partial, const CallOptions& options,

@@ -25,17 +25,21 @@ MutationBatch::MutationBatch(std::string_view lead, Mutations mutations) {
   }
 }
 
-void MutationBatch::Add(std::string_view lead, Mutation mutation) {
-  const size_t begin = keys_.size(), size = lead.size() + mutation.key.size();
-  if (begin + size > keys_.capacity()) {
-    std::vector<char> larger;
-    larger.reserve(2 * begin + size);
-    larger.assign(keys_.begin(), keys_.end());
-    for (Mutation& earlier : mutations_) {
-      earlier.key = {larger.data() + (earlier.key.data() - keys_.data()), earlier.key.size()};
-    }
-    keys_ = std::move(larger);
+void MutationBatch::Reserve(size_t count, size_t key_bytes) {
+  mutations_.reserve(count);
+  if (key_bytes <= keys_.capacity()) return;
+  std::vector<char> larger;
+  larger.reserve(key_bytes);
+  larger.assign(keys_.begin(), keys_.end());
+  for (Mutation& earlier : mutations_) {
+    earlier.key = {larger.data() + (earlier.key.data() - keys_.data()), earlier.key.size()};
   }
+  keys_ = std::move(larger);
+}
+
+void MutationBatch::Add(std::string_view lead, Mutation&& mutation) {
+  const size_t begin = keys_.size(), size = lead.size() + mutation.key.size();
+  if (begin + size > keys_.capacity()) Reserve(0, 2 * begin + size);
   keys_.insert(keys_.end(), lead.begin(), lead.end());
   keys_.insert(keys_.end(), mutation.key.begin(), mutation.key.end());
   bytes_ += mutation.bytes();

@@ -85,9 +85,10 @@ class MutationBatch {
   MutationBatch& operator=(MutationBatch&&) = default;
 
   // Copies the key, and puts `lead` before it.
-  void Add(std::string_view lead, Mutation mutation);
+  void Add(std::string_view lead, Mutation&& mutation);
   // `removed` has one flag per mutation.
   void Remove(const std::vector<bool>& removed);
+  void Reserve(size_t count, size_t key_bytes);
   // Keeps the memory.
   void Clear();
 

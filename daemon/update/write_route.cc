@@ -49,11 +49,10 @@ AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, 
   return applied;
 }
 
-std::vector<MutationResult> PlainResults(const std::vector<bool>& existed) {
-  std::vector<MutationResult> results;
-  results.reserve(existed.size());
-  for (const bool was_live : existed) results.emplace_back().existed = was_live;
-  return results;
+void FillResults(const std::vector<bool>& existed, std::vector<MutationResult>* results) {
+  if (!results->empty()) return;
+  results->reserve(existed.size());
+  for (const bool was_live : existed) results->emplace_back().existed = was_live;
 }
 
 }  // namespace trifecta::replication

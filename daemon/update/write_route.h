@@ -31,7 +31,7 @@ struct AppliedBatch {
 // ApplyUpdate.
 AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, uint64_t now);
 
-// The results of a plain write.
-std::vector<MutationResult> PlainResults(const std::vector<bool>& existed);
+// Gives a plain write its results, unless it has those of ApplyToStates.
+void FillResults(const std::vector<bool>& existed, std::vector<MutationResult>* results);
 
 }  // namespace trifecta::replication

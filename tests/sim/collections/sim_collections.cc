@@ -204,7 +204,8 @@ Status SimCollections::WriteAndWait(daemon::Mutations mutations, const CallOptio
   const auto write = std::make_shared<replication::WriteOperation>(
       mutations, options.consistency, options.DeadlineMillis(), node_.stamper());
   if (!mutations.empty()) TRIFECTA_RETURN_IF_ERROR(Await(write));
-  *written = route == kPlain ? replication::PlainResults(write->existed()) : applied.results;
+  *written = std::move(applied.results);
+  FillResults(write->existed(), written);
   return Status::Ok();
 }
 
