@@ -4,6 +4,7 @@
 #include <array>
 
 #include "cmd/cli/command.h"
+#include "net/collection_settings.h"
 #include "net/http_text.h"
 #include "storage/base/item_members.h"
 
@@ -108,13 +109,13 @@ constexpr OptionSpec kSearchOptions[] = {
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
 };
 
-constexpr OptionSpec kCreateOptions[] = {
-    {"--type", "TYPE", "words (default), found by prefix, or items, found by any term",
-     "words|items"},
-    {"--half-life", "TIME", "with --type items: half-life of weights, such as 7d", ""},
-    {"--ranking", "RANKING", "with --type items: weight (default) or relevance",
-     "weight|relevance"},
-};
+constexpr auto kCreateOptions = [] {
+  std::array<OptionSpec, std::size(net::kSettings)> options{};
+  std::ranges::transform(net::kSettings, options.begin(), [](const net::Setting& setting) {
+    return OptionSpec{setting.flag(), setting.placeholder(), setting.help, setting.choices};
+  });
+  return options;
+}();
 
 constexpr OptionSpec kDropOptions[] = {
     {"--yes", "", "do not ask for confirmation", ""},

@@ -166,13 +166,13 @@ class LoadJob final : RecordParser::Sink {
                   AsWordsHint())});
     }
     totals_.of_items = (*found)->has_items();
-    half_life_ = (*found)->half_life;
+    half_life_ = net::kHalfLifeSetting.In((*found)->settings);
     return std::nullopt;
   }
 
   bool CreateItems(const std::string& name) {
-    net::CollectionInfo collection{name, "items"};
-    if (options_.fields.items) collection.ranking = "relevance";
+    net::CollectionInfo collection{name, {{"type", "items"}}};
+    if (options_.fields.items) collection.settings["ranking"] = "relevance";
     if (!context_.client().CreateCollection(collection).ok()) return false;
     Note(options_.fields.items
              ? StrCat("created collection '", name, "' of items, ranked by relevance")
@@ -184,7 +184,8 @@ class LoadJob final : RecordParser::Sink {
   }
 
   void BeginSync() {
-    const net::CollectionInfo collection{"", totals_.of_items ? "items" : "words", half_life_};
+    const net::CollectionInfo collection{
+        "", {{"type", totals_.of_items ? "items" : "words"}, {"half_life", half_life_}}};
     sync_ = std::make_unique<Sync>(&context_, options_, collection,
                                    [this](size_t input, const RejectedLine& line) {
                                      rejects_.Take(InputName(options_, input), line);

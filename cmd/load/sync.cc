@@ -7,7 +7,6 @@
 #include "cmd/load/bulk_queue.h"
 #include "cmd/load/load_failure.h"
 #include "net/entry_json.h"
-#include "net/half_life.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -33,7 +32,7 @@ Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionIn
       of_items_(collection.has_items()),
       reject_(std::move(reject)),
       client_(SyncClientOptions(context->client().options())),
-      plan_(options.sync, net::ParseHalfLife(collection.half_life).value_or(0),
+      plan_(options.sync, net::HalfLifeSeconds(collection.settings),
             TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),
       phase_start_(std::chrono::steady_clock::now()),

@@ -93,16 +93,6 @@ struct CollectionInfo {
   SettingValues settings{};  // from a node, as ShownSettings
   uint64_t count = 0;
 
-  // How the loader passes its settings.
-  std::string half_life{}, ranking{};
-  CollectionInfo(std::string named = {}, SettingValues values = {}, uint64_t entries = 0)
-      : name(std::move(named)),
-        settings(std::move(values)),
-        count(entries),
-        half_life(kHalfLifeSetting.In(settings)) {}
-  CollectionInfo(std::string named, const char* type, const std::string& fading = {})
-      : CollectionInfo(std::move(named), ShownSettings({{"type", type}, {"half_life", fading}})) {}
-
   std::string_view type() const { return kTypeSetting.In(settings); }
   bool has_items() const { return HasItems(settings); }
 };

@@ -50,9 +50,7 @@ Result<std::optional<CollectionInfo>> Client::FindCollection(std::string_view na
 }
 
 Result<bool> Client::CreateCollection(const CollectionInfo& collection) {
-  SettingValues values = collection.settings;
-  if (!collection.ranking.empty()) values["ranking"] = collection.ranking;
-  const std::string body = SettingsBody(values);
+  const std::string body = SettingsBody(collection.settings);
   const Result<JsonValue> json =
       CallForJson(WithJson(MakeCall("PUT", CollectionPath(collection.name), {}), body), {});
   if (!json.ok()) return json.status();
