@@ -98,6 +98,9 @@ def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> N
         absent.kill()
         for node in (first, second):
             node.restart(previous)
+        # Until then it counts as a running node of 0.2.0, beside which updates are refused.
+        wait_until(lambda: any(member["address"] == absent.address and member["state"] == "down"
+                               for member in first.view()["nodes"]), f"{absent.name} is down")
         require(first.protocol() < UPDATE_PROTOCOL, f"{previous.name} has switched by itself")
 
         with contextlib.closing(Workload([functools.partial(counters.attempt, first)])) as workload:
