@@ -4,7 +4,7 @@
 //
 // A new row is all that bodies, JSON, patches, OpenAPI, the loader and the CLI need. For example:
 //
-//   {.number = 4, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
+//   {.number = 5, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
 //    .needs{4, "notes"}, .option{"--note", "TEXT", "note on the item"},
 //    .load_option{"--note-field", "COLUMN", "column or member with the note"}},
 #pragma once
@@ -22,9 +22,9 @@ namespace trifecta {
 
 inline constexpr size_t kItemAliasesMax = 16;
 inline constexpr size_t kItemTextBytesMax = 2048;  // of the text and the aliases together
-inline constexpr size_t kItemTagsMax = 16;
+inline constexpr size_t kItemTagsMax = 64;
 inline constexpr size_t kTagBytesMax = 256;
-inline constexpr size_t kItemTagBytesMax = 1024;  // of the tags together
+inline constexpr size_t kItemTagBytesMax = 4096;  // of the tags together
 
 // The first protocol (net/protocol_version.h) under which something may be written.
 struct ProtocolNeed {
@@ -76,10 +76,15 @@ inline constexpr ItemMember kItemMembers[] = {
                   "column or member with a tag of an item; may be repeated"},
      .usual_columns{"tags", "_tags"}},
     {.number = 3, .name = "value", .type = ItemMember::kJson, .one = "the value",
-     .bytes_max = kValueBytesMax,
+     .bytes_max = kItemValueBytesMax,
      .option{"--value-json", "JSON", "store this JSON value with the words"},
      .load_option{"--value-field", "COLUMN",
                   "column or member with the value; repeat it for an object"}},
+    {.number = 4, .name = "details", .type = ItemMember::kString, .one = "the details",
+     .bytes_max = 2048, .needs{4, "details of items"},
+     .option{"--details", "TEXT", "brand, SKU or keywords, which rank below the text"},
+     .load_option{"--detail-field", "COLUMN",
+                  "column or member with details of an item; may be repeated"}},
 };
 // clang-format on
 
@@ -87,6 +92,7 @@ inline constexpr ItemMember kItemMembers[] = {
 inline constexpr const ItemMember& kAliasesMember = kItemMembers[0];
 inline constexpr const ItemMember& kTagsMember = kItemMembers[1];
 inline constexpr const ItemMember& kValueMember = kItemMembers[2];  // words have it too
+inline constexpr const ItemMember& kDetailsMember = kItemMembers[3];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
 
 inline constexpr uint8_t kTaggedFieldsProtocol = 4;

@@ -13,12 +13,14 @@ inline constexpr size_t kWordBytesMax = 1024;
 // A key: a word and the lead of its collection (storage/base/key.h).
 inline constexpr size_t kKeyBytesMax = 1088;
 
-// The JSON value of a word or item. Enough for a URL or a small object.
+// The JSON value of a word. Enough for a URL or a small object.
 inline constexpr size_t kValueBytesMax = 4096;
+// The JSON value of an item. Enough for the whole record of a product.
+inline constexpr size_t kItemValueBytesMax = 16 << 10;
 
 // The value of an entry: a JSON value, or the body of an item (storage/base/item.h). Small enough
 // that a page of results with values fits one message between nodes.
-inline constexpr size_t kEntryValueBytesMax = 7424;
+inline constexpr size_t kEntryValueBytesMax = 25'600;
 
 // Words of one Store::Write call: one log frame. Keeps a frame below kLogFrameBytesMax and the time
 // that other writers wait for it below some 20 ms.
