@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "net/fields_setting.h"
 #include "net/json.h"
 #include "net/protocol_version.h"
 
@@ -71,6 +72,8 @@ inline constexpr Setting kSettings[] = {
      "--ranking RANKING", "with --type items: weight (default) or relevance", "relevance"},
     {"clicks", 'c', Setting::kBoolean, "false|true", Setting::kItems, kRelevanceProtocol,
      "--clicks BOOL", "with --type items: true to count clicks (default: false)", "true"},
+    {"fields", 'f', Setting::kObject, "", Setting::kItems, kRecordsProtocol, "--fields JSON",
+     "with --type items: how a record becomes an item", R"({"text":"name"})", CheckFieldsSetting},
 };
 
 // An unknown name does not compile.

@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/load/json_fields.h"
 #include "net/json_source.h"
 #include "net/table/column_names.h"
+#include "net/table/json_fields.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 
@@ -19,7 +19,7 @@ bool NamesTaggedMember(std::string_view object) {
   return std::ranges::any_of(kTaggedMembers, [object](const ItemMember& member) {
     const auto has = [object](std::string_view part) { return object.find(part) < object.size(); };
     return (has(member.name) || has("\\u00")) &&
-           std::ranges::count(MembersOf(object), member.name, &MemberText::name) > 0;
+           std::ranges::count(net::MembersOf(object), member.name, &net::MemberText::name) > 0;
   });
 }
 
@@ -41,7 +41,7 @@ class ItemMembers {
   ItemMembers(std::string_view object, const net::Fields& fields,
               std::span<const std::string> named)
       : fields_(fields),
-        members_(MembersOf(object)),
+        members_(net::MembersOf(object)),
         named_(named),
         is_dumped_(HasDumpedMembers(object)) {}
 
@@ -55,16 +55,16 @@ class ItemMembers {
       return {StatusCode::kInvalidItem, StrCat('"', name, "\": not a string or a number")};
     }
     if (is_native || fields_.items) AddOwnMembers();
-    TRIFECTA_RETURN_IF_ERROR(ApplyFields(members_, fields_, &record_));
+    TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(members_, fields_, &record_));
     if (is_native && !fields_.items) {
       TRIFECTA_RETURN_IF_ERROR(CheckOwnArrays());
       NoteForeignMembers(note);
       if (!record_.weight && fields_.weight != net::kNoWeightField) {
-        TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(Unnamed("weight").content, &record_.weight));
+        TRIFECTA_RETURN_IF_ERROR(net::ReadJsonWeight(Unnamed("weight").content, &record_.weight));
       }
     } else if (fields_.weight.empty()) {
-      TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(
-          parent.empty() ? Find("weight") : FindMember(parent, "weight"), &record_.weight));
+      TRIFECTA_RETURN_IF_ERROR(net::ReadJsonWeight(
+          parent.empty() ? Find("weight") : net::FindMember(parent, "weight"), &record_.weight));
     }
     TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(record_, fields_, note, entry));
     if (is_native) TRIFECTA_RETURN_IF_ERROR(ReadOperation(entry));
@@ -73,13 +73,13 @@ class ItemMembers {
 
  private:
   std::string_view Find(std::string_view path, std::string_view* parent = nullptr) {
-    const Result<std::string_view> member = FindMember(members_, path, parent);
+    const Result<std::string_view> member = net::FindMember(members_, path, parent);
     if (!member.ok()) repeated_ = member.status();
     return member.ok() ? *member : "";
   }
 
   std::string_view Exact(std::string_view name) {
-    return std::ranges::count(members_, name, &MemberText::name) > 0 ? Find(name) : "";
+    return std::ranges::count(members_, name, &net::MemberText::name) > 0 ? Find(name) : "";
   }
 
   // The member, unless a field gives it another role.
@@ -120,12 +120,12 @@ class ItemMembers {
       }
       entry->blocked = blocked == "true";
     }
-    return ReadJsonWeight(Unnamed("increment").content, &entry->increment);
+    return net::ReadJsonWeight(Unnamed("increment").content, &entry->increment);
   }
 
   void NoteForeignMembers(const net::NoteSink& note) const {
     constexpr std::string_view kOwn[] = {"id", "text", "weight", "increment", "blocked"};
-    for (const MemberText& member : members_) {
+    for (const net::MemberText& member : members_) {
       if (std::ranges::count(named_, member.name) + std::ranges::count(kOwn, member.name) > 0)
         continue;
       if (const ItemMember* known = FindItemMember(member.name)) {
@@ -139,7 +139,7 @@ class ItemMembers {
   }
 
   const net::Fields& fields_;
-  const std::vector<MemberText> members_;
+  const std::vector<net::MemberText> members_;
   const std::span<const std::string> named_;
   const bool is_dumped_;
   net::Record record_{.is_json = true, .is_item = true};

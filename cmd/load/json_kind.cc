@@ -6,11 +6,11 @@
 
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
-#include "cmd/load/json_fields.h"
 #include "cmd/load/json_reader.h"
 #include "cmd/load/load_summary.h"
 #include "net/entry_json.h"
 #include "net/table/column_names.h"
+#include "net/table/json_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -108,13 +108,13 @@ MemberUses CountMembers(const std::vector<std::string>& values, std::vector<std:
   MemberUses uses;
   for (const std::string& value : values) {
     const bool is_dumped = HasDumpedMembers(value);
-    for (const auto& [name, text, quoted_name] : MembersOf(value)) {
+    for (const auto& [name, text, quoted_name] : net::MembersOf(value)) {
       if (!uses.contains(name)) names->push_back(name);
       MemberUse& use = uses[name];
       use.is_dumped |= is_dumped;
       use.all += text != "null";
       use.strings += text.starts_with('"');
-      use.weights += net::IsFigure(text) || WeightOfJson(text).ok();
+      use.weights += net::IsFigure(text) || net::WeightOfJson(text).ok();
     }
   }
   for (auto& [name, use] : uses) use.texts = use.strings > 0 ? use.strings + use.weights : 0;
@@ -140,7 +140,7 @@ void ChooseProperties(const std::vector<std::string>& features, bool needs_weigh
                       net::Fields* fields, MemberUses* uses) {
   std::vector<std::string> objects, names;
   for (const std::string& feature : features) {
-    if (const auto found = FindMember(feature, "properties"); found.ok())
+    if (const auto found = net::FindMember(feature, "properties"); found.ok())
       objects.emplace_back(*found);
   }
   const MemberUses inner = CountMembers(objects, &names);
@@ -211,7 +211,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
   }
   for (const std::string& path : named) {
     const bool exists = std::ranges::any_of(values, [&path](const std::string& value) {
-      const auto member = FindMember(value, path);
+      const auto member = net::FindMember(value, path);
       return !member.ok() || !member->empty();
     });
     if (exists || uses.empty() || path == kind.json_member) continue;
@@ -258,7 +258,7 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
   };
   const auto has_word = [&](const std::string& value) {
     if (WordOfJson(value, fields.word, false).ok()) return true;
-    const auto member = FindMember(value, fields.word);
+    const auto member = net::FindMember(value, fields.word);
     return kind.items && member.ok() && net::IsFigure(*member);
   };
   std::vector<std::string> names;
@@ -389,7 +389,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   }
   if (!lines.empty()) {
     if (lines.size() == 1 && net::ParseExportEnd(lines[0])) return Ndjson("");
-    if (const auto found = FindMember(lines[0], member); found.ok() && *found == "[]") {
+    if (const auto found = net::FindMember(lines[0], member); found.ok() && *found == "[]") {
       return Json(StrCat("JSON with no words in \"", member, "\""), member);
     }
   }

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "cmd/load/json_fields.h"
 #include "net/client/client.h"
+#include "net/table/json_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -158,9 +158,9 @@ Result<net::WordObject> WordOfJson(std::string_view value, const std::string& fi
                                    bool with_weight) {
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(value));
   const std::string_view name = field.empty() ? "word" : std::string_view(field);
-  const bool is_object = !MembersOf(value).empty();
+  const bool is_object = !net::MembersOf(value).empty();
   std::string_view parent;  // the object that has the word
-  const Result<std::string_view> word = is_object ? FindMember(value, name, &parent) : value;
+  const Result<std::string_view> word = is_object ? net::FindMember(value, name, &parent) : value;
   if (!word.ok()) return word.status();
   const auto json = net::ParseJson(word->empty() ? "null" : *word);
   if (!json.ok()) return json.status();
@@ -170,7 +170,7 @@ Result<net::WordObject> WordOfJson(std::string_view value, const std::string& fi
   }
   net::WordObject found{std::string(json->string()), {}, {}};
   TRIFECTA_RETURN_IF_ERROR(
-      ReadJsonWeight(FindMember(with_weight ? parent : "", "weight"), &found.weight));
+      net::ReadJsonWeight(net::FindMember(with_weight ? parent : "", "weight"), &found.weight));
   return found;
 }
 
@@ -180,7 +180,7 @@ Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& f
   std::string text;
   net::AppendJsonString(&text, word->word);
   net::Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
-  TRIFECTA_RETURN_IF_ERROR(ApplyFields(MembersOf(value), fields, &record));
+  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(net::MembersOf(value), fields, &record));
   net::ItemObject entry;
   TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(
       record, fields, [](std::string_view) {}, &entry));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "net/json.h"
 #include "net/table/column_names.h"
 #include "storage/base/text.h"
 
@@ -11,11 +12,12 @@ bool Fields::has_item_parts() const {
   const auto is_named = [this](const auto& one) {
     return one != kValueMember && !members[one].empty();
   };
-  return !id.empty() || std::ranges::any_of(kItemMembers, is_named);
+  return !id.empty() || whole_record || std::ranges::any_of(kItemMembers, is_named);
 }
 
 std::vector<std::string> Fields::Names() const {
   std::vector<std::string> names = {word, weight == kNoWeightField ? "" : weight, id};
+  names.insert(names.end(), joined.begin(), joined.end());
   for (const ItemMember& member : kItemMembers) {
     for (const std::string& field : members[member]) names.emplace_back(FieldPath(member, field));
   }
@@ -40,6 +42,59 @@ Fields Fields::WithUsualItemParts(std::span<const std::string> names) const {
                                StrCat(member == kTagsMember ? "=" : "", FindName(names, *usual)));
   }
   return all;
+}
+
+Fields FieldsOfSetting(std::string_view json) {
+  Result<JsonValue> setting = ParseJson(json);
+  if (!setting.ok()) setting = JsonValue();
+  const auto one = [&](std::string_view role) { return std::string((*setting)[role].string()); };
+  const auto all = [&](std::string_view role) {
+    std::vector<std::string> names = {one(role)};
+    for (const JsonValue& name : (*setting)[role].array()) names.emplace_back(name.string());
+    std::erase(names, "");
+    return names;
+  };
+  Fields fields{.weight = one("weight"),
+                .id = one("id"),
+                .items = true,
+                .list_separator = one("separator"),
+                .joined = all("text"),
+                .whole_record = one("value") == "*"};
+  if (fields.weight.empty()) fields.weight = kNoWeightField;
+  if (!fields.joined.empty()) {
+    fields.word = fields.joined.front();
+    fields.joined.erase(fields.joined.begin());
+  }
+  for (const ItemMember& member : kItemMembers) {
+    if (member != kValueMember || !fields.whole_record) fields.members[member] = all(member.name);
+    fields.only_named[member] = true;
+  }
+  return fields;
+}
+
+std::string SettingOfFields(const Fields& fields) {
+  JsonWriter json;
+  const auto list = [&json](std::string_view role, const std::vector<std::string>& names) {
+    json.Key(role).BeginArray();
+    for (const std::string& name : names) json.String(name);
+    json.EndArray();
+  };
+  json.BeginObject();
+  if (!fields.id.empty()) json.Key("id").String(fields.id);
+  std::vector<std::string> texts = fields.joined;
+  texts.insert(texts.begin(), fields.word);
+  fields.joined.empty() ? void(json.Key("text").String(fields.word)) : list("text", texts);
+  if (!fields.weight.empty() && fields.weight != kNoWeightField)
+    json.Key("weight").String(fields.weight);
+  for (const ItemMember& member : kItemMembers) {
+    if (member == kValueMember && fields.whole_record) {
+      json.Key(member.name).String("*");
+    } else if (!fields.members[member].empty()) {
+      list(member.name, fields.members[member]);
+    }
+  }
+  if (!fields.list_separator.empty()) json.Key("separator").String(fields.list_separator);
+  return json.EndObject().Take();
 }
 
 }  // namespace trifecta::net

@@ -24,6 +24,8 @@ struct Fields {
   PerMember<bool> only_named{};  // the field with the usual name is not read
   std::string list_separator{};
   bool patches = false;  // `load --update`: a record needs no text, and has members of the value
+  std::vector<std::string> joined{};  // follow `word` in the text, each after a space
+  bool whole_record = false;          // is the value
 
   const std::vector<std::string>& values() const { return members[kValueMember]; }
   bool has_item_parts() const;
@@ -37,6 +39,11 @@ struct Fields {
   // Adds the id and the members that have usual names. `names` is in the order of the input.
   Fields WithUsualItemParts(std::span<const std::string> names) const;
 };
+
+// From the setting `fields` (net/fields_setting.h), which has been checked, and back. The result
+// names all that is read, so nothing is left to usual names.
+Fields FieldsOfSetting(std::string_view json);
+std::string SettingOfFields(const Fields& fields);
 
 // One of `Fields::members` without the NAME= of a tag.
 inline std::string_view FieldPath(const ItemMember& member, std::string_view field) {

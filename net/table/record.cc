@@ -42,6 +42,11 @@ class RecordConverter {
 
   Status Convert() {
     TRIFECTA_RETURN_IF_ERROR(ReadText(record_.text, &item_.text));
+    for (const RecordField& field : record_.joined) {
+      std::string part;
+      TRIFECTA_RETURN_IF_ERROR(ReadText(field, &part));
+      StrAppend(&item_.text, item_.text.empty() || part.empty() ? "" : " ", part);
+    }
     if (record_.is_item) item_.id = item_.text = OnOneLine(std::move(item_.text));
     if (record_.id) TRIFECTA_RETURN_IF_ERROR(SetId(*record_.id));
     if (item_.text.empty() && !fields_.patches) return Status::Ok();

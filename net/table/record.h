@@ -29,6 +29,7 @@ struct Record {
   std::optional<RecordField> id{};
   std::optional<uint64_t> weight{};
   PerMember<std::vector<RecordField>> members{};
+  std::vector<RecordField> joined{};  // further parts of the text
 };
 
 // Receives a sentence about the current record; the same one may come for many records.

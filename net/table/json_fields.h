@@ -12,10 +12,7 @@
 #include "net/table/record.h"
 #include "storage/base/status.h"
 
-namespace trifecta::cmd {
-
-using net::MembersOf;
-using net::MemberText;
+namespace trifecta::net {
 
 // The following take valid JSON.
 
@@ -33,7 +30,11 @@ Result<uint64_t> WeightOfJson(std::string_view value);
 Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint64_t>* weight);
 
 // Adds the members that `fields` names, apart from the word, to `record`.
-Status ApplyFields(const std::vector<MemberText>& members, const net::Fields& fields,
-                   net::Record* record);
+Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields, Record* record);
 
-}  // namespace trifecta::cmd
+// The item of a user's own record, by fields that name its text. The item is valid, unless it has
+// only an id because the record has no text.
+Result<ItemObject> ItemOfRecord(std::string_view object, const Fields& fields,
+                                const NoteSink& note);
+
+}  // namespace trifecta::net

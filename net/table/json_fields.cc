@@ -1,4 +1,4 @@
-#include "cmd/load/json_fields.h"
+#include "net/table/json_fields.h"
 
 #include <algorithm>
 
@@ -6,7 +6,7 @@
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 
 Result<std::string_view> FindMember(std::string_view value, std::string_view path,
                                     std::string_view* parent) {
@@ -23,7 +23,7 @@ Result<std::string_view> FindMember(const std::vector<MemberText>& members, std:
     auto found = std::ranges::find(members, name, &MemberText::name);
     if (found == members.end()) {
       found = std::ranges::find_if(
-          members, [name](const MemberText& one) { return net::IsSameName(one.name, name); });
+          members, [name](const MemberText& one) { return IsSameName(one.name, name); });
     }
     return found == members.end() || found->value == "null" ? "" : found->value;
   };
@@ -50,25 +50,43 @@ Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint
   return number.status();
 }
 
-Status ApplyFields(const std::vector<MemberText>& members, const net::Fields& fields,
-                   net::Record* record) {
+Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields, Record* record) {
   Status status;
   const auto find = [&](std::string_view path) {
     const Result<std::string_view> member = FindMember(members, path);
     if (!member.ok()) status = member.status();
-    return net::RecordField{path, member.ok() ? *member : ""};
+    return RecordField{path, member.ok() ? *member : ""};
   };
-  if (!fields.weight.empty() && fields.weight != net::kNoWeightField) {
+  if (!fields.weight.empty() && fields.weight != kNoWeightField) {
     TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(find(fields.weight).content, &record->weight));
   }
   if (!fields.id.empty()) record->id = find(fields.id);
+  for (const std::string& field : fields.joined) record->joined.push_back(find(field));
   for (const ItemMember& member : kItemMembers) {
     for (const std::string_view field : fields.members[member]) {
-      record->members[member].push_back(find(net::FieldPath(member, field)));
+      record->members[member].push_back(find(FieldPath(member, field)));
       record->members[member].back().tag_name = field.substr(0, field.find('='));
     }
   }
   return status;
 }
 
-}  // namespace trifecta::cmd
+Result<ItemObject> ItemOfRecord(std::string_view object, const Fields& fields,
+                                const NoteSink& note) {
+  object = WithoutJsonSpace(object);
+  if (!object.starts_with('{')) return InvalidArgument("the record is not an object");
+  const std::vector<MemberText> members = MembersOf(object);
+  const Result<std::string_view> text = FindMember(members, fields.word);
+  if (!text.ok()) return text.status();
+  Record record{.is_json = true, .is_item = true, .text{fields.word, *text}};
+  TRIFECTA_RETURN_IF_ERROR(ApplyFields(members, fields, &record));
+  if (fields.whole_record) record.members[kValueMember] = {{"the record", object}};
+  ItemObject entry;
+  TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, &entry));
+  if (entry.item.id.empty())
+    return Status(StatusCode::kInvalidItem, StrCat("no text in \"", fields.word, '"'));
+  TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(entry.item));
+  return entry;
+}
+
+}  // namespace trifecta::net
