@@ -36,7 +36,7 @@ Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
         return InvalidArgument(StrCat("the member \"", given.key, "\" is given twice"));
       }
       if (!is_item || !given.value.is_null()) {
-        const EntryMember one{given.key, given.value, text, index};
+        const EntryMember one{given.key, given.value, text, index, !is_item};
         TRIFECTA_RETURN_IF_ERROR(one.Read(record));
       }
       ++index;

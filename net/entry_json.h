@@ -48,7 +48,7 @@ Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known
 Status MissingItemText();
 
 // One JSON document as the value of an entry: see WordObject::value. Fails with kInvalidValue.
-Result<std::string> ParseValue(std::string_view text, const ItemMember& member = kValueMember);
+Result<std::string> ParseValue(std::string_view text, const ItemMember& member = kWordValueMember);
 
 // The count of {"end":true,"count":6}, the last line of an export as NDJSON, which says that the
 // export is whole; nothing for any other text.

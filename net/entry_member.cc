@@ -72,7 +72,8 @@ Status EntryMember::Read(ItemObject* record) const {
   if (name == "text") return ReadFilledString(*this, "a string", &item.text);
   if (name == "weight") return ReadWeight(*this, &record->weight);
   if (name == "increment") return ReadWeight(*this, &record->increment);
-  if (const ItemMember* member = FindItemMember(name)) return ReadItemMember(*this, *member, &item);
+  if (const ItemMember* member = FindItemMember(name))
+    return ReadItemMember(*this, of_word ? kWordValueMember : *member, &item);
   TRIFECTA_CHECK(name == "blocked");
   if (!value.is_bool()) return InvalidArgument("\"blocked\" is not true or false");
   record->blocked = bool(value);

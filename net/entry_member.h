@@ -28,6 +28,7 @@ struct EntryMember {
   dom::element value;
   std::string_view object;  // the source text of the whole object
   size_t index;             // in the object
+  bool of_word = false;
 
   std::string_view source() const { return JsonMemberAt(object, index); }
   // Stores it in the place that its name has in the record.

@@ -27,7 +27,7 @@ inline constexpr uint64_t kEntryStamp = 1 << 16;  // protocol 3: a stamp precede
 
 // What an entry takes besides its word and value, at most: the head, two lengths, a weight of 54
 // bits, two versions and a stamp.
-inline constexpr size_t kEntryOverheadMax = 3 + 2 + 2 + 8 + 10 + 10 + 10;
+inline constexpr size_t kEntryOverheadMax = 3 + 2 + 3 + 8 + 10 + 10 + 10;
 
 // Appends to a string whose growth is settled beforehand: a bulk batch is written at memory speed.
 class FieldWriter {

@@ -14,11 +14,28 @@ namespace {
 
 // A block that remembers a body adds 9 bytes.
 constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
-// A body without tagged fields always fits. It has the mark, the half-life, two counts, and a
-// length of at most two bytes per string.
+// An item with all of today's members at their limits fits. It has the mark, the half-life, two
+// counts, a length of at most two bytes per string, and five bytes before the details.
 static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
-                  kItemTagBytesMax + kValueBytesMax <=
+                  kItemTagBytesMax + 5 + kDetailsMember.bytes_max + kItemValueBytesMax <=
               kItemBodyBytesMax);
+
+constexpr ItemMember kProtocol3Tags = [] {
+  ItemMember member = kTagsMember;
+  member.count_max = 16;
+  member.bytes_max = 1024;
+  return member;
+}();
+
+// The limit of protocol 3 that the item exceeds, as a ProtocolNeed::feature; empty if there is
+// none.
+std::string_view ExcessOverProtocol3(const Item& item) {
+  if (item.value.size() > kValueBytesMax) return "values of more than 4096 bytes";
+  if (item.tags.size() > kProtocol3Tags.count_max) return "items with more than 16 tags";
+  size_t bytes = 0;
+  for (const std::string& tag : item.tags) bytes += tag.size();
+  return bytes > kProtocol3Tags.bytes_max ? "items with more than 1024 bytes of tags" : "";
+}
 
 Status InvalidItem(std::string message) { return {StatusCode::kInvalidItem, std::move(message)}; }
 
@@ -139,8 +156,16 @@ Status ValidateItem(const Item& item) {
       StrCat("the item has ", bytes, " bytes in all, and the limit is ", kItemBodyBytesMax));
 }
 
+Status CheckProtocol3Limits(const Item& item) {
+  if (item.value.size() <= kValueBytesMax) return ValidateMember(item, kProtocol3Tags);
+  return {StatusCode::kInvalidValue,
+          StrCat("the value has ", item.value.size(), " bytes as JSON, and the limit is ",
+                 kValueBytesMax, " until all nodes are upgraded")};
+}
+
 ProtocolNeed ProtocolNeedOf(const Item& item) {
-  ProtocolNeed need;
+  ProtocolNeed need{1, ExcessOverProtocol3(item)};
+  if (!need.feature.empty()) need.protocol = kTaggedFieldsProtocol;
   for (const ItemMember& member : kItemMembers) {
     if (member.needs.protocol <= need.protocol) continue;
     item.ForEach(member, [&](std::string_view string) {
@@ -153,14 +178,15 @@ ProtocolNeed ProtocolNeedOf(const Item& item) {
 
 Value EncodeItem(const Item& item, uint32_t half_life_seconds) {
   thread_local std::string body;  // keeps its memory
-  body.assign(1, item.fields.empty() ? kItemBodyMark : kTaggedBodyMark);
+  const bool is_tagged = !item.fields.empty() || !ExcessOverProtocol3(item).empty();
+  body.assign(1, is_tagged ? kTaggedBodyMark : kItemBodyMark);
   PutVarint(&body, half_life_seconds);
   PutBytes(&body, item.text == item.id ? std::string_view() : item.text);
   for (const std::vector<std::string>* strings : {&item.aliases, &item.tags}) {
     PutFixed(&body, static_cast<uint8_t>(strings->size()));
     for (const std::string& string : *strings) PutBytes(&body, string);
   }
-  if (!item.fields.empty()) PutBytes(&body, item.fields);
+  if (is_tagged) PutBytes(&body, item.fields);
   return Value(body.append(item.value));
 }
 

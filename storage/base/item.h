@@ -41,7 +41,7 @@ struct Item {
   std::string text;
   std::vector<std::string> aliases{};
   std::vector<std::string> tags{};
-  std::string value{};   // JSON of at most kValueBytesMax, or empty
+  std::string value{};   // JSON of at most kItemValueBytesMax, or empty
   std::string fields{};  // the tagged fields as a body has them, including unknown ones
 
   // Calls `use` with each string of the member.
@@ -62,13 +62,16 @@ Status ValidateItem(const Item& item);
 // For the parts that a patch sets, which need not include a text.
 Status ValidateItemParts(const Item& item);
 
-// What the members of the item need, beyond what every item does.
+// Fails as release 0.3.0 does for more than 16 tags, 1 KiB of tags, or a value of 4 KiB.
+Status CheckProtocol3Limits(const Item& item);
+// What the members of the item and their sizes need, beyond what every item does.
 ProtocolNeed ProtocolNeedOf(const Item& item);
 
 // The body of a valid item. With a half-life, the entry's weight is that of Decay.
 Value EncodeItem(const Item& item, uint32_t half_life_seconds = 0);
 
-// The first byte of a body without tagged fields, and with them. No JSON value begins with either.
+// The first byte of a body: the second if it has tagged fields or exceeds the limits of protocol 3.
+// No JSON value begins with either.
 inline constexpr char kItemBodyMark = '\x01', kTaggedBodyMark = '\x03';
 inline bool IsItemBody(std::string_view value) {
   return !value.empty() && (value[0] == kItemBodyMark || value[0] == kTaggedBodyMark);
@@ -95,6 +98,9 @@ class ItemView {
   std::span<const std::string_view> aliases() const { return texts().subspan(1); }
   std::span<const std::string_view> tags() const { return {tags_.data(), tag_count_}; }
   std::string_view value() const { return value_; }
+  std::string_view details() const {
+    return fields_.empty() ? fields_ : TaggedField(fields_, kDetailsMember.number);
+  }
   void ForEach(const ItemMember& member, const auto& use) const {
     ForEachStringOf(member, aliases(), tags(), value_, fields_, use);
   }
@@ -104,7 +110,11 @@ class ItemView {
   std::string_view id_, value_, fields_;
   size_t text_count_ = 1, tag_count_ = 0;
   std::array<std::string_view, 1 + kItemAliasesMax> texts_;
-  std::array<std::string_view, kItemTagsMax> tags_;
+  // The union leaves them uninitialized, which saves clearing 1 KiB for every candidate of a
+  // search.
+  union {
+    std::array<std::string_view, kItemTagsMax> tags_;
+  };
 };
 
 // The JSON value of a word. If creations of both types raced, a words collection may hold items.

@@ -91,9 +91,16 @@ inline constexpr ItemMember kItemMembers[] = {
 // The members that have rules of their own.
 inline constexpr const ItemMember& kAliasesMember = kItemMembers[0];
 inline constexpr const ItemMember& kTagsMember = kItemMembers[1];
-inline constexpr const ItemMember& kValueMember = kItemMembers[2];  // words have it too
+inline constexpr const ItemMember& kValueMember = kItemMembers[2];
 inline constexpr const ItemMember& kDetailsMember = kItemMembers[3];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
+
+// Words have a value too, with a lower limit.
+inline constexpr ItemMember kWordValueMember = [] {
+  ItemMember member = kValueMember;
+  member.bytes_max = member.string_bytes_max = kValueBytesMax;
+  return member;
+}();
 
 inline constexpr uint8_t kTaggedFieldsProtocol = 4;
 static_assert(std::ranges::all_of(kItemMembers, [](const ItemMember& member) {

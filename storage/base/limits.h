@@ -18,8 +18,8 @@ inline constexpr size_t kValueBytesMax = 4096;
 // The JSON value of an item. Enough for the whole record of a product.
 inline constexpr size_t kItemValueBytesMax = 16 << 10;
 
-// The value of an entry: a JSON value, or the body of an item (storage/base/item.h). Small enough
-// that a page of results with values fits one message between nodes.
+// The value of an entry: a JSON value, or the body of an item (storage/base/item.h). A thousand of
+// them exceed a message between nodes, so messages are bounded by bytes as well as by entries.
 inline constexpr size_t kEntryValueBytesMax = 25'600;
 
 // Words of one Store::Write call: one log frame. Keeps a frame below kLogFrameBytesMax and the time

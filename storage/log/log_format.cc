@@ -23,7 +23,8 @@ constexpr size_t kRecordOverheadMax = 15;
 // A weight of at most 53 bits in 8, its version in 8 + 2.
 constexpr size_t kWeightBytesMax = 18;
 // The length of a value of at most 4,096 bytes.
-constexpr size_t kValueLengthBytesMax = 2;
+constexpr size_t kValueLengthBytesMax = 3;
+static_assert(kEntryValueBytesMax < size_t{1} << 7 * kValueLengthBytesMax);
 // flags 1, two lengths 1 + 1, one byte of suffix or none.
 constexpr size_t kRecordBytesMin = 3;
 
@@ -142,11 +143,12 @@ Status FrameEncoder::Encode(std::span<const std::span<const Entry>> groups) {
       bound += kRecordOverheadMax + entry.word.size();
       if (MayHaveWeight(entry)) bound += kWeightBytesMax;
       if (!entry.stamp.empty()) {
-        version_ = kStampedLogFormatVersion;
+        version_ = std::max(version_, kStampedLogFormatVersion);
         bound += sizeof(UpdateStamp);
       }
       if (IsExtended(entry)) {
-        version_ = std::max(version_, kExtendedLogFormatVersion);
+        const bool is_wide = IsWide(entry.word, entry.value.bytes());
+        version_ = std::max(version_, is_wide ? kWideLogFormatVersion : kExtendedLogFormatVersion);
         bound += kValueLengthBytesMax + entry.value.size();
       }
     }

@@ -27,10 +27,12 @@ inline constexpr uint32_t kLogFormatVersion = 1;
 inline constexpr uint32_t kExtendedLogFormatVersion = 3;
 // Of a segment that may also hold update stamps.
 inline constexpr uint32_t kStampedLogFormatVersion = 4;
+// Of a segment that may also hold wide entries.
+inline constexpr uint32_t kWideLogFormatVersion = 5;
 
 inline bool IsKnownLogVersion(uint32_t version) {
-  return version == kLogFormatVersion || version == kExtendedLogFormatVersion ||
-         version == kStampedLogFormatVersion;
+  return version == kLogFormatVersion ||
+         (version >= kExtendedLogFormatVersion && version <= kWideLogFormatVersion);
 }
 
 // magic 8 | version 4 | crc 4 | salt 8 | segment number 8

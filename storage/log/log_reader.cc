@@ -34,8 +34,8 @@ class LogReader {
     if (!IsKnownLogVersion(header->version)) {
       return UnknownFormat(segment.path, 8,
                            StrCat("log format version ", header->version,
-                                  "; this program reads versions ", kLogFormatVersion, ", ",
-                                  kExtendedLogFormatVersion, " and ", kStampedLogFormatVersion));
+                                  "; this program reads versions ", kLogFormatVersion, " and ",
+                                  kExtendedLogFormatVersion, " to ", kWideLogFormatVersion));
     }
     if (header->number != segment.number) {
       return Damaged(segment.path, 24, "the segment number does not match the file name");

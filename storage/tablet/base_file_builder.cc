@@ -114,7 +114,9 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
   }
 }
 
-uint32_t FormatOf(const EntryBuffer& entries, Encoding encoding) {
+uint32_t FormatOf(const EntryBuffer& entries, Encoding encoding, bool is_layered) {
+  if (entries.wide()) return kWideBaseFormat;
+  if (is_layered) return kLayeredBaseFormat;
   if (entries.stamped()) return kStampedBaseFormat;
   if (entries.has_items()) return kItemBaseFormat;
   if (encoding == Encoding::kCompact) return kCompactBaseFormat;
@@ -130,7 +132,8 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
                             const Codebook* codebook, bool is_delta) {
   const bool is_layered = is_delta || !buffer->dictionary().bytes.empty();
   // Only the compact formats can hold these.
-  if (is_layered || buffer->stamped() || buffer->has_items()) encoding = Encoding::kCompact;
+  if (is_layered || buffer->wide() || buffer->stamped() || buffer->has_items())
+    encoding = Encoding::kCompact;
   buffer->Finish();
   const EntryBuffer& entries = *buffer;
   const bool compact = encoding == Encoding::kCompact, trains = codebook == nullptr;
@@ -153,7 +156,7 @@ BuiltBaseFile BuildBaseFile(uint64_t file_number, EntryBuffer* buffer, Encoding 
   AppendSections(entries, trie, buckets, symbols.Serialize(encoding), is_delta, &header, &file);
 
   header.magic = kBaseMagic;
-  header.format = is_layered ? kLayeredBaseFormat : FormatOf(entries, encoding);
+  header.format = FormatOf(entries, encoding, is_layered);
   header.has_items = header.format >= kStampedBaseFormat && entries.has_items() ? 1 : 0;
   header.file_number = file_number;
   header.live = entries.live();

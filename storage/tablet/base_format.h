@@ -24,14 +24,16 @@ inline constexpr uint32_t kItemBaseFormat = 5;
 inline constexpr uint32_t kStampedBaseFormat = 6;
 // Of a delta file, and of a file with compressed values. A superset of format 6.
 inline constexpr uint32_t kLayeredBaseFormat = 7;
+// Of a file that holds wide entries, whether or not it is a delta. A superset of format 7.
+inline constexpr uint32_t kWideBaseFormat = 8;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kLayeredBaseFormat;
+  return format >= kBaseFormat && format <= kWideBaseFormat;
 }
 
 // How the words of a file are coded.
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
-  kCompact,     // formats 4 to 7: thousands of symbols of up to 16 bytes, and trained entry heads
+  kCompact,     // formats 4 to 8: thousands of symbols of up to 16 bytes, and trained entry heads
 };
 constexpr Encoding EncodingOf(uint32_t format) {
   return format >= kCompactBaseFormat ? Encoding::kCompact : Encoding::kCompatible;

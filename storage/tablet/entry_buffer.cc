@@ -48,6 +48,7 @@ void EntryBuffer::AddStored(std::string_view word, const WordState& state, Store
       has_items_ || (!value.compressed && IsItemBody(value.bytes) && IsItem(word, value.bytes));
   versions_.Add(state);
   extended_ |= IsExtended(word, !value.bytes.empty(), state.blocked);
+  wide_ |= !value.bytes.empty() && !value.compressed && IsWide(word, value.bytes);
   AddWeightAndValue(state, value.bytes);
 }
 
@@ -120,7 +121,7 @@ void EntryBuffer::Clear() {
   value_ends_.clear();
   values_.clear();
   suffix_bytes_ = weight_max_ = last_length_ = 0;
-  extended_ = stamped_ = has_items_ = false;
+  extended_ = wide_ = stamped_ = has_items_ = false;
   live_ = replacing_ = 0;
   dictionary_ = {};
 }

@@ -104,7 +104,8 @@ class EntryBuffer {
   // Whether an entry is extended (storage/base/extended_entry.h).
   bool extended() const { return extended_; }
   bool stamped() const { return stamped_; }
-  // Judged by the values that came uncompressed.
+  // These two are judged by the values that came uncompressed.
+  bool wide() const { return wide_; }
   bool has_items() const { return has_items_; }
   uint64_t live() const { return live_; }
   uint64_t replacing() const { return replacing_; }
@@ -151,7 +152,7 @@ class EntryBuffer {
   std::string values_;
   size_t suffix_bytes_ = 0;
   uint64_t weight_max_ = 0;
-  bool extended_ = false;
+  bool extended_ = false, wide_ = false;
   bool stamped_ = false, has_items_ = false;
   uint64_t live_ = 0, replacing_ = 0;
   ValueDictionary dictionary_;

@@ -57,8 +57,10 @@ struct LayerFile {
   uint32_t header_crc, format;
 
   bool Matches(const BaseHeader& header) const {
+    // The manifest does not record the format of a delta, which may be either of these.
+    const bool may_be_delta = format == kLayeredBaseFormat && header.format == kWideBaseFormat;
     return header.file_number == number && header.header_crc == header_crc &&
-           header.file_bytes == bytes && header.format == format;
+           header.file_bytes == bytes && (header.format == format || may_be_delta);
   }
 };
 

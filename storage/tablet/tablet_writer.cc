@@ -58,13 +58,14 @@ void TabletWriter::Add(std::string_view key, const WordState& state, StoredValue
   if (++output_.new_run > kFamiliarRun) ++output_.unfamiliar;
 }
 
-// The buffer must see one item uncompressed to know that it has any.
+// The buffer must see one item uncompressed to know that it has any; likewise a wide entry.
 inline StoredValue TabletWriter::ValueOf(const BaseCursor& entry) const {
   const StoredValue stored = entry.stored_value();
   if (!stored.compressed) return stored;
   const bool can_copy = donor_ != nullptr &&
                         donor_->header().dictionary_id == entry.file().header().dictionary_id &&
-                        (buffer_.has_items() || !entry.file().has_items());
+                        (buffer_.has_items() || !entry.file().has_items()) &&
+                        (buffer_.wide() || entry.file().header().format < kWideBaseFormat);
   return can_copy ? stored : StoredValue{entry.value()};
 }
 
