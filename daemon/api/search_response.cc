@@ -19,14 +19,25 @@
 namespace trifecta::daemon {
 namespace {
 
+void WriteCost(unsigned eighths, net::JsonWriter* json) {
+  constexpr std::string_view kFractions[storage::kCostUnit] = {"",   ".125", ".25", ".375",
+                                                               ".5", ".625", ".75", ".875"};
+  json->Key("cost").Number(uint64_t{storage::RoundedUp(eighths)});
+  json->Key("exact_cost")
+      .Raw(StrCat(eighths / storage::kCostUnit, kFractions[eighths % storage::kCostUnit]));
+}
+
 std::string ExplanationJson(const storage::Explanation& explanation) {
   net::JsonWriter json;
-  json.BeginObject().Key("cost").Number(uint64_t{explanation.cost});
+  WriteCost(explanation.cost, &json.BeginObject());
+  if (explanation.is_code) json.Key("exact_code").Bool(true);
   json.Key("exact_name").Bool(explanation.equal).Key("terms").BeginArray();
   for (const storage::Explanation::Term& term : explanation.terms) {
     json.BeginObject().Key("term").String(term.typed).Key("match").String(term.match);
     if (!term.found.empty()) json.Key("text").String(term.found);
-    json.Key("cost").Number(uint64_t{term.cost}).EndObject();
+    if (term.in_details) json.Key("in").String(kDetailsMember.name);
+    WriteCost(term.cost, &json);
+    json.EndObject();
   }
   json.EndArray().Key("factors").BeginObject();
   for (const storage::FactorRule& rule : storage::kFactorRules) {
@@ -54,6 +65,8 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     net::AppendItemMembers(&items, item, CurrentWeight(state, now));
     net::AppendJsonStrings(&items.append(R"(,"matched":)"), matcher.Highlight(item));
     if (const storage::RelevanceMatcher* const relevance = matcher.relevance()) {
+      if (const auto pieces = matcher.HighlightDetails(item); !pieces.empty())
+        net::AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
       if (const auto missing = relevance->Missing(); !missing.empty())
         net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
       if (explain) StrAppend(&items, R"(,"explain":)", ExplanationJson(relevance->Explain(item)));

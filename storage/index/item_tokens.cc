@@ -12,12 +12,15 @@ std::string IdentityToken(std::string_view identity) {
   return {static_cast<char>('0' + hash % 64), static_cast<char>('0' + hash / 64 % 64)};
 }
 
+std::string CodeToken(std::string_view letters) { return std::string(CutAsTerm(letters)) + ' '; }
+
 void ItemTokens::Visit(const ItemView& item) {
   for (const std::string_view& text : item.texts()) {
     terms_.Assign(text);
     for (size_t i = 0; i < terms_.size(); ++i) visitor_(terms_[i]);
     VisitParts(text, &text != item.texts().data());
   }
+  if (const std::string_view details = item.details(); !details.empty()) VisitDetails(details);
   for (const std::string_view tag : item.tags()) {
     if (tag.size() <= kTagBytesMax) VisitMarked(kTagTokenMark, tag);
   }
@@ -47,6 +50,17 @@ void ItemTokens::VisitParts(std::string_view text, bool is_alias) {
     if (part.ends_name && part.begins >= TextPart::kWord) VisitMarked(kEndTokenMark, rest);
     if (part.separator != 0 && part.begins == TextPart::kPart)
       VisitMarked(kNumberTokenMark, std::string{rest.data()[-1], part.separator, rest[0]});
+  }
+}
+
+void ItemTokens::VisitDetails(std::string_view details) {
+  parts_.Assign({&details, 1});
+  for (const TextPart& part : parts_.parts()) {
+    const std::string_view rest = CutAsTerm(parts_.Letters(part, part.chunk_end));
+    const std::string_view word = rest.substr(0, part.word_end - part.begin);
+    VisitMarked(kDetailsTokenMark, rest);
+    if (word.size() < rest.size()) VisitMarked(kDetailsTokenMark, word);
+    if (parts_.BeginsCode(part)) VisitMarked(kDetailsTokenMark, CodeToken(rest));
   }
 }
 

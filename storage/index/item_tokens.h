@@ -15,6 +15,8 @@ namespace trifecta::storage {
 
 // The token, after kIdentityTokenMark, of the texts with this TextParts::identity and some others.
 std::string IdentityToken(std::string_view identity);
+// The token, after kDetailsTokenMark, of a code with these letters.
+std::string CodeToken(std::string_view letters);
 
 // One thread. Reuses its memory from item to item.
 class ItemTokens {
@@ -28,6 +30,7 @@ class ItemTokens {
 
  private:
   void VisitParts(std::string_view text, bool is_alias);
+  void VisitDetails(std::string_view details);
   void VisitMarked(char mark, std::string_view text);
 
   const Visitor visitor_;

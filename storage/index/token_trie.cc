@@ -115,7 +115,7 @@ void TokenTrie::Visit(const Node& node, TermAutomaton::State state, bool appende
   if (automaton.IsNear(state) && AppendOwn(node, nullptr)) walk->variants->words.push_back(path());
   for (size_t i = 0; i < node.first_bytes.size(); ++i) {
     const TermAutomaton::State next = automaton.Next(state, node.first_bytes[i]);
-    if (next == TermAutomaton::kDead || static_cast<uint8_t>(node.first_bytes[i]) <= kPartTokenMark)
+    if (next == TermAutomaton::kDead || static_cast<uint8_t>(node.first_bytes[i]) <= kLastTokenMark)
       continue;
     walk->path[depth] = node.first_bytes[i];
     Visit(Child(node, i), next, appended, walk);

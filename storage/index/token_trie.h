@@ -40,6 +40,9 @@ class TokenTrie {
   void AppendPrefix(MarkedToken prefix, PostingLists* lists);
   void AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
                      Variants* variants = nullptr);
+  bool HasMark(char mark) {
+    return Root(kTermMark).first_bytes.find(mark) != std::string_view::npos;
+  }
   // How many nodes have been read.
   size_t visits() const { return visits_; }
 
@@ -84,7 +87,7 @@ class TokenTrie {
   void Visit(const Node& node, TermAutomaton::State state, bool appended, Walk* walk);
 
   const SegmentPart& part_;
-  std::array<std::optional<Node>, kPartTokenMark + 1> roots_;  // by mark, once they are read
+  std::array<std::optional<Node>, kLastTokenMark + 1> roots_;  // by mark, once they are read
   size_t visits_ = 0, visits_max_ = 0;
   std::vector<Step> path_;
   std::string token_;

@@ -2,6 +2,7 @@
 // Replicas must agree on these rules, so a change needs a new protocol version.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <compare>
@@ -13,9 +14,20 @@
 
 namespace trifecta::storage {
 
-inline constexpr unsigned kMissingCost = 2, kCostMax = 15;
-// Tier 0 is for the items whose text is the query.
-constexpr unsigned TierOf(unsigned cost) { return cost + 1; }
+// Costs count in eighths.
+inline constexpr unsigned kCostUnit = 8;
+inline constexpr unsigned kDetailsCost = kCostUnit / 2, kMissingCost = 2 * kCostUnit,
+                          kCostMax = 15 * kCostUnit;
+constexpr unsigned RoundedUp(unsigned eighths) { return (eighths + kCostUnit - 1) / kCostUnit; }
+
+// A level is a tier in eighths. Level 0 and tier 0 are for the items whose text is the query.
+constexpr unsigned LevelOf(unsigned cost) { return cost + kCostUnit; }
+constexpr unsigned TierOf(unsigned cost) { return RoundedUp(LevelOf(cost)); }
+// The last level of a search up to `tier`. It takes in the fractions that follow, so a search that
+// allows no correction still finds a term in the details.
+constexpr unsigned LevelMaxOf(unsigned tier) {
+  return std::min((tier + 1) * kCostUnit - 1, LevelOf(kCostMax));
+}
 
 // A set of the following.
 using Factors = unsigned;
@@ -54,31 +66,47 @@ constexpr unsigned DoublingsOf(Factors factors) {
 }
 inline constexpr unsigned kDoublingsMax = DoublingsOf(~kExactLetter);
 
+// More than the scores of one level span: as the bits of a double, it is 128 doublings.
+inline constexpr uint64_t kScorePerEighth = uint64_t{1} << 59;
+
 // The better grade is the greater one. The default is that of an item that does not match.
 struct Grade {
-  unsigned tier = TierOf(kCostMax) + 1;
+  unsigned level = LevelOf(kCostMax) + 1;
   unsigned doublings = 0;
 
   // `equal`: the item's text has the identity of the query.
   static Grade Of(unsigned cost, Factors factors, bool equal) {
     const bool is_query =
         equal && cost == 0 && (factors & kStart) != 0 && (factors & (kExact | kExactLetter)) != 0;
-    return {is_query ? 0 : TierOf(cost), DoublingsOf(factors)};
+    return {is_query ? 0 : LevelOf(cost), DoublingsOf(factors)};
   }
   // The sort key of an item whose key by weight is `row`. The score sorts like (weight + 1) ×
   // 2^doublings, which a double holds exactly. Weights that fade are logarithms, so there a
   // doubling adds a half-life.
+  //
+  // The tier is the level rounded up, and the eighths that this adds go into the top of the score.
+  // So whole costs have the sort keys of release 0.3.0, which peers and cursors carry.
   SortKey Apply(const SortKey& row, const Decay& decay) const {
     const uint64_t score =
         decay.doubling() != 0
             ? row.score + doublings * decay.doubling()
             : std::bit_cast<uint64_t>(static_cast<double>(row.score + 1) * (1U << doublings));
-    return {tier, score, row.length, row.key};
+    const unsigned tier = RoundedUp(level);
+    return {tier, score + (tier * kCostUnit - level) * kScorePerEighth, row.length, row.key};
+  }
+  // The level from which Apply made the key.
+  static unsigned LevelIn(const SortKey& key, const Decay& decay) {
+    const uint64_t least = decay.doubling() != 0 ? 0 : std::bit_cast<uint64_t>(1.0);
+    const auto added = static_cast<unsigned>((key.score - least) / kScorePerEighth % kCostUnit);
+    return key.tier == 0 ? 0 : key.tier * kCostUnit - added;
   }
   bool operator==(const Grade&) const = default;
   std::strong_ordering operator<=>(const Grade& other) const {
-    return tier != other.tier ? other.tier <=> tier : doublings <=> other.doublings;
+    return level != other.level ? other.level <=> level : doublings <=> other.doublings;
   }
 };
+
+// Of an item whose details have the query as a code: it follows only the matches without a cost.
+inline constexpr Grade kCodeGrade{LevelOf(1)};
 
 }  // namespace trifecta::storage

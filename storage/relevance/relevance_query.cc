@@ -86,12 +86,12 @@ void RelevanceQuery::AddReadings(size_t term) {
   const size_t signs = letters.size() - 1 - letters.find_last_not_of("+#");
   const bool has_digits = !word.spelling.empty();
 
-  const auto add = [&](Reading::Kind kind, unsigned cost) -> Reading& {
-    return readings_.emplace_back(Reading{kind, cost, term, term + 1, term});
+  const auto add = [&](Reading::Kind kind, unsigned units) -> Reading& {
+    return readings_.emplace_back(Reading{kind, units * kCostUnit, term, term + 1, term});
   };
-  const auto add_stem = [&](Reading::Kind kind, unsigned cost, size_t cut, const char* ending) {
+  const auto add_stem = [&](Reading::Kind kind, unsigned units, size_t cut, const char* ending) {
     const auto stem = [&](const std::string& of) { return of.substr(0, of.size() - cut) + ending; };
-    add(kind, cost).first_word = words_.size();
+    add(kind, units).first_word = words_.size();
     words_.push_back({stem(letters), has_digits ? stem(word.spelling) : ""});
   };
   // A word with typos must fit a token of the index.
@@ -115,7 +115,7 @@ void RelevanceQuery::AddReadings(size_t term) {
   if (has_digits) add(kDigits, 2);
   if (term + 1 == terms_) return;
   const QueryWord& next = words_[term + 1];
-  readings_.push_back({kSplit, 1, term, term + 2, words_.size()});
+  readings_.push_back({kSplit, kCostUnit, term, term + 2, words_.size()});
   words_.push_back({letters + next.letters,
                     has_digits || !next.spelling.empty() ? word.spelled() + next.spelled() : ""});
 }
@@ -123,6 +123,12 @@ void RelevanceQuery::AddReadings(size_t term) {
 size_t RelevanceQuery::missing_max() const {
   // A match of a long query keeps half of the terms that drive the index.
   return options_.match_all ? 0 : std::min(terms_, kDrivingTermsMax) / 2;
+}
+
+bool RelevanceQuery::NeedsWholeDetails(const Reading& reading) const {
+  const std::string& letters = words_[reading.first].letters;
+  return reading.needs_whole_words() ||
+         CountCharacters(letters) < (BeginsUnspaced(letters) ? 2U : 3U);
 }
 
 bool RelevanceQuery::IsSignificant(const Reading& reading) const {

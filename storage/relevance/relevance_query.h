@@ -44,7 +44,7 @@ struct Reading {
     kPrefix,   // the term begins a part
     kPlural,   // its singular is a whole word
     kSynonym,  // other whole words, in order
-    kTypo,     // with as many typos as it costs
+    kTypo,     // with a typo for each kCostUnit of its cost
     kJoined,   // it is the end of a chunk, and the beginning of the next
     kSplit,    // two terms, as one, begin a part
     kSign,     // without its + or #, it is a whole word
@@ -58,7 +58,10 @@ struct Reading {
   std::optional<Pattern> typos{};  // of kTypo, for whole words
 
   bool needs_whole_words() const { return kind == kPlural || kind == kSynonym || kind == kSign; }
-  bool IsWithin(unsigned typos_allowed) const { return kind != kTypo || cost <= typos_allowed; }
+  bool IsWithin(unsigned typos_allowed) const {
+    return kind != kTypo || cost <= typos_allowed * kCostUnit;
+  }
+  bool applies_to_details() const { return kind == kPrefix || kind == kPlural; }
 };
 
 // Immutable and thread-safe.
@@ -88,6 +91,12 @@ class RelevanceQuery {
   Factor exact_factor() const { return exact_factor_; }
   // TextParts::identity of the items that rank first; empty if the query is too short for that.
   const std::string& identity() const { return identity_; }
+  // Whether that identity may be a code (TextParts::BeginsCode).
+  bool may_be_code() const {
+    return !identity_.empty() && (terms_ > 1 || (terms_ == 1 && !words_[0].spelling.empty()));
+  }
+  // Whether a reading matches only whole words of the details, where short prefixes abound.
+  bool NeedsWholeDetails(const Reading& reading) const;
 
  private:
   void AddReadings(size_t term);

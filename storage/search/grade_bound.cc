@@ -33,16 +33,18 @@ bool GradeBound::Open(const SegmentPart& part, Grade least) {
   features_.clear();
   edges_.clear();
   passes_filters_ = equal_ = kUnknown;
+  has_code_ = kNever;
   for (const TagFilter& filter : query_.filters()) {
     for (const std::string& tag : filter) trie_->AppendToken({kTagTokenMark, tag}, &lists_);
     passes_filters_ |= TakeFeature();
   }
   if (!Meets(all(), passes_filters_)) return false;
-  const unsigned cost_max = std::max(least.tier, 1U) - 1;
-  for (unsigned cost = 0; cost <= std::min(cost_max, kMissingCost); ++cost) {
+  const unsigned cost_max = std::max(least.level, LevelOf(0)) - LevelOf(0);
+  for (unsigned cost = 0; cost <= std::min(cost_max, kMissingCost); cost += kCostUnit) {
     for (const Reading& reading : relevance_.readings()) {
       if (reading.cost == cost && reading.IsWithin(typos_allowed_)) AddEdges(reading);
     }
+    if (cost == 0 && cost_max > 0 && trie_->HasMark(kDetailsTokenMark)) AddDetails(cost_max);
   }
   std::ranges::sort(edges_, {}, &Edge::reading);
   const bool may_match = Of(all()) >= least;
@@ -127,6 +129,28 @@ void GradeBound::AddEdges(const Reading& reading) {
   }
 }
 
+void GradeBound::AddDetails(unsigned cost_max) {
+  const auto find = [this](std::string_view text, bool whole) {
+    const MarkedToken token{kDetailsTokenMark, text};
+    whole ? trie_->AppendToken(token, &lists_) : trie_->AppendPrefix(token, &lists_);
+    return TakeFeature();
+  };
+  if (relevance_.may_be_code()) has_code_ = find(CodeToken(relevance_.identity()), true);
+  if (cost_max < kDetailsCost) return;
+  for (const Reading& reading : relevance_.readings()) {
+    if (!reading.applies_to_details() || !drives_[reading.first]) continue;
+    const std::string_view word = CutAsTerm(relevance_.WordsIn(reading)[0].letters);
+    const bool needs_whole = relevance_.NeedsWholeDetails(reading);
+    const Features matches = find(word, needs_whole);
+    if (matches == kNever) continue;
+    edges_.push_back({.reading = &reading,
+                      .significant = relevance_.IsSignificant(reading),
+                      .matches = matches,
+                      .whole = needs_whole ? kUnknown : find(word, true),
+                      .in_details = true});
+  }
+}
+
 void GradeBound::AddFactors(Edge* edge, size_t missing_max) {
   const Reading& reading = *edge->reading;
   if (edge->first_word.empty() || reading.kind == Reading::kSynonym) return;
@@ -159,6 +183,7 @@ unsigned GradeBound::TraitsAfter(unsigned traits, const Edge& edge, Features fea
   traits |= relevance_.FactorFor(*edge.reading);
   if (edge.reading->kind == Reading::kSynonym)
     return traits & (kLongTerm | kPhrase | kWholeWords | kWholeLast);
+  if (edge.in_details) traits &= kLongTerm | kNoSynonym | kWholeWords | kWholeLast;
   if ((traits & kAllMissing) != 0) {
     if (Meets(features, edge.begins_text)) traits |= kStart | kBeginsName;
     if (Meets(features, edge.begins_alias)) traits |= kBeginsName;
@@ -190,11 +215,12 @@ Grade GradeBound::Of(Features features) {
     for (; edge != edges_.end() && edge->reading->first == term; ++edge) {
       if (!Meets(features, edge->matches)) continue;
       significant |= edge->significant;
-      offer({cost + edge->reading->cost, missing, TraitsAfter(traits, *edge, features)},
+      offer({cost + edge->cost(), missing, TraitsAfter(traits, *edge, features)},
             &ways_[edge->reading->end]);
     }
   }
   const auto [cost, missing, traits] = ways_.back();
+  if (cost > 0 && Meets(features, has_code_)) return kCodeGrade;
   if (cost > kCostMax || (missing > 0 && !significant)) return {};
   return Grade::Of(cost, terms == 0 ? traits | kStart | kExact : traits, Meets(features, equal_));
 }

@@ -49,10 +49,13 @@ class GradeBound {
   // A reading, and the features that an item needs for it and for its factors.
   struct Edge {
     const Reading* reading;
-    std::string_view first_word{}, last_word{};  // empty if it does not drive the index
+    std::string_view first_word{}, last_word{};  // empty if it needs no AddFactors
     bool significant = false;
     Features matches = kUnknown, whole = kUnknown;
     Features begins_text = kUnknown, begins_alias = kUnknown, ends_name = kUnknown;
+    bool in_details = false;
+
+    unsigned cost() const { return in_details ? kDetailsCost : reading->cost; }
   };
   struct Typos {
     TermAutomaton automaton;
@@ -66,6 +69,7 @@ class GradeBound {
   void AddEdges(const Reading& reading);
   void AddEdge(const Reading& reading, Features matches, std::string_view first,
                std::string_view last);
+  void AddDetails(unsigned cost_max);
   void AddFactors(Edge* edge, size_t missing_max);
   std::optional<Typos>& TyposOf(const Reading& reading);
   // Appends the lists of a word, or of all that begin with it. False if there are none.
@@ -84,7 +88,7 @@ class GradeBound {
   PostingLists lists_;
   std::vector<ListUnion> features_;
   std::vector<Edge> edges_;
-  Features passes_filters_ = kUnknown, equal_ = kUnknown;
+  Features passes_filters_ = kUnknown, equal_ = kUnknown, has_code_ = kNever;
   std::vector<Way> ways_;
   size_t steps_ = 0;
 };

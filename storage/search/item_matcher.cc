@@ -9,7 +9,8 @@
 
 namespace trifecta::storage {
 
-ItemMatcher::ItemMatcher(const ItemQuery* query, unsigned typos) : query_(query) {
+ItemMatcher::ItemMatcher(const ItemQuery* query, unsigned typos)
+    : query_(query), marked_typos_(typos) {
   if (query->relevance() != nullptr) relevance_.emplace(query->relevance(), typos);
   if (typos == 0) return;
   for (const QueryTerm& term : query->terms()) {
@@ -84,20 +85,23 @@ size_t ItemMatcher::MatchedBytes(size_t term, unsigned errors, std::string_view 
   return as_long.empty() ? word.size() : std::max(bytes, as_long.size());
 }
 
-unsigned ItemMatcher::FindMatches(std::string_view text, std::vector<Extent>* extents) {
+unsigned ItemMatcher::FindMatches(std::string_view text, unsigned typos,
+                                  std::vector<Extent>* extents) {
   extents->clear();
   located_terms_.Assign(text);
   unsigned sum = 0;
+  marked_all_terms_ = true;
   for (size_t term = 0; term < query_->terms().size(); ++term) {
     const size_t first = extents->size();
     unsigned least = kNoMatch;
     for (size_t i = 0; i < located_terms_.size(); ++i) {
       const unsigned errors = ErrorsIn(term, located_terms_[i]);
-      if (errors == kNoMatch || errors > least) continue;
+      if (errors > typos || errors > least) continue;
       if (std::exchange(least, errors) > errors) extents->resize(first);
       extents->push_back(located_terms_.SourceOf(i, MatchedBytes(term, errors, located_terms_[i])));
     }
     sum += least;
+    marked_all_terms_ &= least != kNoMatch;
   }
   return sum;
 }
@@ -108,10 +112,11 @@ std::string_view ItemMatcher::Locate(const ItemView& item) {
     return item.texts()[relevance_->Locate(&extents_)];
   }
   std::string_view text = item.text();
-  unsigned least = FindMatches(text, &extents_);
+  unsigned least = FindMatches(text, Pattern::kErrorsMax, &extents_);
   for (const std::string_view alias : item.aliases()) {
     if (least == 0) break;
-    if (const unsigned errors = FindMatches(alias, &other_extents_); errors < least) {
+    if (const unsigned errors = FindMatches(alias, Pattern::kErrorsMax, &other_extents_);
+        errors < least) {
       least = errors;
       text = alias;
       extents_.swap(other_extents_);
@@ -121,7 +126,39 @@ std::string_view ItemMatcher::Locate(const ItemView& item) {
 }
 
 std::span<const std::string_view> ItemMatcher::Highlight(const ItemView& item) {
-  const std::string_view text = Locate(item);
+  return Cut(Locate(item));
+}
+
+std::span<const std::string_view> ItemMatcher::HighlightDetails(const ItemView& item) {
+  if (!relevance_) return {};
+  relevance_->LocateInDetails(&extents_);
+  return extents_.empty() ? std::span<const std::string_view>() : Cut(item.details());
+}
+
+void ItemMatcher::MarkLike(const ItemView& hit) {
+  if (relevance_) {
+    relevance_->KeyOf(hit, {});
+    marked_typos_ = relevance_->TyposNeeded();
+  } else if (!patterns_.empty()) {
+    marked_typos_ = ErrorsOf(hit) ? std::ranges::max(least_) : 0;
+  }
+}
+
+std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
+  if (!screen_) screen_.emplace(*query_);
+  if (!screen_->Passes(text, marked_typos_)) {
+    extents_.clear();
+    marked_all_terms_ = relevance_ ? query_->relevance()->terms().empty() : query_->terms().empty();
+  } else if (relevance_) {
+    marked_all_terms_ = relevance_->MatchText(text, marked_typos_);
+    relevance_->Locate(&extents_);
+  } else {
+    FindMatches(text, marked_typos_, &extents_);
+  }
+  return Cut(text);
+}
+
+std::span<const std::string_view> ItemMatcher::Cut(std::string_view text) {
   std::sort(extents_.begin(), extents_.end());
   pieces_.clear();
   size_t done = 0;
@@ -140,7 +177,7 @@ std::span<const std::string_view> ItemMatcher::Highlight(const ItemView& item) {
     pieces_.push_back(text.substr(begin, end - begin));
     done = end;
   }
-  if (done < text.size()) pieces_.push_back(text.substr(done));
+  if (done < text.size() || text.empty()) pieces_.push_back(text.substr(done));
   return pieces_;
 }
 

@@ -15,6 +15,7 @@
 #include "storage/match/sort_key.h"
 #include "storage/relevance/relevance_matcher.h"
 #include "storage/search/item_query.h"
+#include "storage/search/text_screen.h"
 
 namespace trifecta::storage {
 
@@ -30,7 +31,7 @@ class ItemMatcher {
     return patterns_.empty() ? std::span<const Pattern>() : patterns_[term];
   }
 
-  // Null without relevance. It describes the item that was last highlighted.
+  // Null without relevance. It describes the item that was last highlighted, until a Mark.
   const RelevanceMatcher* relevance() const { return relevance_ ? &*relevance_ : nullptr; }
 
   // Without relevance only. Nothing if the item does not match.
@@ -41,6 +42,17 @@ class ItemMatcher {
   // The text, or the alias that matches best, cut into pieces of which every second one matched.
   // Only the first piece may be empty. Valid until the next call.
   std::span<const std::string_view> Highlight(const ItemView& item);
+  // The same for the details of the item that was just highlighted; none if no term needs them.
+  std::span<const std::string_view> HighlightDetails(const ItemView& item);
+
+  // The same for any text of up to kItemValueBytesMax by itself, whichever terms it has. A text
+  // without a match is one piece.
+  std::span<const std::string_view> Mark(std::string_view text);
+  // Whether the text of the last Mark has every term.
+  bool marked_all_terms() const { return marked_all_terms_; }
+  // From now on Mark allows only as many typos as this result needs: a hit that has "cat" gets no
+  // mark on "car". Call it for each hit, since Mark is also far faster without typos.
+  void MarkLike(const ItemView& hit);
 
  private:
   static constexpr unsigned kNoMatch = kQueryErrorsMax + 1;
@@ -54,9 +66,14 @@ class ItemMatcher {
   // How many bytes of a `word` that matches with these errors are highlighted.
   size_t MatchedBytes(size_t term, unsigned errors, std::string_view word) const;
   // Sets the extents of `text` that match. Returns the errors, with kNoMatch per missing term.
-  unsigned FindMatches(std::string_view text, std::vector<Extent>* extents);
+  unsigned FindMatches(std::string_view text, unsigned typos, std::vector<Extent>* extents);
+  // Cuts the text at `extents_`.
+  std::span<const std::string_view> Cut(std::string_view text);
 
   const ItemQuery* query_;
+  unsigned marked_typos_;
+  bool marked_all_terms_ = false;
+  std::optional<TextScreen> screen_;            // from the first Mark on
   std::vector<std::vector<Pattern>> patterns_;  // by term; empty without typos
   std::optional<RelevanceMatcher> relevance_;
   std::vector<unsigned> least_;  // errors, by term

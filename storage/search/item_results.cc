@@ -26,10 +26,9 @@ ItemResults::ItemResults(const View& view, const SearchPlan& plan, size_t limit,
     : view_(view),
       lead_(plan.prefix),
       limit_(limit),
-      tier_max_(std::get<TermQuery>(plan.query).tier_max),
+      query_(std::get<TermQuery>(plan.query)),
       deadline_(*deadline),
-      matcher_(std::get<TermQuery>(plan.query).parsed.get(),
-               std::get<TermQuery>(plan.query).typos.allowed),
+      matcher_(query_.parsed.get(), query_.typos.allowed),
       after_(plan.after),
       top_(&after_, limit),
       key_(lead_) {
@@ -96,7 +95,7 @@ void ItemResults::Match(std::string_view key, uint64_t weight, std::string_view 
   if (!deadline_.SpendOnItem(body)) return;
   SortKey rank = matcher_.KeyOf(key, weight, body);
   rank.key.remove_prefix(lead_.size());
-  if (rank.tier <= tier_max_) top_.Offer(rank, HashBytes(key), std::move(hit));
+  if (query_.Admits(rank)) top_.Offer(rank, HashBytes(key), std::move(hit));
 }
 
 Status ItemResults::Fetch(Page* page) {

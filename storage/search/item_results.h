@@ -42,9 +42,9 @@ class ItemResults {
   ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline);
 
   const ItemMatcher& matcher() const { return matcher_; }
-  // The tier of the last result, or SortKey::kNoMatch while there is room for more.
-  unsigned last_tier() const {
-    return top_.full() ? top_.key(top_.size() - 1).tier : SortKey::kNoMatch;
+  // The key of the last result. While there is room for more, one that does not match.
+  SortKey last() const {
+    return top_.full() ? top_.key(top_.size() - 1) : SortKey{SortKey::kNoMatch};
   }
   bool WouldEnter(const SortKey& row) const { return top_.WouldEnter(row); }
   uint64_t superseded() const { return superseded_; }
@@ -77,7 +77,7 @@ class ItemResults {
   const View& view_;
   const std::string_view lead_;
   const size_t limit_;
-  const unsigned tier_max_;
+  const TermQuery& query_;
   Deadline& deadline_;
   ItemMatcher matcher_;
   Cursor after_;

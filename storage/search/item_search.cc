@@ -110,7 +110,7 @@ Status ItemSearch::SearchByWeight(const TermQuery& query) {
                         });
   };
   if (plan_.after.tier == 0) TRIFECTA_RETURN_IF_ERROR(search({query.parsed.get(), 0}, 0));
-  if (results_.last_tier() == 0 || std::min(query.typos.allowed, query.parsed->typos_max()) == 0)
+  if (results_.last().tier == 0 || std::min(query.typos.allowed, query.parsed->typos_max()) == 0)
     return Status::Ok();
   return search(results_.matcher(), std::max(1U, plan_.after.tier));
 }
@@ -124,7 +124,7 @@ Status ItemSearch::Scan(const IndexSource& source, IndexScan* scan, unsigned err
   };
   const auto may_enter_from = [&](uint32_t rank) {
     return rank < part.rows &&
-           (errors_min < results_.last_tier() || results_.WouldEnter(key_of(rank, errors_min)));
+           (errors_min < results_.last().tier || results_.WouldEnter(key_of(rank, errors_min)));
   };
   const bool may_match = may_enter_from(0) && scan->Open(part);
   if (!deadline_.Spend(scan->TakeSteps())) return Deadline::Exceeded();
@@ -160,24 +160,25 @@ Status ItemSearch::Scan(const IndexSource& source, IndexScan* scan, unsigned err
 // first.
 Status ItemSearch::SearchByRelevance(const TermQuery& query) {
   RelevanceScan scan(query.parsed.get(), query.typos.allowed);
-  for (const unsigned cost : {0U, 1U, kCostMax}) {
+  for (const unsigned cost : {0U, kCostUnit, kCostMax}) {
     const unsigned tier = std::min(TierOf(cost), query.tier_max);
-    if (tier < plan_.after.tier) continue;
+    const unsigned level = LevelMaxOf(tier);
+    if (level < LevelIn(plan_.after.view())) continue;
     TRIFECTA_RETURN_IF_ERROR(
-        SearchLayers([&](const IndexSource& source) { return Scan(source, &scan, tier); },
+        SearchLayers([&](const IndexSource& source) { return Scan(source, &scan, level); },
                      [this](const MemtableRecord* record) { results_.Judge(record); }));
-    if (results_.last_tier() <= tier || tier == query.tier_max) break;
+    if (LevelIn(results_.last()) <= level || tier == query.tier_max) break;
   }
   return Status::Ok();
 }
 
-std::optional<Grade> ItemSearch::GradeNeeded(const SortKey& row, unsigned tier_max) const {
-  const unsigned tier = results_.last_tier();
-  if (tier > tier_max) return Grade{tier_max};
-  for (Grade grade{tier}; grade.doublings <= kDoublingsMax; ++grade.doublings) {
+std::optional<Grade> ItemSearch::GradeNeeded(const SortKey& row, unsigned level_max) const {
+  const unsigned level = LevelIn(results_.last());
+  if (level > level_max) return Grade{level_max};
+  for (Grade grade{level}; grade.doublings <= kDoublingsMax; ++grade.doublings) {
     if (results_.WouldEnter(grade.Apply(row, relevance_->decay()))) return grade;
   }
-  return tier == 0 ? std::nullopt : std::optional(Grade{tier - 1});
+  return level == 0 ? std::nullopt : std::optional(Grade{level - 1});
 }
 
 Status ItemSearch::Verify(const IndexSource& source,
@@ -200,15 +201,15 @@ Status ItemSearch::Verify(const IndexSource& source,
   return results_.Verify(source, candidates_);
 }
 
-Status ItemSearch::Scan(const IndexSource& source, RelevanceScan* scan, unsigned tier_max) {
+Status ItemSearch::Scan(const IndexSource& source, RelevanceScan* scan, unsigned level_max) {
   const SegmentPart& part = source.part;
-  std::optional<Grade> least = GradeNeeded(part.Row(0), tier_max);
+  std::optional<Grade> least = GradeNeeded(part.Row(0), level_max);
   if (least && !scan->Open(part, *least)) least.reset();
   while (deadline_.Spend(scan->TakeSteps())) {
     if (!least) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(Verify(source, scan->NextBatch(*least)));
     const uint32_t next = scan->next_rank();
-    least = next < part.rows ? GradeNeeded(part.Row(next), tier_max) : std::nullopt;
+    least = next < part.rows ? GradeNeeded(part.Row(next), level_max) : std::nullopt;
   }
   return Deadline::Exceeded();
 }

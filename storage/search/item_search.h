@@ -47,12 +47,13 @@ class ItemSearch {
   Status SearchLayers(const auto& search, const auto& judge);
   // The memtables that may hold items of the collection that the segments lack.
   std::vector<const RecentItems*> Memtables() const;
-  // These add the results with at least `errors_min` errors, or up to a tier.
+  // These add the results with at least `errors_min` errors, or up to a level.
   Status Scan(const IndexSource& source, IndexScan* scan, unsigned errors_min);
-  Status Scan(const IndexSource& source, RelevanceScan* scan, unsigned tier_max);
+  Status Scan(const IndexSource& source, RelevanceScan* scan, unsigned level_max);
   Status Verify(const IndexSource& source, std::span<const RelevanceScan::Match> matches);
   // The least grade with which a row, or a later one, would enter.
-  std::optional<Grade> GradeNeeded(const SortKey& row, unsigned tier_max) const;
+  std::optional<Grade> GradeNeeded(const SortKey& row, unsigned level_max) const;
+  unsigned LevelIn(const SortKey& key) const { return Grade::LevelIn(key, relevance_->decay()); }
   Status CheckIndex() const;
 
   const View& view_;

@@ -20,7 +20,7 @@ SortKey Ranker::KeyOf(std::string_view key, const WordState& state) {
   if (timed_out_ || !key.starts_with(plan_.prefix))
     return {SortKey::kNoMatch, state.weight, 0, key};
   SortKey rank = std::get<ItemMatcher>(matcher_).KeyOf(key, state.weight, state.value.bytes());
-  if (rank.tier > std::get<TermQuery>(plan_.query).tier_max) rank.tier = SortKey::kNoMatch;
+  if (!std::get<TermQuery>(plan_.query).Admits(rank)) rank.tier = SortKey::kNoMatch;
   return rank;
 }
 

@@ -67,7 +67,7 @@ std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
   if (found.size() < limit && NeedsCostlierMatches(found)) {
     SearchPlan next = *this;
     unsigned& tier = std::get<TermQuery>(next.query).tier_max;
-    tier = found.empty() && tier == TierOf(0) ? TierOf(1) : kQueryErrorsMax;
+    tier = found.empty() && tier == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
     return next;
   }
   if (!found.empty() || !after.empty() || !is_ranked()) return std::nullopt;

@@ -49,6 +49,13 @@ struct TermQuery {
   std::shared_ptr<const ItemQuery> parsed;  // not null
   TypoLimit typos{};                        // per term
   unsigned tier_max = kQueryErrorsMax;      // lower only with relevance: see SearchPlan::Relaxed
+
+  // Whether an item with this sort key is among the results.
+  bool Admits(const SortKey& key) const {
+    return key.tier <= tier_max ||
+           (parsed->relevance() != nullptr &&
+            Grade::LevelIn(key, parsed->relevance()->decay()) <= LevelMaxOf(tier_max));
+  }
 };
 
 struct SearchPlan {

@@ -9,6 +9,7 @@
 #include "net/item_patch.h"
 #include "storage/base/check.h"
 #include "storage/base/key.h"
+#include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/index/inversion.h"
 #include "storage/search/index_scan.h"
@@ -38,6 +39,14 @@ void CheckHighlight(const ItemView& item, ItemMatcher* matcher) {
   TRIFECTA_CHECK(std::ranges::count(item.texts(), joined) > 0);
 }
 
+// The screen hides no mark: a text beyond ASCII bypasses it.
+void CheckMarks(std::string_view text, ItemMatcher* matcher) {
+  const std::string unscreened = StrCat(text, "\u3000");
+  const size_t marks = matcher->Mark(unscreened).size() / 2;
+  const auto pieces = matcher->Mark(text);
+  TRIFECTA_CHECK(StrJoin(pieces, "") == text && (pieces.size() > 1) == (marks > 0));
+}
+
 // The index never underrates a match. Returns the item's sort key.
 SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const auto query = *ItemQuery::Parse(typed, {}, RelevanceOptions());
@@ -45,8 +54,11 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;
   const ItemView view(TextOf(item.key), item.body);
+  matcher.MarkLike(view);
+  CheckMarks(view.text(), &matcher);
   CheckHighlight(view, &matcher);
-  const Grade grade{key.tier, DoublingsOf(matcher.relevance()->Explain(view).factors)};
+  const Grade grade{Grade::LevelIn(key, query->relevance()->decay()),
+                    DoublingsOf(matcher.relevance()->Explain(view).factors)};
   const SegmentPtr segment = *BuildSegment({&item, 1}, nullptr);
   RelevanceScan scan(query.get(), 2);
   TRIFECTA_CHECK(scan.Open(segment->Part(0), grade) && !scan.NextBatch(grade).empty());
@@ -68,6 +80,7 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   TRIFECTA_CHECK(IndexScan(matcher).is_exact() ? found == errors
                                                : !errors || (found && found <= errors));
   CheckHighlight(view, matcher);
+  CheckMarks(item.text, matcher);
   CheckRelevance(indexed, matcher->query().text());
   TRIFECTA_CHECK(CheckRelevance(indexed, item.text).tier <= 1);
 
@@ -103,6 +116,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   }
   if (const Item item{"id", std::string(rest)}; ValidateItem(item).ok()) {
     CheckValidItem(item, lead, &matcher);
+    Item detailed{"id", "text"};
+    detailed.Set(kDetailsMember, {item.text});
+    CheckValidItem(detailed, lead, &matcher);
   }
 
   // As a patch.

@@ -124,6 +124,7 @@ class ItemModel {
         batch[key].weight += 1 + test::Below(&random_, weights_);
       } else {
         if (test::Below(&random_, 4) == 0) item.aliases.push_back(RandomItemText(&random_, 2));
+        if (test::Below(&random_, 3) == 0) item.Set(kDetailsMember, {RandomItemText(&random_, 3)});
         item.tags = RandomItemTags(&random_);
         batch[key] = ItemState(++time_, test::Below(&random_, weights_), item);
       }
@@ -139,7 +140,8 @@ class ItemModel {
   }
 
  private:
-  // Half are near the text of an item, and some have more terms than drive the index.
+  // Half are near the text or the details of an item, and some have more terms than drive the
+  // index.
   std::string RandomQueryText() {
     const auto one_in = [this](size_t count) { return test::Below(&random_, count) == 0; };
     const auto near = model_.lower_bound(StrCat(ItemLead(), test::Below(&random_, ids_)));
@@ -148,9 +150,10 @@ class ItemModel {
       return one_in(2) ? text : std::string(ShardRoot(text, 1 + test::Below(&random_, 4)));
     }
     const ItemView item(TextOf(near->first), near->second.value.bytes());
-    std::string text;
+    std::string wanted(item.texts().back()), text;
+    if (!item.details().empty()) wanted = StrCat(one_in(2) ? "" : wanted + " ", item.details());
     for (size_t copies = one_in(8) ? 5 : 1; copies > 0; --copies) {
-      for (const char byte : StrCat(item.texts().back(), " ")) {
+      for (const char byte : wanted + " ") {
         if (!isascii(byte) || !one_in(12)) text += byte;
         if (isascii(byte) && one_in(16)) text += " sa"[test::Below(&random_, 3)];
       }

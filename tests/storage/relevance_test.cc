@@ -10,19 +10,29 @@
 namespace trifecta::storage {
 namespace {
 
+std::string Bracketed(std::span<const std::string_view> pieces) {
+  std::string shown;
+  for (size_t i = 0; i < pieces.size(); ++i)
+    shown += i % 2 == 1 ? StrCat("[", pieces[i], "]") : std::string(pieces[i]);
+  return shown;
+}
+
 class RelevanceCatalog {
  public:
   struct Row {
     std::string text;
     uint64_t weight = 0;
     std::vector<std::string> aliases{}, tags{};
+    std::string details{};
   };
 
   RelevanceCatalog(std::initializer_list<Row> rows) {
     test::EntryMap entries;
     for (const Row& row : rows) {
       const std::string id = StrCat(entries.size());
-      entries[ItemLead() + id] = ItemState(1, row.weight, {id, row.text, row.aliases, row.tags});
+      Item item{id, row.text, row.aliases, row.tags};
+      item.Set(kDetailsMember, {row.details});
+      entries[ItemLead() + id] = ItemState(1, row.weight, item);
     }
     REQUIRE(test::WriteAll(&model_.store(), entries).ok());
     REQUIRE(model_.store().Checkpoint().ok());
@@ -32,19 +42,18 @@ class RelevanceCatalog {
   std::string Find(std::string_view typed, size_t limit = 10) {
     const auto query = *ItemQuery::Parse(typed, filters, options);
     Page page;
-    const SearchPlan plan{ItemLead(), TermQuery{query, {typos}}, {}, limit, true, deadline};
+    const SearchPlan plan{ItemLead(), TermQuery{query, {typos}, tier_max}, {}, limit, true,
+                          deadline};
     if (const Status status = model_.store().Search(plan, &page); !status.ok())
       return std::string(StatusCodeName(status.code()));
     ItemMatcher matcher(query.get(), typos);
     std::string shown;
     for (size_t i = 0; i < page.size(); ++i) {
       shown += i > 0 ? "; " : "";
-      bool marked = true;
-      for (const auto piece :
-           matcher.Highlight({TextOf(page.word(i)), page.state(i).value.bytes()})) {
-        marked = !marked;
-        shown += marked ? StrCat("[", piece, "]") : std::string(piece);
-      }
+      const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
+      shown += Bracketed(matcher.Highlight(item));
+      if (const auto details = matcher.HighlightDetails(item); !details.empty())
+        StrAppend(&shown, " / ", Bracketed(details));
       if (!options) continue;
       for (const std::string_view term : matcher.relevance()->Missing())
         StrAppend(&shown, " -", term);
@@ -54,7 +63,7 @@ class RelevanceCatalog {
 
   std::optional<RelevanceOptions> options = RelevanceOptions();
   std::vector<TagFilter> filters;
-  unsigned typos = 2;
+  unsigned typos = 2, tier_max = kQueryErrorsMax;
   Deadline::TimePoint deadline = Deadline::kNone;
 
  private:
@@ -175,6 +184,94 @@ TEST_CASE("fully typed words match their synonyms, after the typed form at equal
   CHECK(find("sof") == "Leather [sof]a");
   CHECK(find("nyc ma") == "[NYC] [ma]p; [New York] [ma]p");
   CHECK(find("new york") == "[New] [York] map; [NYC] map");
+}
+
+RelevanceCatalog::Row Detailed(const char* text, const char* details, uint64_t weight = 0) {
+  return {.text = text, .weight = weight, .details = details};
+}
+
+TEST_CASE("a match in the details ranks after one in the text and before a typo, at any weight") {
+  RelevanceCatalog catalog{
+      {"Spare Battery"}, Detailed("Phone", "long battery life", 999), {"Buttery", kWeightMax}};
+  catalog.options = RelevanceOptions{.half_life_seconds = GENERATE(0U, 60U)};
+  CHECK(catalog.Find("battery") == "Spare [Battery]; Phone / long [battery] life; [Buttery]");
+  catalog.tier_max = TierOf(0);
+  CHECK(catalog.Find("phone battery") == "[Phone] / long [battery] life");
+  catalog.options.reset();
+  CHECK(catalog.Find("life").empty());
+}
+
+TEST_CASE("details match whole words, plurals and longer prefixes, but no typos") {
+  RelevanceCatalog catalog{Detailed("TV", "LG remote 无线耳机")};
+  CHECK(catalog.Find("lg") == "TV / [LG] remote 无线耳机");
+  CHECK(catalog.Find("rem") == "TV / LG [rem]ote 无线耳机");
+  CHECK(catalog.Find("remotes") == "TV / LG [remote] 无线耳机");
+  CHECK(catalog.Find("无线") == "TV / LG remote [无线]耳机");
+  for (const char* typed : {"re", "rimote", "lgremote", "线"}) CHECK(catalog.Find(typed).empty());
+}
+
+TEST_CASE("a SKU in the details finds its product before all others but those named so") {
+  RelevanceCatalog catalog{Detailed("Cotton Shirt", "Acme TS-100"),
+                           Detailed("Trail Shoes 100", "SH-300", 999),
+                           Detailed("Shirt 100", "TS-101", 999),
+                           Detailed("Vest", "TS-1000", 999),
+                           Detailed("Small Shirt", "TS-100-S", 999),
+                           Detailed("Case", "for WH-5", 999),
+                           {"Sony WH-5"}};
+  CHECK(catalog.Find("TS-100", 1) == "Cotton Shirt / Acme [TS]-[100]");
+  CHECK(catalog.Find("ts100", 1) == "Cotton Shirt / Acme [TS-100]");
+  CHECK(catalog.Find("wh-5") == "Sony [WH]-[5]; Case / for [WH]-[5]");
+}
+
+TEST_CASE("whole costs have the sort keys of release 0.3.0, and fractions lie between them") {
+  const SortKey whole = Grade{LevelOf(2 * kCostUnit), 3}.Apply({0, 4}, Decay(0));
+  CHECK(whole.tier == 3);
+  CHECK(whole.score == std::bit_cast<uint64_t>(40.0));
+  const Decay decay(GENERATE(0U, 1U, UINT32_MAX));
+  for (unsigned level = LevelOf(0); level < LevelOf(kCostMax); ++level) {
+    const SortKey worst = Grade{level}.Apply({}, decay);
+    const SortKey next = Grade{level + 1, kDoublingsMax}.Apply({0, kWeightMax}, decay);
+    CHECK(ComesFirst(worst, next));
+    CHECK(Grade::LevelIn(worst, decay) == level);
+    CHECK(Grade::LevelIn(next, decay) == level + 1);
+    CHECK(next.score <= uint64_t{INT64_MAX});  // as a cursor requires
+  }
+}
+
+TEST_CASE("any text is marked by itself in both rankings, whichever terms it lacks") {
+  const auto options =
+      GENERATE(false, true) ? std::optional(RelevanceOptions{.match_all = true}) : std::nullopt;
+  const auto query = *ItemQuery::Parse("drill power", {}, options);
+  ItemMatcher matcher(query.get(), 2);
+  const std::string spaces(kItemValueBytesMax - 20, ' ');
+  CHECK(Bracketed(matcher.Mark(spaces + "Pöwer\r\ndrills")) == spaces + "[Pöwer]\r\n[drill]s");
+  CHECK(matcher.marked_all_terms());
+  CHECK(Bracketed(matcher.Mark("Drill Bit")) == "[Drill] Bit");
+  CHECK_FALSE(matcher.marked_all_terms());
+  for (const char* text : {"", "Saw", "mandrill"}) CHECK(matcher.Mark(text).size() == 1);
+
+  matcher.MarkLike({"Power Drill", ""});
+  CHECK(Bracketed(matcher.Mark("Poker drill")) == "Poker [drill]");
+  matcher.MarkLike({"Poker Drill", ""});
+  CHECK(Bracketed(matcher.Mark("Poker")) == "[Poker]");
+
+  const auto many = *ItemQuery::Parse("a b c d e f g h i j saw", {}, options);
+  CHECK(Bracketed(ItemMatcher(many.get(), 0).Mark("Saw")) == "[Saw]");
+}
+
+TEST_CASE("screening a text hides none of its marks") {
+  test::Twister random(1);
+  for (unsigned round = 0; round < 3'000; ++round) {
+    const auto query =
+        *ItemQuery::Parse(RandomItemText(&random, 2), {},
+                          round % 2 == 0 ? std::optional(RelevanceOptions()) : std::nullopt);
+    ItemMatcher matcher(query.get(), round % 3);
+    std::string text = RandomItemText(&random, 4);
+    std::erase_if(text, [](char byte) { return !isascii(byte); });
+    const std::string wide_space = "\u3000", screened = Bracketed(matcher.Mark(text));
+    CAPTURE(query->text());
+    REQUIRE(screened + wide_space == Bracketed(matcher.Mark(text + wide_space)));
+  }
 }
 
 TEST_CASE("a query of any length finds its item in both rankings, and obeys its deadline") {
