@@ -141,7 +141,12 @@ ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {
   for (const ItemMember& member : kItemMembers) {
     if (patch.names[member] && member.needs.protocol > need.protocol) need = member.needs;
   }
-  return need;
+  // A leader refuses a whole request if a patch in it exceeds the limits that it knows.
+  Item parts = patch.parts;
+  if (parts.value.size() > kValueBytesMax) parts.value = MergePatch({}, parts.value);
+  need = std::ranges::max(need, ProtocolNeedOf(parts), {}, &ProtocolNeed::protocol);
+  ChangeTags(patch, &parts.tags);
+  return std::ranges::max(need, ProtocolNeedOf(parts), {}, &ProtocolNeed::protocol);
 }
 
 }  // namespace trifecta::net

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "storage/base/coding.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 
@@ -12,6 +13,17 @@ std::vector<std::string_view> KeysOf(Mutations mutations) {
   keys.reserve(mutations.size());
   for (const Mutation& mutation : mutations) keys.push_back(mutation.key);
   return keys;
+}
+
+Value MergeSettings::Encode() const {
+  std::string bytes;
+  PutFixed(&bytes, half_life);
+  return Value(bytes.append(fields));
+}
+
+MergeSettings MergeSettings::Decode(const Value& value) {
+  Decoder from(value.bytes());
+  return {from.Fixed<uint32_t>(), from.rest()};
 }
 
 Status MutationResult::Rejection() const {

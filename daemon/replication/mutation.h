@@ -29,9 +29,14 @@ enum class MutationKind : uint8_t {
   kIncrementExisting = 6,  // skips an absent entry
   kInsert = 7,             // stores an entry that is neither live nor blocked
   kPatch = 8,              // of a live item
-  kDelete = 9,             // in messages from protocol 4 on
+  kDelete = 9,             // in messages from protocol 4 on, like all that follow
+  kMerge = 10,             // a partial record (net/table/record_writes.h); creates an absent item
+  kMergeExisting = 11,     // skips an absent item
 };
 
+constexpr bool IsMerge(MutationKind kind) {
+  return kind == MutationKind::kMerge || kind == MutationKind::kMergeExisting;
+}
 constexpr bool IsIncrement(MutationKind kind) {
   return kind == MutationKind::kIncrement || kind == MutationKind::kIncrementExisting;
 }
@@ -40,25 +45,41 @@ constexpr bool ChangesBlock(MutationKind kind) {
 }
 // Whether it may be applied again after an attempt whose outcome is unknown.
 constexpr bool IsRepeatable(MutationKind kind) {
-  return kind <= MutationKind::kUnblockItem || kind == MutationKind::kDelete;
+  return kind <= MutationKind::kUnblockItem || kind == MutationKind::kDelete || IsMerge(kind);
 }
 // Whether it can store an entry where there was none.
 constexpr bool MayCreate(MutationKind kind) {
   using enum MutationKind;
-  return kind == kPut || kind == kIncrement || kind == kInsert || ChangesBlock(kind);
+  return kind == kPut || kind == kIncrement || kind == kInsert || kind == kMerge ||
+         ChangesBlock(kind);
 }
 
 struct Mutation {
   MutationKind kind = MutationKind::kPut;
   std::string_view key;         // not owned
   uint64_t weight = kNoWeight;  // to set, in its stored form
-  Value value{};                // to store: the JSON of a word, or the body of an item
+  Value value{};                // the JSON of a word, the body of an item, or MergeSettings
   uint64_t amount = 1;          // that an increment adds
-  std::shared_ptr<const net::ItemPatch> patch{};
+  std::shared_ptr<const net::ItemPatch> patch{};  // of a merge, only its text
 
   // About its size in a message.
   size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
 };
+
+// What a merge needs of its collection's settings. It brings them along, because a leader reads no
+// catalog.
+struct MergeSettings {
+  uint32_t half_life = 0;
+  std::string_view fields;
+
+  Value Encode() const;
+  // Does not check `fields`, which is a view of `value`.
+  static MergeSettings Decode(const Value& value);
+};
+
+// The problem of a patch whose result the nodes of an older release could not read.
+inline constexpr std::string_view kAwaitsUpgrade =
+    "it exceeds the limits of an older release, whose protocol the cluster still uses";
 
 using Mutations = std::span<const Mutation>;
 

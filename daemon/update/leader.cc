@@ -11,6 +11,17 @@
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
+namespace {
+
+bool FitOneRequest(std::span<const Entry> entries) {
+  constexpr size_t kEntryHeadBytes = 64, kRequestHeadBytes = 256 << 10;
+  size_t bytes = kRequestHeadBytes;
+  for (const Entry& entry : entries)
+    bytes += kEntryHeadBytes + entry.word.size() + entry.value.size();
+  return bytes <= kRequestBytesMax;
+}
+
+}  // namespace
 
 struct Leader::Round {
   explicit Round(Jobs all) : jobs(all) {
@@ -79,7 +90,7 @@ struct Leader::Round {
         return results.resize(i);
       if (!is_read(i)) continue;
       const size_t key = own_places[i] - finished;
-      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i])) {
+      if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], protocol)) {
         (*must_write)[key] = true;
       }
       if ((*must_write)[key]) StampResult(stamp, &results[i].state);
@@ -93,6 +104,8 @@ struct Leader::Round {
   std::vector<std::string_view> keys;  // distinct
   std::vector<size_t> places;          // in `keys`, of each update of each job
   size_t finished = 0;                 // keys
+  size_t step = SIZE_MAX;              // the most keys of one write
+  net::ProtocolVersion protocol = 0;   // of the ring
   bool in_doubt = false;               // results for the next keys may be on a replica
   NodeNumber redirect = net::kNoNodeNumber;
 };
@@ -131,10 +144,15 @@ Status Leader::Attempt(Round* round) {
   }
   std::vector<Lookup> states;
   std::vector<uint32_t> unsettled;
+  const auto left = std::span(round->keys).subspan(round->finished);
   TRIFECTA_RETURN_IF_ERROR(
-      Read(std::span(round->keys).subspan(round->finished), *round, &states, &unsettled));
+      Read(left.first(std::min(left.size(), round->step)), *round, &states, &unsettled));
   const size_t count = states.size();
   std::vector<Entry> entries = round->Apply(std::move(states), unsettled, NextStamp());
+  if (!FitOneRequest(entries)) {  // a short record can make a long item
+    round->step = count / 2;
+    return Status::Ok();
+  }
   if (Status written = Write(entries, round); !written.ok()) {
     const bool may_help = round->in_doubt && runtime_.now() < round->deadline;
     if (!may_help || !Rewrite(entries, round).ok()) return written;
@@ -150,6 +168,7 @@ uint64_t Leader::TimelyBallot(const ClusterView& view) const {
 
 Status Leader::Lead(Round* round) {
   const ViewPtr view = runtime_.view();
+  round->protocol = view->ring->protocol;
   std::vector<bool> checked(view->ring->partitions.size());
   for (const std::string_view key : round->keys) {
     const uint32_t partition = view->PartitionOfWord(key);

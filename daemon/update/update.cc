@@ -6,6 +6,7 @@
 
 #include "daemon/replication/ballot.h"
 #include "net/item_patch.h"
+#include "net/table/record_writes.h"
 #include "storage/base/decay.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
@@ -59,19 +60,38 @@ bool IncrementEntry(const Mutation& update, bool creates, uint64_t now, Lookup* 
   return true;
 }
 
-bool PatchEntry(const Mutation& update, Lookup* state, MutationResult* result) {
+bool PatchEntry(const Mutation& update, net::ProtocolVersion protocol, Lookup* state,
+                MutationResult* result) {
   if (!state->live()) return false;
   const std::string_view body = state->value.bytes();
   const Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, *update.patch);
-  if (!item.ok()) {
-    result->problem = Value(item.status().message());
+  if (!item.ok() || ProtocolNeedOf(*item).protocol > protocol) {
+    result->problem = item.ok() ? Value(kAwaitsUpgrade) : Value(item.status().message());
     return false;
   }
   MakeLive(WeightOr(update, state->weight), EncodeItem(*item, HalfLifeOf(body)), state);
   return true;
 }
 
-bool ChangeEntry(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result) {
+bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* result) {
+  const bool exists = state->live();
+  if (!exists && (state->blocked || !MayCreate(update.kind))) return false;
+  const MergeSettings settings = MergeSettings::Decode(update.value);
+  const std::string_view id = TextOf(update.key);
+  const Result<Item> item = net::MergeRecord(
+      exists ? ItemView(id, state->value.bytes()).ToItem() : Item{std::string(id), {}},
+      update.patch->text, net::FieldsOfSetting(settings.fields));
+  if (!item.ok()) {
+    result->problem = Value(item.status().message());
+    return false;
+  }
+  MakeLive(WeightOr(update, exists ? state->weight : 0), EncodeItem(*item, settings.half_life),
+           state);
+  return true;
+}
+
+bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol, Lookup* state,
+                 MutationResult* result) {
   switch (update.kind) {
     case MutationKind::kSettle:
       break;
@@ -95,16 +115,20 @@ bool ChangeEntry(const Mutation& update, uint64_t now, Lookup* state, MutationRe
       *state = Lookup(WordState(state->version, true));
       return true;
     case MutationKind::kPatch:
-      return PatchEntry(update, state, result);
+      return PatchEntry(update, protocol, state, result);
+    case MutationKind::kMerge:
+    case MutationKind::kMergeExisting:
+      return MergeIntoEntry(update, state, result);
   }
   return false;
 }
 
 }  // namespace
 
-bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result) {
+bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
+                 net::ProtocolVersion protocol) {
   *result = {.existed = state->live()};
-  const bool changed = ChangeEntry(update, now, state, result);
+  const bool changed = ChangeEntry(update, now, protocol, state, result);
   result->half_life = HalfLifeOf(state->value.bytes());
   result->state = *state;
   return changed;

@@ -4,12 +4,15 @@
 #include <cstdint>
 
 #include "daemon/replication/mutation.h"
+#include "net/protocol_version.h"
 
 namespace trifecta::replication {
 
 // Applies `update` to `state`, and returns whether that must be stored. The caller stamps it. `now`
-// is the wall clock in milliseconds, for weights that decay.
-bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result);
+// is the wall clock in milliseconds, for weights that decay. A patch is rejected if its result
+// needs a later `protocol`.
+bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
+                 net::ProtocolVersion protocol = net::kProtocolVersion);
 
 // Makes `state` supersede the state that it was derived from, and all results of earlier stamps.
 void StampResult(UpdateStamp stamp, WordState* state);

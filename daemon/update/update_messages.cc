@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <memory>
 
 #include "daemon/replication/message_fields.h"
+#include "net/fields_setting.h"
 #include "net/item_patch.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
@@ -18,23 +20,42 @@ constexpr std::array kUpdateCodes = {StatusCode::kOk, StatusCode::kDiskFull,
 // A block adds its mark and a weight to the value that it remembers.
 constexpr size_t kUpdateValueBytesMax = kEntryValueBytesMax - 9;
 
+// Release 0.3.0 sends this many, which fit because protocol 3 has smaller values.
+constexpr size_t kAcceptedWithValuesMax = 512;
+
+constexpr size_t kUpdateResultBytesMax = kEntryValueBytesMax + kReplyTextBytesMax + 128;
+static_assert(kUpdatesWithValuesMax * kUpdateResultBytesMax < kReplyBytesMax);
+
 // These stand in place of the one kind of all updates.
 constexpr uint8_t kMixedKinds = 64, kMixedKindsAndStop = 65;
 
 void PutUpdate(std::string* to, const Mutation& update) {
   PutBytes(to, update.key);
   PutVarint(to, (IsIncrement(update.kind) ? update.amount : update.weight) + 1);  // kNoWeight is 0
+  if (IsMerge(update.kind)) PutBytes(to, update.value.bytes());
   PutBytes(to, update.patch ? update.patch->text : update.value.bytes());
 }
 
+void ReadMergedMembers(FieldReader* from, Mutation* update) {
+  const auto patch = std::make_shared<net::ItemPatch>();
+  patch->text = from->Bytes(kItemValueBytesMax, "a record is too long");
+  update->patch = patch;
+  if (!net::CheckJson(patch->text).ok() ||
+      !net::CheckFieldsSetting(MergeSettings::Decode(update->value).fields).ok()) {
+    from->Fail("invalid merge");
+  }
+}
+
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
-  if (kind > static_cast<uint8_t>(MutationKind::kDelete)) from->Fail("unknown kind of update");
+  if (kind > static_cast<uint8_t>(MutationKind::kMergeExisting))
+    from->Fail("unknown kind of update");
   Mutation update{static_cast<MutationKind>(kind), from->Word()};
   if (const uint64_t number = from->Number(kWeightMax + 1, "a weight is too high"); number != 0) {
     (IsIncrement(update.kind) ? update.amount : update.weight) = number - 1;
   }
   if (update.kind != MutationKind::kPatch) {
     update.value = Value(from->Bytes(kUpdateValueBytesMax, "a value is too long"));
+    if (IsMerge(update.kind)) ReadMergedMembers(from, &update);
     return update;
   }
   const std::string_view text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
@@ -51,7 +72,7 @@ Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
 
 bool UpdateRequest::is_mixed() const {
   return (stops && updates.size() > 1) || std::ranges::any_of(updates, [this](const Mutation& one) {
-           return one.kind != updates.front().kind || one.kind == MutationKind::kDelete;
+           return one.kind != updates.front().kind || one.kind >= MutationKind::kDelete;
          });
 }
 
@@ -80,7 +101,7 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
   request->now = from.Number(kBallotMax, "a time is out of range");
   request->ballot_min = from.Number(kBallotMax, "invalid ballot");
   request->ballot_max = from.Number(kBallotMax, "invalid ballot");
-  request->updates.resize(from.Count(request->with_values ? kUpdatesWithValuesMax : kUpdatesMax, 4,
+  request->updates.resize(from.Count(request->with_values ? kAcceptedWithValuesMax : kUpdatesMax, 4,
                                      "too many updates"));
   if (request->updates.empty()) from.Fail("no updates");
   for (Mutation& update : request->updates) {

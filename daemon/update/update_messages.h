@@ -14,7 +14,7 @@ namespace trifecta::replication {
 
 // The bounds of one request keep it and its reply within a message.
 inline constexpr size_t kUpdatesMax = 10'000;  // one batch of a bulk load
-inline constexpr size_t kUpdatesWithValuesMax = 512;
+inline constexpr size_t kUpdatesWithValuesMax = 256;
 inline constexpr size_t kUpdateBytesMax = size_t{2} << 20;
 
 // Updates of one QuorumSet, for its leader. They are applied in order, and keys may repeat.

@@ -27,7 +27,7 @@ net/table: storage/base net
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology
-daemon/update: storage storage/base net daemon/topology daemon/replication
+daemon/update: storage storage/base net net/table daemon/topology daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
@@ -35,7 +35,7 @@ daemon/coordinator: $store net net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
 daemon/api: $store net net/table net/http net/ring daemon/coordinator daemon/admin daemon/cluster
-daemon/algolia: $store net net/http daemon/coordinator daemon/api
+daemon/algolia: $store net net/http net/table daemon/coordinator daemon/api
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/algolia daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client

@@ -98,7 +98,24 @@ TEST_CASE("Updates of one kind keep the bytes of protocol 3, and mixed ones name
   CheckGolden(UpdateRequest{{patch, click}, false, true, 1, 2, 3},
               "01 11 41 00 01 02 03 02 08 0163 00 027b7d 05 0161 05 00");
   CHECK(IsMalformed(UpdateRequest{{{kPatch, "a", 1, Value("[")}}}));
-  CHECK(IsMalformed(UpdateRequest{{put, {MutationKind{10}, "a"}}}));
+  CHECK(IsMalformed(UpdateRequest{{put, {MutationKind{12}, "a"}}}));
+}
+
+TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
+  Mutation merge{MutationKind::kMerge,
+                 "c",
+                 7,
+                 MergeSettings{60, R"({"text":"a"})"}.Encode(),
+                 1,
+                 net::ParseItemPatch("{}", "c")->patch};
+  const std::string operands = "0163 08 10 3c000000 7b2274657874223a2261227d 027b7d";
+  CheckGolden(UpdateRequest{{merge}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 0a " + operands);
+  merge.kind = MutationKind::kMergeExisting;
+  CheckGolden(UpdateRequest{{merge}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 0b " + operands);
+  merge.value = MergeSettings{60, "{}"}.Encode();
+  CHECK(IsMalformed(UpdateRequest{{merge}}));
 }
 
 TEST_CASE("The longest key with the largest value passes through requests and replies") {

@@ -365,6 +365,45 @@ TEST_CASE_METHOD(Updaters, "values that together exceed a message are inserted a
   }
 }
 
+Mutation MergeOf(std::string_view key, std::string_view fields, std::string_view members) {
+  const auto patch = std::make_shared<net::ItemPatch>();
+  patch->text = members;
+  return {.kind = MutationKind::kMerge,
+          .key = key,
+          .value = MergeSettings{0, fields}.Encode(),
+          .patch = patch};
+}
+
+TEST_CASE_METHOD(Updaters,
+                 "a merge keeps what another leader wrote between its read and its write") {
+  before_write = [this] {
+    Do(2, MutationKind::kPut, 7, EncodeItem({"k", "Ada", {}, {}, R"({"a":"Ada"})"}).bytes());
+  };
+  DoAll({{MergeOf(kKey, R"({"text":["a","b"],"value":"*"})", R"({"b":"King"})")}});
+  CHECK(Repaired().value == EncodeItem({"k", "Ada King", {}, {}, R"({"a":"Ada","b":"King"})"}));
+  CHECK(Repaired().weight == 7);
+}
+
+TEST_CASE_METHOD(Updaters, "short records whose items together exceed a message are merged") {
+  const std::string fields =
+      StrCat(R"({"text":"a","value":"*","tags":")", std::string(250, 't'), "=b\"}");
+  const LargeEntries entries("w", kRequestBytesMax / 4'000);
+  UpdateRequest request;
+  for (const std::string& key : entries.keys) {
+    request.updates.push_back(
+        MergeOf(key, fields, R"({"a":"a","b":[1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16]})"));
+  }
+  CheckRequestSizes(this);
+  CHECK(std::ranges::none_of(DoAll(request), &MutationResult::existed));
+  for (const std::string& key : entries.keys) REQUIRE(Held(2, key).value.size() > 4'000);
+}
+
+TEST_CASE_METHOD(Updaters,
+                 "a leader serves the 512 updates with values that release 0.3.0 may send") {
+  const UpdateRequest request{std::vector(512, Mutation{MutationKind::kIncrement, kKey}), true};
+  CHECK(Serve(1, Encode(request)).results.size() == 512);
+}
+
 TEST_CASE_METHOD(Updaters, "a mixed batch applies the mutations of a key in order") {
   using enum MutationKind;
   const auto results = DoAll({{{kIncrementExisting, kKey},
@@ -386,7 +425,7 @@ TEST_CASE_METHOD(Updaters, "a batch stops at its first rejection, even if it tak
     return StrCat("{\"", name, "\":\"", std::string(bytes, 'x'), "\"}");
   };
   const Value body =
-      EncodeItem({"", std::string(1'000, 't'), {}, {}, members('a', kValueBytesMax - 50)});
+      EncodeItem({"", std::string(1'000, 't'), {}, {}, members('a', kItemValueBytesMax - 50)});
   const size_t count = kStatesValueBytesMax / body.size() + 20;
   const LargeEntries entries("w", count);
   const auto patch = [](std::string_view key, uint64_t weight, const std::string& value) {
