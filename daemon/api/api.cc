@@ -153,9 +153,9 @@ std::string WithOutcomeUnknown(std::string_view extra) {
 std::vector<ApiRoute> PublicRoutes() {
   std::vector<ApiRoute> routes;
   for (const auto& group :
-       {WordRoutes(), ItemRoutes(), SearchRoutes(), ClickRoutes(), AlgoliaRoutes(), BulkRoutes(),
-        ExportRoutes(), CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(), HealthRoutes(),
-        OpenApiRoutes(), StatusPageRoutes()}) {
+       {WordRoutes(), ItemRoutes(), SearchRoutes(), ClickRoutes(), AlgoliaRoutes(),
+        AlgoliaWriteRoutes(), BulkRoutes(), ExportRoutes(), CollectionRoutes(), ClusterRoutes(),
+        ClusterChangeRoutes(), HealthRoutes(), OpenApiRoutes(), StatusPageRoutes()}) {
     routes.insert(routes.end(), group.begin(), group.end());
   }
   return routes;

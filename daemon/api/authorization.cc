@@ -11,6 +11,7 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/visitor_limits.h"
+#include "net/http_text.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -55,18 +56,19 @@ Refusal CheckPermission(const net::Grant& grant, std::optional<std::string_view>
                                            "-C NAME); for other requests, use one from token_file");
 }
 
-bool TakesKeys(const ApiRoute& route) {
-  return std::ranges::any_of(route.parameters, [](std::string_view name) {
-    return name == kKeyParameter || name == kAlgoliaKeyName;
-  });
-}
-
 // The collection's name as sent, which is empty for the default one, and the rest of the path.
 std::pair<std::string_view, std::string_view> SplitCollectionPath(std::string_view path) {
   if (!path.starts_with(kCollectionsPath)) return {{}, path};
   path.remove_prefix(kCollectionsPath.size());
   const std::string_view name = path.substr(0, path.find('/'));
   return {name, path.substr(name.size())};
+}
+
+std::string CollectionOfPath(std::string_view path) {
+  constexpr std::string_view kIndexesPath = "/1/indexes/";
+  if (!path.starts_with(kIndexesPath)) return DecodedOrAsSent(SplitCollectionPath(path).first);
+  path.remove_prefix(kIndexesPath.size());
+  return net::LowerCase(DecodedOrAsSent(path.substr(0, path.find('/'))));
 }
 
 Refusal CheckRoute(const net::Grant& grant, const ApiRoute& route, std::string_view path) {
@@ -81,7 +83,7 @@ Refusal CheckRoute(const net::Grant& grant, const ApiRoute& route, std::string_v
     return CheckPermission(grant, std::nullopt, needed);
   }
   if (route.resource == Resource::kCollections) return std::nullopt;
-  const std::string collection = DecodedOrAsSent(SplitCollectionPath(path).first);
+  const std::string collection = CollectionOfPath(path);
   if (Refusal refusal = CheckPermission(grant, collection, needed)) return refusal;
   if (collection.empty() && !grant.tags.empty()) return KeyForbidden(kWordsHaveNoTags);
   return std::nullopt;
@@ -217,6 +219,12 @@ bool IsReadableByAnyOrigin(const AccessToken* tokens, const net::HttpHead& head)
 }
 
 }  // namespace
+
+bool TakesKeys(const ApiRoute& route) {
+  return std::ranges::any_of(route.parameters, [](std::string_view name) {
+    return name == kKeyParameter || name == kAlgoliaKeyName;
+  });
+}
 
 bool Authorize(const ApiContext& context, const ApiRoute& route, net::HttpHead& head,
                net::Response* refusal) {

@@ -16,6 +16,8 @@ namespace trifecta::daemon {
 
 inline bool ChangesState(std::string_view method) { return method != "GET" && method != "HEAD"; }
 
+bool TakesKeys(const ApiRoute& route);
+
 // Checks the host, the origin and the credential. Sets `head.grant` if it admits a client to a
 // gated route.
 bool Authorize(const ApiContext& context, const ApiRoute& route, net::HttpHead& head,

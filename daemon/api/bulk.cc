@@ -48,11 +48,15 @@ Result<BulkCall> ParseCall(const Request& request) {
   if (!on_error.ok()) return on_error.status();
   const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
   if (!raw.ok()) return raw.status();
+  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
+  if (!records.ok()) return records.status();
   const Result<CallOptions> options = CallOptionsOf(request);
   if (!options.ok()) return options.status();
   BulkCall call{
       {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
   call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
+  call.records = *records == 1;
+  call.existing |= call.records && call.operation == WriteCall::kPatch;
   call.raw_weights = *raw == 1;
   // Whether a patch is valid shows only when it is applied.
   call.options.stops_at_rejection = call.stop_on_error && call.operation == WriteCall::kPatch;
@@ -114,8 +118,12 @@ class Bulk {
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     Adopt(writer_.settings());
-    if (Patches() && type_ != BodyType::kNdjson)
-      return Unsupported("op=update requires application/x-ndjson");
+    is_new_ = !settings_;
+    if ((Patches() || call_.records) && !HasJsonObjects(type_)) {
+      return Unsupported(StrCat(Patches() ? "op=update" : "records=true",
+                                " requires application/x-ndjson or application/json"));
+    }
+    if (const Status mapped = AdoptFields(); !mapped.ok()) return net::ResponseFor(mapped);
     if (Patches() && !has_items_) {
       return net::ResponseFor(
           {StatusCode::kWrongCollectionType, "op=update requires a collection of items"});
@@ -126,6 +134,11 @@ class Bulk {
       if (const Status read = reader_.BeginTable(UseOfTable()); !read.ok()) more = read;
       if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
     }
+    if (type_ == BodyType::kArray && (more = reader_.BeginArray()).ok() && !*more) {
+      return Unsupported(
+          "the body is not a JSON array: put the objects in [ ], or send one per line with "
+          "'Content-Type: application/x-ndjson'");
+    }
     while (!stopped_ && failure_.ok() && more.ok() && (more = reader_.Next()).ok() && *more) {
       if (is_sampling_) StrAppend(&sample_, reader_.text(), '\n');
       // Nothing is stored before the sample is judged.
@@ -134,7 +147,7 @@ class Bulk {
         if (auto refusal = JudgeSample()) return std::move(*refusal);
       }
       if (!settings_) {
-        const bool is_open = type_ == BodyType::kNdjson && !reader_.problem().ok();
+        const bool is_open = HasJsonObjects(type_) && !reader_.problem().ok();
         Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
       }
       TakeLine();
@@ -146,7 +159,7 @@ class Bulk {
     if (more.ok() && failure_.ok()) failure_ = Finish();
     (void)writer_.Wait();  // so that the totals are final
     TakeRejectedPatches();
-    CountWords();
+    writer_.AddTotalsTo(context_.metrics);
     if (stopped_ && failure_.ok()) return Stopped();
     const bool adds_up = call_.operation == WriteCall::kIncrement;
     if (!more.ok() && TimedOut(more.status())) {
@@ -175,7 +188,7 @@ class Bulk {
 
   std::optional<Response> JudgeSample() {
     is_sampling_ = false;
-    const std::string other = OtherThanLines(sample_, type_, !call_.collection.name.empty());
+    const std::string other = OtherThanLines(StrCat(reader_.overlong_start(), sample_), type_);
     return other.empty() ? std::nullopt : std::optional(Unsupported(StrCat("the body is ", other)));
   }
 
@@ -199,6 +212,27 @@ class Bulk {
     if (!has_items_) return;
     reader_.ReadItems();
     writer_.ExpectItems();
+  }
+
+  Status AdoptFields() {
+    if (!call_.records) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
+    const std::string_view setting = FieldsSettingOf(writer_.scope());
+    if (setting.empty()) {
+      return {is_new_      ? StatusCode::kCollectionNotFound
+              : has_items_ ? StatusCode::kInvalidArgument
+                           : StatusCode::kWrongCollectionType,
+              StrCat("records=true requires a collection of items with the setting fields; ",
+                     has_items_ ? "set it with PATCH {" : R"(create one with PUT {"type":"items",)",
+                     R"("fields":{"id":"sku","text":"name"}})")};
+    }
+    net::Fields fields = net::FieldsOfSetting(setting);
+    if (Patches() && (!fields.whole_record || fields.id.empty())) {
+      return InvalidArgument(R"(op=update of records requires fields with "id" and "value":"*"; )"
+                             "send whole records, or patches of items without records=true");
+    }
+    reader_.ReadRecords(std::move(fields), call_.operation == WriteCall::kAdd);
+    return Status::Ok();
   }
 
   bool Patches() const { return call_.operation == WriteCall::kPatch; }
@@ -256,16 +290,6 @@ class Bulk {
     return writer_.Wait();
   }
 
-  void CountWords() {
-    const BulkWriter::Totals totals = writer_.totals();
-    const bool deletes = call_.operation == WriteCall::kDelete;
-    context_.metrics->CountWords(deletes ? WordResult::kDeleted : WordResult::kExisting,
-                                 totals.existed);
-    context_.metrics->CountWords(call_.may_create() ? WordResult::kAdded : WordResult::kMissing,
-                                 totals.words - totals.existed - totals.missing);
-    context_.metrics->CountWords(WordResult::kMissing, totals.missing);
-  }
-
   // The members of the answer, without braces.
   std::string Counters(bool cut_short) const {
     const BulkWriter::Totals totals = writer_.totals();
@@ -275,7 +299,7 @@ class Bulk {
     if (call_.operation == WriteCall::kDelete) {
       json.Key("deleted").Number(totals.existed).Key("missing").Number(fresh);
     } else {
-      const uint64_t missing = call_.may_create() ? totals.missing : fresh;
+      const uint64_t missing = totals.missing;
       json.Key("added").Number(fresh - missing).Key("existing").Number(totals.existed);
       if (!call_.may_create() || missing > 0) json.Key("missing").Number(missing);
     }
@@ -291,6 +315,13 @@ class Bulk {
       for (const std::string& name : reader_.ignored_columns()) json.String(name);
       json.EndArray();
     }
+    if (!cut_short && !reader_.notes().empty()) {
+      json.Key("notes").BeginArray();
+      for (const std::string& note : reader_.notes()) json.String(note);
+      json.EndArray();
+    }
+    if (!cut_short && is_new_ && has_items_ && writer_.settings())
+      json.Key("ranking").String(RankingSettingOf(writer_.scope()));
     if (cut_short) json.Key("durable_through_line").Number(totals.through_line);
     const std::string object = json.EndObject().Take();
     return object.substr(1, object.size() - 2);
@@ -321,11 +352,12 @@ class Bulk {
   DeadlineReader body_;
   BulkReader reader_;
   const net::ItemObject& record_ = reader_.record();  // of the current line
-  bool is_sampling_ = type_ != BodyType::kNdjson && type_ != BodyType::kTable;
+  bool is_sampling_ = !HasJsonObjects(type_) && type_ != BodyType::kTable;
   std::string sample_;  // the first lines
   BulkWriter writer_;
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
   bool has_items_ = false;
+  bool is_new_ = false;     // the collection did not exist
   bool stopped_ = false;    // at a bad line, as asked
   bool submitted_ = false;  // a batch, whose increments the same request would count again
   uint64_t rejected_ = 0;
@@ -366,7 +398,9 @@ std::vector<ApiRoute> BulkRoutes() {
                 net::Lane::kStream,
                 true};
   bulk.problem_of = TypeProblem;
-  return {bulk, InCollection(bulk, "/api/v1/collections/*/bulk")};
+  ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
+  named.parameters.emplace_back("records");
+  return {bulk, named};
 }
 
 }  // namespace trifecta::daemon

@@ -6,8 +6,9 @@
 #include <vector>
 
 #include "daemon/api/parameters.h"
-#include "net/entry_json.h"
 #include "net/http_text.h"
+#include "net/json.h"
+#include "net/json_source.h"
 #include "net/table/column_names.h"
 #include "net/table/table_shape.h"
 #include "storage/base/text.h"
@@ -34,6 +35,16 @@ bool IsCountedLine(std::string_view line) {
          ParseDecimal<uint64_t>(rest.substr(0, space));
 }
 
+// Whether the lines begin with these characters, apart from white space.
+bool BeginsWithMarks(std::string_view lines, std::string_view marks) {
+  for (const char mark : marks) {
+    lines = net::WithoutJsonSpace(lines);
+    if (!lines.starts_with(mark)) return false;
+    lines.remove_prefix(1);
+  }
+  return true;
+}
+
 }  // namespace
 
 Result<BodyType> BodyTypeOf(const net::Request& request) {
@@ -46,6 +57,8 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
   }
   if (type.empty()) return BodyType::kNone;
   if (type == "application/x-www-form-urlencoded") return BodyType::kForm;
+  if (header == "text/plain;charset=UTF-8") return BodyType::kFetch;
+  if (type == "application/json") return BodyType::kArray;
   if (type == "text/plain") return BodyType::kLines;
   if (type == "text/csv" || type == "text/tab-separated-values") return BodyType::kTable;
   if (type == "application/x-ndjson" || type == "application/ndjson" ||
@@ -54,11 +67,12 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
   }
   return Status(StatusCode::kInvalidArgument,
                 StrCat("Content-Type ", Shown(type),
-                       " is not supported; send text/plain (one word per line), text/csv, or "
-                       "application/x-ndjson (one {\"word\":...} per line)"));
+                       " is not supported; send application/json (an array of objects), "
+                       "application/x-ndjson (one object per line), text/csv, or text/plain (one "
+                       "text per line)"));
 }
 
-std::string OtherThanLines(std::string_view sample, BodyType type, bool is_named) {
+std::string OtherThanLines(std::string_view sample, BodyType type) {
   const std::vector<std::string_view> lines = net::FilledLines(sample);
   if (lines.empty()) return "";
   const std::string_view first = lines[0], second = lines.size() > 1 ? net::Trim(lines[1]) : "";
@@ -70,10 +84,16 @@ std::string OtherThanLines(std::string_view sample, BodyType type, bool is_named
   if (type == BodyType::kLines) return "";
   constexpr std::string_view kVerbatim =
       "; send 'Content-Type: text/plain' to store each line verbatim";
-  if (net::ParseWordObject(first).ok() || (is_named && net::ParseItemObject(first).ok())) {
-    return StrCat("JSON objects: send them with 'Content-Type: application/x-ndjson'", kVerbatim);
+  if (BeginsWithMarks(sample, "{\"") && (net::CheckJson(first).ok() || net::Trim(first) == "{")) {
+    return StrCat("JSON objects: send one per line with 'Content-Type: application/x-ndjson'",
+                  kVerbatim);
   }
-  if (first.starts_with("[\"") || first.starts_with("[{\"") ||
+  if (BeginsWithMarks(sample, "[{\"")) {
+    return StrCat("a JSON array of objects: send it with 'Content-Type: application/json'",
+                  kVerbatim);
+  }
+  if (type == BodyType::kFetch) return "";
+  if (first.starts_with("[\"") ||
       (first == "[" && (second.starts_with('"') || second.starts_with('{')))) {
     return StrCat("a JSON array: send one word per line (jq -r '.[]') or use 'trifecta load'",
                   kVerbatim);

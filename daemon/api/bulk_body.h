@@ -15,13 +15,19 @@ enum class BodyType {
   kLines,   // text/plain: a word a line, or a word, a tab and its weight
   kNdjson,  // application/x-ndjson: {"word": "...", "weight": 120} a line
   kTable,   // text/csv with a header; a row counts as the line on which it ends
+  kArray,   // application/json: an array of the objects of kNdjson, each of which counts as a line
+  kFetch,   // what fetch sends unless it is told a type; read as kLines
 };
+
+constexpr bool HasJsonObjects(BodyType type) {
+  return type == BodyType::kNdjson || type == BodyType::kArray;
+}
 
 Result<BodyType> BodyTypeOf(const net::Request& request);
 
 // What a body is whose first lines are not words, and what to do; empty if they are. Only a body
 // that is said to be text/plain may look like JSON or a table: its lines would be acknowledged as
-// words that no search finds. `is_named`: the collection may hold items.
-std::string OtherThanLines(std::string_view sample, BodyType type, bool is_named);
+// words that no search finds.
+std::string OtherThanLines(std::string_view sample, BodyType type);
 
 }  // namespace trifecta::daemon

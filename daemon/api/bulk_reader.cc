@@ -5,6 +5,7 @@
 #include "net/entry_json.h"
 #include "net/item_patch.h"
 #include "net/limits.h"
+#include "net/table/record_writes.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -20,14 +21,52 @@ constexpr size_t kReadBytes = 64 * 1024;
 BulkReader::BulkReader(net::BodyReader* body, BodyType format)
     : body_(body), format_(format), buffer_(net::kBulkLineBytesMax + kReadBytes) {}
 
+Result<std::string_view> BulkReader::ReadPiece() {
+  const Result<size_t> read = ended_ ? Result<size_t>(0) : body_->Read(buffer_);
+  if (!read.ok()) return read.status();
+  ended_ = *read == 0;
+  return std::string_view(buffer_.data(), *read);
+}
+
+Result<bool> BulkReader::BeginArray() {
+  return array_
+      .emplace([this] { return ReadPiece(); }, JsonSplitter::kArray, net::kBulkLineBytesMax)
+      .Open();
+}
+
+Result<bool> BulkReader::NextElement() {
+  const Result<bool> more = array_->Next();
+  if (!more.ok() || !*more) return more;
+  ++line_;
+  text_ = array_->is_too_long() ? std::string_view() : array_->part();
+  if (text_.empty()) {
+    problem_ =
+        InvalidArgument(StrCat("the element is longer than ", net::kBulkLineBytesMax, " bytes"));
+    return true;
+  }
+  ParseWord(text_);
+  // After a syntax error, it is not known where the next element begins.
+  if (!problem_.ok())
+    TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text_).WithContext(StrCat("element ", line_)));
+  return true;
+}
+
+void BulkReader::ReadRecords(net::Fields fields, bool need_text) {
+  fields_ = std::move(fields);
+  records_need_text_ = need_text;
+}
+
+Result<net::ItemObject> BulkReader::ParseRecord(std::string_view text) {
+  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
+  if (has_patches_) return net::ReadPartialRecord(text, *fields_);
+  return net::ReadWholeRecord(text, *fields_, records_need_text_, [this](std::string_view note) {
+    if (notes_.size() < net::kBulkErrorsMax && !notes_.contains(note)) notes_.emplace(note);
+  });
+}
+
 Status BulkReader::BeginTable(net::TableUse use) {
   constexpr size_t kSampleBytes = 256 * 1024;
-  const net::ByteSource rest = [this]() -> Result<std::string_view> {
-    const Result<size_t> read = ended_ ? Result<size_t>(0) : body_->Read(buffer_);
-    if (!read.ok()) return read.status();
-    ended_ = *read == 0;
-    return std::string_view(buffer_.data(), *read);
-  };
+  const net::ByteSource rest = [this] { return ReadPiece(); };
   while (!ended_ && sample_.size() < kSampleBytes) {
     const Result<std::string_view> piece = rest();
     if (!piece.ok()) return piece.status();
@@ -80,6 +119,7 @@ void BulkReader::TakeWordAsItem() {
 
 Result<bool> BulkReader::Next() {
   if (format_ == BodyType::kTable) return NextRow();
+  if (format_ == BodyType::kArray) return NextElement();
   while (true) {
     std::string_view text;
     const Result<bool> more = NextLine(&text);
@@ -109,7 +149,7 @@ void BulkReader::ReadItems() {
 void BulkReader::ParseWord(std::string_view text) {
   if (!problem_.ok()) problem_ = Status::Ok();
   record_.weight.reset();
-  if (format_ == BodyType::kNdjson) {
+  if (HasJsonObjects(format_)) {
     problem_ = ParseObject(text);
     return;
   }
@@ -132,9 +172,10 @@ void BulkReader::ParseText(std::string_view text) {
 }
 
 Status BulkReader::ParseObject(std::string_view text) {
-  Result<net::ItemObject> record = has_patches_ ? net::ParseItemPatch(text)
-                                   : has_items_ ? net::ParseItemObject(text)
-                                                : net::ParseWordRecord(text);
+  Result<net::ItemObject> record = fields_        ? ParseRecord(text)
+                                   : has_patches_ ? net::ParseItemPatch(text)
+                                   : has_items_   ? net::ParseItemObject(text)
+                                                  : net::ParseWordRecord(text);
   if (!record.ok()) return record.status();
   record_ = std::move(*record);
   word_ = record_.item.id;
@@ -159,17 +200,23 @@ Result<bool> BulkReader::NextLine(std::string_view* text) {
     scanned_ = size;
     // One more for the CR of a line that is just as long as allowed.
     if (size > net::kBulkLineBytesMax + 1) {
-      too_long_ = true;
+      MarkTooLong();
       begin_ = end_ = scanned_ = 0;
     }
     TRIFECTA_RETURN_IF_ERROR(Fill());
   }
 }
 
+void BulkReader::MarkTooLong() {
+  constexpr size_t kStartBytes = 64;
+  if (line_ == 0 && !too_long_) overlong_start_.assign(buffer_.data() + begin_, kStartBytes);
+  too_long_ = true;
+}
+
 void BulkReader::Take(size_t length, size_t dropped, std::string_view* text) {
   *text = {buffer_.data() + begin_, length};
   if (text->ends_with('\r')) text->remove_suffix(1);
-  if (text->size() > net::kBulkLineBytesMax) too_long_ = true;
+  if (text->size() > net::kBulkLineBytesMax) MarkTooLong();
   begin_ += dropped;
   scanned_ = 0;
 }

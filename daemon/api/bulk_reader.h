@@ -3,11 +3,13 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "daemon/api/bulk_body.h"
+#include "daemon/api/json_splitter.h"
 #include "net/entry_json.h"
 #include "net/http/http.h"
 #include "net/table/table_reader.h"
@@ -27,6 +29,8 @@ class BulkReader {
   // With kTable, before the first Next: reads the beginning of the body and chooses the columns by
   // their usual names. A status says that the body broke off; problem() says why it has no words.
   Status BeginTable(net::TableUse use);
+  // With kArray, before the first Next. False if the body is no array.
+  Result<bool> BeginArray();
   // Of a table: the names of the columns that are not read.
   const std::vector<std::string>& ignored_columns() const { return ignored_columns_; }
 
@@ -47,6 +51,12 @@ class BulkReader {
   void ReadItems();
   // Before the first line: the items are patches.
   void ReadPatches() { has_patches_ = true; }
+  // Before the first line: the items are the user's own records.
+  void ReadRecords(net::Fields fields, bool need_text);
+  // What the conversion of records has left out.
+  const std::set<std::string, std::less<>>& notes() const { return notes_; }
+  // The beginning of the first line, if that is too long.
+  std::string_view overlong_start() const { return overlong_start_; }
   // Why the line holds no word: not JSON, a weight that is none, or too long.
   const Status& problem() const { return problem_; }
 
@@ -57,6 +67,10 @@ class BulkReader {
   void Take(size_t length, size_t dropped, std::string_view* text);
   // Reads more behind what is buffered.
   Status Fill();
+  Result<std::string_view> ReadPiece();
+  void MarkTooLong();
+  Result<bool> NextElement();
+  Result<net::ItemObject> ParseRecord(std::string_view text);
   Result<bool> NextRow();
   void TakeWordAsItem();
   void ParseWord(std::string_view text);
@@ -79,6 +93,11 @@ class BulkReader {
   Status problem_;
   std::string sample_;  // the beginning of a table
   std::optional<net::TableReader> table_;
+  std::optional<JsonSplitter> array_;
+  std::optional<net::Fields> fields_;  // of records
+  bool records_need_text_ = false;
+  std::set<std::string, std::less<>> notes_;
+  std::string overlong_start_;
   net::ItemObject row_;
   std::vector<std::string> ignored_columns_;
 };

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "daemon/api/metrics.h"
 #include "daemon/coordinator/block_list.h"
 #include "net/limits.h"
 
@@ -57,7 +58,7 @@ bool BulkWriter::Takes(MutationKind kind, std::string_view id) const {
 void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& record,
                      const CheckedWrite& write) {
   if (write.need.protocol > need_.protocol) need_ = write.need;
-  if (write.kind == MutationKind::kPatch) next_lines_.push_back(line);
+  if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
   CompileWrite(id, record, write, scope_, SystemClock(), &next_);
@@ -93,11 +94,13 @@ Status BulkWriter::Submit(uint64_t last_line) {
 BulkWriter::Totals BulkWriter::Count(std::span<const MutationResult> results, uint64_t skipped,
                                      uint64_t last_line) const {
   Totals totals{.words = skipped, .blocked = skipped, .through_line = last_line};
+  size_t patches = 0;
   for (size_t i = 0; i < results.size(); ++i) {
     const MutationResult& result = results[i];
+    const uint64_t line = storing_.all()[i].patch ? storing_lines_[patches++] : 0;
     if (result.is_rejected()) {
-      totals.rejected.push_back({storing_lines_[i], result.Rejection()});
-      if (options_.stops_at_rejection) totals.through_line = storing_lines_[i];
+      totals.rejected.push_back({line, result.Rejection()});
+      if (options_.stops_at_rejection) totals.through_line = line;
       continue;
     }
     const MutationKind kind = storing_.all()[i].kind;
@@ -105,12 +108,19 @@ BulkWriter::Totals BulkWriter::Count(std::span<const MutationResult> results, ui
     ++totals.words;
     totals.existed += result.existed ? 1 : 0;
     totals.blocked += met_block ? 1 : 0;
-    totals.missing +=
-        kind == MutationKind::kIncrementExisting && !result.existed && !met_block ? 1 : 0;
+    totals.missing += !MayCreate(kind) && !result.existed && !met_block ? 1 : 0;
+    totals.deleted += kind == MutationKind::kDelete && result.existed ? 1 : 0;
   }
   // A blocked word is not added, so it counts as existing.
-  if (access_ == Access::kAddWords) totals.existed += totals.blocked;
+  (access_ == Access::kAddWords ? totals.existed : totals.missing) += totals.blocked;
   return totals;
+}
+
+void BulkWriter::AddTotalsTo(Metrics* metrics) const {
+  metrics->CountWords(WordResult::kAdded, totals_.words - totals_.existed - totals_.missing);
+  metrics->CountWords(WordResult::kExisting, totals_.existed - totals_.deleted);
+  metrics->CountWords(WordResult::kDeleted, totals_.deleted);
+  metrics->CountWords(WordResult::kMissing, totals_.missing);
 }
 
 void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
@@ -142,9 +152,9 @@ Status BulkWriter::Wait() {
   const Result<Totals> stored = outcome_.get();
   if (!stored.ok()) return failure_ = stored.status();
   rejected_.insert(rejected_.end(), stored->rejected.begin(), stored->rejected.end());
-  totals_ = {totals_.words + stored->words, totals_.existed + stored->existed,
+  totals_ = {totals_.words + stored->words,     totals_.existed + stored->existed,
              totals_.blocked + stored->blocked, stored->through_line,
-             totals_.missing + stored->missing};
+             totals_.missing + stored->missing, totals_.deleted + stored->deleted};
   is_stopped_ = options_.stops_at_rejection && !stored->rejected.empty();
   if (!is_resolved_) return Status::Ok();
   CallOptions options = options_.ForPart(batch_time_);

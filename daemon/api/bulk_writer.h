@@ -17,6 +17,8 @@
 
 namespace trifecta::daemon {
 
+class Metrics;
+
 struct RejectedLine {
   uint64_t line;
   Status reason;
@@ -32,7 +34,8 @@ class BulkWriter {
     uint64_t existed = 0;  // of them live before
     uint64_t blocked = 0;  // of them left unchanged because they are blocked
     uint64_t through_line = 0;
-    uint64_t missing = 0;                  // of them unknown, and not created by an increment
+    uint64_t missing = 0;                  // of them unknown, and not created
+    uint64_t deleted = 0;                  // of those that existed
     std::vector<RejectedLine> rejected{};  // only of a single batch
   };
 
@@ -49,6 +52,8 @@ class BulkWriter {
   Status Begin();
   // Those of the collection after Begin; nothing if it does not exist.
   std::optional<CollectionSettings> settings() const;
+  // Of the collection, if it has settings().
+  const Scope& scope() const { return scope_; }
   // Makes it an items collection if it is created. Before the first Submit.
   void ExpectItems() { collection_.type = CollectionType::kItems; }
   // Whether the next batch has reached `words_max` mutations, or their equivalent in bytes.
@@ -65,6 +70,7 @@ class BulkWriter {
   Status Wait();
   // What was stored before the last Submit or Wait returned.
   const Totals& totals() const { return totals_; }
+  void AddTotalsTo(Metrics* metrics) const;
   // The patches of those batches whose results were invalid. They are not in the totals.
   std::vector<RejectedLine> TakeRejected() { return std::exchange(rejected_, {}); }
 

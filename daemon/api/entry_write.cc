@@ -39,6 +39,12 @@ net::Response RespondTo(const ApiContext& context, const SingleWrite& write, con
   if (kind == MutationKind::kPatch && !done.existed) {
     return EntryNotFound(CollectionType::kItems, write.record.item.id, done.state.blocked);
   }
+  if (done.problem.bytes() == replication::kAwaitsUpgrade) {
+    const Status behind =
+        context.coordinator->CheckProtocol({net::kRecordsProtocol, "items of this size"});
+    return net::ResponseFor(
+        {StatusCode::kUnavailable, (behind.ok() ? done.Rejection() : behind).message()});
+  }
   if (done.is_rejected()) return net::ResponseFor(done.Rejection());
   if (!done.state.blocked || kind == MutationKind::kInsert) {
     const CollectionType type = write.collection.type;
@@ -71,6 +77,27 @@ net::Response SetBlocked(const ApiContext& context, SingleWrite* write) {
   return RespondTo(context, *write, status, written);
 }
 
+// A collection of items is looked up before it is created, so that the response can tell of it.
+void ResolveForWrite(Collections* collections, const std::shared_ptr<SingleWrite>& write,
+                     Collections::OnScope done) {
+  const Access access = AccessFor(write->checked.kind);
+  const CollectionRef& collection = write->collection;
+  if (access != Access::kAddWords || collection.type != CollectionType::kItems ||
+      collection.generation) {
+    return collections->Resolve(collection, access, write->options, std::move(done));
+  }
+  auto create_if_absent = [collections, write, done = std::move(done)](Result<Scope> found) {
+    if (found.status().code() != StatusCode::kCollectionNotFound) return done(std::move(found));
+    collections->Resolve(write->collection, Access::kAddWords, write->options,
+                         [write, done](Result<Scope> created) {
+                           if (created.ok()) write->new_ranking = RankingSettingOf(*created);
+                           done(std::move(created));
+                         });
+  };
+  collections->Resolve(collection, Access::kChangeWords, write->options,
+                       std::move(create_if_absent));
+}
+
 }  // namespace
 
 void RunSingleWrite(const ApiContext& context, const net::Request& request, SingleWrite&& pending,
@@ -95,8 +122,7 @@ void RunSingleWrite(const ApiContext& context, const net::Request& request, Sing
           });
     };
     if (write->collection.name.empty()) return store(Scope());
-    context.coordinator->collections().Resolve(write->collection, AccessFor(write->checked.kind),
-                                               write->options, std::move(store));
+    ResolveForWrite(&context.coordinator->collections(), write, std::move(store));
   };
 }
 

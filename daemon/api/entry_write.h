@@ -17,8 +17,9 @@ struct SingleWrite {
   CallOptions options;
   CollectionRef collection;
   net::ItemObject record;
-  CheckedWrite checked{};  // RunSingleWrite fills in these two
+  CheckedWrite checked{};  // RunSingleWrite fills in these three
   MutationBatch batch{};
+  std::string new_ranking{};  // of the collection of items that this write has created
 };
 
 // Checks the write, and responds when the coordinator reports. Unless `blocked` is set, nothing

@@ -32,6 +32,7 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
     json.Key("weight").Number(
         Decay(done.half_life).CountOf(done.state.weight, SystemClock()->WallMilliseconds()));
   }
+  if (!write.new_ranking.empty()) json.Key("ranking").String(write.new_ranking);
   return json.EndObject().Take();
 }
 

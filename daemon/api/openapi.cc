@@ -4,8 +4,8 @@
 #include "daemon/api/openapi.h"
 
 #include <algorithm>
-#include <map>
 
+#include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
 #include "net/collection_settings.h"
@@ -59,8 +59,8 @@ constexpr Operation kOperations[] = {
      "Results"},
     {"GET", "/api/v1/count", "count", "Count the entries with a prefix, or items by tag", "",
      "Count"},
-    {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words",
-     "text/plain application/x-ndjson text/csv", "Counters"},
+    {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words or items",
+     "text/plain application/x-ndjson text/csv BulkElement[]", "Counters"},
     {"GET", "/api/v1/export", "export",
      "Stream the entries with a prefix, or items by tag, in byte order", "", kList},
     {"GET", "/api/v1/collections", "listCollections", "List the collections by name", "",
@@ -98,6 +98,10 @@ constexpr Operation kOperations[] = {
      "AlgoliaBatch", "AlgoliaResults"},
     {"POST", "/1/indexes/{name}/query", "algoliaSearchIndex", "Run one search in Algolia's format",
      "AlgoliaQuery", "AlgoliaResult"},
+    {"POST", "/1/indexes/{name}/batch", "algoliaWrite", "Write records in Algolia's format",
+     "AlgoliaWrites", "AlgoliaWritten"},
+    {"GET", "/1/indexes/{name}/task/{id}", "algoliaTask", "Confirm that a write is searchable", "",
+     "AlgoliaTask"},
     {"GET", "/api/v1/cluster", "cluster", "Get the status of the cluster", "", "Cluster"},
     {"GET", "/api/v1/ring", "ring", "List the partitions and their replicas", "", "Ring"},
     {"GET", "/nodes", "nodes", "List the nodes of the cluster", "", "Nodes"},
@@ -152,6 +156,7 @@ constexpr Parameter kParameters[] = {
      "Only items with this tag, such as country=US: OR within a name, AND between names."},
     {"blocked", kFlag, "List the blocked words instead of the stored ones."},
     {"raw_weights", kFlag, "With a half-life, weights are in their stored form, which is exact."},
+    {"records", kFlag, "The objects are your own records, which the setting fields maps to items."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
     {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},
     {kAlgoliaKeyName, kString, "A search key or a token. A header of this name also works."},
@@ -176,41 +181,47 @@ constexpr std::string_view kIfNoneMatch =
     R"("description":"Add the word or item only if it is neither stored nor blocked."})";
 
 // A property of an object. `type` is a JSON Schema type, the name of a schema, or a schema as JSON;
-// the suffix "[]" makes it an array, and "?" nullable.
+// the suffix "[]" makes it an array, and "?" makes a type or an array nullable.
 struct Property {
-  std::string_view name, type;
-  bool required = true;
+  std::string_view name;
+  std::string type;
+  bool required;
+
+  Property(std::string_view its_name, std::string_view its_type, bool is_required = true)
+      : name(its_name), type(its_type), required(is_required) {}
 };
 
 struct ObjectSchema {
   std::string_view name;
   std::vector<Property> properties;
+  bool nullable = false;  // in OpenAPI 3.0, a reference cannot add that
 };
 
 // The members of items, between other properties.
 std::vector<Property> ItemProperties(std::vector<Property> properties,
-                                     const std::vector<Property>& after = {}) {
+                                     const std::vector<Property>& after = {},
+                                     bool nullable = false) {
   for (const ItemMember& member : kItemMembers) {
-    const std::string_view type = member.type == ItemMember::kStrings ? "string[]" : "string";
+    const std::string type =
+        StrCat(member.type == ItemMember::kStrings ? "string[]" : "string", nullable ? "?" : "");
     properties.push_back({member.name, member.type == ItemMember::kJson ? "Value" : type, false});
   }
   properties.insert(properties.end(), after.begin(), after.end());
   return properties;
 }
 
-Property SettingProperty(const net::Setting& setting, bool required) {
-  static const auto schemas = [] {
-    std::map<std::string_view, std::string> all;
-    for (const net::Setting& one : net::kSettings) all[one.name] = one.Schema();
-    return all;
-  }();
-  return {setting.name, schemas.at(setting.name), required};
+// Null restores the default.
+std::string NullableSchema(const net::Setting& setting) {
+  std::string schema = setting.Schema().insert(1, R"("nullable":true,)");
+  if (const size_t choices = schema.find(R"("enum")"); choices != std::string::npos)
+    schema.insert(schema.find(']', choices), ",null");
+  return schema;
 }
 
 // The settings in a response, after its other properties.
 std::vector<Property> WithSettings(std::vector<Property> properties) {
   for (const net::Setting& setting : net::kSettings) {
-    properties.push_back(SettingProperty(setting, &setting == &net::kTypeSetting));
+    properties.emplace_back(setting.name, setting.Schema(), &setting == &net::kTypeSetting);
   }
   return properties;
 }
@@ -219,7 +230,8 @@ std::vector<Property> WithSettings(std::vector<Property> properties) {
 std::vector<Property> RequestedSettings(bool is_new) {
   std::vector<Property> properties;
   for (const net::Setting& setting : net::kSettings) {
-    if (is_new || setting.can_change()) properties.push_back(SettingProperty(setting, false));
+    if (is_new || setting.can_change())
+      properties.emplace_back(setting.name, NullableSchema(setting), false);
   }
   return properties;
 }
@@ -248,17 +260,18 @@ std::vector<ObjectSchema> Schemas() {
     {"Counters", {{"lines", "integer"}, {"added", "integer", false}, {"existing", "integer", false},
                   {"deleted", "integer", false}, {"missing", "integer", false},
                   {"blocked", "integer", false}, {"rejected", "integer"},
-                  {"errors", "LineError[]"}, {"ignored_columns", "string[]", false}}},
+                  {"errors", "LineError[]"}, {"ignored_columns", "string[]", false},
+                  {"notes", "string[]", false}, {"ranking", "string", false}}},
     {"LineError", {{"line", "integer"}, {"code", "string"}, {"detail", "string"}}},
 
     {"ItemWrite", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer", false}},
         {{"increment", "integer", false}, {"blocked", "boolean", false}})},
     {"ItemPatch", ItemProperties(
-        {{"text", "string", false}, {"weight", "integer?", false}},
-        {{"add_tags", "string[]", false}, {"remove_tags", "string[]", false}})},
+        {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer?", false}},
+        {{"add_tags", "string[]", false}, {"remove_tags", "string[]", false}}, true)},
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
-                     {"blocked", "boolean", false}}},
+                     {"blocked", "boolean", false}, {"ranking", "string", false}}},
     {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
     {"Item", item},
     {"MatchedItem", matched_item},
@@ -281,6 +294,10 @@ std::vector<ObjectSchema> Schemas() {
                        {"exhaustiveNbHits", "boolean"}, {"processingTimeMS", "integer"},
                        {"index", "string"}, {"query", "string"}, {"params", "string"}}},
     {"AlgoliaError", {{"message", "string"}, {"status", "integer"}}},
+    {"AlgoliaWrites", {{"requests", "AlgoliaWrite[]"}}},
+    {"AlgoliaWrite", {{"action", "string"}, {"body", "Object"}}},
+    {"AlgoliaWritten", {{"taskID", "integer"}, {"objectIDs", "string[]"}}},
+    {"AlgoliaTask", {{"status", "string"}}},
 
     {"Collections", {{"collections", "CollectionSummary[]"}, {"next", "string?"}}},
     {"CollectionSummary", WithSettings({{"name", "string"}})},
@@ -301,14 +318,14 @@ std::vector<ObjectSchema> Schemas() {
                  {"read_quorum", "integer"}, {"write_quorum", "integer"},
                  {"protocol_version", "integer"}, {"ring_epoch", "integer"},
                  {"partitions", "integer"}, {"k_factor", "integer"}, {"tombstone_grace", "string"},
-                 {"lexicon", "string"}, {"words", "integer?"}, {"operation", "Operation?"},
+                 {"lexicon", "string"}, {"words", "integer?"}, {"operation", "Operation"},
                  {"notes", "string[]"}, {"nodes", "Member[]"},
                  {"hints_pending",
                   R"({"type":"object","additionalProperties":{"type":"integer"}})"}}},
     {"FaultTolerance", {{"nodes", "integer"}, {"zones", "string[]"}, {"detail", "string"}}},
     {"Operation", {{"kind", "string"}, {"node", "string"}, {"address", "string"},
                    {"partitions_left", "integer"}, {"detail", "string"}, {"done_ratio", "number"},
-                   {"seconds_left", "integer?"}}},
+                   {"seconds_left", "integer?"}}, true},
     {"Member", {{"id", "string"}, {"address", "string"}, {"zone", "string"}, {"state", "string"},
                 {"self", "boolean"}, {"version", "string"}, {"protocol_version", "integer?"},
                 {"words", "integer"}, {"bytes", "integer"}, {"owns_ratio", "number"},
@@ -383,10 +400,6 @@ void WriteType(JsonWriter* json, std::string_view type) {
   } else if (type.front() >= 'a') {
     json->Key("type").String(type);
     if (type == "integer") json->Key("format").String("int64");
-  } else if (nullable) {  // OpenAPI 3.0 ignores the siblings of a $ref
-    json->Key("type").String("object").Key("allOf").BeginArray();
-    WriteType(json, type);
-    json->EndArray();
   } else {
     json->Key("$ref").String(StrCat("#/components/schemas/", type));
   }
@@ -398,9 +411,13 @@ void WriteSchemas(JsonWriter* json) {
   json->Key("Object").Raw(R"({"type":"object","additionalProperties":true})");
   json->Key("Live").Raw(kString);
   json->Key("Value").Raw(
-      R"({"nullable":true,"description":"Any JSON of up to 4,096 bytes; null means none."})");
-  for (const auto& [name, properties] : Schemas()) {
+      R"({"description":"Any JSON: up to 4 KiB for a word, 16 KiB for an item. Null means none."})");
+  json->Key("BulkElement").BeginObject().Key("anyOf").BeginArray();
+  for (const char* name : {"ItemWrite", "ItemPatch", "Word", "Object"}) WriteType(json, name);
+  json->EndArray().EndObject();
+  for (const auto& [name, properties, nullable] : Schemas()) {
     json->Key(name).BeginObject().Key("type").String("object");
+    if (nullable) json->Key("nullable").Bool(true);
     if (std::ranges::any_of(properties, &Property::required)) {  // the list may not be empty
       json->Key("required").BeginArray();
       for (const Property& property : properties) {
@@ -432,22 +449,18 @@ std::vector<std::string_view> VariablesOf(std::string_view path) {
   return names;
 }
 
-// `what`: the name of a schema, or media types with a blank between them.
-void WriteContent(JsonWriter* json, std::string_view what) {
-  json->Key("content").BeginObject();
-  if (what.find('/') == std::string_view::npos) {
-    WriteType(&json->Key("application/json").BeginObject().Key("schema"), what);
+// `what`: media types of texts and at most one type as of a Property, with a blank between them.
+void WriteContent(JsonWriter* json, std::string_view what, bool is_merge_patch = false) {
+  const auto write = [json](std::string_view media_type, std::string_view type) {
+    WriteType(&json->Key(media_type).BeginObject().Key("schema"), type);
     json->EndObject();
-    what = {};
-  }
+  };
+  json->Key("content").BeginObject();
   while (!what.empty()) {
-    const size_t end = std::min(what.find(' '), what.size());
-    json->Key(what.substr(0, end))
-        .BeginObject()
-        .Key("schema")
-        .Raw(R"({"type":"string"})")
-        .EndObject();
-    what.remove_prefix(std::min(end + 1, what.size()));
+    const std::string_view one = what.substr(0, what.find(' '));
+    one.find('/') == std::string_view::npos ? write("application/json", one) : write(one, "string");
+    if (is_merge_patch) write("application/merge-patch+json", one);
+    what.remove_prefix(std::min(one.size() + 1, what.size()));
   }
   json->EndObject();
 }
@@ -456,7 +469,10 @@ void WriteParametersOf(JsonWriter* json, const Operation& operation, const ApiRo
   json->Key("parameters").BeginArray();
   for (const std::string_view name : VariablesOf(operation.path)) {
     json->BeginObject().Key("name").String(name).Key("in").String("path");
-    json->Key("required").Bool(true).Key("schema").Raw(name == "name" ? kCollectionName : kString);
+    json->Key("required")
+        .Bool(true)
+        .Key("schema")
+        .Raw(name == "name" && operation.path.starts_with(kApiPath) ? kCollectionName : kString);
     json->EndObject();
   }
   std::vector<std::string_view> parameters = route.parameters;
@@ -492,7 +508,7 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
   WriteParametersOf(json, operation, route);
   if (!operation.body.empty()) {
     json->Key("requestBody").BeginObject().Key("required").Bool(!operation.body_optional);
-    WriteContent(json, operation.body);
+    WriteContent(json, operation.body, operation.body == "ItemPatch");
     json->EndObject();
   }
   json->Key("responses").BeginObject();
@@ -516,13 +532,15 @@ void WriteOperation(JsonWriter* json, const Operation& operation, const ApiRoute
         "A rejected request, such as collection_not_found (404), conflict, wrong_collection_type "
         "or stale_generation (409), invalid_collection, invalid_generation or invalid_item (422)");
   }
-  if (operation.path.starts_with(kAlgoliaPath)) {
-    WriteContent(&json->Key("default").BeginObject().Key("description").String("An error"),
+  const auto failure = [&](std::string_view status, std::string_view description) {
+    if (!operation.path.starts_with(kAlgoliaPath))
+      return WriteProblemResponse(json, status, description);
+    WriteContent(&json->Key(status).BeginObject().Key("description").String(description),
                  "AlgoliaError");
     json->EndObject();
-  } else {
-    WriteProblemResponse(json, "default", "An error (RFC 9457 problem details)");
-  }
+  };
+  if (TakesKeys(route)) failure("429", "Too many requests from this address; see Retry-After");
+  failure("default", "An error");
   json->EndObject();
   // A token is needed only where the node was given one.
   json->Key("security").Raw(route.gated ? R"([{},{"token":[]}])" : "[]").EndObject();

@@ -20,7 +20,8 @@ const char* ContradictionIn(const net::ItemObject& record, const WriteCall& call
   if (record.increment && (is_word_with_value || record.blocked)) {
     return "increment cannot be combined with value or blocked";
   }
-  if (call.existing && !record.increment) return "existing=true requires an increment";
+  if (call.existing && !record.increment && !record.patch)
+    return "existing=true requires an increment";
   if (call.if_absent && (record.increment || record.blocked)) {
     return "If-None-Match cannot be combined with increment or blocked";
   }
@@ -30,7 +31,10 @@ const char* ContradictionIn(const net::ItemObject& record, const WriteCall& call
 MutationKind KindOfWrite(const net::ItemObject& record, const WriteCall& call, bool is_item) {
   using enum MutationKind;
   if (call.operation == WriteCall::kDelete) return kDelete;
-  if (call.operation == WriteCall::kPatch) return kPatch;
+  if (call.operation == WriteCall::kPatch) {
+    if (!call.records) return kPatch;
+    return call.existing ? kMergeExisting : kMerge;
+  }
   if (call.operation == WriteCall::kIncrement || record.increment) {
     return call.existing || (is_item && record.item.text.empty()) ? kIncrementExisting : kIncrement;
   }
@@ -42,6 +46,7 @@ MutationKind KindOfWrite(const net::ItemObject& record, const WriteCall& call, b
 ProtocolNeed NeedOfWrite(const net::ItemObject& record, MutationKind kind, bool is_item) {
   if (kind == MutationKind::kDelete) return {};
   if (kind == MutationKind::kPatch) return ProtocolNeedOf(*record.patch);
+  if (IsMerge(kind)) return kNeedOfRecords;
   ProtocolNeed need;
   if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};
   if (kind != MutationKind::kPut) need = {net::kUpdateProtocol, "updates"};
@@ -72,7 +77,9 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
                           ? *record.weight
                           : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
   }
-  if (MayCreate(write.kind)) {
+  if (IsMerge(write.kind)) {
+    mutation.value = replication::MergeSettings{half_life, FieldsSettingOf(scope)}.Encode();
+  } else if (MayCreate(write.kind)) {
     const Item& item = record.item;
     mutation.value = item.text.empty() ? Value(item.value) : EncodeItem(item, half_life);
   }

@@ -19,12 +19,15 @@ struct WriteCall {
   enum Operation { kAdd, kDelete, kIncrement, kPatch };
 
   Operation operation = kAdd;
-  bool existing = false;     // increments skip absent entries
+  bool existing = false;     // increments and merges skip absent entries
   bool if_absent = false;    // If-None-Match
   bool raw_weights = false;  // they are already in the unit of Decay
+  bool records = false;      // the user's own, so that a patch is a merge
 
   bool may_create() const { return operation == kAdd || (operation == kIncrement && !existing); }
 };
+
+inline constexpr ProtocolNeed kNeedOfRecords{net::kRecordsProtocol, "writes of records"};
 
 struct CheckedWrite {
   MutationKind kind;
@@ -35,6 +38,14 @@ struct CheckedWrite {
 // Decides the kind of mutation, or says why the record does not fit the call.
 Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& call,
                                 CollectionType type);
+
+// The collection's setting `fields`; empty if it has none.
+inline std::string_view FieldsSettingOf(const Scope& scope) {
+  return scope.record.Get(net::SettingNamed("fields"));
+}
+inline std::string_view RankingSettingOf(const Scope& scope) {
+  return scope.record.Get(net::SettingNamed("ranking"));
+}
 
 // Appends the mutation of the word or item `id`. `clock` is read only for a weight that fades.
 void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,

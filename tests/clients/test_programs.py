@@ -77,6 +77,10 @@ class Programs(World):
             with self.subTest(line):
                 self.assertEqual(self.run_ok(line), "tri angle\ntrial\n")
 
+    def test_the_example_that_writes(self):
+        self.write("example.mjs", literals(section("trifecta-clients.7", "Writing"))[0])
+        self.assertEqual(self.run_ok("node example.mjs"), "D-18 Cordless drill\nS-2 Hand saw\n")
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -242,6 +242,14 @@ class Api {
     return response;
   }
 
+  void UseProtocol(net::ProtocolVersion protocol) {
+    replication::ClusterView view = *gate.view();
+    net::Ring ring = *view.ring;
+    ring.protocol = protocol;
+    view.ring = std::make_shared<const net::Ring>(ring);
+    gate.Install(std::make_shared<const replication::ClusterView>(view));
+  }
+
   // The words of the store that begin with `prefix`, joined by blanks.
   std::string Words(std::string_view prefix = "") const {
     storage::Page page;

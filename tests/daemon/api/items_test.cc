@@ -130,7 +130,7 @@ TEST_CASE("The first item creates its collection, and is read and deleted by pat
   const std::string target = GENERATE("/items/2867714", "/items?id=2867714");
   CHECK(ProblemOf(api.In("GET", target)) == "404 collection_not_found");
   CHECK(ProblemOf(api.In("DELETE", target)) == "404 collection_not_found");
-  CHECK(api.Post(kMunich).body == R"({"id":"2867714","created":true})");
+  CHECK(api.Post(kMunich).body == R"({"id":"2867714","created":true,"ranking":"weight"})");
   CHECK(api.In("PUT", target, kMunich).body == R"({"id":"2867714","created":false})");
   CHECK(api.Read("") == R"({"name":"c","type":"items","count":1})");
   CHECK(api.Read(target) == kMunich);
@@ -241,7 +241,7 @@ TEST_CASE("A conditional write creates an item only if its ID is neither stored 
   const auto insert = [&](std::string_view item) {
     return api.In("POST", "/items", item, {{"If-None-Match", "*"}});
   };
-  CHECK(insert(kMunich).body == R"({"id":"2867714","created":true})");
+  CHECK(insert(kMunich).body == R"({"id":"2867714","created":true,"ranking":"weight"})");
   CHECK(ProblemOf(insert(R"({"id":"2867714","text":"Leeds"})")) == "412 already_exists");
   CHECK(api.Read("/items/2867714") == kMunich);
   api.Add({R"({"id":"1","blocked":true})"});

@@ -39,8 +39,12 @@ inline std::string SchemaViolations(const net::JsonValue& schema, const net::Jso
   }
   if (schema.is_null()) return StrCat(path, " is not described\n");
   if (schema.boolean()) return "";
-  if (value.is_null()) return schema["nullable"].boolean() ? "" : StrCat(path, " is null\n");
-  if (!schema["allOf"].is_null()) return SchemaViolations(schema["allOf"].array()[0], value, path);
+  if (const auto& options = schema["anyOf"].array(); !options.empty()) {
+    for (const net::JsonValue& option : options) {
+      if (SchemaViolations(option, value, path).empty()) return "";
+    }
+    return StrCat(path, " has the wrong type\n");
+  }
   if (const auto& options = schema["oneOf"].array(); !options.empty()) {
     const auto matches = [&](const net::JsonValue& option) {
       return SchemaViolations(option, value, path).empty();
@@ -49,12 +53,15 @@ inline std::string SchemaViolations(const net::JsonValue& schema, const net::Jso
                                                         : StrCat(path, " has the wrong type\n");
   }
   if (schema["type"].is_null()) return "";  // any JSON
-  if (schema["type"].string() != SchemaTypeOf(value)) return StrCat(path, " has the wrong type\n");
+  if (value.is_null() && !schema["nullable"].boolean()) return StrCat(path, " is null\n");
+  if (!value.is_null() && schema["type"].string() != SchemaTypeOf(value))
+    return StrCat(path, " has the wrong type\n");
   const auto& choices = schema["enum"].array();
   if (!choices.empty() &&
       std::ranges::count(choices, value.string(), &net::JsonValue::string) == 0) {
     return StrCat(path, " is not in its enum\n");
   }
+  if (value.is_null()) return "";
   std::string found;
   for (const net::JsonValue& name : schema["required"].array()) {
     if (!value.object().contains(name.string()))

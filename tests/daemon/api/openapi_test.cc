@@ -37,6 +37,10 @@ JsonValue Referred(const JsonValue& document, const JsonValue& value) {
 
 void CheckReferences(const JsonValue& document, const JsonValue& value) {
   Referred(document, value);
+  if (value["nullable"].boolean()) {  // it extends only the type beside it
+    CHECK_FALSE(value["type"].is_null());
+    CHECK(value["allOf"].is_null());
+  }
   for (const auto& [name, member] : value.object()) CheckReferences(document, member);
   for (const JsonValue& item : value.array()) CheckReferences(document, item);
 }
@@ -165,6 +169,21 @@ TEST_CASE("The schemas accept any JSON as a value, and describe the bodies of co
   CHECK(violations("put", "", R"({"type":"rows"})") == "body.type is not in its enum\n");
   CHECK(violations("post", "/publish", R"({"generation":"g","expect":3})").empty());
   CHECK(violations("post", "/publish", "{}") == "body lacks generation\n");
+  CHECK(violations("post", "/bulk", R"([{"id":1,"text":"a"},{"sku":"b"}])").empty());
+  CHECK(violations("post", "/bulk", "[1]") == "body[] has the wrong type\n");
+  CHECK(violations("patch", "", R"({"clicks":null,"ranking":null,"fields":null})").empty());
+  for (const ItemMember& member : kItemMembers)
+    CHECK(violations("patch", "/items", StrCat("{\"", member.name, "\":null}")).empty());
+  CHECK(violations("patch", "/items", R"({"text":null})") == "body.text is null\n");
+}
+
+TEST_CASE("The document has the media type of merge patches, and 429 where keys are limited") {
+  const JsonValue& paths = OpenApi()["paths"];
+  const JsonValue& patch = paths["/api/v1/collections/{name}/items/{id}"]["patch"];
+  CHECK(patch["requestBody"]["content"].object().contains("application/merge-patch+json"));
+  CHECK(paths["/search"]["get"]["responses"].object().contains("429"));
+  for (const char* path : {"/api/v1/collections/{name}/click", "/1/indexes/*/queries"})
+    CHECK(paths[path]["post"]["responses"].object().contains("429"));
 }
 
 TEST_CASE("The schema of a cluster change describes the body that its route takes") {

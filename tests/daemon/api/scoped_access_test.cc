@@ -32,6 +32,13 @@ TEST_CASE("A scoped token may use exactly the routes of its collections") {
       if (const size_t star = path.find('*'); star != path.npos) path.replace(star, 1, name);
       return api.Call(route.method, path, "", AsBearer(token));
     };
+    if (route.pattern.starts_with("/1/indexes/")) {
+      for (const char* own : {"shop", "%53HOP", "Team-a"}) CHECK(call("team", own).status != 403);
+      for (const char* other : {"shop2", "Sho", "*", "shop%2F"})
+        CHECK(call("team", other).status == 403);
+      CHECK(call("viewer", "shop").status == (route.method == "GET" ? 200 : 403));
+      continue;
+    }
     if (!route.pattern.starts_with(daemon::kCollectionsPath)) {
       CHECK(ProblemOf(call("team", "shop")) == kOutOfScope);
       continue;

@@ -23,13 +23,6 @@ struct LampShop : Api {
                 {{"content-type", "application/x-ndjson"}})
         .body;
   }
-  void UseProtocol(net::ProtocolVersion protocol) {
-    replication::ClusterView view = *gate.view();
-    net::Ring ring = *view.ring;
-    ring.protocol = protocol;
-    view.ring = std::make_shared<const net::Ring>(ring);
-    gate.Install(std::make_shared<const replication::ClusterView>(view));
-  }
 
   std::atomic<int> writes = 0;
   static constexpr std::string_view kLamp =
@@ -57,7 +50,7 @@ TEST_CASE_METHOD(LampShop, "a patch neither creates nor unblocks an item") {
 
 TEST_CASE_METHOD(LampShop, "a patch whose result is too large is rejected, alone or in bulk") {
   const std::string large =
-      StrCat(R"({"id":"a","value":{"note":")", std::string(4080, 'x'), "\"}}");
+      StrCat(R"({"id":"a","value":{"note":")", std::string(kItemValueBytesMax - 16, 'x'), "\"}}");
   CHECK(Send("PATCH", large).status == 422);
   CHECK(Send("GET").body == kLamp);
 
@@ -75,6 +68,35 @@ TEST_CASE_METHOD(LampShop, "a patch whose result is too large is rejected, alone
   CHECK(summary["rejected"].number() == (stops ? 1 : 2));
   CHECK(summary["errors"].array().at(0)["line"].number() == 2);
   CHECK(Lamp()["weight"].number() == (stops ? 7 : 3));
+}
+
+TEST_CASE_METHOD(LampShop,
+                 "a patch whose result exceeds the limits of protocol 3 awaits protocol 4") {
+  std::string tags = R"("add_tags":["0")";
+  for (int i = 1; i < 15; ++i) StrAppend(&tags, ",\"", i, '"');
+  const std::string value = StrCat(R"("value":{"note":")", std::string(4080, 'x'), "\"}");
+  const std::string patch =
+      StrCat(R"({"id":"a",)", GENERATE(false, true) ? tags + ']' : value, '}');
+  UseProtocol(net::kUpdateProtocol);
+  CHECK(ProblemOf(Send("PATCH", patch)) == "503 unavailable");
+  CHECK((*net::ParseJson(Load("op=update", patch)))["rejected"].number() == 1);
+  CHECK(Send("GET").body == kLamp);
+  UseProtocol(net::kRecordsProtocol);
+  CHECK(Send("PATCH", patch).status == 200);
+}
+
+TEST_CASE("a patch that a leader of protocol 3 could not parse needs protocol 4") {
+  const auto need = [](const std::string& patch) {
+    return ProtocolNeedOf(*net::ParseItemPatch(patch, "a")->patch).protocol;
+  };
+  std::string tags = R"(["0")";
+  for (int i = 1; i < 17; ++i) StrAppend(&tags, ",\"", i, '"');
+  const std::string text(kValueBytesMax, 'x');
+  CHECK(need(StrCat(R"({"add_tags":)", tags, "]}")) == 4);
+  CHECK(need(StrCat(R"({"remove_tags":["0"],"tags":)", tags, "]}")) == 4);
+  CHECK(need(StrCat(R"({"value":")", text, "\"}")) == 4);
+  CHECK(need(StrCat(R"({"remove_tags":)", tags, "]}")) == 3);
+  CHECK(need(StrCat(R"({"value":{")", text, "\":null}}")) == 3);
 }
 
 TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") {
@@ -117,8 +139,9 @@ TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync fr
   const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
   UseProtocol(protocol);
   std::string lines;
+  const size_t limit = protocol < net::kRecordsProtocol ? kValueBytesMax : kItemValueBytesMax;
   for (int line = 1; line <= 30; ++line) {
-    const std::string note(line == 21 ? kValueBytesMax - 16 : 1, 'x');
+    const std::string note(line == 21 ? limit - 16 : 1, 'x');
     StrAppend(&lines, R"({"id":"a","weight":)", line, R"(,"value":{"note":")", note, "\"}}\n");
   }
   const net::JsonValue summary = *net::ParseJson(Load("op=update&on_error=stop", lines));

@@ -1,0 +1,144 @@
+#include "daemon/algolia/write_request.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+#include "daemon/api/json_splitter.h"
+#include "daemon/api/parameters.h"
+#include "net/json_source.h"
+#include "net/limits.h"
+#include "net/table/record_writes.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+struct WriteAction {
+  std::string_view name;
+  WriteCall call;
+};
+
+constexpr WriteAction kWriteActions[] = {
+    {"addObject", {}},
+    {"updateObject", {}},
+    {"partialUpdateObject", {.operation = WriteCall::kPatch, .records = true}},
+    {"partialUpdateObjectNoCreate",
+     {.operation = WriteCall::kPatch, .existing = true, .records = true}},
+    {"deleteObject", {.operation = WriteCall::kDelete}},
+};
+
+// Its source text; empty if it is absent.
+std::string_view MemberNamed(const std::vector<net::MemberText>& members, std::string_view name) {
+  const auto found = std::ranges::find(members, name, &net::MemberText::name);
+  return found == members.end() ? std::string_view() : found->value;
+}
+
+Result<WriteCall> CallOfAction(std::string_view json) {
+  const Result<net::JsonValue> given = net::ParseJson(json.empty() ? "null" : json);
+  const std::string_view name = given.ok() ? given->string() : json;
+  std::vector<std::string_view> known;
+  for (const WriteAction& action : kWriteActions) {
+    if (action.name == name) return action.call;
+    known.push_back(action.name);
+  }
+  return InvalidArgument(
+      StrCat("the action ", Shown(name), " is not supported; use one of ", StrJoin(known, ", ")));
+}
+
+// A client sends a batch again if it gets no response.
+Status CheckRepeatable(const std::vector<net::MemberText>& record) {
+  if (MemberNamed(record, kRecordIdName).find_first_of("\"-0123456789") != 0) {
+    return InvalidArgument(
+        "the body needs a string or an integer as its objectID, so that a retry cannot add it "
+        "twice");
+  }
+  for (const net::MemberText& member : record) {
+    if (MemberNamed(net::MembersOf(member.value), "_operation").empty()) continue;
+    return InvalidArgument(StrCat(
+        Shown(member.name),
+        ": _operation is not supported, because a retry would repeat it; send the new value"));
+  }
+  return Status::Ok();
+}
+
+// Sets `id` to the objectID as it is written, once that is known.
+Result<RecordWrite> ParseWrite(const JsonSplitter& list, const net::Fields& fields,
+                               std::string_view* id) {
+  if (list.is_too_long()) {
+    return InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
+                                  " bytes, and the limit of a record is ", kItemValueBytesMax));
+  }
+  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(list.part()));
+  const std::vector<net::MemberText> operation = net::MembersOf(list.part());
+  const Result<WriteCall> call = CallOfAction(MemberNamed(operation, "action"));
+  if (!call.ok()) return call.status();
+  const std::string_view body = MemberNamed(operation, "body");
+  const std::vector<net::MemberText> members = net::MembersOf(body);
+  const std::string_view id_json = MemberNamed(members, kRecordIdName);
+  *id = id_json.starts_with('"') ? id_json.substr(1, id_json.size() - 2) : id_json;
+  TRIFECTA_RETURN_IF_ERROR(CheckRepeatable(members));
+  Result<net::ItemObject> record =
+      call->operation == WriteCall::kPatch
+          ? net::ReadPartialRecord(body, fields)
+          : net::ReadWholeRecord(body, fields, call->operation == WriteCall::kAdd);
+  if (!record.ok()) return record.status();
+  const Result<CheckedWrite> checked = CheckWrite(*record, *call, CollectionType::kItems);
+  if (!checked.ok()) return checked.status();
+  return RecordWrite{std::move(*record), *checked};
+}
+
+Status NotABatchOfWrites() {
+  return InvalidArgument(
+      R"(request body: expected {"requests":[{"action":"addObject","body":{...}}]})");
+}
+
+// Splitting bounds the memory of the parser, which takes a multiple of the text that it is given.
+Status VisitJsonParts(std::string_view text, JsonSplitter::Container container, size_t bytes_max,
+                      const auto& visit) {
+  JsonSplitter parts(net::SourceOf(text), container, bytes_max);
+  if (const Result<bool> open = parts.Open(); !open.ok() || !*open) return NotABatchOfWrites();
+  while (true) {
+    const Result<bool> more = parts.Next();
+    if (!more.ok() || !*more) return more.status();
+    TRIFECTA_RETURN_IF_ERROR(visit(parts));
+  }
+}
+
+}  // namespace
+
+Status InvalidWrite(size_t index, std::string_view id, const Status& cause) {
+  return InvalidArgument(StrCat("requests[", index, "]",
+                                id.empty() ? "" : StrCat(" (objectID ", Shown(id), ")"), ": ",
+                                cause.message()));
+}
+
+Result<std::vector<RecordWrite>> ParseWrites(std::string_view body, const net::Fields& fields) {
+  std::vector<RecordWrite> writes;
+  const auto add = [&](const JsonSplitter& list) {
+    if (writes.size() == kBatchWritesMax)
+      return InvalidArgument(
+          StrCat("a batch has at most ", kBatchWritesMax, " operations; send smaller ones"));
+    std::string_view id;
+    Result<RecordWrite> write = ParseWrite(list, fields, &id);
+    if (!write.ok()) return InvalidWrite(writes.size(), id, write.status());
+    writes.push_back(std::move(*write));
+    return Status::Ok();
+  };
+  size_t lists = 0, other_bytes = 0;
+  const auto read_member = [&](const JsonSplitter& object) {
+    const auto [name, value] = net::SplitJsonMember(object.part());
+    if (net::WithoutJsonSpace(name) == R"("requests")") {
+      ++lists;
+      return VisitJsonParts(value, JsonSplitter::kArray, net::kBulkLineBytesMax, add);
+    }
+    other_bytes += object.part().size();  // some clients add their options
+    return other_bytes > net::kBulkLineBytesMax ? NotABatchOfWrites()
+                                                : net::CheckJson(StrCat('{', object.part(), '}'));
+  };
+  TRIFECTA_RETURN_IF_ERROR(VisitJsonParts(body, JsonSplitter::kObject, body.size(), read_member));
+  if (lists != 1) return NotABatchOfWrites();
+  return writes;
+}
+
+}  // namespace trifecta::daemon::algolia

@@ -1,0 +1,244 @@
+// The setting `fields`, and the routes that write a user's own records by it.
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/algolia/write_request.h"
+#include "tests/daemon/api/shop_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct RecordsApi : Api {
+  RecordsApi() {
+    REQUIRE(Send("PUT", "r", StrCat(R"({"type":"items","fields":)", kFields, '}')).status == 200);
+  }
+
+  net::Response Send(std::string_view method, std::string_view target, std::string_view body = {},
+                     const char* type = "application/json") {
+    return Call(method, StrCat("/api/v1/collections/", target), body, {{"content-type", type}});
+  }
+  net::Response Get(std::string_view id) { return Send("GET", StrCat("r/items/", id)); }
+  uint64_t Count() { return Json(Send("GET", "r"))["count"].number(); }
+
+  static std::string Op(std::string_view action, std::string_view body) {
+    return StrCat(R"({"action":")", action, R"(","body":)", body, '}');
+  }
+  static std::string Add(std::string_view body) { return Op("addObject", body); }
+  static std::string Merge(std::string_view body) { return Op("partialUpdateObject", body); }
+  net::Response Batch(const std::vector<std::string>& operations, std::string_view index = "R") {
+    return Call("POST", StrCat("/1/indexes/", index, "/batch?x-algolia-agent=a"),
+                StrCat(R"({"requests":[)", StrJoin(operations, ","), "]}"));
+  }
+  void Write(const std::vector<std::string>& operations) {
+    const net::Response response = Batch(operations);
+    INFO(response.body);
+    REQUIRE(response.status == 200);
+  }
+
+  static constexpr std::string_view kFields =
+      R"({"id":"objectID","text":"name","weight":"sales",)"
+      R"("tags":["brand","=labels"],"details":"sku","value":"*"})";
+  static constexpr std::string_view kDrill =
+      R"({"objectID":"1","name":"Drill","sales":7,"brand":"Acme","sku":"D-1","size":{"w":1.50}})";
+  const std::string drill_item =
+      StrCat(R"({"id":"1","text":"Drill","weight":7,"tags":["brand=Acme"],"value":)", kDrill,
+             R"(,"details":"D-1"})");
+};
+
+TEST_CASE_METHOD(RecordsApi, "fields are shown, changed and removed like any setting") {
+  CHECK(Json(Send("GET", "r"))["fields"]["weight"].string() == "sales");
+  CHECK(Send("PUT", "r", R"({"type":"items"})").status == 200);
+  CHECK(Send("PUT", "r", R"({"type":"items","fields":{"text":"a"}})").status == 409);
+  CHECK(Send("PUT", "words", R"({"fields":{"text":"a"}})").status == 422);
+  for (const char* bad : {"7", R"({"id":"a"})", R"({"text":"a","title":"b"})", R"({"text":[1]})"}) {
+    const net::Response refused = Send("PATCH", "r", StrCat(R"({"fields":)", bad, '}'));
+    CHECK(ProblemOf(refused) == "422 invalid_collection");
+    CHECK(refused.body.find("fields") != std::string::npos);
+  }
+  Send("PATCH", "r", R"({"fields":{"id":"n","text":["first","name.last"]}})");
+  Send("POST", "r/bulk?records=true", R"([{"n":1,"first":"Ada","name":{"last":"Lovelace"}}])");
+  CHECK(Get("1").body == R"({"id":"1","text":"Ada Lovelace","weight":0})");
+  CHECK(Send("POST", "r/bulk?records=true&op=update", "[]").status == 400);
+  CHECK(Batch({Add(kDrill)}).status == 400);
+  CHECK(Send("PATCH", "r", R"({"fields":null})").body == R"({"name":"r","type":"items"})");
+  CHECK(Send("POST", "r/bulk?records=true", "[]").status == 400);
+}
+
+TEST_CASE_METHOD(RecordsApi, "records create no collection, and await protocol 4") {
+  CHECK(Send("POST", "absent/bulk?records=true", StrCat('[', kDrill, ']')).status == 404);
+  CHECK(Batch({Add(kDrill)}, "absent").status == 404);
+  CHECK(Send("GET", "absent").status == 404);
+  UseProtocol(net::kUpdateProtocol);
+  CHECK(Send("POST", "r/bulk?records=true", "[]").status == 503);
+  CHECK(Batch({}).status == 503);
+  CHECK(Send("PATCH", "r", R"({"fields":{"text":"a"}})").status == 503);
+}
+
+TEST_CASE_METHOD(RecordsApi, "bulk adds, merges, increments and deletes records") {
+  const bool is_array = GENERATE(false, true);
+  const auto bulk = [&](std::string_view op, std::string_view first) {
+    const std::string target = StrCat("r/bulk?records=true&op=", op);
+    constexpr std::string_view kBare = R"({"objectID":2})";
+    return Json(is_array
+                    ? Send("POST", target, StrCat('[', first, ',', kBare, ']'))
+                    : Send("POST", target, StrCat(first, '\n', kBare), "application/x-ndjson"));
+  };
+  CHECK(bulk("add", kDrill)["errors"].array().at(0)["detail"].string() == R"(no text in "name")");
+  CHECK(Get("1").body == drill_item);
+  CHECK(bulk("update", R"({"objectID":1,"name":"Saw"})")["missing"].number() == 1);
+  CHECK(bulk("increment", R"({"objectID":1,"sales":3})")["missing"].number() == 1);
+  CHECK(Get("1").body.starts_with(R"({"id":"1","text":"Saw","weight":10,"tags":["brand=Acme"])"));
+  CHECK(bulk("delete", kDrill)["deleted"].number() == 1);
+  CHECK(Send("POST", "r/bulk?records=true", kDrill, "text/plain").status == 415);
+  CHECK(Count() == 0);
+  const std::string wordy =
+      StrCat(R"({"objectID":1,"name":"a","sku":")", std::string(3000, 'x'), "\"}");
+  CHECK(bulk("add", wordy)["notes"].array().size() == 1);
+}
+
+TEST_CASE_METHOD(RecordsApi, "a bulk array is read in any pieces, and a bad element is named") {
+  const std::string array =
+      StrCat(kByteOrderMark, " [\n", R"({"id":"1","text":"a\"],{\\"} , 7,")",
+             std::string(net::kBulkLineBytesMax, 'x'), R"(",{"text":"b","tags":["c","d"]} ] )");
+  PiecewiseBody body(array, GENERATE(1U, 7U, 100'000U));
+  const net::JsonValue counters = Json(CallWith("POST", "/api/v1/collections/r/bulk", &body,
+                                                {{"content-type", "application/json"}}));
+  CHECK(counters["added"].number() == 2);
+  CHECK(counters["errors"].array().at(1)["line"].number() == 3);
+  CHECK(Json(Get("1"))["text"].string() == R"(a"],{\)");
+}
+
+TEST_CASE_METHOD(RecordsApi, "a bulk array that is cut off or malformed is never acknowledged") {
+  for (const char* rest : {"", ",", ",]", "}", "] x", "][]", " {}]", ",{]]", ",\"]"}) {
+    INFO(rest);
+    CHECK(Send("POST", "r/bulk", StrCat(R"([{"text":"a"})", rest)).status == 400);
+  }
+  CHECK(Send("POST", "r/bulk", R"({"text":"a"})").status == 415);
+  CHECK(Send("POST", "r/bulk", "[ ]").status == 200);
+  CHECK(Count() == 0);
+}
+
+TEST_CASE_METHOD(RecordsApi, "JSON objects with the default type of fetch are not stored as text") {
+  const char* const of_fetch = "text/plain;charset=UTF-8";
+  for (const std::string& body :
+       {std::string(R"({"id":"1","text":"Lamp"})"), std::string(kDrill),
+        StrCat("[\n  ", kDrill, "\n]"), std::string("{\n \"text\": \"a\"\n}"),
+        StrCat('[', StrJoin(std::vector(2'000, kDrill), ","), ']')}) {
+    CHECK(Send("POST", "new/bulk", body, of_fetch).status == 415);
+  }
+  CHECK(Send("GET", "new").status == 404);
+  CHECK(Json(Send("POST", "new/bulk", "word,weight\na,1\n{b}", of_fetch))["added"].number() == 3);
+  CHECK(Json(Send("POST", "new/bulk", kDrill, "text/plain; charset=utf-8"))["added"].number() == 1);
+}
+
+TEST_CASE_METHOD(RecordsApi, "the write that creates a collection of items names its ranking") {
+  for (const std::string_view ranking : {"weight", ""}) {
+    CHECK(Json(Send("POST", "a/items", R"({"text":"a"})"))["ranking"].string() == ranking);
+    CHECK(Json(Send("POST", "b/bulk", R"([{"text":"a"}])"))["ranking"].string() == ranking);
+  }
+  CHECK(Send("POST", "c/bulk", R"([{"word":"a"}])").body ==
+        R"({"lines":1,"added":1,"existing":0,"rejected":0,"errors":[]})");
+}
+
+TEST_CASE_METHOD(RecordsApi, "Algolia's batch stores whole records, and keeps an omitted weight") {
+  CHECK(Batch({Add(kDrill), Op("deleteObject", R"({"objectID":2})")}).body ==
+        R"({"taskID":1,"objectIDs":["1","2"]})");
+  CHECK(Call("GET", "/1/indexes/R/task/1").body == R"({"status":"published"})");
+  CHECK(Get("1").body == drill_item);
+  Write({Op("updateObject", R"({ "objectID": "1", "name": "Saw" })")});
+  CHECK(Get("1").body ==
+        R"({"id":"1","text":"Saw","weight":7,"value":{"objectID":"1","name":"Saw"}})");
+}
+
+TEST_CASE_METHOD(RecordsApi,
+                 "a partial update derives the item anew, and keeps what is not mapped") {
+  Write({Add(kDrill), Merge(R"({"objectID":"1","labels":["old"]})")});
+  Send("PATCH", "r/items/1", R"({"aliases":["borer"],"add_tags":["sale"],"weight":9})");
+  Write({Merge(R"({"objectID":"1","brand":"Big","sku":null,"size":{"h":2},"labels":["new"]})")});
+  CHECK(Get("1").body ==
+        R"({"id":"1","text":"Drill","weight":9,"aliases":["borer"],)"
+        R"("tags":["brand=Big","new","sale"],"value":{"objectID":"1","name":"Drill","sales":7,)"
+        R"("brand":"Big","sku":null,"size":{"h":2},"labels":["new"]}})");
+  Write({Merge(R"({"objectID":"1","sales":7})")});
+  CHECK(Json(Get("1"))["weight"].number() == 7);
+  Write({Merge(R"({"objectID":"1","sales":null})")});
+  CHECK(Json(Get("1"))["weight"].number() == 0);
+}
+
+TEST_CASE_METHOD(RecordsApi, "a partial update creates an item with its collection's half-life") {
+  Send("PUT", "h", StrCat(R"({"type":"items","half_life":"7d","fields":)", kFields, '}'));
+  REQUIRE(Batch({Merge(kDrill)}, "h").status == 200);
+  CHECK(Send("GET", "h/items/1").body == drill_item);
+}
+
+TEST_CASE_METHOD(RecordsApi,
+                 "the operations of a batch on one id keep their order, and obey blocks") {
+  context.batch_words = GENERATE(1U, 10'000U);
+  const std::string remove = Op("deleteObject", kDrill);
+  Write({Add(kDrill), remove});
+  Write({Op("partialUpdateObjectNoCreate", kDrill)});
+  CHECK(Count() == 0);
+  Write({Add(kDrill), remove, Merge(R"({"objectID":1,"name":"a"})"),
+         Merge(R"({"objectID":1,"b":2})")});
+  CHECK(Get("1").body ==
+        R"({"id":"1","text":"a","weight":0,"value":{"objectID":1,"name":"a","b":2}})");
+  Write({remove, Add(kDrill)});
+  Send("PUT", "r/items/1", R"({"blocked":true})");
+  Write({remove, Merge(R"({"objectID":1})"), Add(R"({"objectID":1,"name":"b"})")});
+  CHECK(Count() == 0);
+  Send("PUT", "r/items/1", R"({"blocked":false})");
+  CHECK(Get("1").body == drill_item);
+}
+
+TEST_CASE_METHOD(RecordsApi, "a batch with one bad operation writes nothing, and names it") {
+  Write({Add(kDrill)});
+  context.batch_words = 1;
+  const auto padded = [](size_t bytes) {
+    return StrCat(R"({"objectID":1,"name":"a","b":")", std::string(bytes, 'x'), "\"}");
+  };
+  for (const std::string& bad :
+       {Add(R"({"name":"a"})"), Add(R"({"objectID":"","name":"a"})"), Add(R"({"objectID":3})"),
+        Add("[]"), Add("{a}"), Add(R"({"objectID":3,"name":"a","sales":"x"})"),
+        Add(padded(kItemValueBytesMax)), Add(padded(100'000)), Op("clear", "{}"),
+        Merge(R"({"objectID":1,"stock":{"_operation":"Increment","value":1}})"),
+        Merge(R"({"objectID":1,"name":null})"), Merge(R"({"objectID":3,"brand":"a"})"),
+        Merge(padded(kItemValueBytesMax - 40))}) {
+    const net::Response refused = Batch({Add(R"({"objectID":2,"name":"b"})"), bad});
+    INFO(refused.body);
+    CHECK(refused.status == 400);
+    CHECK(Json(refused)["message"].string().starts_with("requests[1]"));
+  }
+  for (const char* body : {"", "[]", "{}", R"({"requests":{}})", R"({"requests":[],a})"})
+    CHECK(Call("POST", "/1/indexes/r/batch", body).status == 400);
+  CHECK(Count() == 1);
+  CHECK(Get("1").body == drill_item);
+}
+
+TEST_CASE_METHOD(RecordsApi, "a batch has up to 10000 operations and 16 MiB") {
+  std::vector operations(daemon::algolia::kBatchWritesMax, Op("deleteObject", R"({"objectID":1})"));
+  Write(operations);
+  operations.push_back(Add(kDrill));
+  CHECK(Batch(operations).status == 400);
+  CHECK(Batch({std::string(daemon::algolia::kBatchWriteBytesMax, ' ')}).status == 413);
+}
+
+TEST_CASE("Algolia's batch needs a token that may write") {
+  ShopApi api;
+  api.Admin("PATCH", "shop", StrCat(R"({"fields":)", RecordsApi::kFields, '}'));
+  const auto status = [&](const std::string& key) {
+    return api
+        .Call("POST", "/1/indexes/Shop/batch", R"({"requests":[],"createIfNotExists":true})",
+              {{"x-algolia-api-key", key}})
+        .status;
+  };
+  CHECK(status("") == 401);
+  CHECK(status(api.key) == 403);
+  CHECK(status("reader") == 403);
+  CHECK(status("viewer") == 403);
+  CHECK(status("team") == 200);
+  CHECK(status("full") == 200);
+}
+
+}  // namespace
+}  // namespace trifecta::test
