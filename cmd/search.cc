@@ -40,16 +40,23 @@ std::string ExplainedValue(const net::JsonValue& value) {
   return (std::ostringstream() << value.real()).str();
 }
 
+// Release 0.3.0 reports only whole costs.
+std::string ExplainedCost(const net::JsonValue& of) {
+  return ExplainedValue(of[of["exact_cost"].is_null() ? "cost" : "exact_cost"]);
+}
+
 // Indented lines: one per term, and one for the item.
 std::string Explanation(const net::JsonValue& explain) {
   std::string text;
   for (const net::JsonValue& term : explain["terms"].array()) {
     StrAppend(&text, "  ", ExplainedValue(term["term"]), ": ", ExplainedValue(term["match"]));
     if (!term["text"].string().empty()) StrAppend(&text, " ", Quoted(term["text"].string()));
-    StrAppend(&text, ", cost ", ExplainedValue(term["cost"]), "\n");
+    if (!term["in"].is_null()) StrAppend(&text, " in ", ExplainedValue(term["in"]));
+    StrAppend(&text, ", cost ", ExplainedCost(term), "\n");
   }
-  StrAppend(&text, "  total cost ", ExplainedValue(explain["cost"]));
+  StrAppend(&text, "  total cost ", ExplainedCost(explain));
   if (explain["exact_name"].boolean()) text += ", exact name";
+  if (explain["exact_code"].boolean()) text += ", exact code";
   for (const auto& [name, factor] : explain["factors"].object()) {
     StrAppend(&text, ", ", Escaped(name), " x", ExplainedValue(factor));
   }
@@ -63,7 +70,6 @@ class Search {
       : context_(*context), out_(context->out()), left_(limit) {
     const Arguments& arguments = context->arguments();
     request_.prefix = StrJoin(arguments.positional, " ");
-    request_.tags = arguments.Values("tag");
     ids_ = arguments.Has("ids");
     request_.after = arguments.Value("after");
     request_.order = arguments.Has("desc") ? "desc" : arguments.Value("order");
@@ -98,6 +104,7 @@ class Search {
             {kExitRefused, "invalid_word", StrCat(Quoted(text), ": ", valid.message()), ""});
       }
     }
+    request_.tags = TagsAsStored(context_);
     while (more_ && left_ > 0) {
       request_.limit = std::min(left_, net::kSearchLimitMax);
       auto page = context_.client().Search(request_);

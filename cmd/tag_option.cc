@@ -1,9 +1,30 @@
 #include "cmd/tag_option.h"
 
 #include "storage/base/item.h"
+#include "storage/base/nfc.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
+
+std::vector<std::string> TagsAsStored(Context& context) {
+  const std::vector<std::string> given = context.arguments().Values("tag");
+  std::vector<std::string> tags = given;
+  for (std::string& tag : tags) {
+    const std::string composed = InNfc(tag);
+    if (composed == tag) continue;
+    net::SearchRequest probe;
+    probe.limit = 1;
+    // Tags of one name stay alternatives only if their name changes in all or in none.
+    const bool renames = NameOfTag(composed) != NameOfTag(tag);
+    for (const std::string& other : given) {
+      if (renames ? NameOfTag(other) == NameOfTag(tag) : other == tag) probe.tags.push_back(other);
+    }
+    const auto found = context.client().Search(probe);
+    if (found.ok() && found->words.empty()) tag = composed;
+  }
+  return tags;
+}
 
 Status ValidateTagOptions(const std::vector<std::string>& tags) {
   for (const std::string& tag : tags) {
@@ -25,7 +46,7 @@ Status CheckTagFilter(const Context& context) {
 Status SelectByTags(Context& context) {
   TRIFECTA_RETURN_IF_ERROR(CheckTagFilter(context));
   context.client().Use(
-      {.collection = context.settings().collection, .tags = context.arguments().Values("tag")});
+      {.collection = context.settings().collection, .tags = TagsAsStored(context)});
   return Status::Ok();
 }
 

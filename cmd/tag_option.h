@@ -9,6 +9,10 @@
 
 namespace trifecta::cmd {
 
+// The tags of the option. `load` composes accents and the API does not, so a decomposed tag that no
+// item has stands for its composed form. Each such tag costs a search.
+std::vector<std::string> TagsAsStored(Context& context);
+
 // The failures of these are usage errors.
 Status ValidateTagOptions(const std::vector<std::string>& tags);
 // Also requires a named collection, if there are tags.

@@ -2,6 +2,7 @@
 #include "cmd/words.h"
 #include "net/item_patch.h"
 #include "net/json_source.h"
+#include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
@@ -24,17 +25,25 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     const std::string content(net::JsonMember(net::ItemJson(part), member.name));
     json.Key(member.name).Raw(content.empty() ? "null" : content);
   }
-  for (const auto& [option, member] :
-       {std::pair("add-tag", "add_tags"), std::pair("remove-tag", "remove_tags")}) {
-    if (!arguments.Has(option)) continue;
-    std::string tags;
-    net::AppendJsonStrings(&tags, arguments.Values(option));
-    json.Key(member).Raw(tags);
+  std::vector<std::string> added = arguments.Values("add-tag"), removed;
+  for (const std::string& tag : arguments.Values("remove-tag")) {
+    removed.push_back(tag);
+    // As `load` stores it.
+    if (const std::string composed = InNfc(tag); composed != tag && ValidateTag(composed).ok())
+      removed.push_back(composed);
+  }
+  for (const auto& [member, tags] :
+       {std::pair("add_tags", &added), std::pair("remove_tags", &removed)}) {
+    if (tags->empty()) continue;
+    std::string list;
+    net::AppendJsonStrings(&list, *tags);
+    json.Key(member).Raw(list);
   }
   std::string patch = json.EndObject().Take();
   if (patch != "{}") return patch;
   return InvalidArgument(
-      "nothing to update; give --text, --weight, --value-json, --add-tag or --remove-tag");
+      "nothing to update; give --text, --weight, --details, --value-json, --add-tag or "
+      "--remove-tag");
 }
 
 }  // namespace

@@ -73,12 +73,16 @@ struct WordWrite {
   }
 };
 
-Result<std::string> ValueOfArguments(const Arguments& arguments) {
-  if (arguments.Has("value-json")) return net::ParseValue(arguments.Value("value-json"));
+Result<std::string> ValueOfArguments(const Context& context) {
+  const Arguments& arguments = context.arguments();
+  // Only the node knows whether a named collection holds words.
+  const ItemMember& member =
+      context.settings().collection.empty() ? kWordValueMember : kValueMember;
+  if (arguments.Has("value-json")) return net::ParseValue(arguments.Value("value-json"), member);
   if (!arguments.Has("value")) return std::string();
   const std::string text = arguments.Value("value");
   if (!IsValidUtf8(text)) return Status(StatusCode::kInvalidValue, "not valid UTF-8");
-  return net::ParseValue(net::JsonWriter().String(text).Take());
+  return net::ParseValue(net::JsonWriter().String(text).Take(), member);
 }
 
 Result<std::optional<Item>> ItemPartsOf(const Context& context) {
@@ -265,7 +269,7 @@ int ChangeWords(Context& context, WordChange change) {
   if (context.arguments().Has("value") && context.arguments().Has("value-json")) {
     return context.FailUsage(InvalidArgument("--value and --value-json cannot be used together"));
   }
-  Result<std::string> value = ValueOfArguments(context.arguments());
+  Result<std::string> value = ValueOfArguments(context);
   if (!value.ok()) {
     return context.out().Fail({kExitRefused, "invalid_value",
                                StrCat("invalid value: ", Escaped(value.status().message())), ""});
@@ -274,6 +278,12 @@ int ChangeWords(Context& context, WordChange change) {
   Result<std::optional<Item>> parts = ItemPartsOf(context);
   if (!parts.ok()) return context.FailUsage(parts.status());
   write.parts = std::move(*parts);
+  if (!write.parts && write.value.size() > kValueBytesMax) {
+    // The route of words would refuse the value before it tells that the collection holds items.
+    const Result<bool> items = context.HoldsItems();
+    if (!items.ok()) return context.FailCall();
+    if (*items) write.parts.emplace();
+  }
   const auto dashes = words.begin() + static_cast<ptrdiff_t>(context.arguments().before_dashes);
   if (std::find(words.begin(), dashes, "-") != dashes) {
     if (words.size() > 1) {

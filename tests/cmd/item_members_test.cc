@@ -101,6 +101,49 @@ TEST_CASE("a file that is no dump does not gain a tagged member without its flag
   }
 }
 
+TEST_CASE("a value of 16 KiB suits an item and its backup, but no word") {
+  LiveNode node, restored;
+  const std::string text(kItemValueBytesMax - 2, 'v');
+  node.Ok({"collection", "create", "items", "--type=items"});
+  node.Ok({"-C", "items", "add", "a", "--value", text});
+  CHECK(node.Run({"-C", "items", "add", "a", "--value", text + "v"}).status == 4);
+  CHECK(node.Run({"-C", "words", "add", "a", "--value", text}).status == 4);
+  const test::TempDir directory;
+  node.Ok({"backup", directory.File("backup")});
+  restored.Ok({"restore", directory.File("backup")});
+  CHECK(Mentions(restored.Ok({"-C", "items", "dump"}), text));
+}
+
+TEST_CASE("a match in the details is marked, explained and paged") {
+  LiveNode node;
+  node.Ok(
+      {"-C", "c", "load", "--items", "--format=csv", "--detail-field=x"},
+      "id,text,weight,x\n1,Spare Battery,1,\n2,Phone,9,long battery life\n3,Buttery,99,TS-100\n");
+  const auto page = net::ParseJson(node.Ok({"-C", "c", "search", "battery", "-n2", "--json"}));
+  CHECK(node.Ok({"-C", "c", "search", "battery", "--after",
+                 std::string((*page)["next"].string())}) == "Buttery\n");
+  CHECK(Mentions(
+      node.Ok({"-C", "c", "search", "life", "--explain", "--json"}),
+      R"("matched_details":["long battery ","life"],"explain":{"cost":1,"exact_cost":0.5,)"));
+  CHECK(node.Ok({"-C", "c", "search", "ts100", "--explain"}) ==
+        "Buttery\n  ts100: word 'TS-100' in details, cost 0.5\n  total cost 0.5, exact code\n");
+}
+
+TEST_CASE("a decomposed tag selects the items that have it, or else those with its composed form") {
+  LiveNode node;
+  const std::string tag = GENERATE("cafe\u0301", "kind=cafe\u0301");
+  node.Ok({"-C", "c", "load", "--items", "--format=csv"},
+          StrCat("id,text,tags\n1,a,", tag, "\n2,b,", tag, "\n"));
+  CHECK(node.Ok({"-C", "c", "count", "--tag", tag}) == "2\n");
+  node.Ok({"-C", "c", "update", "1", "--remove-tag", tag});
+  CHECK(node.Ok({"-C", "c", "search", "", "--tag", tag}) == "b\n");
+  node.Ok({"-C", "c", "add", "c", "--tag", tag});
+  for (const char* left : {"a\nb\n", "a\n"}) {
+    node.Ok({"-C", "c", "del", "--yes", "--tag", tag});
+    CHECK(node.Ok({"-C", "c", "search", ""}) == left);
+  }
+}
+
 TEST_CASE("every item member is in the OpenAPI schemas and in shell completion") {
   LiveNode node;
   const auto api = net::ParseJson(test::RawClient(node.port()).Get("/openapi.json").body);
