@@ -410,6 +410,22 @@ test('the terms that a result lacks are struck out below it', async () => {
   assert.deepEqual(await browser.accessibilityFaults(), []);
 });
 
+test('a match in the details or in a long alias is shown with a few words around it', async () => {
+  const prose = 'A slim phone with a bright screen and a long battery life that lasts for two days, even on an old battery';
+  await call('PUT', 'collections/phones', { type: 'items', ranking: 'relevance' });
+  await load('collections/phones/bulk', [{ text: 'Spare Battery', weight: 5 }, { text: 'Flip', aliases: [prose] },
+    { text: 'Phone', weight: 9, details: prose }, { text: 'Torch', weight: 8, details: '<b>battery</b>' },
+    { text: '手机', details: `${'大'.repeat(40)}battery${'小'.repeat(40)}` }]);
+  await open({ url: node + '/api/v1/collections/phones', key: keyFor('-C', 'phones') });
+  await find('battery');
+  const words = '… screen and a long battery life that lasts for two …';
+  await browser.shows('[role=option]', ['Spare Battery', `Flip (${words})`, `Phone | ${words}`, 'Torch | <b>battery</b>',
+    `手机 | … ${'大'.repeat(12)}battery${'小'.repeat(12)} …`]);
+  await browser.shows('.trifecta-excerpt mark', ['battery', 'battery', 'battery']);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+  await browser.screenshot('component-excerpts');
+});
+
 test('a choice is counted only with clicks, even if it leaves the page', async () => {
   const weight = async id => (await call('GET', 'collections/tools/items?id=' + encodeURIComponent(id))).weight;
   for (const [typed, clicks] of [['lamp', null], ['fan', '']]) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { after, before, test } from 'node:test';
-import { Browser, DOWN, startNode, stopAll } from './browser.mjs';
+import { Browser, DOWN, ENTER, startNode, stopAll } from './browser.mjs';
 
 const directory = mkdtempSync(tmpdir() + '/trifecta-status-collections-');
 const tenants = Array.from({ length: 8 }, (_, n) => 'tenant-' + n);
@@ -103,4 +103,17 @@ test('the explanations and the list pass the WCAG checks and fit a phone', async
     assert.ok(await browser.run('return document.documentElement.scrollWidth <= innerWidth'));
   }
   assert.deepEqual(await browser.complaints(), []);
+});
+
+test('choosing a result shows its other members until the text is edited', async () => {
+  await create('shirts', { type: 'items', ranking: 'relevance' },
+    [{ text: 'Shirt', aliases: ['Tee'], tags: ['size=M', '<b>'], details: 'Acme TS-100', value: { price: 9 } }]);
+  await explain('shirts', 'acme');
+  await browser.shows('.reasons > :first-child', ['Cost 0.5: “acme” → Acme (word in details +0.5)']);
+  await browser.type('#search', DOWN + ENTER);
+  await browser.shows('#chosen dd', ['size=M · <b>', 'Tee', 'Acme TS-100', '{ |   "price": 9 | }']);
+  assert.deepEqual(await browser.accessibilityFaults(), []);
+  await browser.screenshot('status-chosen');
+  await browser.type('#search', 's');
+  await browser.shows('#chosen', []);
 });

@@ -74,6 +74,7 @@ function useCollection() {
     (collection ? '#' + new URLSearchParams({ collection }) : ''));
   write($('collection-size'), '');
   write($('found'), '');
+  showChosen();
   aimSearchBox();
   showSize();
   box.search();
@@ -155,16 +156,16 @@ const WORD_MATCHES = ['equals the query', 'equals the query, ignoring case, acce
   'begins with the query', 'begins with the query, ignoring case, accents and marks',
   '1 typo from the query', 'begins 1 typo from the query', '2 typos from the query', 'begins 2 typos from the query'];
 
-function relevanceReasons({ cost, exact_name, terms, factors }, weight) {
-  const matches = terms.map(({ term, match, text, cost }) =>
-    `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${cost ? ' +' + cost : ''})`);
+function relevanceReasons({ cost, exact_cost = cost, exact_name, exact_code, terms, factors }, weight) {
+  const matches = terms.map(({ term, match, text, in: member, cost, exact_cost = cost }) =>
+    `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
   const product = Object.values(factors).reduce((a, b) => a * b, 1);
   const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${factor}\u00a0${name}`).join('');
   // A decayed weight is reported rounded, so its product would not be what the node compares.
   const score = halfLife ? `Score: decayed weight of about ${number(weight)}`
     : `Score ${number((weight + 1) * product)}: (weight ${number(weight)} + 1)`;
-  return [...exact_name ? ['Exact name'] : [], ...terms.length ? [`Cost ${cost}: ${matches.join(', ')}`] : [],
-          score + named];
+  return [...exact_name ? ['Exact name'] : [], ...exact_code ? ['Exact code, which follows only a cost of 0'] : [],
+          ...terms.length ? [`Cost ${exact_cost}: ${matches.join(', ')}`] : [], score + named];
 }
 
 function explanationOf({ explain, tier, weight = 0 }) {
@@ -188,12 +189,21 @@ function aimSearchBox() {
   if (box.getAttribute('url') !== url) box.setAttribute('url', url);
 }
 
+// Lists what the chosen word or item has besides its text.
+function showChosen({ tags = [], aliases = [], details, value } = {}) {
+  const rows = Object.entries({ Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
+                                Value: JSON.stringify(value, null, 2) }).filter(([, text]) => text);
+  $('chosen').replaceChildren(...rows.flatMap(([name, text]) => [make('dt', {}, name), make('dd', {}, text)]));
+  $('chosen').hidden = !rows.length;
+}
+
 // Shows how many words begin with the text, and their partitions. Items are partitioned by id, so
 // only a chosen item has one.
 async function describeSearch() {
   counting?.abort();
   const { signal } = counting = new AbortController(), text = $('search').value;
   const id = box.item?.text === text ? box.item.id : '';
+  if (!id) showChosen();
   pointTo(holdsItems ? id : text, collection);
   if (holdsItems || !text) return write($('found'), holdsItems && id ? `id ${id}` : '');
   try {
@@ -227,6 +237,7 @@ box.addEventListener('trifecta-error', event => {
   listed = 0;
   describeSearch();
 });
+box.addEventListener('trifecta-select', ({ detail }) => showChosen(detail));
 box.addEventListener('change', describeSearch);
 $('search-form').addEventListener('submit', event => {
   event.preventDefault();

@@ -8,15 +8,21 @@ export interface Item {
   aliases?: string[];
   tags?: string[];
   value?: unknown;
+  details?: string;
   /** The text or an alias in pieces; those at odd indexes matched. */
   matched?: string[];
+  /** The details in such pieces, if a typed term was found there. */
+  matched_details?: string[];
   /** The typed terms that the item lacks. */
   missing?: string[];
   /** With `?explain=true` in `url`, under relevance ranking. */
   explain?: {
+    /** `exact_cost`, rounded up. */
     cost: number;
+    exact_cost?: number;
+    exact_code?: boolean;
     exact_name: boolean;
-    terms: { term: string; match: string; text?: string; cost: number }[];
+    terms: { term: string; match: string; text?: string; in?: 'details'; cost: number; exact_cost?: number }[];
     factors: Record<string, number>;
   };
   /** With `?explain=true` in `url`, under other rankings. Lower tiers come first. */

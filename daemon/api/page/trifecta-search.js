@@ -9,6 +9,10 @@
   /** @import { Item, Results, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
   const TIMEOUT_MS = 10_000;
+  // An alias or details of more characters are cut to this many matches, and the words around them.
+  const UNCUT_LENGTH = 60, EXCERPT_MATCHES = 4;
+  const FIRST_WORDS = /^.{0,24}(?=\s|$)|^.{0,12}\p{M}*/u;
+  const LAST_WORDS = /(?<=^|\s).{0,24}$|(?!\p{M})\S{0,12}$/u;
   // A mention that ends like this is finished, and a choice would erase the ending.
   const SENTENCE_GOES_ON = /([.,;:!?)\]"]|['\u2019]s?)$/;
 
@@ -39,10 +43,11 @@
       object-fit: cover; border-radius: .3em; }
     trifecta-search :where(.trifecta-image:not([src])) { visibility: hidden; }
     trifecta-search :where(.trifecta-image + .trifecta-text) { flex: 1 1 50%; }
-    trifecta-search :where(.trifecta-missing) { flex-basis: 100%; }
-    trifecta-search :where(.trifecta-detail, .trifecta-missing, .trifecta-message) { font-size: .875em; }
-    trifecta-search :where(.trifecta-alias, .trifecta-detail, .trifecta-missing):where(:not([aria-selected=true] *)) {
-      opacity: .75; }
+    trifecta-search :where(.trifecta-excerpt, .trifecta-missing) { flex-basis: 100%; }
+    trifecta-search :where(.trifecta-detail, .trifecta-excerpt, .trifecta-missing, .trifecta-message) {
+      font-size: .875em; }
+    trifecta-search :where(.trifecta-alias, .trifecta-detail, .trifecta-excerpt,
+      .trifecta-missing):where(:not([aria-selected=true] *)) { opacity: .75; }
     trifecta-search :where(.trifecta-message) { padding: .45em .6em; overflow-wrap: anywhere; }
     trifecta-search :where(.trifecta-status) { position: absolute; width: 1px; height: 1px; overflow: hidden;
       clip-path: inset(50%); white-space: nowrap; }`;
@@ -78,7 +83,7 @@
   }
 
   /**
-   * Replaces {id}, {text}, {weight}, {tags.NAME}, {value} and {value.MEMBER}; missing ones become empty.
+   * Replaces {id}, {text}, {weight}, {details}, {tags.NAME}, {value} and {value.MEMBER}; missing ones become empty.
    * @param {string} template
    * @param {Item} item
    * @param {(text: string) => string} encode
@@ -139,13 +144,36 @@
       .map(tag => tag.slice(tag.indexOf('=') + 1)).join(', ');
   }
 
+  /** @param {string[]} pieces Those at odd indexes matched. */
+  const marked = pieces => pieces.map((piece, i) => i % 2 ? element('mark', {}, piece) : piece);
+
+  /**
+   * Shortens a long text to a few words around the first match of each word.
+   * @param {string[]} pieces Those at odd indexes matched, as in the result.
+   */
+  function excerpt(pieces) {
+    if (pieces.length < 2 || pieces.join('').length <= UNCUT_LENGTH) return pieces;
+    const kept = [pieces[0]], seen = new Set();
+    for (let i = 1; i < pieces.length; i += 2) {
+      const match = pieces[i], after = pieces[i + 1] ?? '';
+      if (seen.size >= EXCERPT_MATCHES || seen.has(match.toLowerCase())) kept[kept.length - 1] += match + after;
+      else kept.push(match, after);
+      seen.add(match.toLowerCase());
+    }
+    return kept.map((piece, i) => {
+      const head = i > 0 ? `${piece.match(FIRST_WORDS)?.[0]} ` : '';
+      const tail = i < kept.length - 1 ? ` ${piece.match(LAST_WORDS)?.[0]}` : '';
+      return i % 2 || head.length + tail.length >= piece.length ? piece : `${head}\u2026${tail}`;
+    });
+  }
+
   /**
    * The item's text with the matches marked, or followed by the alias that matched.
    * @param {Item} item
    */
   function highlighted({ text, matched = [text] }) {
-    const pieces = matched.map((piece, i) => i % 2 ? element('mark', {}, piece) : piece);
-    if (matched.join('') === text) return pieces;
+    if (matched.join('') === text) return marked(matched);
+    const pieces = marked(excerpt(matched));
     return [text, ' ', element('span', { class: 'trifecta-alias' }, '(', element('bdi', {}, ...pieces), ')')];
   }
 
@@ -550,6 +578,10 @@
       const image = this.getAttribute('image'), detail = this.describe(item, this.#items);
       if (image) option.prepend(thumbnail(image, item));
       if (detail) option.append(element('span', { class: 'trifecta-detail', dir: 'auto' }, detail));
+      if (item.matched_details) {
+        const pieces = marked(excerpt(item.matched_details));
+        option.append(element('span', { class: 'trifecta-excerpt', dir: 'auto' }, ...pieces));
+      }
       if (item.missing?.length) {
         option.append(element('span', { class: 'trifecta-missing' }, this.getAttribute('missing-text') ?? 'Missing:',
           ...item.missing.flatMap(term => [' ', element('s', { dir: 'auto' }, term)])));
