@@ -38,9 +38,9 @@ SegmentPtr SampleSegment() {
 void ScanByRelevance(const SegmentPart& part, const ItemQuery& by_weight) {
   const auto query = *ItemQuery::Parse(by_weight.text(), by_weight.filters(), RelevanceOptions());
   RelevanceScan scan(query.get(), 2);
-  if (!scan.Open(part, {kCostMax})) return;
+  if (!scan.Open(part, {LevelOf(kCostMax)})) return;
   while (scan.next_rank() < part.rows) {
-    for (const RelevanceScan::Match& match : scan.NextBatch({kCostMax}))
+    for (const RelevanceScan::Match& match : scan.NextBatch({LevelOf(kCostMax)}))
       TRIFECTA_CHECK(match.rank < part.rows);
   }
 }

@@ -78,8 +78,8 @@ TEST_CASE("A malformed object and an invalid item fail with different codes") {
     CHECK(CodeOfItem(text) == StatusCode::kInvalidItem);
   }
   CHECK(CodeOfItem(R"({"text":"a","increment":0.5})") == StatusCode::kInvalidWeight);
-  CHECK(CodeOfItem(StrCat(R"({"text":"a","value":")", std::string(4095, 'v'), "\"}")) ==
-        StatusCode::kInvalidValue);
+  CHECK(CodeOfItem(StrCat(R"({"text":"a","value":")", std::string(kItemValueBytesMax - 1, 'v'),
+                          "\"}")) == StatusCode::kInvalidValue);
 }
 
 }  // namespace

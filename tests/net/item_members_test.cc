@@ -84,6 +84,18 @@ TEST_CASE("An item and a patch need the protocol of their newest member") {
   CHECK(ProtocolNeedOf(ItemWithUnknownFields()).protocol == 4);
 }
 
+TEST_CASE("An item needs protocol 4 and a tagged body only beyond the limits of release 0.3.0") {
+  Item item{"7", "a", {}, std::vector(16, std::string(64, 't')), std::string(4096, '1')};
+  CHECK(ProtocolNeedOf(item).protocol == 1);
+  CHECK(EncodeItem(item).bytes()[0] == kItemBodyMark);
+  SECTION("more tags") { item.tags.assign(17, "t"); }
+  SECTION("longer tags") { item.tags[0] += 't'; }
+  SECTION("a longer value") { item.value += '1'; }
+  CHECK(ProtocolNeedOf(item).protocol == 4);
+  CHECK(EncodeItem(item).bytes()[0] == kTaggedBodyMark);
+  CHECK(ItemView("7", EncodeItem(item).bytes()).ToItem() == item);
+}
+
 TEST_CASE("A body with tagged fields has the golden bytes, and they are read") {
   std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3", std::ios::binary);
   const std::string golden(std::istreambuf_iterator<char>(file), {});
@@ -116,7 +128,8 @@ TEST_CASE("An item whose members do not fit one entry together is invalid") {
 }
 
 TEST_CASE("What a patch removes from a value does not count toward its limit") {
-  const std::string patch = StrCat(R"({"value":{")", std::string(kValueBytesMax, 'k'), "\":null}}");
+  const std::string patch =
+      StrCat(R"({"value":{")", std::string(kItemValueBytesMax, 'k'), "\":null}}");
   CHECK(AfterPatch({"7", "a"}, patch).value == "{}");
 }
 

@@ -1,13 +1,13 @@
-// The data directories tests/golden/format-2, with values, blocks and keys with leads, and
-// format-6, which adds update stamps. They must be read, and the same writes must produce the same
-// bytes.
+// The data directories tests/golden/format-2, with values, blocks and keys with leads; format-6,
+// which adds update stamps; and format-8, which adds wide entries. They must be read, and the same
+// writes must produce the same bytes.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-6]"` writes the latter, until it is
-// released.
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-8]"` writes the last, until it is released.
 #include <cstdlib>
 #include <string>
 
 #include "storage/base/file_names.h"
+#include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -23,8 +23,10 @@
 namespace trifecta::storage {
 namespace {
 
-constexpr const char* kFormat2Directory = TRIFECTA_SOURCE "/tests/golden/format-2";
-constexpr const char* kFormat6Directory = TRIFECTA_SOURCE "/tests/golden/format-6";
+std::string DirectoryOfFormat(int format) {
+  return StrCat(TRIFECTA_SOURCE "/tests/golden/format-", format);
+}
+
 constexpr Version kMergedAt{uint64_t{1'700'000'000'000} << 16, 1};
 constexpr Version kLoggedAt{kMergedAt.time + 1, 2};
 
@@ -59,11 +61,17 @@ test::EntryMap LoggedEntries() {
           {"trial", WordState::Added(kLoggedAt, kNoWeight, Value("{\"id\":7}"))}};
 }
 
-// In format 6, two of three entries have a stamp, and such blocks a value.
+// From format 6 on, two of three entries have a stamp, and such blocks a value.
 test::EntryMap InFormat(int format, test::EntryMap entries) {
+  if (format == 8) {
+    Item item{StrCat("wide ", entries.size()), "Shirt", {}, {}, std::string(16'384, '4')};
+    while (item.tags.size() < 64) item.tags.push_back(StrCat("size=", item.tags.size()));
+    item.Set(kDetailsMember, {"Acme TS-100"});
+    entries[LeadOfWords("shop", 5) + item.id] = WordState::Added(kMergedAt, 1, EncodeItem(item));
+  }
   uint32_t count = 0;
   for (auto& [word, state] : entries) {
-    if (format != 6 || ++count % 3 == 0) continue;
+    if (format < 6 || ++count % 3 == 0) continue;
     state.stamp = UpdateStamp::Of(kMergedAt.milliseconds(), count);
     state.stamp.set_accepted(count % 2 == 0);
     if (state.blocked) state.value = Value("\x02\x07true");
@@ -73,7 +81,8 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
 
 test::FolderImage WriteExtended(int format) {
   const test::TempDir dir;
-  const LogOptions options{.folder = dir.path(), .segment_bytes = 1024, .salt = 1};
+  const LogOptions options{
+      .folder = dir.path(), .segment_bytes = format == 8 ? 40U << 10 : 1024U, .salt = 1};
   const auto log =
       Log::Open(options, 0, [](uint64_t, std::span<const Entry>) { return Status::Ok(); });
   REQUIRE(log.ok());
@@ -99,23 +108,21 @@ test::FolderImage WriteExtended(int format) {
   return image;
 }
 
-TEST_CASE("The files of formats 2 and 6 are written byte for byte") {
-  const int format = GENERATE(2, 6);
-  const test::FolderImage golden =
-      test::ReadFolder(format == 2 ? kFormat2Directory : kFormat6Directory);
+TEST_CASE("The files of formats 2, 6 and 8 are written byte for byte") {
+  const int format = GENERATE(2, 6, 8);
+  const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(format));
   CHECK(golden.size() == 4);
   CHECK((WriteExtended(format) == golden));
 }
 
-TEST_CASE("A directory of format 2 or 6 passes the check and holds what was written") {
-  const int format = GENERATE(2, 6);
+TEST_CASE("A directory of format 2, 6 or 8 passes the check and holds what was written") {
+  const int format = GENERATE(2, 6, 8);
   test::EntryMap expected = InFormat(format, ExtendedTablet());
   expected.merge(PlainTablet());
   for (const auto& [word, state] : InFormat(format, LoggedEntries()))
     test::Merge(&expected, word, state);
   const test::TempDir copy;
-  test::WriteFolder(copy.path(),
-                    test::ReadFolder(format == 2 ? kFormat2Directory : kFormat6Directory));
+  test::WriteFolder(copy.path(), test::ReadFolder(DirectoryOfFormat(format)));
   CheckSummary summary;
   const auto report = [](const Fault& fault) { FAIL_CHECK(fault.path << ": " << fault.what); };
   REQUIRE(CheckFolder(PosixFileSystem(), copy.path(), report, &summary).ok());
@@ -126,10 +133,10 @@ TEST_CASE("A directory of format 2 or 6 passes the check and holds what was writ
   CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
 }
 
-TEST_CASE("Writes the golden files of format 6", "[.][write-golden-6]") {
+TEST_CASE("Writes the golden files of format 8", "[.][write-golden-8]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kFormat6Directory).ok());
-  test::WriteFolder(kFormat6Directory, WriteExtended(6));
+  REQUIRE(PosixFileSystem()->CreateFolder(DirectoryOfFormat(8)).ok());
+  test::WriteFolder(DirectoryOfFormat(8), WriteExtended(8));
 }
 
 }  // namespace

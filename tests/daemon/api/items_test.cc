@@ -89,14 +89,14 @@ std::string RepeatedText(std::string_view text, size_t count, std::string_view s
   return StrJoin(std::vector<std::string_view>(count, text), separator);
 }
 
-// A JSON array of `count` different strings of `bytes` bytes.
+// A JSON array of "aa...", "bb..." and so on. After "zz...", they begin with a digit.
 std::string DistinctStrings(size_t count, size_t bytes) {
   std::vector<std::string> strings;
-  strings.reserve(count);
   for (size_t i = 0; i < count; ++i) {
-    strings.push_back(StrCat("\"", std::string(bytes, static_cast<char>('a' + i)), "\""));
+    strings.emplace_back(bytes, static_cast<char>('a' + i % 26));
+    if (i >= 26) strings.back()[0] = static_cast<char>('0' + i / 26);
   }
-  return StrCat("[", StrJoin(strings, ","), "]");
+  return StrCat("[\"", StrJoin(strings, "\",\""), "\"]");
 }
 
 // Single items ------------------------------------------------------------------------------------
@@ -175,13 +175,15 @@ TEST_CASE("An invalid item is rejected with its code, and creates no collection"
         with(StrCat(R"("id":")", std::string(1025, 'i'), "\"")), with(R"("aliases":"b")"),
         with(R"("aliases":[1])"), with(R"("aliases":["\n"])"), with(R"("tags":[""])"),
         with(R"("tags":{"a":"b"})"), with("\"aliases\":" + DistinctStrings(17, 1)),
-        with("\"aliases\":" + DistinctStrings(16, 128)), with("\"tags\":" + DistinctStrings(17, 1)),
-        with("\"tags\":" + DistinctStrings(1, 257)), with("\"tags\":" + DistinctStrings(5, 205))}) {
+        with("\"aliases\":" + DistinctStrings(16, 128)), with("\"tags\":" + DistinctStrings(65, 2)),
+        with("\"tags\":" + DistinctStrings(1, 257)),
+        with("\"tags\":" + DistinctStrings(17, 241))}) {
     INFO(item);
     CHECK(ProblemOf(api.Post(item)) == "422 invalid_item");
   }
   CHECK(ProblemOf(api.Post(with(R"("weight":-1)"))) == "422 invalid_weight");
-  CHECK(ProblemOf(api.Post(with("\"value\":" + DistinctStrings(1, 4093)))) == "422 invalid_value");
+  CHECK(ProblemOf(api.Post(with("\"value\":" + DistinctStrings(1, 16'381)))) ==
+        "422 invalid_value");
   for (const char* body : {R"({"text":"a","word":"a"})", "[]", R"({"text":"a")"}) {
     CHECK(ProblemOf(api.Post(body)) == "400 bad_request");
   }
@@ -191,10 +193,10 @@ TEST_CASE("An invalid item is rejected with its code, and creates no collection"
 TEST_CASE("An item at all limits at once is stored, found and exported") {
   ItemsApi api;
   const std::string id(1024, 'i');
-  const std::string item =
-      StrCat(R"({"id":")", id, R"(","text":")", std::string(16, 'z'),
-             R"(","weight":9007199254740991,)", "\"aliases\":", DistinctStrings(16, 127),
-             ",\"tags\":", DistinctStrings(16, 64), ",\"value\":", DistinctStrings(1, 4092), "}");
+  const std::string item = StrCat(
+      R"({"id":")", id, R"(","text":")", std::string(16, 'z'), R"(","weight":9007199254740991,)",
+      "\"aliases\":", DistinctStrings(16, 127), ",\"tags\":", DistinctStrings(64, 64),
+      ",\"value\":", DistinctStrings(1, 16'380), R"(,"details":")", std::string(2048, 'd'), "\"}");
   api.Add({item});
   CHECK(api.Read("/items/" + id) == item);
   CHECK(api.Find("ppp zz", "&tag=" + std::string(64, 'p')) == id);
@@ -468,9 +470,9 @@ TEST_CASE("Items that lack a term say so, and fill the page unless a phrase is b
   CHECK_THAT(
       api.Read("/search?q=drill+cord&ranking=relevance&explain=true"),
       Catch::EndsWith(R"("matched":["","Cord","less Saw"],"missing":["drill"],"explain":{)"
-                      R"("cost":2,"exact_name":false,"terms":[)"
-                      R"({"term":"drill","match":"missing","cost":2},)"
-                      R"({"term":"cord","match":"prefix","text":"Cord","cost":0}],)"
+                      R"("cost":2,"exact_cost":2,"exact_name":false,"terms":[)"
+                      R"({"term":"drill","match":"missing","cost":2,"exact_cost":2},)"
+                      R"({"term":"cord","match":"prefix","text":"Cord","cost":0,"exact_cost":0}],)"
                       R"("factors":{"phrase":4,"start":8,"whole_words":4,"no_synonym":2}}}]})"));
   api.AddTexts("Red Cordless Sander\t1\n");
   CHECK(api.Find("cordless sand", "&ranking=relevance") == "Red Cordless Sander");

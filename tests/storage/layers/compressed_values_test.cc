@@ -3,6 +3,8 @@
 #include "storage/base/file_names.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
+#include "storage/base/remembered.h"
+#include "storage/log/log_format.h"
 #include "storage/tablet/base_file_builder.h"
 #include "storage/tablet/manifest.h"
 #include "storage/tablet/tablet_cursor.h"
@@ -57,6 +59,44 @@ TEST_CASE("unlike values get a new dictionary, and the longest and incompressibl
   CHECK(file->header().dictionary_id != first);
   CHECK(file->has_items());
   layered.CompareReads(0);
+  CHECK(layered.Check() == 0);
+}
+
+TEST_CASE("files have a format that 0.3.0 refuses for as long as they hold a wide entry") {
+  const std::string key = LeadOfWords("shop", 1) + "1";
+  const Item item{"1", "Shirt", {}, std::vector<std::string>(17, "a tag that compresses")};
+  WordState state = WordState::Added({1, 1}, 1, EncodeItem(item));
+  if (GENERATE(false, true)) {
+    const Value remembered = Remember(state);
+    state = WordState::Blocked({1, 1});
+    state.stamp = UpdateStamp::Of(1, 1);
+    state.value = remembered;
+  }
+  const Entry entry(key, state);
+  const std::span<const Entry> group(&entry, 1);
+  FrameEncoder encoder;
+  REQUIRE(encoder.Encode({&group, 1}).ok());
+  CHECK(encoder.version() == kWideLogFormatVersion);
+
+  LayeredStore layered(1 << 20);
+  const auto format = [&] { return FirstBaseFile(layered.directory.path())->header().format; };
+  layered.Flush(Links(0, 2'500));
+  CHECK(format() == kLayeredBaseFormat);
+  SECTION("a base file, also after a merge that copies compressed values") {
+    layered.Flush({{key, state}});
+    layered.Flush(Links(0, 1, 1, 2));
+    CHECK(format() == kWideBaseFormat);
+    layered.Flush({{key, WordState::Blocked({9, 1})}});
+    CHECK(format() == kLayeredBaseFormat);
+  }
+  SECTION("a delta") {
+    layered.options.tablet_bytes = 8'000;
+    layered.Restart();
+    layered.Flush({{key, state}});
+    layered.Restart();
+    CHECK(layered.store->Stats().delta_files == 1);
+    CHECK(*layered.store->Get(key) == state);
+  }
   CHECK(layered.Check() == 0);
 }
 

@@ -6,6 +6,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/crc32c.h"
+#include "storage/base/extended_entry.h"
 #include "tests/support/catch.h"
 #include "tests/support/log_story.h"
 
@@ -231,7 +232,7 @@ TEST_CASE("Records that break the rules are refused although the checksum is rig
 
 TEST_CASE("Values, blocks and keys with leads come back, and need a segment of version 3") {
   const OwnedFrame extended = {
-      {"a", WordState::Added({1, 1}, 7, Value(std::string(kEntryValueBytesMax, 'v')))},
+      {"a", WordState::Added({1, 1}, 7, Value(std::string(kNarrowValueBytesMax, 'v')))},
       {"b", WordState::Added({1, 1}, kNoWeight, Value(std::string(1, '\0')))},
       {"c", WordState::Blocked({2, 1})},
       {"\x03word", {3, 1}}};
@@ -261,7 +262,9 @@ TEST_CASE("Records with an invalid value or block are refused") {
   CHECK_FALSE(accepted(kTombstone | kHasValue, "\x01v"));
   CHECK_FALSE(accepted(kHasValue, std::string(1, '\0')));
   CHECK_FALSE(accepted(kHasValue, "\x02v"));
-  CHECK_FALSE(accepted(kHasValue, "\x81\x3a" + std::string(kEntryValueBytesMax + 1, 'v')));
+  std::string too_long;
+  PutBytes(&too_long, std::string(kEntryValueBytesMax + 1, 'v'));
+  CHECK_FALSE(accepted(kHasValue, too_long));
 }
 
 }  // namespace

@@ -115,7 +115,8 @@ TEST_CASE("the largest item fits an entry and reads back whole") {
   Item item{"id", std::string(kItemTextBytesMax - 16 * 127, 't')};
   item.aliases.assign(kItemAliasesMax, std::string(127, 'a'));
   item.tags.assign(kItemTagsMax, std::string(kItemTagBytesMax / kItemTagsMax, 'g'));
-  item.value.assign(kValueBytesMax, '1');
+  item.value.assign(kItemValueBytesMax, '1');
+  item.Set(kDetailsMember, {std::string(kDetailsMember.bytes_max, 'd')});
   REQUIRE(ValidateItem(item).ok());
   const Value body = EncodeItem(item, UINT32_MAX);
   CHECK(body.size() <= kEntryValueBytesMax);
