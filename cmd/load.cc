@@ -24,8 +24,11 @@ LoadFormat FormatOf(const Arguments& arguments) {
 net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
   net::Fields fields = {arguments.Value("field"), arguments.Value("weight-field"),
                         arguments.Value("id-field")};
-  fields.patches = arguments.Has("update");
-  fields.items = of_items || arguments.Has("items") || fields.patches;
+  fields.patches = fields.is_object_value = arguments.Has("update");
+  fields.joined = arguments.Values("join-field");
+  fields.whole_record = arguments.Has("whole-record");
+  fields.items = of_items || arguments.Has("items") || fields.patches || fields.whole_record ||
+                 !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key());
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());
@@ -106,8 +109,10 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   if (!arguments.positional.empty()) options.files = arguments.positional;
   options.format = FormatOf(arguments);
   options.fields = FieldsOf(arguments);
+  if (options.fields.whole_record && !options.fields.values().empty())
+    return Usage("--whole-record and --value-field cannot be used together");
   options.sheet = arguments.Value("sheet");
-  for (const char* key : {"sheet", "list-separator"}) {
+  for (const char* key : {"sheet", "list-separator", "join-field"}) {
     if (arguments.Has(key) && arguments.Value(key).empty())
       return Usage(StrCat("--", key, " must not be empty"));
   }
@@ -122,7 +127,8 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   for (const auto& member : kItemMembers)
     plain.options.erase(std::string(member.load_option.key()));
   options.command_for_text =
-      CommandOf(plain, {"start-line", "encoding", "format", "field", "weight-field", "id-field"});
+      CommandOf(plain, {"start-line", "encoding", "format", "field", "weight-field", "id-field",
+                        "join-field", "whole-record"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (Status read = ReadNumbers(arguments, &options); !read.ok()) return read;
@@ -154,6 +160,8 @@ int RunLoad(Context& context) {
     const bool of_items = found->has_value() ? (*found)->has_items() : !options->sync.tag.empty();
     options->fields = FieldsOf(context.arguments(), of_items);
   }
+  if (context.arguments().Values("field").size() > 1 && !context.out().json())
+    context.out().Note("note: only the last --field counts; to join columns, use --join-field");
   options->atomic = options->replace && !options->dry_run && !name.empty();
   return RunLoadJob(context, *options);
 }

@@ -158,8 +158,10 @@ constexpr OptionSpec kOwnLoadOptions[] = {
      "(one {\"word\":\"...\"} per line) (default: auto)",
      "auto|lines|counts|csv|tsv|xlsx|json|ndjson"},
     {"--field", "COLUMN", "column (name or number) or JSON member that holds the word or text", ""},
+    {"--join-field", "COLUMN", "column or member to append to an item's text; may be repeated", ""},
     {"--weight-field", "COLUMN", "column or member that holds the weight, or none", ""},
     {"--id-field", "COLUMN", "column or member that holds an item's id", ""},
+    {"--whole-record", "", "keep each record as its item's value, which search keys can read", ""},
     {"--list-separator", "TEXT", "split cells of tags and aliases at this text", ""},
     {"--sheet", "SHEET", "name or number of a workbook's sheet (default: the first with cells)",
      ""},
@@ -370,7 +372,8 @@ constexpr CommandSpec kCommands[] = {
     {"collection set",
      "NAME KEY VALUE",
      "change a setting of a collection of items",
-     "The settings are ranking (weight or relevance) and clicks (true or false). No reload is "
+     "The settings are ranking (weight or relevance), clicks (true or false) and fields (JSON). No "
+     "reload is "
      "needed, and every node obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance",
      3,

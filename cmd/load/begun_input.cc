@@ -11,6 +11,14 @@
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
+namespace {
+
+// A program that prints a list hardly ever pauses for this long.
+constexpr std::chrono::milliseconds kInputPause{500};
+// The records by which fields are chosen wait in memory.
+constexpr size_t kReadAheadBytesMax = size_t{24} * 1024 * 1024;
+
+}  // namespace
 
 Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process) {
   conversions_.clear();
@@ -45,15 +53,13 @@ std::vector<std::string> BegunInput::ConversionCommands() const {
 }
 
 Status BegunInput::ReadSample(const LoadOptions& options) {
-  // A program that prints a list hardly ever pauses for this long.
-  constexpr std::chrono::milliseconds kPause{500};
   // `add -` looks only for a byte order mark.
   const size_t wanted = options.terse ? kByteOrderMark.size() : kSampleBytes;
   begin_.clear();
   whole_ = false;
   while (begin_.size() < wanted && !whole_) {
     // Lines that come slowly through a pipe are judged by those that are there.
-    if (begin_.find('\n') != std::string::npos && !text().WaitFor(kPause)) break;
+    if (begin_.find('\n') != std::string::npos && !text().WaitFor(kInputPause)) break;
     const Result<std::string_view> piece = text().Read();
     // What precedes damage is loaded, and reading on reports the damage. A workbook is refused.
     if (!piece.ok() &&
@@ -84,8 +90,8 @@ Status BegunInput::OpenZip(const LoadOptions& options, const Process& process) {
     kind = RefuseZip(**zip);
     return Status::Ok();
   }
-  Result<OpenedSheet> sheet =
-      OpenSheet(std::move(*zip), input_->name(), options.sheet, options.fields.items);
+  Result<OpenedSheet> sheet = OpenSheet(std::move(*zip), input_->name(), options.sheet,
+                                        options.fields.items || options.recalls_fields());
   if (!sheet.ok()) return sheet.status().WithContext(input_->name());
   origin_.sheet = StrCat("sheet '", sheet->name, "' of a workbook");
   if (sheet->other_sheets > 0)
@@ -96,19 +102,41 @@ Status BegunInput::OpenZip(const LoadOptions& options, const Process& process) {
   if (kind.refused && sheet->other_sheets > 0) {
     StrAppend(&kind.advice, "\n--sheet chooses a sheet: ", Escaped(sheet->choices), ".");
   }
-  if (sheet->has_formatting && !options.fields.items) {
+  if (sheet->has_formatting && !options.fields.items && !options.recalls_fields()) {
     kind.AddNote(
         "dates, leading zeros and merged cells are read as the sheet shows them only with --items");
   }
   return Status::Ok();
 }
 
+// The next piece from `offset`, by which begin() grows if need be.
+Result<std::string_view> BegunInput::ReadAhead(size_t* offset) {
+  constexpr size_t kPieceBytes = size_t{64} * 1024;
+  if (*offset == begin_.size() && !whole_) {
+    if (begin_.size() >= kReadAheadBytesMax || !text().WaitFor(kInputPause))
+      return Status(StatusCode::kCancelled, "the sample ends here");
+    const Result<std::string_view> piece = text().Read();
+    if (!piece.ok()) return piece.status();
+    whole_ = piece->empty();
+    begin_.reserve(kReadAheadBytesMax + kSampleBytes);  // growing would hold two copies
+    begin_.append(*piece);
+  }
+  const std::string_view piece = std::string_view(begin_).substr(*offset, kPieceBytes);
+  *offset += piece.size();
+  return piece;
+}
+
 void BegunInput::Judge(const LoadOptions& options) {
   origin_.has_mark = begin_.starts_with(kByteOrderMark);
   if (origin_.has_mark) begin_.erase(0, kByteOrderMark.size());
   const std::string member = input_->FileName();
-  kind = RecogniseList(sample(), whole_ && begin_.size() <= kSampleBytes,
-                       member.empty() ? input_->name() : member, options, origin_);
+  TextOrigin origin = origin_;
+  origin.reread = [this]() -> net::ByteSource {
+    return [this, offset = size_t{0}]() mutable { return ReadAhead(&offset); };
+  };
+  const std::string first(sample());  // reading ahead moves `begin_`
+  kind = RecogniseList(first, whole_ && begin_.size() <= kSampleBytes,
+                       member.empty() ? input_->name() : member, options, origin);
   if (!origin_.encoding.empty() && !kind.name.empty()) {
     kind.name.insert(0, StrCat(Escaped(origin_.encoding), ": "));
   }

@@ -38,6 +38,7 @@ class BegunInput {
   Status Convert(Result<std::unique_ptr<Input>> converted, const LoadOptions& options);
   Status DecodeAs(std::string encoding, const LoadOptions& options);
   Status OpenZip(const LoadOptions& options, const Process& process);
+  Result<std::string_view> ReadAhead(size_t* offset);
   void Judge(const LoadOptions& options);
 
   std::unique_ptr<Input> input_;

@@ -1,5 +1,6 @@
 #include "cmd/load/field_notes.h"
 
+#include <algorithm>
 #include <vector>
 
 #include "cmd/cli/output.h"
@@ -22,9 +23,58 @@ std::string DescribeRoles(const net::Fields& labels, bool items) {
   };
   add("id", {labels.id});
   add(items ? "text" : "word", {labels.word});
+  add("joined", labels.joined);
   add("weight", {labels.weight});
-  for (const ItemMember& member : kItemMembers) add(member.noun(), labels.members[member]);
+  for (const ItemMember& member : kItemMembers) {
+    const bool is_whole = labels.whole_record && member == kValueMember;
+    add(member.noun(),
+        is_whole ? std::vector<std::string>{"the whole record"} : labels.members[member]);
+  }
   return StrJoin(roles, ", ");
+}
+
+std::string DescribeMembers(net::Fields fields) {
+  if (fields.weight == net::kNoWeightField) fields.weight.clear();
+  for (std::string& tag : fields.members[kTagsMember]) tag.erase(0, tag.find('=') + 1);
+  const auto quote = [](std::string& name) {
+    if (!name.empty()) name = StrCat('\'', Escaped(name), '\'');
+  };
+  for (std::string* name : {&fields.id, &fields.word, &fields.weight}) quote(*name);
+  for (auto& names : fields.members) std::ranges::for_each(names, quote);
+  std::ranges::for_each(fields.joined, quote);
+  return DescribeRoles(fields, true);
+}
+
+std::string FlagsOf(const net::Fields& fields) {
+  std::string flags;
+  const auto add = [&flags](std::string_view flag, const std::string& field) {
+    if (!field.empty())
+      StrAppend(&flags, ' ', flag, field.starts_with('-') ? '=' : ' ',
+                Escaped(field) == field ? ShellWord(field) : Escaped(ShellWord(field)));
+  };
+  add("--id-field", fields.id);
+  add("--field", fields.word);
+  for (const std::string& field : fields.joined) add("--join-field", field);
+  add("--weight-field", fields.weight);
+  return flags;
+}
+
+void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
+                  const LoadOptions& options, ListKind* kind) {
+  for (const std::string& note : choice.notes) kind->AddNote(Escaped(note));
+  if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
+  kind->setting = net::SettingOfFields(choice.fields);
+  if (leaves_columns_out)
+    kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
+  const net::LoadHistory& history = options.target.history;
+  if (!history.is_first && options.fields.has_column_flags() && history.stored &&
+      !net::IsSameName(net::SettingOfFields(*history.stored), kind->setting)) {
+    kind->AddNote(
+        Escaped("loads without flags still use the collection's fields; to change those, run: "
+                "trifecta collection set " +
+                options.target.collection.value_or(net::CollectionInfo()).name + " fields " +
+                ShellWord(kind->setting)));
+  }
 }
 
 void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,

@@ -16,6 +16,16 @@ std::string ListAtMost(std::span<const std::string> labels, size_t count);
 // "id: 'sku', text: 'Title'". Each field of `labels` is shown as it is.
 std::string DescribeRoles(const net::Fields& labels, bool items);
 
+// The same for the members of JSON objects that are items, which it quotes.
+std::string DescribeMembers(net::Fields fields);
+
+// The flags that name these fields, each after a space.
+std::string FlagsOf(const net::Fields& fields);
+
+// Gives `kind` the notes and the setting of a choice without a doubt.
+void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
+                  const LoadOptions& options, ListKind* kind);
+
 // In a load without --items, notes what that flag would read differently. `names` are the input's
 // fields in order, and `weight` is the chosen one.
 void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,

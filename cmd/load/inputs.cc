@@ -55,12 +55,14 @@ std::optional<Error> Inputs::Look(Which which) {
     if (is_pipe != (which == Which::kPipes)) continue;
     auto begun = Begin(i);
     if (!begun.ok()) return FailToBegin(i, begun.status());
+    const bool keeps = is_pipe || (options_.files.size() == 1 && begun->input().FileName().empty());
     for (;;) {
       if (begun->kind.refused) return Refuse(i, *begun);
       if ((begun->kind.items || options_.fields.items) && with_items_.empty())
         with_items_ = NameOf(*begun);
       Tell(*begun);
-      if (is_pipe) break;
+      Remember(begun->kind);
+      if (keeps) break;
       const auto more = begun->input().NextFile();
       Status read = more.status();
       if (more.ok() && !*more) break;
@@ -70,9 +72,17 @@ std::optional<Error> Inputs::Look(Which which) {
     }
     size_ += begun->input().size();
     pipes_ |= is_pipe;
-    if (is_pipe) kept_.emplace(i, std::move(*begun));
+    if (keeps) kept_.emplace(i, std::move(*begun));
   }
   return std::nullopt;
+}
+
+// Later inputs with the same columns must give the ids that the first one does.
+void Inputs::Remember(const ListKind& kind) {
+  net::LoadHistory& history = options_.target.history;
+  if (!setting_.empty() || kind.setting.empty()) return;
+  setting_ = kind.setting;
+  if (history.is_first && !history.stored) history.first_id = net::FieldsOfSetting(setting_).id;
 }
 
 void Inputs::Tell(const BegunInput& begun) {
@@ -87,7 +97,8 @@ void Inputs::Tell(const BegunInput& begun) {
     return;
   }
   if (tells) told_lines_.push_back(StrCat(NameOf(begun), ": ", kind));
-  if (tells && (begun.kind.is_table || options_.fields.items)) notes_.push_back(told_lines_.back());
+  if (tells && (begun.kind.is_table || options_.fields.items || begun.kind.fields.items))
+    notes_.push_back(told_lines_.back());
   if (note.empty()) return;
   notes_.push_back(StrCat(NameOf(begun), ": ", note));
   told_lines_.push_back("note: " + notes_.back());
@@ -228,7 +239,7 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
   }
   if (!kind.advice.empty()) hint += StrCat("\n", kind.advice);
   const bool is_text = !begun.begin().starts_with(kZipMagic) && !begun.is_workbook();
-  if (!options_.null && is_text && options_.fields.empty())
+  if (!options_.null && is_text && options_.fields.empty() && !kind.items)
     hint += "\nTo load each line as a word, unchanged, use --format lines";
   return {kExitUsage, "not_a_list", StrCat(NameOf(begun), ": ", kind.name), hint};
 }

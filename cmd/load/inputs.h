@@ -1,6 +1,6 @@
 // The inputs of a load in their order, of which one is open at a time, however many there are. Each
 // is looked at before anything is sent. A file is opened again to be read; standard input and
-// pipes, which cannot be read twice, stay open and keep their beginning.
+// pipes, which cannot be read twice, stay open and keep their beginning, and so does a sole file.
 #pragma once
 
 #include <functional>
@@ -20,9 +20,9 @@ class Inputs {
  public:
   using IsStored = std::function<bool(std::string_view word)>;
 
-  // The first two outlive this. `is_stored` is called only for input that may be a dump.
-  Inputs(const LoadOptions* options, const Process* process, IsStored is_stored)
-      : options_(*options), process_(*process), is_stored_(std::move(is_stored)) {}
+  // `process` outlives this. `is_stored` is called only for input that may be a dump.
+  Inputs(LoadOptions options, const Process* process, IsStored is_stored)
+      : options_(std::move(options)), process_(*process), is_stored_(std::move(is_stored)) {}
 
   enum class Which { kFiles, kPipes };
 
@@ -43,6 +43,8 @@ class Inputs {
   // The name of the first input that Check found to hold items; empty if there is none.
   const std::string& with_items() const { return with_items_; }
 
+  // The fields that Check chose first, as a setting; empty if it chose none.
+  const std::string& setting() const { return setting_; }
   // What Check said about tables, and its notes.
   const std::vector<std::string>& notes() const { return notes_; }
 
@@ -54,6 +56,7 @@ class Inputs {
   Status ReadBegin(BegunInput* begun) const;
   std::optional<ListKind> TableOf(const BegunInput& begun, std::string_view sample) const;
   std::optional<Error> Look(Which which);
+  void Remember(const ListKind& kind);
   // Notes down what the input is taken for.
   void Tell(const BegunInput& begun);
   Error Refuse(size_t index, const BegunInput& begun) const;
@@ -62,13 +65,13 @@ class Inputs {
   // user's command, without its files. Without a producer, the inputs stay as they are.
   std::string Suggest(size_t index, const std::string& producer, std::string load) const;
 
-  const LoadOptions& options_;
+  LoadOptions options_;
   const Process& process_;
   const IsStored is_stored_;
   std::map<size_t, BegunInput> kept_;
   uint64_t size_ = 0;
   bool pipes_ = false;
-  std::string with_items_;
+  std::string with_items_, setting_;
   std::string told_;       // what the last input was said to be
   size_t told_count_ = 0;  // of how many something was said
   std::vector<std::string> told_lines_, notes_;

@@ -55,7 +55,7 @@ class ItemMembers {
       return {StatusCode::kInvalidItem, StrCat('"', name, "\": not a string or a number")};
     }
     if (is_native || fields_.items) AddOwnMembers();
-    TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(members_, fields_, &record_));
+    TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(members_, fields_, note, &record_));
     if (is_native && !fields_.items) {
       TRIFECTA_RETURN_IF_ERROR(CheckOwnArrays());
       NoteForeignMembers(note);
@@ -147,6 +147,13 @@ class ItemMembers {
 };
 
 }  // namespace
+
+bool IsApiItem(std::string_view value) { return ParseApiItem(value).has_value(); }
+
+bool IsDumpedItem(std::string_view value) {
+  const Result<net::ItemObject> object = net::ParseItemObject(value);
+  return object.ok() && IsDumpOf(*object, value);
+}
 
 bool HasDumpedMembers(std::string_view value) {
   return NamesTaggedMember(value) && ParseApiItem(value);

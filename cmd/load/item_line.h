@@ -12,6 +12,13 @@
 
 namespace trifecta::cmd {
 
+// An item is often a small part of its record, such as the name of a country with its borders.
+inline constexpr size_t kJsonRecordBytesMax = size_t{16} * 1024 * 1024;
+
+// Whether a load reads `value` as the API does, and whether it is also exactly what `dump` prints.
+bool IsApiItem(std::string_view value);
+bool IsDumpedItem(std::string_view value);
+
 // Whether `value` is meant as an item, valid or not: an object with a string "text" and without
 // words, or one that only refers to an item by its "id".
 bool LooksLikeItem(std::string_view value);

@@ -6,6 +6,7 @@
 
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
+#include "cmd/load/json_items.h"
 #include "cmd/load/json_reader.h"
 #include "cmd/load/load_summary.h"
 #include "net/entry_json.h"
@@ -134,60 +135,27 @@ std::string UsualMember(const MemberUses& uses, size_t objects, size_t MemberUse
   return "";
 }
 
-// A GeoJSON feature keeps its members in "properties". Chooses among them what is not chosen yet,
-// and adds them to `uses`.
-void ChooseProperties(const std::vector<std::string>& features, bool needs_weight,
-                      net::Fields* fields, MemberUses* uses) {
-  std::vector<std::string> objects, names;
-  for (const std::string& feature : features) {
-    if (const auto found = net::FindMember(feature, "properties"); found.ok())
-      objects.emplace_back(*found);
-  }
-  const MemberUses inner = CountMembers(objects, &names);
-  const auto choose = [](std::string* field, std::string_view name) {
-    if (field->empty() && !name.empty()) *field = StrCat("properties.", name);
-  };
-  choose(&fields->word, net::FindName(names, "name"));
-  choose(&fields->id, net::FindIdName(names));
-  if (needs_weight) {
-    choose(&fields->weight,
-           UsualMember(inner, features.size(), &MemberUse::weights, net::MatchPopularityName));
-  }
-  for (const auto& [name, use] : inner) (*uses)[StrCat("properties.", name)] = use;
-}
-
-// Whether a load with --items reads the member although no field names it.
-bool IsReadByDefault(std::string_view name, const MemberUse& use, const net::Fields& fields) {
-  if (name == "id") return fields.id.empty();
-  if (const ItemMember* member = FindItemMember(name)) {
-    const bool is_own = member->is_tagged() ? use.is_dumped : *member == kValueMember;
-    return is_own && fields.members[*member].empty() && !fields.only_named[*member];
-  }
-  return fields.word.empty() && (name == "text" || name == "blocked" || name == "increment");
+// Whether an item's member is read although no field names it.
+bool IsReadByDefault(const ItemMember& member, const MemberUse& use, const net::Fields& fields) {
+  const bool is_own = member.is_tagged() ? use.is_dumped : member == kValueMember;
+  return is_own && fields.members[member].empty();
 }
 
 std::string DescribeItemMembers(net::Fields fields, const MemberUses& uses) {
-  const bool reads_own = fields.items || (fields.word.empty() && uses.contains("text"));
-  if (reads_own) {
+  if (fields.word.empty() && uses.contains("text")) {
     std::vector<std::string> own;
     for (const auto& [name, use] : uses) {
       const ItemMember* const member = FindItemMember(name);
       if (member != nullptr || name == "id") own.push_back(name);
-      if (member != nullptr && IsReadByDefault(name, use, fields)) fields.members[*member] = {name};
+      if (member != nullptr && IsReadByDefault(*member, use, fields))
+        fields.members[*member] = {name};
     }
     fields = fields.WithUsualItemParts(own);
   }
   if (fields.word.empty())
     fields.word = uses.contains("text") ? "text" : uses.contains("word") ? "word" : "";
   if (fields.weight.empty() && uses.contains("weight")) fields.weight = "weight";
-  if (fields.weight == net::kNoWeightField) fields.weight.clear();
-  for (std::string& tag : fields.members[kTagsMember]) tag.erase(0, tag.find('=') + 1);
-  const auto quote = [](std::string& name) {
-    if (!name.empty()) name = StrCat('\'', Escaped(name), '\'');
-  };
-  for (std::string* name : {&fields.id, &fields.word, &fields.weight}) quote(*name);
-  for (auto& names : fields.members) std::ranges::for_each(names, quote);
-  return uses.empty() ? "" : "; " + DescribeRoles(fields, true);
+  return uses.empty() ? "" : "; " + DescribeMembers(fields);
 }
 
 // Refuses a flag that names a member which no object has, and notes the members that are not used.
@@ -203,15 +171,14 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
     all.push_back(StrCat('"', Escaped(name), '"'));
     const bool is_default = (name == "word" && fields.word.empty()) || name == "end" ||
                             (name == "weight" && fields.weight.empty()) ||
-                            ((name == "value" || name == "blocked") && fields.empty()) ||
-                            (fields.items && IsReadByDefault(name, use, fields));
+                            ((name == "value" || name == "blocked") && fields.empty());
     if (!is_default && std::ranges::none_of(named, names_it)) {
       unused.push_back(all.back());
     }
   }
   for (const std::string& path : named) {
     const bool exists = std::ranges::any_of(values, [&path](const std::string& value) {
-      const auto member = net::FindMember(value, path);
+      const auto member = net::FindMembers(net::MembersOf(value), path);
       return !member.ok() || !member->empty();
     });
     if (exists || uses.empty() || path == kind.json_member) continue;
@@ -222,7 +189,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
     kind.note = StrCat("the first objects have no member \"", Escaped(path), "\"");
   }
   // Items name what they ignore as they are read.
-  const bool are_items = kind.items && fields.word.empty() && !fields.items;
+  const bool are_items = kind.items && fields.word.empty();
   if (!unused.empty() && !are_items) {
     kind.AddNote(StrCat("members that are not loaded: ", ListAtMost(unused, kJudgedLines)));
   }
@@ -246,9 +213,9 @@ ListKind RefuseWordless(std::string_view value, const MemberUses& uses, std::str
                   wrapped || !first.ok() ? "" : AdviceOn(*first));
 }
 
-// `values`: the first of an input that is laid out as `kind` says; there are some.
-ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options, ListKind kind) {
-  std::erase_if(values, [](const std::string& value) { return net::ParseExportEnd(value); });
+// For words, the API's items and patches, and items whose members flags name without --items.
+ListKind JudgeEntries(const std::vector<std::string>& values, const LoadOptions& options,
+                      ListKind kind) {
   net::Fields& fields = kind.fields = options.fields;
   kind.items = fields.makes_items();
   if (values.empty() || (fields.patches && fields.empty())) return kind;
@@ -265,10 +232,8 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
   MemberUses uses = CountMembers(values, &names);
   const bool lacks_word = fields.word.empty() && !most(has_word);
   const bool is_native = lacks_word && most(LooksLikeItem);
-  if (fields.items) fields = fields.WithUsualItemParts(names);
   if (is_native) {
     kind.items = true;
-    if (fields.id == "id") fields.id = options.fields.id;  // such an item may omit its id
     if (const size_t at = kind.name.find("objects"); at != std::string::npos) {
       kind.name.replace(at, std::string_view("objects").size(), "items");
     }
@@ -279,14 +244,11 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
     }
   }
   const bool needs_weight = options.op != net::BulkOp::kDelete && !uses.contains("weight");
-  if (fields.items && !is_native && uses.contains("geometry"))
-    ChooseProperties(values, needs_weight, &fields, &uses);
   const bool needs_word = options.op == net::BulkOp::kAdd || fields.id.empty() || !lacks_word;
   if (!is_native && needs_word && !most(has_word))
     return RefuseWordless(values[0], uses, fields.word);
-  if (fields.weight.empty() && needs_weight && (fields.items || !is_native)) {
-    fields.weight = UsualMember(uses, values.size(), &MemberUse::weights,
-                                fields.items ? net::MatchPopularityName : net::MatchWeightName);
+  if (fields.weight.empty() && needs_weight && !is_native) {
+    fields.weight = UsualMember(uses, values.size(), &MemberUse::weights, net::MatchWeightName);
   }
   const auto problem = [&fields](const std::string& value) {
     const Status status = EntryOfJson(value, fields).status();
@@ -303,7 +265,24 @@ ListKind JudgeValues(std::vector<std::string> values, const LoadOptions& options
   return checked;
 }
 
-std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const LoadOptions& options) {
+// `values`: the first of an input that is laid out as `kind` says.
+JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, ListKind kind) {
+  std::erase_if(values, [](const std::string& value) { return net::ParseExportEnd(value); });
+  std::optional<JudgedJson> items = JudgeJsonItems(values, input, kind);
+  if (!items) {
+    kind = JudgeEntries(values, input.options, kind);
+    return {kind, kind.refused};
+  }
+  if (const auto first = net::ParseJson(values[0]); first.ok() && items->lacks_text) {
+    if (!(*first)["_source"].is_null())
+      return {RefuseWordless(values[0], {{"_source", {}}}, input.options.fields.word), true};
+    if (const std::string advice = AdviceOn(*first); !advice.empty())
+      StrAppend(&items->kind.advice, '\n', advice);
+  }
+  return std::move(*items);
+}
+
+std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const JsonInput& input) {
   const std::vector<std::string> values = FirstValues(text, "");
   if (values.empty()) {
     const auto json = whole ? net::ParseJson(text) : Result<net::JsonValue>(InvalidArgument(""));
@@ -316,25 +295,71 @@ std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const Load
     return NotAList("a JSON array without strings", "jq -r '.. | strings' %", "");
   }
   const bool has_strings = first->starts_with('"');
-  return JudgeValues(values, options,
-                     Json(has_strings ? "a JSON array of strings" : "a JSON array of objects"));
+  return JudgeValues(values, input,
+                     Json(has_strings ? "a JSON array of strings" : "a JSON array of objects"))
+      .kind;
+}
+
+// The members of the objects at the top that are arrays of objects, or empty arrays.
+std::vector<std::string> NamesOfArrays(std::string_view text) {
+  std::vector<std::string> names;
+  std::string_view name;
+  int64_t depth = 0;
+  for (size_t i = 0; i < text.size() && names.size() < kJudgedLines; ++i) {
+    const char c = text[i];
+    if (c == '"') {
+      const size_t begin = ++i;
+      while (i < text.size() && text[i] != '"') i += text[i] == '\\' ? 2 : 1;
+      name = text.substr(begin, i - begin);
+    } else if (c == '[' && depth == 1 && !name.empty() && std::ranges::count(names, name) == 0) {
+      const size_t first = text.find_first_not_of(" \t\r\n", i + 1);
+      if (first < text.size() && (text[first] == '{' || text[first] == ']'))
+        names.emplace_back(name);
+    }
+    depth += (c == '[' || c == '{') - (c == ']' || c == '}');
+  }
+  return names;
 }
 
 // An object with an array of objects, of any length: {"total":2,"data":[{"name":"Aruba"},...
-std::optional<ListKind> JudgeRows(std::string_view text, const LoadOptions& options) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  size_t tries = 0;
-  for (size_t at = text.find('['); at < text.size() && tries++ < kJudgedLines;
-       at = text.find('[', at + 1)) {
-    const size_t first = text.find_first_not_of(kSpace, at + 1), end = text.rfind('"', at);
-    if (first >= text.size() || text[first] != '{' || end >= at) continue;
-    const size_t begin = text.rfind('"', end - 1) + 1;
-    const std::string key(text.substr(begin, end - begin));
+// `may_be_record`: the object could be loaded itself.
+std::optional<JudgedJson> JudgeRows(std::string_view text, const JsonInput& input,
+                                    bool may_be_record) {
+  const auto layout = [](const std::string& key) {
+    return Json(StrCat("JSON objects in \"", Escaped(key), "\""), key);
+  };
+  const auto is_aside = [](const std::string& key) {
+    constexpr std::string_view kAsides[] = {"links",  "_links", "errors", "warnings", "included",
+                                            "facets", "tags",   "_tags",  "aliases"};
+    return std::ranges::count(kAsides, key) > 0;
+  };
+  const net::Fields& fields = input.options.fields;
+  std::vector<std::string> keys = NamesOfArrays(text);
+  if (std::ranges::count(keys, "features") > 0) keys = {"features"};
+  if ((may_be_record && fields.items) ||
+      (fields.word.empty() && !std::ranges::all_of(keys, is_aside)))
+    std::erase_if(keys, is_aside);
+  std::vector<std::pair<std::string, JudgedJson>> arrays;
+  for (const std::string& key : keys) {
     const std::vector<std::string> rows = FirstValues(text, key);
-    if (key.empty() || rows.empty()) continue;
-    return JudgeValues(rows, options, Json(StrCat("JSON objects in \"", Escaped(key), "\""), key));
+    if (!rows.empty()) arrays.emplace_back(key, JudgeValues(rows, input, layout(key)));
   }
-  return std::nullopt;
+  const auto prefer = [&arrays](const auto& predicate) {
+    if (std::ranges::any_of(arrays, predicate)) std::erase_if(arrays, std::not_fn(predicate));
+  };
+  prefer([](const auto& array) { return array.second.is_recalled; });
+  if (!fields.word.empty()) prefer([](const auto& array) { return !array.second.lacks_text; });
+  prefer([&](const auto& array) { return !is_aside(array.first); });
+  if (arrays.empty()) return std::nullopt;
+  if (arrays.size() == 1 || !arrays[0].second.kind.items) return std::move(arrays[0].second);
+  std::vector<std::string> labels;
+  for (const auto& array : arrays) labels.push_back(StrCat('"', Escaped(array.first), '"'));
+  const auto longest = std::ranges::max_element(
+      arrays, {}, [text](const auto& array) { return FirstValues(text, array.first).size(); });
+  return JudgedJson{NotAList(
+      "a JSON object with several arrays: " + StrJoin(labels, ", "),
+      StrCat("jq -c ", ShellWord(StrCat(".[", labels[longest - arrays.begin()], "][]")), " %"),
+      "To load another array, put its name there.")};
 }
 
 // One object whose members have words for names, and numbers: {"trial":120,"zebra":7,...
@@ -373,8 +398,8 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
 
 // `lines`: see ObjectLines.
 std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<std::string>& lines,
-                                     const LoadOptions& options) {
-  const std::string& field = options.fields.word;
+                                     const JsonInput& input) {
+  const std::string& field = input.options.fields.word;
   // A page of results, of any length: its words are found without its end.
   const std::string member = field.empty() ? std::string(kResults) : field;
   std::string_view beside;
@@ -384,8 +409,9 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   }
   if (!beside.empty() && field.empty()) return JsonWithBoth(beside, member);
   if (!in_arrays.empty()) {
-    return JudgeValues(in_arrays, options,
-                       Json(StrCat("JSON with the words in \"", member, "\""), member));
+    return JudgeValues(in_arrays, input,
+                       Json(StrCat("JSON with the words in \"", member, "\""), member))
+        .kind;
   }
   if (!lines.empty()) {
     if (lines.size() == 1 && net::ParseExportEnd(lines[0])) return Ndjson("");
@@ -395,16 +421,26 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   }
   const std::vector<std::string> values = lines.empty() ? FirstValues(text, "") : lines;
   std::optional<ListKind> kind;
+  bool is_recalled = false;
   if (!values.empty()) {
-    kind = JudgeValues(values, options,
-                       lines.empty() ? Json("JSON objects") : Ndjson("JSON objects, one per line"));
+    const JudgedJson judged = JudgeValues(
+        values, input, lines.empty() ? Json("JSON objects") : Ndjson("JSON objects, one per line"));
+    kind = judged.kind;
+    is_recalled = judged.is_recalled;
     // One object with a title is more likely the wrapper of its rows than a word.
     const bool has_only_id = field.empty() && !kind->fields.id.empty() &&
                              !LooksLikeItem(values[0]) && !HasJsonMember(values[0], "word");
     const bool is_guess = values.size() == 1 && (kind->fields.word != field || has_only_id);
-    if (!kind->refused && !is_guess) return kind;
+    if (kind->refused ? !judged.lacks_text && values.size() > 1 : !is_guess || kind->fields.patches)
+      return kind;
   }
-  if (auto rows = JudgeRows(text, options)) return rows;
+  const auto rows = JudgeRows(text, input, kind && !kind->refused);
+  // Rows without a text are a part of their record, such as its images.
+  const bool is_record = kind && rows &&
+                         (is_recalled ? !rows->is_recalled
+                                      : rows->lacks_text && kind->fields.items &&
+                                            !kind->fields.id.empty() && !kind->fields.word.empty());
+  if (rows && !is_record) return rows->kind;
   if (kind) return kind;
   // An object that is longer than the sample begins with a name all the same.
   const size_t name = text.find_first_not_of(" \t\r\n", 1);
@@ -444,8 +480,9 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
 
 }  // namespace
 
-ListKind JudgeNdjson(std::string_view sample, const LoadOptions& options) {
-  ListKind kind = JudgeValues(ObjectLines(sample, true), options, Ndjson("NDJSON"));
+ListKind JudgeNdjson(std::string_view sample, const JsonInput& input) {
+  const LoadOptions& options = input.options;
+  ListKind kind = JudgeValues(ObjectLines(sample, true), input, Ndjson("NDJSON")).kind;
   return kind.refused && options.fields.empty() && !options.fields.items ? Ndjson("NDJSON") : kind;
 }
 
@@ -464,8 +501,7 @@ ListKind JsonWithBoth(std::string_view beside, std::string_view member) {
              member));
 }
 
-std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
-                                      const LoadOptions& options) {
+std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole, const JsonInput& input) {
   const size_t begin = sample.find_first_not_of(" \t\r\n");
   if (begin == std::string_view::npos) return std::nullopt;
   const std::string_view text = sample.substr(begin);
@@ -476,15 +512,15 @@ std::optional<ListKind> RecogniseJson(std::string_view sample, bool whole,
   const std::string_view first_line = text.substr(0, text.find('\n'));
   const bool begins_with_object = text.starts_with('{') && net::CheckJson(first_line).ok();
   const std::vector<std::string> lines = ObjectLines(text, begins_with_object);
-  if (!lines.empty() && first_line != "[") return JudgeObjects(text, lines, options);
+  if (!lines.empty() && first_line != "[") return JudgeObjects(text, lines, input);
   switch (text.front()) {
     case '[':
-      return JudgeArray(text, whole, options);
+      return JudgeArray(text, whole, input);
     case '{':
-      return JudgeObjects(text, {}, options);
+      return JudgeObjects(text, {}, input);
     case '"':
       // With fields, quoted lines are a table.
-      return options.fields.empty() ? JudgeStrings(text) : std::nullopt;
+      return input.options.fields.empty() ? JudgeStrings(text) : std::nullopt;
     default:
       return std::nullopt;
   }

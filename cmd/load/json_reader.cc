@@ -180,7 +180,8 @@ Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& f
   std::string text;
   net::AppendJsonString(&text, word->word);
   net::Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
-  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(net::MembersOf(value), fields, &record));
+  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(
+      net::MembersOf(value), fields, [](std::string_view) {}, &record));
   net::ItemObject entry;
   TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(
       record, fields, [](std::string_view) {}, &entry));

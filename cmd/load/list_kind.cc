@@ -443,6 +443,14 @@ ListKind JudgeEncodingOfTable(ListKind table, std::string_view sample, const Lin
   return table;
 }
 
+bool HasFencedJson(const Lines& lines) {
+  const auto opens = [](std::string_view line, std::string_view next) {
+    return (line.starts_with("```") || line.starts_with("~~~")) &&
+           TrimFront(next).find_first_of("[{") == 0;
+  };
+  return std::ranges::adjacent_find(lines.first, opens) != lines.first.end();
+}
+
 bool IsNamedNdjson(std::string_view name) {
   return name.ends_with(".ndjson") || name.ends_with(".jsonl");
 }
@@ -485,7 +493,9 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
     (void)SampleWeights(text, &kind);
     return kind;
   }
-  if (format == LoadFormat::kNdjson && !origin.sheet) return JudgeNdjson(text, options);
+  const JsonInput json{options,
+                       origin.reread ? origin.reread : [text] { return net::SourceOf(text); }};
+  if (format == LoadFormat::kNdjson && !origin.sheet) return JudgeNdjson(text, json);
   if (format == LoadFormat::kXlsx && !origin.sheet) return NotAList("not an xlsx workbook", "");
   if (sample.empty()) return {};
   file_name = WithoutPacking(file_name);
@@ -514,10 +524,14 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   const bool may_be_json = !all_weighted && (!may_be_dump || lines.json * 2 > lines.all) &&
                            !(IsNamedTable(file_name) && sample.starts_with('"') && lines.all > 1);
   if (format == LoadFormat::kJson || (may_be_json && !is_told_table)) {
-    if (auto kind = RecogniseJson(sample, whole, options)) return *kind;
+    if (auto kind = RecogniseJson(sample, whole, json)) return *kind;
+  }
+  if (!may_be_dump && HasFencedJson(lines)) {
+    return NotAList("JSON within a Markdown code fence",
+                    R"(awk '/^(```|~~~)/ { inside = !inside; next } inside' %)");
   }
   if (format == LoadFormat::kJson) return NotAList("not JSON", "");
-  if (IsNamedNdjson(file_name) && !is_told_table) return JudgeNdjson(text, options);
+  if (IsNamedNdjson(file_name) && !is_told_table) return JudgeNdjson(text, json);
   if (!all_weighted && lines.all > 0) {
     if (auto kind = RecogniseStoreOutput(lines.first)) return *kind;
   }

@@ -3,9 +3,11 @@
 // word a line, so these rules keep sentences, tables and archives from being stored as words.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "cmd/load/load_job.h"
 
@@ -24,6 +26,8 @@ struct TextOrigin {
   std::optional<std::string> sheet;  // a description; then the text is the sheet as CSV
   bool has_other_sheets = false;
   bool has_mark = false;  // it began with a byte order mark
+  // Gives the text from its start to beyond the sample. The source fails where it stops early.
+  std::function<net::ByteSource()> reread;
 };
 
 struct ListKind {
@@ -34,10 +38,12 @@ struct ListKind {
   net::Fields fields;                      // with kJson or kNdjson: the user's, or the usual ones
   std::optional<net::TablePlan> table;     // with kCsv
   net::WeightColumn weights;               // with kLines or kCounts
-  bool is_table = false;                   // also if it is refused
-  bool keeps_marks = false;                // a word may begin with U+FEFF, as in a dump
-  std::string decode_as;                   // an encoding in which it must be judged again
-  std::string name;                        // "a JSON array of strings"
+  std::string setting;  // `fields` for a collection that remembers this input; may be empty
+  std::vector<std::string> sampled_members;  // sorted; empty unless later objects may have others
+  bool is_table = false;                     // also if it is refused
+  bool keeps_marks = false;                  // a word may begin with U+FEFF, as in a dump
+  std::string decode_as;                     // an encoding in which it must be judged again
+  std::string name;                          // "a JSON array of strings"
   // Why it is not a list of words; empty when it is one. Then `name` says what it is instead.
   bool refused = false;
   // With a refusal: the shell command that makes a list of it, "cut -f1 %", where % is the file;

@@ -53,7 +53,7 @@ class LoadJob final : RecordParser::Sink {
       : context_(*context),
         out_(context->out()),
         options_(options),
-        inputs_(&options_, &context->process(),
+        inputs_(options_, &context->process(),
                 [context](std::string_view word) {
                   const auto weight = context->client().Find(word);
                   return weight.ok() && weight->has_value();
@@ -64,8 +64,9 @@ class LoadJob final : RecordParser::Sink {
         }) {}
 
   int Run() {
-    // Files are looked at before a node is asked for. Words that come through a pipe are not: if
-    // there is no node, they should not be typed in vain.
+    // A fault in a file is reported even if there is no node. Pipes are read only if there is one,
+    // so
+    // that words are not typed in vain.
     if (const auto refused = inputs_.Check(Inputs::Which::kFiles, &out_))
       return out_.Fail(*refused);
     if (const auto refused = RefuseItemsWithoutCollection()) return *refused;
@@ -73,6 +74,11 @@ class LoadJob final : RecordParser::Sink {
       const Status opened = rejects_.OpenFile(options_.rejects, options_.files,
                                               context_.process().in_fd, Terminator());
       if (!opened.ok()) return FailRejects(opened);
+    }
+    if (const auto& problem = options_.target.problem) {
+      const bool offline =
+          options_.dry_run && !options_.deletes_unlisted() && problem->code == "unreachable";
+      if (!offline) return out_.Fail(ExplainProblem(*problem, context_.settings().nodes_named));
     }
     if (!options_.dry_run || options_.deletes_unlisted()) {
       if (!context_.client().Ping().ok()) return context_.FailCall();
@@ -107,6 +113,12 @@ class LoadJob final : RecordParser::Sink {
     if (publication_ && IsStored()) {
       not_replaced_ =
           publication_->Publish(rejected_, &totals_, [this](std::string_view line) { Note(line); });
+      if (!not_replaced_ && !StoreFields()) {
+        not_replaced_ =
+            ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
+        not_replaced_->hint =
+            "The list was published, but its fields were not stored. Run the same command again.";
+      }
     }
     progress_->Stop();
     return Report();
@@ -144,20 +156,14 @@ class LoadJob final : RecordParser::Sink {
     const std::string items =
         options_.sync.tag.empty() ? inputs_.with_items() : Escaped(InputName(options_, 0));
     totals_.of_items = !items.empty();
-    net::Client& client = context_.client();
-    const auto found = client.FindCollection(name);
-    if (!found.ok()) {
-      const bool offline =
-          options_.dry_run && !options_.syncs && client.problem().code == "unreachable";
-      return offline ? std::nullopt : std::optional(context_.FailCall());
-    }
-    if (!found->has_value()) {
+    const std::optional<net::CollectionInfo>& found = options_.target.collection;
+    if (!found) {
       const bool adds = options_.op == net::BulkOp::kAdd || options_.op == net::BulkOp::kIncrement;
       if (!totals_.of_items || !adds || options_.dry_run) return std::nullopt;
       sync_creates_ = options_.syncs;
       return sync_creates_ || CreateItems(name) ? std::nullopt : std::optional(context_.FailCall());
     }
-    if (totals_.of_items && !(*found)->has_items()) {
+    if (totals_.of_items && !found->has_items()) {
       return out_.Fail(
           {kExitRefused, "wrong_collection_type",
            StrCat("cannot load the items of ", items, ": collection '", name, "' holds words"),
@@ -165,15 +171,51 @@ class LoadJob final : RecordParser::Sink {
                   "first",
                   AsWordsHint())});
     }
-    totals_.of_items = (*found)->has_items();
-    half_life_ = net::kHalfLifeSetting.In((*found)->settings);
-    return std::nullopt;
+    totals_.of_items = found->has_items();
+    half_life_ = net::kHalfLifeSetting.In(found->settings);
+    return options_.deletes_unlisted() || StoreFields() ? std::nullopt
+                                                        : std::optional(context_.FailCall());
+  }
+
+  // The setting that this load leaves behind; empty if it changes none.
+  std::string FieldsToStore() {
+    if (!options_.target.history.is_first || options_.dry_run || inputs_.setting().empty())
+      return "";
+    const net::Setting& setting = net::SettingNamed("fields");
+    const Result<net::JsonValue> json = net::ParseJson(inputs_.setting());
+    const Result<std::string> text = json.ok() ? setting.Parse(*json) : json.status();
+    if (!text.ok()) {
+      Note(
+          "note: " +
+          totals_.notes.emplace_back(
+              "the collection cannot remember these columns, so repeat the flags in later loads: " +
+              Escaped(text.status().message())));
+      return "";
+    }
+    const auto& collection = options_.target.collection;
+    return collection && setting.In(collection->settings) == *text ? "" : *text;
+  }
+
+  // In a collection that existed before this load.
+  bool StoreFields() {
+    const std::string fields = options_.target.collection ? FieldsToStore() : "";
+    return fields.empty() ||
+           context_.client()
+               .ChangeCollection(context_.settings().collection, {{"fields", fields}})
+               .ok();
   }
 
   bool CreateItems(const std::string& name) {
     net::CollectionInfo collection{name, {{"type", "items"}}};
     if (options_.fields.items) collection.settings["ranking"] = "relevance";
-    if (!context_.client().CreateCollection(collection).ok()) return false;
+    if (const std::string fields = FieldsToStore(); !fields.empty())
+      collection.settings["fields"] = fields;
+    net::Client& client = context_.client();
+    while (!client.CreateCollection(collection).ok()) {
+      // A concurrent load may have stored other fields.
+      if (client.problem().http_status != 409 || collection.settings.erase("fields") == 0)
+        return false;
+    }
     Note(options_.fields.items
              ? StrCat("created collection '", name, "' of items, ranked by relevance")
              : StrCat("note: '", name,
@@ -393,7 +435,7 @@ class LoadJob final : RecordParser::Sink {
     if (rejects_.has_file()) {
       batch_->originals.emplace_back(line.text);
       // Rows may be long.
-      if (parser_.format() == LoadFormat::kCsv || options_.fields.items)
+      if (parser_.format() == LoadFormat::kCsv || totals_.of_items)
         batch_->rejected_bytes += line.text.size();
     }
     if (entry.blocks) return;
@@ -496,7 +538,8 @@ class LoadJob final : RecordParser::Sink {
     if (const std::string objection = sync_->Objection(); !objection.empty()) {
       Note("note: " + totals_.notes.emplace_back("a real run needs --yes, because " + objection));
     }
-    if (sync_creates_ && sync_->adds() && !CreateItems(context_.settings().collection)) {
+    if (sync_->adds() &&
+        !(sync_creates_ ? CreateItems(context_.settings().collection) : StoreFields())) {
       return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
     }
     std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
@@ -517,6 +560,9 @@ class LoadJob final : RecordParser::Sink {
     } else {
       for (const ShownWord& shown : shown_) out_.Word(shown.word, Terminator(), shown.weight);
       out_.Flush();
+      if (totals_.of_items && totals_.unchanged > totals_.blocked && !options_.terse &&
+          options_.op == net::BulkOp::kAdd && !options_.deletes_unlisted())
+        out_.Note("note: items that were already present are overwritten");
       out_.Note(SummaryText(totals_, options_));
     }
     const Status written = rejects_.Finish();
@@ -583,7 +629,9 @@ class LoadJob final : RecordParser::Sink {
 }  // namespace
 
 int RunLoadJob(Context& context, const LoadOptions& options) {
-  return LoadJob(&context, options).Run();
+  LoadOptions all = options;
+  all.target = FindLoadTarget(context.client(), context.settings().collection, options);
+  return LoadJob(&context, all).Run();
 }
 
 }  // namespace trifecta::cmd

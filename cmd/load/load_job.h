@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cmd/cli/command.h"
+#include "cmd/load/load_target.h"
 #include "cmd/load/progress.h"
 #include "net/client/client.h"
 #include "net/limits.h"
@@ -63,7 +64,17 @@ struct LoadOptions {
   uint64_t weight = kNoWeight;  // of each word whose line has none
   bool syncs = false;
   SyncOptions sync;
+  LoadTarget target;  // RunLoadJob finds it
 
+  net::TableUse use() const {
+    if (op == net::BulkOp::kAdd) return net::TableUse::kAdd;
+    return op == net::BulkOp::kDelete ? net::TableUse::kDelete : net::TableUse::kIncrement;
+  }
+  // Whether an input that has the collection's stored columns is read by them.
+  bool recalls_fields() const {
+    return target.history.stored && !fields.has_column_flags() &&
+           (op == net::BulkOp::kAdd || fields.patches);
+  }
   bool deletes_unlisted() const { return replace || syncs; }
 };
 

@@ -16,13 +16,15 @@ namespace {
 constexpr size_t kCellStylesMax = 65'536;
 constexpr size_t kFormatCodeBytesMax = 255;
 
-// A code of the same kind as the built-in format. Those from 27 to 36 and from 50 are East Asian.
+// A code of the same kind as the built-in format. Those from 27 to 58 are East Asian, and later
+// ones Thai.
 std::string_view BuiltInFormatCode(size_t id) {
   const auto within = [id](size_t first, size_t last) { return id >= first && id <= last; };
-  if (id == 22) return "d h";
-  if (id == 46) return "[h]";
-  if (within(18, 21) || within(32, 33) || within(45, 47)) return "h";
-  return within(14, 17) || within(27, 36) || within(50, 58) ? "d" : "";
+  if (id == 22 || id == 77) return "d h";
+  if (id == 46 || id == 79) return "[h]";
+  if (within(18, 21) || within(32, 33) || within(45, 47) || within(75, 80)) return "h";
+  return within(14, 17) || within(27, 36) || within(50, 58) || within(71, 74) || id == 81 ? "d"
+                                                                                          : "";
 }
 
 std::string FillDigits(std::string pattern, std::string_view digits) {
@@ -71,7 +73,9 @@ void NumberFormats::Start(std::string_view element) {
   if (element == "numFmt" && list_ == "numFmts") {
     formats_[id] = ParseCode(Attribute("formatCode").substr(0, kFormatCodeBytesMax));
   } else if (element == "xf" && list_ == "cellXfs") {
-    styles_.push_back(&formats_.try_emplace(id, ParseCode(BuiltInFormatCode(id))).first->second);
+    Format built_in = ParseCode(BuiltInFormatCode(id));
+    built_in.may_be_time = id == 34 || id == 35 || id == 52 || id == 53 || id == 55 || id == 56;
+    styles_.push_back(&formats_.try_emplace(id, built_in).first->second);
   }
   if (std::max(formats_.size(), styles_.size()) > kCellStylesMax) {
     Fail({StatusCode::kDataDamaged, "the workbook has more than 65,536 styles; save it as CSV"});
@@ -111,7 +115,7 @@ std::optional<std::string> NumberFormats::ShowDays(const Format& format, double 
   const std::string iso(buffer.data(),
                         strftime(buffer.data(), buffer.size(), "%FT%T", gmtime_r(&time, &parts)));
   if (format.is_duration) return StrCat(seconds / kHour, iso.substr(iso.find(':')));
-  if (!format.has_date) return iso.substr(iso.find('T') + 1);
+  if (!format.has_date || (format.may_be_time && days < 1)) return iso.substr(iso.find('T') + 1);
   return format.has_time ? iso : iso.substr(0, iso.find('T'));
 }
 

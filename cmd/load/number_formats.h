@@ -26,7 +26,8 @@ class NumberFormats final : public XmlParser {
  private:
   struct Format {
     bool has_date = false, has_time = false, is_duration = false;
-    std::string pattern{};  // of a code: its literal text, with a NUL for each digit
+    bool may_be_time = false;  // a date in Japanese, and a time in Chinese
+    std::string pattern{};     // of a code: its literal text, with a NUL for each digit
   };
   static Format ParseCode(std::string_view code);
 

@@ -9,6 +9,7 @@
 #include "net/entry_json.h"
 #include "net/item_patch.h"
 #include "net/json_source.h"
+#include "net/table/json_fields.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -20,6 +21,9 @@ constexpr size_t kRecordNotesMax = 30;
 // Ids whose repetition is noticed. They take about 10 MB.
 constexpr size_t kRememberedIdsMax = 250'000;
 
+// The limits of tags before net::kRecordsProtocol.
+constexpr size_t kEarlyTagCountMax = 16, kEarlyTagBytesMax = 1024;
+
 Status RemoveBlockMember(std::optional<bool>* blocked) {
   if (std::exchange(*blocked, std::nullopt) != true) return Status::Ok();
   return InvalidArgument("--sync does not change blocks; load this line without it");
@@ -29,7 +33,7 @@ Status RemoveBlockMember(std::optional<bool>* blocked) {
 
 void RecordParser::Begin(const ListKind& kind, bool of_items, net::TableReader* table) {
   kind_ = kind;
-  if (kind_.fields.empty()) kind_.fields = options_.fields;
+  if (kind_.fields.empty() && !kind_.fields.items) kind_.fields = options_.fields;
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   table_ = table;
@@ -64,17 +68,19 @@ Status RecordParser::Parse(const Line& line) {
   if (kind_.fields.patches && !IsJson()) return InvalidArgument("--update needs a table or JSON");
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
-  if (kind_.fields.patches && kind_.fields.empty()) return TakePatch(line, text);
+  if (kind_.fields.patches && options_.fields.empty() &&
+      (kind_.fields.empty() || net::ParseItemPatch(text).ok()))
+    return TakePatch(line, text);
+  if (kind_.fields.is_chosen && net::WithoutJsonSpace(text).starts_with('{'))
+    return TakeRecord(line, text);
   Result<ItemLine> item = ParseItemLine(text, kind_.fields, field_names_,
                                         [&](std::string_view note) { Note(line, note); });
   return item.ok() ? TakeItem(line, text, &*item) : item.status();
 }
 
 size_t RecordParser::RecordBytesMax() const {
-  // An item is often a small part of its record, such as the name of a country with its borders.
-  constexpr size_t kDocumentBytesMax = size_t{16} * 1024 * 1024;
   const bool is_document = IsJson() && kind_.fields.items && !kind_.fields.patches;
-  return is_document ? kDocumentBytesMax : net::kBulkLineBytesMax;
+  return is_document ? kJsonRecordBytesMax : net::kBulkLineBytesMax;
 }
 
 bool RecordParser::IsCutOff(const Line& line, const Status& parsed) const {
@@ -88,6 +94,42 @@ bool RecordParser::IsCutOff(const Line& line, const Status& parsed) const {
 
 Status RecordParser::TakeRow(const Line& line, std::string_view text) {
   return of_items_ ? TakeItem(line, text, &row_) : TakeWord(line, &row_.object);
+}
+
+Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
+  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
+  const std::vector<net::MemberText> members = net::MembersOf(text);
+  // Comparing the names of every record would slow the load.
+  if (!kind_.sampled_members.empty() &&
+      std::exchange(member_count_, members.size()) != members.size()) {
+    for (const net::MemberText& member : members) {
+      if (std::ranges::binary_search(kind_.sampled_members, member.name)) continue;
+      Note(line, StrCat('"', member.name, "\" is not loaded, as the first records lack it"));
+    }
+  }
+  Result<net::ItemObject> item = net::ItemOfRecord(
+      text, members, kind_.fields, [&](std::string_view note) { Note(line, note); });
+  if (!item.ok()) return item.status();
+  row_.object = std::move(*item);
+  return TakeItem(line, text, &row_);
+}
+
+// Makes room for the tag of a sync, and applies the limits of a cluster that is being upgraded.
+Status RecordParser::FitToCluster(const Line& line, Item* item) {
+  const bool is_early = !options_.target.has_records_protocol;
+  const std::string& tag = options_.sync.tag;
+  if (!is_early && tag.empty()) return Status::Ok();
+  const size_t count = is_early ? kEarlyTagCountMax : kItemTagsMax;
+  const size_t bytes = is_early ? kEarlyTagBytesMax : kItemTagBytesMax;
+  const net::NoteSink note = [&](std::string_view sentence) { Note(line, sentence); };
+  net::SkipSurplusTags(count, bytes, note, &item->tags);
+  if (!tag.empty() && std::ranges::count(item->tags, tag) == 0) {
+    net::SkipSurplusTags(count - 1, bytes - tag.size(), note, &item->tags);
+  }
+  if (!is_early || item->value.size() <= kValueBytesMax) return Status::Ok();
+  return {StatusCode::kInvalidValue,
+          StrCat("the value has ", item->value.size(), " bytes as JSON, and the limit is ",
+                 kValueBytesMax, " until all nodes are upgraded")};
 }
 
 Status RecordParser::FitToSync(ItemLine* parsed) const {
@@ -129,6 +171,11 @@ Status RecordParser::TakeWord(const Line& line, net::ItemObject* entry) {
   const uint64_t weight = entry->weight.value_or(kNoWeight);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(item.text));
   if (options_.op != net::BulkOp::kAdd) item.value.clear();
+  if (item.value.size() > kValueBytesMax) {
+    return {StatusCode::kInvalidValue,
+            StrCat("the value has ", item.value.size(), " bytes as JSON, and the limit is ",
+                   kValueBytesMax, "; store it elsewhere and keep a reference to it")};
+  }
   if (EncodesJson()) encoded_ = net::WordJson({item.text, entry->weight, {}, item.value});
   sink_.Take(line, {EncodesJson() ? encoded_ : Encode(item.text, weight), item.text, weight});
   return Status::Ok();
@@ -150,10 +197,22 @@ void RecordParser::NoteRepeatedId(const Line& line, const Item& item) {
 Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine* parsed) {
   const net::ItemObject& object = parsed->object;
   const Item& item = object.item;
-  if (kind_.fields.patches) return TakePatch(line, net::ItemJson(object));
+  if (kind_.fields.patches) {
+    parsed->object.item.value = options_.target.values.Fit(item.value, table_ != nullptr);
+    return TakePatch(line, net::ItemJson(object));
+  }
+  const net::KnownExport* const source = kind_.table ? kind_.table->source : nullptr;
   const bool adds_row = options_.op == net::BulkOp::kAdd && !parsed->verbatim && !object.blocked;
   if (!item.text.empty()) {
     previous_id_ = item.id;
+    if (adds_row && source != nullptr && table_->IsDraft()) {
+      Note(line, StrCat("this ", source->name,
+                        " product is a draft or not published, and is skipped, like any others"));
+      return Status::Ok();
+    }
+  } else if (adds_row && source != nullptr && source->has_bare_variants && !previous_id_.empty()) {
+    Note(line, "this row is a variant without a text, and is skipped, like any others");
+    return Status::Ok();
   } else if (adds_row && !item.id.empty() && item.id == previous_id_) {
     // Shops export a product's variants and images this way.
     Note(line, "this row repeats the previous id without a text, and is skipped, like any others");
@@ -163,6 +222,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   } else if (adds_row && !kind_.fields.word.empty()) {
     return InvalidArgument(StrCat("no text in \"", kind_.fields.word, '"'));
   }
+  if (adds_row) TRIFECTA_RETURN_IF_ERROR(FitToCluster(line, &parsed->object.item));
   TRIFECTA_RETURN_IF_ERROR(FitToOperation(options_.op, parsed));
   if (options_.syncs) {
     TRIFECTA_RETURN_IF_ERROR(FitToSync(parsed));

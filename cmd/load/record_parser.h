@@ -56,6 +56,8 @@ class RecordParser {
  private:
   bool IsJson() const { return format() == LoadFormat::kNdjson || format() == LoadFormat::kJson; }
   Status TakeRow(const Line& line, std::string_view text);
+  Status TakeRecord(const Line& line, std::string_view text);
+  Status FitToCluster(const Line& line, Item* item);
   Status FitToSync(ItemLine* parsed) const;
   Status TakeText(const Line& line, std::string_view text);
   Status TakeWord(const Line& line, net::ItemObject* entry);
@@ -76,6 +78,7 @@ class RecordParser {
   ItemLine row_;
   std::string encoded_, sample_;
   uint64_t rows_ = 0;
+  size_t member_count_ = 0;  // of the previous record
   bool noted_members_ = false;
   std::set<std::string, std::less<>> noted_;
   std::string previous_id_;         // of the last item with a text

@@ -37,6 +37,8 @@ net::Fields LabelsOf(const net::TablePlan& plan) {
     for (const auto& column : plan.members[member])
       labels.members[member].push_back(one(column.index));
   }
+  for (const auto& column : plan.joined) labels.joined.push_back(one(column.index));
+  labels.whole_record = plan.fields.whole_record;
   return labels;
 }
 
@@ -86,6 +88,24 @@ ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
   return kind;
 }
 
+// The table, if the text has the collection's stored columns. Their names identify even a header
+// that has no usual ones.
+std::optional<net::TableShape> DetectStoredTable(std::string_view lines, net::TableHints hints,
+                                                 const LoadOptions& options) {
+  const net::LoadHistory& history = options.target.history;
+  if (!history.stored || !options.recalls_fields()) return std::nullopt;
+  hints.names = net::Fields{.word = options.fields.patches ? "" : history.stored->word,
+                            .id = history.stored->id}
+                    .Names();
+  hints.items = true;
+  hints.evidence = net::TableHints::kCertain;
+  std::optional<net::TableShape> shape = net::DetectTable(lines, hints);
+  if (!shape || (shape->columns.size() == 1 && (!shape->has_header || shape->lines_above > 0)))
+    return std::nullopt;
+  const net::RecordSample first(*shape, net::SourceOf(shape->has_header ? "" : lines));
+  return net::FollowsStoredFields(first, options.fields, history) ? shape : std::nullopt;
+}
+
 // Whether a figure follows a gap between columns: "lamp, 900", "lamp   900  up", "lamp，900".
 bool HasFigureAfterGap(std::string_view line) {
   for (const std::string_view gap : {", ", "  ", "\uff0c"}) {
@@ -130,36 +150,58 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   }
   if (options.format == LoadFormat::kTsv) hints.separator = '\t';
   if (origin.sheet) hints.separator = ',';
-  std::optional<net::TableShape> shape =
-      origin.sheet ? net::DetectTable(net::WithoutFailedCellMarks(lines), hints)
-                   : net::DetectTable(lines, hints);
+  const std::string unmarked = origin.sheet ? net::WithoutFailedCellMarks(lines) : "";
+  const std::string_view text = origin.sheet ? unmarked : lines;
+  std::optional<net::TableShape> shape = DetectStoredTable(text, hints, options);
+  const bool chooses = shape || fields.items;
+  if (!shape) shape = net::DetectTable(text, hints);
   if (!shape) return std::nullopt;
-
-  const net::TableUse use = options.op == net::BulkOp::kAdd      ? net::TableUse::kAdd
-                            : options.op == net::BulkOp::kDelete ? net::TableUse::kDelete
-                                                                 : net::TableUse::kIncrement;
+  const net::TableUse use = options.use();
+  net::FieldChoice choice{fields};
+  if (chooses) {
+    const net::RecordSample sample(*shape, origin.reread ? origin.reread() : net::SourceOf(lines));
+    choice = net::ChooseFields(sample, fields, options.target.history, use);
+  }
   net::TablePlan plan =
-      net::PlanTable(std::move(*shape), lines, fields, use, origin.sheet.has_value());
+      net::PlanTable(std::move(*shape), lines, choice.fields, use, origin.sheet.has_value());
+  plan.source = choice.source;
   const std::string name = NameOfTable(plan, origin);
   // The first sheet may be a cover.
-  if (origin.has_other_sheets && !plan.shape.has_header && fields.empty()) {
+  if (origin.has_other_sheets && !plan.shape.has_header && fields.empty() && !choice.is_recalled) {
     plan.problem = "it has no header; if the table is on another sheet, name it with --sheet";
     plan.is_guess = true;
   }
-  if (!plan.problem.empty()) return RefuseTable(plan, name, fields);
+  if (chooses && fields.weight.empty() && plan.problem.starts_with("most weights") &&
+      !choice.is_recalled) {
+    choice.suggested.weight = net::kNoWeightField;
+  } else if (!plan.problem.empty()) {
+    return RefuseTable(plan, name, fields);
+  }
+  if (!choice.doubt.empty()) plan.problem = choice.doubt;
+  if (!plan.problem.empty()) {
+    ListKind refusal = RefuseTable(plan, name, fields);
+    refusal.flags = FlagsOf(choice.suggested);
+    refusal.items = plan.shape.has_header;
+    if (!plan.shape.has_header)
+      refusal.advice += "\nIf the first row is a header, use its names instead of numbers.";
+    return refusal;
+  }
   ListKind kind;
   kind.format = LoadFormat::kCsv;
   kind.is_table = true;
-  kind.items = fields.makes_items();
+  kind.items = plan.fields.makes_items();
   kind.name =
       Escaped(StrCat(name, "; ", DescribeRoles(LabelsOf(plan), kind.items), DescribeSkipped(plan)));
   for (const size_t index : plan.Unused()) {
-    if (plan.weight || !fields.weight.empty() || use == net::TableUse::kDelete) break;
+    if (plan.weight || !fields.weight.empty() || choice.is_recalled ||
+        use == net::TableUse::kDelete)
+      break;
     if (!plan.shape.columns[index].has_figures()) continue;
     kind.note = "no weights are loaded; to use a column of numbers, name it with --weight-field";
   }
   const std::vector<std::string> names = plan.shape.Names();
-  NoteItemsFlag(names, plan.weight ? names[*plan.weight] : "", options, &kind);
+  if (chooses) ReportChoice(choice, !plan.Unused().empty(), options, &kind);
+  if (!chooses) NoteItemsFlag(names, plan.weight ? names[*plan.weight] : "", options, &kind);
   kind.table = std::move(plan);
   return kind;
 }

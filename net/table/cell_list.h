@@ -16,6 +16,9 @@ namespace trifecta::net {
 // these. `json` is valid, or empty.
 Result<std::vector<std::string>> TextsOfJson(std::string_view json);
 
+// The same, but an object in an array stands for its name, as {"id":3,"name":"sale"} does.
+Result<std::vector<std::string>> NamesOfJson(std::string_view json);
+
 // Of ["a","b c"], or of PostgreSQL's {a,"b c"}. Nothing if the cell is neither, and a failure if
 // the array is nested.
 std::optional<Result<std::vector<std::string>>> TextsOfArrayCell(std::string_view cell);

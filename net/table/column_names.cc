@@ -18,16 +18,14 @@ constexpr std::array<std::string_view, 9> kWordNames = {
 constexpr std::array<std::string_view, 8> kWeightNames = {
     "weight", "count", "clicks", "searches", "frequency", "popularity", "views", "population"};
 
-// In lower case, with a space between the words.
-std::string WordsOfName(std::string_view name) {
-  std::string words;
-  char previous = 0;
-  for (const char c : Trim(name)) {
-    if (c >= 'A' && c <= 'Z' && previous >= 'a' && previous <= 'z') words.push_back(' ');
-    words.push_back(c == '_' ? ' ' : LowerCase(c));
-    previous = c;
-  }
-  return words;
+// Beside Shopify's URL handle, the SKU is that of a variant.
+constexpr std::string_view kIdNames[] = {"id", "_id", "objectID", "URL handle", "sku", "handle"};
+
+// "brand" of "Brand name".
+std::string OwnerInName(std::string_view name) {
+  const std::string words = WordsOfName(name);
+  const size_t space = words.rfind(' ');
+  return space == std::string::npos ? "" : words.substr(0, space);
 }
 
 NameMatch MatchName(std::string_view name, std::span<const std::string_view> usual) {
@@ -79,6 +77,48 @@ bool NamesOtherNumbers(std::string_view name) {
   return MatchName(name, kNames) != NameMatch::kNone;
 }
 
+NameMatch MatchIdName(std::string_view name) {
+  constexpr std::string_view kKeys[] = {"id",  "uid",  "uuid", "guid",   "key",
+                                        "sku", "slug", "isbn", "isbn13", "ean",
+                                        "upc", "gtin", "asin", "barcode"};
+  constexpr std::string_view kAlone[] = {"code", "symbol", "ticker"};
+  if (std::ranges::any_of(kIdNames, [name](auto usual) { return IsSameName(usual, name); }))
+    return NameMatch::kWhole;
+  const std::string words = WordsOfName(name), last = words.substr(words.rfind(' ') + 1);
+  const bool is_compound = last.size() > std::string_view("valid").size() && last.ends_with("id") &&
+                           !last.ends_with("paid");
+  const bool is_key =
+      MatchName(name, kKeys) != NameMatch::kNone || MatchName(name, kAlone) == NameMatch::kWhole;
+  return is_key || is_compound ? NameMatch::kLastWord : NameMatch::kNone;
+}
+
+bool NamesOwnText(std::string_view name, std::string_view id) {
+  constexpr std::string_view kOwners[] = {"product", "item", "article", "display", "full"};
+  const std::string owner = OwnerInName(name);
+  return MatchWordName(name) == NameMatch::kWhole || std::ranges::count(kOwners, owner) > 0 ||
+         (owner == OwnerInName(id) && !NamesOtherThing(name, ""));
+}
+
+bool NamesOtherThing(std::string_view name, std::string_view id) {
+  constexpr std::string_view kOthers[] = {
+      "alt",    "author", "brand", "category",     "color",    "country", "department",
+      "file",   "image",  "job",   "manufacturer", "meta",     "owner",   "parent",
+      "seller", "seo",    "state", "store",        "supplier", "vendor",  "warehouse"};
+  const std::string owner = OwnerInName(name);
+  return MatchName(owner, kOthers) != NameMatch::kNone && owner != OwnerInName(id);
+}
+
+std::string WordsOfName(std::string_view name) {
+  std::string words;
+  char previous = 0;
+  for (const char c : Trim(name)) {
+    if (c >= 'A' && c <= 'Z' && previous >= 'a' && previous <= 'z') words.push_back(' ');
+    words.push_back(c == '_' ? ' ' : LowerCase(c));
+    previous = c;
+  }
+  return words;
+}
+
 bool IsSameName(std::string_view a, std::string_view b) {
   const auto is_ascii = [](char c) { return static_cast<uint8_t>(c) < 0x80; };
   if (a.empty() || b.empty()) return a == b;
@@ -96,8 +136,7 @@ std::string_view FindName(std::span<const std::string> names, std::string_view n
 }
 
 std::string_view FindIdName(std::span<const std::string> names) {
-  // Beside Shopify's URL handle, the SKU is that of a variant.
-  for (const std::string_view usual : {"id", "_id", "objectID", "URL handle", "sku", "handle"}) {
+  for (const std::string_view usual : kIdNames) {
     if (const std::string_view name = FindName(names, usual); !name.empty()) return name;
   }
   return !names.empty() && WordsOfName(names[0]).ends_with(" id") ? names[0] : std::string_view();

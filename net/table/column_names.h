@@ -20,6 +20,16 @@ NameMatch MatchPopularityName(std::string_view name);
 // Whether the name is a usual one for numbers that are not counts, such as prices.
 bool NamesOtherNumbers(std::string_view name);
 
+// kWhole for the usual names of FindIdName, and kLastWord for "product_id", "geonameid" or "ISBN".
+NameMatch MatchIdName(std::string_view name);
+// Whether a usual name for words is surely that of the records with the ids `id`, as "Title" and
+// "product_name" are, or likely that of something else, as "brand_name" is.
+bool NamesOwnText(std::string_view name, std::string_view id);
+bool NamesOtherThing(std::string_view name, std::string_view id);
+
+// In lower case, with a space between the words.
+std::string WordsOfName(std::string_view name);
+
 // Ignores letter case.
 bool IsSameName(std::string_view a, std::string_view b);
 // The one of `names` that is the same as `name`; empty if there is none.

@@ -12,7 +12,12 @@ bool Fields::has_item_parts() const {
   const auto is_named = [this](const auto& one) {
     return one != kValueMember && !members[one].empty();
   };
-  return !id.empty() || whole_record || std::ranges::any_of(kItemMembers, is_named);
+  return !id.empty() || whole_record || !joined.empty() ||
+         std::ranges::any_of(kItemMembers, is_named);
+}
+
+bool Fields::has_column_flags() const {
+  return !empty() || std::ranges::count(only_named, true) > 0;
 }
 
 std::vector<std::string> Fields::Names() const {
@@ -59,15 +64,15 @@ Fields FieldsOfSetting(std::string_view json) {
                 .items = true,
                 .list_separator = one("separator"),
                 .joined = all("text"),
-                .whole_record = one("value") == "*"};
-  if (fields.weight.empty()) fields.weight = kNoWeightField;
+                .whole_record = one("value") == "*",
+                .is_chosen = true};
   if (!fields.joined.empty()) {
     fields.word = fields.joined.front();
     fields.joined.erase(fields.joined.begin());
   }
   for (const ItemMember& member : kItemMembers) {
     if (member != kValueMember || !fields.whole_record) fields.members[member] = all(member.name);
-    fields.only_named[member] = true;
+    fields.only_named[member] = setting->object().contains(member.name);
   }
   return fields;
 }
@@ -84,12 +89,11 @@ std::string SettingOfFields(const Fields& fields) {
   std::vector<std::string> texts = fields.joined;
   texts.insert(texts.begin(), fields.word);
   fields.joined.empty() ? void(json.Key("text").String(fields.word)) : list("text", texts);
-  if (!fields.weight.empty() && fields.weight != kNoWeightField)
-    json.Key("weight").String(fields.weight);
+  if (!fields.weight.empty()) json.Key("weight").String(fields.weight);
   for (const ItemMember& member : kItemMembers) {
     if (member == kValueMember && fields.whole_record) {
       json.Key(member.name).String("*");
-    } else if (!fields.members[member].empty()) {
+    } else if (!fields.members[member].empty() || fields.only_named[member]) {
       list(member.name, fields.members[member]);
     }
   }

@@ -26,9 +26,14 @@ struct Fields {
   bool patches = false;  // `load --update`: a record needs no text, and has members of the value
   std::vector<std::string> joined{};  // follow `word` in the text, each after a space
   bool whole_record = false;          // is the value
+  bool is_object_value = false;       // even one field of the value is a member of an object
+  bool is_chosen = false;             // a role without a field has none, whatever the usual names
 
   const std::vector<std::string>& values() const { return members[kValueMember]; }
+  bool has_weight() const { return !weight.empty() && weight != kNoWeightField; }
   bool has_item_parts() const;
+  // Whether a field is named, or a usual one is left out.
+  bool has_column_flags() const;
   bool makes_items() const { return items || has_item_parts(); }
   // Whether no field is named.
   bool empty() const {
@@ -41,7 +46,8 @@ struct Fields {
 };
 
 // From the setting `fields` (net/fields_setting.h), which has been checked, and back. The result
-// names all that is read, so nothing is left to usual names.
+// names all that is read, so nothing is left to usual names. The weight "none" and an empty list
+// record that the user left the usual column out.
 Fields FieldsOfSetting(std::string_view json);
 std::string SettingOfFields(const Fields& fields);
 

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 
+#include "net/table/cell_list.h"
 #include "net/table/column_names.h"
+#include "net/table/weight_column.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
@@ -33,6 +35,25 @@ Result<std::string_view> FindMember(const std::vector<MemberText>& members, std:
   return FindMember(find(path.substr(0, dot)), path.substr(dot + 1), parent);
 }
 
+Result<std::vector<std::string_view>> FindMembers(const std::vector<MemberText>& members,
+                                                  std::string_view path) {
+  const Result<std::string_view> one = FindMember(members, path);
+  if (!one.ok()) return one.status();
+  if (!one->empty()) return std::vector{*one};
+  std::vector<std::string_view> all;
+  const size_t dot = path.find('.');
+  if (dot == std::string_view::npos) return all;
+  const Result<std::string_view> outer = FindMember(members, path.substr(0, dot));
+  if (!outer.ok() || outer->empty()) return all;
+  for (const std::string_view part :
+       outer->starts_with('[') ? JsonParts(*outer) : std::vector{*outer}) {
+    const auto inner = FindMembers(MembersOf(part), path.substr(dot + 1));
+    if (!inner.ok()) return inner.status();
+    all.insert(all.end(), inner->begin(), inner->end());
+  }
+  return all;
+}
+
 Result<uint64_t> WeightOfJson(std::string_view value) {
   const std::vector<MemberText> members = MembersOf(value);
   if (members.size() == 1 && members[0].name.starts_with("$number")) value = members[0].value;
@@ -50,22 +71,41 @@ Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint
   return number.status();
 }
 
-Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields, Record* record) {
+Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
+                   const NoteSink& note, Record* record) {
   Status status;
   const auto find = [&](std::string_view path) {
     const Result<std::string_view> member = FindMember(members, path);
     if (!member.ok()) status = member.status();
     return RecordField{path, member.ok() ? *member : ""};
   };
-  if (!fields.weight.empty() && fields.weight != kNoWeightField) {
-    TRIFECTA_RETURN_IF_ERROR(ReadJsonWeight(find(fields.weight).content, &record->weight));
+  if (fields.has_weight()) {
+    const std::string_view weight = find(fields.weight).content;
+    if (Status exact = ReadJsonWeight(weight, &record->weight); !exact.ok()) {
+      const auto texts = TextsOfJson(weight);
+      if (!fields.items || !texts.ok() || weight.starts_with('[')) return exact;
+      if (!texts->empty()) {
+        record->weight = RoundedWeight(texts->front());
+        if (!record->weight) return exact;
+        note(kRoundedWeightsNote);
+      }
+    }
   }
   if (!fields.id.empty()) record->id = find(fields.id);
   for (const std::string& field : fields.joined) record->joined.push_back(find(field));
   for (const ItemMember& member : kItemMembers) {
     for (const std::string_view field : fields.members[member]) {
-      record->members[member].push_back(find(FieldPath(member, field)));
-      record->members[member].back().tag_name = field.substr(0, field.find('='));
+      RecordField found = find(FieldPath(member, field));
+      found.tag_name = field.substr(0, field.find('='));
+      std::vector<RecordField>& parts = record->members[member];
+      if (found.content.empty() && member.type != ItemMember::kJson &&
+          found.name.find('.') != std::string_view::npos) {
+        const auto all = FindMembers(members, found.name);
+        if (!all.ok()) return all.status();
+        for (const std::string_view one : *all) parts.push_back({found.name, one, found.tag_name});
+        if (!all->empty()) continue;
+      }
+      parts.push_back(found);
     }
   }
   return status;
@@ -73,13 +113,20 @@ Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
 
 Result<ItemObject> ItemOfRecord(std::string_view object, const Fields& fields,
                                 const NoteSink& note) {
+  return ItemOfRecord(object, MembersOf(object), fields, note);
+}
+
+Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<MemberText>& members,
+                                const Fields& fields, const NoteSink& note) {
   object = WithoutJsonSpace(object);
   if (!object.starts_with('{')) return InvalidArgument("the record is not an object");
-  const std::vector<MemberText> members = MembersOf(object);
   const Result<std::string_view> text = FindMember(members, fields.word);
   if (!text.ok()) return text.status();
+  if (*text == "true" || *text == "false")
+    return Status(StatusCode::kInvalidItem,
+                  StrCat('"', fields.word, "\": not a string or a number"));
   Record record{.is_json = true, .is_item = true, .text{fields.word, *text}};
-  TRIFECTA_RETURN_IF_ERROR(ApplyFields(members, fields, &record));
+  TRIFECTA_RETURN_IF_ERROR(ApplyFields(members, fields, note, &record));
   if (fields.whole_record) record.members[kValueMember] = {{"the record", object}};
   ItemObject entry;
   TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, &entry));

@@ -24,17 +24,26 @@ Result<std::string_view> FindMember(std::string_view value, std::string_view pat
 Result<std::string_view> FindMember(const std::vector<MemberText>& members, std::string_view path,
                                     std::string_view* parent = nullptr);
 
+// The same, but the path may lead through arrays, and finds a member in each of their objects.
+Result<std::vector<std::string_view>> FindMembers(const std::vector<MemberText>& members,
+                                                  std::string_view path);
+
 // A number, a string that has one, or MongoDB's {"$numberLong":"120"}.
 Result<uint64_t> WeightOfJson(std::string_view value);
 // Leaves `weight` unchanged if the member is absent.
 Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint64_t>* weight);
 
 // Adds the members that `fields` names, apart from the word, to `record`.
-Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields, Record* record);
+Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
+                   const NoteSink& note, Record* record);
 
 // The item of a user's own record, by fields that name its text. The item is valid, unless it has
 // only an id because the record has no text.
 Result<ItemObject> ItemOfRecord(std::string_view object, const Fields& fields,
                                 const NoteSink& note);
+
+// The same for a caller that has the object's members.
+Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<MemberText>& members,
+                                const Fields& fields, const NoteSink& note);
 
 }  // namespace trifecta::net

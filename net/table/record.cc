@@ -35,6 +35,15 @@ std::string OnOneLine(std::string text) {
   return StrJoin(SplitCell(text, "\n"), " ");
 }
 
+// "&amp;", "&trade;" or "&#8482;".
+bool HasHtmlEntity(std::string_view text) {
+  for (size_t at = text.find('&'); at < text.size(); at = text.find('&', at + 1)) {
+    const size_t end = text.find_first_not_of("#0123456789abcdefghijklmnopqrstuvwxyz", at + 2);
+    if (end < text.size() && end > at + 2 && text[end] == ';' && text[at + 1] != ' ') return true;
+  }
+  return false;
+}
+
 class RecordConverter {
  public:
   RecordConverter(const Record& record, const Fields& fields, const NoteSink& note, Item* item)
@@ -48,6 +57,15 @@ class RecordConverter {
       StrAppend(&item_.text, item_.text.empty() || part.empty() ? "" : " ", part);
     }
     if (record_.is_item) item_.id = item_.text = OnOneLine(std::move(item_.text));
+    if (fields_.items && HasHtmlEntity(item_.text))
+      note_(
+          "HTML entities such as &amp; are stored and searched as they are written; decode them "
+          "before the load");
+    if (fields_.patches && !item_.text.empty() && !record_.joined.empty() &&
+        (IsAbsent(record_.text) || std::ranges::any_of(record_.joined, IsAbsent))) {
+      note_("a text is not updated unless the record has all its parts");
+      item_.text.clear();
+    }
     if (record_.id) TRIFECTA_RETURN_IF_ERROR(SetId(*record_.id));
     if (item_.text.empty() && !fields_.patches) return Status::Ok();
     for (const ItemMember& member : kItemMembers) {
@@ -63,10 +81,7 @@ class RecordConverter {
     return {StatusCode::kInvalidItem, StrCat('"', field.name, "\": ", cause)};
   }
 
-  Status InvalidList(const RecordField& field, const Status& cause, std::string_view flag) const {
-    if (!fields_.items) return Invalid(field, cause.message());
-    return Invalid(field, StrCat(cause.message(), "; to load without it, use ", flag, " none"));
-  }
+  static bool IsAbsent(const RecordField& field) { return field.content.empty(); }
 
   Status ReadText(const RecordField& field, std::string* text) const {
     if (!record_.is_json) {
@@ -88,6 +103,11 @@ class RecordConverter {
     TRIFECTA_RETURN_IF_ERROR(ReadText(field, &item_.id));
     if (item_.id.empty()) return {StatusCode::kInvalidItem, StrCat("no id in \"", field.name, '"')};
     const bool is_number = record_.is_json && item_.id == field.content;
+    if (fields_.items && record_.is_json && field.content.starts_with('{') &&
+        field.content.find("$numberDouble") != std::string_view::npos) {
+      if (const Result<uint64_t> whole = ParseWeight(item_.id); whole.ok())
+        item_.id = StrCat(*whole);
+    }
     if (!is_number || item_.id.find_first_of(".eE") == std::string::npos) return Status::Ok();
     const Result<uint64_t> whole = ParseWeight(item_.id);
     if (!fields_.items && !fields_.id.empty()) {
@@ -101,7 +121,7 @@ class RecordConverter {
 
   Result<std::vector<std::string>> ReadList(const RecordField& field,
                                             const ItemMember& member) const {
-    auto texts = record_.is_json ? TextsOfJson(field.content)
+    auto texts = record_.is_json ? (fields_.items ? NamesOfJson : TextsOfJson)(field.content)
                                  : std::vector<std::string>{std::string(field.content)};
     if (!texts.ok() || texts->empty() || (record_.is_json && field.content.starts_with('['))) {
       return texts;
@@ -121,10 +141,23 @@ class RecordConverter {
   }
 
   Status SetStrings(const ItemMember& member) {
+    const std::vector<RecordField>& parts = record_.members[member];
+    if (fields_.patches && fields_.is_chosen && record_.is_json &&
+        std::ranges::any_of(parts, IsAbsent)) {
+      if (!std::ranges::all_of(parts, IsAbsent))
+        note_(
+            StrCat("the ", member.name, " are not updated unless the record has all their parts"));
+      return Status::Ok();
+    }
     std::vector<std::string> strings;
-    for (const RecordField& field : record_.members[member]) {
+    for (const RecordField& field : parts) {
       auto list = ReadList(field, member);
-      if (!list.ok()) return InvalidList(field, list.status(), member.load_option.flag);
+      if (!list.ok() && !fields_.items) return Invalid(field, list.status().message());
+      if (!list.ok()) {
+        note_(StrCat("'", field.name, "' is skipped where it is ", list.status().message(),
+                     "; name a path into it, or use ", member.load_option.flag, " none"));
+        continue;
+      }
       for (std::string& string : *list) string = OnOneLine(std::move(string));
       std::erase(*list, "");
       if (member == kAliasesMember) {
@@ -137,6 +170,8 @@ class RecordConverter {
       }
     }
     if (member.type == ItemMember::kString) strings = {CutToFit(member, StrJoin(strings, " "))};
+    if (member == kTagsMember && (fields_.items || !fields_.members[member].empty()))
+      SkipSurplusTags(member.count_max, member.bytes_max, note_, &strings);
     item_.Set(member, std::move(strings));
     return Status::Ok();
   }
@@ -174,15 +209,15 @@ class RecordConverter {
 
   Status SetJson(const ItemMember& member) {
     const std::vector<RecordField>& values = record_.members[member];
-    const bool is_object = values.size() > 1 ||
-                           (fields_.patches && member == kValueMember && !fields_.values().empty());
-    const auto is_empty = [](const RecordField& field) { return field.content.empty(); };
-    if (fields_.patches && std::ranges::all_of(values, is_empty)) return Status::Ok();
+    const bool is_object =
+        values.size() > 1 || (fields_.is_object_value && member == kValueMember &&
+                              (!record_.is_json || !fields_.values().empty()));
+    if (fields_.patches && std::ranges::all_of(values, IsAbsent)) return Status::Ok();
     if (!is_object && values[0].content.empty()) return Status::Ok();
     JsonWriter json;
     if (is_object) json.BeginObject();
     for (const RecordField& field : values) {
-      if ((record_.is_json || fields_.patches) && is_empty(field)) continue;
+      if ((record_.is_json || fields_.patches) && IsAbsent(field)) continue;
       if (!IsValidUtf8(field.name) || !IsValidUtf8(field.content)) {
         return {StatusCode::kInvalidValue, StrCat("'", field.name, "' is not valid UTF-8")};
       }
@@ -206,6 +241,20 @@ class RecordConverter {
 };
 
 }  // namespace
+
+void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
+                     std::vector<std::string>* tags) {
+  size_t count = 0, bytes = 0;
+  for (std::string& tag : *tags) {
+    if (count == count_max || tag.size() > std::min(kTagBytesMax, bytes_max - bytes)) continue;
+    bytes += tag.size();
+    tag.swap((*tags)[count++]);
+  }
+  if (count == tags->size()) return;
+  tags->resize(count);
+  note(StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
+              bytes_max, " together; further tags are skipped"));
+}
 
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry) {

@@ -35,9 +35,13 @@ struct Record {
 // Receives a sentence about the current record; the same one may come for many records.
 using NoteSink = std::function<void(std::string_view sentence)>;
 
+// Keeps the first tags that fit these limits.
+void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
+                     std::vector<std::string>* tags);
+
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
 // text has only an id and a weight. The fields of a string member are joined by spaces. Only the
-// limits of such strings, of JSON and of aliases are applied.
+// limits of such strings, of JSON, of aliases and of tags are applied.
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry);
 

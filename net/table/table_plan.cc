@@ -1,6 +1,7 @@
 #include "net/table/table_plan.h"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "net/table/column_names.h"
@@ -38,11 +39,12 @@ class Planner {
         if (path != field) column.name = field.substr(0, field.find('='));
       }
     }
+    for (const std::string& field : fields_.joined) plan_.joined.push_back(Find(field));
+    if (fields_.whole_record) KeepAllColumns();
     if (!plan_.problem.empty()) return;
-    if (fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
-    if (fields_.word.empty()) ChooseWord();
+    if (!fields_.is_chosen && fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
+    if (!fields_.is_chosen && fields_.word.empty()) ChooseWord();
     if (use_ == TableUse::kDelete) plan_.weight.reset();
-    if (fields_.patches) CompletePatch();
   }
 
   void SampleWeights(std::string_view sample) {
@@ -50,7 +52,8 @@ class Planner {
     using Point = WeightColumn::Point;
     plan_.weights = WeightColumn(plan_.is_workbook              ? Point::kLikelyDecimal
                                  : plan_.shape.separator == ';' ? Point::kLikelyGroups
-                                                                : Point::kUnknown);
+                                                                : Point::kUnknown,
+                                 fields_.items);
     std::vector<std::string> first;
     for (CsvReader reader(SourceOf(sample), plan_.shape.separator); reader.Next();) {
       const CsvRow& row = reader.row();
@@ -123,23 +126,19 @@ class Planner {
     return std::nullopt;
   }
 
-  // Without an id, the text would name the item and also replace its text.
-  void CompletePatch() {
-    if (!plan_.id) {
-      plan_.problem = "--update needs the items' ids; name their column with --id-field";
-      plan_.is_guess = false;
-    }
-    if (!fields_.values().empty()) return;
-    for (const size_t i : plan_.Unused()) {
-      if (columns_[i].name.empty()) continue;
-      plan_.members[kValueMember].push_back({columns_[i].name, i});
-      plan_.fields.members[kValueMember].push_back(columns_[i].name);
+  void KeepAllColumns() {
+    plan_.fields.is_object_value = true;
+    std::set<std::string_view> names;
+    for (size_t i = 0; i < columns_.size(); ++i) {
+      const std::string& name = columns_[i].name;
+      if (name.empty() && columns_[i].filled == 0 && plan_.shape.has_header) continue;
+      const bool is_usable = !name.empty() && names.insert(name).second;
+      plan_.members[kValueMember].push_back({is_usable ? name : StrCat(i + 1), i});
     }
   }
 
   void ChooseWeight() {
-    plan_.weight = ChooseByName("weight", fields_.items ? MatchPopularityName : MatchWeightName,
-                                &ColumnSample::has_figures, plan_.word);
+    plan_.weight = ChooseByName("weight", MatchWeightName, &ColumnSample::has_figures, plan_.word);
   }
 
   // "Brand name" is not the word if "Product" stands before it. A code, such as "A1", is no rival.
@@ -147,8 +146,7 @@ class Planner {
     if (MatchWordName(columns_[word].name) == NameMatch::kWhole) return;
     for (size_t i = 0; i < word; ++i) {
       const bool is_code = columns_[i].example.find_first_of("0123456789") != std::string::npos;
-      if (!columns_[i].has_text() || is_code || i == plan_.id || (fields_.items && plan_.Reads(i)))
-        continue;
+      if (!columns_[i].has_text() || is_code || i == plan_.id) continue;
       plan_.word = i;
       return Doubt(
           StrCat("both ", plan_.Label(i), " and ", plan_.Label(word), " could be the word"));
@@ -165,8 +163,6 @@ class Planner {
       return;
     }
     std::vector<size_t> texts = Select([](const auto& one) { return one.has_text(); });
-    const auto is_read = [this](size_t i) { return plan_.Reads(i); };
-    if (fields_.items && !std::ranges::all_of(texts, is_read)) std::erase_if(texts, is_read);
     size_t most_distinct = 0;
     for (const size_t i : texts) most_distinct = std::max(most_distinct, columns_[i].distinct);
     const auto varied = std::ranges::find_if(texts, [&](size_t i) {
@@ -180,8 +176,7 @@ class Planner {
     std::erase(counts, plan_.word);
     std::erase(counts, plan_.id);
     const bool needs_weight = !plan_.weight && fields_.weight.empty() && !counts.empty();
-    if (needs_weight && counts.size() == 1 &&
-        !(fields_.items && NamesOtherNumbers(columns_[counts[0]].name))) {
+    if (needs_weight && counts.size() == 1) {
       plan_.weight = counts[0];
     }
     const TableShape& shape = plan_.shape;
@@ -212,7 +207,8 @@ bool TablePlan::Reads(size_t index) const {
   const auto has = [index](const std::vector<NamedColumn>& columns) {
     return std::ranges::count(columns, index, &NamedColumn::index) > 0;
   };
-  return index == word || index == weight || index == id || std::ranges::any_of(members, has);
+  return index == word || index == weight || index == id || has(joined) ||
+         std::ranges::any_of(members, has);
 }
 
 std::vector<size_t> TablePlan::Unused() const {
@@ -238,8 +234,7 @@ std::string TablePlan::ListColumns() const {
 
 TablePlan PlanTable(TableShape shape, std::string_view sample, const Fields& fields, TableUse use,
                     bool is_workbook) {
-  TablePlan plan{.shape = std::move(shape), .is_workbook = is_workbook};
-  plan.fields = fields.items ? fields.WithUsualItemParts(plan.shape.Names()) : fields;
+  TablePlan plan{.shape = std::move(shape), .fields = fields, .is_workbook = is_workbook};
   Planner planner(&plan, use);
   planner.ChooseColumns();
   planner.SampleWeights(sample);

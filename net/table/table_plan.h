@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "net/table/fields.h"
+#include "net/table/known_exports.h"
 #include "net/table/table_shape.h"
 #include "net/table/weight_column.h"
 
@@ -22,10 +23,12 @@ struct NamedColumn {
 
 struct TablePlan {
   TableShape shape;
-  Fields fields{};           // the user's, and the usual parts of items
+  Fields fields{};           // the user's, or those of ChooseFields
   bool is_workbook = false;  // lines are rows of a sheet, which omit their last empty cells
   std::optional<size_t> word{}, weight{}, id{};  // there is a word or an id
   PerMember<std::vector<NamedColumn>> members{};
+  std::vector<NamedColumn> joined{};
+  const KnownExport* source = nullptr;
   WeightColumn weights{};
 
   // Why the table cannot be read; empty if it can.
@@ -42,6 +45,7 @@ struct TablePlan {
   std::string ListColumns() const;
 };
 
+// Guesses the word and its weight, unless `fields` are chosen, as those of items are.
 TablePlan PlanTable(TableShape shape, std::string_view sample, const Fields& fields, TableUse use,
                     bool is_workbook);
 

@@ -14,6 +14,11 @@ namespace trifecta::net {
 
 TableReader::TableReader(ByteSource source, TablePlan plan)
     : plan_(std::move(plan)), csv_(std::move(source), plan_.shape.separator) {
+  for (size_t i = 0; plan_.source != nullptr && i < plan_.shape.columns.size(); ++i) {
+    for (const std::string_view name : plan_.source->states) {
+      if (!name.empty() && IsSameName(name, plan_.shape.columns[i].name)) states_.push_back(i);
+    }
+  }
   if (plan_.is_workbook) return;
   for (const auto& index : {plan_.word, plan_.weight, plan_.id}) {
     if (index) cells_needed_ = std::max(cells_needed_, *index + 1);
@@ -32,6 +37,12 @@ bool TableReader::Next() {
     if (row().overlong || !problem_.ok() || (is_data && !IsSkipped())) return true;
   }
   return false;
+}
+
+bool TableReader::IsDraft() const {
+  return std::ranges::any_of(states_, [this](size_t i) {
+    return std::ranges::count(kDraftStates, LowerCase(Cell(i))) > 0;
+  });
 }
 
 Status TableReader::ResolveQuotes() {
@@ -122,10 +133,16 @@ bool TableReader::IsTotal() const {
     return std::ranges::any_of(kNames,
                                [cell](auto name) { return EqualsIgnoringCase(cell, name); });
   };
-  if (!plan_.word || !plan_.weight) return false;
+  if (!plan_.word) return false;
   const std::string_view word = Cell(*plan_.word), id = plan_.id ? Cell(*plan_.id) : "";
   if (!word.empty() && !is_name(word)) return false;
   if (plan_.fields.items && !id.empty() && !is_name(id)) return false;
+  if (!plan_.weight) {
+    // The column that it sums is not read.
+    const auto fits = [&](auto cell) { return cell.empty() || is_name(cell) || IsFigure(cell); };
+    return plan_.fields.items && plan_.id && (id.empty() || word.empty()) &&
+           std::ranges::any_of(row().cells, IsFigure) && std::ranges::all_of(row().cells, fits);
+  }
   if (word.empty() && std::ranges::any_of(row().cells, is_name)) return true;
   const Result<uint64_t> weight = WeightColumn(plan_.weights).Parse(Cell(*plan_.weight));
   return weight.ok() && weighted_rows_ > 1 && sum_ > 0 &&
@@ -166,12 +183,14 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
   TRIFECTA_RETURN_IF_ERROR(row().problem);
   TRIFECTA_RETURN_IF_ERROR(problem_);
   TRIFECTA_RETURN_IF_ERROR(CheckWidth());
-  if (const auto key = plan_.id ? plan_.id : plan_.word; key && Cell(*key).empty()) {
+  if (const auto key = plan_.id ? plan_.id : plan_.word;
+      key && Cell(*key).empty() && (plan_.id || plan_.joined.empty())) {
     return {key == plan_.word ? StatusCode::kInvalidWord : StatusCode::kInvalidItem,
             StrCat(plan_.Label(*key), " is empty")};
   }
   Record record{.is_item = is_item};
   if (plan_.word) record.text.content = Cell(*plan_.word);
+  for (const auto& [name, index] : plan_.joined) record.joined.push_back({name, Cell(index)});
   if (plan_.id) record.id = {plan_.fields.id, Cell(*plan_.id)};
   if (plan_.weight && !Cell(*plan_.weight).empty()) {
     const Result<uint64_t> weight = plan_.weights.Parse(Trim(Cell(*plan_.weight)));

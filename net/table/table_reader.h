@@ -36,6 +36,9 @@ class TableReader {
   // Converts the row, which is not blank, with ConvertRecord.
   Status Convert(ItemObject* entry, bool is_item = false);
 
+  // Whether a known export marks the row as a product that its shop does not show.
+  bool IsDraft() const;
+
   CsvReader& csv() { return csv_; }
   // If set, receives a sentence about the current row. Each kind of note comes once.
   NoteSink on_note;
@@ -55,6 +58,7 @@ class TableReader {
   CsvReader csv_;
   Status problem_;  // of the row, which is then rejected and never skipped
   std::string sheet_text_;
+  std::vector<size_t> states_;  // the columns of KnownExport::states
   size_t cells_needed_ = 0;
   uint64_t rows_ = 0;
   uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows

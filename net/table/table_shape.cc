@@ -60,6 +60,14 @@ bool IsPlainName(std::string_view cell) {
   });
 }
 
+// "Symbol" or "product_id", but not "Madrid" or "Allen key".
+bool NamesKeys(std::string_view cell) {
+  const std::string words = WordsOfName(cell);
+  if (words == "id" || words.ends_with(" id")) return cell != "ID";  // which is also Indonesia
+  return MatchIdName(cell) != NameMatch::kNone && !words.ends_with("id") &&
+         words.find(' ') == std::string::npos;
+}
+
 // Whether a cell above numbers names them, and is not a missing or malformed one.
 bool NamesNumbers(std::string_view cell) {
   constexpr std::array<std::string_view, 7> kMissing = {"n/a",  "na",  "nan", "null",
@@ -216,8 +224,9 @@ class Reading {
     };
     if (!hints_.names.empty() && std::ranges::all_of(hints_.names, has)) return kExpectedNames;
     if (row.has_figure || (row.filled < 2 && width_ > 1)) return kUnnamed;
-    const bool has_id =
-        hints_.items && row.filled > 1 && !FindIdName(std::span(row.cells).first(1)).empty();
+    const bool has_id = hints_.items && row.filled > 1 &&
+                        (!FindIdName(std::span(row.cells).first(1)).empty() ||
+                         (&row == rows_.data() && HasCell(row, NamesKeys)));
     const bool has_word =
         has_id || HasName(row, MatchWordName) || std::ranges::any_of(hints_.names, has);
     const bool has_weight = width_ > 1 && HasCell(row, [](const std::string& cell) {

@@ -1,6 +1,7 @@
 #include "net/table/weight_column.h"
 
 #include <algorithm>
+#include <cmath>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -92,6 +93,12 @@ bool IsFigure(std::string_view text) {
          WithPlainSpaces(text).find_first_not_of("0123456789 .,+-%<>$") == std::string::npos;
 }
 
+std::optional<uint64_t> RoundedWeight(std::string_view number) {
+  const double real = ParseDecimal<double>(number).value_or(-1);
+  const Result<uint64_t> weight = WeightOf(real < 0 ? real : std::round(real));
+  return weight.ok() ? std::optional(*weight) : std::nullopt;
+}
+
 void WeightColumn::Observe(std::string_view cell) {
   if (IsDigits(cell)) {
     ++integers_;
@@ -115,7 +122,7 @@ WeightColumn::Meaning WeightColumn::Decide(char character) {
   const Mark& mark = MarkOf(character);
   if (mark.groups > mark.decimals) return Meaning::kGroups;
   if (mark.decimals * kCellsPerStrayFraction >= mark.either) {
-    return integers_ == 0 ? Meaning::kDecimal : Meaning::kUnclear;
+    return integers_ == 0 || (rounds_ && mark.decimals > 1) ? Meaning::kDecimal : Meaning::kUnclear;
   }
   if (character == ',') return Meaning::kGroups;
   if (long_integers_ > 0 || point_ == Point::kLikelyDecimal) return Meaning::kUnclear;
@@ -127,7 +134,14 @@ WeightColumn::Meaning WeightColumn::Decide(char character) {
 Result<uint64_t> WeightColumn::Parse(std::string_view cell) {
   Observe(cell);
   std::optional<MarkedNumber> number = IsDigits(cell) ? std::nullopt : ParseMarks(cell);
-  if (!number) return ParseWeight(cell);
+  const auto parse = [this](std::string_view plain) -> Result<uint64_t> {
+    Result<uint64_t> exact = ParseWeight(plain);
+    const auto rounded = rounds_ && !exact.ok() ? RoundedWeight(plain) : std::nullopt;
+    if (!rounded) return exact;
+    if (!std::exchange(noted_, true)) note_ = kRoundedWeightsNote;
+    return *rounded;
+  };
+  if (!number) return parse(cell);
   const bool is_ambiguous = number->is_ambiguous();
   if (is_ambiguous) {
     Meaning& meaning = MarkOf(number->group_mark).meaning;
@@ -140,7 +154,7 @@ Result<uint64_t> WeightColumn::Parse(std::string_view cell) {
     }
     (meaning == Meaning::kGroups ? number->decimal_mark : number->group_mark) = 0;
   }
-  const Result<uint64_t> weight = ParseWeight(number->Plain());
+  const Result<uint64_t> weight = parse(number->Plain());
   if (weight.ok() && is_ambiguous && !std::exchange(noted_, true)) {
     note_ = StrCat("weight '", cell, "' is read as ", *weight, ", and others like it likewise");
   }

@@ -19,6 +19,11 @@ namespace trifecta::net {
 // Whether `text` is a number as a report prints it: "900", "1,234.5", "+250%", "<1", "$12", "1e6".
 bool IsFigure(std::string_view text);
 
+// The weight that is nearest to a decimal number; nothing if it is negative or too large.
+std::optional<uint64_t> RoundedWeight(std::string_view number);
+inline constexpr std::string_view kRoundedWeightsNote =
+    "weights with fractions are rounded; to keep finer differences, multiply them by 1000, say";
+
 // Enough cells for CheckMost.
 inline constexpr size_t kJudgedWeights = 1000;
 
@@ -32,7 +37,7 @@ class WeightColumn {
   };
 
   WeightColumn() = default;
-  explicit WeightColumn(Point point) : point_(point) {}
+  explicit WeightColumn(Point point, bool rounds = false) : point_(point), rounds_(rounds) {}
 
   // Takes a cell as evidence. Call it for the cells of a sample before the first Parse.
   void Observe(std::string_view cell);
@@ -58,6 +63,7 @@ class WeightColumn {
   Meaning Decide(char character);
 
   Point point_ = Point::kUnknown;
+  bool rounds_ = false;  // fractions, instead of rejecting them
   std::array<Mark, 2> marks_{};
   uint64_t integers_ = 0, long_integers_ = 0;  // without any mark; with more than three digits
   bool noted_ = false;

@@ -5,6 +5,8 @@
 #include <string_view>
 
 #include "cmd/load/item_line.h"
+#include "cmd/load/value_shape.h"
+#include "net/table/json_fields.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using trifecta::net::BulkOp;
@@ -25,5 +27,13 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
       if (!again.ok() || trifecta::net::ItemJson(*again) != sent) std::abort();
     }
   }
+  if (!trifecta::net::CheckJson(text).ok()) return 0;
+  static const trifecta::net::Fields kStored = trifecta::net::FieldsOfSetting(
+      R"({"id":"id","text":["text","t"],"weight":"w","tags":["a.b"],"value":"*"})");
+  const auto record = trifecta::net::ItemOfRecord(text, kStored, ignore);
+  if (!record.ok() || record->item.value.empty()) return 0;
+  trifecta::cmd::ValueShape shape;
+  shape.Observe(R"({"ID":1,"w":true})");
+  if (!trifecta::net::CheckJson(shape.Fit(record->item.value, true)).ok()) std::abort();
   return 0;
 }

@@ -15,11 +15,15 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     std::abort();
   }
   cmd::LoadOptions with_fields;
-  with_fields.fields = {"1", "b", "", {"1"}, {"t=1"}, {"1", "1"}};
+  with_fields.fields = {"1", "b"};
+  with_fields.fields.members.fill({"1", "1"});
   cmd::LoadOptions as_items;
-  as_items.fields = {.tags = {"=1"}, .items = true};
+  as_items.fields.items = true;
+  cmd::LoadOptions recalled = as_items;
+  recalled.target.history.stored =
+      net::FieldsOfSetting(R"({"id":"id","text":["a","b"],"tags":["t=c.d"],"value":"*"})");
   (void)net::TextsOfArrayCell(sample);
-  for (const cmd::LoadOptions& options : {cmd::LoadOptions(), with_fields, as_items}) {
+  for (const cmd::LoadOptions& options : {cmd::LoadOptions(), with_fields, as_items, recalled}) {
     const cmd::ListKind kind = cmd::RecogniseList(sample, true, size % 2 ? "a.csv" : "a", options);
     if (!kind.table) continue;
     net::TableReader table(net::SourceOf(sample), *kind.table);

@@ -1,5 +1,6 @@
 // Catalogs as databases, shops and spreadsheets export them, loaded as items.
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -10,24 +11,6 @@
 
 namespace trifecta::cmd {
 namespace {
-
-class CatalogLoader : public TableLoader {
- public:
-  // A load with --items that must succeed.
-  Loaded Items(const std::string& text, std::vector<std::string> flags = {}) {
-    flags.emplace_back("--items");
-    Loaded loaded = Load("", text, std::move(flags));
-    INFO(loaded.said);
-    CHECK(loaded.status == 0);
-    return loaded;
-  }
-};
-
-std::string DumpedItem(std::string_view id, std::string_view text, std::string_view rest = "",
-                       int weight = 0) {
-  return StrCat(R"({"id":")", id, R"(","text":")", text, R"(","weight":)", weight,
-                rest.empty() ? "" : ",", rest, "}\n");
-}
 
 // Has the sheets Data and Other. Part names differ in case, and one target leaves its directory.
 std::string CatalogWorkbook(const std::string& sheet, const std::string& styles = "",
@@ -96,11 +79,12 @@ TEST_CASE("--items finds the id by its usual names, also to increment and to del
   CatalogLoader loader;
   for (const char* name : {"id", "_id", "objectID", "SKU", "Handle", "book_id", "movieId"}) {
     INFO(name);
-    CHECK(loader.Items(StrCat(name, ",product\na,Lamp\n")).dump == DumpedItem("a", "Lamp"));
+    const char* const rest = std::string_view(name) == "SKU" ? R"("details":"a")" : "";
+    CHECK(loader.Items(StrCat(name, ",product\na,Lamp\n")).dump == DumpedItem("a", "Lamp", rest));
     const std::string object = StrCat("{\"", name, R"(":"a")");
-    CHECK(loader.Items(object + R"(,"name":"Lamp"})").dump == DumpedItem("a", "Lamp"));
+    CHECK(loader.Items(object + R"(,"name":"Lamp"})").dump == DumpedItem("a", "Lamp", rest));
     CHECK(loader.Again("", StrCat(name, ",clicks\na,3\n"), {"--items", "--increment"}).dump ==
-          DumpedItem("a", "Lamp", "", 3));
+          DumpedItem("a", "Lamp", rest, 3));
     CHECK(loader.Again("", object + "}", {"--items", "--delete"}).dump.empty());
   }
   CHECK(loader.Items("paid,name,shop_id\n1,Lamp,2\n").dump == DumpedItem("Lamp", "Lamp"));
@@ -134,11 +118,11 @@ TEST_CASE("rows with the same text stay apart by their ids, and a note says when
     CHECK(merged.dump == DumpedItem("Springfield", "Springfield", R"("tags":["state=MA"])"));
     CHECK(merged.Says("add --items"));
   }
-  const auto merged = loader.Items("name,state\nSpringfield,IL\nSpringfield,MA\n", flags);
+  const auto merged =
+      loader.Items("name,state\nSpringfield,IL\nSpringfield,MA\n", {"--id-field", "name"});
   CHECK(merged.Says(":3: rows with the same text are merged"));
   CHECK(merged.Says("--id-field"));
-  CHECK(
-      loader.Items("shop_id,name\n1,Lamp\n1,Desk\n").Says(":3: rows with the same id are merged"));
+  CHECK(loader.Items("id,name\n1,Lamp\n1,Desk\n").Says(":3: rows with the same id are merged"));
 }
 
 TEST_CASE("--list-separator splits cells, and a note names it") {
@@ -158,7 +142,7 @@ TEST_CASE("--list-separator splits cells, and a note names it") {
   }
 }
 
-TEST_CASE("--items splits cells that are PostgreSQL or JSON arrays, and rejects nested ones") {
+TEST_CASE("--items splits cells that are PostgreSQL or JSON arrays, and skips nested ones") {
   const std::string text = R"(id,name,aka,cat
 1,Oak Desk,"{bureau,""writing table""}","{office,wood}"
 2,Lamp,{},"[""a,b"", 7]"
@@ -176,7 +160,7 @@ TEST_CASE("--items splits cells that are PostgreSQL or JSON arrays, and rejects 
   CHECK(whole.Says("'cat' has an array; to read its elements, add --items"));
   for (const char* nested : {"name,tags\nLamp,{{a}}\n", R"({"name":"Lamp","tags":{"a":1}})"}) {
     const auto loaded = loader.Load("", nested, {"--items"});
-    CHECK(loaded.status == 6);
+    CHECK(loaded.dump == DumpedItem("Lamp", "Lamp"));
     CHECK(loaded.Says("--tag-field none"));
   }
 }
@@ -244,7 +228,7 @@ TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newe
   CHECK(loader.Items(R"({"hits":[{"name":"Lamp","_tags":["x"],"objectID":"1"}]})").dump ==
         DumpedItem("1", "Lamp", R"("tags":["x"])"));
   CHECK(loader.Items("Title,URL handle,SKU\nRing,ring,R-1\n,ring,R-2\n").dump ==
-        DumpedItem("ring", "Ring"));
+        DumpedItem("ring", "Ring", R"("details":"R-1")"));
   CHECK(
       loader.Load("", "zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n", {"--items"})
           .Says("--field city -\n"));
@@ -316,6 +300,21 @@ TEST_CASE("--items reads a workbook's leading zeros, dates and times") {
   }
 }
 
+TEST_CASE("--items reads the built-in dates and times of Asian workbooks") {
+  CatalogLoader loader;
+  for (const auto& [format, stored, shown] : {std::tuple(34, "0.75", "18:00:00"),
+                                              {55, "0.75", "18:00:00"},
+                                              {55, "45292", "2024-01-01"},
+                                              {81, "45292", "2024-01-01"}}) {
+    const std::string cell = StrCat(R"(<c s="1"><v>)", stored, "</v></c>");
+    CHECK(
+        loader
+            .Items(CatalogWorkbook(SheetRows({{"id", "name"}, {cell.c_str(), "Lamp"}}),
+                                   StrCat("<cellXfs><xf/><xf numFmtId='", format, "'/></cellXfs>")))
+            .dump == DumpedItem(shown, "Lamp"));
+  }
+}
+
 TEST_CASE("--items gives a merged cell to each of its rows") {
   const std::string workbook = CatalogWorkbook(
       SheetRows({{"tags", "name", "aliases", "size"},
@@ -343,7 +342,8 @@ TEST_CASE("--sheet chooses a sheet by name or number, and a refusal lists the sh
   const std::string workbook = CatalogWorkbook(SheetRows({{"Catalog"}}));
   CatalogLoader loader;
   for (const char* sheet : {"other", "2"}) {
-    CHECK(loader.Items(workbook, {"--sheet", sheet}).dump == DumpedItem("a", "Sofa"));
+    CHECK(loader.Items(workbook, {"--sheet", sheet}).dump ==
+          DumpedItem("a", "Sofa", R"("details":"a")"));
   }
   for (const char* flag : {"--id-field", "--sheet"}) {
     const auto refused = loader.Load("", workbook, {flag, "sku"});

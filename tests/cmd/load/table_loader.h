@@ -45,6 +45,24 @@ class TableLoader {
   size_t collections_ = 0;
 };
 
+class CatalogLoader : public TableLoader {
+ public:
+  // A load with --items that must succeed.
+  Loaded Items(const std::string& text, std::vector<std::string> flags = {}) {
+    flags.emplace_back("--items");
+    Loaded loaded = Load("", text, std::move(flags));
+    INFO(loaded.said);
+    CHECK(loaded.status == 0);
+    return loaded;
+  }
+};
+
+inline std::string DumpedItem(std::string_view id, std::string_view text,
+                              std::string_view rest = "", int weight = 0) {
+  return StrCat(R"({"id":")", id, R"(","text":")", text, R"(","weight":)", weight,
+                rest.empty() ? "" : ",", rest, "}\n");
+}
+
 // A cell is text, unless it is XML.
 inline std::string SheetRows(const std::vector<std::vector<const char*>>& rows) {
   std::string xml;

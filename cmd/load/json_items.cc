@@ -1,0 +1,217 @@
+#include "cmd/load/json_items.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "cmd/load/field_notes.h"
+#include "cmd/load/item_line.h"
+#include "cmd/load/json_reader.h"
+#include "net/table/column_names.h"
+#include "net/table/json_fields.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+using JsonValues = std::span<const std::string>;
+
+bool HoldsForMost(JsonValues values, const auto& predicate) {
+  return std::ranges::count_if(values, predicate) * 2 >= std::ssize(values);
+}
+
+void SampleObjects(const ListKind& kind, const net::ByteSource& source, net::RecordSample* sample) {
+  size_t count = 0;
+  const auto add = [&](std::string_view value) {
+    if (net::CheckJson(value).ok() && !net::ParseExportEnd(value)) sample->AddObject(value);
+    count += net::WithoutJsonSpace(value).empty() ? 0 : 1;
+    return count < net::kSampledRecords;
+  };
+  sample->is_partial = true;
+  if (kind.format == LoadFormat::kJson) {
+    JsonReader reader(source, kind.json_member, kJsonRecordBytesMax);
+    for (Line value; reader.Next(&value);) {
+      if (!add(value.text)) return;
+    }
+    sample->is_partial = !reader.status().ok();
+    return;
+  }
+  std::string line;
+  Result<std::string_view> piece = source();
+  for (; piece.ok() && !piece->empty(); piece = source()) {
+    for (size_t end = 0; (end = piece->find('\n')) != std::string_view::npos; line.clear()) {
+      if (!add(line.append(piece->substr(0, end)))) return;
+      piece->remove_prefix(end + 1);
+    }
+    line.append(*piece);
+  }
+  add(line);
+  sample->is_partial = !piece.ok();
+}
+
+// Whether the members are those of the API's patches, be they valid or not.
+bool LooksLikePatch(const std::string& value) {
+  bool are_own = true;
+  for (const net::MemberText& member : net::MembersOf(value)) {
+    const std::string& name = member.name;
+    if (name == "add_tags" || name == "remove_tags") return true;
+    are_own &=
+        name == "id" || name == "text" || name == "weight" || FindItemMember(name) != nullptr;
+  }
+  return are_own;
+}
+
+// "word" or "text", if the objects have the API's form; else empty.
+std::string_view NativeTextOf(JsonValues values) {
+  const auto has_word = [](const std::string& value) { return WordOfJson(value, "", false).ok(); };
+  if (has_word(values[0]) || HoldsForMost(values, has_word)) return "word";
+  return LooksLikeItem(values[0]) || HoldsForMost(values, LooksLikeItem) ? "text" : "";
+}
+
+std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const net::Fields& fields,
+                                       bool is_native) {
+  std::vector<std::string> named = fields.Names(), unread;
+  if (fields.whole_record) return unread;
+  if (is_native) named.insert(named.end(), {"id", "blocked", "increment"});
+  for (const net::SampledColumn& column : sample.columns()) {
+    const auto reads = [&column](const std::string& path) {
+      return net::IsSameName(path, column.field) || path.starts_with(column.field + '.');
+    };
+    if (!column.name.empty() && std::ranges::none_of(named, reads))
+      unread.push_back(StrCat('"', Escaped(column.field), '"'));
+  }
+  std::ranges::sort(unread);
+  return unread;
+}
+
+// Objects in the API's form keep its meanings, such as that of "blocked", and may omit their ids.
+void LeaveOwnMembers(const net::Fields& given, net::Fields* fields) {
+  fields->is_chosen = false;
+  fields->word.clear();
+  if (fields->id == "id") fields->id = given.id;
+  if (fields->weight == "weight") fields->weight = given.weight;
+}
+
+// The API's own members are read even if only objects beyond the sample have them.
+void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
+  net::Fields& fields = kind->fields;
+  if (fields.whole_record) return;
+  if (fields.weight.empty() && sample.Find("weight") == nullptr && !fields.patches)
+    fields.weight = "weight";
+  for (const ItemMember& member : kItemMembers) {
+    if (member.is_tagged() || fields.patches || fields.only_named[member] ||
+        sample.Find(member.name) != nullptr)
+      continue;
+    if (fields.members[member].empty())
+      fields.members[member] = {StrCat(member == kTagsMember ? "=" : "", member.name)};
+  }
+  kind->sampled_members = fields.Names();
+  for (const net::SampledColumn& column : sample.columns())
+    kind->sampled_members.push_back(column.field);
+  std::ranges::sort(kind->sampled_members);
+}
+
+// Adds a doubt if a member that must be there is not, or most weights are invalid.
+void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::Fields& given,
+                 net::FieldChoice* choice) {
+  for (const std::string& path : given.Names()) {
+    if (const auto* column = sample.Find(path); column != nullptr && column->filled > 0) continue;
+    if (path != given.id && path != given.weight && path != given.word) {
+      choice->notes.push_back(StrCat("the first objects have no member \"", path, '"'));
+      continue;
+    }
+    choice->doubt = StrCat("they have no member \"", path, '"');
+    choice->suggested = {};
+    choice->lacks_text = true;
+    return;
+  }
+  const net::Fields weighted{.weight = choice->fields.weight, .items = true};
+  const auto read = [&weighted](const std::string& value) {
+    net::Record record;
+    return net::ApplyFields(
+        net::MembersOf(value), weighted, [](std::string_view) {}, &record);
+  };
+  if (read(values[0]).ok() || HoldsForMost(values, [&](const auto& one) { return read(one).ok(); }))
+    return;
+  choice->doubt = "most weights are invalid: " + read(values[0]).message();
+  if (!choice->is_recalled) choice->suggested.weight = net::kNoWeightField;
+}
+
+}  // namespace
+
+std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& input, ListKind kind) {
+  const LoadOptions& options = input.options;
+  const net::Fields& flags = options.fields;
+  if (!flags.items && !options.recalls_fields()) return std::nullopt;
+  if (std::ranges::none_of(values, [](const auto& value) { return value.starts_with('{'); }))
+    return std::nullopt;
+  if (flags.patches && flags.empty() &&
+      std::ranges::count_if(values, LooksLikePatch) * 2 > std::ssize(values))
+    return std::nullopt;
+
+  net::LoadHistory history = options.target.history;
+  const net::Fields stored = history.stored.value_or(net::Fields());
+  const bool is_dump = !flags.has_column_flags() && std::ranges::all_of(values, IsDumpedItem);
+  const bool are_items = std::ranges::all_of(values, IsApiItem);
+  if (!flags.items && (is_dump || (are_items && !stored.whole_record))) return std::nullopt;
+  if (is_dump) history.stored.reset();
+  history.keeps_ids |= are_items;
+
+  std::vector<std::string> paths = flags.Names();
+  for (const std::string& path : stored.Names()) paths.push_back(path);
+  paths.push_back(flags.word.substr(0, flags.word.rfind('.') + 1) + "weight");
+  net::RecordSample sample(std::move(paths));
+  if (is_dump) {
+    for (const std::string& value : values) sample.AddObject(value);
+  } else {
+    SampleObjects(kind, input.reread(), &sample);
+  }
+  const bool recalls = net::FollowsStoredFields(sample, flags, history);
+  if (!flags.items && !recalls) return std::nullopt;
+
+  net::Fields given = flags;
+  const std::string_view native = flags.word.empty() ? NativeTextOf(values) : "";
+  if (!recalls && !native.empty() && (is_dump || sample.Find(stored.word) == nullptr))
+    given.word = native;
+  net::FieldChoice choice = net::ChooseFields(sample, given, history, options.use());
+  CheckChoice(values, sample, flags, &choice);
+  if (!choice.doubt.empty()) {
+    constexpr size_t kListedMax = 100;
+    kind = NotAList(StrCat(kind.name, ", but ", Escaped(choice.doubt)), "",
+                    "The members are: " + ListAtMost(UnreadMembers(sample, {}, false), kListedMax));
+    kind.flags = FlagsOf(choice.suggested);
+    kind.items = true;
+    return JudgedJson{std::move(kind),
+                      choice.lacks_text || (flags.patches && choice.fields.id.empty())};
+  }
+
+  net::Fields shown = kind.fields = choice.fields;
+  const bool is_native = !native.empty() && net::IsSameName(shown.word, native) &&
+                         !shown.whole_record && !(flags.patches && flags.empty());
+  for (const ItemMember& member : kTaggedMembers) {
+    if (is_native && shown.members[member].empty() && !shown.only_named[member] &&
+        sample.Find(member.name) != nullptr && std::ranges::any_of(values, HasDumpedMembers))
+      shown.members[member] = {std::string(member.name)};
+  }
+  if (const size_t at = kind.name.find("objects"); is_native && at != std::string::npos)
+    kind.name.replace(at, std::string_view("objects").size(), "items");
+  kind.name += "; " + DescribeMembers(shown);
+  kind.items = true;
+  const std::vector<std::string> unread = UnreadMembers(sample, shown, is_native);
+  if (!unread.empty())
+    kind.AddNote("members that are not loaded: " + ListAtMost(unread, kJudgedLines));
+  if (!is_dump) ReportChoice(choice, !unread.empty(), options, &kind);
+  if (is_native) {
+    if (kind.fields.weight.empty() && sample.Find("weight") != nullptr)
+      kind.fields.weight = net::kNoWeightField;
+    LeaveOwnMembers(flags, &kind.fields);
+  } else if (options.op != net::BulkOp::kAdd && !shown.whole_record &&
+             !(flags.patches && flags.empty())) {
+    kind.fields.is_chosen = false;  // "increment" and the like still count
+  } else if (sample.is_partial) {
+    ExpectLateMembers(sample, &kind);
+  }
+  return JudgedJson{std::move(kind), false, recalls};
+}
+
+}  // namespace trifecta::cmd

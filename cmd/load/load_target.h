@@ -1,0 +1,26 @@
+// What a load learns about its collection before it looks at its inputs.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "cmd/load/value_shape.h"
+#include "net/client/client.h"
+#include "net/table/field_choice.h"
+
+namespace trifecta::cmd {
+
+struct LoadOptions;
+
+struct LoadTarget {
+  std::optional<net::Problem> problem;            // why nothing is known
+  std::optional<net::CollectionInfo> collection;  // none if it does not exist
+  bool has_records_protocol = true;               // see net::kRecordsProtocol
+  net::LoadHistory history;
+  ValueShape values;  // with --update
+};
+
+// Changes nothing.
+LoadTarget FindLoadTarget(net::Client& client, const std::string& name, const LoadOptions& options);
+
+}  // namespace trifecta::cmd

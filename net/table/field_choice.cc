@@ -1,0 +1,582 @@
+#include "net/table/field_choice.h"
+
+#include <algorithm>
+#include <initializer_list>
+#include <tuple>
+#include <utility>
+
+#include "net/http_text.h"
+#include "net/table/column_names.h"
+#include "storage/base/text.h"
+
+namespace trifecta::net {
+namespace {
+
+// A stored number stands only for a column without a name.
+bool HasStoredColumn(const RecordSample& sample, std::string_view field) {
+  const SampledColumn* const column = sample.Find(field);
+  return column != nullptr && IsSameName(column->field, field);
+}
+
+bool HasStoredText(const RecordSample& sample, const Fields& stored) {
+  const auto has = [&sample](const std::string& field) { return HasStoredColumn(sample, field); };
+  return has(stored.word) && (sample.is_json() || std::ranges::all_of(stored.joined, has)) &&
+         (sample.has_names() || !sample.Find(stored.word)->has_figures());
+}
+
+class FieldChooser {
+ public:
+  FieldChooser(const RecordSample& sample, const Fields& given, const LoadHistory& history,
+               TableUse use)
+      : sample_(sample),
+        given_(given),
+        history_(history),
+        use_(use),
+        stored_(history.stored ? &*history.stored : nullptr),
+        follows_((adds() || given.patches) && FollowsStoredFields(sample, given, history)),
+        choice_{given} {}
+
+  FieldChoice Choose() {
+    fields_.items = fields_.is_chosen = true;
+    choice_.is_recalled = follows_;
+    NameNumberedColumns();
+    FindSource();
+    if (stored_ != nullptr) Recall();
+    // Other programs write whole records too, and only by the stored fields.
+    if (!follows_ || !fields_.whole_record) Guess();
+    if (given_.patches) CompletePatch();
+    return std::move(choice_);
+  }
+
+ private:
+  using Column = SampledColumn;
+
+  bool adds() const { return use_ == TableUse::kAdd; }
+
+  SampledColumns Select(const auto& predicate) const {
+    SampledColumns found;
+    for (const Column& column : sample_.columns()) {
+      if (predicate(column)) found.push_back(&column);
+    }
+    return found;
+  }
+
+  const Column* FindUsual(std::initializer_list<std::string_view> names) const {
+    for (const std::string_view name : names) {
+      const auto found =
+          Select([name](const Column& one) { return WordsOfName(one.name) == name; });
+      if (!found.empty()) return found[0];
+    }
+    return nullptr;
+  }
+
+  const Column* ColumnOf(const ItemMember& member, std::string_view field) const {
+    const Column* const whole = sample_.Find(field);
+    return whole != nullptr ? whole : sample_.Find(FieldPath(member, field));
+  }
+
+  // As anything but the value.
+  bool IsRead(const Column& column) const {
+    const auto is_it = [&](std::string_view field) { return IsSameName(field, column.field); };
+    for (const ItemMember& member : kItemMembers) {
+      for (const std::string& field : fields_.members[member]) {
+        if (member != kValueMember && is_it(FieldPath(member, field))) return true;
+      }
+    }
+    return is_it(fields_.id) || is_it(fields_.word) || is_it(fields_.weight) ||
+           std::ranges::any_of(fields_.joined, is_it);
+  }
+
+  bool IsFreeText(const Column& column) const {
+    return column.has_text() && !IsRead(column) && FindName(fields_.values(), column.field).empty();
+  }
+
+  static std::string Label(const Column* column) {
+    const bool is_number = column->field != column->name && ParseDecimal<size_t>(column->field);
+    return is_number ? "column " + column->field : StrCat('\'', column->field, '\'');
+  }
+
+  // Suggests `column`, which may be null, for the role.
+  void Doubt(std::string reason, std::string Fields::*role, const Column* column) {
+    if (choice_.doubt.empty()) choice_.doubt = std::move(reason);
+    if (column != nullptr) choice_.suggested.*role = fields_.*role = column->field;
+  }
+
+  // Names outlast a change in the order of the columns.
+  void NameNumberedColumns() {
+    const auto name = [this](std::string& field) {
+      const size_t at = field.find('=') + 1;
+      const Column* const column = sample_.Find(field.substr(at));
+      if (column != nullptr && ParseDecimal<size_t>(field.substr(at)))
+        field.replace(at, field.size(), column->field);
+    };
+    for (std::string* field : {&fields_.id, &fields_.word, &fields_.weight}) name(*field);
+    std::ranges::for_each(fields_.joined, name);
+    for (auto& list : fields_.members) std::ranges::for_each(list, name);
+  }
+
+  void FindSource() {
+    const auto has = [this](std::string_view name) {
+      return name.empty() || sample_.Find(name) != nullptr;
+    };
+    for (const KnownExport& known : kKnownExports) {
+      if (!std::ranges::all_of(known.headers, has)) continue;
+      if (choice_.source == nullptr) choice_.source = &known;
+      if (!known.id.empty()) own_key_ = sample_.Find(known.id);
+    }
+  }
+
+  const Column* OfSource(std::string_view KnownExport::*role) const {
+    return choice_.source == nullptr ? nullptr : sample_.Find(choice_.source->*role);
+  }
+
+  // Even beside flags, the same records must get the same ids and texts as before.
+  void Recall() {
+    if (fields_.id.empty() && HasStoredColumn(sample_, stored_->id)) fields_.id = stored_->id;
+    if (fields_.word.empty() && HasStoredText(sample_, *stored_)) {
+      fields_.word = stored_->word;
+      if (fields_.joined.empty()) fields_.joined = stored_->joined;
+    }
+    if (!follows_) return;
+    if (fields_.list_separator.empty()) fields_.list_separator = stored_->list_separator;
+    fields_.whole_record = stored_->whole_record;
+    fields_.weight = stored_->weight;
+    if (fields_.has_weight() && sample_.Find(fields_.weight) == nullptr) {
+      if (adds()) NoteLack(fields_.weight, "the stored weights stay");
+      if (!MayComeLater()) fields_.weight = kNoWeightField;
+    }
+    for (const ItemMember& member : kItemMembers) RecallMember(member);
+  }
+
+  bool MayComeLater() const { return adds() && sample_.is_json(); }
+
+  void RecallMember(const ItemMember& member) {
+    fields_.only_named[member] = stored_->only_named[member];
+    std::vector<std::string>& list = fields_.members[member];
+    std::string_view lacking;
+    for (const std::string& field : stored_->members[member]) {
+      const bool is_there = ColumnOf(member, field) != nullptr;
+      if (is_there || MayComeLater()) list.push_back(field);
+      if (is_there) continue;
+      lacking = FieldPath(member, field);
+      if (adds())
+        NoteLack(lacking, StrCat("it is removed from the ", member.name, " of these items"));
+    }
+    if (member == kValueMember) {
+      fields_.is_object_value = stored_->values().size() > 1 || (given_.patches && list.empty());
+    } else if (given_.patches && !lacking.empty() && !list.empty()) {
+      // A patch replaces the whole member.
+      if (list != std::vector{fields_.id})
+        NoteLack(lacking, StrCat("the ", member.name, " are not updated"));
+      list.clear();
+      fields_.only_named[member] = true;
+    }
+  }
+
+  void NoteLack(std::string_view field, std::string_view effect) {
+    choice_.notes.push_back(StrCat(
+        sample_.is_json() && sample_.is_partial ? "the first records lack '" : "the input lacks '",
+        field, "', so ", effect));
+  }
+
+  void Guess() {
+    if (fields_.id.empty() && HasStoredColumn(sample_, history_.first_id))
+      fields_.id = history_.first_id;
+    const bool guesses_id = fields_.id.empty() && !follows_;
+    GuessMembers();
+    if (guesses_id) GuessId();
+    if (fields_.weight.empty() && use_ != TableUse::kDelete) GuessWeight();
+    if (fields_.word.empty() && !follows_ && (adds() || given_.patches || fields_.id.empty()))
+      GuessText();
+    if (!adds() || follows_) return;
+    const Column* const text = sample_.Find(fields_.word);
+    const bool has_stored_ids =
+        stored_ != nullptr && stored_->id.empty() && fields_.word == stored_->word;
+    if (guesses_id && text != nullptr && !has_stored_ids) {
+      if (fields_.id.empty() && !choice_.doubt.empty()) SuggestId(*text);
+      if (!history_.keeps_ids) CheckId(*text);
+    }
+    GuessDetails();
+  }
+
+  void GuessMembers() {
+    std::vector<std::string> names;
+    for (const Column& column : sample_.columns()) names.push_back(column.field);
+    const Fields usual = fields_.WithUsualItemParts(names);
+    for (const ItemMember& member : kItemMembers) {
+      if (!follows_ || stored_->members[member].empty())
+        fields_.members[member] = usual.members[member];
+    }
+    const Column* const value = sample_.is_json() ? sample_.Find("value") : nullptr;
+    if (value != nullptr && value->field == "value" && !IsRead(*value) &&
+        fields_.values().empty() && !fields_.whole_record && !fields_.only_named[kValueMember]) {
+      fields_.members[kValueMember] = {value->field};
+      fields_.is_object_value = false;
+    }
+    if (fields_.list_separator.empty() && choice_.source != nullptr && !follows_ &&
+        !sample_.is_json())
+      fields_.list_separator = choice_.source->separator;
+  }
+
+  void GuessDetails() {
+    const Column* sku = OfSource(&KnownExport::details);
+    if (sku == nullptr) sku = FindUsual({"sku", "product sku", "item sku", "variant sku"});
+    std::vector<std::string>& details = fields_.members[kDetailsMember];
+    if (sku == nullptr || fields_.only_named[kDetailsMember] ||
+        IsSameName(sku->field, fields_.word) || !FindName(details, sku->field).empty())
+      return;
+    if (history_.is_first ||
+        (stored_ != nullptr && !FindName(stored_->members[kDetailsMember], sku->field).empty()))
+      details.insert(details.begin(), sku->field);
+  }
+
+  void GuessId() {
+    // DO NOT CHANGE what this finds with `keeps_ids`: the next sync would lose the clicks.
+    constexpr size_t kNamingRecords = 100;
+    if (own_key_ != nullptr && fields_.whole_record && !history_.keeps_ids)
+      fields_.id = own_key_->field;
+    for (const bool is_nested : {false, true}) {
+      const SampledColumns columns = Select([&](const Column& one) {
+        if (!sample_.is_json()) return true;
+        return one.first_record < kNamingRecords && !one.name.empty() &&
+               is_nested == (one.name != one.field);
+      });
+      std::vector<std::string> names(columns.size());
+      std::ranges::transform(columns, names.begin(), &Column::name);
+      const std::string_view name = FindIdName(names);
+      if (fields_.id.empty() && !name.empty())
+        fields_.id = (*std::ranges::find(columns, name, &Column::name))->field;
+    }
+  }
+
+  // The column that tells all records apart and has the most usual name, which is at least `least`.
+  const Column* FindUniqueId(const Column& text, NameMatch least) const {
+    constexpr size_t kIdBytesMax = 200;
+    for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord, NameMatch::kNone}) {
+      for (const Column& one : sample_.columns()) {
+        if (wanted < least || &one == &text || MatchIdName(one.name) != wanted || one.filled == 0 ||
+            one.texts + one.figures < one.judged || one.bytes > one.judged * kIdBytesMax ||
+            (sample_.is_json() && one.fractions > 0) || IsSameName(one.field, fields_.weight))
+          continue;
+        // Numbers further right are measures, which change.
+        const bool looks_like_id = one.Mostly(one.codes + one.links) &&
+                                   !one.Mostly(one.fractions) &&
+                                   (one.has_text() || &one == sample_.columns().data());
+        if (wanted == NameMatch::kNone && !looks_like_id) continue;
+        const auto faults = CheckKey({&one}, text);
+        if (faults.missing + faults.merged == 0) return &one;
+      }
+    }
+    return nullptr;
+  }
+
+  RecordSample::KeyFaults CheckKey(const SampledColumns& key, const Column& text) const {
+    return sample_.CheckKey(key, text, sample_.Find(fields_.weight));
+  }
+
+  void SuggestId(const Column& text) {
+    const Column* const id = FindUniqueId(text, NameMatch::kNone);
+    if (id != nullptr && (id < &text || MatchIdName(id->name) != NameMatch::kNone))
+      Doubt("", &Fields::id, id);
+  }
+
+  void CheckId(const Column& text) {
+    const Column* const id = sample_.Find(fields_.id);
+    SampledColumns texts = {&text};
+    for (const std::string& field : fields_.joined) texts.push_back(sample_.Find(field));
+    std::erase(texts, nullptr);
+    const auto faults = CheckKey(id != nullptr ? SampledColumns{id} : texts, text);
+    // Texts that have not repeated yet still may.
+    if (faults.merged + faults.missing == 0 && (id != nullptr || !sample_.is_partial)) return;
+    const bool is_usual =
+        id != nullptr && id->filled > 0 && MatchIdName(id->name) == NameMatch::kWhole;
+    const std::string fault = StrCat(Label(id != nullptr ? id : &text),
+                                     faults.merged > 0    ? " is the same in different records"
+                                     : faults.missing > 0 ? " is empty in some records"
+                                                          : " may repeat");
+    const Column* better = FindUniqueId(text, is_usual ? NameMatch::kWhole : NameMatch::kLastWord);
+    if (better != nullptr) {
+      fields_.id = better->field;
+      choice_.notes.push_back(StrCat(fault, ", so the id is ", Label(better)));
+      return;
+    }
+    if (faults.merged == 0) return;
+    const std::string reason = StrCat(fault, ", and as the id it would lose ", faults.merged,
+                                      " of ", sample_.is_partial ? "the first " : "", text.filled);
+    if (is_usual) {
+      // Without a rival, such records are later versions of one item.
+      better = FindUniqueId(text, NameMatch::kLastWord);
+    } else {
+      better = FindUniqueId(text, NameMatch::kNone);
+      if (better == nullptr && id != nullptr && CheckKey({&text}, text).merged == 0) better = &text;
+    }
+    if (better != nullptr) return Doubt(reason, &Fields::id, better);
+    if (id == nullptr) SuggestJoins(std::move(texts), reason);
+  }
+
+  // Lengthens the text by short columns, texts before figures, until it tells all records apart.
+  void SuggestJoins(SampledColumns key, const std::string& reason) {
+    constexpr size_t kJoinsMax = 3, kTriedMax = 16, kJoinedBytesMax = 60;
+    const Column& text = *key[0];
+    SampledColumns tried = Select([&](const Column& one) {
+      return one.texts + one.figures == one.judged && one.bytes < one.judged * kJoinedBytesMax;
+    });
+    std::stable_partition(tried.begin(), tried.end(),
+                          [](const Column* one) { return one->has_text(); });
+    tried.resize(std::min(tried.size(), kTriedMax));
+    std::erase(tried, sample_.Find(fields_.weight));
+    std::vector<std::string> joined;
+    for (size_t merged = CheckKey(key, text).merged; merged > 0;) {
+      const Column* best = nullptr;
+      key.emplace_back();
+      for (const Column* column : tried) {
+        key.back() = column;
+        const size_t left = CheckKey(key, text).merged;
+        if (left < merged) best = column;
+        merged = std::min(merged, left);
+      }
+      if (best == nullptr || joined.size() == kJoinsMax) {
+        return Doubt(StrCat(reason, "; add a unique column, or name ", Label(&text),
+                            " with --id-field to keep the last of each"),
+                     &Fields::id, nullptr);
+      }
+      key.back() = best;
+      joined.push_back(best->field);
+    }
+    Doubt(reason, &Fields::id, nullptr);
+    choice_.suggested.joined.insert(choice_.suggested.joined.end(), joined.begin(), joined.end());
+  }
+
+  // The columns with the best name for a role. One that only ends with a usual name must `fit`,
+  // and so must any member of JSON.
+  SampledColumns Named(NameMatch (*match)(std::string_view), const auto& fit) const {
+    for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord}) {
+      SampledColumns found = Select([&](const Column& one) {
+        return match(one.name) == wanted && !IsSameName(one.field, fields_.word) &&
+               !IsSameName(one.field, fields_.weight) &&
+               (fit(one) || (wanted == NameMatch::kWhole && !sample_.is_json()));
+      });
+      if (!found.empty()) return found;
+    }
+    return {};
+  }
+
+  bool IsCommon(const Column& column) const { return column.filled * 2 > sample_.size(); }
+
+  // Whether the column is in grams or pounds.
+  bool IsMass(const Column& column) const {
+    if (!IsSameName(column.name, "weight")) return false;
+    return (choice_.source != nullptr && !choice_.source->has_weights) ||
+           FindUsual({"height", "width", "depth", "dimensions", "weight unit"}) != nullptr;
+  }
+
+  void GuessWeight() {
+    SampledColumns found;
+    if (sample_.is_json()) {
+      const std::string beside = fields_.word.substr(0, fields_.word.rfind('.') + 1) + "weight";
+      found = Select([&](const Column& one) {
+        return one.field == beside && !IsMass(one) && (one.figures > 0 || one.filled == 0);
+      });
+    }
+    if (found.empty())
+      found = Named(MatchPopularityName,
+                    [&](const Column& one) { return one.has_figures() && IsCommon(one); });
+    if (found.empty())
+      found = Named(MatchPopularityName, [](const Column& one) { return one.has_figures(); });
+    if (std::erase_if(found, [this](const Column* one) { return IsMass(*one); }) > 0 && !follows_)
+      choice_.notes.emplace_back(
+          "'weight' seems to be a mass, so it ranks only if --weight-field names it");
+    if (found.empty()) return;
+    const bool refuses = !follows_ && !sample_.is_json();
+    if (found.size() > 1) {
+      const std::string both =
+          StrCat("both ", Label(found[0]), " and ", Label(found[1]), " could be the weight");
+      if (refuses) return Doubt(both, &Fields::weight, found[0]);
+      choice_.notes.push_back(both + ", so neither is; name one with --weight-field");
+    } else if (IsSameName(found[0]->name, "weight") && found[0]->fractions > 1 &&
+               found[0]->fractions * 10 > found[0]->judged) {
+      if (follows_) return;
+      Doubt(Label(found[0]) +
+                " has fractions, as a mass does; to rank by it, name it with --weight-field",
+            &Fields::weight, nullptr);
+      choice_.suggested.weight = kNoWeightField;
+    } else {
+      fields_.weight = found[0]->field;
+    }
+  }
+
+  // The first that is most like a name; null if there are none.
+  const Column* LikeliestText(const SampledColumns& columns) const {
+    constexpr size_t kNameBytesMax = 120;
+    size_t most = 0;
+    for (const Column* one : columns) most = std::max(most, one->CountDistinct());
+    const auto likeness = [&](const Column* one) {
+      const std::string name = LowerCase(one->field);
+      const auto has = [&name](const char* part) { return name.find(part) != std::string::npos; };
+      const bool is_named =
+          (has("name") || has("title") || has("label")) && !NamesOtherThing(one->name, fields_.id);
+      return std::tuple(!one->Mostly(one->links), one->CountDistinct() * 4 > most,
+                        !one->Mostly(one->codes) && MatchIdName(one->name) == NameMatch::kNone,
+                        one->bytes <= one->judged * kNameBytesMax,
+                        one->filled * 10 >= sample_.size() * 9, one->CountDistinct() * 2 > most,
+                        is_named, one->filled == sample_.size());
+    };
+    const Column* best = nullptr;
+    decltype(likeness(best)) greatest;
+    for (const Column* one : columns) {
+      const auto own = likeness(one);
+      if (best == nullptr || own > greatest) std::tie(best, greatest) = std::tie(one, own);
+    }
+    return best;
+  }
+
+  void GuessText() {
+    // A film may be called 300.
+    SampledColumns found = Named(MatchWordName, [this](const Column& one) {
+      if (!sample_.is_json()) return one.has_text();
+      const bool may_be_figures = MatchWordName(one.name) == NameMatch::kWhole;
+      return (one.texts > 0 || (may_be_figures && one.figures > 0)) &&
+             (IsCommon(one) || given_.patches);
+    });
+    if (const Column* known = OfSource(&KnownExport::text)) found = {known};
+    if (given_.patches) {
+      std::erase_if(found,
+                    [this](const Column* one) { return !NamesOwnText(one->name, fields_.id); });
+      if (found.empty()) return;
+    } else if (SuggestFullName(found)) {
+      return;
+    }
+    if (found.empty()) return GuessUnnamedText();
+    if (found.size() > 1) return DoubtText(found[0], found[1], found);
+    if (MatchWordName(found[0]->name) == NameMatch::kLastWord) CheckPartlyNamedText(*found[0]);
+    if (fields_.word.empty()) fields_.word = found[0]->field;
+  }
+
+  void DoubtText(const Column* one, const Column* other, SampledColumns candidates) {
+    if (std::ranges::all_of(candidates, [this](const Column* column) {
+          return NamesOtherThing(column->name, fields_.id);
+        }))
+      candidates = Select([this](const Column& column) { return IsFreeText(column); });
+    Doubt(StrCat("both ", Label(one), " and ", Label(other), " could be the text"), &Fields::word,
+          LikeliestText(candidates));
+  }
+
+  // Beside a person's names, a title is that of a job.
+  bool SuggestFullName(const SampledColumns& found) {
+    const Column* const first =
+        FindUsual({"first name", "firstname", "given name", "forename", "first"});
+    const Column* const last =
+        FindUsual({"last name", "lastname", "family name", "surname", "last"});
+    if (first == nullptr || last == nullptr || !first->has_text() ||
+        (history_.keeps_ids && found.size() == 1) ||
+        FindUsual({"name", "full name", "display name"}) != nullptr)
+      return false;
+    Doubt(StrCat("the text could be ", Label(first), " and ", Label(last), " together"),
+          &Fields::word, first);
+    if (fields_.joined.empty()) choice_.suggested.joined = fields_.joined = {last->field};
+    return true;
+  }
+
+  // "Brand name" is not the text if "Product" stands before it, or if it names the brands of
+  // others.
+  void CheckPartlyNamedText(const Column& text) {
+    if (NamesOwnText(text.name, fields_.id) ||
+        (history_.keeps_ids && fields_.id.empty() && sample_.is_json()))
+      return;
+    const bool is_foreign = NamesOtherThing(text.name, fields_.id);
+    const size_t distinct = text.CountDistinct();
+    const bool repeats = is_foreign ? distinct < text.filled : distinct * 2 <= text.filled;
+    const SampledColumns rivals = Select([&](const Column& one) {
+      if (&one == &text || one.name.empty() || !IsFreeText(one) ||
+          one.Mostly(one.codes + one.links))
+        return false;
+      return (&one < &text && (is_foreign || !sample_.is_json())) ||
+             (repeats && one.CountDistinct() > distinct);
+    });
+    if (const Column* rival = LikeliestText(rivals)) return DoubtText(rival, &text, {rival, &text});
+    if (is_foreign && stored_ != nullptr && !fields_.id.empty() && fields_.id == stored_->id) {
+      Doubt(StrCat("the collection's texts come from '", stored_->word,
+                   "', which it lacks; add --update to keep them, or name ", Label(&text),
+                   " with --field"),
+            &Fields::word, nullptr);
+    }
+  }
+
+  void GuessUnnamedText() {
+    const std::vector<Column>& all = sample_.columns();
+    SampledColumns texts = Select([this](const Column& one) { return IsFreeText(one); });
+    if (texts.empty()) texts = Select([](const Column& one) { return one.has_text(); });
+    const Column* const text =
+        texts.empty() && !sample_.is_json() ? all.data() : LikeliestText(texts);
+    if (!sample_.is_json()) {
+      const Column* const weight = sample_.Find(fields_.weight);
+      if (all.size() == 1 || (all.size() == 2 && weight != nullptr)) {
+        fields_.word = (weight == all.data() ? all.back() : all.front()).field;
+        return;
+      }
+      const SampledColumns counts = Select([&](const Column& one) {
+        return fields_.weight.empty() && one.has_counts && &one != text &&
+               !IsSameName(one.field, fields_.id) && !IsMass(one);
+      });
+      // A number before the text, with no header above it, is as likely an id or a rank.
+      const bool is_pair = all.size() == 2 && counts.size() == 1 &&
+                           !NamesOtherNumbers(counts[0]->name) &&
+                           (sample_.has_names() || text == all.data());
+      const bool is_labeled = counts.empty() && (sample_.has_names() || !fields_.weight.empty());
+      if (texts.size() == 1 && (is_labeled || (is_pair && sample_.is_regular))) {
+        if (is_pair) fields_.weight = counts[0]->field;
+        fields_.word = text->field;
+        return;
+      }
+      if (is_pair) choice_.suggested.weight = fields_.weight = counts[0]->field;
+    }
+    choice_.lacks_text = true;
+    Doubt(sample_.is_json()     ? "no member has a usual name for the text"
+          : sample_.has_names() ? "no column has a usual name for the text"
+                                : "the table has no header with a usual name for the text",
+          &Fields::word, text);
+  }
+
+  void CompletePatch() {
+    // Without an id, the text would name the item and also replace its text.
+    if (fields_.id.empty()) {
+      choice_.doubt = "--update needs the items' ids; name their column with --id-field";
+      choice_.suggested = {};
+    }
+    if (!given_.values().empty() || fields_.whole_record || !fields_.is_object_value ||
+        (sample_.is_json() && !given_.empty()))
+      return;
+    for (const Column& column : sample_.columns()) {
+      if (column.name == column.field && !IsRead(column) &&
+          FindName(fields_.values(), column.field).empty())
+        fields_.members[kValueMember].push_back(column.field);
+    }
+  }
+
+  const RecordSample& sample_;
+  const Fields& given_;
+  const LoadHistory& history_;
+  const TableUse use_;
+  const Fields* const stored_;
+  const bool follows_;               // the stored fields apply as a whole
+  const Column* own_key_ = nullptr;  // KnownExport::id
+  FieldChoice choice_;
+  Fields& fields_ = choice_.fields;
+};
+
+}  // namespace
+
+bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
+                         const LoadHistory& history) {
+  if (!history.stored || given.has_column_flags()) return false;
+  const Fields& stored = *history.stored;
+  const bool has_id = HasStoredColumn(sample, stored.id);
+  return given.patches ? has_id : (has_id || stored.id.empty()) && HasStoredText(sample, stored);
+}
+
+FieldChoice ChooseFields(const RecordSample& sample, const Fields& given,
+                         const LoadHistory& history, TableUse use) {
+  return FieldChooser(sample, given, history, use).Choose();
+}
+
+}  // namespace trifecta::net

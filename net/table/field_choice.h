@@ -1,0 +1,44 @@
+// Chooses the fields of a load of items, from a table or from JSON. Each role goes to the first of:
+// the user's flag, the collection's stored fields, a known export, and a usual name that the
+// sampled records bear out.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "net/table/fields.h"
+#include "net/table/known_exports.h"
+#include "net/table/record_sample.h"
+#include "net/table/table_plan.h"
+
+namespace trifecta::net {
+
+// What a collection knows of earlier loads.
+struct LoadHistory {
+  std::optional<Fields> stored{};
+  // Nothing records the choice of ids, so it must follow from the names alone, as it always has.
+  bool keeps_ids = false;
+  bool is_first = true;    // this load's choice will be stored
+  std::string first_id{};  // as chosen for this load's first input
+};
+
+struct FieldChoice {
+  Fields fields;
+  const KnownExport* source = nullptr;
+  std::vector<std::string> notes{};
+  std::string doubt{};       // why the load is refused; empty if it is not
+  Fields suggested{};        // with a doubt: the flags that settle it, if there are any
+  bool is_recalled = false;  // see FollowsStoredFields
+  bool lacks_text = false;   // the doubt is that no column has a usual name for it
+};
+
+// Whether no field is named, and the sample has the stored id and, unless it patches, the text.
+bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
+                         const LoadHistory& history);
+
+// A field of `given` that the sample lacks is left for the caller to report.
+FieldChoice ChooseFields(const RecordSample& sample, const Fields& given,
+                         const LoadHistory& history, TableUse use);
+
+}  // namespace trifecta::net
