@@ -116,6 +116,13 @@ Result<std::string_view> PrefixParameter(const net::Request& request, std::strin
   return prefix;
 }
 
+std::string WithPlainSpaces(std::string_view text) {
+  const auto is_white_space = [](char c) { return c >= '\t' && c <= '\r'; };
+  std::string plain(text);
+  std::ranges::replace_if(plain, is_white_space, ' ');
+  return plain;
+}
+
 Result<CallOptions> CallOptionsOf(const net::Request& request) {
   const Result<size_t> choice = ChoiceParameter(request, "consistency", {"quorum", "one", "all"});
   if (!choice.ok()) return choice.status();

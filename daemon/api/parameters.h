@@ -50,6 +50,9 @@ Result<size_t> ChoiceParameter(const net::Request& request, std::string_view nam
 // A valid prefix; "" where it is absent.
 Result<std::string_view> PrefixParameter(const net::Request& request, std::string_view name);
 
+// With a space for each tab and line break, which pasted text may have.
+std::string WithPlainSpaces(std::string_view text);
+
 // What the coordinator is told of each request: `consistency`, the deadline, which `timeout` may
 // bring nearer, and the trace.
 Result<CallOptions> CallOptionsOf(const net::Request& request);

@@ -7,6 +7,7 @@
 #include "daemon/api/authorization.h"
 #include "daemon/api/search_cursor.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -99,6 +100,7 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
   }
+  TRIFECTA_RETURN_IF_ERROR(request.as_prefix);
   plan->prefix += request.text;
   plan->values = request.format.values;
   if (request.is_ranked() && !request.after_is_word) {
@@ -148,10 +150,13 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
 std::span<const SearchParameter> SearchParameterTable() { return kSearchParameters; }
 
 Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
-  const Result<std::string_view> text = PrefixParameter(request, "q");
-  if (!text.ok()) return text.status();
   SearchRequest search;
-  search.text = *text;
+  search.text = WithPlainSpaces(request.Query("q").value_or(""));
+  search.as_prefix = PrefixParameter(request, "q").status();
+  if (!search.as_prefix.ok()) {
+    if (!named) return search.as_prefix;
+    TRIFECTA_RETURN_IF_ERROR(ValidatePrefix(search.text).WithContext("q"));
+  }
   for (const SearchParameter& parameter : kSearchParameters) {
     if (!request.Query(parameter.name)) continue;
     TRIFECTA_RETURN_IF_ERROR(parameter.parse(request, parameter.name, &search));

@@ -27,6 +27,7 @@ struct SearchFormat {
 // A request, checked as far as that is possible without the type of its collection.
 struct SearchRequest {
   std::string text, after;
+  Status as_prefix;  // an error if `text` was sent with white space that only items allow
   std::optional<storage::Order> order;
   bool after_is_word = false;  // rather than a cursor, which implies ascending order
   bool fold = false;

@@ -25,7 +25,13 @@ Verdict Refuse(Response problem, bool close, Response* refusal) {
 }
 
 Verdict Refuse(const HeadRefusal& reason, Response* refusal) {
-  return Refuse(ProblemResponse(reason.status, reason.code, reason.detail), true, refusal);
+  constexpr int kUriTooLong = 414;
+  Response problem = ProblemResponse(reason.status, reason.code, reason.detail);
+  // Text pasted into a page causes this. Its origin has not been read, and the refusal is no
+  // secret.
+  if (reason.status == kUriTooLong)
+    problem.headers.emplace_back("Access-Control-Allow-Origin", "*");
+  return Refuse(std::move(problem), true, refusal);
 }
 
 // What a client sent, fit for a JSON string: it may not be UTF-8.
