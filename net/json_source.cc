@@ -30,7 +30,8 @@ size_t FindUnquoted(std::string_view text, Predicate wanted) {
   return text.size();
 }
 
-// The offset of the comma or bracket that ends the element or member at the start of `text`.
+}  // namespace
+
 size_t EndOfPart(std::string_view text) {
   return FindUnquoted(text, [depth = ptrdiff_t{0}](char c) mutable {
     if (c == '[' || c == '{') ++depth;
@@ -38,8 +39,6 @@ size_t EndOfPart(std::string_view text) {
     return depth < 0 || (depth == 0 && c == ',');
   });
 }
-
-}  // namespace
 
 std::string_view WithoutJsonSpace(std::string_view text) {
   constexpr std::string_view kSpace = " \t\r\n";

@@ -12,6 +12,8 @@ namespace trifecta::net {
 // Without the white space around it, and without a byte order mark.
 std::string_view WithoutJsonSpace(std::string_view text);
 
+// The offset of the comma or bracket that ends the element or member at the start of `text`.
+size_t EndOfPart(std::string_view text);
 // The elements of an array, or the members of an object with their names. `json` is
 // not validated, and the result is empty unless its outermost bracket is closed.
 std::vector<std::string_view> JsonParts(std::string_view json);

@@ -8,6 +8,8 @@
 
 #include "daemon/algolia/filters.h"
 #include "daemon/api/authorization.h"
+#include "daemon/api/parameters.h"
+#include "net/http_text.h"
 #include "net/json.h"
 #include "net/url.h"
 #include "storage/base/text.h"
@@ -61,11 +63,54 @@ Status ReadCount(const JsonValue& value, size_t* count) {
   return Status::Ok();
 }
 
+// Words get spaces too, so that their search does not fail a batch that also searches items.
+Status ReadQueryText(const JsonValue& value, Query* query) {
+  TRIFECTA_RETURN_IF_ERROR(CheckIsString(value));
+  query->text = value.string();
+  return ReadText({WithPlainSpaces(query->text)}, &query->search.text);
+}
+
+Status ReadAttributes(const JsonValue& value, Attributes::Kind kind, Attributes* attributes) {
+  Result<Attributes> parsed = Attributes::Parse(value, kind);
+  if (!parsed.ok()) return parsed.status();
+  *attributes = std::move(*parsed);
+  return Status::Ok();
+}
+
+Status ReadSyntaxFeatures(const JsonValue& value, Query* query) {
+  const Result<std::vector<std::string>> names = ParseNameList(value);
+  if (!names.ok()) return names.status();
+  query->exact_phrases = std::ranges::count(*names, "exactPhrase") > 0;
+  query->excluded_words = std::ranges::count(*names, "excludeWords") > 0;
+  return Status::Ok();
+}
+
+// Whether a word begins with a minus, or with a quote that is closed, and that has a meaning.
+bool UsesOperator(const Query& query) {
+  if (!query.advanced_syntax) return false;
+  const std::string_view text = query.search.text;
+  for (size_t i = 0; i + 1 < text.size(); ++i) {
+    if (i > 0 && text[i - 1] != ' ') continue;
+    if (query.excluded_words && text[i] == '-' && text[i + 1] != ' ') return true;
+    if (query.exact_phrases && text[i] == '"' && text.find('"', i + 2) != text.npos) return true;
+  }
+  return false;
+}
+
 Status ReadParameter(std::string_view name, const JsonValue& value, Query* query,
                      Clauses* clauses) {
-  if (name == "query") return ReadText(value, &query->search.text);
+  using enum Attributes::Kind;
+  if (name == "query") return ReadQueryText(value, query);
   if (name == "page") return ReadCount(value, &query->page);
   if (name == "hitsPerPage") return ReadCount(value, &query->hits_per_page);
+  if (name == "offset") return ReadCount(value, &query->offset.emplace());
+  if (name == "length") return ReadCount(value, &query->length.emplace());
+  if (name == "attributesToRetrieve")
+    return ReadAttributes(value, kWholeStrings, &query->retrieved);
+  if (name == "attributesToHighlight")
+    return ReadAttributes(value, kWholeStrings, &query->highlighted);
+  if (name == "attributesToSnippet") return ReadAttributes(value, kSnippets, &query->snippeted);
+  if (name == "snippetEllipsisText") return ReadHighlightTag(value, &query->ellipsis);
   if (name == "highlightPreTag") return ReadHighlightTag(value, &query->pre_tag);
   if (name == "highlightPostTag") return ReadHighlightTag(value, &query->post_tag);
   if (name == "facetFilters") return ParseFilterList(value, FilterList::kFacets, clauses);
@@ -74,6 +119,8 @@ Status ReadParameter(std::string_view name, const JsonValue& value, Query* query
     TRIFECTA_RETURN_IF_ERROR(CheckIsString(value));
     return ParseFilterExpression(value.string(), clauses);
   }
+  if (name == "advancedSyntaxFeatures") return ReadSyntaxFeatures(value, query);
+  if (name == "advancedSyntax") query->advanced_syntax = !IsUnset(value);
   if (name == "type" && value.string() == "facet")
     return InvalidArgument("searching for facet values is not supported");
   if (std::ranges::count(kUnsupportedFilters, name) > 0 && !IsUnset(value)) {
@@ -115,7 +162,12 @@ Status ReadQuery(std::string_view index, const JsonValue& object, Query* query) 
   if (index.empty()) return InvalidArgument("indexName: expected the name of a collection");
   Result<std::vector<std::string>> tags = TagsOfClauses(std::move(clauses));
   if (!tags.ok()) return tags.status();
+  if (UsesOperator(*query)) {
+    return InvalidArgument(
+        "advancedSyntax: excluded words and quoted phrases are not supported; turn it off");
+  }
   query->index = index;
+  query->collection = net::LowerCase(index);
   query->hits_per_page = std::min<size_t>(query->hits_per_page, kKeyResultsMax);
   SearchRequest& search = query->search;
   search.tags = std::move(*tags);
@@ -123,7 +175,7 @@ Status ReadQuery(std::string_view index, const JsonValue& object, Query* query) 
   search.fold = true;
   search.typos = storage::TypoLimit{.automatic = true};
   search.format = {
-      .limit = std::min<size_t>((query->page + 1) * query->hits_per_page, kKeyResultsMax),
+      .limit = std::min<size_t>(query->first_hit() + query->hit_count(), kKeyResultsMax),
       .values = true,
       .paged = true};
   return Status::Ok();

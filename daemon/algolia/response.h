@@ -1,7 +1,9 @@
 // Results and errors in the shapes that Algolia's clients expect.
 #pragma once
 
+#include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -12,10 +14,15 @@
 
 namespace trifecta::daemon::algolia {
 
-// Appends the result of `query.search`. `now` is in milliseconds since 1970. kTimeout if
-// highlighting outlasts the plan's deadline.
+// Of all hits of a request. Highlights can be hundreds of times as long as their strings.
+inline constexpr size_t kHitBytesMax = size_t{32} << 20;
+
+// Appends the result of `query.search`. `now` is in milliseconds since 1970. The searches of a
+// request add to one `hit_bytes`, and fail with kInvalidArgument once it exceeds kHitBytesMax.
+// kTimeout if highlighting outlasts the plan's deadline.
 Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
-                    std::chrono::milliseconds took, std::string* body);
+                    std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
+                    std::string* body);
 
 // For net::HttpServerOptions::rewrite_error. Under Algolia's path it turns a problem document,
 // whichever layer made it, into {"message":"...","status":403}.

@@ -17,6 +17,7 @@
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/visitor_limits.h"
+#include "net/json_source.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
@@ -30,7 +31,12 @@ net::Response SearchProblem(const Query& query, const Status& status) {
     return net::ProblemResponse(403, "search_key_forbidden", status.message());
   if (status.code() != StatusCode::kWrongCollectionType) return net::ResponseFor(status);
   return net::ResponseFor(InvalidArgument(
-      StrCat("collection ", Shown(query.index), " has words, which cannot be filtered")));
+      StrCat("collection ", Shown(query.collection), " has words, which cannot be filtered")));
+}
+
+// Settings are stored without white space, so a search need not parse them.
+bool ValuesAreRecords(const Scope& scope) {
+  return net::JsonMember(scope.record.Get(net::SettingNamed("fields")), "value") == R"("*")";
 }
 
 // Each search fills in its own outcome, and the last one to finish responds.
@@ -51,8 +57,11 @@ class Batch : public std::enable_shared_from_this<Batch> {
       CallOptions options = options_;
       if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
       collections->Search(
-          {queries_[i].index},
-          [this, i](const Scope& scope) { return CompileSearch(queries_[i].search, scope); },
+          {queries_[i].collection},
+          [this, i](const Scope& scope) {
+            queries_[i].has_whole_records = ValuesAreRecords(scope);
+            return CompileSearch(queries_[i].search, scope);
+          },
           options,
           [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
             self->Finish(i, status, result);
@@ -71,7 +80,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
     const auto took =
         std::chrono::ceil<std::chrono::milliseconds>(clock->Monotonic() - options_.read_at);
     outcomes_[i].status = status.ok() ? AppendResult(queries_[i], result, clock->WallMilliseconds(),
-                                                     took, &outcomes_[i].json)
+                                                     took, &hit_bytes_, &outcomes_[i].json)
                                       : status;
     if (--left_ == 0) respond_(Join());
   }
@@ -87,12 +96,12 @@ class Batch : public std::enable_shared_from_this<Batch> {
     return response;
   }
 
-  const std::vector<Query> queries_;
+  std::vector<Query> queries_;
   const bool is_list_;
   const CallOptions options_;
   net::ResponseCallback respond_;
   std::vector<Outcome> outcomes_;
-  std::atomic<size_t> left_;
+  std::atomic<size_t> left_, hit_bytes_ = 0;
 };
 
 template <bool is_list>
@@ -113,8 +122,8 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
     return;
   }
   for (Query& query : *queries) {
-    if (!AuthorizeSearch(*request.grant, query.index, &response)) return;
-    if (const Status valid = ValidateCollectionName(query.index); !valid.ok()) {
+    if (!AuthorizeSearch(*request.grant, query.collection, &response)) return;
+    if (const Status valid = ValidateCollectionName(query.collection); !valid.ok()) {
       response = net::ResponseFor(InvalidArgument(valid.message()));
       return;
     }

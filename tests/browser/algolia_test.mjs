@@ -76,8 +76,10 @@ before(async () => {
   trifecta(['health', '--wait', '2m']);
   trifecta(['-C', 'products', '--consistency', 'all', 'load', '--items'], products.map(one => JSON.stringify(one)).join('\n'));
   trifecta(['-C', 'words', '--consistency', 'all', 'load'], `drill bits\t5\n${markup}\t1\n`);
+  trifecta(['-C', 'records', '--consistency', 'all', 'load', '--items', '--whole-record'],
+    JSON.stringify([{ objectID: 'r1', name: markup, notes: [null, { long: 'one two three <i> zebra four five' }] }]));
   trifecta(['-C', 'private', 'add', 'plan']);
-  key = trifecta(['-C', 'products,words', 'key', '--key-file', directory + '/secret']);
+  key = trifecta(['-C', 'products,words,records', 'key', '--key-file', directory + '/secret']);
   await new Promise(listening => site.listen(0, '127.0.0.1', listening));
   browser = await Browser.open();
 });
@@ -179,6 +181,18 @@ for (const version of Object.keys(clients)) {
       assert.deepEqual(await browser.run('return [document.querySelector("img, b"), "ran" in window]'), [null, false]);
     });
   }
+
+  test(`InstantSearch on algoliasearch ${version} shows highlights and snippets of a record's members as text`, async () => {
+    await open(version, widgets.InstantSearch);
+    await browser.run(`const { configure, hits, index } = instantsearch.widgets;
+      const item = (hit, { components }) =>
+        [components.Highlight({ hit, attribute: 'name' }), components.Snippet({ hit, attribute: 'notes.1.long' })];
+      search.addWidgets([index({ indexName: 'Records' }).addWidgets([
+        configure({ attributesToSnippet: ['notes.long:3'] }), hits({ container: '#more', templates: { item } })])]);`);
+    await browser.type('input', 'zeb');
+    await browser.shows('#more mark', ['Zeb', 'zeb']);
+    await browser.shows('#more li > *', [markup, '…<i> zebra four…']);
+  });
 
   test(`InstantSearch on algoliasearch ${version} pages to the last hit, beside a facet widget that stays empty`, async () => {
     await open(version, widgets.InstantSearch);

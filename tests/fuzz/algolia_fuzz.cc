@@ -1,38 +1,71 @@
-// Any body ends in an error or in bounded searches. Their results are valid JSON, even if the body
-// is also the value of a hit.
+// Any body ends in an error or in bounded searches. Their results are valid JSON if the value of
+// the hit is. That value follows the body after an empty line, or else is the body itself.
+#include <atomic>
 #include <cstdint>
 #include <cstdlib>
 #include <string>
 #include <string_view>
 
+#include "daemon/algolia/json_cursor.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
 #include "daemon/api/authorization.h"
+#include "net/entry_member.h"
 #include "net/json.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
+#include "storage/base/text.h"
+
+namespace trifecta {
+namespace {
+
+void CheckHit(const daemon::algolia::Query& query, std::string_view value,
+              storage::Ranking ranking) {
+  daemon::Scope scope;
+  scope.settings.type = daemon::CollectionType::kItems;
+  scope.ranking = ranking;
+  const auto plan = daemon::CompileSearch(query.search, scope);
+  if (!plan.ok()) return;
+  if (plan->limit > daemon::kKeyResultsMax + 1) std::abort();
+  const bool is_json = !value.starts_with(kByteOrderMark) && net::CheckJson(value).ok();
+  Item item{"1", "<Drill> & bit"};
+  item.value = is_json ? net::CompactJson(value) : std::string(value);
+  daemon::SearchResult result{{}, *plan, {}};
+  result.page.Add({item.id, WordState::Added({}, 1, EncodeItem(item))});
+  std::string json;
+  std::atomic<size_t> bytes = 0;
+  if (!daemon::algolia::AppendResult(query, result, 0, {}, &bytes, &json).ok()) std::abort();
+  // The parser limits the depth, to which a result adds two levels.
+  if (is_json && net::ParseJson(StrCat("[[", value, "]]")).ok() && !net::ParseJson(json).ok())
+    std::abort();
+}
+
+void CheckUnquoting(std::string_view text) {
+  const std::string quoted = StrCat('"', text, '"');
+  std::string room;
+  const std::string_view unquoted = daemon::algolia::UnquoteJson(quoted, &room);
+  const auto parsed = net::ParseJson(quoted);
+  if (parsed.ok() && parsed->string() != unquoted) std::abort();
+}
+
+}  // namespace
+}  // namespace trifecta
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace trifecta;
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  daemon::Scope scope;
-  scope.settings.type = daemon::CollectionType::kItems;
-  for (const auto& queries :
-       {daemon::algolia::ParseBatch(text), daemon::algolia::ParseSingle("a", text)}) {
+  const std::string_view body = text.substr(0, text.find("\n\n"));
+  const std::string_view value =
+      text.substr(body == text ? 0 : body.size() + 2, kItemValueBytesMax);
+  CheckUnquoting(value);
+  for (auto queries :
+       {daemon::algolia::ParseBatch(body), daemon::algolia::ParseSingle("a", body)}) {
     if (!queries.ok()) continue;
     if (queries->size() > daemon::algolia::kBatchQueriesMax) std::abort();
-    Item item{"1", "<Drill> & bit"};
-    if (size <= kValueBytesMax) item.value = text;
-    for (const daemon::algolia::Query& query : *queries) {
-      const auto plan = daemon::CompileSearch(query.search, scope);
-      if (!plan.ok()) continue;
-      if (plan->limit > daemon::kKeyResultsMax + 1) std::abort();
-      daemon::SearchResult result{{}, *plan, {}};
-      result.page.Add({item.id, WordState::Added({}, 1, EncodeItem(item))});
-      std::string json;
-      if (!daemon::algolia::AppendResult(query, result, 0, {}, &json).ok() ||
-          !net::ParseJson(json).ok())
-        std::abort();
+    for (daemon::algolia::Query& query : *queries) {
+      CheckHit(query, value, storage::Ranking::kWeight);
+      query.has_whole_records = true;
+      CheckHit(query, value, storage::Ranking::kRelevance);
     }
   }
   return 0;

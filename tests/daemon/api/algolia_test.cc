@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/api/credential.h"
+#include "net/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 #include "tests/support/daemon_process.h"
 #include "tests/support/raw_client.h"
@@ -38,6 +39,29 @@ struct AlgoliaApi : ShopApi {
   std::string Highlight(std::string_view params, std::string_view index = "shop") {
     const net::JsonValue result = Json(Query(params, index));
     return std::string(result["hits"].array().at(0)["_highlightResult"]["text"]["value"].string());
+  }
+
+  void AddNail(std::string_view value) {
+    AddProduct(StrCat(R"({"id":"4","text":"Nail","weight":99,"value":)", value, "}"));
+  }
+  // The source of the first hit.
+  std::string Hit(std::string_view params, std::string_view index = "shop") {
+    const net::Response response = Query(params, index);
+    INFO(response.body);
+    REQUIRE(net::CheckJson(response.body).ok());
+    return std::string(net::JsonParts(net::JsonMember(response.body, "hits")).at(0));
+  }
+  // The highlights or snippets of the first hit, each reduced to its value.
+  std::string Marked(std::string_view params, std::string_view member = "_highlightResult") {
+    return Outline((*net::ParseJson(Hit(params)))[member]);
+  }
+  static std::string Outline(const net::JsonValue& json) {
+    if (!json["matchLevel"].is_null()) return std::string(json["value"].string());
+    std::vector<std::string> parts;
+    for (const auto& element : json.array()) parts.push_back(Outline(element));
+    if (!parts.empty()) return StrCat("[", StrJoin(parts, ","), "]");
+    for (const auto& [name, value] : json.object()) parts.push_back(name + ":" + Outline(value));
+    return StrCat("{", StrJoin(parts, ","), "}");
   }
 
   Headers headers;
@@ -90,6 +114,166 @@ TEST_CASE("Algolia highlights are escaped if their tags are HTML, and never show
   }
   CHECK(api.Highlight(R"("query":"DRILL p")", "queries") == "<em>drill</em> <em>p</em>ress");
   CHECK(api.Highlight(R"("query":"drlil")", "queries") == "<em>drill</em> press");
+}
+
+TEST_CASE("Algolia highlights mirror the strings of the value, also in arrays and objects") {
+  AlgoliaApi api;
+  api.AddNail(R"({"a":[1,"nails",null,["x"],{"value":"<Nail>"}],"b":{"c":{"d":""},"e":[1,{}]},)"
+              R"("f":"caf\u00e9\n\u006eail \ud83d\ude00\/\\","g":true,"h":"],}:\""})");
+  for (const char* settings : {R"({"ranking":"weight"})", R"({"ranking":"relevance"})"}) {
+    api.Admin("PATCH", "shop", settings);
+    CHECK(api.Marked(R"("query":"nai")") ==
+          "{a:[{},<em>nai</em>ls,{},[x],{value:&lt;<em>Nai</em>l&gt;}],b:{c:{d:}},"
+          "f:café\n<em>nai</em>l 😀/\\,h:],}:&quot;,text:<em>Nai</em>l}");
+  }
+  api.AddNail(StrCat(R"({"a":)", std::string(500, '['), R"("x")", std::string(500, ']'), "}"));
+  CHECK(api.Marked("") == "{text:Nail}");
+}
+
+TEST_CASE("Each string of an Algolia hit is marked by itself, with typos only if the hit has one") {
+  AlgoliaApi api;
+  api.AddProduct(R"({"id":"4","text":"Drill Bit","aliases":["Power Tool Accessories"],)"
+                 R"("value":{"all":"power drill tool","near":"powder"}})");
+  for (const char* settings : {R"({"ranking":"weight"})", R"({"ranking":"relevance"})"}) {
+    api.Admin("PATCH", "shop", settings);
+    const auto marks =
+        (*net::ParseJson(api.Hit(R"("query":"drill power tool")")))["_highlightResult"];
+    CHECK(marks["text"]["value"].string() == "<em>Drill</em> Bit");
+    CHECK(marks["text"]["matchLevel"].string() == "partial");
+    CHECK(marks["all"]["matchLevel"].string() == "full");
+    CHECK(marks["near"]["matchLevel"].string() == "none");
+    CHECK(api.Marked(R"("query":"drlil tool","attributesToHighlight":["all"])") ==
+          "{all:power <em>drill</em> <em>tool</em>}");
+  }
+}
+
+TEST_CASE("An Algolia snippet has the requested number of words around the first match") {
+  AlgoliaApi api;
+  for (const auto& [text, snippet] : {std::pair{"a b c d", "a b c…"},
+                                      {" a b c ", " a b c "},
+                                      {"", ""},
+                                      {"a b nail c", "a b <em>nail</em>…"},
+                                      {"a b c & nail d e nail", "…&amp; <em>nail</em> d…"},
+                                      {"a b nail c nail d", "…<em>nail</em> c <em>nail</em>…"},
+                                      {"a b c d (nail).", "…c d (<em>nail</em>)."},
+                                      {"東京都の天気", "東京都…"}}) {
+    api.AddNail(StrCat(R"({"s":[")", text, R"("]})"));
+    CHECK(api.Marked(R"("query":"nail","attributesToSnippet":["s:3"])", "_snippetResult") ==
+          StrCat("{s:[", snippet, "]}"));
+  }
+  api.AddNail(R"({"og:title":"1 2 3 4 5 6 7 8 9 10 11","s":"a b"})");
+  CHECK(api.Marked(R"("attributesToSnippet":["*:1","og:title"],"snippetEllipsisText":"~")",
+                   "_snippetResult") == "{og:title:1 2 3 4 5 6 7 8 9 10~,s:a~,text:Nail}");
+}
+
+TEST_CASE("Algolia's lists of attributes select members by their paths") {
+  AlgoliaApi api;
+  api.AddNail(R"({"a":[{"b":"x","c":1.0}],"ab":"y","\u0064.e":"z"})");
+  for (const auto& [list, hit] :
+       {std::pair{"[]", R"({"objectID":"4"})"},
+        {R"(["a","text","absent"])", R"({"a":[{"b":"x","c":1.0}],"objectID":"4","text":"Nail"})"},
+        {R"("a.c, d.e")", R"({"a":[{"c":1.0}],"\u0064.e":"z","objectID":"4"})"},
+        {R"(["*","-a.b","-d.e","-objectID","-text","-_tags"])",
+         R"({"a":[{"c":1.0}],"ab":"y","objectID":"4","weight":99})"}}) {
+    CHECK(api.Hit(StrCat(R"("attributesToHighlight":[],"attributesToRetrieve":)", list)) == hit);
+  }
+  CHECK(api.Marked(R"("attributesToRetrieve":[],"attributesToHighlight":["a.b","objectID"])") ==
+        "{a:[{b:x}],objectID:4}");
+  CHECK(api.Marked(R"("params":"attributesToHighlight=%5B%22ab%22%5D")") == "{ab:y}");
+  for (const char* list : {"7", "[7]", "{}", R"("[")", R"(["a:0"])", R"(["a:-1"])"})
+    CHECK(api.Ids(StrCat(R"("attributesToSnippet":)", list))
+              .starts_with("400 attributesToSnippet: "));
+}
+
+TEST_CASE("An Algolia hit without a value has its text as the query of a suggestion") {
+  AlgoliaApi api;
+  CHECK(net::JsonMember(api.Hit("", "queries"), "query") == R"("drill press")");
+  CHECK(api.Marked(R"("query":"saw")") == "{query:<em>Saw</em>,text:<em>Saw</em>}");
+  CHECK(net::JsonMember(api.Hit(""), "query").empty());
+}
+
+TEST_CASE("A whole record keeps its text, weight and tags in an Algolia hit, but no highlights") {
+  AlgoliaApi api;
+  api.Admin("PATCH", "shop", R"({"fields":{"text":["name"],"value":"*"}})");
+  api.AddNail(R"({"objectID":4,"text":"Long","weight":"2 g","_tags":["a"],"_snippetResult":"<"})");
+  CHECK(api.Hit(R"("attributesToHighlight":[])") ==
+        R"({"objectID":"4","text":"Long","weight":"2 g","_tags":["a"]})");
+  CHECK(api.Marked("") == "{_tags:[a],objectID:4,text:Long,weight:2 g}");
+}
+
+TEST_CASE("The searches of an Algolia request share one limit on the size of their hits") {
+  AlgoliaApi api;
+  api.AddNail(StrCat(R"({"a":")", StrJoin(std::vector<std::string>(5'000, "n"), " "), R"("})"));
+  const std::string tag(128, 'x');
+  const std::string search =
+      StrCat(R"({"indexName":"shop","query":"n","attributesToSnippet":["a:5000"],)",
+             R"("highlightPreTag":")", tag, R"(","highlightPostTag":")", tag, R"("})");
+  CHECK(api.Post("shop/query", search).status == 200);
+  const net::Response response = api.Post(
+      "*/queries", StrCat(R"({"requests":[)", StrJoin(std::vector(16, search), ","), "]}"));
+  REQUIRE(response.status == 400);
+  CHECK(Json(response)["message"].string().starts_with("the response would exceed 32 MiB"));
+}
+
+TEST_CASE("Algolia's offset and length replace the page, within the first 100 results") {
+  AlgoliaApi api;
+  CHECK(api.Ids(R"("offset":1,"length":1,"page":7)") == "2");
+  CHECK(api.Ids(R"("params":"offset=1")") == "23");
+  CHECK(api.Ids(R"("length":2)") == "12");
+  CHECK(api.Ids(R"("offset":-1)").starts_with("400 offset: "));
+  for (int i = 0; i < 100; ++i) api.AddProduct(StrCat(R"({"text":"Nail )", i, R"("})"));
+  CHECK(Json(api.Query(R"("offset":98,"length":1000)"))["hits"].array().size() == 2);
+  CHECK(api.Ids(R"("offset":100,"length":1)").empty());
+}
+
+TEST_CASE("Algolia's index names ignore case, which gives no credential another collection") {
+  AlgoliaApi api;
+  CHECK(Json(api.Query("", "Shop"))["index"].string() == "Shop");
+  CHECK(api.Batch({"SHOP", "Queries"}).status == 200);
+  CHECK(api.Query("", "Other").status == 403);
+  api.key = api.acme_key;
+  CHECK(Json(api.Query("", "Shop"))["nbHits"].number() == 2);
+  api.key = "viewer";
+  CHECK(api.Batch({"Shop"}).status == 200);
+  CHECK(api.Batch({"Queries"}).status == 403);
+}
+
+TEST_CASE("Algolia's advanced syntax is refused only in a query that uses it") {
+  AlgoliaApi api;
+  for (const auto& [query, status] : {std::pair{"drill -bit", 400},
+                                      {R"(\"drill bit\")", 400},
+                                      {"drill-bit - a -", 200},
+                                      {R"(2\" x 4\")", 200}}) {
+    const std::string params = StrCat(R"("query":")", query, R"(","advancedSyntax":)");
+    CHECK(api.Query(params + "true").status == status);
+    CHECK(api.Query(params + "false").status == 200);
+    CHECK(api.Query(params + R"(true,"advancedSyntaxFeatures":[])").status == 200);
+  }
+}
+
+TEST_CASE("Pasted tabs and line breaks are spaces on Algolia's routes and in searches of items") {
+  AlgoliaApi api;
+  CHECK(api.Ids(R"("query":"drill\tbit\r\n")") == "2");
+  CHECK(Json(api.Query(R"("query":"a\tb")"))["query"].string() == "a\tb");
+  CHECK(api.Highlight(R"("query":"drill\tp")", "queries") == "<em>drill</em> <em>p</em>ress");
+  CHECK(api.Query(R"("query":"a\u0001")").status == 400);
+  CHECK(api.Admin("GET", "shop/search?q=drill%09bit%0D%0A")["results"].array().at(0).string() ==
+        "Drill bit");
+  for (const char* target : {"shop/search?q=a%09%01", "queries/search?q=a%09"})
+    CHECK(api.Call("GET", StrCat("/api/v1/collections/", target), "", AsBearer("full")).status ==
+          422);
+}
+
+TEST_CASE("A page of any origin can read that its pasted text is too long") {
+  DaemonProcess node({"", {"--allow-origins", "*"}});
+  REQUIRE(node.running());
+  for (const size_t bytes : {9'000, 30'000}) {
+    RawAnswer answer =
+        RawClient(node.port())
+            .Ask("GET", "/search?q=" + std::string(bytes, 'a'), "Origin: https://shop.example\r\n");
+    CHECK(answer.status == 414);
+    CHECK(answer.headers["access-control-allow-origin"] == "*");
+  }
 }
 
 TEST_CASE("Algolia pages join up within 100 results, and the count is exact on the last") {

@@ -1,0 +1,103 @@
+#include "daemon/algolia/highlighter.h"
+
+#include <algorithm>
+#include <cstdint>
+
+#include "net/html.h"
+#include "net/json.h"
+#include "storage/match/graphemes.h"
+#include "storage/match/letter_kinds.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+// In scripts without spaces, each letter counts as a word.
+void SplitSnippetWords(std::string_view text, std::vector<std::string_view>* words) {
+  const auto is_space = [text](size_t at) { return static_cast<uint8_t>(text[at]) <= ' '; };
+  const auto is_unspaced_letter = [text](size_t at) {
+    constexpr uint8_t kLeadOfThreeBytes = 0xe0;
+    return static_cast<uint8_t>(text[at]) >= kLeadOfThreeBytes &&
+           storage::IsGraphemeBoundary(text, at) && storage::BeginsUnspaced(text.substr(at));
+  };
+  words->clear();
+  for (size_t end = 0; end < text.size();) {
+    const size_t begin = end++;
+    if (is_space(begin)) continue;
+    while (end < text.size() && !is_space(end) && !is_unspaced_letter(end)) ++end;
+    words->push_back(text.substr(begin, end - begin));
+  }
+}
+
+}  // namespace
+
+Highlighter::Highlighter(const Query& query, const storage::TermQuery& terms)
+    : query_(query),
+      is_html_(query.pre_tag.find('<') != std::string::npos ||
+               query.post_tag.find('<') != std::string::npos),
+      matcher_(terms.parsed.get(), terms.typos.allowed) {}
+
+void Highlighter::Append(std::string_view text, size_t words, std::string* json) {
+  const Pieces pieces = matcher_.Mark(text);
+  const bool is_snippet = words != Attributes::kWhole;
+  const std::string_view shown = is_snippet ? SnippetOf(text, pieces, words) : text;
+  marked_.clear();
+  if (shown.begin() != text.begin()) marked_.append(query_.ellipsis);
+  AppendMarked(pieces, shown);
+  if (shown.end() != text.end()) marked_.append(query_.ellipsis);
+
+  net::AppendJsonString(&json->append(R"({"value":)"), marked_);
+  json->append(R"(,"matchLevel":)");
+  if (pieces.size() == 1) {
+    json->append(R"("none")");
+  } else {
+    json->append(matcher_.marked_all_terms() ? R"("full")" : R"("partial")");
+  }
+  if (!is_snippet) {
+    json->append(R"(,"matchedWords":[)");
+    for (size_t i = 1; i < pieces.size(); i += 2) {
+      if (i > 1) json->push_back(',');
+      net::AppendJsonString(json, pieces[i]);
+    }
+    json->push_back(']');
+  }
+  json->push_back('}');
+}
+
+std::string_view Highlighter::SnippetOf(std::string_view text, Pieces pieces, size_t words) {
+  SplitSnippetWords(text, &words_);
+  if (words_.size() <= words) return text;
+  const auto words_before = [this](std::string_view piece) {
+    const auto is_before = [piece](std::string_view word) { return word.end() <= piece.begin(); };
+    return static_cast<size_t>(std::ranges::partition_point(words_, is_before) - words_.begin());
+  };
+  size_t first = 0;
+  if (pieces.size() > 1) {
+    // The matches that fit with the first are centered, unless the text's beginning has them all.
+    const size_t begin = words_before(pieces[1]);
+    size_t end = begin + 1;
+    for (size_t i = 1; i < pieces.size(); i += 2) {
+      const size_t last = words_before(pieces[i].substr(pieces[i].size() - 1));
+      if (last < begin + words) end = last + 1;
+    }
+    if (end > words) first = std::min((begin + end + 1 - words) / 2, words_.size() - words);
+  }
+  return {first == 0 ? text.begin() : words_[first].begin(),
+          first + words == words_.size() ? text.end() : words_[first + words - 1].end()};
+}
+
+void Highlighter::AppendMarked(Pieces pieces, std::string_view shown) {
+  for (size_t i = 0; i < pieces.size(); ++i) {
+    const auto begin = std::max(pieces[i].begin(), shown.begin());
+    const auto end = std::min(pieces[i].end(), shown.end());
+    if (begin >= end) continue;
+    if (i % 2 == 1) marked_.append(query_.pre_tag);
+    if (is_html_) {
+      net::AppendHtmlEscaped(&marked_, {begin, end});
+    } else {
+      marked_.append(begin, end);
+    }
+    if (i % 2 == 1) marked_.append(query_.post_tag);
+  }
+}
+
+}  // namespace trifecta::daemon::algolia

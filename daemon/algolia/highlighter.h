@@ -1,0 +1,44 @@
+// One string of a hit as a member of _highlightResult or _snippetResult.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/algolia/request.h"
+#include "storage/search/item_matcher.h"
+#include "storage/search/search_plan.h"
+
+namespace trifecta::daemon::algolia {
+
+// One thread. It reuses its memory from string to string.
+class Highlighter {
+ public:
+  // Both arguments outlive it.
+  Highlighter(const Query& query, const storage::TermQuery& terms);
+
+  // Precedes the strings of an entry. If that matches without typos, none are marked: "drill" then
+  // leaves "grill" in its description alone.
+  void BeginEntry(const ItemView& item) { matcher_.MarkLike(item); }
+
+  // Appends {"value":...}: a highlight for Attributes::kWhole, and otherwise a snippet.
+  void Append(std::string_view text, size_t words, std::string* json);
+
+ private:
+  using Pieces = std::span<const std::string_view>;  // of a text; every second one matched
+
+  // Up to `words` words of `text`, which include the beginning of the first match.
+  std::string_view SnippetOf(std::string_view text, Pieces pieces, size_t words);
+  // Appends to `marked_` what `shown` has of the pieces.
+  void AppendMarked(Pieces pieces, std::string_view shown);
+
+  const Query& query_;
+  const bool is_html_;
+  storage::ItemMatcher matcher_;
+  std::string marked_;
+  std::vector<std::string_view> words_;
+};
+
+}  // namespace trifecta::daemon::algolia

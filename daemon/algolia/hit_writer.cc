@@ -1,0 +1,80 @@
+#include "daemon/algolia/hit_writer.h"
+
+#include <algorithm>
+#include <array>
+
+#include "daemon/algolia/json_cursor.h"
+#include "net/json.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+constexpr std::string_view kQuotedObjectId = R"("objectID")";
+
+}  // namespace
+
+HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, std::string* json)
+    : has_whole_records_(query.has_whole_records),
+      json_(*json),
+      highlighter_(query, terms),
+      retrieved_(&query.retrieved, nullptr, json),
+      highlighted_(&query.highlighted, &highlighter_, json),
+      snippeted_(&query.snippeted, &highlighter_, json) {}
+
+void HitWriter::Append(const ItemView& item, uint64_t weight) {
+  ListMembers(item, weight);
+  json_.push_back('{');
+  for (const Member& member : members_) {
+    if (member.quoted_name == kQuotedObjectId) {
+      StrAppend(&json_, kQuotedObjectId, ':', id_, ',');
+    } else {
+      retrieved_.Append(member.quoted_name, member.value);
+    }
+  }
+  highlighter_.BeginEntry(item);
+  AppendMarkedMembers(R"("_highlightResult")", &highlighted_);
+  AppendMarkedMembers(R"("_snippetResult")", &snippeted_);
+  json_.back() = '}';
+}
+
+void HitWriter::ListMembers(const ItemView& item, uint64_t weight) {
+  for (std::string* const json : {&id_, &text_, &weight_, &tags_}) json->clear();
+  net::AppendJsonString(&id_, item.id());
+  net::AppendJsonString(&text_, item.text());
+  StrAppend(&weight_, weight);
+  net::AppendJsonStrings(&tags_, item.tags());
+  std::array<Member, 4> own = {{{kQuotedObjectId, id_, false},
+                                {R"("text")", text_},
+                                {R"("weight")", weight_},
+                                {R"("_tags")", tags_, false}}};
+  members_.clear();
+  for (JsonCursor from(item.value().starts_with('{') ? item.value() : ""); from.NextPart();) {
+    const Member member{from.TakeName(), from.TakeValue()};
+    const std::string_view name = UnquoteJson(member.quoted_name, &unquoted_);
+    // Widgets treat these as HTML, so a value must not supply them.
+    if (name == "_highlightResult" || name == "_snippetResult") continue;
+    const auto same = std::ranges::find(own, name, [](const Member& one) {
+      return one.quoted_name.substr(1, one.quoted_name.size() - 2);
+    });
+    if (same == own.end()) {
+      members_.push_back(member);
+    } else if (has_whole_records_) {
+      *same = {same->quoted_name, name == "objectID" ? same->value : member.value};
+    }
+  }
+  members_.insert(members_.end(), own.begin(), own.end());
+  // Algolia's plugin for query suggestions reads this name.
+  if (item.value().empty()) members_.push_back({R"("query")", text_});
+}
+
+void HitWriter::AppendMarkedMembers(std::string_view quoted_name, Projection* projection) {
+  if (projection->selects_nothing()) return;
+  StrAppend(&json_, quoted_name, ":{");
+  for (const Member& member : members_)
+    projection->Append(member.quoted_name, member.value, !member.is_marked_by_default);
+  if (json_.back() == ',') json_.pop_back();
+  json_.append("},");
+}
+
+}  // namespace trifecta::daemon::algolia

@@ -1,0 +1,44 @@
+// An entry as a hit: the members of its value and its own, then their highlights and snippets.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/algolia/highlighter.h"
+#include "daemon/algolia/projection.h"
+#include "daemon/algolia/request.h"
+#include "storage/base/item.h"
+
+namespace trifecta::daemon::algolia {
+
+class HitWriter {
+ public:
+  // The arguments outlive it.
+  HitWriter(const Query& query, const storage::TermQuery& terms, std::string* json);
+  HitWriter(const HitWriter&) = delete;
+  HitWriter& operator=(const HitWriter&) = delete;
+
+  void Append(const ItemView& item, uint64_t weight);
+
+ private:
+  struct Member {
+    std::string_view quoted_name, value;
+    bool is_marked_by_default = true;
+  };
+
+  // Sets `members_`.
+  void ListMembers(const ItemView& item, uint64_t weight);
+  void AppendMarkedMembers(std::string_view quoted_name, Projection* projection);
+
+  const bool has_whole_records_;
+  std::string& json_;
+  Highlighter highlighter_;
+  Projection retrieved_, highlighted_, snippeted_;
+  std::vector<Member> members_;
+  std::string id_, text_, weight_, tags_;  // of the entry, as JSON
+  std::string unquoted_;
+};
+
+}  // namespace trifecta::daemon::algolia

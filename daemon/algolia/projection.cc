@@ -1,0 +1,67 @@
+#include "daemon/algolia/projection.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+constexpr size_t kProjectedDepthMax = 64;  // bounds the recursion
+
+}  // namespace
+
+void Projection::Append(std::string_view quoted_name, std::string_view value, bool must_be_named) {
+  JsonCursor from(value);
+  const size_t words = must_be_named ? Attributes::kNone : attributes_.unnamed();
+  if (AppendMember(quoted_name, &from, {words, attributes_.has_paths(), 0})) json_.push_back(',');
+}
+
+bool Projection::AppendMember(std::string_view quoted_name, JsonCursor* from, Selection selection) {
+  const size_t json_size = json_.size(), path_size = path_.size();
+  if (selection.has_exceptions) {
+    path_.append(UnquoteJson(quoted_name, &unquoted_));
+    selection.words = attributes_.WordsOf(path_, selection.words);
+    path_.push_back('.');
+    selection.has_exceptions = attributes_.HasPathWithPrefix(path_);
+  }
+  json_.append(quoted_name).push_back(':');
+  const bool is_kept = AppendValue(from, selection);
+  if (!is_kept) json_.resize(json_size);
+  path_.resize(path_size);
+  return is_kept;
+}
+
+bool Projection::AppendValue(JsonCursor* from, Selection selection) {
+  const bool is_selected = selection.words != Attributes::kNone;
+  const bool looks_inside = selection.has_exceptions || (is_selected && highlighter_ != nullptr);
+  if (looks_inside && (from->IsAt('{') || from->IsAt('[')) &&
+      ++selection.depth <= kProjectedDepthMax)
+    return AppendContainer(from, selection);
+  const std::string_view value = from->TakeValue();
+  if (!is_selected) return false;
+  if (highlighter_ == nullptr) {
+    json_.append(value);
+    return true;
+  }
+  if (!value.starts_with('"')) return false;
+  highlighter_->Append(UnquoteJson(value, &unquoted_), selection.words, &json_);
+  return true;
+}
+
+bool Projection::AppendContainer(JsonCursor* from, Selection selection) {
+  const size_t json_size = json_.size();
+  const bool is_array = from->IsAt('[');
+  bool is_kept = highlighter_ == nullptr && selection.words != Attributes::kNone;
+  json_.push_back(is_array ? '[' : '{');
+  while (from->NextPart()) {
+    if (is_array ? AppendValue(from, selection) : AppendMember(from->TakeName(), from, selection)) {
+      json_.push_back(',');
+      is_kept = true;
+    } else if (is_array) {
+      json_.append("{},");  // the others keep their positions; InstantSearch fails on null
+    }
+  }
+  if (json_.back() == ',') json_.pop_back();
+  json_.push_back(is_array ? ']' : '}');
+  if (!is_kept) json_.resize(json_size);
+  return is_kept;
+}
+
+}  // namespace trifecta::daemon::algolia

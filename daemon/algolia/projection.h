@@ -1,0 +1,46 @@
+// Writes the selected parts of a record in the record's shape, in one pass over their source.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "daemon/algolia/attributes.h"
+#include "daemon/algolia/highlighter.h"
+#include "daemon/algolia/json_cursor.h"
+
+namespace trifecta::daemon::algolia {
+
+class Projection {
+ public:
+  // Without a highlighter it copies the parts. With one it marks their strings, and omits the rest.
+  // The arguments outlive it.
+  Projection(const Attributes* attributes, Highlighter* highlighter, std::string* json)
+      : attributes_(*attributes), highlighter_(highlighter), json_(*json) {}
+
+  bool selects_nothing() const { return attributes_.empty(); }
+
+  // Appends a member of the record and a comma, unless nothing of it is selected.
+  // `must_be_named`: `*` does not select it.
+  void Append(std::string_view quoted_name, std::string_view value, bool must_be_named = false);
+
+ private:
+  struct Selection {
+    size_t words;
+    bool has_exceptions;  // a path names something further down
+    size_t depth;
+  };
+
+  // Each consumes a value. If nothing of it is selected, it appends nothing and returns false.
+  bool AppendMember(std::string_view quoted_name, JsonCursor* from, Selection selection);
+  bool AppendValue(JsonCursor* from, Selection selection);
+  bool AppendContainer(JsonCursor* from, Selection selection);
+
+  const Attributes& attributes_;
+  Highlighter* const highlighter_;
+  std::string& json_;
+  std::string path_;  // of the current member with a final dot, as far as it has exceptions
+  std::string unquoted_;
+};
+
+}  // namespace trifecta::daemon::algolia
