@@ -47,7 +47,12 @@ std::optional<CollectionSettings> BulkWriter::settings() const {
   return is_resolved_ ? std::optional(scope_.settings) : std::nullopt;
 }
 
-bool BulkWriter::IsFull(size_t words_max) const { return CostOfBatch(next_) >= words_max; }
+bool BulkWriter::IsFull(size_t words_max) const {
+  // However short it is, a merge rewrites a whole record, and a batch has one deadline.
+  constexpr size_t kMergesMax = 500;
+  if (next_lines_.size() >= kMergesMax && IsMerge(next_.all().back().kind)) return true;
+  return CostOfBatch(next_) >= words_max;
+}
 
 bool BulkWriter::Takes(MutationKind kind, std::string_view id) const {
   if (next_.empty() || (next_.all().back().kind == kind && !options_.stops_at_rejection))

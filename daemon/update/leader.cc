@@ -11,17 +11,6 @@
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
-namespace {
-
-bool FitOneRequest(std::span<const Entry> entries) {
-  constexpr size_t kEntryHeadBytes = 64, kRequestHeadBytes = 256 << 10;
-  size_t bytes = kRequestHeadBytes;
-  for (const Entry& entry : entries)
-    bytes += kEntryHeadBytes + entry.word.size() + entry.value.size();
-  return bytes <= kRequestBytesMax;
-}
-
-}  // namespace
 
 struct Leader::Round {
   explicit Round(Jobs all) : jobs(all) {
@@ -104,7 +93,6 @@ struct Leader::Round {
   std::vector<std::string_view> keys;  // distinct
   std::vector<size_t> places;          // in `keys`, of each update of each job
   size_t finished = 0;                 // keys
-  size_t step = SIZE_MAX;              // the most keys of one write
   net::ProtocolVersion protocol = 0;   // of the ring
   bool in_doubt = false;               // results for the next keys may be on a replica
   NodeNumber redirect = net::kNoNodeNumber;
@@ -144,15 +132,10 @@ Status Leader::Attempt(Round* round) {
   }
   std::vector<Lookup> states;
   std::vector<uint32_t> unsettled;
-  const auto left = std::span(round->keys).subspan(round->finished);
   TRIFECTA_RETURN_IF_ERROR(
-      Read(left.first(std::min(left.size(), round->step)), *round, &states, &unsettled));
+      Read(std::span(round->keys).subspan(round->finished), *round, &states, &unsettled));
   const size_t count = states.size();
   std::vector<Entry> entries = round->Apply(std::move(states), unsettled, NextStamp());
-  if (!FitOneRequest(entries)) {  // a short record can make a long item
-    round->step = count / 2;
-    return Status::Ok();
-  }
   if (Status written = Write(entries, round); !written.ok()) {
     const bool may_help = round->in_doubt && runtime_.now() < round->deadline;
     if (!may_help || !Rewrite(entries, round).ok()) return written;

@@ -1,4 +1,5 @@
 // The setting `fields`, and the routes that write a user's own records by it.
+#include <atomic>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -221,6 +222,14 @@ TEST_CASE_METHOD(RecordsApi, "a batch has up to 10000 operations and 16 MiB") {
   operations.push_back(Add(kDrill));
   CHECK(Batch(operations).status == 400);
   CHECK(Batch({std::string(daemon::algolia::kBatchWriteBytesMax, ' ')}).status == 413);
+}
+
+TEST_CASE("partial updates are stored 500 at a time") {
+  std::atomic<int> writes = 0;
+  RecordsApi api;
+  api.store.BeforeWrite([&writes] { ++writes; });
+  api.Write(std::vector(501, RecordsApi::Merge(R"({"objectID":1,"name":"a"})")));
+  CHECK(writes == 2);
 }
 
 TEST_CASE("Algolia's batch needs a token that may write") {
