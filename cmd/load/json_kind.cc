@@ -286,6 +286,12 @@ std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const Json
   const std::vector<std::string> values = FirstValues(text, "");
   if (values.empty()) {
     const auto json = whole ? net::ParseJson(text) : Result<net::JsonValue>(InvalidArgument(""));
+    if (!json.ok() && (input.options.fields.items || input.options.recalls_fields()) &&
+        net::WithoutJsonSpace(text.substr(1)).starts_with('{')) {
+      return NotAList("an array of objects that are not valid JSON", "",
+                      "Check that it is complete, that it has null in place of NaN, and that its "
+                      "first object ends within 1 MiB.");
+    }
     if (!json.ok()) return std::nullopt;
     return Json("an empty JSON array");
   }
@@ -396,6 +402,20 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
       weights ? "To load the words without the numbers: jq -r 'keys_unsorted[]'" : "");
 }
 
+// A sole object without a text holds the records, so a flag for one of its members would lose them.
+ListKind RefuseContainer(std::string_view object, ListKind refusal) {
+  const std::vector<net::MemberText> members = net::MembersOf(object);
+  const auto all_begin = [&members](char first) {
+    return members.size() > 2 && std::ranges::all_of(members, [first](const auto& one) {
+             return one.value.starts_with(first);
+           });
+  };
+  refusal.flags.clear();
+  if (all_begin('{')) refusal.command = "jq -c 'to_entries[] | {id: .key} + .value' %";
+  if (all_begin('"')) refusal.command = "jq -c 'to_entries[] | {id: .key, name: .value}' %";
+  return refusal;
+}
+
 // `lines`: see ObjectLines.
 std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<std::string>& lines,
                                      const JsonInput& input) {
@@ -421,12 +441,13 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   }
   const std::vector<std::string> values = lines.empty() ? FirstValues(text, "") : lines;
   std::optional<ListKind> kind;
-  bool is_recalled = false;
+  bool is_recalled = false, is_container = false;
   if (!values.empty()) {
     const JudgedJson judged = JudgeValues(
         values, input, lines.empty() ? Json("JSON objects") : Ndjson("JSON objects, one per line"));
     kind = judged.kind;
     is_recalled = judged.is_recalled;
+    is_container = judged.lacks_text && values.size() == 1 && kind->items && field.empty();
     // One object with a title is more likely the wrapper of its rows than a word.
     const bool has_only_id = field.empty() && !kind->fields.id.empty() &&
                              !LooksLikeItem(values[0]) && !HasJsonMember(values[0], "word");
@@ -441,7 +462,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
                                       : rows->lacks_text && kind->fields.items &&
                                             !kind->fields.id.empty() && !kind->fields.word.empty());
   if (rows && !is_record) return rows->kind;
-  if (kind) return kind;
+  if (kind) return is_container ? RefuseContainer(values[0], *kind) : kind;
   // An object that is longer than the sample begins with a name all the same.
   const size_t name = text.find_first_not_of(" \t\r\n", 1);
   const size_t end = name == std::string_view::npos ? name : text.find('"', name + 1);

@@ -382,7 +382,9 @@ class FieldChooser {
       found = Named(MatchPopularityName,
                     [&](const Column& one) { return one.has_figures() && IsCommon(one); });
     if (found.empty())
-      found = Named(MatchPopularityName, [](const Column& one) { return one.has_figures(); });
+      found = Named(MatchPopularityName, [](const Column& one) {
+        return one.figures > 0 && one.figures * 2 >= one.judged;
+      });
     if (std::erase_if(found, [this](const Column* one) { return IsMass(*one); }) > 0 && !follows_)
       choice_.notes.emplace_back(
           "'weight' seems to be a mass, so it ranks only if --weight-field names it");
@@ -436,7 +438,7 @@ class FieldChooser {
       if (!sample_.is_json()) return one.has_text();
       const bool may_be_figures = MatchWordName(one.name) == NameMatch::kWhole;
       return (one.texts > 0 || (may_be_figures && one.figures > 0)) &&
-             (IsCommon(one) || given_.patches);
+             (one.filled * 2 >= sample_.size() || given_.patches);
     });
     if (const Column* known = OfSource(&KnownExport::text)) found = {known};
     if (given_.patches) {
