@@ -88,12 +88,15 @@ class Search {
   }
 
   int Run() {
+    const auto is_pasted_space = [](char c) { return c >= '\t' && c <= '\r'; };
     std::string_view after = WordOfRankedCursor(request_.after).value_or(request_.after);
-    if (order_implied_ || !ValidatePrefix(after).ok()) {
+    if (order_implied_ || !ValidatePrefix(after).ok() ||
+        std::ranges::any_of(request_.prefix, is_pasted_space)) {
       const Result<bool> items = context_.HoldsItems();
       if (!items.ok()) return context_.FailCall();
       if (*items) {  // their cursors are opaque
         after = {};
+        std::ranges::replace_if(request_.prefix, is_pasted_space, ' ');
         order_implied_ = false;
       }
     }

@@ -66,6 +66,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
             R"(,"params":"query=)", net::PercentEncode(query.text), R"(","index":)");
   net::AppendJsonString(body, query.index);
   net::AppendJsonString(&body->append(R"(,"query":)"), query.text);
+  if (query.is_range()) StrAppend(body, R"(,"offset":)", begin, R"(,"length":)", query.hit_count());
   body->push_back('}');
   return Status::Ok();
 }

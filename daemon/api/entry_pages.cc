@@ -1,10 +1,28 @@
 #include "daemon/api/entry_pages.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "storage/base/key.h"
 
 namespace trifecta::daemon {
+
+namespace {
+
+constexpr size_t kPageWords = 4096;  // some 40 KB of words
+
+}  // namespace
+
+size_t FirstPageSize(const Scope& scope) {
+  return scope.settings.type == CollectionType::kItems ? kPageWords / 4 : kPageWords;
+}
+
+size_t PageSizeAfter(const storage::Page& page) {
+  constexpr size_t kUsualBytesMax = size_t{16} << 20;
+  size_t bytes = 1;
+  for (size_t i = 0; i < page.size(); ++i) bytes += page.state(i).value.size();
+  return std::min(kPageWords, kUsualBytesMax * page.size() / bytes);
+}
 
 Result<EntryFilter> EntryFilter::Of(const net::Request& request) {
   const Result<std::string_view> prefix = PrefixParameter(request, "q");
@@ -17,11 +35,11 @@ Result<EntryFilter> EntryFilter::Of(const net::Request& request) {
 }
 
 Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope,
-                                    const EntryFilter& filter, std::string_view after, bool values,
-                                    const CallOptions& options) {
+                                    const EntryFilter& filter, std::string_view after, size_t size,
+                                    bool values, const CallOptions& options) {
   storage::SearchPlan plan{.prefix = scope.KeyOf(filter.prefix),
                            .after = {after.empty() ? "" : scope.KeyOf(after)},
-                           .limit = kPageWords,
+                           .limit = size,
                            .values = values};
   if (!filter.tags.empty()) {
     if (scope.settings.type != CollectionType::kItems) {
@@ -45,11 +63,13 @@ Result<uint64_t> CountEntries(Coordinator* coordinator, const Scope& scope,
                               const EntryFilter& filter, const CallOptions& options) {
   if (filter.tags.empty()) return coordinator->Count(scope.KeyOf(filter.prefix), options);
   std::string after;
-  for (uint64_t count = 0;; count += kPageWords) {
-    const auto page = ReadEntryPage(coordinator, scope, filter, after, false, options);
+  for (uint64_t count = 0, size = FirstPageSize(scope);;) {
+    const auto page = ReadEntryPage(coordinator, scope, filter, after, size, false, options);
     if (!page.ok()) return page.status();
-    if (page->size() < kPageWords) return count + page->size();
-    after = TextOf(page->word(kPageWords - 1));
+    count += page->size();
+    if (page->size() < size) return count;
+    after = TextOf(page->word(size - 1));
+    size = PageSizeAfter(*page);
   }
 }
 

@@ -12,8 +12,10 @@
 
 namespace trifecta::daemon {
 
-// Some 40 KB of words; with the largest items, 35 MB. A shorter page is the last one.
-inline constexpr size_t kPageWords = 4096;
+// The number of entries to read at a time. A shorter page is the last one.
+size_t FirstPageSize(const Scope& scope);
+// After a page that is not empty. It keeps pages of large items to about 16 MiB.
+size_t PageSizeAfter(const storage::Page& page);
 
 struct EntryFilter {
   // From the parameters `q` and `tag`.
@@ -25,8 +27,8 @@ struct EntryFilter {
 
 // With tags, the page always has values.
 Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope,
-                                    const EntryFilter& filter, std::string_view after, bool values,
-                                    const CallOptions& options);
+                                    const EntryFilter& filter, std::string_view after, size_t size,
+                                    bool values, const CallOptions& options);
 
 Result<uint64_t> CountEntries(Coordinator* coordinator, const Scope& scope,
                               const EntryFilter& filter, const CallOptions& options);

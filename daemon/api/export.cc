@@ -81,6 +81,7 @@ class Export {
 
   Status ReadPage() {
     const CallOptions options = options_.ForPart(kPageTime);
+    page_size_ = page_.empty() ? FirstPageSize(scope_) : PageSizeAfter(page_);
     Result<storage::Page> page = blocked_ ? ReadBlocks(options) : ReadWords(options);
     if (!page.ok()) return page.status();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->collections().Confirm(&scope_, options));
@@ -98,7 +99,7 @@ class Export {
       for (size_t i = 0; i < page_.size(); ++i) AppendLine(page_.entry(i), now, &chunk);
       if (!out.Write(chunk)) return false;
       count_ += page_.size();
-      if (page_.size() < kPageWords) break;
+      if (page_.size() < page_size_) break;
       if (const Status read = ReadPage(); !read.ok()) {
         context_.logger->Warning(
             StrCat("export aborted after ", Shown(after_), ": ", read.message()));
@@ -112,14 +113,14 @@ class Export {
 
  private:
   Result<storage::Page> ReadWords(const CallOptions& options) const {
-    return ReadEntryPage(context_.coordinator, scope_, filter_, after_,
+    return ReadEntryPage(context_.coordinator, scope_, filter_, after_, page_size_,
                          format_ == ExportFormat::kNdjson, options);
   }
 
   Result<storage::Page> ReadBlocks(const CallOptions& options) const {
     if (!filter_.tags.empty()) return InvalidArgument("blocks have no tags; omit tag or blocked");
     return BlockList(context_.coordinator, scope_.lead, options)
-        .List(filter_.prefix, after_, kPageWords);
+        .List(filter_.prefix, after_, page_size_);
   }
 
   void AppendMembers(const Entry& entry, uint64_t now, std::string* to) const {
@@ -157,7 +158,8 @@ class Export {
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
   std::string after_;
-  uint64_t count_ = 0;  // words written
+  size_t page_size_ = 0;  // that was asked for
+  uint64_t count_ = 0;    // words written
   storage::Page page_;
 };
 

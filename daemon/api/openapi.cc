@@ -240,6 +240,7 @@ std::vector<ObjectSchema> Schemas() {
   const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
   std::vector<Property> matched_item = item;
   matched_item.push_back({"matched", "string[]"});
+  matched_item.push_back({"matched_details", "string[]", false});
   matched_item.push_back({"missing", "string[]", false});
   matched_item.push_back({"explain", "Explanation", false});
   // clang-format off
@@ -275,11 +276,14 @@ std::vector<ObjectSchema> Schemas() {
     {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
     {"Item", item},
     {"MatchedItem", matched_item},
-    {"Explanation", {{"cost", "integer"}, {"exact_name", "boolean"}, {"terms", "TermMatch[]"},
+    {"Explanation", {{"cost", "integer"}, {"exact_cost", "number", false},
+                     {"exact_name", "boolean"}, {"exact_code", "boolean", false},
+                     {"terms", "TermMatch[]"},
                      {"factors",
                       R"({"type":"object","additionalProperties":{"type":"integer"}})"}}},
     {"TermMatch", {{"term", "string"}, {"match", "string"}, {"text", "string", false},
-                   {"cost", "integer"}}},
+                   {"in", "string", false},
+                   {"cost", "integer"}, {"exact_cost", "number", false}}},
 
     {"Click", {{"id", kStringOrInteger}}},
     {"AlgoliaBatch", {{"requests", "AlgoliaQuery[]"}}},
@@ -287,10 +291,16 @@ std::vector<ObjectSchema> Schemas() {
                       {"hitsPerPage", "integer", false}, {"page", "integer", false},
                       {"filters", "string", false}, {"facetFilters", "string[][]", false},
                       {"tagFilters", "string[][]", false}, {"highlightPreTag", "string", false},
+                      {"offset", "integer", false}, {"length", "integer", false},
+                      {"attributesToRetrieve", "string[]", false},
+                      {"attributesToHighlight", "string[]", false},
+                      {"attributesToSnippet", "string[]", false},
+                      {"snippetEllipsisText", "string", false},
                       {"highlightPostTag", "string", false}, {"params", "string", false}}},
     {"AlgoliaResults", {{"results", "AlgoliaResult[]"}}},
     {"AlgoliaResult", {{"hits", "Object[]"}, {"nbHits", "integer"}, {"nbPages", "integer"},
                        {"page", "integer"}, {"hitsPerPage", "integer"},
+                       {"offset", "integer", false}, {"length", "integer", false},
                        {"exhaustiveNbHits", "boolean"}, {"processingTimeMS", "integer"},
                        {"index", "string"}, {"query", "string"}, {"params", "string"}}},
     {"AlgoliaError", {{"message", "string"}, {"status", "integer"}}},

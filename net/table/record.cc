@@ -1,31 +1,16 @@
 #include "net/table/record.h"
 
-#include <utf8proc.h>
-
 #include <algorithm>
-#include <cstdlib>
-#include <memory>
 #include <utility>
 
 #include "net/table/cell_list.h"
+#include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
 
 namespace trifecta::net {
 namespace {
-
-// Invalid UTF-8 is returned unchanged.
-std::string InNfc(std::string text) {
-  if (std::ranges::all_of(text, [](char c) { return static_cast<uint8_t>(c) < 0x80; })) return text;
-  utf8proc_uint8_t* bytes = nullptr;
-  const utf8proc_ssize_t size =
-      utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &bytes,
-                   static_cast<utf8proc_option_t>(UTF8PROC_STABLE | UTF8PROC_COMPOSE));
-  const std::unique_ptr<void, void (*)(void*)> owner(bytes, std::free);
-  if (size >= 0) text.assign(bytes, bytes + size);
-  return text;
-}
 
 // Line breaks and tabs, with the spaces around them, become one space.
 std::string OnOneLine(std::string text) {
@@ -229,7 +214,8 @@ class RecordConverter {
     // It is valid, so only its size and its white space are in question.
     const auto is_space = [](char c) { return static_cast<uint8_t>(c) <= ' '; };
     const bool is_compact = !record_.is_json || std::ranges::none_of(*value, is_space);
-    if (!is_compact || value->size() > member.bytes_max) value = ParseValue(*value, member);
+    const ItemMember& limited = fields_.items ? member : kWordValueMember;
+    if (!is_compact || value->size() > limited.bytes_max) value = ParseValue(*value, limited);
     if (value.ok()) item_.Set(member, {*value});
     return value.status();
   }

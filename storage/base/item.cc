@@ -20,21 +20,14 @@ static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsM
                   kItemTagBytesMax + 5 + kDetailsMember.bytes_max + kItemValueBytesMax <=
               kItemBodyBytesMax);
 
-constexpr ItemMember kProtocol3Tags = [] {
-  ItemMember member = kTagsMember;
-  member.count_max = 16;
-  member.bytes_max = 1024;
-  return member;
-}();
-
 // The limit of protocol 3 that the item exceeds, as a ProtocolNeed::feature; empty if there is
 // none.
 std::string_view ExcessOverProtocol3(const Item& item) {
   if (item.value.size() > kValueBytesMax) return "values of more than 4096 bytes";
-  if (item.tags.size() > kProtocol3Tags.count_max) return "items with more than 16 tags";
+  if (item.tags.size() > 16) return "items with more than 16 tags";
   size_t bytes = 0;
   for (const std::string& tag : item.tags) bytes += tag.size();
-  return bytes > kProtocol3Tags.bytes_max ? "items with more than 1024 bytes of tags" : "";
+  return bytes > 1024 ? "items with more than 1024 bytes of tags" : "";
 }
 
 Status InvalidItem(std::string message) { return {StatusCode::kInvalidItem, std::move(message)}; }
@@ -154,13 +147,6 @@ Status ValidateItem(const Item& item) {
   if (bytes <= kItemBodyBytesMax) return Status::Ok();
   return InvalidItem(
       StrCat("the item has ", bytes, " bytes in all, and the limit is ", kItemBodyBytesMax));
-}
-
-Status CheckProtocol3Limits(const Item& item) {
-  if (item.value.size() <= kValueBytesMax) return ValidateMember(item, kProtocol3Tags);
-  return {StatusCode::kInvalidValue,
-          StrCat("the value has ", item.value.size(), " bytes as JSON, and the limit is ",
-                 kValueBytesMax, " until all nodes are upgraded")};
 }
 
 ProtocolNeed ProtocolNeedOf(const Item& item) {

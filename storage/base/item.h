@@ -62,8 +62,6 @@ Status ValidateItem(const Item& item);
 // For the parts that a patch sets, which need not include a text.
 Status ValidateItemParts(const Item& item);
 
-// Fails as release 0.3.0 does for more than 16 tags, 1 KiB of tags, or a value of 4 KiB.
-Status CheckProtocol3Limits(const Item& item);
 // What the members of the item and their sizes need, beyond what every item does.
 ProtocolNeed ProtocolNeedOf(const Item& item);
 

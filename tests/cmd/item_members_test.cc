@@ -107,6 +107,8 @@ TEST_CASE("a value of 16 KiB suits an item and its backup, but no word") {
   node.Ok({"collection", "create", "items", "--type=items"});
   node.Ok({"-C", "items", "add", "a", "--value", text});
   CHECK(node.Run({"-C", "items", "add", "a", "--value", text + "v"}).status == 4);
+  const std::string table = StrCat("word,value\na,", text, "\n");
+  CHECK(node.Run({"load", "--format=csv", "--value-field=value"}, {.input = table}).status != 0);
   CHECK(node.Run({"-C", "words", "add", "a", "--value", text}).status == 4);
   const test::TempDir directory;
   node.Ok({"backup", directory.File("backup")});

@@ -220,6 +220,7 @@ TEST_CASE("Algolia's offset and length replace the page, within the first 100 re
   CHECK(api.Ids(R"("offset":1,"length":1,"page":7)") == "2");
   CHECK(api.Ids(R"("params":"offset=1")") == "23");
   CHECK(api.Ids(R"("length":2)") == "12");
+  CHECK(api.Query(R"("offset":2,"length":1)").body.ends_with(R"("offset":2,"length":1})"));
   CHECK(api.Ids(R"("offset":-1)").starts_with("400 offset: "));
   for (int i = 0; i < 100; ++i) api.AddProduct(StrCat(R"({"text":"Nail )", i, R"("})"));
   CHECK(Json(api.Query(R"("offset":98,"length":1000)"))["hits"].array().size() == 2);

@@ -30,6 +30,11 @@ inline std::string_view SchemaTypeOf(const net::JsonValue& value) {
   return "integer";
 }
 
+inline bool HasSchemaType(const net::JsonValue& value, std::string_view type) {
+  const std::string_view own = SchemaTypeOf(value);
+  return own == type || (own == "integer" && type == "number");
+}
+
 // One line per violation; "" if `value` conforms. Undescribed members are violations.
 inline std::string SchemaViolations(const net::JsonValue& schema, const net::JsonValue& value,
                                     const std::string& path) {
@@ -54,7 +59,7 @@ inline std::string SchemaViolations(const net::JsonValue& schema, const net::Jso
   }
   if (schema["type"].is_null()) return "";  // any JSON
   if (value.is_null() && !schema["nullable"].boolean()) return StrCat(path, " is null\n");
-  if (!value.is_null() && schema["type"].string() != SchemaTypeOf(value))
+  if (!value.is_null() && !HasSchemaType(value, schema["type"].string()))
     return StrCat(path, " has the wrong type\n");
   const auto& choices = schema["enum"].array();
   if (!choices.empty() &&
