@@ -373,8 +373,7 @@ constexpr CommandSpec kCommands[] = {
      "NAME KEY VALUE",
      "change a setting of a collection of items",
      "The settings are ranking (weight or relevance), clicks (true or false) and fields (JSON). No "
-     "reload is "
-     "needed, and every node obeys once the command succeeds.",
+     "reload is needed, and every node obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance",
      3,
      3,

@@ -65,8 +65,7 @@ class LoadJob final : RecordParser::Sink {
 
   int Run() {
     // A fault in a file is reported even if there is no node. Pipes are read only if there is one,
-    // so
-    // that words are not typed in vain.
+    // so that words are not typed in vain.
     if (const auto refused = inputs_.Check(Inputs::Which::kFiles, &out_))
       return out_.Fail(*refused);
     if (const auto refused = RefuseItemsWithoutCollection()) return *refused;

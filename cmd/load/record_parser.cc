@@ -171,11 +171,6 @@ Status RecordParser::TakeWord(const Line& line, net::ItemObject* entry) {
   const uint64_t weight = entry->weight.value_or(kNoWeight);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(item.text));
   if (options_.op != net::BulkOp::kAdd) item.value.clear();
-  if (item.value.size() > kValueBytesMax) {
-    return {StatusCode::kInvalidValue,
-            StrCat("the value has ", item.value.size(), " bytes as JSON, and the limit is ",
-                   kValueBytesMax, "; store it elsewhere and keep a reference to it")};
-  }
   if (EncodesJson()) encoded_ = net::WordJson({item.text, entry->weight, {}, item.value});
   sink_.Take(line, {EncodesJson() ? encoded_ : Encode(item.text, weight), item.text, weight});
   return Status::Ok();

@@ -138,6 +138,7 @@ class FieldChooser {
       if (fields_.joined.empty()) fields_.joined = stored_->joined;
     }
     if (!follows_) return;
+    if (fields_.word.empty()) NotePartialText();
     if (fields_.list_separator.empty()) fields_.list_separator = stored_->list_separator;
     fields_.whole_record = stored_->whole_record;
     fields_.weight = stored_->weight;
@@ -146,6 +147,14 @@ class FieldChooser {
       if (!MayComeLater()) fields_.weight = kNoWeightField;
     }
     for (const ItemMember& member : kItemMembers) RecallMember(member);
+  }
+
+  void NotePartialText() {
+    std::vector<std::string> lacking = stored_->joined;
+    lacking.push_back(stored_->word);
+    const auto is_there = [this](const auto& field) { return HasStoredColumn(sample_, field); };
+    if (std::erase_if(lacking, is_there) > 0 && !lacking.empty())
+      NoteLack(lacking.back(), "the texts are not updated; add it to update them");
   }
 
   bool MayComeLater() const { return adds() && sample_.is_json(); }
@@ -303,7 +312,7 @@ class FieldChooser {
     if (faults.merged == 0) return;
     const std::string reason = StrCat(fault, ", and as the id it would lose ", faults.merged,
                                       " of ", sample_.is_partial ? "the first " : "", text.filled);
-    if (is_usual) {
+    if (is_usual && !id->RepeatsPlaceholder()) {
       // Without a rival, such records are later versions of one item.
       better = FindUniqueId(text, NameMatch::kLastWord);
     } else {
@@ -316,7 +325,7 @@ class FieldChooser {
 
   // Lengthens the text by short columns, texts before figures, until it tells all records apart.
   void SuggestJoins(SampledColumns key, const std::string& reason) {
-    constexpr size_t kJoinsMax = 3, kTriedMax = 16, kJoinedBytesMax = 60;
+    constexpr size_t kJoinsMax = 3, kTriedMax = 16, kJoinedBytesMax = 40;
     const Column& text = *key[0];
     SampledColumns tried = Select([&](const Column& one) {
       return one.texts + one.figures == one.judged && one.bytes < one.judged * kJoinedBytesMax;

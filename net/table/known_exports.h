@@ -14,6 +14,8 @@ struct KnownExport {
   bool has_weights = false;  // a column "weight" may rank; in a shop it is that of the parcel
   // A row is a draft if one of these columns has one of kDraftStates.
   std::array<std::string_view, 3> states{};
+  // The column in which a variant names its product, as "id:ID" or by the column "SKU".
+  std::string_view parent{};
   bool has_bare_variants = false;  // a row without a text is a variant, even with an id of its own
 };
 
@@ -28,9 +30,9 @@ inline constexpr KnownExport kKnownExports[] = {
     {.name = "Shopify", .headers{"Handle", "Title"}, .details = "Variant SKU", .separator = ",",
      .has_weights = true, .states{"Status", "Published", "Published on online store"}},
     {.name = "WooCommerce", .headers{"Name", "Regular price"}, .text = "Name", .separator = ",",
-     .states{"Published"}},
+     .states{"Published"}, .parent = "Parent"},
     {.name = "WooCommerce", .headers{"ID", "Type", "SKU", "Name", "Tags"}, .text = "Name",
-     .separator = ",", .has_weights = true, .states{"Published"}},
+     .separator = ",", .has_weights = true, .states{"Published"}, .parent = "Parent"},
     {.name = "Magento", .headers{"sku", "name", "product_type"}, .text = "name"},
     {.name = "Magento", .headers{"sku", "name", "attribute_set_code"}, .text = "name"},
     {.name = "PrestaShop", .headers{"Name *", "Active (0/1)"}, .text = "Name *",

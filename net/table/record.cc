@@ -214,7 +214,7 @@ class RecordConverter {
     // It is valid, so only its size and its white space are in question.
     const auto is_space = [](char c) { return static_cast<uint8_t>(c) <= ' '; };
     const bool is_compact = !record_.is_json || std::ranges::none_of(*value, is_space);
-    const ItemMember& limited = fields_.items ? member : kWordValueMember;
+    const ItemMember& limited = record_.is_item ? member : kWordValueMember;
     if (!is_compact || value->size() > limited.bytes_max) value = ParseValue(*value, limited);
     if (value.ok()) item_.Set(member, {*value});
     return value.status();

@@ -25,6 +25,8 @@ size_t CountDifferent(std::vector<T> all) {
   return static_cast<size_t>(std::unique(all.begin(), all.end()) - all.begin());
 }
 
+uint64_t HashOfCell(std::string_view cell) { return std::hash<std::string_view>()(cell) | 1U; }
+
 // "A00", "MMM" or "red-oak-desk".
 bool IsCodeCell(std::string_view cell) {
   const auto has = [cell](auto predicate) { return std::ranges::any_of(cell, predicate); };
@@ -38,6 +40,15 @@ bool IsCodeCell(std::string_view cell) {
 size_t SampledColumn::CountDistinct() const {
   if (hashes.empty()) return filled;
   return CountDifferent(hashes) - (filled < hashes.size() ? 1 : 0);
+}
+
+bool SampledColumn::RepeatsPlaceholder() const {
+  constexpr std::string_view kPlaceholders[] = {"-1",   "-99",  "-999", "-9999", "-",
+                                                "?",    "N/A",  "n/a",  "#N/A",  "NULL",
+                                                "null", "None", "NaN",  "\\N"};
+  return std::ranges::any_of(kPlaceholders, [this](std::string_view cell) {
+    return std::ranges::count(hashes, HashOfCell(cell)) > 1;
+  });
 }
 
 RecordSample::RecordSample(std::vector<std::string> paths) : paths_(std::move(paths)) {
@@ -118,7 +129,7 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   ++column.filled;
   if (index < kHashedColumnsMax) {
     column.hashes.resize(size_);
-    column.hashes.push_back(std::hash<std::string_view>()(cell) | 1U);
+    column.hashes.push_back(HashOfCell(cell));
   }
   if (column.judged == kJudgedCells) return;
   ++column.judged;

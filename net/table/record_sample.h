@@ -31,6 +31,8 @@ struct SampledColumn {
   // 0 if the record lacks it.
   uint64_t HashAt(size_t record) const { return record < hashes.size() ? hashes[record] : 0; }
   size_t CountDistinct() const;
+  // Whether several records have the same stand-in for a missing cell, such as -99 or N/A.
+  bool RepeatsPlaceholder() const;
 };
 using SampledColumns = std::vector<const SampledColumn*>;
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -36,8 +37,9 @@ class TableReader {
   // Converts the row, which is not blank, with ConvertRecord.
   Status Convert(ItemObject* entry, bool is_item = false);
 
-  // Whether a known export marks the row as a product that its shop does not show.
-  bool IsDraft() const;
+  // Whether a known export marks the row as a product that its shop does not show, or as a variant
+  // of such a product above it.
+  bool IsDraft();
 
   CsvReader& csv() { return csv_; }
   // If set, receives a sentence about the current row. Each kind of note comes once.
@@ -58,7 +60,9 @@ class TableReader {
   CsvReader csv_;
   Status problem_;  // of the row, which is then rejected and never skipped
   std::string sheet_text_;
-  std::vector<size_t> states_;  // the columns of KnownExport::states
+  std::vector<size_t> states_;                    // the columns of KnownExport::states
+  std::optional<size_t> parent_, sku_, shop_id_;  // see KnownExport::parent
+  std::set<std::string, std::less<>> drafts_;     // as their variants name them
   size_t cells_needed_ = 0;
   uint64_t rows_ = 0;
   uint64_t weighted_rows_ = 0, sum_ = 0;  // of the converted rows

@@ -22,7 +22,6 @@ constexpr size_t kLengthOffset = 4, kSequenceOffset = 8, kCountOffset = 16;
 constexpr size_t kRecordOverheadMax = 15;
 // A weight of at most 53 bits in 8, its version in 8 + 2.
 constexpr size_t kWeightBytesMax = 18;
-// The length of a value of at most 4,096 bytes.
 constexpr size_t kValueLengthBytesMax = 3;
 static_assert(kEntryValueBytesMax < size_t{1} << 7 * kValueLengthBytesMax);
 // flags 1, two lengths 1 + 1, one byte of suffix or none.

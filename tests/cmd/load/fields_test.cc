@@ -80,6 +80,7 @@ TEST_CASE("a doubtful catalog is refused with flags that lose nothing and are re
       {"1,\"Central Airport\",\"Rome\",52\n2,\"Central Airport\",\"Rome\",20\n",
        "--id-field 1 --field 2"},
       {"name,state\nSpringfield,Illinois\nSpringfield,Ohio\n", "--join-field state"},
+      {"id,name\n-99,Northern Cyprus\n-99,Somaliland\n", "--id-field name"},
       {"shop_id,name\n1,Lamp\n1,Desk\n", "--id-field name"},
       {"id,name,weight\n1,Lamp,0.5\n2,Desk,12.5\n", "--weight-field none"},
   };
@@ -108,6 +109,9 @@ TEST_CASE("the exports of shops load with their SKUs, and without drafts or ship
        DumpedItem("ring", "Ring", tagged)},
       {"ID,Type,SKU,Name,Published,Tags\n1,simple,R-1,Ring,1,\"sale, new\"\n2,simple,H,Hat,-1,\n",
        DumpedItem("1", "Ring", tagged)},
+      {"ID,SKU,Name,Published,Regular price,Parent\n1,R-1,Ring,1,5,\n2,,Hat,0,,\n3,C,Cap,0,,\n"
+       "4,,Hat - Red,1,5,id:2\n5,,Cap - Red,1,5,C\n",
+       DumpedItem("1", "Ring", sku)},
       {"name,slug,optionValues,sku\nRing,ring,S,R-1\n,,M,R-2\n", DumpedItem("R-1", "Ring", sku)},
       {"Product ID;Active (0/1);Name *;Reference #;Weight\n1;1;Ring;R-1;2\n",
        DumpedItem("1", "Ring", sku)},
@@ -220,6 +224,21 @@ TEST_CASE("an update keeps the text, and the spelling and types of the value") {
   loader.Items("id,name,a,b\n1,Lamp,x,y\n", {"--tag-field", "a", "--tag-field", "b"});
   CHECK(Mentions(loader.Again("", "id,a\n1,z\n", {"--update"}).dump, R"(["a=x","b=y"])"));
   CHECK(Mentions(loader.Again("", "id,a,b\n1,z,z\n", {"--update"}).dump, R"(["a=z","b=z"])"));
+}
+
+TEST_CASE("an update with a part of a joined text names the column that it lacks") {
+  CatalogLoader loader;
+  loader.Items("id,name,city\n1,Old,York\n", {"--join-field", "city"});
+  CHECK(loader.Again("", "id,name\n1,New\n", {"--update"})
+            .Says("lacks 'city', so the texts are not updated"));
+  CHECK_FALSE(loader.Again("", "id,price\n1,4\n", {"--update"}).Says("not updated"));
+  CHECK(Mentions(loader.Again("", "id,name,city\n1,New,York\n", {"--update"}).dump, "New York"));
+}
+
+TEST_CASE("a query that is pasted with a tab or a line break finds its item") {
+  CatalogLoader loader;
+  loader.Items("id,name\n1,Desk Lamp\n");
+  CHECK(Mentions(loader.node.Ok({"-C", "c1", "search", "desk\tlamp\r\n"}), "Desk Lamp"));
 }
 
 TEST_CASE("a collection without fields keeps its ids, and gains neither details nor fields") {
