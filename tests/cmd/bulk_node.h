@@ -23,8 +23,7 @@ class BulkNode {
   BulkNode() : server_([this](const test::CannedRequest& request) { return Handle(request); }) {}
 
   ToolResult Run(std::vector<std::string> arguments, ToolOptions options = {}) {
-    options.environment["TRIFECTA_NODES"] = server_.address();
-    return RunTool(std::move(arguments), options);
+    return RunAt(server_, std::move(arguments), std::move(options));
   }
 
   std::set<std::string> words;

@@ -59,7 +59,9 @@ ToolResult RunTool(std::vector<std::string> arguments, const ToolOptions& option
 ToolResult RunAt(const test::CannedServer& server, std::vector<std::string> arguments,
                  ToolOptions options) {
   options.environment["TRIFECTA_NODES"] = server.address();
-  return RunTool(std::move(arguments), options);
+  ToolResult result = RunTool(std::move(arguments), options);
+  server.AwaitHandler();
+  return result;
 }
 
 }  // namespace trifecta::cmd

@@ -283,8 +283,8 @@ TEST_CASE("a manager is told that the recovery goes on, then that the node is re
 }
 
 TEST_CASE("a reload while the node waits for its seeds does not report readiness to the manager") {
+  Gate seed_recovery;  // outlives the thread that waits at it
   Fixture seed;
-  Gate seed_recovery;
   seed.before_open_ = [&] { seed_recovery.Pass(); };
   seed.Start();
   Fixture node;

@@ -47,6 +47,8 @@ class CannedServer {
   // What came so far.
   std::vector<CannedRequest> requests();
   size_t connections();
+  // Returns once no handler is running. A client that gives up does not wait for its handler.
+  void AwaitHandler() const { const std::lock_guard lock(handler_mutex_); }
 
  private:
   struct Connection {
@@ -65,7 +67,7 @@ class CannedServer {
   std::mutex mutex_;  // guards what follows
   std::list<Connection> connections_;
   std::vector<CannedRequest> requests_;
-  std::mutex handler_mutex_;  // one handler call at a time
+  mutable std::mutex handler_mutex_;  // one handler call at a time
 };
 
 // A port of 127.0.0.1 at which nobody listens: a connection is refused.
