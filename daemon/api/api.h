@@ -19,6 +19,7 @@
 #include "daemon/cluster/access_token.h"
 #include "net/http/http_server.h"
 #include "net/limits.h"
+#include "storage/base/clock.h"
 #include "storage/base/logger.h"
 
 namespace trifecta::daemon {
@@ -47,6 +48,7 @@ struct ApiContext {
   const SlowLog* slow_log = nullptr;   // may be null
   const AccessToken* token = nullptr;  // may be null: no token
   Logger* logger = NullLogger();
+  trifecta::Clock* clock = SystemClock();   // the cluster time
   std::string cluster = "trifecta";         // its name
   const net::HttpServer* server = nullptr;  // set before it serves; may be null
   std::string address;                      // HOST:PORT at which others reach this node

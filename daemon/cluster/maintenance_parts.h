@@ -6,6 +6,7 @@
 #include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/promises.h"
+#include "storage/base/clock.h"
 #include "storage/base/logger.h"
 #include "storage/store.h"
 
@@ -21,6 +22,7 @@ struct MaintenanceParts {
   replication::Stamper* stamper = nullptr;
   replication::DeadRanges* dead = nullptr;
   replication::Promises* promises = nullptr;
+  Clock* clock = SystemClock();  // the cluster time
 };
 
 }  // namespace trifecta::daemon

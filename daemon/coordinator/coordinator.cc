@@ -61,7 +61,7 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
       searches_(parts),
       updater_({.view = [this] { return parts_.gate->view(); },
                 .now = NowMillis,
-                .wall = [this] { return parts_.clock->WallMilliseconds(); },
+                .clock = parts.clock,
                 .stamper = parts.stamper,
                 .run = RunOn(parts.runner),
                 .wait = [this](const auto& start) { runtime_.Wait(start); },

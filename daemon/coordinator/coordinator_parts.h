@@ -23,7 +23,7 @@ struct CoordinatorParts {
   const replication::LostWords* lost = nullptr;
   const replication::DigestTable* digests = nullptr;
   unsigned search_threads = 4;   // at most
-  Clock* clock = SystemClock();  // dates updates
+  Clock* clock = SystemClock();  // the cluster time
 
   // Succeeds if this node is the only replica of every word. `local` may then be used for as long
   // as the guard lives: no second node starts to stream before the guard is gone.

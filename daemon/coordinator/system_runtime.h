@@ -15,7 +15,8 @@ class SystemRuntime final : public CatalogRuntime {
  public:
   explicit SystemRuntime(const CoordinatorParts& parts) : parts_(parts) {}
 
-  uint64_t WallMilliseconds() override { return SystemClock()->WallMilliseconds(); }
+  uint64_t WallMilliseconds() override { return parts_.clock->WallMilliseconds(); }
+  uint64_t ReachedMilliseconds() override { return parts_.clock->ReachedMilliseconds(); }
   std::chrono::steady_clock::time_point Monotonic() override { return SystemClock()->Monotonic(); }
   replication::Millis LeaseNow() override;
   uint64_t RandomBits() override { return RandomSeed(); }

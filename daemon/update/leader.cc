@@ -146,7 +146,8 @@ Status Leader::Attempt(Round* round) {
 }
 
 uint64_t Leader::TimelyBallot(const ClusterView& view) const {
-  return view.IsSkewed() ? 0 : std::max(runtime_.wall(), kBallotLag) - kBallotLag;
+  return view.IsSkewed() ? 0
+                         : std::max(runtime_.clock->WallMilliseconds(), kBallotLag) - kBallotLag;
 }
 
 Status Leader::Lead(Round* round) {

@@ -7,13 +7,14 @@
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
 #include "daemon/update/sole_replica.h"
+#include "storage/base/clock.h"
 
 namespace trifecta::replication {
 
 struct UpdateRuntime {
   std::function<ViewPtr()> view;
-  std::function<Millis()> now;     // the clock of operations
-  std::function<uint64_t()> wall;  // milliseconds since 1970
+  std::function<Millis()> now;  // the clock of operations
+  Clock* clock = nullptr;       // the cluster time
   Stamper* stamper = nullptr;
   RunOperation run;
   // Calls `start`, and blocks until the function that it was given has been called.

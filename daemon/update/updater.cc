@@ -100,7 +100,7 @@ Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request,
   for (Backlog backlog(request); !backlog.empty();) {
     const ViewPtr view = runtime_.view();
     UpdateRequest part = backlog.Next(*view);
-    part.now = runtime_.wall();
+    part.now = runtime_.clock->WallMilliseconds();
     part.ballot_min = ballot_min;
     if (const Status up = CheckReplicasUp(*view, part.updates[0].key); !up.ok()) return fail(up);
     UpdateReply reply = Send(*view, part, deadline);

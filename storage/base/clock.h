@@ -11,6 +11,9 @@ class Clock {
   virtual ~Clock() = default;
   // Milliseconds since 1970; may jump either way.
   virtual uint64_t WallMilliseconds() = 0;
+  // A time that has certainly come, for deleting what has expired. It stays behind
+  // WallMilliseconds, even at 0, while that is in doubt.
+  virtual uint64_t ReachedMilliseconds() { return WallMilliseconds(); }
   // Never goes back. Only differences mean something.
   virtual std::chrono::steady_clock::time_point Monotonic() = 0;
 };

@@ -19,7 +19,7 @@ using test::Fate;
 constexpr std::string_view kKey = "k";
 
 // Three replicas with an updater each. They cannot forward, so whichever is used takes over.
-class Updaters : public test::MiniCluster {
+class Updaters : public test::MiniCluster, trifecta::Clock {
  public:
   Updaters() {
     fate_of = [this](const Flight& flight) {
@@ -29,10 +29,9 @@ class Updaters : public test::MiniCluster {
     };
     for (NodeNumber number = 1; number <= size(); ++number) {
       Reboot(number);
-      updaters_.emplace_back(UpdateRuntime{[this, number] { return ViewOf(number); },
-                                           [this] { return now(); }, [this] { return wall; },
-                                           node(number).stamper.get(), RunnerOf(number),
-                                           [](const auto& start) { start([] {}); }});
+      updaters_.emplace_back(UpdateRuntime{
+          [this, number] { return ViewOf(number); }, [this] { return now(); }, this,
+          node(number).stamper.get(), RunnerOf(number), [](const auto& start) { start([] {}); }});
     }
   }
 
@@ -123,6 +122,9 @@ class Updaters : public test::MiniCluster {
   std::function<void()> before_write, after_write;  // each runs once
 
  private:
+  uint64_t WallMilliseconds() override { return wall; }
+  std::chrono::steady_clock::time_point Monotonic() override { return {}; }
+
   std::map<NodeNumber, uint64_t> persisted_;
   std::deque<Updater> updaters_;
 };

@@ -31,8 +31,7 @@ SimCollections::SimCollections(Parts parts)
       node_(*parts_.node),
       flaws_(node_.options().flaws),
       run_(std::bind_front(&SimCollections::Run, this)),
-      updater_({[this] { return view(); }, [this] { return now(); },
-                [this] { return WallMilliseconds(); }, node_.stamper(), run_,
+      updater_({[this] { return view(); }, [this] { return now(); }, this, node_.stamper(), run_,
                 std::bind_front(&SimCollections::Wait, this)}) {
   if (!flaws_.no_sweep) Post([this] { Sweep(); });
 }
