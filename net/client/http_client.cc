@@ -3,6 +3,7 @@
 #include <curl/curl.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -32,6 +33,14 @@ int PollTimeout(steady_clock::time_point deadline) {
 }
 
 Status Unavailable(std::string text) { return {StatusCode::kUnavailable, std::move(text)}; }
+
+// After an ordinary close, the kernel keeps retransmitting a request, even if the process has
+// exited. A write could then arrive long after its repetition on another node, and undo later
+// writes.
+void SetResetOnClose(int fd, bool resets) {
+  const linger option{resets ? 1 : 0, 0};
+  setsockopt(fd, SOL_SOCKET, SO_LINGER, &option, sizeof option);
+}
 
 }  // namespace
 
@@ -76,6 +85,7 @@ struct HttpClient::Handles {
     if (multi) curl_multi_setopt(multi.get(), CURLMOPT_MAXCONNECTS, 1L);
   }
 
+  bool awaits_response = false;
   TlsVerification verification;  // outlives the connection, which refers to it
   std::unique_ptr<CURLM, decltype(&curl_multi_cleanup)> multi{nullptr, curl_multi_cleanup};
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> easy{nullptr, curl_easy_cleanup};
@@ -151,6 +161,8 @@ class HttpClient::Transfer {
     Set(CURLOPT_ERRORBUFFER, error_text_);
     Set(CURLOPT_OPENSOCKETFUNCTION, &OnOpenSocket);
     Set(CURLOPT_OPENSOCKETDATA, this);
+    Set(CURLOPT_CLOSESOCKETFUNCTION, &OnCloseSocket);
+    Set(CURLOPT_CLOSESOCKETDATA, client_.handles_.get());
     if (!endpoint.tls) return;
     // TlsContext supplies the trusted CAs and checks the host name, as it does between nodes.
     client_.handles_->verification = {options_.tls.get(), endpoint.host, ""};
@@ -267,7 +279,13 @@ class HttpClient::Transfer {
     self.resolved_ = self.connecting_ = true;
     const int fd = socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
     if (fd < 0 && errno != EAFNOSUPPORT) self.connect_error_ = errno;
+    if (fd >= 0) SetResetOnClose(fd, true);  // also if the process is killed
     return fd;
+  }
+
+  static int OnCloseSocket(void* handles, curl_socket_t fd) {
+    SetResetOnClose(fd, static_cast<Handles*>(handles)->awaits_response);
+    return close(fd);
   }
 
   static CURLcode OnTlsContext(CURL*, void* context, void* verification) {
@@ -280,7 +298,7 @@ class HttpClient::Transfer {
   static int OnConnected(void* data, char*, char*, int, int) {
     auto& self = *static_cast<Transfer*>(data);
     self.connecting_ = false;
-    self.client_.may_have_arrived_ = true;
+    self.client_.may_have_arrived_ = self.client_.handles_->awaits_response = true;
     const auto from = self.call_.timeout_includes_connect ? self.start_ : steady_clock::now();
     self.deadline_ = from + self.call_.timeout;
     return CURL_PREREQFUNC_OK;
@@ -293,6 +311,7 @@ class HttpClient::Transfer {
     if (text == "\r\n" || text == "\n") {
       const long status = self.Info(CURLINFO_RESPONSE_CODE);
       if (status >= 200) self.reply_.status = static_cast<int>(status);
+      self.client_.handles_->awaits_response = status < 200;
     }
     self.OnProgress();
     return size;
