@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# Checks updates.pml exhaustively with spin, and checks that each of its deliberate flaws is found.
+# Checks the models exhaustively with spin, and checks that each of their deliberate flaws is found.
 set -euo pipefail
 
-model=$(realpath "$(dirname "$0")/updates.pml")
+models=$(realpath "$(dirname "$0")")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
-# Usage: verify VARIANT EXPECTED, where EXPECTED is a pattern for the verifier's output.
+# Usage: verify MODEL/VARIANT EXPECTED, where EXPECTED is a pattern for the verifier's output.
 verify() {
-  mkdir "$work/$1"
+  mkdir -p "$work/$1"
   cd "$work/$1"
-  cp "$model" .
-  spin "-D$1" -a updates.pml
+  cp "$models/${1%/*}.pml" model.pml
+  spin "-D${1#*/}" -a model.pml
   cc -O2 -w -DSAFETY -o pan pan.c
   ./pan -E -n -w25 >output  # -E: a leader may wait forever; -w: a hash slot for every state
   if ! grep -q "$2" output || grep -qE 'too small|out of memory' output; then
@@ -22,9 +22,12 @@ verify() {
   echo "$1: $2 ($(awk '/states, stored/ { print $1 }' output) states)"
 }
 
-verify CORRECT 'errors: 0' &
-verifiers=($!)
-for flaw in NO_FENCE NO_READ_FENCE NO_HANDOVER; do
+verifiers=()
+for model in updates forwarding; do
+  verify "$model/CORRECT" 'errors: 0' &
+  verifiers+=($!)
+done
+for flaw in updates/NO_{FENCE,READ_FENCE,HANDOVER} forwarding/NO_{ARRIVAL_CHECK,BALLOT_CHECK,WAIT}; do
   verify "$flaw" 'assertion violated' &
   verifiers+=($!)
 done
