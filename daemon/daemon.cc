@@ -80,6 +80,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   context_.metrics = &metrics_;
   context_.slow_log = &slow_log_;
   context_.token = &credentials_.token();
+  context_.clock = &time_;
   context_.logger = log_;
   context_.cluster = config_.cluster;
   context_.zone = config_.zone;
@@ -150,7 +151,7 @@ ExitStatus Daemon::Run() {
 bool Daemon::Open(ExitStatus* status) {
   std::future<Result<std::unique_ptr<LocalNode>>> opening =
       std::async(std::launch::async, [this, config = config_] {
-        auto node = LocalNode::Open(config, parts_.protocol, parts_.open_store, log_);
+        auto node = LocalNode::Open(config, parts_.protocol, parts_.open_store, &time_, log_);
         parts_.events->Wake();
         return node;
       });
@@ -167,6 +168,7 @@ bool Daemon::Open(ExitStatus* status) {
     return false;
   }
   node_ = std::move(*node);
+  time_.NoteLastUse(Version{node_->clock()->Latest()}.milliseconds());
   node_->OnFailure([this](const Status& failure) { Fail(failure); });
   return true;
 }
@@ -179,6 +181,7 @@ bool Daemon::Join(ExitStatus* status) {
   parts.protocol = parts_.protocol;
   parts.store = node_->store();
   parts.clock = node_->clock();
+  parts.time = &time_;
   parts.token = &credentials_.token();
   if (config_.tls()) parts.tls = &credentials_.tls();
   parts.logger = log_;

@@ -145,6 +145,7 @@ class Daemon {
   InFlight in_flight_;
   VisitorLimits visitors_{SystemClock()};
   BulkWindow bulk_window_{config_.budget.window_words};
+  replication::ClusterTime time_{SystemClock()};
   ApiContext context_;
   std::unique_ptr<net::HttpServer> server_;
   Endpoint bound_;  // config_.listen with the real port

@@ -16,7 +16,8 @@ namespace trifecta::daemon {
 
 Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
                                                    net::ProtocolVersion protocol,
-                                                   const OpenStore& open_store, Logger* logger) {
+                                                   const OpenStore& open_store,
+                                                   trifecta::Clock* time, Logger* logger) {
   TRIFECTA_RETURN_IF_ERROR(FinishSetAside(config.data_dir));
   TRIFECTA_RETURN_IF_ERROR(CheckDataFolder(config.data_dir, config.in_pod));
   TRIFECTA_RETURN_IF_ERROR(upgrade::RefuseNewerFormats(config.data_dir));
@@ -37,7 +38,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   Result<std::unique_ptr<storage::Store>> store = open_store(options);
   if (!store.ok()) return store.status();
   Result<std::unique_ptr<HybridClock>> clock =
-      HybridClock::Open(config.data_dir, PosixFileSystem(), SystemClock(), RandomSeed());
+      HybridClock::Open(config.data_dir, PosixFileSystem(), time, RandomSeed());
   if (!clock.ok()) return clock.status();
   Result<std::string> id = LoadOrMakeNodeId(config.data_dir);
   if (!id.ok()) return id.status();

@@ -24,7 +24,8 @@ class LocalNode {
   // are those of Store::Open; see ExitStatusForFolder.
   static Result<std::unique_ptr<LocalNode>> Open(const Config& config,
                                                  net::ProtocolVersion protocol,
-                                                 const OpenStore& open_store, Logger* logger);
+                                                 const OpenStore& open_store, trifecta::Clock* time,
+                                                 Logger* logger);
 
   const std::string& id() const { return id_; }
   storage::Store* store() { return store_.get(); }

@@ -7,7 +7,8 @@
 #include <set>
 #include <utility>
 
-#include "daemon/topology/stamper_choice.h"
+#include "daemon/replication/stamper.h"
+#include "daemon/topology/cluster_time.h"
 #include "net/endpoint.h"
 #include "net/ring/ring_change.h"
 #include "storage/base/text.h"
@@ -205,7 +206,7 @@ std::string RoughTime(uint64_t ms) {
 }
 
 // Names nodes whose clocks are wrong, where there are enough clocks to tell whose it is. Words do
-// not suffer (topology/stamper_choice.h), but logs and certificates do. A busy machine reads the
+// not suffer (topology/cluster_time.h), but logs and certificates do. A busy machine reads the
 // others' clocks wrong by up to a second, so nothing is said of less than this.
 constexpr uint64_t kClockErrorMin = 5'000;  // milliseconds
 void JudgeClocks(const ClusterSnapshot& cluster, ClusterHealth* health) {
@@ -215,15 +216,28 @@ void JudgeClocks(const ClusterSnapshot& cluster, ClusterHealth* health) {
       clocks.emplace_back(node.self ? 0 : *node.clock_offset_ms, &node);
     }
   }
-  if (clocks.size() < replication::kClocksMin) return;
   std::sort(clocks.begin(), clocks.end());
-  const int64_t median = clocks[clocks.size() / 2].first;
+  const bool has_majority = clocks.size() >= replication::kClocksMin;
+  const int64_t median =
+      has_majority ? clocks[clocks.size() / 2].first : -cluster.clocks.machine_ahead;
   for (const auto& [offset, node] : clocks) {
     const auto off = static_cast<uint64_t>(std::abs(offset - median));
-    if (off < kClockErrorMin) continue;
+    if (off < kClockErrorMin || !(has_majority || node->self)) continue;
     health->notes.push_back(StrCat("the clock of node ", node->member.address, " is ",
                                    RoughTime(off), offset < median ? " behind" : " ahead of",
-                                   " the others; set it and keep it synchronized with NTP"));
+                                   has_majority ? " the others" : " the cluster time",
+                                   "; set it and keep it synchronized with NTP"));
+  }
+  if (const uint64_t ahead = cluster.clocks.versions_ahead; ahead > replication::kVersionWaitMax) {
+    health->notes.push_back(
+        StrCat("versions are ", RoughTime(ahead),
+               " ahead of the cluster time, because a clock was wrong or a node was restored from "
+               "a snapshot; until the time catches up, a failed write can replace later ones"));
+  }
+  if (const uint64_t left = cluster.clocks.expiry_hold; left != 0) {
+    health->notes.push_back(StrCat("expiry is suspended for ", RoughTime(left),
+                                   ", because the clock stepped forward by over an hour; correct "
+                                   "the clock, or restart this node if it is right"));
   }
 }
 

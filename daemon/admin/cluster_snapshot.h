@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "daemon/admin/change_pace.h"
+#include "daemon/admin/clock_report.h"
 #include "daemon/admin/cluster_stats.h"
 #include "daemon/coordinator/lexicon.h"
 #include "daemon/replication/messages.h"
@@ -67,6 +68,7 @@ struct ClusterSnapshot {
   std::string refused_peer = {};
   std::string given_up = {};                    // ClusterSource::GivenUp
   std::optional<ChangeProgress> progress = {};  // of the change of owners under way
+  ClockReport clocks = {};                      // of this node
 
   const NodeSnapshot* Find(net::NodeNumber number) const;
 };

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/admin/clock_report.h"
 #include "net/node.h"
 #include "net/peer/peer_transport.h"
 #include "net/ring/ring.h"
@@ -24,6 +25,7 @@ struct MemberStats {
 struct ClusterStats {
   std::string name;
   net::NodeId id;
+  ClockReport clocks;
   size_t members = 0;       // that have not left, this node included
   size_t members_live = 0;  // of them: alive or suspect
   std::vector<MemberStats> others;

@@ -249,6 +249,15 @@ void AppendMembers(const std::vector<MemberStats>& members, std::vector<MetricFa
 }
 
 void AppendCluster(const ClusterStats& stats, std::vector<MetricFamily>* to) {
+  AppendGauge(to, "trifecta_clock_offset_seconds",
+              "How far this machine's clock is ahead of the cluster time.",
+              static_cast<double>(stats.clocks.machine_ahead) / 1e3);
+  AppendGauge(to, "trifecta_versions_ahead_seconds",
+              "How far versions are ahead of the cluster time.",
+              Number(stats.clocks.versions_ahead) / 1e3);
+  AppendGauge(to, "trifecta_expiry_suspended_seconds",
+              "Time until expiry resumes after a step of the clock.",
+              Number(stats.clocks.expiry_hold) / 1e3);
   AppendGauge(to, "trifecta_cluster_members", "Members of the cluster that have not left.",
               Number(stats.members));
   AppendGauge(to, "trifecta_cluster_members_live", "Members that this node considers alive.",

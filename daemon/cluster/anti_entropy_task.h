@@ -18,7 +18,7 @@ class AntiEntropyTask {
   net::Millis Step() {
     const replication::ViewPtr view = parts_.gate->view();
     MutexLock lock(&mutex_);
-    if (const auto session = schedule_.Next(view, SystemClock()->WallMilliseconds(), NowMillis())) {
+    if (const auto session = schedule_.Next(view, parts_.clock->WallMilliseconds(), NowMillis())) {
       lock.Unlock();
       parts_.runner->RunToEnd(session);
       if (!session->done()) return replication::kNever;  // the runner has stopped
@@ -31,7 +31,7 @@ class AntiEntropyTask {
   // The wall-clock time up to which this node and all of its peers agree; 0 if unknown.
   uint64_t EqualAt(const replication::ClusterView& view) const {
     MutexLock lock(&mutex_);
-    return schedule_.EqualAt(view, SystemClock()->WallMilliseconds()).value_or(0);
+    return schedule_.EqualAt(view, parts_.clock->WallMilliseconds()).value_or(0);
   }
 
   replication::AntiEntropyStats stats() const {

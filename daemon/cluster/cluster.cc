@@ -8,7 +8,6 @@
 #include "daemon/cluster/former_folder.h"
 #include "net/peer/peer_refusal.h"
 #include "storage/base/check.h"
-#include "storage/base/clock.h"
 #include "storage/base/file_names.h"
 #include "storage/base/random.h"
 #include "storage/base/text.h"
@@ -43,6 +42,7 @@ replication::TopologyOptions TopologyOf(const ClusterParts& parts) {
   const Config& config = *parts.config;
   replication::TopologyOptions options;
   options.self = parts.self;
+  options.time = parts.time;
   options.process = RandomSeed() | 1;
   options.address = parts.address;
   options.zone = config.zone;
@@ -127,7 +127,7 @@ Status Cluster::Begin() {
   };
   runner.pull = [this](net::NodeNumber node, net::Epoch epoch) { Pull(node, epoch); };
   runner.store_hints = [this](std::span<const replication::Hint> more) {
-    hints_->Add(more, SystemClock()->WallMilliseconds());
+    hints_->Add(more, parts_.time->WallMilliseconds());
   };
   runner_ = std::make_unique<OperationRunner>(std::move(runner));
 

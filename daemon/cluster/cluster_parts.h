@@ -8,6 +8,7 @@
 #include "daemon/cluster/access_token.h"
 #include "daemon/config/config.h"
 #include "daemon/coordinator/hybrid_clock.h"
+#include "daemon/topology/cluster_time.h"
 #include "net/node.h"
 #include "net/protocol_version.h"
 #include "net/tls/tls_context.h"
@@ -24,6 +25,7 @@ struct ClusterParts {
   net::ProtocolVersion protocol = net::kProtocolVersion;  // of this node
   storage::Store* store = nullptr;
   HybridClock* clock = nullptr;
+  replication::ClusterTime* time = nullptr;
   const AccessToken* token = nullptr;
   const net::TlsContextHolder* tls = nullptr;  // null: plain HTTP
   Logger* logger = NullLogger();

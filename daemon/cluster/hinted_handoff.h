@@ -21,10 +21,10 @@ class HintedHandoff {
   net::Millis Step() {
     replication::HintReplay::Parts replay;
     replay.store = hints_;
-    replay.clock = SystemClock();
+    replay.clock = parts_.clock;
     replay.throttle = &throttle_;
     replay.is_busy = WaitsForProcessors;
-    hints_->Expire(SystemClock()->WallMilliseconds(), Window());
+    hints_->Expire(parts_.clock->WallMilliseconds(), Window());
     for (const replication::HintCount& count : hints_->Counts()) {
       // Hints for a node that has left go to the replicas of their words: after the loss of a
       // majority they may be all that remains.

@@ -41,6 +41,12 @@ void CountPartitions(const replication::ClusterView& view, ClusterStats* stats) 
   }
 }
 
+ClockReport ReportClocks(const ClusterParts& parts) {
+  const int64_t ahead = parts.clock->AheadOfWall(parts.clock->Latest());
+  return {parts.time->machine_ahead(), static_cast<uint64_t>(std::max<int64_t>(ahead, 0)),
+          parts.time->hold_left()};
+}
+
 // From what a peer answers (net/peer/peer_refusal.h).
 PeerFault FaultBy(int answer) {
   switch (answer) {
@@ -71,9 +77,9 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .is_busy = WaitsForProcessors,
                 .promises = sole_.promises()}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_,
-                    cluster.config->budget.search_threads}),
+                    cluster.config->budget.search_threads, cluster.time}),
       maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_,
-                    &dead_, sole_.promises()},
+                    &dead_, sole_.promises(), cluster.time},
                    *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
@@ -152,6 +158,7 @@ ClusterSnapshot RingMember::LocalSnapshot() {
   ClusterSnapshot snapshot;
   snapshot.ring = node_.gate->view()->ring;
   snapshot.given_up = GivenUp();
+  snapshot.clocks = ReportClocks(cluster_);
   if (snapshot.ring->change) {
     MutexLock lock(&pace_mutex_);
     snapshot.progress = pace_.At(Uptime());
@@ -241,6 +248,7 @@ ClusterStats RingMember::LocalStats() const {
   ClusterStats stats;
   stats.name = view->ring->cluster_name;
   stats.id = view->ring->cluster_id;
+  stats.clocks = ReportClocks(cluster_);
   stats.members = view->nodes.size();
   const std::map<net::NodeId, int64_t> offsets = node_.protocol->ClockOffsets();
   for (const replication::NodeView& node : view->nodes) {

@@ -14,8 +14,7 @@ class CatalogRuntime : public Clock {
   using Task = std::function<void()>;
   using Reader = decltype(&replication::ReadRecords);  // or PeekRecords
 
-  // Unlike Monotonic, it keeps running while the machine is suspended.
-  virtual replication::Millis LeaseNow() = 0;
+  replication::Millis LeaseNow() { return BootMilliseconds(); }
   virtual uint64_t RandomBits() = 0;
   virtual replication::ViewPtr view() = 0;
 

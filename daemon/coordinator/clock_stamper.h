@@ -28,6 +28,8 @@ class ClockStamper : public replication::Stamper {
                             version.time, ", is out of range"));
   }
 
+  int64_t AheadOfTime(const Version& version) override { return clock_->AheadOfWall(version.time); }
+
  private:
   HybridClock* const clock_;
   const net::NodeNumber number_;

@@ -435,7 +435,7 @@ Status Collections::Publish(const std::string& name, Generation generation,
                                           options));
     }
     const replication::ViewPtr view = runtime_->view();
-    intent = PublishIntent{generation, std::max(view->IsSkewed() ? 0 : runtime_->WallMilliseconds(),
+    intent = PublishIntent{generation, std::max(runtime_->WallMilliseconds(),
                                                 Version{view->ring->horizon}.milliseconds() + 1)};
   }
   record = CompletePublish(name, *intent, options);

@@ -71,7 +71,8 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
                       if (!alone || alone->view()->ring->epoch != ring) return false;
                       use({parts_.local->store(), parts_.local->promises()});
                       return true;
-                    }}),
+                    },
+                .random = RandomSeed()}),
       queue_(std::bind_front(&TaskPool::Post, &write_threads_),
              std::bind_front(&Coordinator::Execute, this)),
       write_threads_("write", kWriteThreadsMax),
@@ -126,6 +127,20 @@ std::optional<Status> Coordinator::Start(Mutations mutations, const CallOptions&
   if (route == replication::WriteRoute::kLeader) return Update(mutations, options, written);
   if (route == replication::WriteRoute::kPlain)
     return StartPlain(mutations, options, done, written);
+  // The share outlasts a takeover, and leaves time for the other way.
+  CallOptions share = options;
+  const replication::Millis now = NowMillis();
+  share.deadline = TimePointOf(now + (std::max(options.DeadlineMillis(), now) - now) * 2 / 5);
+  const Status led = Update(mutations, share, written);
+  if (led.ok()) return led;
+  const std::optional<Status> status = ReadAndStartPlain(mutations, options, done, written);
+  return status && !led.nothing_done() ? AfterPartStored(*status) : status;
+}
+
+std::optional<Status> Coordinator::ReadAndStartPlain(Mutations mutations,
+                                                     const CallOptions& options,
+                                                     const OnWritten& done,
+                                                     std::vector<MutationResult>* written) {
   const Result<std::vector<Lookup>> states = States(KeysOf(mutations), options);
   if (!states.ok()) return states.status().WithNothingDone();
   replication::AppliedBatch applied =

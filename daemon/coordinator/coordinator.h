@@ -83,6 +83,9 @@ class Coordinator final : public KeySpace {
   // empty.
   std::optional<Status> StartPlain(Mutations mutations, const CallOptions& options,
                                    const OnWritten& done, std::vector<MutationResult>* written);
+  std::optional<Status> ReadAndStartPlain(Mutations mutations, const CallOptions& options,
+                                          const OnWritten& done,
+                                          std::vector<MutationResult>* written);
   Status Update(Mutations mutations, const CallOptions& options,
                 std::vector<MutationResult>* written);
   // Copies the states of the keys to all of their replicas.

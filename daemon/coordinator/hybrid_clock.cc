@@ -177,6 +177,10 @@ uint64_t HybridClock::Latest() const {
   return last_;
 }
 
+int64_t HybridClock::AheadOfWall(uint64_t reading) const {
+  return static_cast<int64_t>((reading >> kCounterBits) - clock_->WallMilliseconds());
+}
+
 Status HybridClock::Close() {
   MutexLock lock(&mutex_);
   while (raising_) raised_.Wait(&mutex_);

@@ -71,6 +71,8 @@ class HybridClock {
 
   // The highest reading given or observed.
   uint64_t Latest() const;
+  // In milliseconds; negative for a reading that the wall clock has passed.
+  int64_t AheadOfWall(uint64_t reading) const;
 
   // Writes the exact end of what was given, so that a clock opened next starts there rather than
   // up to two seconds ahead. Call once, after the last Now().

@@ -1,6 +1,5 @@
 #include "daemon/coordinator/system_runtime.h"
 
-#include <ctime>
 #include <future>
 #include <thread>
 
@@ -10,12 +9,6 @@
 namespace trifecta::daemon {
 
 using replication::Millis;
-
-Millis SystemRuntime::LeaseNow() {
-  timespec now{};
-  clock_gettime(CLOCK_BOOTTIME, &now);
-  return static_cast<Millis>(now.tv_sec) * 1'000 + static_cast<Millis>(now.tv_nsec) / 1'000'000;
-}
 
 void SystemRuntime::AfterLeaseWait(Task task) {
   const auto end = Monotonic() + std::chrono::milliseconds(replication::kCatalogLeaseWait);

@@ -18,7 +18,7 @@ class SystemRuntime final : public CatalogRuntime {
   uint64_t WallMilliseconds() override { return parts_.clock->WallMilliseconds(); }
   uint64_t ReachedMilliseconds() override { return parts_.clock->ReachedMilliseconds(); }
   std::chrono::steady_clock::time_point Monotonic() override { return SystemClock()->Monotonic(); }
-  replication::Millis LeaseNow() override;
+  uint64_t BootMilliseconds() override { return SystemClock()->BootMilliseconds(); }
   uint64_t RandomBits() override { return RandomSeed(); }
   replication::ViewPtr view() override { return parts_.gate->view(); }
   void Post(Task task) override { threads_.Post(std::move(task)); }

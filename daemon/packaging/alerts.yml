@@ -156,8 +156,8 @@ groups:
         annotations:
           summary: The clock of {{ $labels.peer }} is off by {{ $value | humanizeDuration }}.
           description: >-
-            All other nodes report this skew. Conflicting writes are resolved by timestamp, so clocks must
-            agree. Synchronize the machine with NTP (check with 'timedatectl').
+            All other nodes report this skew. The cluster time outvotes one wrong clock, but perhaps not a
+            second. Synchronize the machine with NTP (check with 'timedatectl').
 
       - alert: TrifectaCertificateExpires
         expr: trifecta_certificate_expiry_time_seconds - time() < 14 * 86400

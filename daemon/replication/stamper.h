@@ -6,6 +6,9 @@
 
 namespace trifecta::replication {
 
+// A failed write waits at most this many milliseconds for the time to pass its version.
+inline constexpr uint64_t kVersionWaitMax = 10'000;
+
 class Stamper {
  public:
   virtual ~Stamper() = default;
@@ -14,6 +17,9 @@ class Stamper {
   virtual Result<Version> Stamp() = 0;
   // From now on versions are greater than `version`, which another node gave.
   virtual void Observe(const Version& version) = 0;
+  // By how many milliseconds `version` is ahead of the cluster time. Without a clock, every version
+  // is long past.
+  virtual int64_t AheadOfTime(const Version& /*version*/) { return INT32_MIN; }
 };
 
 }  // namespace trifecta::replication

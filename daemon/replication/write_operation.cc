@@ -5,6 +5,7 @@
 #include <numeric>
 #include <utility>
 
+#include "daemon/topology/cluster_time.h"
 #include "net/ring/preference.h"
 #include "storage/base/check.h"
 #include "storage/base/text.h"
@@ -46,53 +47,13 @@ void WriteOperation::Start(ViewPtr view, Millis now, Actions* actions) {
 
 // Versions ----------------------------------------------------------------------------------------
 
-// Takes a version for this round, or asks another node for one; called again when that gave none.
 void WriteOperation::Stamp(Millis now, Actions* actions) {
   const auto lacks = [](const WriteGroup& group) { return !group.quorum.reachable(); };
   if (const WriteGroup* lacking = FindInRound(lacks)) return Answer(TooFew(*lacking, now), now);
   if (groups_.is_given()) return SendRound(actions);
-
-  // The view names the first one to ask: this node, unless its clock is off. Then any live node
-  // will do that was not asked yet.
-  NodeNumber stamper = stampers_.empty() ? view_->stamper : net::kNoNodeNumber;
-  if (!stampers_.empty() && stampers_.size() < kStampersMax) {
-    for (const NodeView& node : view_->nodes) {
-      if (!node.live || node.number == view_->self || net::Contains(stampers_, node.number)) {
-        continue;
-      }
-      stamper = node.number;
-      break;
-    }
-  }
-  if (stamper == net::kNoNodeNumber) {
-    return Answer({StatusCode::kUnavailable,
-                   "cannot timestamp the write: this node's clock skew is too large and no peer "
-                   "supplied a timestamp"},
-                  now);
-  }
-  if (stamper == view_->self) {
-    const Result<Version> version = stamper_->Stamp();
-    if (!version.ok()) return Answer(version.status(), now);
-    versions_[round_] = *version;
-    return SendRound(actions);
-  }
-  stampers_.push_back(stamper);
-  calls_.push_back({stamper, {}, 0, true});
-  ++under_way_;
-  actions->calls.push_back({static_cast<uint32_t>(calls_.size()), stamper, ItemClass::kRead,
-                            Encode(StampRequest{findings_.newest()}),
-                            std::min(deadline_, now + kStampPatience)});
-}
-
-void WriteOperation::TakeVersion(const Result<std::string_view>& reply, Millis now,
-                                 Actions* actions) {
-  if (answered_) return;
-  ReplyHead head;
-  StampReply stamp;
-  const bool given = reply.ok() && Decode(*reply, &head, &stamp).ok() &&
-                     head.refusal == Refusal::kNone && stamp.version > findings_.newest();
-  if (!given) return Stamp(now, actions);
-  versions_[round_] = stamp.version;
+  const Result<Version> version = stamper_->Stamp();
+  if (!version.ok()) return Answer(version.status(), now);
+  versions_[round_] = *version;
   SendRound(actions);
 }
 
@@ -150,10 +111,6 @@ void WriteOperation::OnReply(uint32_t id, const Result<std::string_view>& reply,
   --under_way_;
   const Sent call = std::move(calls_[id - 1]);
   calls_[id - 1].under_way = false;
-  if (call.groups.empty()) {
-    TakeVersion(reply, now, actions);
-    return Judge(now, actions);
-  }
   ReplyHead head;
   const Status status = reply.ok() ? Decode(*reply, &head, &reply_) : reply.status();
   if (!status.ok()) {
@@ -178,6 +135,10 @@ void WriteOperation::OnReply(uint32_t id, const Result<std::string_view>& reply,
     case Refusal::kFailed:  // perhaps after the entries got into the log
       Fail(call, true, head.text);
       break;
+    case Refusal::kNotAdding:
+      // A deposed leader must not hold up its queue for a replica that it cannot reach.
+      deadline_ = std::min(deadline_, now + kRepliesPatience);
+      [[fallthrough]];
     default:
       disk_full_ |= head.refusal == Refusal::kDiskFull;
       damaged_ |= head.refusal == Refusal::kDamaged;
@@ -265,13 +226,14 @@ void WriteOperation::OnView(ViewPtr view, Millis now, Actions* actions) {
   }
   std::vector<uint32_t> anew(groups_.size() - known);
   std::iota(anew.begin(), anew.end(), static_cast<uint32_t>(known));
-  if (is_sent_) Send(anew, actions);
+  Send(anew, actions);
   Judge(now, actions);
 }
 
 // Time --------------------------------------------------------------------------------------------
 
 void WriteOperation::OnTick(Millis now, Actions* actions) {
+  if (now >= report_at_) report_at_ = kNever;
   if (done_) return;
 
   // Owners that were behind with the ring are asked again for the groups that still need them.
@@ -300,8 +262,8 @@ void WriteOperation::OnTick(Millis now, Actions* actions) {
 }
 
 Millis WriteOperation::next_due() const {
-  if (done_) return kNever;
-  Millis due = answered_ ? patience_end_ : std::min(deadline_, replies_end_);
+  if (done_) return report_at_;
+  Millis due = answered_ ? std::min(patience_end_, report_at_) : std::min(deadline_, replies_end_);
   for (const Retry& retry : retries_) due = std::min(due, retry.due);
   return due;
 }
@@ -314,7 +276,6 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
     if (!done_ && under_way_ == 0 && retries_.empty()) End(actions);
     return;
   }
-  if (!is_sent_) return;  // the version is awaited
   const auto unreachable = [](const WriteGroup& group) { return !group.quorum.reachable(); };
   const auto lacks = [](const WriteGroup& group) { return !group.quorum.reached(); };
   if (const WriteGroup* lacking = FindInRound(unreachable)) {
@@ -352,7 +313,6 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
   is_sent_ = false;
   replies_end_ = kNever;
   first_of_round_ = groups_.size();
-  stampers_.clear();
   groups_.AddRound(*view_, overtaken, round_);
   Stamp(now, actions);
   if (answered_) Judge(now, actions);
@@ -378,6 +338,10 @@ void WriteOperation::Answer(Status status, Millis now) {
   stored_nothing_ = !IsPartStored() && !MoreToCome();
   existed_ = groups_.batch().Existed([this](uint32_t word) { return findings_.existed(word); });
   patience_end_ = std::min(std::max(deadline_, now), now + kLastOwnersPatience);
+  if (status_.ok() || stored_nothing_ || groups_.is_given()) return;
+  const int64_t wait =
+      stamper_->AheadOfTime(std::max(versions_[0], versions_[1])) + kClusterTimeError + 1;
+  if (wait > 0 && static_cast<Millis>(wait) <= kVersionWaitMax) report_at_ = now + wait;
 }
 
 template <typename Is>

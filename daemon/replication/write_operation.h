@@ -2,7 +2,7 @@
 //
 //   1. Start groups the words by partition, each group with the owners that have to store it and
 //      the quorum W that they make (WriteGroups, WriteQuorum). If too few are live, it ends here.
-//   2. Stamp takes one version for all words, from this node's clock or another's (Stamper).
+//   2. Stamp takes one version for all words, from this node's clock (Stamper).
 //   3. Send sends every owner all of its groups at once, in calls of up to 4 MiB.
 //   4. OnReply notes who has stored a group, and what was there before (WriteFindings). An owner
 //      that is behind with the ring is asked again; if this node is behind, OnView sends the groups
@@ -19,7 +19,9 @@
 // A version below the floor of a replica's promises (daemon/replication/ballot.h) also takes the
 // second round: an update that has not seen the write would supersede it.
 //
-// A write that fails is not taken back: it may take effect later, and its status says so.
+// A write that fails is not taken back: it may take effect later, and its status says so. The
+// failure is reported only once the cluster time has passed its version on every node. So the
+// client's next attempt gets a greater version, wherever it goes.
 #pragma once
 
 #include <cstdint>
@@ -50,10 +52,6 @@ inline constexpr Millis kLastOwnersPatience = 5'000;
 // tell whether the write had an effect. Replies overtake each other by milliseconds; one that is
 // lost must not hold the client up.
 inline constexpr Millis kRepliesPatience = 200;
-// How long a node whose clock is asked for a version has, before another one is.
-inline constexpr Millis kStampPatience = 1'000;
-// Nodes that are asked for one version.
-inline constexpr size_t kStampersMax = 3;
 // Later ring documents that one write follows. A change of the members makes some ten documents,
 // seconds apart.
 inline constexpr unsigned kRingsMax = 16;
@@ -102,13 +100,13 @@ class WriteOperation : public Operation {
   void OnView(ViewPtr view, Millis now, Actions* actions) override;
   void OnTick(Millis now, Actions* actions) override;
   Millis next_due() const override;
-  bool answered() const override { return answered_; }
-  bool done() const override { return done_; }
+  bool answered() const override { return answered_ && report_at_ == kNever; }
+  bool done() const override { return done_ && report_at_ == kNever; }
 
  private:
   struct Sent {
     NodeNumber to = net::kNoNodeNumber;
-    std::vector<uint32_t> groups;  // empty: the call asks for a version
+    std::vector<uint32_t> groups;
     unsigned tries = 0;
     bool under_way = true;
   };
@@ -118,7 +116,6 @@ class WriteOperation : public Operation {
   };
 
   void Stamp(Millis now, Actions* actions);
-  void TakeVersion(const Result<std::string_view>& reply, Millis now, Actions* actions);
   void SendRound(Actions* actions);
   void Send(const std::vector<uint32_t>& groups, Actions* actions);
   void SendCall(Sent call, std::string request, Actions* actions);
@@ -152,10 +149,9 @@ class WriteOperation : public Operation {
   WriteGroups groups_;  // of the first round, then of the second
   WriteFindings findings_;
   unsigned round_ = 0;
-  Version versions_[2];               // by round
-  size_t first_of_round_ = 0;         // in groups_
-  bool is_sent_ = false;              // this round; until then its version is awaited
-  std::vector<NodeNumber> stampers_;  // that were asked for this round's version
+  Version versions_[2];        // by round
+  size_t first_of_round_ = 0;  // in groups_
+  bool is_sent_ = false;       // this round
 
   std::vector<Sent> calls_;  // by id, which begin with 1
   size_t under_way_ = 0;
@@ -170,6 +166,7 @@ class WriteOperation : public Operation {
   std::vector<bool> existed_;
   bool stored_nothing_ = false;
   bool answered_ = false, done_ = false;
+  Millis report_at_ = kNever;     // of a failure that is held back
   Millis replies_end_ = kNever;   // kRepliesPatience, once it has begun
   Millis patience_end_ = kNever;  // kLastOwnersPatience, once the client has its answer
 };

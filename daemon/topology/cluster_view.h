@@ -43,16 +43,11 @@ struct ClusterView {
   net::RingPtr ring;  // never null
   NodeNumber self = net::kNoNodeNumber;
   std::vector<NodeView> nodes;  // by ascending number; without this one if it has left
-  // Whose clock stamps what this node coordinates: itself, or a member whose clock is right when
-  // its own is off.
-  NodeNumber stamper = net::kNoNodeNumber;
-  std::string given_up;  // OtherClusters::GivenUp
+  std::string given_up;         // OtherClusters::GivenUp
 
   // Null when there is none; valid as long as this view.
   const NodeView* Find(NodeNumber number) const;
   bool IsLive(NodeNumber number) const;
-  // Whether other members find this node's clock wrong.
-  bool IsSkewed() const { return stamper != self && !sole; }
   // True when every partition is this node's alone and none moves: no other node has to be asked.
   bool IsSole() const { return sole; }
   bool sole = false;  // kept by Finish

@@ -4,7 +4,6 @@
 #include <memory>
 #include <utility>
 
-#include "daemon/topology/stamper_choice.h"
 #include "net/ring/ring_proposal.h"
 
 namespace trifecta::replication {
@@ -76,7 +75,6 @@ ViewPtr MemberDirectory::View(std::string given_up) const {
   auto view = std::make_shared<ClusterView>();
   view->ring = ring_;
   view->self = own->number;
-  view->stamper = Stamper();
   view->given_up = std::move(given_up);
   for (const net::Member& member : ring_->members) {
     if (member.state == net::MemberState::kLeft) continue;
@@ -114,25 +112,10 @@ bool MemberDirectory::HasMajority() const {
 }
 
 bool MemberDirectory::TakeRefresh(Millis now) {
-  const NodeNumber stamper = Stamper();
-  if (std::exchange(published_stamper_, stamper) == stamper && now < refresh_due_) return false;
+  if (now < refresh_due_) return false;
   refresh_due_ = now + kViewIntervals * options_.interval;
   if (now < presumed_until_) refresh_due_ = std::min(refresh_due_, presumed_until_);
   return true;
-}
-
-NodeNumber MemberDirectory::Stamper() const {
-  const net::Member* own = ring_->Find(options_.self);
-  if (own == nullptr) return net::kNoNodeNumber;
-  std::vector<ClockReading> readings;
-  for (const net::Member* peer : PeersIn(*ring_, options_.self)) {
-    const net::KnownNode* known = gossip_.Find(peer->id);
-    if (peer->state != net::MemberState::kActive || known == nullptr) continue;
-    // A reading is accurate to half of the round trip.
-    const bool measured = known->measured_at != 0 && known->round_trip <= kClockOffsetMax;
-    if (measured && IsLive(peer->id)) readings.push_back({peer->number, known->clock_offset});
-  }
-  return ChooseStamper(own->number, readings);
 }
 
 }  // namespace trifecta::replication

@@ -46,13 +46,12 @@ class MemberDirectory {
   std::vector<NodeId> Unresponsive() const;
   // Whether a majority of the voters is known to be alive.
   bool HasMajority() const;
-  // Whether View should be published again: the timestamp source has changed, a presumption has
-  // expired or the round-trip times are old. Returns true once for each such change.
+  // Whether View should be published again: a presumption has expired or the round-trip times are
+  // old. Returns true once for each such change.
   bool TakeRefresh(Millis now);
 
  private:
   bool IsAlive(const NodeId& node) const;
-  NodeNumber Stamper() const;
 
   const TopologyOptions& options_;
   const net::Membership& gossip_;
@@ -61,7 +60,6 @@ class MemberDirectory {
   std::set<NodeId> presumed_;
   Millis presumed_until_ = 0;
   Millis refresh_due_ = 0;
-  NodeNumber published_stamper_ = net::kNoNodeNumber;
 };
 
 }  // namespace trifecta::replication

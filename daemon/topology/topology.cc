@@ -144,6 +144,9 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
     case TopologyKind::kLoad:
       if (ring_) moves_.OnLoad(from, *message);
       return;
+    case TopologyKind::kClock:
+    case TopologyKind::kClockReply:
+      return clocks_.Receive(from, *message, now);
     case TopologyKind::kDrain:
       if (moves_.own() == nullptr || message->cluster != ring_->cluster_id) return;
       outbox_->Log(LogLevel::kInfo,
@@ -290,6 +293,7 @@ void Topology::Tick(Millis now) {
   if (joining_ && !over_) joining_->Tick(now);
   if (startup_.running() && !over_) startup_.identity()->Tick(now);
   if (ring_ && !over_) others_.Tick(now);
+  if (!over_) clocks_.Tick(now);
   if (ring_ && now >= beat_due_) Beat(now);
   if (!over_ && now >= rollback_.save_due()) rollback_.Save(now);
   Finish(now);
@@ -302,7 +306,7 @@ Millis Topology::next_due() const {
   if (joining_) due = std::min(due, joining_->next_due());
   if (startup_.running()) due = std::min(due, startup_.identity()->next_due());
   if (ring_) due = std::min(due, others_.next_due());
-  return std::min(due, rollback_.save_due());
+  return std::min({due, rollback_.save_due(), clocks_.next_due()});
 }
 
 void Topology::Beat(Millis now) {
@@ -418,6 +422,8 @@ std::string Topology::Waiting() const {
   if (const ViewPtr view = View(); view && view->IsAboutToServeUpdates()) {
     return std::string(kSwitchingProtocols);
   }
+  if (moves_.own() != nullptr && moves_.own()->state != MemberState::kJoining)
+    return "comparing clocks with the other nodes";
   return StrCat("joining the cluster: ",
                 moves_.session() != 0 ? moves_.Describe() : "this node is not a voting member yet");
 }
@@ -502,6 +508,7 @@ void Topology::TakeRing(Millis now) {
   joining_.reset();
   startup_.OnRing();
   directory_.OnRing(ring_, now);
+  clocks_.OnRing(ring_, now);
   moves_.OnRing(ring_);
   others_.OnRing(*ring_);
   rollback_.SetSuccessor(others_.successor(), now);
@@ -560,6 +567,7 @@ void Topology::CheckOwnMember() {
 void Topology::AnnounceReady(Millis now) {
   if (ready_ || moves_.own() == nullptr || moves_.own()->state == MemberState::kJoining) return;
   if (now < switch_awaited_until_ && View()->IsAboutToServeUpdates()) return;
+  if (clocks_.awaits_first(now)) return;
   ready_ = true;
   events_.push_back({.kind = Event::Kind::kReady, .ring = ring_});
 }

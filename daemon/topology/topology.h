@@ -5,6 +5,7 @@
 //   FailureDetector   which nodes are alive
 //   RingRegister      which ring is in force
 //   MemberDirectory   each member's liveness and address; the view for requests
+//   ClockPoll         keeps the cluster time
 //   StartupCheck      whether a node with a saved ring may take part
 //   Joining           gets the first ring for a node that has none
 //   RollbackDetector  detects data directories restored from a snapshot
@@ -27,6 +28,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/topology/clock_poll.h"
 #include "daemon/topology/decommission_witness.h"
 #include "daemon/topology/joining.h"
 #include "daemon/topology/member_directory.h"
@@ -168,6 +170,7 @@ class Topology {
   MemberMoves moves_;
   OperatorRequests requests_;
   DecommissionWitness decommission_{&options_};
+  ClockPoll clocks_{&options_, &directory_, &detector_.members(), outbox_};
 
   std::string incarnation_;         // as the data folder had it
   uint64_t unix_milliseconds_ = 0;  // as last told

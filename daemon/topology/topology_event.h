@@ -13,7 +13,7 @@ struct TopologyEvent {
     // (Topology::View), and calls Topology::RingInUse once no request that began under an older one
     // runs any more.
     kRing,
-    // Topology::View differs in something else: who is live, whose clock is right.
+    // Topology::View differs in something else: who is live.
     kView,
     // This node has become a member with a vote; comes once.
     kReady,

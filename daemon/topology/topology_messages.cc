@@ -144,6 +144,14 @@ std::string EncodeTopologyMessage(const TopologyMessage& message) {
       break;
     case TopologyKind::kDrain:
       break;
+    case TopologyKind::kClock:
+    case TopologyKind::kClockReply:
+      PutFixed(&bytes, message.poll);
+      if (message.kind == TopologyKind::kClock) break;
+      PutVarint(&bytes, message.wall_clock);
+      PutVarint(&bytes, message.cluster_time);
+      PutFixed(&bytes, static_cast<uint8_t>(message.trust));
+      break;
     case TopologyKind::kLoad:
       PutVarint(&bytes, message.epoch);
       PutVarint(&bytes, message.equal_at);
@@ -178,7 +186,7 @@ Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
   const auto kind = static_cast<uint8_t>(bytes[1]);
   if (version != kFormatVersion) return unknown("format", version);
   if (kind == 0) return damaged();
-  if (kind > static_cast<uint8_t>(TopologyKind::kLoad)) return unknown("kind", kind);
+  if (kind > static_cast<uint8_t>(TopologyKind::kClockReply)) return unknown("kind", kind);
 
   Reader from(bytes.substr(2));
   TopologyMessage message;
@@ -226,6 +234,15 @@ Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
       message.session = from.Number(net::kEpochMax);
       break;
     case TopologyKind::kDrain:
+      break;
+    case TopologyKind::kClock:
+    case TopologyKind::kClockReply:
+      message.poll = from.Fixed64();
+      if (message.kind == TopologyKind::kClock) break;
+      message.wall_clock = from.Number(net::kClockMax);
+      message.cluster_time = from.Number(net::kClockMax);
+      message.trust =
+          static_cast<TimeTrust>(from.Byte(0, static_cast<uint8_t>(TimeTrust::kAgreed)));
       break;
     case TopologyKind::kLoad:
       message.epoch = from.Number(net::kEpochMax);

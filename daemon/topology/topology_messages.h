@@ -22,14 +22,16 @@ namespace trifecta::replication {
 
 // DO NOT CHANGE the numbers: they are on the wire. Only add.
 enum class TopologyKind : uint8_t {
-  kHello = 1,       // who are you, which cluster is yours, and what do you know of me?
-  kHelloReply = 2,  // the answer
-  kJoin = 3,        // from a node that wants to be a member to one that is
-  kJoinReply = 4,   // the answer
-  kProgress = 5,    // how far the sender has come with a change, to the member that drives it
-  kGiveUp = 6,      // to the member that drives: give the change up
-  kDrain = 7,       // somebody asked the sender to have the receiver take no more requests
-  kLoad = 8,        // what the sender holds, to the member that drives
+  kHello = 1,        // who are you, which cluster is yours, and what do you know of me?
+  kHelloReply = 2,   // the answer
+  kJoin = 3,         // from a node that wants to be a member to one that is
+  kJoinReply = 4,    // the answer
+  kProgress = 5,     // how far the sender has come with a change, to the member that drives it
+  kGiveUp = 6,       // to the member that drives: give the change up
+  kDrain = 7,        // somebody asked the sender to have the receiver take no more requests
+  kLoad = 8,         // what the sender holds, to the member that drives
+  kClock = 9,        // what do your clocks show?
+  kClockReply = 10,  // the answer
 };
 
 // What a member tells a node that asks to join.
@@ -98,6 +100,10 @@ struct TopologyMessage {
   // kLoad: what the sender or another owner of its partitions had when the sender's wall clock said
   // this, milliseconds since 1970, both have. 0: not known.
   uint64_t equal_at = 0;
+
+  uint64_t poll = 0;  // kClock, kClockReply: a number that the asker has chosen
+  uint64_t wall_clock = 0, cluster_time = 0;  // kClockReply: milliseconds since 1970
+  TimeTrust trust = TimeTrust::kOwnClock;     // kClockReply
 
   bool operator==(const TopologyMessage&) const = default;
 };

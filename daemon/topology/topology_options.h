@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/topology/cluster_time.h"
 #include "daemon/topology/ring_shaper.h"
 #include "net/membership/detector_options.h"
 #include "net/node.h"
@@ -50,6 +51,7 @@ struct TopologyOptions {
   ShapeOptions shape;
   // From one question to a seed to the next. All other times of the topology follow from it.
   Millis interval = 1'000;
+  ClusterTime* time = nullptr;  // is kept up to date; may be null
 
   // The seeds but for this node's own address. One of them may be this node under another name:
   // asking there tells.

@@ -12,6 +12,12 @@
 
 namespace trifecta::replication {
 
+UpdateReply RefuseAsLate(NodeNumber leader) {
+  return {
+      Status(StatusCode::kUnavailable, "the update reached its leader too late").WithNothingDone(),
+      leader};
+}
+
 struct Leader::Round {
   explicit Round(Jobs all) : jobs(all) {
     std::pmr::monotonic_buffer_resource memory;
@@ -29,13 +35,12 @@ struct Leader::Round {
   }
 
   // Fails the jobs that `ballot` must not apply, and returns whether any other is left.
-  bool Admit(const Ballot& ballot) const {
+  bool Admit(const Ballot& ballot, uint64_t since) const {
     for (UpdateJob* const job : jobs) {
       if (!job->reply.status.ok()) continue;
-      if (ballot.number > job->request->ballot_max) {
-        const Status late(StatusCode::kUnavailable, "the update is older than the leader's ballot");
-        job->reply = finished == 0 ? UpdateReply{late.WithNothingDone(), ballot.leader}
-                                   : UpdateReply{AfterPartStored(late)};
+      if (ballot.number > job->request->ballot_max || since >= job->valid_until) {
+        job->reply = RefuseAsLate(ballot.leader);
+        if (finished > 0) job->reply = {AfterPartStored(job->reply.status)};
       }
       job->reply.ballot = ballot.number;
     }
@@ -126,7 +131,7 @@ void Leader::Run(Jobs jobs) {
 
 Status Leader::Attempt(Round* round) {
   TRIFECTA_RETURN_IF_ERROR(Lead(round));
-  if (!round->Admit(ballot_)) {
+  if (!round->Admit(ballot_, ballot_since_)) {
     round->finished = round->keys.size();
     return Status::Ok();
   }
@@ -145,9 +150,8 @@ Status Leader::Attempt(Round* round) {
   return Status::Ok();
 }
 
-uint64_t Leader::TimelyBallot(const ClusterView& view) const {
-  return view.IsSkewed() ? 0
-                         : std::max(runtime_.clock->WallMilliseconds(), kBallotLag) - kBallotLag;
+uint64_t Leader::TimelyBallot() const {
+  return std::max(runtime_.clock->ReachedMilliseconds(), kBallotLag) - kBallotLag;
 }
 
 Status Leader::Lead(Round* round) {
@@ -163,7 +167,7 @@ Status Leader::Lead(Round* round) {
     checked[partition] = true;
   }
   // A new ballot in the middle of a round would fail its forwarded jobs.
-  const bool is_recent = round->finished > 0 || TimelyBallot(*view) < ballot_.number + kBallotLag;
+  const bool is_recent = round->finished > 0 || TimelyBallot() < ballot_.number + kBallotLag;
   const bool is_valid = ballot_.number != 0 && ballot_.number >= round->ballot_min &&
                         ballot_.epoch == view->ring->epoch &&
                         sequence_ < UpdateStamp::kSequenceMax && is_recent;
@@ -183,17 +187,18 @@ Status Leader::TakeOver(const ViewPtr& view, Round* round) {
   const auto probe = ask();
   TRIFECTA_RETURN_IF_ERROR(runtime_.Await(probe));
   const NodeNumber other = probe->latest().leader;
-  const auto suspects = [other](const UpdateJob* job) { return job->suspect == other; };
+  const auto suspects = [other](const UpdateJob* job) { return job->request->suspect == other; };
   if (other != view->self && view->IsLive(other) && std::ranges::none_of(round->jobs, suspects)) {
     round->redirect = other;
     return {StatusCode::kUnavailable, StrCat("node ", other, " has taken over the updates")};
   }
   request.seen = probe->highest();
   request.ballot.number =
-      1 + std::max({request.seen, highest_read_, view->ring->horizon >> 16, TimelyBallot(*view)});
+      1 + std::max({request.seen, highest_read_, view->ring->horizon >> 16, TimelyBallot()});
   request.ballot.number = std::max(request.ballot.number, round->ballot_min);
   TRIFECTA_RETURN_IF_ERROR(runtime_.Await(ask()));
   ballot_ = request.ballot;
+  ballot_since_ = runtime_.clock->BootMilliseconds();
   sequence_ = 0;
   return Status::Ok();
 }

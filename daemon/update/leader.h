@@ -22,9 +22,12 @@ namespace trifecta::replication {
 struct UpdateJob {
   const UpdateRequest* request = nullptr;
   Millis deadline = 0;
-  NodeNumber suspect = net::kNoNodeNumber;  // a leader that has failed its coordinator
+  uint64_t valid_until = kNever;  // that of the request, on the boot clock
   UpdateReply reply{};
 };
+
+// Has the coordinator send the request again, with a new time and range of ballots.
+UpdateReply RefuseAsLate(NodeNumber leader);
 
 // One caller at a time.
 class Leader {
@@ -43,8 +46,8 @@ class Leader {
   // Ensures a ballot that covers the keys of the round.
   Status Lead(Round* round);
   Status TakeOver(const ViewPtr& view, Round* round);
-  // The ballot that the clock suggests, or 0 if it is skewed.
-  uint64_t TimelyBallot(const ClusterView& view) const;
+  // The ballot that the clock suggests.
+  uint64_t TimelyBallot() const;
   // Reads as many of the keys as fit one message.
   Status Read(std::span<const std::string_view> keys, const Round& round,
               std::vector<Lookup>* states, std::vector<uint32_t>* unsettled);
@@ -56,6 +59,7 @@ class Leader {
   const UpdateRuntime& runtime_;
   const QuorumSet set_;
   Ballot ballot_;
+  uint64_t ballot_since_ = 0;  // on the boot clock
   uint32_t sequence_ = 0;
   uint64_t highest_read_ = 0;  // ballot in any stamp
 };

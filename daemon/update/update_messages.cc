@@ -36,6 +36,10 @@ void PutUpdate(std::string* to, const Mutation& update) {
   PutBytes(to, update.patch ? update.patch->text : update.value.bytes());
 }
 
+net::NodeNumber ReadNodeNumber(FieldReader* from) {
+  return static_cast<net::NodeNumber>(from->Number(UINT16_MAX, "invalid node number"));
+}
+
 void ReadMergedMembers(FieldReader* from, Mutation* update) {
   const auto patch = std::make_shared<net::ItemPatch>();
   patch->text = from->Bytes(kItemValueBytesMax, "a record is too long");
@@ -90,6 +94,10 @@ std::string Encode(const UpdateRequest& request) {
     if (is_mixed) PutVarint(&bytes, static_cast<uint8_t>(update.kind));
     PutUpdate(&bytes, update);
   }
+  if (request.valid_until) {
+    PutVarint(&bytes, *request.valid_until);
+    PutVarint(&bytes, request.suspect);
+  }
   return bytes;
 }
 
@@ -107,6 +115,10 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
   for (Mutation& update : request->updates) {
     update = ReadUpdate(&from, kind >= kMixedKinds ? from.Varint() : kind);
   }
+  if (from.left() != 0) {
+    request->valid_until = from.Varint();
+    request->suspect = ReadNodeNumber(&from);
+  }
   return from.End();
 }
 
@@ -118,15 +130,16 @@ std::string Encode(const ReplyHead& head, const UpdateReply& reply) {
     PutText(&bytes, reply.status.message(), kReplyTextBytesMax);
     PutFixed(&bytes, static_cast<uint8_t>(reply.status.nothing_done()));
     PutVarint(&bytes, reply.redirect);
-    return bytes;
+  } else {
+    PutVarint(&bytes, reply.results.size());
+    for (const MutationResult& result : reply.results) {
+      PutFixed(&bytes, static_cast<uint8_t>(result.existed));
+      PutVarint(&bytes, result.half_life);
+      PutLookup(&bytes, result.state);
+      PutText(&bytes, result.problem.bytes(), kReplyTextBytesMax);
+    }
   }
-  PutVarint(&bytes, reply.results.size());
-  for (const MutationResult& result : reply.results) {
-    PutFixed(&bytes, static_cast<uint8_t>(result.existed));
-    PutVarint(&bytes, result.half_life);
-    PutLookup(&bytes, result.state);
-    PutText(&bytes, result.problem.bytes(), kReplyTextBytesMax);
-  }
+  if (reply.clock != 0) PutVarint(&bytes, reply.clock);
   return bytes;
 }
 
@@ -138,14 +151,15 @@ Status Decode(std::string_view bytes, ReplyHead* head, UpdateReply* reply) {
   if (code != StatusCode::kOk) {
     reply->status = {code, std::string(from.Text(kReplyTextBytesMax))};
     if (from.Bool()) reply->status = reply->status.WithNothingDone();
-    reply->redirect = static_cast<net::NodeNumber>(from.Number(UINT16_MAX, "invalid node number"));
-    return from.End();
+    reply->redirect = ReadNodeNumber(&from);
+  } else {
+    reply->results.resize(from.Count(kUpdatesMax, 4, "too many results"));
   }
-  reply->results.resize(from.Count(kUpdatesMax, 4, "too many results"));
   for (MutationResult& result : reply->results) {
     result = {from.Bool(), static_cast<uint32_t>(from.Number(UINT32_MAX, "invalid half-life")),
               from.ReadLookup(), Value(from.Text(kReplyTextBytesMax))};
   }
+  if (from.left() != 0) reply->clock = from.Varint();
   return from.End();
 }
 

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,10 @@ struct UpdateRequest {
   // The ballots that may apply it. A repetition lies above the request that it replaces, so that
   // this one is void however late it arrives.
   uint64_t ballot_min = 0, ballot_max = kBallotMax;
+  // From protocol 4 on, a time on the leader's process clock (leader_links.h). Before it, the
+  // request must be in the leader's queue, and the leader must have its ballot.
+  std::optional<uint64_t> valid_until{};
+  net::NodeNumber suspect = net::kNoNodeNumber;  // a leader that has failed the coordinator
 
   // Whether it has the form of protocol 4, with a kind for each update.
   bool is_mixed() const;
@@ -38,6 +43,7 @@ struct UpdateReply {
   net::NodeNumber redirect = net::kNoNodeNumber;  // nothing was done; this node should be tried
   std::vector<MutationResult> results{};          // if ok, one per update
   uint64_t ballot = 0;                            // the leader's, if it had one
+  uint64_t clock = 0;                             // its process clock, if the request had a time
 };
 
 inline bool IsUpdateRequest(std::string_view request) {

@@ -8,6 +8,12 @@ UpdateReply UpdateQueue::Submit(const UpdateJob& job) {
   Waiter own{job};
   runtime_.wait([&](std::function<void()> wake) {
     const MutexLock lock(&mutex_);
+    // Under the lock, so that a valid job is ahead of all that its client sends afterwards.
+    if (job.valid_until != kNever && runtime_.clock->BootMilliseconds() >= job.valid_until) {
+      own.job.reply = RefuseAsLate(runtime_.view()->self);
+      own.done = true;
+      return wake();
+    }
     own.wake = std::move(wake);
     waiting_.push_back(&own);
     if (waiting_.size() == 1) own.wake();

@@ -22,6 +22,7 @@ struct UpdateRuntime {
   // If this node is the only replica under that ring, calls `use` and returns true.
   std::function<bool(net::Epoch ring, const std::function<void(const SoleReplica&)>& use)>
       if_alone = [](net::Epoch, const auto&) { return false; };
+  uint64_t random = 0;  // differs between two starts of a node
 
   template <typename SomeOperation>
   Status Await(const std::shared_ptr<SomeOperation>& operation) const {

@@ -14,11 +14,17 @@ namespace {
 
 // Before each further attempt. A redirect or a takeover needs no pause; a new ring takes a moment
 // to spread.
-constexpr Millis kUpdatePauses[] = {0, 0, 5, 10, 20, 40, 80, 160, 320, 640};
+constexpr Millis kUpdatePauses[] = {0, 0, 0, 5, 10, 20, 40, 80, 160, 320, 640};
 
 // How far a leader's ballot may have risen for it to apply a forwarded update. It covers the new
 // ballots of a leader whose rounds keep failing, as on a full disk.
 constexpr uint64_t kBallotLeeway = 256;
+
+// For how long a forwarded update is valid: at first, and after refusals have shown a slow way.
+constexpr Millis kForwardLifetime = 400, kForwardLifetimeMax = 20'000;
+// How often in a row a leader may refuse an update as late. The first refusal may only tell its
+// clock, and the second its ballot.
+constexpr int kLateRefusalsMax = 3;
 
 // The updates of one request that have no result yet.
 class Backlog {
@@ -87,24 +93,36 @@ NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set) {
 
 }  // namespace
 
+struct Updater::Attempts {
+  Millis deadline = 0;
+  Millis lifetime = kForwardLifetime;
+  // Requests that got no reply are void under this ballot, and if they arrive after this time.
+  uint64_t ballot_min = 0;
+  Millis void_at = 0;
+};
+
+Status Updater::PauseUntil(Millis time) const {
+  return runtime_.run(std::make_shared<TimedOperation>(time));
+}
+
 Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
   TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(
       request.is_mixed() ? net::kMutationProtocol : net::kUpdateProtocol, "updates"));
   std::vector<MutationResult> results(request.updates.size());
   bool may_be_applied = false;
+  Attempts attempts{deadline};
   const auto fail = [&](const Status& status) {
+    if (runtime_.now() < attempts.void_at) (void)PauseUntil(attempts.void_at);
     return may_be_applied ? AfterPartStored(status) : status.WithNothingDone();
   };
   size_t failures = 0;
-  uint64_t ballot_min = 0;
   for (Backlog backlog(request); !backlog.empty();) {
     const ViewPtr view = runtime_.view();
     UpdateRequest part = backlog.Next(*view);
     part.now = runtime_.clock->WallMilliseconds();
-    part.ballot_min = ballot_min;
+    part.ballot_min = attempts.ballot_min;
     if (const Status up = CheckReplicasUp(*view, part.updates[0].key); !up.ok()) return fail(up);
-    UpdateReply reply = Send(*view, part, deadline);
-    ballot_min = part.ballot_min;
+    UpdateReply reply = Send(*view, part, &attempts);
     const Status& status = reply.status;
     may_be_applied |= !status.nothing_done();
     if (status.ok()) {
@@ -118,9 +136,7 @@ Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request,
       return fail(status);
     }
     const Millis again = runtime_.now() + kUpdatePauses[failures++];
-    if (again >= deadline || !runtime_.run(std::make_shared<TimedOperation>(again)).ok()) {
-      return fail(status);
-    }
+    if (again >= deadline || !PauseUntil(again).ok()) return fail(status);
   }
   return results;
 }
@@ -135,38 +151,63 @@ Updater::Route& Updater::RouteOf(const ClusterView& view, std::string_view key) 
   const QuorumSet set = QuorumSetOf(view.partition(view.PartitionOfWord(key)));
   const MutexLock lock(&mutex_);
   const auto [at, is_new] = routes_.try_emplace(set, &runtime_, set);
-  if (is_new) at->second.leader = FirstLeaderOf(view, set);
+  if (is_new) at->second.target = Target{FirstLeaderOf(view, set)};
   return at->second;
 }
 
-UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Millis deadline) {
+UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Attempts* attempts) {
   Route& route = RouteOf(view, request.updates[0].key);
-  NodeNumber leader = route.leader;
+  Target target = route.target;
+  const NodeNumber leader = target.leader;
   const bool is_remote = leader != view.self && view.IsLive(leader);
-  const Millis began = runtime_.now();
+  const Millis began = runtime_.now(), deadline = attempts->deadline;
+  request.suspect = target.suspect;
   UpdateReply reply;
-  if (is_remote) {
-    request.ballot_max =
-        std::min(kBallotMax, std::max(known_ballot_.load(), request.ballot_min) + kBallotLeeway);
-    const auto forward = std::make_shared<ForwardOperation>(leader, request, deadline);
-    const Status status = runtime_.Await(forward);
-    reply = status.ok() ? forward->TakeReply() : UpdateReply{status};
-    if (!status.ok() && !status.nothing_done()) request.ballot_min = request.ballot_max + 1;
-  } else {
-    reply = route.queue.Submit({&request, deadline, route.suspect});
-  }
-  if (reply.ballot > known_ballot_) known_ballot_ = reply.ballot;
+  int refusals = 0;
+  do {
+    reply = is_remote ? Forward(view, leader, request, attempts)
+                      : route.queue.Submit({&request, deadline});
+    if (reply.ballot > known_ballot_) known_ballot_ = reply.ballot;
+  } while (is_remote && reply.redirect == leader && ++refusals < kLateRefusalsMax);
+  const Millis now = runtime_.now();
   // A client with a very short timeout says nothing about the leader.
-  const bool was_hasty = deadline < began + kLeaderPingDelay && runtime_.now() >= deadline;
+  const bool was_hasty = deadline < began + kLeaderPingDelay && now >= deadline;
+  Target next = target;
   if (reply.status.ok()) {
-    route.suspect = net::kNoNodeNumber;
+    next = {leader};
   } else if (reply.redirect != net::kNoNodeNumber) {
-    route.leader = reply.redirect;
+    if (reply.redirect != leader) next = {reply.redirect};
   } else if (is_remote && reply.status.code() == StatusCode::kUnavailable && !was_hasty) {
-    route.suspect = leader;
-    route.leader.compare_exchange_strong(leader, view.self);
+    links_.OnFailure(leader, now);
+    next.leader = links_.Successor(view, route.set, now);
+    if (next.suspect == net::kNoNodeNumber) next.suspect = leader;
   }
+  route.target.compare_exchange_strong(target, next);  // unless another request knows better
   return reply;
+}
+
+UpdateReply Updater::Forward(const ClusterView& view, NodeNumber leader, UpdateRequest& request,
+                             Attempts* attempts) {
+  const Millis began = runtime_.now(), void_at = began + attempts->lifetime;
+  if (view.ring->protocol >= net::kClusterTimeProtocol)
+    request.valid_until = links_.ClockAt(leader, void_at);
+  request.ballot_max =
+      std::min(kBallotMax, std::max(known_ballot_.load(), request.ballot_min) + kBallotLeeway);
+  const auto forward = std::make_shared<ForwardOperation>(leader, request, attempts->deadline);
+  const Status status = runtime_.Await(forward);
+  if (status.ok()) {
+    UpdateReply reply = forward->TakeReply();
+    const Millis now = runtime_.now();
+    if (reply.clock != 0) links_.OnReply(leader, reply.clock, now);
+    if (reply.redirect == leader) {
+      attempts->lifetime = std::clamp(2 * (now - began), attempts->lifetime, kForwardLifetimeMax);
+    }
+    return reply;
+  }
+  if (status.nothing_done() || request.valid_until == 0U) return {status.WithNothingDone()};
+  attempts->ballot_min = request.ballot_max + 1;
+  if (request.valid_until) attempts->void_at = void_at;
+  return {status};
 }
 
 std::string Updater::Serve(std::string_view bytes, Millis deadline) {
@@ -180,7 +221,16 @@ std::string Updater::Serve(std::string_view bytes, Millis deadline) {
     queue.Drain();
     return EncodeRefusal({Refusal::kUnavailable, view->ring->epoch, "node is shutting down"});
   }
-  const UpdateReply reply = queue.Submit({&request, deadline});
+  const uint64_t origin = runtime_.random / 2 + 1;  // of the process clock
+  UpdateJob job{&request, deadline};
+  if (request.valid_until) {
+    job.valid_until = *request.valid_until - origin;
+    // Such a time is not of this process.
+    if (job.valid_until > runtime_.clock->BootMilliseconds() + kForwardLifetimeMax)
+      job.valid_until = 0;
+  }
+  UpdateReply reply = queue.Submit(job);
+  if (request.valid_until) reply.clock = origin + runtime_.clock->BootMilliseconds();
   return Encode({Refusal::kNone, view->ring->epoch, {}, reply.ballot}, reply);
 }
 

@@ -1,5 +1,5 @@
-// The entry point of updates. It sends each to the leader of its key's replica set, and makes this
-// node the leader if there is none, or if that one refuses connections or falls silent.
+// The entry point of updates. It sends each to the leader of its key's replica set, and has another
+// node take over if that one refuses connections or falls silent.
 // See docs/internals/updates.md.
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/update/leader_links.h"
 #include "daemon/update/update_queue.h"
 
 namespace trifecta::replication {
@@ -21,7 +22,8 @@ class Updater {
 
   // Applies any number of updates, those of one key in order. Returns one result for each; if the
   // request stops, only up to the first rejected one. After an error without nothing_done(), any of
-  // them may have been applied, or may be later.
+  // them may have been applied, or may be later, but not after an update that begins once this call
+  // has returned.
   Result<std::vector<MutationResult>> Apply(const UpdateRequest& request, Millis deadline);
 
   // The final state of a key whose lookup was not LookupOperation::settled().
@@ -34,22 +36,32 @@ class Updater {
   void Resign() { resigned_ = true; }
 
  private:
-  struct Route {
-    Route(const UpdateRuntime* runtime, const QuorumSet& set) : queue(runtime, set) {}
-
-    UpdateQueue queue;
-    // Only hints: safety rests on ballots.
-    std::atomic<NodeNumber> leader = net::kNoNodeNumber, suspect = net::kNoNodeNumber;
+  // Only hints: safety rests on ballots.
+  struct alignas(4) Target {
+    NodeNumber leader = net::kNoNodeNumber;
+    NodeNumber suspect = net::kNoNodeNumber;  // from which `leader` should take over
   };
+  struct Route {
+    Route(const UpdateRuntime* runtime, const QuorumSet& of) : set(of), queue(runtime, of) {}
+
+    const QuorumSet set;
+    UpdateQueue queue;
+    std::atomic<Target> target;
+  };
+  // What the attempts of one Apply pass on.
+  struct Attempts;
 
   Route& RouteOf(const ClusterView& view, std::string_view key);
-  // One attempt, with updates of one replica set. Raises the request's `ballot_min` if the attempt
-  // may still be on its way.
-  UpdateReply Send(const ClusterView& view, UpdateRequest& request, Millis deadline);
+  // One attempt, with updates of one replica set.
+  UpdateReply Send(const ClusterView& view, UpdateRequest& request, Attempts* attempts);
+  UpdateReply Forward(const ClusterView& view, NodeNumber leader, UpdateRequest& request,
+                      Attempts* attempts);
+  Status PauseUntil(Millis time) const;
 
   const UpdateRuntime runtime_;
   std::atomic<bool> resigned_ = false;
   std::atomic<uint64_t> known_ballot_ = 0;  // about the highest in any reply; only a hint
+  LeaderLinks links_;
   Mutex mutex_;
   std::map<QuorumSet, Route> routes_ TRIFECTA_GUARDED_BY(mutex_);
 };

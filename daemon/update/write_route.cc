@@ -24,7 +24,7 @@ WriteRoute RouteOf(Mutations mutations, Consistency consistency) {
     if (NeedsNoRead(mutation)) continue;
     const bool may_race = mutation.kind == MutationKind::kPut || ChangesBlock(mutation.kind);
     if (consistency != Consistency::kOne || !may_race) return WriteRoute::kLeader;
-    route = WriteRoute::kReadFirst;
+    route = WriteRoute::kLeaderIfReachable;
   }
   return route;
 }

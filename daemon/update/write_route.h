@@ -13,9 +13,11 @@ namespace trifecta::replication {
 
 // Each route can carry all that the ones before it can.
 enum class WriteRoute : uint8_t {
-  kPlain,      // a WriteOperation stores the batch without reading anything
-  kReadFirst,  // a read, ApplyToStates, and a plain write, which can undo a concurrent update
-  kLeader,     // Updater::Apply, which needs a quorum
+  kPlain,  // a WriteOperation stores the batch without reading anything
+  // Tries kLeader. Without a quorum: a read, ApplyToStates, and a plain write, which can undo a
+  // concurrent update.
+  kLeaderIfReachable,
+  kLeader,  // Updater::Apply, which needs a quorum
 };
 
 // The first route that can carry every mutation. A batch takes one route, which keeps the order of

@@ -1,5 +1,7 @@
 #include "storage/base/clock.h"
 
+#include <ctime>
+
 namespace trifecta {
 namespace {
 
@@ -11,6 +13,12 @@ class RealClock : public Clock {
   }
   std::chrono::steady_clock::time_point Monotonic() override {
     return std::chrono::steady_clock::now();
+  }
+  uint64_t BootMilliseconds() override {
+    timespec now{};
+    clock_gettime(CLOCK_BOOTTIME, &now);
+    return static_cast<uint64_t>(now.tv_sec) * 1'000 +
+           static_cast<uint64_t>(now.tv_nsec) / 1'000'000;
   }
 };
 

@@ -16,6 +16,10 @@ class Clock {
   virtual uint64_t ReachedMilliseconds() { return WallMilliseconds(); }
   // Never goes back. Only differences mean something.
   virtual std::chrono::steady_clock::time_point Monotonic() = 0;
+  // Like Monotonic, but it keeps running while the machine is suspended.
+  virtual uint64_t BootMilliseconds() {
+    return Monotonic().time_since_epoch() / std::chrono::milliseconds(1);
+  }
 };
 
 // The system's clock. Any thread.

@@ -21,7 +21,7 @@ ViewPtr View() {
   static const ViewPtr made = [] {
     auto view = std::make_shared<ClusterView>();
     view->ring = std::make_shared<const net::Ring>(net::SampleRing(3));
-    view->self = view->stamper = 1;
+    view->self = 1;
     for (const net::Member& member : view->ring->members) {
       view->nodes.push_back({member.number, member.id, member.address, member.zone, true, 0});
     }

@@ -38,6 +38,7 @@ constexpr std::string_view kRuleNames[] = {
     "an item has the wrong weight",
     "the requests for a key have no order",
     "an acknowledged patch is lost",
+    "a failed write comes back after its repeat",
 };
 
 // Writes of a word that a violation lists, at most.
@@ -63,8 +64,9 @@ class Judge {
 
  private:
   void CheckRecord(const Record& record) {
+    const bool waits = IsWrite(record.action) && record.outcome == Outcome::kUnknown;
     if (record.deadline != 0 && record.end != 0 &&
-        record.ended_at > record.deadline + options_.grace) {
+        record.ended_at > record.deadline + options_.grace + (waits ? options_.failure_wait : 0)) {
       Report(Rule::kLate, record);
     }
     if (record.outcome != Outcome::kOk) return;

@@ -45,6 +45,7 @@ enum class Rule : uint8_t {
   kWrongWeight,         // an item has a weight that its writes cannot have left
   kNoOrder,             // a key's writes, updates and lookups have no order that respects real time
   kPatchLost,           // an item lacks the member that an acknowledged patch has set
+  kFailedWriteReturns,  // a write that got an error shows after its acknowledged repeat
 };
 std::string_view RuleName(Rule rule);
 
@@ -58,6 +59,7 @@ struct CheckOptions {
   // What writes say of the time before them is exact. It need not be where a write was sent twice,
   // since the ring changed, and the reply to the first sending was lost.
   bool exact_before = true;
+  Millis failure_wait = 0;  // how much later still the failure of a write may
 };
 
 // All faults of the answers, in the order of the history; some milliseconds for some thousands of

@@ -22,7 +22,10 @@ struct Flaws {
   bool last_by_arrival = false;  // the entry that comes last takes the place of what is there
   bool one_source = false;       // a partition is streamed from one of its old owners
   bool trusts_copies = false;    // an older copy of the disk counts as having everything
-  bool no_ceiling = false;  // a clock begins with the machine's time, whatever was given before
+  bool no_ceiling = false;     // a clock begins with the machine's time, whatever was given before
+  bool own_clocks = false;     // a node dates its writes by its machine's clock
+  bool hasty_errors = false;   // a write fails without waiting for the time to pass its version
+  bool late_forwards = false;  // a leader applies forwarded updates however late they arrive
 
   // Of named collections, values, blocks and conditional inserts.
   bool no_lease_wait = false;      // a drop or publish is acknowledged while leases are running

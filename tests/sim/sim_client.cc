@@ -157,11 +157,17 @@ void SimClient::Send(NodeIndex node, Request request, bool own) {
   }
   SimNetwork& network = cluster_->network();
   const Millis wait = request.deadline + kGrace - cluster_->now();
-  network.After(self_, wait, [this, asked] {
+  const auto give_up = [this, asked] {
     Answer nothing;
     nothing.reason = "nothing was heard";
     End(asked, nothing);
-  });
+  };
+  // The failure of a write may wait for the time to pass its version.
+  network.After(self_, wait,
+                [this, node, give_up, writes = IsWrite(request.action), sent = cluster_->now()] {
+                  if (!writes || cluster_->network().DisturbedSince(node, sent)) return give_up();
+                  cluster_->network().After(self_, replication::kVersionWaitMax, give_up);
+                });
   if (!network.running(node)) {
     Answer refused;
     refused.outcome = Outcome::kFailed;

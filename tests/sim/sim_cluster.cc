@@ -247,7 +247,6 @@ ViewPtr SimCluster::ViewOf(NodeIndex index) {
   auto view = std::make_shared<ClusterView>();
   view->ring = ring_;
   view->self = ring_->Find(node(index).options().id)->number;
-  view->stamper = view->self;
   for (const net::Member& member : ring_->members) {
     const NodeIndex other = *network_.Listener(member.address);
     const bool up = network_.running(other) && !network_.is_cut(other, index);

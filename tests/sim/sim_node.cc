@@ -49,8 +49,8 @@ std::function<ViewPtr()> OneSource(std::function<ViewPtr()> real) {
 // The node's clock and number; every version is also told to `given`.
 class SimStamper : public replication::Stamper {
  public:
-  SimStamper(daemon::HybridClock* clock, std::function<net::NodeNumber()> number)
-      : clock_(clock), number_(std::move(number)) {}
+  SimStamper(daemon::HybridClock* clock, std::function<net::NodeNumber()> number, bool hasty)
+      : clock_(clock), number_(std::move(number)), hasty_(hasty) {}
 
   Result<Version> Stamp() override {
     const net::NodeNumber number = number_();
@@ -62,10 +62,14 @@ class SimStamper : public replication::Stamper {
     return Version{*time, number};
   }
   void Observe(const Version& version) override { clock_->Observe(version.time); }
+  int64_t AheadOfTime(const Version& version) override {
+    return hasty_ ? Stamper::AheadOfTime(version) : clock_->AheadOfWall(version.time);
+  }
 
  private:
   daemon::HybridClock* const clock_;
   const std::function<net::NodeNumber()> number_;
+  const bool hasty_;
 };
 
 class WatchedStamper : public replication::Stamper {
@@ -79,6 +83,7 @@ class WatchedStamper : public replication::Stamper {
     return version;
   }
   void Observe(const Version& version) override { real_->Observe(version); }
+  int64_t AheadOfTime(const Version& version) override { return real_->AheadOfTime(version); }
 
  private:
   const std::unique_ptr<replication::Stamper> real_;
@@ -113,18 +118,21 @@ void SimNode::Start() {
 Status SimNode::StartProcess() {
   process_ = std::make_unique<Process>();
   Process* const process = process_.get();
+  process->time = std::make_unique<replication::ClusterTime>(&clock_);
   TRIFECTA_RETURN_IF_ERROR(OpenStore(process));
   TRIFECTA_RETURN_IF_ERROR(OpenHints(process));
   Result<std::unique_ptr<daemon::HybridClock>> clock =
-      daemon::HybridClock::Open(disk_.folder(), disk_.files(), &clock_, network_->random()->Next());
+      daemon::HybridClock::Open(disk_.folder(), disk_.files(), time(), network_->random()->Next());
   if (!clock.ok()) return clock.status();
   process->hybrid_clock = std::move(*clock);
+  process->time->NoteLastUse(Version{process->hybrid_clock->Latest()}.milliseconds());
   process->hybrid_clock->OnFailure([process](const Status&) { process->failed = true; });
 
   const auto number = [process] { return NumberOf(process->view); };
   std::unique_ptr<replication::Stamper> stamper =
       options_.flaws.no_ceiling ? ForgetfulStamper(&clock_, number)
-                                : std::make_unique<SimStamper>(process->hybrid_clock.get(), number);
+                                : std::make_unique<SimStamper>(process->hybrid_clock.get(), number,
+                                                               options_.flaws.hasty_errors);
   process->stamper = std::make_unique<WatchedStamper>(
       std::move(stamper), [this](uint64_t time) { given_twice_ += !given_.insert(time).second; });
   process->promises = std::make_unique<replication::Promises>(
@@ -242,7 +250,7 @@ std::unique_ptr<SimUpkeep> SimNode::MakeUpkeep() {
   parts.promises = process->promises.get();
   parts.dead = &process->dead;
   parts.hints = process->hints.get();
-  parts.clock = &clock_;
+  parts.clock = time();
   parts.view = [process] { return process->view; };
   parts.runner = process->runner.get();
   parts.stream_runner = process->stream_runner.get();
@@ -314,6 +322,7 @@ std::unique_ptr<SimMember> SimNode::MakeMember() {
   options.constants = options_.constants;
   options.detector = options_.detector;
   options.shape = kSimShape;
+  options.time = process_->time.get();
   return std::make_unique<SimMember>(std::move(parts), std::move(options));
 }
 
@@ -465,7 +474,7 @@ std::unique_ptr<SimRunner> SimNode::MakeRunner(std::function<ViewPtr()> view, bo
     if (at && process->member) process->member->PullFrom(*at, epoch);
   };
   parts.store_hints = [this, process](std::span<const replication::Hint> hints) {
-    process->hints->Add(hints, clock_.WallMilliseconds());
+    process->hints->Add(hints, time()->WallMilliseconds());
   };
   parts.alive = [this, process] { return Survived() && process_.get() == process; };
   return std::make_unique<SimRunner>(std::move(parts));

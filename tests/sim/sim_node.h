@@ -107,6 +107,14 @@ class SimNode {
   // Versions that were given before, over all lives of the node.
   uint64_t versions_given_twice() const { return given_twice_; }
 
+  // The cluster time, which needs a topology; otherwise the machine's clock.
+  Clock* time() {
+    if (!options_.topology || options_.flaws.own_clocks) return &clock_;
+    return process_->time.get();
+  }
+  bool has_agreed_time() const {
+    return process_->time->trust() == replication::TimeTrust::kAgreed;
+  }
   storage::Store& store() { return *process_->store; }
   const replication::LostWords& lost() const { return process_->lost; }
   const replication::DigestTable& digests() const { return *process_->digests; }
@@ -130,6 +138,7 @@ class SimNode {
     Millis behind_until = 0;  // not 0: it waits for a later ring so long
   };
   struct Process {
+    std::unique_ptr<replication::ClusterTime> time;
     std::unique_ptr<replication::DigestTable> digests;
     std::unique_ptr<storage::Store> store;
     std::unique_ptr<daemon::HybridClock> hybrid_clock;

@@ -132,7 +132,8 @@ class SimulationRun {
                                       climate.cut + climate.partition + climate.links >
                                   0;
     verdict.violations =
-        CheckHistory(history_, {kAnswerGrace, !scenario_.cluster.topology || !replies_get_lost});
+        CheckHistory(history_, {kAnswerGrace, !scenario_.cluster.topology || !replies_get_lost,
+                                replication::kVersionWaitMax});
     for (size_t i = asked_from_; i < history_.records().size(); ++i) {
       const Record& record = history_.records()[i];
       if (record.outcome == Outcome::kOk) continue;

@@ -10,6 +10,7 @@
 
 #include "storage/base/text.h"
 #include "tests/net/membership/quick_options.h"
+#include "tests/sim/late_messages.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::sim {
@@ -340,6 +341,18 @@ TEST_CASE("contended updates have one order, with all faults mixed", "[seeds]") 
     workload.items = random->Below(2) == 0;
     workload.drops = workload.publishes = workload.counts = workload.searches = 0;
     workload.increments = workload.counter_races = 150;
+    return scenario;
+  });
+  CHECK(events.in_collections[Verb::kCounter] > 0);
+}
+
+TEST_CASE("no failed write comes back, with late messages and a jumping clock", "[seeds]") {
+  Events events = MustBeGood(20, [](Random* random) {
+    Scenario scenario = WithLateMessages();
+    scenario.cluster.later = random->Below(3) == 0 ? 1 + random->Below(2) : 0;
+    scenario.climate.calm_max = 500 + random->Below(3'000);
+    scenario.collections.items = random->Below(4) != 0;
+    scenario.collections.drops = scenario.collections.publishes = random->Below(2);
     return scenario;
   });
   CHECK(events.in_collections[Verb::kCounter] > 0);

@@ -374,22 +374,6 @@ TEST_CASE("a join of a node that stays away is given up by itself") {
   }
 }
 
-TEST_CASE("a node whose clock is off lets another one stamp, and stamps again when it is right") {
-  TopologyWorld world(1, kQuick);
-  world.AddStarted(3);
-  REQUIRE(world.RunUntilSettled(UpTo(3)));
-  const auto stamps_itself = [&](NodeIndex node) {
-    const auto view = world.topology(node).View();
-    return view->stamper == view->self;
-  };
-  world.SetClockAhead(2, 5'000);
-  REQUIRE(world.network().RunUntilHolds(30'000, 100, [&] { return !stamps_itself(2); }));
-  CHECK(stamps_itself(0));
-  CHECK(stamps_itself(1));
-  world.SetClockAhead(2, 0);
-  REQUIRE(world.network().RunUntilHolds(30'000, 100, [&] { return stamps_itself(2); }));
-}
-
 TEST_CASE("a member is asked to drain by any other, and by nobody else") {
   TopologyWorld world(1, kQuick);
   world.AddStarted(3);

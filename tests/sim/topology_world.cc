@@ -170,8 +170,7 @@ void TopologyWorld::ScheduleWake(NodeIndex index) {
 
 void TopologyWorld::Wake(NodeIndex node) {
   nodes_[node].wake_at = net::FailureDetector::kNever;
-  const auto reading = static_cast<int64_t>(kUnixMillis + network_.now()) + nodes_[node].ahead;
-  topology(node).SetClock(static_cast<uint64_t>(reading), network_.now());
+  topology(node).SetClock(kUnixMillis + network_.now(), network_.now());
   topology(node).Tick(network_.now());
   Pump(node);
 }

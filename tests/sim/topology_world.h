@@ -56,7 +56,6 @@ class TopologyWorld {
     nodes_[node].protocol = protocol;
   }
   void SetHasWords(NodeIndex node) { nodes_[node].has_words = true; }
-  void SetClockAhead(NodeIndex node, int64_t milliseconds) { nodes_[node].ahead = milliseconds; }
 
   replication::Topology& topology(NodeIndex node) { return *nodes_[node].topology; }
   bool runs(NodeIndex node) const { return nodes_[node].topology != nullptr; }
@@ -111,7 +110,6 @@ class TopologyWorld {
     std::map<std::string, std::string> disk;
     std::map<std::string, uint64_t> persisted;  // the newest token of each file
     bool has_words = false;
-    int64_t ahead = 0;
     net::Outbox outbox;
     std::unique_ptr<replication::Topology> topology;
     std::unique_ptr<replication::PartitionStreams> streams;

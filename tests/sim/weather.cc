@@ -18,7 +18,7 @@ constexpr uint64_t kFewBytes = 2'000;
 
 uint64_t Climate::sum() const {
   return kill + power + blackout + pause + cut + deaf + partition + mend + links + jump + drift +
-         full + damage + rollback;
+         full + damage + rollback + wrong_clock;
 }
 
 Climate RandomClimate(Random* random) {
@@ -100,6 +100,7 @@ void Weather::Strike() {
        }},
       {climate_.damage, [this] { Damage(); }},
       {climate_.rollback, [this] { RollBack(); }},
+      {climate_.wrong_clock, [this] { SetWrongClock(); }},
       {climate_.full,
        [this] {
          const NodeIndex node = AnyNode();
@@ -119,7 +120,9 @@ void Weather::Strike() {
 void Weather::Kill(NodeIndex index, bool power, bool soon) {
   SimNode& node = cluster_->node(index);
   if (!node.running()) return;
-  if (soon) {
+  // A node that starts with a wrong clock and reaches no peer cannot know the time.
+  if (climate_.wrong_clock != 0) node.clock().SetRight();
+  if (soon && climate_.wrong_clock == 0) {
     Note(StrCat("power loss soon of ", index));
     return node.LosePowerSoon(kChangesToPowerLoss);
   }
@@ -160,6 +163,18 @@ void Weather::RollBack() {
   }
 }
 
+void Weather::SetWrongClock() {
+  constexpr int64_t kHour = 3'600'000, kYear = kHour * 24 * 365;
+  constexpr int64_t kErrors[] = {0, kHour, -kHour, kYear, -kYear};
+  SimNode& node = cluster_->node(damaged_);
+  if (!node.ready() || !node.has_agreed_time() || node.view() == nullptr ||
+      node.view()->nodes.size() < replication::kClocksMin)
+    return;
+  node.clock().SetRight();
+  node.clock().Jump(kErrors[random_.Below(std::size(kErrors))]);
+  Note(StrCat("clock ", damaged_, " is off by ", node.clock().ahead()));
+}
+
 // Outsiders stay connected to everybody.
 void Weather::Partition() {
   std::vector<bool> left(cluster_->size());
@@ -183,7 +198,7 @@ void Weather::ChangeLinks() {
     faults.twice_per_million = random_.Below(50'000);
     faults.delay_max = 1 + random_.Below(40);
     faults.slow_per_million = random_.Below(100'000);
-    faults.slow_max = random_.Below(2'000);
+    faults.slow_max = random_.Below(climate_.late_max);
   }
   cluster_->network().SetFaults(faults);
   Note(StrCat("links lose ", faults.loss_per_million, " of a million"));

@@ -28,6 +28,8 @@ struct Climate {
   uint64_t full = 0;         // a disk fills up, or is emptied
   uint64_t damage = 0;       // a byte of a file is another one: at one node only, or words are lost
   uint64_t rollback = 0;     // a disk is copied, or put back from an older copy: at that node, too
+  uint64_t wrong_clock = 0;  // that node's clock is off by an hour or a year, or is right again
+  Millis late_max = 2'000;   // how late a message may come over a bad link
   Millis calm_max = 1'500;   // from one event to the next
   Millis down_max = 4'000;   // how long a node stays down
   Millis pause_max = 6'000;  // how long one stays stopped, or deaf
@@ -61,6 +63,7 @@ class Weather {
   void Deafen(NodeIndex node);
   void Damage();
   void RollBack();
+  void SetWrongClock();
   void Partition();
   void ChangeLinks();
   void Note(const std::string& what);

@@ -50,6 +50,17 @@ TEST_CASE("a node that is refused for its token is named by its address") {
       HealthOf(cluster).notes.front().starts_with("this node has rejected the node at 10.0.0.9, "));
 }
 
+TEST_CASE(
+    "the status names a clock or versions that leave the cluster time, and suspended expiry") {
+  ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
+  cluster.clocks = {-90'000, 100'000, 86'000'000};
+  const std::vector<std::string> notes = HealthOf(cluster).notes;
+  REQUIRE(notes.size() == 3);
+  CHECK(notes[0].starts_with("the clock of node 10.0.0.1:8000 is 90 s behind the cluster time"));
+  CHECK(notes[1].starts_with("versions are 100 s ahead of the cluster time"));
+  CHECK(notes[2].starts_with("expiry is suspended for 23 h"));
+}
+
 TEST_CASE("a clock that is wrong is named, be it that of the node that answers") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   const auto notes = [&cluster](int64_t second, int64_t third) {

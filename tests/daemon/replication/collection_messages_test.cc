@@ -91,6 +91,8 @@ TEST_CASE("Updates of one kind keep the bytes of protocol 3, and mixed ones name
   const Mutation patch{.kind = kPatch, .key = "c", .patch = net::ParseItemPatch("{}", "c")->patch};
   CheckGolden(UpdateRequest{{click, click}, false, false, 1, 2, 3},
               "01 11 05 00 01 02 03 02 0161 05 00 0161 05 00");
+  CheckGolden(UpdateRequest{{click}, false, false, 1, 2, 3, 300, 7},
+              "01 11 05 00 01 02 03 01 0161 05 00 ac02 07", 3);
   CheckGolden(UpdateRequest{{patch}, true, true, 1, 2, 3},
               "01 11 08 01 01 02 03 01 0163 00 027b7d");
   CheckGolden(UpdateRequest{{put, {kDelete, "a"}}, false, false, 1, 2, 3},

@@ -67,7 +67,6 @@ ViewPtr MiniCluster::ViewOf(NodeNumber number) {
     view->ring = std::move(ring);
   }
   view->self = number;
-  view->stamper = node(number).stamped_by != 0 ? node(number).stamped_by : number;
   for (const MiniNode& one : nodes_) {
     const net::Member* member = view->ring->Find(one.number);
     if (member == nullptr || member->state == net::MemberState::kLeft) continue;
@@ -80,7 +79,7 @@ ViewPtr MiniCluster::ViewOf(NodeNumber number) {
     return a.number == b.number && a.live == b.live && a.zone == b.zone &&
            a.round_trip == b.round_trip;
   };
-  const bool same = last != nullptr && last->ring == view->ring && last->stamper == view->stamper &&
+  const bool same = last != nullptr && last->ring == view->ring &&
                     std::equal(last->nodes.begin(), last->nodes.end(), view->nodes.begin(),
                                view->nodes.end(), are_same);
   if (!same) last = std::move(view);

@@ -39,9 +39,11 @@ class CountingStamper : public replication::Stamper {
     return Version{++time, node_};
   }
   void Observe(const Version& version) override { time = std::max(time, version.time); }
+  int64_t AheadOfTime(const Version&) override { return ahead; }
 
   uint64_t time;  // of the last version given or observed
   Status failure;
+  int64_t ahead = INT32_MIN;
 
  private:
   const NodeNumber node_;
@@ -68,7 +70,6 @@ struct MiniNode {
   bool live = true;            // what the views of all say of it
   Millis round_trip = 0;       // the same
   net::Zone zone;              // the same
-  NodeNumber stamped_by = 0;   // ClusterView::stamper here; 0: itself
   ViewPtr view;                // the last one made
   Fate fate = Fate::kDeliver;  // of calls to it from other nodes
 };

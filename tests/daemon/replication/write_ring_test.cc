@@ -1,4 +1,5 @@
 // Writes while the ring changes, and while clocks are off.
+#include "daemon/topology/cluster_time.h"
 #include "net/ring/ring.h"
 #include "tests/daemon/replication/write_fixture.h"
 
@@ -167,39 +168,20 @@ TEST_CASE("A ring document that does not come in time ends a write at its deadli
   CHECK(HintedFor(cluster, "trial") == Nodes{2, 3});
 }
 
-TEST_CASE("A node whose clock is off asks another for versions") {
+TEST_CASE("A failure is reported only once every node's time has passed the version") {
   MiniCluster cluster;
-  cluster.node(1).stamped_by = 2;
-  cluster.node(2).stamper->time = uint64_t{1} << 35;
+  const int64_t ahead = cluster.node(1).stamper->ahead = GENERATE(0, 2'000);
+  cluster.node(2).fate = cluster.node(3).fate = Fate::kFail;
   WriteOperation write = WriteOf(&cluster, {"trial"});
-  SECTION("the one that is chosen") {
-    cluster.Run(&write);
-    CHECK(write.status().ok());
-    CHECK(cluster.Held(1, "trial").version == Version{(uint64_t{1} << 35) + 1, 2});
+  Millis expected = cluster.now();
+  SECTION("if it may be stored") { expected += ahead + kClusterTimeError + 1; }
+  SECTION("but at once if nothing was sent") {
+    cluster.node(2).live = cluster.node(3).live = false;
   }
-  SECTION("or, when that fails, another that is up") {
-    cluster.node(2).fate = Fate::kFail;
-    cluster.Run(&write);
-    CHECK(write.status().ok());
-    CHECK(cluster.Held(1, "trial").version.node == 3);
-    CHECK(HintedFor(cluster, "trial") == Nodes{2});
-  }
-  SECTION("but never its own") {
-    for (const NodeNumber number : {2, 3}) {
-      cluster.node(number).stamper->failure = {StatusCode::kUnavailable, "off, too"};
-    }
-    cluster.Run(&write);
-    CHECK(write.status().code() == StatusCode::kUnavailable);
-    CHECK_FALSE(cluster.Held(1, "trial").known);
-    CHECK(cluster.hints.empty());
-  }
-  SECTION("above what it found, when the words were overtaken") {
-    const Version ahead{uint64_t{1} << 40, 3};
-    for (const NodeNumber number : {1, 2, 3}) cluster.Put(number, "trial", ahead);
-    cluster.Run(&write);
-    CHECK(write.status().ok());
-    CHECK(cluster.Held(1, "trial").version == Version{ahead.time + 1, 2});
-  }
+  SECTION("or if that would take an hour") { cluster.node(1).stamper->ahead = 3'600'000; }
+  cluster.RunUntilAnswered(&write);
+  CHECK(write.status().code() == StatusCode::kUnavailable);
+  CHECK(cluster.now() == expected);
 }
 
 TEST_CASE("A write whose own clock fails says why") {

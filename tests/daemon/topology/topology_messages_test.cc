@@ -51,6 +51,14 @@ TopologyMessage Sample(TopologyKind kind) {
     case TopologyKind::kGiveUp:
       message.session = 290;
       break;
+    case TopologyKind::kClockReply:
+      message.wall_clock = 300;
+      message.cluster_time = 5;
+      message.trust = TimeTrust::kAgreed;
+      [[fallthrough]];
+    case TopologyKind::kClock:
+      message.poll = 0x0102030405060708;
+      break;
     case TopologyKind::kDrain:
       break;
     case TopologyKind::kLoad:
@@ -64,7 +72,8 @@ TopologyMessage Sample(TopologyKind kind) {
 constexpr TopologyKind kKinds[] = {TopologyKind::kHello,    TopologyKind::kHelloReply,
                                    TopologyKind::kJoin,     TopologyKind::kJoinReply,
                                    TopologyKind::kProgress, TopologyKind::kGiveUp,
-                                   TopologyKind::kDrain,    TopologyKind::kLoad};
+                                   TopologyKind::kDrain,    TopologyKind::kLoad,
+                                   TopologyKind::kClock,    TopologyKind::kClockReply};
 
 TEST_CASE("topology messages are read as they were written") {
   for (const TopologyKind kind : kKinds) {
@@ -89,12 +98,18 @@ TEST_CASE(
   }
 }
 
+TEST_CASE("the reply to a clock poll has the documented bytes") {
+  const std::string bytes = EncodeTopologyMessage(Sample(TopologyKind::kClockReply));
+  CHECK(bytes.starts_with("\x01\x0a"));
+  CHECK(bytes.substr(18) == "\x08\x07\x06\x05\x04\x03\x02\x01\xac\x02\x05\x02");
+}
+
 TEST_CASE("a topology message of a later version says that this node is to be upgraded") {
   std::string bytes = EncodeTopologyMessage(Sample(TopologyKind::kGiveUp));
   bytes[0] = 2;
   CHECK(DecodeTopologyMessage(bytes).status().code() == StatusCode::kInvalidArgument);
   bytes[0] = 1;
-  bytes[1] = 9;
+  bytes[1] = 11;
   CHECK(DecodeTopologyMessage(bytes).status().code() == StatusCode::kInvalidArgument);
 }
 

@@ -123,7 +123,9 @@ class Updaters : public test::MiniCluster, trifecta::Clock {
 
  private:
   uint64_t WallMilliseconds() override { return wall; }
-  std::chrono::steady_clock::time_point Monotonic() override { return {}; }
+  std::chrono::steady_clock::time_point Monotonic() override {
+    return std::chrono::steady_clock::time_point(std::chrono::milliseconds(now()));
+  }
 
   std::map<NodeNumber, uint64_t> persisted_;
   std::deque<Updater> updaters_;
@@ -177,6 +179,7 @@ TEST_CASE_METHOD(Updaters, "a partial write that a successor has built on stays 
 }
 
 TEST_CASE_METHOD(Updaters, "a forwarded rewrite that arrives after its repetition is void") {
+  SwitchTo(net::kUpdateProtocol);  // ballots alone must do it
   Click(2);
   Click(1);
   std::string delayed;
@@ -192,6 +195,28 @@ TEST_CASE_METHOD(Updaters, "a forwarded rewrite that arrives after its repetitio
   Do(1, MutationKind::kPut, kNoWeight, "new");
   CHECK(Serve(1, delayed).status.nothing_done());
   CHECK(Repaired().value.bytes() == "new");
+}
+
+TEST_CASE_METHOD(Updaters, "a leader applies a forwarded update only while it is valid") {
+  Click(1);
+  UpdateRequest request{.updates = {{MutationKind::kIncrement, kKey}}, .valid_until = 0};
+  const UpdateReply first = Serve(1, Encode(request));
+  REQUIRE((first.status.nothing_done() && first.redirect == 1));
+  request.valid_until = first.clock + 100;
+  AdvanceTo(now() + 99);
+  REQUIRE(Serve(1, Encode(request)).status.ok());
+  SECTION("not when it arrives later") { AdvanceTo(now() + 1); }
+  SECTION("not if its time is of another process") { request.valid_until = first.clock + 60'000; }
+  SECTION("not under a ballot that the leader got later") {
+    request.suspect = 2;
+    before_write = [this] {
+      AdvanceTo(now() + 1);
+      Do(2, MutationKind::kSettle);
+    };
+  }
+  const UpdateReply late = Serve(1, Encode(request));
+  CHECK((late.status.nothing_done() && late.redirect == 1));
+  CHECK(Repaired().weight == 2);
 }
 
 TEST_CASE_METHOD(Updaters, "a leader names its ballot if a request does not allow it") {

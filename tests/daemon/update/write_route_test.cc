@@ -16,7 +16,7 @@ TEST_CASE("a batch takes the first route that carries all of its mutations") {
   CHECK(RouteOf(batch, Consistency::kQuorum) == WriteRoute::kPlain);
   batch.push_back({GENERATE(MutationKind::kPut, MutationKind::kBlock), "a", kNoWeight, body});
   CHECK(RouteOf(batch, Consistency::kQuorum) == WriteRoute::kLeader);
-  CHECK(RouteOf(batch, Consistency::kOne) == WriteRoute::kReadFirst);
+  CHECK(RouteOf(batch, Consistency::kOne) == WriteRoute::kLeaderIfReachable);
   batch.push_back({kIncrement, "a"});
   CHECK(RouteOf(batch, Consistency::kOne) == WriteRoute::kLeader);
 }

@@ -39,6 +39,15 @@ bool MayTakeEffect(const CollectionRequest& write) {
   return write.verb != Verb::kInsert || write.inserted;
 }
 
+bool IsPlain(const CollectionRequest& request) {
+  return request.verb == Verb::kPut || request.verb == Verb::kDelete;
+}
+
+// Whether `later` began after a node had responded to `earlier`, be it with an error.
+bool Follows(const CollectionRequest& later, const CollectionRequest& earlier) {
+  return earlier.responded && earlier.end < later.begin;
+}
+
 std::string DescribeValue(const Value& value, uint64_t weight) {
   if (!IsItemBody(value.bytes())) return std::string(value.bytes());
   const ItemView item("", value.bytes());
@@ -179,7 +188,8 @@ class WordRegister {
 
 class CollectionJudge {
  public:
-  CollectionJudge(const CollectionHistory& history, bool strict) : history_(history) {
+  CollectionJudge(const CollectionHistory& history, bool strict)
+      : history_(history), strict_(strict) {
     for (const CollectionRequest& request : history.requests) {
       if (!request.value.empty()) writers_[request.value.bytes()] = &request;
       if (!request.generation || !MayTakeEffect(request)) continue;
@@ -241,15 +251,32 @@ class CollectionJudge {
     }
     for (const auto& [key, requests] : by_key) {
       CheckPatches(requests);
+      if (strict_) CheckFailedWrites(requests);
       std::vector<KeyEvent> events;
       for (const CollectionRequest* request : requests) {
-        if (std::optional<KeyEvent> event = EventOf(*request)) events.push_back(std::move(*event));
+        if (std::optional<KeyEvent> event = EventOf(*request, requests))
+          events.push_back(std::move(*event));
       }
       std::string fault = CheckKeyOrder(events);
       if (fault.empty()) continue;
       fault += '\n';
       for (const CollectionRequest* request : requests) fault += "  " + Describe(*request);
       violations_.push_back({Rule::kNoOrder, std::move(fault)});
+    }
+  }
+
+  // Any plain write of the key counts as the repeat of a failed one.
+  void CheckFailedWrites(const Requests& requests) {
+    for (const CollectionRequest* read : requests) {
+      if (!IsAcknowledged(*read) || !LeftLive(*read) || MayBePurged(*read)) continue;
+      const auto found = writers_.find(read->entries.state(0).value.bytes());
+      if (found == writers_.end() || !IsPlain(*found->second) || IsAcknowledged(*found->second))
+        continue;
+      for (const CollectionRequest* repeat : requests) {
+        if (IsPlain(*repeat) && Follows(*repeat, *found->second) && EndOf(*repeat) < read->begin)
+          return Report(Rule::kFailedWriteReturns, *read,
+                        Describe(*found->second) + Describe(*repeat));
+      }
     }
   }
 
@@ -268,11 +295,14 @@ class CollectionJudge {
             patches.find(value.ok() ? (*value)[patch->patched_member()].number() : 0);
         if (found == patches.end() || EndOf(*found->second) < begin)
           return Report(Rule::kPatchLost, *read, Describe(*patch));
+        if (Follows(*patch, *found->second))
+          return Report(Rule::kFailedWriteReturns, *read,
+                        Describe(*found->second) + Describe(*patch));
       }
     }
   }
 
-  std::optional<KeyEvent> EventOf(const CollectionRequest& request) {
+  std::optional<KeyEvent> EventOf(const CollectionRequest& request, const Requests& of_key) {
     const bool increments =
         request.verb == Verb::kIncrement || request.update == replication::MutationKind::kIncrement;
     const bool is_sure = IsAcknowledged(request) && !MayBePurged(request);
@@ -281,7 +311,7 @@ class CollectionJudge {
                       StrCat("v", request.begin), request.weight == kNoWeight ? 0 : request.weight};
     }
     if (is_sure && !LeftLive(request)) return std::nullopt;
-    if (const auto lineage = is_sure ? LineageOf(request) : std::nullopt) {
+    if (const auto lineage = is_sure ? LineageOf(request, of_key) : std::nullopt) {
       return KeyEvent{increments ? KeyEvent::kIncrement : KeyEvent::kRead, request.begin,
                       request.end, lineage, request.entries.state(0).weight};
     }
@@ -289,14 +319,22 @@ class CollectionJudge {
   }
 
   // The write from which a live result descends, if that has fixed its weight.
-  std::optional<std::string> LineageOf(const CollectionRequest& request) const {
+  std::optional<std::string> LineageOf(const CollectionRequest& request,
+                                       const Requests& of_key) const {
     if (request.verb == Verb::kCounter) return "the counter";
     const auto found = writers_.find(request.entries.state(0).value.bytes());
     if (found == writers_.end()) return std::nullopt;
     const CollectionRequest& write = *found->second;
-    // Until it is acknowledged, a plain write may take effect again in its second round.
-    if (write.verb == Verb::kPut && (write.weight == kNoWeight || EndOf(write) > request.begin))
-      return std::nullopt;
+    // Until it is acknowledged, a plain write that races another may take effect again in its
+    // second round. So may one that meets a ballot from a wrong clock. A publish copies blocks by
+    // plain writes.
+    const auto races = [&](const CollectionRequest* other) {
+      return other != &write && (IsPlain(*other) || other->hidden) && !Follows(write, *other) &&
+             !Follows(*other, write);
+    };
+    const bool may_recur =
+        EndOf(write) > request.begin && (!strict_ || std::ranges::any_of(of_key, races));
+    if (write.verb == Verb::kPut && (write.weight == kNoWeight || may_recur)) return std::nullopt;
     return StrCat("v", write.begin);
   }
 
@@ -505,6 +543,7 @@ class CollectionJudge {
   }
 
   const CollectionHistory& history_;
+  const bool strict_;
   std::map<std::string_view, const CollectionRequest*> writers_;  // by value
   std::map<std::string_view, Requests> changes_;                  // drops and publishes, by name
   std::map<std::pair<std::string_view, Generation>, Words> words_;

@@ -199,7 +199,7 @@ void CollectionClient::Replace() {
     for (const std::string_view word : kWords) {
       if (word != load.words.front() && random_.Below(2) == 0) load.words.emplace_back(word);
     }
-    Send(std::move(load), [this](const CollectionRequest& loaded) {
+    Send(load, [this](const CollectionRequest& loaded) {
       if (loaded.outcome != Outcome::kOk) return Next();
       Send({.verb = Verb::kPublish, .name = loaded.name, .hidden = loaded.hidden}, next_);
     });
@@ -218,10 +218,16 @@ void CollectionClient::ReadEverything(NodeIndex node, Millis patience) {
   }
 }
 
-void CollectionClient::Send(CollectionRequest request, const Then& then) {
+void CollectionClient::Send(const CollectionRequest& request, const Then& then) {
   if (is_stopped_) return;
   const NodeIndex node = random_.Below(cluster_->size());
-  SendTo(node, kPatienceMin + random_.Below(kPatienceMax - kPatienceMin), std::move(request), then);
+  SendTo(node, kPatienceMin + random_.Below(kPatienceMax - kPatienceMin), request,
+         [this, request, then](const CollectionRequest& ended) {
+           const bool repeats = workload_.repeats && ended.responded &&
+                                ended.outcome == Outcome::kUnknown &&
+                                (ended.verb == Verb::kPut || ended.patch);
+           repeats ? Send(request, then) : then(ended);
+         });
 }
 
 void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest draft,
@@ -257,8 +263,11 @@ void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest
   network.After(self_, patience + wait + kResponseGrace, [end] { end(Outcome::kUnknown); });
   network.Carry(self_, node, 1, [this, node, request, end] {
     cluster_->node(node).collections().Execute(
-        history_, request, [this, node, end](Outcome outcome) {
-          cluster_->network().Carry(node, self_, 1, [end, outcome] { end(outcome); });
+        history_, request, [this, node, request, end](Outcome outcome) {
+          cluster_->network().Carry(node, self_, 1, [request, end, outcome] {
+            request->responded = request->outcome == Outcome::kOpen;
+            end(outcome);
+          });
         });
   });
 }

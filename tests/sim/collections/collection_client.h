@@ -19,6 +19,7 @@ namespace trifecta::sim {
 struct CollectionWorkload {
   size_t clients = 0;
   bool items = false;
+  bool repeats = false;  // a put or patch that got an error, at once and through any node
   // Relative frequencies.
   uint64_t puts = 50, deletes = 20, blocks = 15, increments = 40, inserts = 15;
   uint64_t lookups = 60, searches = 60, counts = 15, counter_races = 25;
@@ -38,9 +39,10 @@ class CollectionClient {
   // Has `node` list and count every collection.
   void ReadEverything(NodeIndex node, Millis patience);
 
- private:
   using Then = std::function<void(const CollectionRequest&)>;
+  void SendTo(NodeIndex node, Millis patience, CollectionRequest draft, const Then& then);
 
+ private:
   void Next();
   void Begin();
   CollectionRequest Draw(Verb verb);
@@ -54,8 +56,7 @@ class CollectionClient {
   void RaceForCounter();
   void Replace();
   // Sends the request to any node.
-  void Send(CollectionRequest request, const Then& then);
-  void SendTo(NodeIndex node, Millis patience, CollectionRequest draft, const Then& then);
+  void Send(const CollectionRequest& request, const Then& then);
 
   SimCluster* const cluster_;
   CollectionHistory* const history_;

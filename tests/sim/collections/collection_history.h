@@ -66,6 +66,7 @@ struct CollectionRequest {
   uint64_t begin = 0, end = 0;
   Millis began_at = 0, ended_at = 0;
   Outcome outcome = Outcome::kOpen;
+  bool responded = false;  // the outcome came from the node, and is no timeout
 
   // Set by the coordinator, even if its response is lost.
   std::optional<Generation> generation{};  // that it used, or that a drop or publish began

@@ -31,8 +31,13 @@ SimCollections::SimCollections(Parts parts)
       node_(*parts_.node),
       flaws_(node_.options().flaws),
       run_(std::bind_front(&SimCollections::Run, this)),
-      updater_({[this] { return view(); }, [this] { return now(); }, this, node_.stamper(), run_,
-                std::bind_front(&SimCollections::Wait, this)}) {
+      updater_({.view = [this] { return view(); },
+                .now = [this] { return now(); },
+                .clock = this,
+                .stamper = node_.stamper(),
+                .run = run_,
+                .wait = std::bind_front(&SimCollections::Wait, this),
+                .random = RandomBits()}) {
   if (!flaws_.no_sweep) Post([this] { Sweep(); });
 }
 
@@ -96,6 +101,11 @@ void SimCollections::Call(std::function<Status(daemon::Collections&)> call,
 }
 
 void SimCollections::Lead(std::string request, Millis deadline, SimCalls::Reply reply) {
+  if (replication::UpdateRequest late;
+      flaws_.late_forwards && Decode(request, &late).ok() && late.valid_until != 0U) {
+    late.valid_until.reset();
+    request = Encode(late);
+  }
   Post([this, request = std::move(request), deadline, reply = std::move(reply)] {
     reply(updater_.Serve(request, deadline));
   });

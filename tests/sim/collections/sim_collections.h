@@ -56,9 +56,9 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
         read{};  // from the catalog, by it or by the fiber that woke it
   };
 
-  uint64_t WallMilliseconds() override { return node_.clock().WallMilliseconds(); }
+  uint64_t WallMilliseconds() override { return node_.time()->WallMilliseconds(); }
+  uint64_t ReachedMilliseconds() override { return node_.time()->ReachedMilliseconds(); }
   std::chrono::steady_clock::time_point Monotonic() override { return node_.clock().Monotonic(); }
-  Millis LeaseNow() override { return now(); }
   uint64_t RandomBits() override { return parts_.network->random()->Next(); }
   replication::ViewPtr view() override { return node_.view(); }
   Status CheckHasCollections() const override { return node_.view()->CheckHasCollections(); }

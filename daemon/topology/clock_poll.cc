@@ -1,0 +1,115 @@
+#include "daemon/topology/clock_poll.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace trifecta::replication {
+namespace {
+
+constexpr size_t kTimekeepersMax = 5;
+// A timekeeper gets about this many polls per interval, however large the cluster is.
+constexpr size_t kClockPollsPerInterval = 20;
+
+}  // namespace
+
+void ClockPoll::OnRing(net::RingPtr ring, Millis now) {
+  const net::Member* const own = ring->Find(options_.self);
+  if (options_.time == nullptr || own == nullptr) return;
+  self_ = own->number;
+  const net::RingPtr before = std::exchange(ring_, std::move(ring));
+  if (!before) first_ends_ = now + options_.interval;
+  if (!before || before->members.size() != ring_->members.size()) Begin(now);
+}
+
+bool ClockPoll::awaits_first(Millis now) const {
+  return now < first_ends_ && !silent_.empty() && options_.time->trust() != TimeTrust::kAgreed;
+}
+
+void ClockPoll::Tick(Millis now) {
+  if (!ring_) return;
+  const OffsetRange machine = options_.time->ReadMachine();
+  if (machine.least > machine_.most + kClusterTimeError ||
+      machine.most < machine_.least - kClusterTimeError) {
+    machine_was_set_ = true;
+    due_ = now;
+  }
+  if (now < due_) return;
+  greeted_.clear();
+  Begin(now);
+}
+
+std::vector<const net::Member*> ClockPoll::Timekeepers() const {
+  std::vector<const net::Member*> members;
+  for (const net::Member& member : ring_->members) {
+    if (member.state != net::MemberState::kLeft) members.push_back(&member);
+  }
+  std::stable_partition(members.begin(), members.end(), [this](const net::Member* member) {
+    return directory_.IsLive(member->id);
+  });
+  // An even number of clocks has no single median.
+  members.resize(
+      std::min(members.size(), members.size() < kTimekeepersMax ? kClocksMin : kTimekeepersMax));
+  return members;
+}
+
+void ClockPoll::Begin(Millis now) {
+  ClusterTime& time = *options_.time;
+  const std::vector<const net::Member*> timekeepers = Timekeepers();
+  began_ = time.BootMilliseconds();
+  machine_ = time.ReadMachine();
+  polled_ = timekeepers.size();
+  silent_.clear();
+  votes_.clear();
+  for (const net::Member* const member : timekeepers) Ask(*member);
+  time.Follow(votes_, polled_, self_);
+  const size_t intervals =
+      time.trust() == TimeTrust::kAgreed ? 2 + gossip_.live_count() / kClockPollsPerInterval : 1;
+  due_ = now + intervals * options_.interval;
+}
+
+void ClockPoll::Ask(const net::Member& member) {
+  if (member.number == self_) return votes_.push_back({self_, machine_});
+  const net::KnownNode* const known = gossip_.Find(member.id);
+  if (ring_->protocol >= net::kClusterTimeProtocol ||
+      (known != nullptr && known->record.protocol >= net::kClusterTimeProtocol)) {
+    TopologyMessage question;
+    question.kind = TopologyKind::kClock;
+    question.cluster = ring_->cluster_id;
+    question.poll = options_.process + began_;
+    SendTopologyMessage(question, member.id, "", outbox_);
+    silent_.push_back(member.number);
+  } else if (known != nullptr && known->measured_at != 0 && directory_.IsLive(member.id) &&
+             !machine_was_set_) {
+    // Gossip has compared the clock of this older release with the machine's.
+    const auto error = static_cast<int64_t>(known->round_trip);
+    votes_.push_back({member.number,
+                      {machine_.least + known->clock_offset - error,
+                       machine_.most + known->clock_offset + error}});
+  }
+}
+
+void ClockPoll::Receive(const NodeId& from, const TopologyMessage& message, Millis now) {
+  const net::Member* const member = ring_ ? ring_->Find(from) : nullptr;
+  if (member == nullptr || message.cluster != ring_->cluster_id) return;
+  ClusterTime& time = *options_.time;
+  if (message.kind == TopologyKind::kClock) {
+    TopologyMessage reply = message;
+    reply.kind = TopologyKind::kClockReply;
+    reply.wall_clock = time.machine().WallMilliseconds();
+    reply.cluster_time = time.WallMilliseconds();
+    reply.trust = time.trust();
+    SendTopologyMessage(reply, from, "", outbox_);
+    // A timekeeper has just started or joined, and its clock may decide.
+    if (net::Contains(silent_, member->number) && greeted_.insert(member->number).second) {
+      Begin(now);
+    }
+    return;
+  }
+  if (message.poll != options_.process + began_ || std::erase(silent_, member->number) == 0) return;
+  const uint64_t ended = time.BootMilliseconds();
+  votes_.push_back({member->number, OffsetRange::Of(message.wall_clock, began_, ended),
+                    OffsetRange::Of(message.cluster_time, began_, ended), message.trust});
+  time.Follow(votes_, polled_, self_);
+}
+
+}  // namespace trifecta::replication

@@ -1,0 +1,84 @@
+#include "daemon/topology/cluster_time.h"
+
+#include <cstdlib>
+#include <vector>
+
+#include "tests/support/catch.h"
+#include "tests/support/manual_clock.h"
+
+namespace trifecta::replication {
+namespace {
+
+// Node 1 of a cluster. Clocks are given by how far they are ahead of the right time.
+struct PollingNode {
+  static constexpr int64_t kRight = 1'700'000'000'000, kHour = 3'600'000, kYear = kHour * 24 * 365;
+
+  explicit PollingNode(int64_t ahead = 0) : machine(kRight + ahead + 1) {}
+
+  void Poll(size_t polled, const std::vector<int64_t>& clocks) {
+    std::vector<ClockVote> votes;
+    votes.reserve(clocks.size());
+    for (const int64_t ahead : clocks) votes.push_back({2, {kRight + ahead, kRight + ahead}});
+    time.Follow(votes, polled, 1);
+  }
+  int64_t Ahead(uint64_t reading) {
+    return static_cast<int64_t>(reading - machine.BootMilliseconds()) - kRight;
+  }
+  int64_t wall() { return Ahead(time.WallMilliseconds()); }
+  int64_t reached() { return Ahead(time.ReachedMilliseconds()); }
+
+  test::ManualClock machine;
+  ClusterTime time{&machine};
+};
+
+TEST_CASE("one wrong clock of three does not move the cluster time, even while a node is down") {
+  const int64_t wrong = GENERATE(PollingNode::kHour, -PollingNode::kYear);
+  PollingNode node(wrong);
+  node.Poll(3, {wrong});
+  CHECK(node.time.ReachedMilliseconds() == 0);
+  for (const std::vector<int64_t>& clocks :
+       {std::vector<int64_t>{wrong, 0, 0}, {wrong, 0}, {wrong}}) {
+    node.Poll(3, clocks);
+    CHECK((node.wall() == 0 && node.reached() == 0));
+  }
+}
+
+TEST_CASE(
+    "two clocks that differ at the start give the earlier time, unless it is known to be past") {
+  const int64_t wrong = GENERATE(PollingNode::kHour, -PollingNode::kHour);
+  PollingNode node(GENERATE(0, 1) * wrong);
+  node.time.NoteLastUse(PollingNode::kRight);
+  node.Poll(3, {wrong, 0});
+  CHECK(node.wall() == 0);
+  CHECK(node.reached() == std::min<int64_t>(wrong, 0));
+}
+
+TEST_CASE_METHOD(PollingNode, "a step that a majority of three confirms counts at once") {
+  Poll(3, {0, 0, 0});
+  Poll(3, {0, kYear, kYear});
+  CHECK((wall() == kYear && reached() == kYear && time.hold_left() == 0));
+}
+
+TEST_CASE_METHOD(PollingNode, "a single node follows a corrected clock and a suspended machine") {
+  Poll(1, {0});
+  machine.Advance(std::chrono::hours(48));
+  const int64_t step = GENERATE(int64_t{0}, -kYear, kHour);
+  Poll(1, {step});
+  CHECK((wall() == step && reached() == step));
+}
+
+TEST_CASE_METHOD(PollingNode, "a large step on fewer than three nodes suspends expiry") {
+  const size_t nodes = GENERATE(1U, 2U);
+  Poll(nodes, std::vector<int64_t>(nodes, 0));
+  Poll(nodes, std::vector(nodes, kYear));
+  machine.Advance(std::chrono::hours(23));
+  Poll(nodes, std::vector(nodes, kYear));
+  REQUIRE((wall() == kYear && reached() == -23 * kHour && time.hold_left() == kHour));
+  SECTION("for a day") { machine.Advance(std::chrono::hours(1)); }
+  SECTION("until the clocks are corrected") { Poll(nodes, std::vector<int64_t>(nodes, 0)); }
+  SECTION("until three nodes confirm it") { Poll(3, {kYear, kYear, kYear}); }
+  CHECK((reached() == wall() && time.hold_left() == 0));
+}
+
+}  // namespace
+}  // namespace trifecta::replication
