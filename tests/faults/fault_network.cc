@@ -164,6 +164,10 @@ void FaultNetwork::CutRequests(size_t from, size_t to) {
   Rule(to, {"-s", Host(from), "-p", "tcp", "--dport", StrCat(kNodePort)});
 }
 
+void FaultNetwork::Swallow(size_t node, unsigned bytes) {
+  Rule(node, {"-s", own_host(), "-m", "length", "--length", StrCat(bytes + 1, ":65535")});
+}
+
 void FaultNetwork::Lose(size_t node, unsigned percent) {
   // Were the test's own packets lost, too, TCP would bring some of thousands of answers later than
   // any deadline: it sends them again after 0.2 s, 0.4 s and so on.

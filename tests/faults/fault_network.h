@@ -3,7 +3,7 @@
 //
 // All of it lives in namespaces of this process alone (network and mounts), so nothing of it is
 // seen from outside, two runs never meet, and the system takes it down with the process however
-// that ends. The test itself sits on the bridge; no fault is ever between it and a node.
+// that ends. The test itself sits on the bridge; only Swallow comes between it and a node.
 #pragma once
 
 #include <cstddef>
@@ -47,6 +47,9 @@ class FaultNetwork {
   void Part(const std::vector<size_t>& side, const std::vector<size_t>& other);
   // `from` cannot ask `to` anything; `to` can ask `from`, and is answered.
   void CutRequests(size_t from, size_t to);
+  // The node gets no packet of more than `bytes` from the test: it accepts connections and short
+  // requests, and the kernel keeps retransmitting long ones.
+  void Swallow(size_t node, unsigned bytes);
   // The node loses `percent` of the packets that come to it from other nodes.
   void Lose(size_t node, unsigned percent);
   // What the node sends is no faster than this, in kilobits a second; it waits in a queue that

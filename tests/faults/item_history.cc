@@ -21,6 +21,11 @@ class ItemCounters {
   // What was seen of this write before its acknowledgment may have been replaced by its repetition.
   void AllowTwice(const ItemOperation& write) { final_from_[StrCat(write.begin)] = write.end; }
 
+  void AddRepeat(const ItemOperation& failed, const ItemOperation& repeat) {
+    uint64_t& from = void_from_.try_emplace(StrCat(failed.begin), repeat.end).first->second;
+    from = std::min(from, repeat.end);
+  }
+
   void AddRequest(const ItemOperation& operation) {
     const bool ok = operation.response.ok();
     if (!ok && !operation.response.unknown()) return;
@@ -57,6 +62,8 @@ class ItemCounters {
     };
     const uint64_t weight = response.json["weight"].number();
     const std::string write = StrCat(weight / kWrittenWeightStep);
+    if (void_from_.contains(write) && operation.begin > void_from_[write])
+      violations_.Add("a failed write after its repeat: " + response.description);
     if (operation.begin < final_from_[write]) return AddUnknown(operation);
     weights_.push_back(
         {raised_by(ItemOperation::kIncrement), operation.begin, operation.end, write, weight});
@@ -97,6 +104,7 @@ class ItemCounters {
   std::map<std::string, std::vector<KeyEvent>> members_by_weight_;   // by write
   std::map<std::string, std::optional<std::string>> write_of_text_;  // whose weight goes with it
   std::map<std::string, uint64_t> final_from_;                       // by write or rewrite
+  std::map<std::string, uint64_t> void_from_;                        // by failed write
   Violations violations_;
 };
 
@@ -112,16 +120,24 @@ CollectionRequest ItemOperation::Request(const std::string& collection, size_t i
   return {"PUT", item, StrCat(R"({"text":")", begin, R"(")", weight, "}")};
 }
 
-std::string CheckItemHistory(std::span<const ItemOperation> history, bool has_takeovers) {
+std::string CheckItemHistory(std::span<const ItemOperation> history) {
   ItemCounters counters;
   for (const ItemOperation& one : history) {
     const auto races = [&](const ItemOperation& other) {
       return &other != &one && other.kind == ItemOperation::kWrite && other.begin < one.end &&
-             (one.begin < other.end || other.response.unknown());
+             (one.begin < other.end || other.response.in_flight);
+    };
+    const auto disturbs = [&](const ItemOperation& other) {
+      return other.is_disturbed && other.begin < one.end && one.begin < other.end;
     };
     if ((one.kind == ItemOperation::kWrite && std::ranges::any_of(history, races)) ||
-        (one.kind == ItemOperation::kRewrite && has_takeovers)) {
+        (one.kind == ItemOperation::kRewrite && std::ranges::any_of(history, disturbs))) {
       counters.AllowTwice(one);
+    }
+    if (one.kind != ItemOperation::kWrite || one.response.ok() || one.response.in_flight) continue;
+    for (const ItemOperation& repeat : history) {
+      if (repeat.kind == one.kind && repeat.begin > one.end && repeat.response.ok())
+        counters.AddRepeat(one, repeat);
     }
   }
   for (const ItemOperation& operation : history) counters.AddRequest(operation);

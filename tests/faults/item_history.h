@@ -23,10 +23,12 @@ struct ItemOperation {
   Kind kind = kLookup;
   uint64_t begin = 0, end = 0;  // unique ticks of one clock
   CollectionResponse response = {};
+  bool is_disturbed = false;  // it met a fault, so the leader may have changed meanwhile
 };
 
 // Describes the violations, or returns "". As docs/guarantees.md says, two requests may take effect
-// twice before their acknowledgment: a write that races another, and a rewrite during a takeover.
-std::string CheckItemHistory(std::span<const ItemOperation> history, bool has_takeovers = false);
+// twice before their acknowledgment: a write that races another, and a rewrite that overlaps a
+// disturbed request.
+std::string CheckItemHistory(std::span<const ItemOperation> history);
 
 }  // namespace trifecta::faults

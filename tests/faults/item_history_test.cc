@@ -35,5 +35,16 @@ TEST_CASE("the check of an item's history finds lost updates and opposite orders
   CHECK_FALSE(passes(7, R"({"text":"3","weight":1000001})"));
 }
 
+TEST_CASE("the check of an item's history lets a failed write show only until it is repeated",
+          "[quick][order]") {
+  using enum ItemOperation::Kind;
+  std::vector history = {Served(kWrite, 1, 2, R"({"outcome":"unknown"})"),
+                         Served(kLookup, 5, 6, R"({"text":"1","weight":1000000})")};
+  history[0].response.status = 503;
+  CHECK(CheckItemHistory(history).empty());
+  history.push_back(Served(kWrite, 3, 4));
+  CHECK_FALSE(CheckItemHistory(history).empty());
+}
+
 }  // namespace
 }  // namespace trifecta::faults

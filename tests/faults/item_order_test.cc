@@ -20,7 +20,7 @@ namespace {
 // Each client stays with one node, even while that node is paused or cut off.
 class ItemRace {
  public:
-  ItemRace() {
+  explicit ItemRace(bool has_faults = true) : has_faults_(has_faults) {
     cluster_.StartAll();
     CollectionClient client(&cluster_, 0);
     for (size_t id = 0; id < kItems; ++id) REQUIRE(Send(&client, 0, id, ItemOperation::kWrite));
@@ -30,21 +30,21 @@ class ItemRace {
   }
 
   FaultCluster* cluster() { return &cluster_; }
+  // Faults come between two calls. Once the clients have been served again, a calm period follows.
   AwaitProgress progress() {
     return [this] {
-      return std::ranges::all_of(acknowledged_, [](const std::atomic<uint64_t>& count) {
-        return Await([&, goal = count + 20] { return count >= goal; });
-      });
+      const bool recovered = EndPeriod();
+      return recovered && EndPeriod();
     };
   }
 
-  void End(bool has_takeovers = true) {
+  void End() {
     threads_.clear();
     CollectionClient client(&cluster_, 0);
     for (size_t id = 0; id < kItems; ++id) {
       REQUIRE(Await([&] { return Send(&client, 1, id, ItemOperation::kLookup); }));
       const MutexLock lock(&mutex_);
-      const std::string violations = CheckItemHistory(histories_[id], has_takeovers);
+      const std::string violations = CheckItemHistory(histories_[id]);
       if (!violations.empty())
         FAIL_CHECK(violations << "the history is in " << Save(histories_[id]));
     }
@@ -55,6 +55,14 @@ class ItemRace {
 
  private:
   static constexpr size_t kItems = 3, kClients = 12, kNodes = 4;
+
+  bool EndPeriod() {
+    const bool served = std::ranges::all_of(acknowledged_, [](const std::atomic<uint64_t>& count) {
+      return Await([&, goal = count + 20] { return count >= goal; });
+    });
+    ++period_;
+    return served;
+  }
 
   void Run(size_t number, const std::stop_token& stop) {
     using enum ItemOperation::Kind;
@@ -74,10 +82,13 @@ class ItemRace {
 
   bool Send(CollectionClient* client, size_t node, size_t id, ItemOperation::Kind kind) {
     ItemOperation operation{kind, ++ticks_};
+    const uint64_t period = period_;
     operation.response = client->Send(node, operation.Request("race", id));
     operation.end = ++ticks_;
     if (operation.response.status == 0 && !operation.response.in_flight) return false;
     const bool ok = operation.response.ok();
+    operation.is_disturbed =
+        has_faults_ && (period % 2 == 0 || period != period_ || operation.response.unknown());
     if (ok) ++acknowledged_[kind];
     const MutexLock lock(&mutex_);
     histories_[id].push_back(std::move(operation));
@@ -95,6 +106,8 @@ class ItemRace {
     return path;
   }
 
+  const bool has_faults_;
+  std::atomic<uint64_t> period_ = 0;  // odd ones are calm
   FaultCluster cluster_{FaultClusterOptions()};
   std::atomic<uint64_t> ticks_ = 0;
   std::array<std::atomic<uint64_t>, ItemOperation::kKinds> acknowledged_{};
@@ -110,9 +123,9 @@ void RaceWhileEachNodeFails(NodeFault fault) {
 }
 
 TEST_CASE("an item's requests have one order on a healthy cluster", "[order]") {
-  ItemRace race;
-  for (int round = 0; round < 10; ++round) REQUIRE(race.progress()());
-  race.End(false);
+  ItemRace race(false);
+  for (int round = 0; round < 5; ++round) REQUIRE(race.progress()());
+  race.End();
 }
 
 TEST_CASE("an item's requests have one order while each node is killed", "[quick][order][kill]") {
@@ -133,7 +146,7 @@ TEST_CASE("an item's requests have one order while two nodes reach only the thir
   ItemRace race;
   for (size_t node = 0; node < 3; ++node) {
     FaultNetwork::Get().Cut(node, (node + 1) % 3);
-    // Long enough for each of the two to depose the other.
+    // Long enough for a takeover.
     const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(5);
     while (std::chrono::steady_clock::now() < end) REQUIRE(race.progress()());
     FaultNetwork::Get().Heal();

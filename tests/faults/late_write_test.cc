@@ -1,0 +1,164 @@
+// Failed writes do not come back, and one wrong clock changes no result.
+#include <thread>
+
+#include "storage/base/text.h"
+#include "tests/faults/collection_client.h"
+#include "tests/faults/settable_clock.h"
+#include "tests/faults/verdict.h"
+#include "tests/support/catch.h"
+#include "tests/support/process.h"
+
+namespace trifecta::faults {
+namespace {
+
+// Gossip is slow, so that a node that is cut off still sends writes.
+struct ScriptedCluster {
+  void StartWithClockAt(size_t wrong) {
+    for (size_t node = 0; node < 3; ++node) {
+      node == wrong ? cluster.Start(node, clock.Environment()) : cluster.Start(node);
+    }
+    REQUIRE(cluster.AwaitWhole().empty());
+  }
+  net::JsonValue Must(size_t node, const CollectionRequest& request) {
+    CollectionResponse response = client.Send(node, request);
+    INFO(response.description);
+    REQUIRE(response.status / 100 == 2);
+    return std::move(response.json);
+  }
+  // Heals the network. Whether a lookup still gives the same once retransmissions and hints are
+  // over.
+  bool Outlasts(const std::string& target) {
+    const auto read = [&] {
+      const CollectionResponse response = client.Read(2, target + "?consistency=all");
+      return response.ok() ? response.body : "";
+    };
+    const CollectionResponse before = client.Read(2, target);
+    FaultNetwork::Get().Heal();
+    return !Await([&] { return read() != (before.ok() ? before.body : ""); },
+                  std::chrono::seconds(6));
+  }
+
+  SettableClock clock;
+  FaultCluster cluster{{.gossip_interval = std::chrono::seconds(1)}};
+  CollectionClient client{&cluster, 0};
+};
+
+TEST_CASE_METHOD(ScriptedCluster, "an add that the CLI has abandoned undoes no delete", "[late]") {
+  if (!CanCut()) return;
+  cluster.StartAll();
+  FaultNetwork::Get().Swallow(0, 800);
+  test::ProcessOptions add;
+  add.command = {StrCat(TRIFECTA_BIN, "/trifecta"),
+                 "--node",
+                 StrCat(cluster.address(0), ",", cluster.address(1)),
+                 "-C",
+                 "shop",
+                 "add",
+                 "lamp",
+                 "--value",
+                 std::string(800, 'x')};
+  const test::ProcessResult added = test::Run(add);
+  INFO(added.error);
+  REQUIRE(added.status == 0);
+  Must(2, {"DELETE", "shop/words/lamp"});
+  CHECK(Outlasts("shop/words/lamp"));
+}
+
+TEST_CASE_METHOD(ScriptedCluster, "a failed patch that was repeated undoes no later one",
+                 "[late]") {
+  if (!CanCut()) return;
+  cluster.StartAll();
+  Must(0, {"PUT", "shop/items/1", R"({"text":"v0","weight":0})"});
+  for (size_t cut = 0; cut < 2; ++cut) {  // at least one of them forwards
+    for (size_t node = 0; node < 3; ++node)
+      Must(node, {"POST", "shop/items", R"({"id":"1","increment":1})"});
+    FaultNetwork::Get().Part({cut}, {1 - cut, 2});
+    const CollectionRequest patch{"PATCH", "shop/items/1", R"({"text":"v1"})"};
+    REQUIRE(client.Send(cut, patch).status == 503);
+    REQUIRE(Await([&] { return client.Send(2, patch).ok(); }));
+    Must(2, {"PATCH", "shop/items/1", R"({"text":"v2"})"});
+    CHECK(Outlasts("shop/items/1"));
+  }
+}
+
+TEST_CASE_METHOD(ScriptedCluster, "after a jump of a clock, a failed write undoes no later one",
+                 "[late][clock]") {
+  if (!CanCut() || !SettableClock::IsAvailable()) return;
+  StartWithClockAt(1);
+  const auto put = [](std::string_view id, std::string_view text) {
+    return CollectionRequest{"PUT", StrCat("shop/items/", id),
+                             StrCat(R"({"weight":1,"text":")", text, "\"}")};
+  };
+  Must(0, put("z", "z"));
+  clock.Set(GENERATE("+1h", "+365d"));
+  Must(1, put("z", "z"));
+  clock.Set("+0");
+  for (size_t node = 0; node < 3; ++node) Must(node, put("z", "z"));
+  for (int i = 0; i < 10; ++i) Must(0, put("z", "z"));  // if versions only count, node 0 now leads
+  FaultNetwork::Get().Part({0}, {1, 2});
+  REQUIRE(client.Send(0, put("f?timeout=200ms", "failed")).unknown());
+  Must(2, put("f", "failed"));
+  Must(2, put("f", "later"));
+  CHECK(Outlasts("shop/items/f"));
+}
+
+TEST_CASE_METHOD(ScriptedCluster,
+                 "a clock that is wrong from the start changes no weight and no generation",
+                 "[late][clock]") {
+  if (!SettableClock::IsAvailable()) return;
+  const auto [wrong, offset] =
+      GENERATE(table<size_t, const char*>({{0, "+1h"}, {1, "-1h"}, {2, "+365d"}}));
+  const size_t right = (wrong + 1) % 3;
+  clock.Set(offset);
+  StartWithClockAt(wrong);
+  Must(right, {"PUT", "hot", R"({"type":"items","half_life":"1h"})"});
+  Must(wrong, {"PUT", "hot/items/1", R"({"text":"a","weight":10})"});
+  Must(wrong, {"POST", "hot/items", R"({"id":"1","increment":10})"});
+  for (size_t node = 0; node < 3; ++node)
+    CHECK(Must(node, {"GET", "hot/items/1"})["weight"].number() == 20);
+
+  const std::string generation(Must(wrong, {"POST", "shop/generations"})["generation"].string());
+  Must(wrong, {"PUT", "shop/words/before-drop?generation=" + generation});
+  Must(right, {"PUT", "shop/words/any"});
+  Must(right, {"DELETE", "shop"});
+  CHECK(
+      client.Send(right, {"POST", "shop/publish", StrCat(R"({"generation":")", generation, "\"}")})
+          .status == 409);
+
+  const std::string named = "the clock of node " + cluster.address(wrong);
+  CHECK(Await([&] {
+    const net::JsonValue status = cluster.Status(right);
+    return status["notes"].array().size() == 1 &&
+           status["notes"].array()[0].string().starts_with(named);
+  }));
+}
+
+TEST_CASE_METHOD(ScriptedCluster,
+                 "rewrites with consistency=one lose no increment, and need no quorum",
+                 "[quick][late]") {
+  cluster.StartAll();
+  const CollectionRequest rewrite{"PUT", "shop/items/1?consistency=one&timeout=20s",
+                                  R"({"text":"a"})"};
+  Must(0, rewrite);
+  {
+    const std::jthread rewrites([&](const std::stop_token& stop) {
+      CollectionClient other(&cluster, 1);
+      while (!stop.stop_requested()) other.Send(rewrite);
+    });
+    for (size_t i = 0; i < 100; ++i)
+      Must(i % 3, {"POST", "shop/items", R"({"id":"1","increment":1})"});
+  }
+  CHECK(Must(0, {"GET", "shop/items/1"})["weight"].number() == 100);
+  cluster.Kill(1);
+  cluster.Kill(2);
+  net::HttpCall block;
+  block.method = "POST";
+  block.target = "/api/v1/words?consistency=one&timeout=20s";
+  block.headers = {{"Content-Type", "application/json"}};
+  block.body = R"({"word":"spam","blocked":true})";
+  const Result<net::HttpReply> reply = net::HttpClient(cluster.endpoint(0), {}).Send(block);
+  CHECK((reply.ok() && reply->status == 200));
+}
+
+}  // namespace
+}  // namespace trifecta::faults
