@@ -41,10 +41,9 @@ class Backup {
               : "cannot write a backup to a terminal; name a file or redirect standard output"));
     }
     if (const auto failed = InspectCluster()) return *failed;
-    const Result<bool> extended = NeedsFormat2();
-    if (!extended.ok()) return FailRead(0);
-    needed_format_ = *extended ? 2 : 1;
-    if (*extended && has_synonyms_ && !RaiseFormatForCollections().ok()) return FailRead(0);
+    if (!FindFormatOfDefault().ok()) return FailRead(0);
+    if (needed_format_ > 1 && has_synonyms_ && !RaiseFormatForCollections().ok())
+      return FailRead(0);
     int status = Attempt();
     while (outgrown() && !is_output()) status = Attempt();
     return status;
@@ -70,7 +69,7 @@ class Backup {
       net::SearchRequest probe;
       probe.ranking = "relevance";
       has_features_ = true;
-      has_synonyms_ = client.Search(probe).ok() || !client.problem().NeedsUpgrade();
+      has_expiry_ = has_synonyms_ = client.Search(probe).ok() || !client.problem().NeedsUpgrade();
       return std::nullopt;
     }
     const auto cluster = ParseCluster(*document);
@@ -80,28 +79,36 @@ class Backup {
     words_in_all_ = is_whole ? cluster->words.value_or(0) : 0;
     has_features_ = cluster->protocol_version >= net::kCollectionsProtocol;
     has_synonyms_ = cluster->protocol_version >= net::kRelevanceProtocol;
+    has_expiry_ = cluster->protocol_version >= net::kExpiryProtocol;
     return std::nullopt;
   }
 
-  // Format 1, which older releases read, is used if it holds everything. Only reading all words
-  // shows whether one has a value: a file is begun again then, but standard output cannot be.
-  Result<bool> NeedsFormat2() {
-    if (!context_.settings().collection.empty()) return true;
-    if (!has_features_) return false;
+  // The lowest format that holds everything is used, so that older releases read it. Only reading
+  // all words shows whether one has a value or an expiry: a file is begun again then, but standard
+  // output cannot be.
+  Status FindFormatOfDefault() {
+    needed_format_ = context_.settings().collection.empty() ? 1 : 2;
+    if (needed_format_ > 1 || !has_features_) return Status::Ok();
     net::Client& client = context_.client();
     const auto page = client.ListCollections("", "", 1);
     if (!page.ok()) return page.status();
-    bool needed = !page->collections.empty();
+    if (!page->collections.empty()) needed_format_ = 2;
+    const uint64_t highest = has_expiry_ && is_output() ? kExpiryBackupFormat : 2;
     for (const bool blocked : {true, false}) {
-      if (needed || (!blocked && !is_output())) break;
+      if (needed_format_ >= highest || (!blocked && !is_output())) break;
       const auto look = [&](const net::WordObject& word) {
-        needed = blocked || !word.value.empty();
-        return needed ? Status(StatusCode::kCancelled, "") : Status::Ok();
+        return RaiseFormat(std::max<uint64_t>(WordFormat(word), blocked ? 2 : 1), highest);
       };
       const Status read = client.ExportAll("", false, look, blocked);
-      if (!read.ok() && !needed) return read;
+      if (needed_format_ < highest) TRIFECTA_RETURN_IF_ERROR(read);
     }
-    return needed;
+    return Status::Ok();
+  }
+
+  // Cancels an export once it cannot raise the format further.
+  Status RaiseFormat(uint64_t format, uint64_t highest) {
+    needed_format_ = std::max(needed_format_, format);
+    return needed_format_ < highest ? Status::Ok() : Status(StatusCode::kCancelled, "");
   }
 
   Status RaiseFormatForCollections() {
@@ -120,23 +127,20 @@ class Backup {
     return Status::Ok();
   }
 
-  // As with values, only reading all items shows whether one has a member of a later format.
+  // As with values, only reading all entries shows whether one has a member of a later format.
   Status RaiseFormatFor(const net::CollectionInfo& listed) {
     const Result<BackupCollection> collection = WithSynonyms(listed);
     if (!collection.ok()) return collection.status();
     needed_format_ = std::max(needed_format_, collection->format());
-    const auto may_rise = [this] {
-      return std::ranges::any_of(kItemMembers, [this](const ItemMember& member) {
-        return ItemFormat(member.needs) > needed_format_;
-      });
-    };
-    if (!is_output() || !listed.has_items() || !may_rise()) return Status::Ok();
-    const auto look = [&](const net::WordObject&) {
-      return may_rise() ? Status::Ok() : Status(StatusCode::kCancelled, "");
+    uint64_t highest = has_expiry_ ? kExpiryBackupFormat : 2;
+    if (listed.has_items()) highest = ItemFormat(kTaggedMembers.back().needs);
+    if (!is_output() || needed_format_ >= highest) return Status::Ok();
+    const auto look = [&](const net::WordObject& entry) {
+      return RaiseFormat(WordFormat(entry), highest);
     };
     const Status read =
         ExportCollection(&context_.client(), listed.name, look, false, &needed_format_);
-    return may_rise() ? read : Status::Ok();
+    return needed_format_ < highest ? read : Status::Ok();
   }
 
   // Fails if `format`, or what was read before, needs a later format than the first line names.
@@ -144,8 +148,9 @@ class Backup {
     needed_format_ = std::max(needed_format_, format);
     if (!outgrown()) return Status::Ok();
     return taken_ = {StatusCode::kUnavailable,
-                     StrCat(head_.format == 1 ? "the first value or block was written"
-                                              : "items, settings or synonyms changed",
+                     StrCat(format == kExpiryBackupFormat ? "the first expiry was written"
+                            : head_.format == 1           ? "the first value or block was written"
+                                                          : "items, settings or synonyms changed",
                             " during the backup; run it again")};
   }
   bool outgrown() const { return needed_format_ > head_.format; }
@@ -195,8 +200,9 @@ class Backup {
 
   Status WriteEntry(BackupWriter* writer, const net::WordObject& entry) {
     const bool blocked = entry.blocked.value_or(false);
-    TRIFECTA_RETURN_IF_ERROR(Require(blocked || !entry.value.empty() ? 2 : 1));
-    return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked);
+    TRIFECTA_RETURN_IF_ERROR(Require(WordFormat(entry)));
+    return taken_ = writer->Add(entry.word, entry.weight.value_or(0), entry.value, blocked,
+                                entry.lifetime.expires);
   }
 
   // Each page of words is read by quorum, and after the start: so of every word the backup has
@@ -357,8 +363,9 @@ class Backup {
   const steady_clock::time_point start_ = steady_clock::now();
   BackupHead head_;
   uint64_t words_in_all_ = 0;
-  bool has_features_ = false;        // the cluster supports collections, values and blocks
-  bool has_synonyms_ = false;        // and also synonyms, and settings that can change
+  bool has_features_ = false;  // the cluster supports collections, values and blocks
+  bool has_synonyms_ = false;  // and also synonyms, and settings that can change
+  bool has_expiry_ = false;
   uint64_t needed_format_ = 1;       // the lowest that holds all that was read
   std::unique_ptr<WholeFile> file_;  // null: standard output
   Status written_, taken_;           // by the file, and by the writer

@@ -13,6 +13,7 @@
 #include "net/entry_json.h"
 #include "storage/base/clock.h"
 #include "storage/base/decay.h"
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 
@@ -135,6 +136,7 @@ void PrintSalvaged(Output* out, const Entry& entry, bool ndjson) {
   if (ndjson) {
     net::WordObject word{std::string(entry.word), entry.weight, std::nullopt,
                          std::string(JsonValueOf(entry.value))};
+    word.lifetime.expires = ExpiryOf(entry.value.bytes());
     if (entry.blocked) word.blocked = true;
     out->Json(net::WordJson(word) + "\n");
   } else if (!entry.blocked) {
@@ -164,10 +166,11 @@ void WarnOfOmissions(Output* out, const storage::CheckSummary& summary, const st
   const auto listed =
       std::ranges::find(summary.collections, name, &storage::CollectionSummary::name);
   if (listed == summary.collections.end()) return;
-  if (!listed->has_items && listed->values == 0 && listed->blocks == 0) return;
-  out->Warn(
-      StrCat(listed->has_items ? "ids, aliases, tags, " : "",
-             "values and blocks were not printed; use --ndjson instead of --words to keep them"));
+  if (!listed->has_items && !listed->has_expiries && listed->values == 0 && listed->blocks == 0)
+    return;
+  out->Warn(StrCat(
+      listed->has_items ? "ids, aliases, tags, " : "", listed->has_expiries ? "expiries, " : "",
+      "values and blocks were not printed; use --ndjson instead of --words to keep them"));
 }
 
 }  // namespace

@@ -48,7 +48,8 @@ class Dump {
       printed = out_.Json(net::WordJson(word) + "\n");
     } else if (out_.json()) {
       std::string text(count_ > 0 ? "," : DumpJsonBegin(false));
-      if (weights_) text += net::WordJson({word.word, word.weight.value_or(0), {}});
+      if (weights_)
+        text += net::WordJson({word.word, word.weight.value_or(0), {}, "", {}, word.lifetime});
       if (!weights_) net::AppendJsonString(&text, word.word);
       printed = out_.Data(text);
     } else {

@@ -47,6 +47,7 @@ std::string LookupJson(const std::string& word, const net::WordLookup& entry, bo
   json.BeginObject().Key(is_item ? "id" : "word").String(word).Key("found").Bool(entry.found);
   if (entry.found) json.Key("weight").Number(entry.weight);
   if (!entry.value.empty()) json.Key("value").Raw(entry.value);
+  if (!entry.expires.empty()) json.Key("expires").String(entry.expires);
   if (entry.blocked) json.Key("blocked").Bool(true);
   return json.EndObject().Take();
 }
@@ -82,6 +83,8 @@ int RunGet(Context& context) {
       PrintItem(&out, *entry, weights);
     } else if (found) {
       out.Word(word, '\n', weights ? entry->weight : kNoWeight);
+      if (!entry->expires.empty() && out.out_is_terminal())
+        out.Data(StrCat("  expiry  ", Escaped(entry->expires), "\n"));
     } else if (entry->blocked) {
       out.Note(StrCat(Quoted(word), " is blocked"));
     } else if (items) {

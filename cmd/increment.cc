@@ -1,4 +1,5 @@
 #include "cmd/cli/command.h"
+#include "cmd/lifetime_options.h"
 #include "cmd/word_hints.h"
 #include "net/json.h"
 #include "storage/base/text.h"
@@ -17,9 +18,11 @@ int RunIncrement(Context& context) {
   }
   const Result<uint64_t> by = arguments.size() > 1 ? ParseWeight(arguments[1]) : uint64_t{1};
   if (!by.ok()) return context.FailUsage(by.status());
+  const Result<net::Lifetime> lifetime = LifetimeOf(context.arguments());
+  if (!lifetime.ok()) return context.FailUsage(lifetime.status());
   bool blocked = false;
-  const auto weight =
-      context.client().Increment(word, *by, context.arguments().Has("existing"), &blocked);
+  const auto weight = context.client().Increment(word, *by, context.arguments().Has("existing"),
+                                                 &blocked, *lifetime);
   if (!weight.ok() && context.client().problem().code == "unknown") {
     return out.Fail({kExitPartial, "unknown",
                      StrCat(Quoted(word), " may or may not have been counted: ",

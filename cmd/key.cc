@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "cmd/cli/command.h"
+#include "cmd/lifetime_options.h"
 #include "cmd/tag_option.h"
 #include "net/json.h"
 #include "net/search_key.h"
@@ -15,18 +16,6 @@
 
 namespace trifecta::cmd {
 namespace {
-
-// In seconds.
-Result<uint64_t> ParseKeyLifetime(std::string_view text) {
-  constexpr std::pair<char, uint64_t> kUnits[] = {{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86'400}};
-  for (const auto& [unit, seconds] : kUnits) {
-    if (!text.ends_with(unit)) continue;
-    const uint32_t number = ParseDecimal<uint32_t>(text.substr(0, text.size() - 1)).value_or(0);
-    if (number > 0) return number * seconds;
-  }
-  return InvalidArgument(
-      StrCat("--expires ", Quoted(text), ": expected a duration such as 90s, 15m, 1h or 30d"));
-}
 
 Result<net::SearchScope> ScopeOfKey(const Context& context) {
   net::SearchScope scope{context.settings().collections, context.arguments().Values("tag")};
@@ -49,7 +38,7 @@ int RunKey(Context& context) {
   }
   std::optional<uint64_t> expires;
   if (arguments.Has("expires")) {
-    const Result<uint64_t> lifetime = ParseKeyLifetime(arguments.Value("expires"));
+    const Result<uint64_t> lifetime = ParseLifetime("--expires", arguments.Value("expires"));
     if (!lifetime.ok()) return context.FailUsage(lifetime.status());
     expires = SystemClock()->WallMilliseconds() / 1000 + *lifetime;
   }

@@ -32,7 +32,7 @@ net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());
-    if (!fields.items || member == kValueMember) continue;
+    if ((!fields.items && member != kExpiresMember) || member == kValueMember) continue;
     fields.only_named[member] = std::erase(fields.members[member], "none") > 0;
   }
   return fields;

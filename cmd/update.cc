@@ -1,4 +1,5 @@
 #include "cmd/cli/command.h"
+#include "cmd/lifetime_options.h"
 #include "cmd/words.h"
 #include "net/item_patch.h"
 #include "net/json_source.h"
@@ -18,6 +19,9 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
     if (!weight.ok()) return weight.status().WithContext("option --weight");
     json.Key("weight").Number(*weight);
   }
+  const Result<net::Lifetime> lifetime = LifetimeOf(arguments);
+  if (!lifetime.ok()) return lifetime.status();
+  if (lifetime->ttl != 0) json.Key("ttl").Number(lifetime->ttl);
   for (const ItemMember& member : kItemMembers) {
     if (!arguments.Has(member.option.key())) continue;
     net::ItemObject part;
@@ -42,8 +46,8 @@ Result<std::string> PatchOfArguments(const Arguments& arguments) {
   std::string patch = json.EndObject().Take();
   if (patch != "{}") return patch;
   return InvalidArgument(
-      "nothing to update; give --text, --weight, --details, --value-json, --add-tag or "
-      "--remove-tag");
+      "nothing to update; give --text, --weight, --details, --ttl, --expires, --value-json, "
+      "--add-tag or --remove-tag");
 }
 
 }  // namespace

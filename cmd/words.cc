@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cmd/lifetime_options.h"
 #include "cmd/load/load_job.h"
 #include "cmd/word_hints.h"
 #include "net/entry_json.h"
@@ -54,6 +55,7 @@ struct WordWrite {
   uint64_t weight = kNoWeight;
   std::string value{};          // JSON; empty: none
   std::optional<Item> parts{};  // of --id, --alias and --tag: each word is the text of an item
+  net::Lifetime lifetime{};
 
   net::ItemObject ItemOf(const std::string& text) const {
     net::ItemObject object{*parts};
@@ -61,12 +63,14 @@ struct WordWrite {
     if (parts->id.empty()) object.item.id = text;
     object.item.text = text;
     object.item.value = value;
+    object.set_lifetime(lifetime);
     return object;
   }
 
   // What a bulk request of plain lines can do.
   bool IsPlain() const {
-    return value.empty() && !parts && (change == WordChange::kAdd || change == WordChange::kDelete);
+    return value.empty() && !parts && lifetime.empty() &&
+           (change == WordChange::kAdd || change == WordChange::kDelete);
   }
   net::BulkOp op() const {
     return change == WordChange::kDelete ? net::BulkOp::kDelete : net::BulkOp::kAdd;
@@ -92,7 +96,7 @@ Result<std::optional<Item>> ItemPartsOf(const Context& context) {
   bool is_item = names_one;
   std::vector<std::string_view> flags = {"--id"};
   for (const ItemMember& member : kItemMembers) {
-    if (member == kValueMember) continue;
+    if (IsMemberOfWords(member)) continue;
     flags.push_back(member.option.flag);
     if (!arguments.Has(member.option.key())) continue;
     TRIFECTA_RETURN_IF_ERROR(ReadMemberOption(arguments, member, &parts));
@@ -118,9 +122,9 @@ Result<bool> SendWord(net::Client* client, const WordWrite& write, const std::st
   if (write.parts) return client->AddItem(write.ItemOf(word), write.change != WordChange::kAdd);
   switch (write.change) {
     case WordChange::kAdd:
-      return client->Add(word, write.weight, write.value);
+      return client->Add(word, write.weight, write.value, write.lifetime);
     case WordChange::kAddIfAbsent:
-      return client->AddIfAbsent(word, write.weight, write.value);
+      return client->AddIfAbsent(word, write.weight, write.value, write.lifetime);
     case WordChange::kDelete:
       return client->Delete(word);
     case WordChange::kUnblock:
@@ -275,6 +279,9 @@ int ChangeWords(Context& context, WordChange change) {
                                StrCat("invalid value: ", Escaped(value.status().message())), ""});
   }
   write.value = std::move(*value);
+  const Result<net::Lifetime> lifetime = LifetimeOf(context.arguments());
+  if (!lifetime.ok()) return context.FailUsage(lifetime.status());
+  write.lifetime = *lifetime;
   Result<std::optional<Item>> parts = ItemPartsOf(context);
   if (!parts.ok()) return context.FailUsage(parts.status());
   write.parts = std::move(*parts);
@@ -289,6 +296,11 @@ int ChangeWords(Context& context, WordChange change) {
     if (words.size() > 1) {
       return context.FailUsage(
           {StatusCode::kInvalidArgument, "'-' cannot be given together with words"});
+    }
+    if (!write.lifetime.empty()) {
+      return context.FailUsage(
+          InvalidArgument("words from standard input cannot expire; pass them as arguments, or "
+                          "load a table with --expires-field"));
     }
     if (!write.IsPlain()) {
       return context.FailUsage(InvalidArgument(

@@ -4,18 +4,20 @@
 #include <utility>
 
 #include "net/entry_member.h"
+#include "storage/base/expiry.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
 
-constexpr std::string_view kNamesOfWord[] = {"word", "weight", "increment", "value", "blocked"};
+constexpr std::string_view kNamesOfWord[] = {"word",    "weight",  "increment", "value",
+                                             "blocked", "expires", "ttl"};
 constexpr auto kNamesOfItem = ItemNamesAnd("increment", "blocked");
 
 Status UnknownEntryMember(std::string_view name, bool is_item) {
   const std::string advice =
       is_item ? StrCat("an item has ", StrJoin(kNamesOfItem, ", "), "; put other data in \"value\"")
-              : R"(expected "word", "weight", "increment", "value" or "blocked")";
+              : R"(expected "word", "weight", "increment", "value", "expires", "ttl" or "blocked")";
   return InvalidArgument(StrCat("unknown member \"", name, "\": ", advice));
 }
 
@@ -74,8 +76,8 @@ Result<ItemObject> ParseWordRecord(std::string_view text, std::string_view known
 Result<WordObject> ParseWordObject(std::string_view text) {
   Result<ItemObject> word = ParseWordRecord(text);
   if (!word.ok()) return word.status();
-  return WordObject{std::move(word->item.id), word->weight, word->increment,
-                    std::move(word->item.value), word->blocked};
+  return WordObject{std::move(word->item.id),    word->weight,  word->increment,
+                    std::move(word->item.value), word->blocked, word->lifetime()};
 }
 
 Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id) {
@@ -84,7 +86,11 @@ Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known
   Item& item = object.item;
   TRIFECTA_RETURN_IF_ERROR(TakeKnownId(known_id, &item));
   if (item.id.empty()) item.id = item.text;
-  if (item.text.empty() && (item.id.empty() || item != Item{item.id, {}})) return MissingItemText();
+  if (item.text.empty()) {
+    Item bare{item.id, {}};
+    bare.set_expiry(item.expiry());
+    if (item.id.empty() || item != bare) return MissingItemText();
+  }
   TRIFECTA_RETURN_IF_ERROR(item.text.empty() ? ValidateItemId(item.id) : ValidateItem(item));
   return object;
 }
@@ -117,6 +123,8 @@ std::string WordJson(const WordObject& word) {
   if (word.weight) json.Key("weight").Number(*word.weight);
   if (word.increment) json.Key("increment").Number(*word.increment);
   if (!word.value.empty()) json.Key("value").Raw(word.value);
+  if (word.lifetime.expires != 0) json.Key("expires").String(FormatUtcTime(word.lifetime.expires));
+  if (word.lifetime.ttl != 0) json.Key("ttl").Number(word.lifetime.ttl);
   if (word.blocked) json.Key("blocked").Bool(*word.blocked);
   return json.EndObject().Take();
 }
@@ -127,10 +135,18 @@ std::string ItemJson(const ItemObject& object) {
   if (!item.id.empty()) AppendJsonString(&json.append(R"(,"id":)"), item.id);
   if (!item.text.empty()) AppendJsonString(&json.append(R"(,"text":)"), item.text);
   AppendMembersOf(&json, item, object.weight);
+  if (object.ttl != 0) StrAppend(&json, R"(,"ttl":)", object.ttl);
   if (object.increment) StrAppend(&json, R"(,"increment":)", *object.increment);
   if (object.blocked) StrAppend(&json, R"(,"blocked":)", *object.blocked ? "true" : "false");
   json.replace(0, 1, "{");  // the first comma, if there is one
   return std::move(json) + '}';
+}
+
+void AppendWordMembers(std::string* to, const Value& stored) {
+  if (const std::string_view json = JsonValueOf(stored); !json.empty())
+    StrAppend(to, R"(,"value":)", json);
+  if (const uint64_t expiry = ExpiryOf(stored.bytes()); expiry != 0)
+    StrAppend(to, R"(,"expires":")", FormatUtcTime(expiry), '"');
 }
 
 void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight) {
@@ -141,7 +157,9 @@ void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight) {
 
 ItemObject ItemOfWord(WordObject word) {
   Item item{.id = word.word, .text = word.word, .value = std::move(word.value)};
-  return {std::move(item), word.weight, word.increment, word.blocked};
+  ItemObject object{std::move(item), word.weight, word.increment, word.blocked};
+  if (!word.lifetime.empty()) object.set_lifetime(word.lifetime);
+  return object;
 }
 
 }  // namespace trifecta::net

@@ -14,6 +14,12 @@ namespace trifecta::net {
 
 struct ItemPatch;
 
+// The members "expires" and "ttl" in seconds, of which a write has at most one. 0: absent.
+struct Lifetime {
+  uint64_t expires = 0, ttl = 0;
+  bool empty() const { return expires == 0 && ttl == 0; }
+};
+
 // What a word's body or NDJSON line holds: {"word": "...", "weight": 120}, or with "increment".
 struct WordObject {
   std::string word;  // not validated
@@ -22,6 +28,7 @@ struct WordObject {
   // or null.
   std::string value{};
   std::optional<bool> blocked{};
+  Lifetime lifetime{};
 };
 
 // kInvalidArgument when the text is not JSON, not an object, has no string "word", has a member
@@ -31,12 +38,20 @@ Result<WordObject> ParseWordObject(std::string_view text);
 
 // The record of a write: what a request body, a bulk line or a table's row holds.
 struct ItemObject {
-  // Valid, or with nothing but a valid id: that is enough to count, block or delete an item.
-  // In the record of a word, the id is the word, and only the value may be set besides.
+  // Valid, or with nothing but a valid id and expiry: that is enough to count, block or delete an
+  // item. In the record of a word, the id is the word, and only the value and the expiry may be
+  // set.
   Item item;
   std::optional<uint64_t> weight{}, increment{};
   std::optional<bool> blocked{};
   std::shared_ptr<const ItemPatch> patch{};  // of a partial update (item_patch.h)
+  uint64_t ttl = 0;
+
+  Lifetime lifetime() const { return {item.expiry(), ttl}; }
+  void set_lifetime(const Lifetime& lifetime) {
+    item.set_expiry(lifetime.expires);
+    ttl = lifetime.ttl;
+  }
 };
 
 // ParseWordObject, as a record. If the word is `known`, the object may omit it but not differ.
@@ -60,6 +75,9 @@ std::string WordJson(const WordObject& word);
 std::string ItemJson(const ItemObject& object);
 // The item whose id and text are the word.
 ItemObject ItemOfWord(WordObject word);
+
+// Appends the value and the expiry of a stored word, each after a comma, if it has them.
+void AppendWordMembers(std::string* to, const Value& stored);
 
 // Appends the members of a stored item, without braces. Empty ones are omitted.
 void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight);

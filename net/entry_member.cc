@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "storage/base/check.h"
+#include "storage/base/expiry.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
@@ -33,9 +34,30 @@ Status ReadFilledString(const EntryMember& given, std::string_view expected, std
   return {StatusCode::kInvalidItem, StrCat(given.name, " is empty")};
 }
 
+// Reads "ttl" or "expires".
+Status ReadLifetime(const EntryMember& given, ItemObject* record) {
+  if (given.value.is_null()) return Status::Ok();
+  if (!record->lifetime().empty())
+    return InvalidArgument(R"("ttl" and "expires" cannot be combined)");
+  std::optional<uint64_t> seconds;
+  if (given.name == "ttl") {
+    record->ttl = ReadWeight(given, &seconds).ok() ? seconds.value_or(0) : 0;
+    if (record->ttl >= 1 && record->ttl <= kTtlMax) return Status::Ok();
+    return InvalidArgument(StrCat("\"ttl\" must be a whole number of seconds from 1 to ", kTtlMax));
+  }
+  if (given.value.is_string()) seconds = ParseUtcTime(std::string_view(given.value));
+  if (!seconds) {
+    return InvalidArgument(
+        R"("expires" must be a time since 1970 with its zone, such as "2027-01-31T00:00:00Z")");
+  }
+  record->item.set_expiry(*seconds);
+  return Status::Ok();
+}
+
 Status ReadItemMember(const EntryMember& given, const ItemMember& member, Item* item) {
   std::vector<std::string> strings;
   switch (member.type) {
+    case ItemMember::kTime:
     case ItemMember::kString:
       if (!given.value.is_string()) return WrongItemType(given.name, "a string");
       strings.emplace_back(std::string_view(given.value));
@@ -72,6 +94,7 @@ Status EntryMember::Read(ItemObject* record) const {
   if (name == "text") return ReadFilledString(*this, "a string", &item.text);
   if (name == "weight") return ReadWeight(*this, &record->weight);
   if (name == "increment") return ReadWeight(*this, &record->increment);
+  if (name == "ttl" || name == kExpiresMember.name) return ReadLifetime(*this, record);
   if (const ItemMember* member = FindItemMember(name))
     return ReadItemMember(*this, of_word ? kWordValueMember : *member, &item);
   TRIFECTA_CHECK(name == "blocked");

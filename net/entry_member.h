@@ -14,10 +14,11 @@
 
 namespace trifecta::net {
 
-// The names of the parts of an item in the order of output, followed by two more.
+// The names of the parts of an item in the order of output, followed by "ttl" and two more.
 constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
-  std::array<std::string_view, std::size(kItemMembers) + 5> names{"id", "text", "weight"};
+  std::array<std::string_view, std::size(kItemMembers) + 6> names{"id", "text", "weight"};
   for (const ItemMember& member : kItemMembers) names[2 + member.number] = member.name;
+  names[names.size() - 3] = "ttl";
   names[names.size() - 2] = first;
   names.back() = second;
   return names;

@@ -31,7 +31,8 @@ Status CheckPatchNames(dom::object object, std::string_view text) {
 
 // New contents go to the item of `record`.
 Status ReadChange(const EntryMember& given, ItemObject* record, ItemPatch* patch) {
-  const ItemMember* const member = FindItemMember(given.name);
+  const ItemMember* const member =
+      given.name == "ttl" ? &kExpiresMember : FindItemMember(given.name);
   if (member != nullptr) patch->names[*member] = true;
   if (given.value.is_null()) {
     if (given.name == "weight") record->weight = 0;
@@ -113,6 +114,7 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     ChangeTags(*patch, &certain.tags);
     TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(certain));
   }
+  patch->ttl = record.ttl;
   patch->parts = std::exchange(item, {item.id, item.text});
   return record;
 }

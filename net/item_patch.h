@@ -22,6 +22,7 @@ struct ItemPatch {
   PerMember<bool> names{};
   std::vector<std::string> add_tags, remove_tags;
   std::string text;  // as it was given, which nodes exchange
+  uint64_t ttl = 0;  // unless 0, whoever applies the patch sets the expiry by it
 };
 
 // Checks all that does not depend on the stored item. The record has the ID, the patch, and

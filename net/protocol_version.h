@@ -40,6 +40,9 @@ inline constexpr ProtocolVersion kClusterTimeProtocol = 4;
 // The first version with the setting `fields`, details, and items of up to 64 tags and 16 KiB.
 inline constexpr ProtocolVersion kRecordsProtocol = 4;
 
+// The first version with entries that expire.
+inline constexpr ProtocolVersion kExpiryProtocol = 4;
+
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }
 

@@ -5,6 +5,7 @@
 
 #include "storage/base/limits.h"
 #include "storage/checkpointer.h"
+#include "storage/due_scan.h"
 #include "storage/entry_remover.h"
 #include "storage/folder_lock.h"
 #include "storage/layers.h"
@@ -57,6 +58,15 @@ class StoreOnDisk : public Store {
                                               Deadline::TimePoint deadline) const override {
     return reads_.ShardRoots(prefix, k_factor, Deadline(deadline));
   }
+  uint64_t EarliestExpiry() const override {
+    Epoch::Guard guard(layers_.epoch());
+    return EarliestExpiryIn(layers_.view());
+  }
+  Status FindDue(uint64_t through, size_t limit, DueScan* scan, Page* keys) const override {
+    Epoch::Guard guard(layers_.epoch());
+    return health_.Note(scan->Next(layers_.view(), through, limit, keys));
+  }
+
   Status Checkpoint() override { return checkpointer_->MergeAll(options_.merge_threads); }
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override {
     return remover_->Purge(keep);

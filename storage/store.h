@@ -38,6 +38,8 @@
 
 namespace trifecta::storage {
 
+class DueScan;
+
 // A word whose state has changed: what the store holds of it now, and what it held before.
 struct AppliedEntry {
   Entry entry;  // the word is valid during the call
@@ -186,6 +188,14 @@ class Store {
       std::string_view prefix, unsigned k_factor,
       std::chrono::steady_clock::time_point deadline =
           std::chrono::steady_clock::time_point::max()) const = 0;
+
+  // No entry expires before this second (storage/base/expiry.h). It may be that of a deleted one.
+  virtual uint64_t EarliestExpiry() const = 0;
+
+  // Replaces `keys` with up to `limit` further keys of the scan (storage/due_scan.h) that expire at
+  // or before the second `through`. An earlier second than the last restarts the scan. After
+  // kDataDamaged, `keys` has those of the intact files.
+  virtual Status FindDue(uint64_t through, size_t limit, DueScan* scan, Page* keys) const = 0;
 
   // Merges everything newer than the base into it now, and waits for that. kDiskFull leaves the
   // store as it was.

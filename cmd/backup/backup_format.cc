@@ -1,7 +1,6 @@
 #include "cmd/backup/backup_format.h"
 
 #include <algorithm>
-#include <ctime>
 
 #include "net/entry_json.h"
 #include "storage/base/crc32c.h"
@@ -161,11 +160,7 @@ Result<Item> ParseItemField(std::string_view id, std::string_view field) {
 }
 
 std::string UtcText(uint64_t milliseconds_since_1970) {
-  const auto seconds = static_cast<time_t>(milliseconds_since_1970 / 1000);
-  tm parts = {};
-  gmtime_r(&seconds, &parts);
-  char text[32];
-  return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &parts)};
+  return FormatUtcTime(milliseconds_since_1970 / 1000);
 }
 
 }  // namespace trifecta::cmd

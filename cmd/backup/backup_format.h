@@ -12,11 +12,14 @@
 
 namespace trifecta::cmd {
 
-inline constexpr uint64_t kBackupFormatMax = 5;
+// The first format with words that expire.
+inline constexpr uint64_t kExpiryBackupFormat = 6;
+inline constexpr uint64_t kBackupFormatMax = kExpiryBackupFormat;
 
 // The first format that holds the settings and item members that came with `protocol`.
 constexpr uint64_t BackupFormatOf(net::ProtocolVersion protocol) {
-  return protocol <= 3 ? protocol : protocol + 1;  // protocol 3 brought two formats
+  // Protocols 3 and 4 each brought two formats.
+  return uint64_t{protocol} + (protocol > 3 ? 1 : 0) + (protocol > 4 ? 1 : 0);
 }
 
 struct BackupHead {
@@ -42,6 +45,8 @@ struct BackupCollection {
   uint64_t WeightAt(uint64_t weight, uint64_t now) const;
 };
 
+// Precedes the time in the last field of a word that expires.
+inline constexpr std::string_view kExpiryFieldBegin = "expires=";
 // Precedes the blocks of a collection.
 inline constexpr std::string_view kBlocksLine = R"({"blocked":true})";
 // How the line begins that precedes the entries of a named collection.
@@ -73,6 +78,12 @@ Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
 // The lowest format that holds an item with that need. Format 2 has all that release 0.3.0 knows.
 constexpr uint64_t ItemFormat(const ProtocolNeed& need) {
   return need.protocol < kTaggedFieldsProtocol ? 2 : BackupFormatOf(need.protocol);
+}
+
+// The lowest format that holds a word of the default collection.
+inline uint64_t WordFormat(const net::WordObject& word) {
+  if (word.lifetime.expires != 0) return kExpiryBackupFormat;
+  return word.blocked == true || !word.value.empty() ? 2 : 1;
 }
 
 // An item is an entry with its id as the word and this as the value: its other parts but the

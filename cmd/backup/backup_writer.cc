@@ -40,7 +40,7 @@ BackupWriter::BackupWriter(const BackupHead& head, Sink sink)
 BackupWriter::~BackupWriter() = default;
 
 Status BackupWriter::Add(std::string_view word, uint64_t weight, std::string_view value,
-                         bool blocked) {
+                         bool blocked, uint64_t expiry) {
   if (blocked && !std::exchange(in_blocks_, true)) {
     StrAppend(&text_, kBlocksLine, '\n');
     last_.clear();
@@ -48,7 +48,9 @@ Status BackupWriter::Add(std::string_view word, uint64_t weight, std::string_vie
   if (word <= last_ || blocked != in_blocks_)
     return {StatusCode::kInternal, "the node returned words out of order"};
   last_ = word;
-  StrAppend(&text_, word, '\t', weight, value.empty() ? "" : "\t", value, '\n');
+  StrAppend(&text_, word, '\t', weight, value.empty() && expiry == 0 ? "" : "\t", value);
+  if (expiry != 0) StrAppend(&text_, '\t', kExpiryFieldBegin, FormatUtcTime(expiry));
+  text_.push_back('\n');
   ++(blocked ? blocks_ : words_);
   if (in_items_ && !blocked) ++items_;
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);

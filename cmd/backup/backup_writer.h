@@ -23,9 +23,10 @@ class BackupWriter {
   ~BackupWriter();
 
   // A collection's words come in byte order, each once, and then its blocks likewise; kInternal
-  // otherwise. Values, blocks and named collections need format 2.
+  // otherwise. Values, blocks and named collections need format 2, and the expiry of a word
+  // format 6.
   Status Add(std::string_view word, uint64_t weight, std::string_view value = {},
-             bool blocked = false);
+             bool blocked = false, uint64_t expiry = 0);
   // The following entries belong to this collection. Names come in byte order.
   Status BeginCollection(const BackupCollection& collection);
   // Writes the last line, without which a backup is not whole, and all that was not written yet.

@@ -48,21 +48,27 @@ constexpr auto WithMembers(const OptionSpec (&own)[kOwn], std::string_view after
   return all;
 }
 
+constexpr OptionSpec kTtlOption = {
+    "--ttl", "TIME", "delete the entry after this time, such as 90s, 15m, 1h or 7d", ""};
+
 constexpr OptionSpec kOwnAddOptions[] = {
     {"--weight", "N", "weight of the words, such as how often they are searched for", ""},
     {"--value", "TEXT", "store this string with the words", ""},
     {"--if-absent", "", "leave an existing word unchanged, and exit with 1", ""},
     {"--id", "ID", "id of the item (default: its text)", ""},
+    kTtlOption,
 };
 constexpr auto kAddOptions = WithMembers(kOwnAddOptions, "--id", std::span(kItemMembers));
 
 constexpr OptionSpec kIncrementOptions[] = {
     {"--existing", "", "skip a word that does not exist instead of adding it", ""},
+    kTtlOption,
 };
 
 constexpr OptionSpec kOwnUpdateOptions[] = {
     {"--text", "TEXT", "new text", ""},
     {"--weight", "N", "new weight", ""},
+    kTtlOption,
     {"--value-json", "JSON", "members to set in the value; null removes one", ""},
     {"--add-tag", "TAG", "tag to add; may be repeated", ""},
     {"--remove-tag", "TAG", "tag to remove; may be repeated", ""},

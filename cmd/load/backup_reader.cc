@@ -63,6 +63,16 @@ Status BackupReader::ReadEntry(BackupItem* item) {
   item->word = text.substr(0, tab);
   item->value = {};
   item->item.reset();
+  item->expiry = 0;
+  if (const size_t last = number.rfind('\t');
+      head_.format >= kExpiryBackupFormat && last != number.find('\t')) {
+    const std::string_view field = number.substr(last + 1);
+    if (field.starts_with(kExpiryFieldBegin) && !collection_.has_items())
+      item->expiry = ParseUtcTime(field.substr(kExpiryFieldBegin.size())).value_or(0);
+    if (item->expiry == 0) return Corrupt(item->line);
+    number = number.substr(0, last);
+    if (number.ends_with('\t')) number.remove_suffix(1);  // it has no value
+  }
   if (const size_t end = number.find('\t'); head_.format > 1 && end != std::string_view::npos) {
     item->value = number.substr(end + 1);
     number = number.substr(0, end);

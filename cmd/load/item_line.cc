@@ -15,16 +15,24 @@
 namespace trifecta::cmd {
 namespace {
 
+bool NamesMember(std::string_view object, std::string_view name) {
+  const auto is_quoted = [&](size_t at) { return object[at - 1] == '"'; };
+  size_t at = object.find(name, 1);
+  while (at < object.size() && !is_quoted(at)) at = object.find(name, at + 1);
+  return (at < object.size() || object.find("\\u00") < object.size()) &&
+         std::ranges::count(net::MembersOf(object), name, &net::MemberText::name) > 0;
+}
+
 bool NamesTaggedMember(std::string_view object) {
-  return std::ranges::any_of(kTaggedMembers, [object](const ItemMember& member) {
-    const auto has = [object](std::string_view part) { return object.find(part) < object.size(); };
-    return (has(member.name) || has("\\u00")) &&
-           std::ranges::count(net::MembersOf(object), member.name, &net::MemberText::name) > 0;
-  });
+  return NamesMember(object, "ttl") ||
+         std::ranges::any_of(kTaggedMembers, [object](const ItemMember& member) {
+           return NamesMember(object, member.name);
+         });
 }
 
 bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
-  return object.weight && !object.increment &&
+  return object.weight && !object.increment && object.ttl == 0 &&
+         (!object.item.text.empty() || object.item.fields.empty()) &&
          net::ItemJson(object) == net::WithoutJsonSpace(value);
 }
 
@@ -156,7 +164,22 @@ bool IsDumpedItem(std::string_view value) {
 }
 
 bool HasDumpedMembers(std::string_view value) {
-  return NamesTaggedMember(value) && ParseApiItem(value);
+  return NamesTaggedMember(value) && (ParseApiItem(value) || ParseLoadedWord(value).ok());
+}
+
+bool NamesLifetime(std::string_view value) {
+  return NamesMember(value, kExpiresMember.name) || NamesMember(value, "ttl");
+}
+
+Result<net::WordObject> ParseLoadedWord(std::string_view value) {
+  Result<net::WordObject> word = net::ParseWordObject(value);
+  if (!word.ok()) return word;
+  const bool is_own = word->lifetime.empty()
+                          ? value.find("null") == std::string_view::npos || !NamesLifetime(value)
+                          : word->weight && !word->increment && word->lifetime.ttl == 0 &&
+                                net::WordJson(*word) == net::WithoutJsonSpace(value);
+  if (is_own) return word;
+  return InvalidArgument("an expiry is read only with --expires-field");
 }
 
 bool LooksLikeItem(std::string_view value) {
@@ -168,9 +191,9 @@ bool LooksLikeItem(std::string_view value) {
 
 Result<ItemLine> ParseItemLine(std::string_view value, const net::Fields& fields,
                                std::span<const std::string> named, const net::NoteSink& note) {
-  if (fields.empty() && !fields.items) {
+  if (fields.empty() && !fields.items && !fields.only_named[kExpiresMember]) {
     if (auto object = ParseApiItem(value)) return ItemLine{std::move(*object), true};
-    Result<net::WordObject> word = net::ParseWordObject(value);
+    Result<net::WordObject> word = ParseLoadedWord(value);
     if (word.ok()) return ItemLine{net::ItemOfWord(std::move(*word))};
   }
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(value));

@@ -28,6 +28,12 @@ bool LooksLikeItem(std::string_view value);
 // before items had it, and is read only if a flag names it.
 bool HasDumpedMembers(std::string_view value);
 
+// net::ParseWordObject, but "expires" and "ttl" are unknown members outside the lines of a dump.
+Result<net::WordObject> ParseLoadedWord(std::string_view value);
+
+// Whether the valid JSON `value` has one of those two members.
+bool NamesLifetime(std::string_view value);
+
 struct ItemLine {
   net::ItemObject object;
   bool verbatim = false;  // a bulk request may hold the value as it is

@@ -55,8 +55,8 @@ bool LooksLikePatch(const std::string& value) {
   for (const net::MemberText& member : net::MembersOf(value)) {
     const std::string& name = member.name;
     if (name == "add_tags" || name == "remove_tags") return true;
-    are_own &=
-        name == "id" || name == "text" || name == "weight" || FindItemMember(name) != nullptr;
+    are_own &= name == "id" || name == "text" || name == "weight" || name == "ttl" ||
+               FindItemMember(name) != nullptr;
   }
   return are_own;
 }

@@ -169,9 +169,11 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
       return net::IsSameName(path, name) || path.starts_with(name + ".");
     };
     all.push_back(StrCat('"', Escaped(name), '"'));
-    const bool is_default = (name == "word" && fields.word.empty()) || name == "end" ||
-                            (name == "weight" && fields.weight.empty()) ||
-                            ((name == "value" || name == "blocked") && fields.empty());
+    const bool is_default =
+        (name == "word" && fields.word.empty()) || name == "end" ||
+        (name == "weight" && fields.weight.empty()) ||
+        ((name == "value" || name == "blocked" || (name == kExpiresMember.name && use.is_dumped)) &&
+         fields.empty());
     if (!is_default && std::ranges::none_of(named, names_it)) {
       unused.push_back(all.back());
     }

@@ -69,7 +69,7 @@ Status RecordParser::Parse(const Line& line) {
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
   if (kind_.fields.patches && options_.fields.empty() &&
-      (kind_.fields.empty() || net::ParseItemPatch(text).ok()))
+      (kind_.fields.empty() || (net::ParseItemPatch(text).ok() && !NamesLifetime(text))))
     return TakePatch(line, text);
   if (kind_.fields.is_chosen && net::WithoutJsonSpace(text).starts_with('{'))
     return TakeRecord(line, text);
@@ -171,7 +171,8 @@ Status RecordParser::TakeWord(const Line& line, net::ItemObject* entry) {
   const uint64_t weight = entry->weight.value_or(kNoWeight);
   TRIFECTA_RETURN_IF_ERROR(ValidateWord(item.text));
   if (options_.op != net::BulkOp::kAdd) item.value.clear();
-  if (EncodesJson()) encoded_ = net::WordJson({item.text, entry->weight, {}, item.value});
+  if (EncodesJson())
+    encoded_ = net::WordJson({item.text, entry->weight, {}, item.value, {}, entry->lifetime()});
   sink_.Take(line, {EncodesJson() ? encoded_ : Encode(item.text, weight), item.text, weight});
   return Status::Ok();
 }
@@ -247,7 +248,7 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
   }
   // Only an object that a bulk request could hold has a value or a block. Of any other, the word
   // and the weight are taken.
-  Result<net::WordObject> object = net::ParseWordObject(text);
+  Result<net::WordObject> object = ParseLoadedWord(text);
   const bool adds = options_.op == net::BulkOp::kAdd;
   const bool is_entry = object.ok() && !object->increment;
   if (!is_entry) {
@@ -265,8 +266,10 @@ Status RecordParser::TakeJson(const Line& line, std::string_view text) {
     object->blocked.reset();
   }
   if (options_.syncs) TRIFECTA_RETURN_IF_ERROR(RemoveBlockMember(&object->blocked));
-  const bool verbatim =
-      is_entry && !options_.syncs && format() == LoadFormat::kNdjson && (adds || !has_extras);
+  const bool drops_expiry = kind_.fields.only_named[kExpiresMember];
+  if (drops_expiry) object->lifetime = {};
+  const bool verbatim = is_entry && !drops_expiry && !options_.syncs &&
+                        format() == LoadFormat::kNdjson && (adds || !has_extras);
   if (!verbatim) text = encoded_ = net::WordJson(*object);
   sink_.Take(line,
              {text, object->word, object->weight.value_or(kNoWeight), object->blocked == true});

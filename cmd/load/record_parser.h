@@ -42,7 +42,7 @@ class RecordParser {
   LoadFormat format() const { return kind_.format; }
   bool EncodesJson() const {
     return IsJson() || options_.syncs ||
-           (table_ != nullptr && (of_items_ || !kind_.fields.values().empty()));
+           (table_ != nullptr && (of_items_ || kind_.fields.has_word_members()));
   }
   // Longer lines and JSON values are rejected unread.
   size_t RecordBytesMax() const;

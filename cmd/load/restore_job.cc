@@ -29,7 +29,8 @@ constexpr size_t kPublishersMax = 16;
 std::string BulkLineOf(const BackupItem& entry, uint64_t weight) {
   const auto blocked = entry.kind == BackupItem::Kind::kBlock ? std::optional(true) : std::nullopt;
   if (!entry.item) {
-    return net::WordJson({std::string(entry.word), weight, {}, std::string(entry.value), blocked});
+    return net::WordJson(
+        {std::string(entry.word), weight, {}, std::string(entry.value), blocked, {entry.expiry}});
   }
   return net::ItemJson(
       {*entry.item, entry.item->text.empty() ? std::nullopt : std::optional(weight), {}, blocked});

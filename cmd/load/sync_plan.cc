@@ -8,6 +8,8 @@
 
 #include "net/entry_json.h"
 #include "net/json.h"
+#include "net/json_source.h"
+#include "storage/base/clock.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -47,6 +49,14 @@ void EncodeWeighted(SyncRow row, std::string* line) {
 double IgnoredFading(uint32_t half_life) {
   constexpr double kSeconds = 60, kShareMax = 0.01;
   return half_life == 0 ? 0 : std::min(kShareMax, 1 - std::exp2(-kSeconds / half_life));
+}
+
+bool HasExpired(const SyncRow& row) {
+  if (row.json.find(R"(,"expires":")") == std::string_view::npos) return false;
+  const std::string_view quoted = net::JsonMember(row.json, kExpiresMember.name);
+  if (quoted.empty()) return false;
+  const std::optional<uint64_t> expiry = ParseUtcTime(quoted.substr(1, quoted.size() - 2));
+  return expiry && *expiry <= SystemClock()->WallMilliseconds() / 1000;
 }
 
 }  // namespace
@@ -160,8 +170,9 @@ Status SyncPlan::PlanNew(const SyncRow& row) {
   while (!blocks_.row.key.empty() && blocks_.row.key < row.key) {
     TRIFECTA_RETURN_IF_ERROR(blocks_.Advance());
   }
-  if (blocks_.row.key != row.key) return Put(row, &additions);
-  ++blocked;
+  const bool is_blocked = blocks_.row.key == row.key;
+  if (!is_blocked && !HasExpired(row)) return Put(row, &additions);
+  ++(is_blocked ? blocked : unchanged);
   return Status::Ok();
 }
 

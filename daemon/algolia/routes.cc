@@ -43,10 +43,11 @@ bool ValuesAreRecords(const Scope& scope) {
 class Batch : public std::enable_shared_from_this<Batch> {
  public:
   // There is at least one query. `is_list`: the results are wrapped in an object.
-  Batch(std::vector<Query> queries, bool is_list, const CallOptions& options)
+  Batch(std::vector<Query> queries, bool is_list, const CallOptions& options, Clock* clock)
       : queries_(std::move(queries)),
         is_list_(is_list),
         options_(options),
+        clock_(clock),
         outcomes_(queries_.size()),
         left_(queries_.size()) {}
 
@@ -76,12 +77,12 @@ class Batch : public std::enable_shared_from_this<Batch> {
   };
 
   void Finish(size_t i, const Status& status, const SearchResult& result) {
-    Clock* const clock = SystemClock();
     const auto took =
-        std::chrono::ceil<std::chrono::milliseconds>(clock->Monotonic() - options_.read_at);
-    outcomes_[i].status = status.ok() ? AppendResult(queries_[i], result, clock->WallMilliseconds(),
-                                                     took, &hit_bytes_, &outcomes_[i].json)
-                                      : status;
+        std::chrono::ceil<std::chrono::milliseconds>(clock_->Monotonic() - options_.read_at);
+    outcomes_[i].status = status.ok()
+                              ? AppendResult(queries_[i], result, clock_->WallMilliseconds(), took,
+                                             &hit_bytes_, &outcomes_[i].json)
+                              : status;
     if (--left_ == 0) respond_(Join());
   }
 
@@ -99,6 +100,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
   std::vector<Query> queries_;
   const bool is_list_;
   const CallOptions options_;
+  Clock* const clock_;
   net::ResponseCallback respond_;
   std::vector<Outcome> outcomes_;
   std::atomic<size_t> left_, hit_bytes_ = 0;
@@ -130,7 +132,7 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
     query.search.key_tags = request.grant->tags;
   }
   if (!context.visitors->AdmitSearches(request, queries->size(), &response)) return;
-  auto batch = std::make_shared<Batch>(std::move(*queries), is_list, *options);
+  auto batch = std::make_shared<Batch>(std::move(*queries), is_list, *options, context.clock);
   response.later = [&context, batch = std::move(batch)](const net::ResponseCallback& respond) {
     batch->Start(&context.coordinator->collections(), respond);
   };

@@ -16,6 +16,7 @@
 #include "daemon/api/routes.h"
 #include "net/http_text.h"
 #include "net/table/record_writes.h"
+#include "storage/base/expiry.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -29,8 +30,8 @@ class BatchWriter {
       : context_(context),
         options_(options),
         // Like patches, a batch creates no collection.
-        writer_(context.coordinator, context.bulk_window, {std::move(index)}, {WriteCall::kPatch},
-                options, context.request_timeout) {}
+        writer_(context.coordinator, context.bulk_window, context.clock, {std::move(index)},
+                {WriteCall::kPatch}, options, context.request_timeout) {}
 
   Status Begin() {
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
@@ -98,7 +99,8 @@ class BatchWriter {
       const Result<std::vector<Lookup>> states = context_.coordinator->States(
           std::span(keys).subspan(next, std::min(kKeysPerRead, keys.size() - next)), options);
       if (!states.ok()) return states.status();
-      for (const Lookup& state : *states) {
+      for (Lookup state : *states) {
+        ExpireIfDue(keys[next], context_.clock->ReachedMilliseconds(), &state);
         const std::vector<size_t>& indexes = by_key.find(keys[next++])->second;
         if (!state.blocked) TRIFECTA_RETURN_IF_ERROR(DryRun(indexes, state));
       }

@@ -118,7 +118,7 @@ Refusal Authenticate(const ApiContext& context, const net::HttpHead& head, net::
     return std::nullopt;
   }
   Result<net::GrantPtr> verified =
-      keys->Verify(sent.key_or_bearer(), SystemClock()->WallMilliseconds() / 1000);
+      keys->Verify(sent.key_or_bearer(), context.clock->WallMilliseconds() / 1000);
   if (verified.ok()) {
     *grant = std::move(*verified);
     return std::nullopt;

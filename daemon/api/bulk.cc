@@ -112,8 +112,8 @@ class Bulk {
         lexicon_(context.members->lexicon()),
         body_(body, call.options.deadline),
         reader_(&body_, type),
-        writer_(context.coordinator, context.bulk_window, call.collection, call, call.options,
-                context.request_timeout) {}
+        writer_(context.coordinator, context.bulk_window, context.clock, call.collection, call,
+                call.options, context.request_timeout) {}
 
   Response Run() {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);

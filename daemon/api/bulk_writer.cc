@@ -18,11 +18,12 @@ size_t CostOfBatch(const MutationBatch& batch) {
 
 }  // namespace
 
-BulkWriter::BulkWriter(Coordinator* coordinator, BulkWindow* window, CollectionRef collection,
-                       const WriteCall& call, const CallOptions& options,
+BulkWriter::BulkWriter(Coordinator* coordinator, BulkWindow* window, trifecta::Clock* clock,
+                       CollectionRef collection, const WriteCall& call, const CallOptions& options,
                        std::chrono::milliseconds batch_time)
     : coordinator_(coordinator),
       window_(window),
+      clock_(clock),
       collection_(std::move(collection)),
       access_(call.may_create() ? Access::kAddWords : Access::kChangeWords),
       options_(options),
@@ -66,7 +67,7 @@ void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& 
   if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
-  CompileWrite(id, record, write, scope_, SystemClock(), &next_);
+  CompileWrite(id, record, write, scope_, clock_, &next_);
 }
 
 Result<size_t> BulkWriter::Prepare() {

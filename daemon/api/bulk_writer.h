@@ -41,8 +41,8 @@ class BulkWriter {
 
   // Each batch is a write of its own, which has `batch_time` from when it enters `window`, but not
   // beyond the deadline of `options`.
-  BulkWriter(Coordinator* coordinator, BulkWindow* window, CollectionRef collection,
-             const WriteCall& call, const CallOptions& options,
+  BulkWriter(Coordinator* coordinator, BulkWindow* window, trifecta::Clock* clock,
+             CollectionRef collection, const WriteCall& call, const CallOptions& options,
              std::chrono::milliseconds batch_time);
   ~BulkWriter() { (void)Wait(); }
   BulkWriter(const BulkWriter&) = delete;
@@ -84,6 +84,7 @@ class BulkWriter {
 
   Coordinator* const coordinator_;
   BulkWindow* const window_;
+  trifecta::Clock* const clock_;
   CollectionRef collection_;
   Scope scope_;
   bool is_resolved_ = false;  // until then, the keys of `next_` lack their lead

@@ -26,7 +26,7 @@ Result<CheckedWrite> CheckSingleWrite(const net::Request& request, const SingleW
 }
 
 Mutations CompileSingleWrite(SingleWrite* write, const Scope& scope) {
-  CompileWrite(write->record.item.id, write->record, write->checked, scope, SystemClock(),
+  CompileWrite(write->record.item.id, write->record, write->checked, scope, write->clock,
                &write->batch);
   return write->batch.all();
 }
@@ -107,6 +107,7 @@ void RunSingleWrite(const ApiContext& context, const net::Request& request, Sing
       Refuses(&response, context.coordinator->CheckProtocol(checked->need)))
     return;
   pending.checked = *checked;
+  pending.clock = context.clock;
   const auto write = std::make_shared<SingleWrite>(std::move(pending));
   if (ChangesBlock(checked->kind)) {
     response = SetBlocked(context, write.get());

@@ -17,7 +17,8 @@ struct SingleWrite {
   CallOptions options;
   CollectionRef collection;
   net::ItemObject record;
-  CheckedWrite checked{};  // RunSingleWrite fills in these three
+  CheckedWrite checked{};  // RunSingleWrite fills in these four
+  trifecta::Clock* clock = nullptr;
   MutationBatch batch{};
   std::string new_ranking{};  // of the collection of items that this write has created
 };

@@ -95,7 +95,7 @@ class Export {
     std::string chunk;
     while (!page_.empty()) {
       chunk.clear();
-      const uint64_t now = SystemClock()->WallMilliseconds();
+      const uint64_t now = context_.clock->WallMilliseconds();
       for (size_t i = 0; i < page_.size(); ++i) AppendLine(page_.entry(i), now, &chunk);
       if (!out.Write(chunk)) return false;
       count_ += page_.size();
@@ -128,8 +128,7 @@ class Export {
     if (scope_.settings.type == CollectionType::kWords) {
       net::AppendJsonString(&to->append(R"("word":)"), name);
       if (weights_) StrAppend(to, R"(,"weight":)", entry.weight);
-      const std::string_view value = JsonValueOf(entry.value);
-      if (!value.empty()) StrAppend(to, R"(,"value":)", value);
+      net::AppendWordMembers(to, entry.value);
     } else if (blocked_ && entry.value.empty()) {
       net::AppendJsonString(&to->append(R"("id":)"), name);
     } else {

@@ -76,6 +76,12 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
   NodeStats node{serves ? context.node_id : "", context.address, context.zone, {}, {}, {}};
   if (serves) node.searches = context.coordinator->search_counts();
   if (serves) node.cached_collections = context.coordinator->collections().cached();
+  if (serves) {
+    const replication::ExpiryStats& expiry = context.coordinator->expiry_stats();
+    node.expiry_swept = expiry.swept;
+    node.expiry_backlog = expiry.backlog;
+    node.expiry_lag_ms = expiry.lag_ms;
+  }
   if (context.server != nullptr) node.lanes = context.server->Lanes();
   if (context.slow_log != nullptr) node.slow = context.slow_log->counts();
   if (!context.data_dir.empty()) {

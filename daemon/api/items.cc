@@ -30,21 +30,21 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
   if (write.record.blocked) json.Key("blocked").Bool(false);
   if (IsIncrement(write.checked.kind)) {
     json.Key("weight").Number(
-        Decay(done.half_life).CountOf(done.state.weight, SystemClock()->WallMilliseconds()));
+        Decay(done.half_life).CountOf(done.state.weight, write.clock->WallMilliseconds()));
   }
   if (!write.new_ranking.empty()) json.Key("ranking").String(write.new_ranking);
   return json.EndObject().Take();
 }
 
-std::string StoredItemJson(std::string_view id, const WordState& state) {
+std::string StoredItemJson(std::string_view id, const WordState& state, trifecta::Clock* clock) {
   std::string json = "{";
   net::AppendItemMembers(&json, ItemView(id, state.value.bytes()),
-                         CurrentWeight(state, SystemClock()->WallMilliseconds()));
+                         CurrentWeight(state, clock->WallMilliseconds()));
   return json + '}';
 }
 
 std::string ItemPatched(const SingleWrite& write, const MutationResult& done) {
-  return StoredItemJson(write.record.item.id, done.state);
+  return StoredItemJson(write.record.item.id, done.state, write.clock);
 }
 
 // What all item routes read from the URL.
@@ -120,7 +120,7 @@ void GetItem(const ApiContext& context, const Request& /*request*/, ItemCall&& c
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);
     return;
   }
-  response.body = StoredItemJson(call.id, *found);
+  response.body = StoredItemJson(call.id, *found, context.clock);
 }
 
 template <auto handler>

@@ -120,6 +120,15 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
   for (size_t route = 0; route < stats.searches.size(); ++route) {
     Add(searches, "route", kSearchRouteNames[route], Number(stats.searches[route]));
   }
+  AppendCounter(to, "trifecta_expiry_swept_total",
+                "Expired entries that this node found and had deleted.",
+                Number(stats.expiry_swept));
+  AppendGauge(to, "trifecta_expiry_backlog",
+              "Estimated number of expired entries that this node still stores.",
+              Number(stats.expiry_backlog));
+  AppendGauge(to, "trifecta_expiry_lag_seconds",
+              "For how long this node has had a backlog of expired entries.",
+              Number(stats.expiry_lag_ms) / 1000);
   if (stats.free_bytes) {
     AppendGauge(to, "trifecta_disk_free_bytes",
                 "Free space on the file system of the data directory.", Number(*stats.free_bytes));

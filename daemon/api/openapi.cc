@@ -246,13 +246,16 @@ std::vector<ObjectSchema> Schemas() {
   // clang-format off
   return {
     {"Word", {{"word", "string"}, {"weight", "integer", false}, {"increment", "integer", false},
-              {"value", "Value", false}, {"blocked", "boolean", false}}},
+              {"value", "Value", false}, {"blocked", "boolean", false},
+              {"expires", "string", false}, {"ttl", "integer", false}}},
     {"Weight", {{"weight", "integer", false}, {"increment", "integer", false},
-                {"value", "Value", false}, {"blocked", "boolean", false}}},
+                {"value", "Value", false}, {"blocked", "boolean", false},
+              {"expires", "string", false}, {"ttl", "integer", false}}},
     {"Added", {{"message", "string"}, {"word", "string"}, {"created", "boolean", false},
                {"weight", "integer", false}, {"blocked", "boolean", false}}},
     {"Deleted", {{"message", "string"}, {"word", "string"}, {"deleted", "boolean"}}},
-    {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false}}},
+    {"Found", {{"word", "string"}, {"weight", "integer"}, {"value", "Value", false},
+               {"expires", "string", false}}},
     {"Results", {{"results", "string[]"}, {"items", "MatchedItem[]", false},
                  {"weights", "integer[]", false}, {"tiers", "integer[]", false},
                  {"values", "Value[]", false}, {"next", "string?", false},
@@ -267,10 +270,12 @@ std::vector<ObjectSchema> Schemas() {
 
     {"ItemWrite", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer", false}},
-        {{"increment", "integer", false}, {"blocked", "boolean", false}})},
+        {{"ttl", "integer", false}, {"increment", "integer", false},
+         {"blocked", "boolean", false}})},
     {"ItemPatch", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer?", false}},
-        {{"add_tags", "string[]", false}, {"remove_tags", "string[]", false}}, true)},
+        {{"ttl", "integer?", false}, {"add_tags", "string[]", false},
+         {"remove_tags", "string[]", false}}, true)},
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
                      {"blocked", "boolean", false}, {"ranking", "string", false}}},
     {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},

@@ -37,9 +37,10 @@ bool IsPlainWord(const ApiContext& context, const CollectionRef& collection,
   return named.ok() && !(named->live() && named->weight == cursor.score);
 }
 
-Response SearchResponse(const SearchFormat& format, Status status, const SearchResult& result) {
+Response SearchResponse(const SearchFormat& format, Status status, const SearchResult& result,
+                        trifecta::Clock* clock) {
   Response found;
-  if (status.ok()) status = WriteSearchResult(format, result, &found.body);
+  if (status.ok()) status = WriteSearchResult(format, result, clock, &found.body);
   if (status.ok()) return found;
   return status.code() == StatusCode::kPermissionDenied
              ? net::ProblemResponse(403, "search_key_forbidden", status.message())
@@ -58,8 +59,8 @@ void Search(const ApiContext& context, const Request& request, Response& respons
     const SearchFormat format = search.format;
     context.coordinator->collections().Search(
         std::move(collection), std::bind_front(CompileSearch, std::move(search)), options,
-        [format, respond](const Status& status, SearchResult&& result) {
-          respond(SearchResponse(format, status, result));
+        [format, respond, clock = context.clock](const Status& status, SearchResult&& result) {
+          respond(SearchResponse(format, status, result, clock));
         });
   };
 }

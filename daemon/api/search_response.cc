@@ -101,7 +101,7 @@ Status AppendTiers(const SearchResult& result, size_t count, std::string* body) 
 }  // namespace
 
 Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
-                         std::string* body) {
+                         trifecta::Clock* clock, std::string* body) {
   const storage::Page& page = result.page;
   const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
@@ -109,7 +109,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
   const bool has_items = std::holds_alternative<storage::TermQuery>(result.plan.query);
   body->reserve(has_items ? 3 * bytes : bytes);
 
-  const uint64_t now = has_items ? SystemClock()->WallMilliseconds() : 0;
+  const uint64_t now = has_items ? clock->WallMilliseconds() : 0;
   body->append(R"({"results":[)");
   if (has_items) {
     TRIFECTA_RETURN_IF_ERROR(AppendFoundItems(result, shown, format.explain, now, body));

@@ -5,10 +5,12 @@
 
 #include "daemon/api/search_request.h"
 #include "daemon/coordinator/requests.h"
+#include "storage/base/clock.h"
 
 namespace trifecta::daemon {
 
 // kTimeout if highlighting items outlasts the plan's deadline.
-Status WriteSearchResult(const SearchFormat& format, const SearchResult& result, std::string* body);
+Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
+                         trifecta::Clock* clock, std::string* body);
 
 }  // namespace trifecta::daemon

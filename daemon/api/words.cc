@@ -75,9 +75,9 @@ void Get(const ApiContext& context, const Request& request, ItemObject&& given,
   } else {
     response.body = R"({"word":)";
     net::AppendJsonString(&response.body, given.item.id);
-    const std::string_view value = JsonValueOf(found->value);
-    StrAppend(&response.body, R"(,"weight":)", found->weight, value.empty() ? "" : R"(,"value":)",
-              value, '}');
+    StrAppend(&response.body, R"(,"weight":)", found->weight);
+    net::AppendWordMembers(&response.body, found->value);
+    response.body.push_back('}');
   }
 }
 

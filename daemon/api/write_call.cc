@@ -5,6 +5,7 @@
 
 #include "net/item_patch.h"
 #include "storage/base/decay.h"
+#include "storage/base/expiry.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -47,6 +48,7 @@ ProtocolNeed NeedOfWrite(const net::ItemObject& record, MutationKind kind, bool 
   if (kind == MutationKind::kDelete) return {};
   if (kind == MutationKind::kPatch) return ProtocolNeedOf(*record.patch);
   if (IsMerge(kind)) return kNeedOfRecords;
+  if (!record.lifetime().empty()) return kExpiresMember.needs;
   ProtocolNeed need;
   if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};
   if (kind != MutationKind::kPut) need = {net::kUpdateProtocol, "updates"};
@@ -61,7 +63,8 @@ Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& 
   if (const char* const reason = ContradictionIn(record, call)) return InvalidArgument(reason);
   const bool is_item = type == CollectionType::kItems;
   const MutationKind kind = KindOfWrite(record, call, is_item);
-  const bool needs_text = is_item && (kind == MutationKind::kPut || kind == MutationKind::kInsert);
+  const bool needs_text = is_item && (kind == MutationKind::kPut || kind == MutationKind::kInsert ||
+                                      (ChangesBlock(kind) && !record.lifetime().empty()));
   if (needs_text && record.item.text.empty()) return net::MissingItemText();
   return CheckedWrite{kind, NeedOfWrite(record, kind, is_item), call.raw_weights};
 }
@@ -81,7 +84,13 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
     mutation.value = replication::MergeSettings{half_life, FieldsSettingOf(scope)}.Encode();
   } else if (MayCreate(write.kind)) {
     const Item& item = record.item;
-    mutation.value = item.text.empty() ? Value(item.value) : EncodeItem(item, half_life);
+    mutation.value = item.text.empty() ? EncodeWordValue(item) : EncodeItem(item, half_life);
+  } else if (IsIncrement(write.kind) && record.item.expiry() != 0) {
+    mutation.value = WithExpiry({}, record.item.expiry());
+  }
+  if (record.ttl != 0 && !record.patch && write.kind != MutationKind::kDelete) {
+    mutation.value =
+        WithExpiry(mutation.value.bytes(), ExpiryAfter(record.ttl, clock->WallMilliseconds()));
   }
   batch->Add(scope.lead, std::move(mutation));
 }

@@ -47,7 +47,8 @@ inline std::string_view RankingSettingOf(const Scope& scope) {
   return scope.record.Get(net::SettingNamed("ranking"));
 }
 
-// Appends the mutation of the word or item `id`. `clock` is read only for a weight that fades.
+// Appends the mutation of the word or item `id`. `clock` is read only for a weight that fades or a
+// ttl.
 void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch);
 

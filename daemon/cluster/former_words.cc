@@ -153,6 +153,9 @@ Status FormerWords::Translate(const storage::Store& store, const storage::Page& 
     if (storage::IsExtended(entry)) {
       TRIFECTA_RETURN_IF_ERROR(parts_.coordinator->CheckHasCollections());
     }
+    if (storage::HoldsExpiry(entry.value.bytes())) {
+      TRIFECTA_RETURN_IF_ERROR(parts_.coordinator->CheckProtocol(kExpiresMember.needs));
+    }
     if (entry.word.starts_with(kOptionsPrefix) || entry.word.starts_with(kSynonymsLead)) continue;
     if (entry.word.starts_with(kCatalogLead)) {
       TRIFECTA_RETURN_IF_ERROR(ImportSettings(store, std::string(TextOf(entry.word))));

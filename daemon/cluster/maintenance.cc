@@ -7,7 +7,8 @@ namespace trifecta::daemon {
 
 Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
                          ProtocolThread* protocol, replication::HintStore* hints,
-                         replication::LostWords* lost, std::atomic<bool>* lacks_words)
+                         replication::LostWords* lost, std::atomic<bool>* lacks_words,
+                         Coordinator* coordinator)
     : digests_(parts),
       streamer_(parts, protocol),
       anti_entropy_(parts),
@@ -20,6 +21,9 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
                   for (const WordRange& range : dead) digests_.Invalidate(range);
                   return purged;
                 }}),
+      expiry_({parts.store, parts.dead, parts.clock, &coordinator->expiry_stats(), NowMillis,
+               [gate = parts.gate] { return gate->view(); },
+               std::bind_front(&replication::Updater::Apply, &coordinator->updater())}),
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
       loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_) {}
 
@@ -50,6 +54,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   Spawn(&hints_);
   Spawn(&purger_);
   Spawn(&sweeper_);
+  Spawn(&expiry_);
   Spawn(&rebuilder_);
   Spawn(&loads_);
 }

@@ -15,6 +15,8 @@
 #include "daemon/cluster/rebuilder.h"
 #include "daemon/cluster/streamer.h"
 #include "daemon/config/config.h"
+#include "daemon/coordinator/coordinator.h"
+#include "daemon/update/expiry_sweeper.h"
 
 namespace trifecta::daemon {
 
@@ -24,7 +26,7 @@ class Maintenance {
   // The pointers outlive the object. `lacks_words` is as for Rebuilder.
   Maintenance(const MaintenanceParts& parts, const Config& config, ProtocolThread* protocol,
               replication::HintStore* hints, replication::LostWords* lost,
-              std::atomic<bool>* lacks_words);
+              std::atomic<bool>* lacks_words, Coordinator* coordinator);
   ~Maintenance() { Stop(); }
 
   // A view is in force. The first call starts the threads.
@@ -50,6 +52,7 @@ class Maintenance {
   HintedHandoff hints_;
   Purger purger_;
   GenerationSweeper sweeper_;
+  replication::ExpirySweeper expiry_;
   Rebuilder rebuilder_;
   LoadReporter loads_;
 

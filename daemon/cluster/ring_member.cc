@@ -80,7 +80,8 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                     cluster.config->budget.search_threads, cluster.time}),
       maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_,
                     &dead_, sole_.promises(), cluster.time},
-                   *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words),
+                   *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words,
+                   &coordinator_),
       repair_({cluster.store, &digests_, node.runner, node.gate, cluster.logger}),
       change_(node.protocol, cluster.self, cluster.on_drain) {
   cluster.store->Observe(&digests_);

@@ -13,6 +13,7 @@
 #include "daemon/replication/write_operation.h"
 #include "daemon/update/write_route.h"
 #include "net/ring/preference.h"
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/search/item_query.h"
 
@@ -125,6 +126,7 @@ std::optional<Status> Coordinator::Start(Mutations mutations, const CallOptions&
                                          std::vector<MutationResult>* written) {
   const replication::WriteRoute route = RouteOf(mutations, options.consistency);
   if (route == replication::WriteRoute::kLeader) return Update(mutations, options, written);
+  TRIFECTA_RETURN_IF_ERROR(DeleteDue(mutations, options));
   if (route == replication::WriteRoute::kPlain)
     return StartPlain(mutations, options, done, written);
   // The share outlasts a takeover, and leaves time for the other way.
@@ -257,16 +259,50 @@ Status Coordinator::Read(const std::shared_ptr<SomeOperation>& read, const CallO
   return read->status();
 }
 
+Status Coordinator::DeleteDue(Mutations mutations, const CallOptions& options) {
+  constexpr size_t kLookupsMax = 1'000;  // more would slow down a load
+  if (mutations.size() > kLookupsMax || options.consistency == Consistency::kOne)
+    return Status::Ok();
+  const uint64_t reached = parts_.clock->ReachedMilliseconds();
+  if (parts_.store->EarliestExpiry() > reached / 1000) return Status::Ok();
+  replication::UpdateRequest due;
+  for (const Mutation& one : mutations) {
+    const Result<Lookup> state = parts_.store->Get(one.key);
+    if (state.ok() && IsDue(one.key, *state, reached))
+      due.updates.push_back({MutationKind::kSettle, one.key});
+  }
+  if (due.updates.empty()) return Status::Ok();
+  const Status status = updater_.Apply(due, options.DeadlineMillis()).status();
+  return status.ok() || status.code() == StatusCode::kDiskFull ? Status::Ok()
+                                                               : status.WithNothingDone();
+}
+
 Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& options) {
+  bool is_full = false;
+  Result<Lookup> found = FindStored(word, options, &is_full);
+  if (!found.ok() || ExpiryOf(found->value.bytes()) == 0 ||
+      !ExpireIfDue(word, parts_.clock->ReachedMilliseconds(), &*found) ||
+      options.consistency == Consistency::kOne) {
+    return found;
+  }
+  // The leader decides, so that the entry cannot return through a node whose clock is behind.
+  const Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
+  is_full |= parts_.store->IsDiskFull() || settled.status().code() == StatusCode::kDiskFull;
+  return !settled.ok() && is_full ? found : settled;
+}
+
+Result<Lookup> Coordinator::FindStored(std::string_view word, const CallOptions& options,
+                                       bool* is_full) {
   if (const auto alone = parts_.EnterIfAlone()) return parts_.local->Find(word, options);
   const auto lookup = std::make_shared<replication::LookupOperation>(word, options.consistency,
                                                                      options.DeadlineMillis());
   TRIFECTA_RETURN_IF_ERROR(Read(lookup, options));
+  *is_full = lookup->met_full_disk();
   if (lookup->settled()) return lookup->lookup();
   Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
   // Reads continue while too many disks are full for any write.
-  const bool is_full = lookup->met_full_disk() || settled.status().code() == StatusCode::kDiskFull;
-  return !settled.ok() && is_full ? lookup->lookup() : settled;
+  *is_full |= settled.status().code() == StatusCode::kDiskFull;
+  return !settled.ok() && *is_full ? lookup->lookup() : settled;
 }
 
 Result<uint64_t> Coordinator::Count(std::string_view prefix, const CallOptions& options) {

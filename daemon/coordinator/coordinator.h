@@ -19,6 +19,7 @@
 #include "daemon/coordinator/system_runtime.h"
 #include "daemon/coordinator/task_pool.h"
 #include "daemon/coordinator/write_queue.h"
+#include "daemon/update/expiry_stats.h"
 #include "daemon/update/updater.h"
 
 namespace trifecta::daemon {
@@ -61,10 +62,11 @@ class Coordinator final : public KeySpace {
 
   Status WriteAndWait(Mutations mutations, const CallOptions& options,
                       std::vector<MutationResult>* written) override;
-  // One state per word. Unlike Find, it repairs nothing.
+  // One state per word. Unlike Find, it repairs nothing, and a due entry is still live.
   Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
                                      const CallOptions& options) override;
   Result<SearchResult> SearchAndWait(storage::SearchPlan plan, const CallOptions& options) override;
+  // Deletes an entry that is due. With Consistency::kOne or full disks, it only hides it.
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   // The exact number of live words that begin with `prefix`.
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options) override;
@@ -72,6 +74,7 @@ class Coordinator final : public KeySpace {
   Result<std::vector<std::string>> ShardRootsOf(net::NodeNumber node, const CallOptions& options);
   storage::StoreStats LocalStats() const { return parts_.store->Stats(); }
   SearchCounts search_counts() const { return searches_.counts(); }
+  replication::ExpiryStats& expiry_stats() { return expiry_stats_; }
 
  private:
   // Stores one batch. Runs on `write_threads_`.
@@ -88,6 +91,11 @@ class Coordinator final : public KeySpace {
                                           std::vector<MutationResult>* written);
   Status Update(Mutations mutations, const CallOptions& options,
                 std::vector<MutationResult>* written);
+  // Before a plain write, which would renew them: deletes those of its entries that are due in this
+  // node's store.
+  Status DeleteDue(Mutations mutations, const CallOptions& options);
+  // Find, apart from expiry.
+  Result<Lookup> FindStored(std::string_view word, const CallOptions& options, bool* is_full);
   // Copies the states of the keys to all of their replicas.
   Status Spread(std::span<const std::string_view> keys, const CallOptions& options);
   // Returns once the operation is answered. Fails if it had no time left or the node is stopping.
@@ -99,6 +107,7 @@ class Coordinator final : public KeySpace {
   const CoordinatorParts parts_;
   SearchRouter searches_;
   replication::Updater updater_;
+  replication::ExpiryStats expiry_stats_;
   WriteQueue queue_;
   // Last, so that their threads exit before the other members are destroyed.
   TaskPool write_threads_;

@@ -221,3 +221,14 @@ groups:
             All workers have been busy for several minutes. When the queue reaches max_queue, clients get
             503. Spread the requests over all nodes, or add a node. If the CPU is idle, the "slow request"
             log lines show what the requests are waiting for.
+
+      - alert: TrifectaExpiryBehind
+        expr: trifecta_expiry_lag_seconds > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Expired entries are piling up on {{ $labels.instance }}.
+          description: >-
+            Searches and counts still include them. If trifecta_expiry_backlog is falling, many expired at
+            once, and the node will catch up. Otherwise run 'trifecta cluster-status': deleting them needs a
+            quorum, disk space and correct clocks.

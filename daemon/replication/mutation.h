@@ -25,8 +25,8 @@ enum class MutationKind : uint8_t {
   kBlock = 2,              // remembers the given weight and value, or else the entry's
   kUnblockWord = 3,        // adds it with the given weight and value, or else the remembered ones
   kUnblockItem = 4,        // the same, but without any body it only lifts the block
-  kIncrement = 5,          // creates an absent entry with the value
-  kIncrementExisting = 6,  // skips an absent entry
+  kIncrement = 5,          // creates an absent entry with the value, or takes its expiry
+  kIncrementExisting = 6,  // the same, but skips an absent entry
   kInsert = 7,             // stores an entry that is neither live nor blocked
   kPatch = 8,              // of a live item
   kDelete = 9,             // in messages from protocol 4 on, like all that follow

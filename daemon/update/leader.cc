@@ -8,6 +8,7 @@
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "daemon/update/update_operations.h"
+#include "storage/base/expiry.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -84,6 +85,7 @@ struct Leader::Round {
         return results.resize(i);
       if (!is_read(i)) continue;
       const size_t key = own_places[i] - finished;
+      if (ExpireIfDue(request.updates[i].key, reached, &states[key])) (*must_write)[key] = true;
       if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], protocol)) {
         (*must_write)[key] = true;
       }
@@ -99,6 +101,7 @@ struct Leader::Round {
   std::vector<size_t> places;          // in `keys`, of each update of each job
   size_t finished = 0;                 // keys
   net::ProtocolVersion protocol = 0;   // of the ring
+  uint64_t reached = 0;                // the time by which entries are due
   bool in_doubt = false;               // results for the next keys may be on a replica
   NodeNumber redirect = net::kNoNodeNumber;
 };
@@ -140,6 +143,7 @@ Status Leader::Attempt(Round* round) {
   TRIFECTA_RETURN_IF_ERROR(
       Read(std::span(round->keys).subspan(round->finished), *round, &states, &unsettled));
   const size_t count = states.size();
+  round->reached = runtime_.clock->ReachedMilliseconds();
   std::vector<Entry> entries = round->Apply(std::move(states), unsettled, NextStamp());
   if (Status written = Write(entries, round); !written.ok()) {
     const bool may_help = round->in_doubt && runtime_.now() < round->deadline;

@@ -8,6 +8,7 @@
 #include "net/item_patch.h"
 #include "net/table/record_writes.h"
 #include "storage/base/decay.h"
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/remembered.h"
@@ -28,7 +29,12 @@ void MakeLive(uint64_t weight, Value value, Lookup* state) {
 Lookup ContentsFor(const Mutation& update, const Lookup& state) {
   Lookup contents = state.live() ? state : RememberedBy(state);
   contents.weight = WeightOr(update, contents.weight);
-  if (!update.value.empty()) contents.value = update.value;
+  const std::string_view given = update.value.bytes();
+  if (IsItemBody(given) || !JsonValueOf(update.value).empty()) {
+    contents.value = update.value;
+  } else if (!given.empty()) {
+    contents.value = WithExpiry(contents.value.bytes(), ExpiryOf(given));
+  }
   return contents;
 }
 
@@ -54,17 +60,20 @@ bool IncrementEntry(const Mutation& update, bool creates, uint64_t now, Lookup* 
   if (!state->live()) {
     if (state->blocked || !creates) return false;
     MakeLive(0, update.value, state);
+  } else if (const uint64_t expiry = ExpiryOf(update.value.bytes()); expiry != 0) {
+    MakeLive(state->weight, WithExpiry(state->value.bytes(), expiry), state);
   }
   const Decay decay(HalfLifeOf(state->value.bytes()));
   state->weight = decay.Add(state->weight, update.amount, now);
   return true;
 }
 
-bool PatchEntry(const Mutation& update, net::ProtocolVersion protocol, Lookup* state,
+bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol, Lookup* state,
                 MutationResult* result) {
   if (!state->live()) return false;
   const std::string_view body = state->value.bytes();
-  const Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, *update.patch);
+  Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, *update.patch);
+  if (item.ok() && update.patch->ttl != 0) item->set_expiry(ExpiryAfter(update.patch->ttl, now));
   if (!item.ok() || ProtocolNeedOf(*item).protocol > protocol) {
     result->problem = item.ok() ? Value(kAwaitsUpgrade) : Value(item.status().message());
     return false;
@@ -115,7 +124,7 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
       *state = Lookup(WordState(state->version, true));
       return true;
     case MutationKind::kPatch:
-      return PatchEntry(update, protocol, state, result);
+      return PatchEntry(update, now, protocol, state, result);
     case MutationKind::kMerge:
     case MutationKind::kMergeExisting:
       return MergeIntoEntry(update, state, result);

@@ -9,8 +9,8 @@
 namespace trifecta::replication {
 
 // Applies `update` to `state`, and returns whether that must be stored. The caller stamps it. `now`
-// is the wall clock in milliseconds, for weights that decay. A patch is rejected if its result
-// needs a later `protocol`.
+// is the wall clock in milliseconds, for weights that decay and for the ttl of a patch. A patch is
+// rejected if its result needs a later `protocol`.
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
                  net::ProtocolVersion protocol = net::kProtocolVersion);
 

@@ -107,8 +107,9 @@ struct WordLookup {
   bool found = false;
   bool blocked = false;  // and therefore not found
   uint64_t weight = 0;
-  std::string value{};  // JSON; empty: none
-  Item item{};          // if one was found
+  std::string value{};    // JSON; empty: none
+  Item item{};            // if one was found
+  std::string expires{};  // of a word; empty: never
 };
 
 // A line of an export. Of an item, `word` is the id and `value` is empty.
@@ -185,13 +186,15 @@ class Client {
   //
   // True: it was not there before (Add), it was there before (Delete). A Delete that was repeated
   // after a lost answer counts as done when the word is gone. `weight` may be kNoWeight.
-  Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {});
+  Result<bool> Add(std::string_view word, uint64_t weight = kNoWeight, std::string_view value = {},
+                   Lifetime lifetime = {});
   Result<bool> Delete(std::string_view word);
   // Applies a patch (net/item_patch.h). Returns the new item as JSON; nothing if it is absent or
   // blocked.
   Result<std::optional<std::string>> UpdateItem(std::string_view id, std::string_view patch);
   // False if the word exists or is blocked. Sent at most once, like Increment.
-  Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value);
+  Result<bool> AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value,
+                           Lifetime lifetime = {});
   // Like Add or AddIfAbsent; a collection that does not exist is created with type items.
   Result<bool> AddItem(const ItemObject& item, bool if_absent);
   Status Block(std::string_view word);
@@ -206,7 +209,7 @@ class Client {
   // An item is never created.
   // A blocked word is not counted: the result is nothing, and `*blocked` is set.
   Result<std::optional<uint64_t>> Increment(std::string_view word, uint64_t by, bool existing,
-                                            bool* blocked = nullptr);
+                                            bool* blocked = nullptr, Lifetime lifetime = {});
 
   Result<SearchPage> Search(const SearchRequest& request);
   Result<uint64_t> Count(std::string_view prefix);

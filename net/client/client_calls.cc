@@ -48,8 +48,9 @@ Status NotOurs(const Status& status) {
   return {StatusCode::kInternal, StrCat("invalid response from the node (", status.message(), ")")};
 }
 
-WordObject AddedWord(std::string_view word, uint64_t weight, std::string_view value) {
-  WordObject object{std::string(word), {}, {}, std::string(value)};
+WordObject AddedWord(std::string_view word, uint64_t weight, std::string_view value,
+                     Lifetime lifetime) {
+  WordObject object{std::string(word), {}, {}, std::string(value), {}, lifetime};
   if (weight != kNoWeight) object.weight = weight;
   return object;
 }
@@ -167,13 +168,15 @@ Result<bool> Client::WasCreated(const Result<HttpReply>& reply, bool if_absent) 
   return (*json)["created"].boolean();
 }
 
-Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_view value) {
-  return WasCreated(PostEntry(AddedWord(word, weight, value), {}), false);
+Result<bool> Client::Add(std::string_view word, uint64_t weight, std::string_view value,
+                         Lifetime lifetime) {
+  return WasCreated(PostEntry(AddedWord(word, weight, value, lifetime), {}), false);
 }
 
-Result<bool> Client::AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value) {
+Result<bool> Client::AddIfAbsent(std::string_view word, uint64_t weight, std::string_view value,
+                                 Lifetime lifetime) {
   // Release 0.1.0 ignores If-None-Match and would overwrite the word, but it refuses any "value".
-  const WordObject added = AddedWord(word, weight, value.empty() ? "null" : value);
+  const WordObject added = AddedWord(word, weight, value.empty() ? "null" : value, lifetime);
   return WasCreated(PostEntry(added, {.once = true}, RequireAbsent), true);
 }
 
@@ -227,7 +230,12 @@ Result<WordLookup> Client::Get(std::string_view word) {
   const std::string_view value = JsonMember(reply->body, "value");
   const auto json = ParseJson(WithNullFor(reply->body, value));
   if (!json.ok()) return InvalidResponse(json.status());
-  return WordLookup{true, false, (*json)["weight"].number(), std::string(value)};
+  return WordLookup{true,
+                    false,
+                    (*json)["weight"].number(),
+                    std::string(value),
+                    {},
+                    std::string((*json)["expires"].string())};
 }
 
 Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
@@ -237,9 +245,10 @@ Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
 }
 
 Result<std::optional<uint64_t>> Client::Increment(std::string_view word, uint64_t by, bool existing,
-                                                  bool* blocked) {
+                                                  bool* blocked, Lifetime lifetime) {
   // POST, because proxies retry PUT, which is idempotent (RFC 9110, 9.2.2).
-  const auto reply = PostEntry({std::string(word), {}, by}, {.once = true}, [&](HttpCall* call) {
+  const WordObject counted{std::string(word), {}, by, "", {}, lifetime};
+  const auto reply = PostEntry(counted, {.once = true}, [&](HttpCall* call) {
     AddParameter(call, "existing", existing ? "true" : "false");
   });
   if (!reply.ok() && IsEntryMissing(problem_)) return std::optional<uint64_t>();

@@ -10,7 +10,7 @@ namespace trifecta::net {
 
 bool Fields::has_item_parts() const {
   const auto is_named = [this](const auto& one) {
-    return one != kValueMember && !members[one].empty();
+    return !IsMemberOfWords(one) && !members[one].empty();
   };
   return !id.empty() || whole_record || !joined.empty() ||
          std::ranges::any_of(kItemMembers, is_named);

@@ -31,13 +31,14 @@ struct Fields {
 
   const std::vector<std::string>& values() const { return members[kValueMember]; }
   bool has_weight() const { return !weight.empty() && weight != kNoWeightField; }
+  bool has_word_members() const { return !values().empty() || !members[kExpiresMember].empty(); }
   bool has_item_parts() const;
   // Whether a field is named, or a usual one is left out.
   bool has_column_flags() const;
   bool makes_items() const { return items || has_item_parts(); }
   // Whether no field is named.
   bool empty() const {
-    return word.empty() && weight.empty() && values().empty() && !has_item_parts();
+    return word.empty() && weight.empty() && !has_word_members() && !has_item_parts();
   }
   // Those that are not numbers.
   std::vector<std::string> Names() const;

@@ -40,8 +40,8 @@ void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
                      std::vector<std::string>* tags);
 
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
-// text has only an id and a weight. The fields of a string member are joined by spaces. Only the
-// limits of such strings, of JSON, of aliases and of tags are applied.
+// text has only an id, a weight and an expiry. The fields of a string member are joined by spaces.
+// Only the limits of such strings, of JSON, of aliases and of tags are applied.
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry);
 

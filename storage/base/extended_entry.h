@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "storage/base/entry.h"
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
@@ -27,15 +28,22 @@ inline bool IsExtended(const Entry& entry) {
 
 inline constexpr size_t kNarrowValueBytesMax = 7424;
 
-// Whether the value is longer than that, or is a body of protocol 4, or a block's memory of one.
+// The value that a block remembers, or else `value` itself.
+inline std::string_view InnerValue(std::string_view value) {
+  if (!value.starts_with(kRememberedMark)) return value;
+  Decoder from(value.substr(1));
+  (void)from.Varint();
+  return from.rest();
+}
+
+// Such an entry is wide, and needs a later format still.
+inline bool HoldsExpiry(std::string_view value) { return ExpiryOf(InnerValue(value)) != 0; }
+
+// Whether the value is not narrow, or has a form of protocol 4, or is a block's memory of one.
 inline bool IsWide(std::string_view key, std::string_view value) {
-  if (value.size() > kNarrowValueBytesMax) return true;
-  if (value.starts_with(kRememberedMark)) {
-    Decoder from(value.substr(1));
-    (void)from.Varint();
-    value = from.rest();
-  }
-  return value.starts_with(kTaggedBodyMark) && key.starts_with(kCollectionsLead);
+  return value.size() > kNarrowValueBytesMax ||
+         (InnerValue(value).starts_with(kTaggedBodyMark) && key.starts_with(kCollectionsLead)) ||
+         HoldsExpiry(value);
 }
 
 }  // namespace trifecta::storage

@@ -15,9 +15,9 @@ namespace {
 // A block that remembers a body adds 9 bytes.
 constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
 // An item with all of today's members at their limits fits. It has the mark, the half-life, two
-// counts, a length of at most two bytes per string, and five bytes before the details.
+// counts, a length of at most two bytes per string, five bytes before the details, and the expiry.
 static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
-                  kItemTagBytesMax + 5 + kDetailsMember.bytes_max + kItemValueBytesMax <=
+                  kItemTagBytesMax + 5 + kDetailsMember.bytes_max + 8 + kItemValueBytesMax <=
               kItemBodyBytesMax);
 
 // The limit of protocol 3 that the item exceeds, as a ProtocolNeed::feature; empty if there is
@@ -45,9 +45,9 @@ Status ValidateItemField(std::string_view name, std::string_view text, size_t by
                             "; replace tabs and line breaks with spaces"));
 }
 
-// JSON is validated where it is parsed.
+// JSON and times are validated where they are parsed.
 Status ValidateMember(const Item& item, const ItemMember& member) {
-  if (member.type == ItemMember::kJson) return Status::Ok();
+  if (member.type == ItemMember::kJson || member.type == ItemMember::kTime) return Status::Ok();
   const bool with_text = member == kAliasesMember;
   size_t count = 0, bytes = with_text ? std::max<size_t>(item.text.size(), 1) : 0;
   Status valid;
@@ -73,6 +73,24 @@ std::string_view FieldsFrom(std::string_view fields, size_t number) {
   return fields;
 }
 
+// Empty `bytes` remove the field.
+void SetTaggedField(size_t number, std::string_view bytes, std::string* fields) {
+  std::string field;
+  if (!bytes.empty()) {
+    PutVarint(&field, number);
+    PutBytes(&field, bytes);
+  }
+  const std::string_view rest = FieldsFrom(*fields, number);
+  const size_t replaced = rest.size() - FieldsFrom(rest, number + 1).size();
+  fields->replace(fields->size() - rest.size(), replaced, field);
+}
+
+std::string TimeField(uint64_t seconds) {
+  std::string bytes;
+  if (seconds != 0) PutVarint(&bytes, seconds);
+  return bytes;
+}
+
 // Returns how many strings were read.
 size_t ReadItemStrings(Decoder* from, std::span<std::string_view> strings) {
   const size_t count = from->Fixed<uint8_t>();
@@ -95,6 +113,10 @@ std::string_view TaggedField(std::string_view fields, size_t number) {
   return from.Varint() == number ? from.LengthPrefixed() : std::string_view();
 }
 
+uint64_t ExpiryInFields(std::string_view fields) {
+  return std::min(Decoder(TaggedField(fields, kExpiresMember.number)).Varint(), kUtcSecondsMax);
+}
+
 std::vector<std::string> Item::Get(const ItemMember& member) const {
   std::vector<std::string> strings;
   ForEach(member, [&strings](std::string_view string) { strings.emplace_back(string); });
@@ -107,18 +129,17 @@ void Item::Set(const ItemMember& member, std::vector<std::string> strings) {
     (member == kTagsMember ? tags : aliases) = std::move(strings);
     return;
   }
-  std::string bytes, field;
+  std::string bytes;
   for (std::string& string : strings) {
+    if (member.type == ItemMember::kTime) string = TimeField(ParseUtcTime(string).value_or(0));
     member.type == ItemMember::kStrings ? PutBytes(&bytes, string) : bytes.swap(string);
   }
   if (member == kValueMember) return value.swap(bytes);
-  if (!bytes.empty()) {
-    PutVarint(&field, member.number);
-    PutBytes(&field, bytes);
-  }
-  const std::string_view rest = FieldsFrom(fields, member.number);
-  const size_t replaced = rest.size() - FieldsFrom(rest, member.number + 1).size();
-  fields.replace(fields.size() - rest.size(), replaced, field);
+  SetTaggedField(member.number, bytes, &fields);
+}
+
+void Item::set_expiry(uint64_t seconds) {
+  SetTaggedField(kExpiresMember.number, TimeField(seconds), &fields);
 }
 
 Status ValidateItemId(std::string_view id) { return ValidateItemField("id", id, kWordBytesMax); }
@@ -176,6 +197,13 @@ Value EncodeItem(const Item& item, uint32_t half_life_seconds) {
   return Value(body.append(item.value));
 }
 
+Value EncodeWordValue(const Item& word) {
+  if (word.fields.empty()) return Value(word.value);
+  std::string bytes(1, kTaggedWordMark);
+  PutBytes(&bytes, word.fields);
+  return Value(bytes.append(word.value));
+}
+
 bool IsItem(std::string_view key, std::string_view value) {
   return IsItemBody(value) && IsLeadOfNamedWords(LeadOf(key));
 }
@@ -192,7 +220,12 @@ uint32_t TextLengthOf(std::string_view id, std::string_view body) {
 ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {
   texts_[0] = id;
   if (!IsItemBody(body)) {
-    value_ = body;
+    Decoder word(body);
+    if (body.starts_with(kTaggedWordMark)) {
+      (void)word.Bytes(1);
+      fields_ = word.LengthPrefixed();
+    }
+    value_ = word.rest();
     return;
   }
   Decoder from(body.substr(1));

@@ -14,12 +14,16 @@
 #include "storage/base/coding.h"
 #include "storage/base/item_members.h"
 #include "storage/base/status.h"
+#include "storage/base/utc_time.h"
 #include "storage/base/value.h"
 
 namespace trifecta {
 
 // The bytes of one of the tagged `fields` of a body; empty if it is absent.
 std::string_view TaggedField(std::string_view fields, size_t number);
+
+// 0 if there is none.
+uint64_t ExpiryInFields(std::string_view fields);
 
 // The common part of Item::ForEach and ItemView::ForEach.
 inline void ForEachStringOf(const ItemMember& member, const auto& aliases, const auto& tags,
@@ -31,6 +35,8 @@ inline void ForEachStringOf(const ItemMember& member, const auto& aliases, const
   Decoder from(member == kValueMember ? value : TaggedField(fields, member.number));
   if (member.type == ItemMember::kStrings) {
     while (!from.empty()) use(from.LengthPrefixed());
+  } else if (member.type == ItemMember::kTime) {
+    if (!from.empty()) use(FormatUtcTime(from.Varint()));
   } else if (!from.empty()) {
     use(from.rest());
   }
@@ -44,13 +50,17 @@ struct Item {
   std::string value{};   // JSON of at most kItemValueBytesMax, or empty
   std::string fields{};  // the tagged fields as a body has them, including unknown ones
 
-  // Calls `use` with each string of the member.
+  // Calls `use` with each string of the member. That of a time is valid only during the call.
   void ForEach(const ItemMember& member, const auto& use) const {
     ForEachStringOf(member, aliases, tags, value, fields, use);
   }
   std::vector<std::string> Get(const ItemMember& member) const;
   // Only a list takes several strings. An empty string is no alias, and removes what is no list.
   void Set(const ItemMember& member, std::vector<std::string> strings);
+
+  // In seconds since 1970; 0: none.
+  uint64_t expiry() const { return fields.empty() ? 0 : ExpiryInFields(fields); }
+  void set_expiry(uint64_t seconds);
 
   bool operator==(const Item&) const = default;
 };
@@ -74,6 +84,10 @@ inline constexpr char kItemBodyMark = '\x01', kTaggedBodyMark = '\x03';
 inline bool IsItemBody(std::string_view value) {
   return !value.empty() && (value[0] == kItemBodyMark || value[0] == kTaggedBodyMark);
 }
+// What a word stores: its JSON value, after this mark and the tagged fields if it has any.
+inline constexpr char kTaggedWordMark = '\x04';
+Value EncodeWordValue(const Item& word);
+
 // Whether an entry is an item, and therefore indexed. The bodies in a block list are not.
 bool IsItem(std::string_view key, std::string_view value);
 
@@ -96,6 +110,7 @@ class ItemView {
   std::span<const std::string_view> aliases() const { return texts().subspan(1); }
   std::span<const std::string_view> tags() const { return {tags_.data(), tag_count_}; }
   std::string_view value() const { return value_; }
+  uint64_t expiry() const { return ExpiryInFields(fields_); }
   std::string_view details() const {
     return fields_.empty() ? fields_ : TaggedField(fields_, kDetailsMember.number);
   }
@@ -117,7 +132,9 @@ class ItemView {
 
 // The JSON value of a word. If creations of both types raced, a words collection may hold items.
 inline std::string_view JsonValueOf(const Value& value) {
-  return IsItemBody(value.bytes()) ? ItemView({}, value.bytes()).value() : value.bytes();
+  const std::string_view bytes = value.bytes();
+  return IsItemBody(bytes) || bytes.starts_with(kTaggedWordMark) ? ItemView({}, bytes).value()
+                                                                 : bytes;
 }
 
 }  // namespace trifecta

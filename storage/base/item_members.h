@@ -4,7 +4,7 @@
 //
 // A new row is all that bodies, JSON, patches, OpenAPI, the loader and the CLI need. For example:
 //
-//   {.number = 5, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
+//   {.number = 6, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
 //    .needs{4, "notes"}, .option{"--note", "TEXT", "note on the item"},
 //    .load_option{"--note-field", "COLUMN", "column or member with the note"}},
 #pragma once
@@ -33,7 +33,8 @@ struct ProtocolNeed {
 };
 
 struct ItemMember {
-  enum Type { kString, kStrings, kJson };
+  // The string of a time is a result of FormatUtcTime, and is stored as a number.
+  enum Type { kString, kStrings, kJson, kTime };
   struct Option {
     std::string_view flag, argument, help;
 
@@ -85,6 +86,11 @@ inline constexpr ItemMember kItemMembers[] = {
      .option{"--details", "TEXT", "brand, SKU or keywords, which rank below the text"},
      .load_option{"--detail-field", "COLUMN",
                   "column or member with details of an item; may be repeated"}},
+    {.number = 5, .name = "expires", .type = ItemMember::kTime, .one = "the expiry",
+     .bytes_max = 20, .needs{4, "entries that expire"},
+     .option{"--expires", "TIME", "delete the entry at this time, such as 2027-01-31T00:00:00Z"},
+     .load_option{"--expires-field", "COLUMN",
+                  "column or member with the time at which an entry is deleted"}},
 };
 // clang-format on
 
@@ -93,9 +99,14 @@ inline constexpr const ItemMember& kAliasesMember = kItemMembers[0];
 inline constexpr const ItemMember& kTagsMember = kItemMembers[1];
 inline constexpr const ItemMember& kValueMember = kItemMembers[2];
 inline constexpr const ItemMember& kDetailsMember = kItemMembers[3];
+inline constexpr const ItemMember& kExpiresMember = kItemMembers[4];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
 
-// Words have a value too, with a lower limit.
+constexpr bool IsMemberOfWords(const ItemMember& member) {
+  return member == kValueMember || member == kExpiresMember;
+}
+
+// The value of a word has a lower limit.
 inline constexpr ItemMember kWordValueMember = [] {
   ItemMember member = kValueMember;
   member.bytes_max = member.string_bytes_max = kValueBytesMax;

@@ -34,6 +34,7 @@ struct CollectionSummary {
   uint64_t reclaimable = 0;  // entries of generations that were dropped or replaced
   uint64_t unpublished = 0;  // entries of later generations
   bool has_items = false;    // its type; `words` then counts items
+  bool has_expiries = false;
 };
 
 struct CheckSummary {

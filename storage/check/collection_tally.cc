@@ -1,5 +1,6 @@
 #include "storage/check/collection_tally.h"
 
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 
 namespace trifecta::storage {
@@ -23,6 +24,7 @@ void CollectionTally::Count(const Entry& entry, Counts* counts) {
   if (!entry.tombstone) ++counts->words;
   if (!entry.tombstone && !JsonValueOf(entry.value).empty()) ++counts->values;
   counts->has_items |= IsItemBody(entry.value.bytes());
+  counts->has_expiries |= ExpiryOf(entry.value.bytes()) != 0;
   if (entry.blocked) ++counts->blocks;
 }
 
@@ -58,6 +60,7 @@ CollectionSummary CollectionTally::Summarize(const std::string& name,
     } else {
       summary.words = counts.words;
       summary.values = counts.values;
+      summary.has_expiries = counts.has_expiries;
       summary.blocks = counts.blocks;
       if (!collection.current) summary.has_items = counts.has_items;
     }

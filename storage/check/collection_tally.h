@@ -26,7 +26,7 @@ class CollectionTally {
  private:
   struct Counts {
     uint64_t entries = 0, words = 0, values = 0, blocks = 0;
-    bool has_items = false;
+    bool has_items = false, has_expiries = false;
   };
   struct Collection {
     std::optional<Generation> current;

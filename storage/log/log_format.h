@@ -29,10 +29,12 @@ inline constexpr uint32_t kExtendedLogFormatVersion = 3;
 inline constexpr uint32_t kStampedLogFormatVersion = 4;
 // Of a segment that may also hold wide entries.
 inline constexpr uint32_t kWideLogFormatVersion = 5;
+// Of a segment that may also hold expiries.
+inline constexpr uint32_t kExpiryLogFormatVersion = 6;
 
 inline bool IsKnownLogVersion(uint32_t version) {
   return version == kLogFormatVersion ||
-         (version >= kExtendedLogFormatVersion && version <= kWideLogFormatVersion);
+         (version >= kExtendedLogFormatVersion && version <= kExpiryLogFormatVersion);
 }
 
 // magic 8 | version 4 | crc 4 | salt 8 | segment number 8

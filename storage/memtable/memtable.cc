@@ -8,6 +8,7 @@
 #include <new>
 #include <utility>
 
+#include "storage/base/expiry.h"
 #include "storage/base/item.h"
 #include "storage/base/uint128.h"
 #include "storage/base/weight_class.h"
@@ -242,6 +243,15 @@ void Memtable::NoteItem(const MemtableRecord* record, const MemtableRecord* repl
   owned_items_->Append(record);
 }
 
+// Once the record is in the tree, where the reader of its row will look it up.
+void Memtable::NoteExpiry(const MemtableRecord* record, const MemtableRecord* replaced) {
+  const uint64_t expiry = DueTimeOf(record->word(), record->value());
+  if (expiry == 0) return;
+  const bool has_row = replaced != nullptr && replaced->time == record->time &&
+                       ExpiryOf(replaced->value()) == expiry;
+  if (!has_row) expiring_.Append(expiry, record, arena_.get());
+}
+
 Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const Route& route) {
   const bool is_append = IsAppend(entry.word);
   if (!is_append) Descend(entry.word, route);
@@ -279,6 +289,7 @@ Memtable::Applied Memtable::Apply(const Entry& entry, const Lookup& older, const
     entries_.store(entries() + 1, std::memory_order_relaxed);
     if (empty()) empty_.store(false, std::memory_order_release);
   }
+  if (!merged.value.empty()) NoteExpiry(record, here);
   bytes_.store(arena_->bytes(), std::memory_order_relaxed);
   return {true, merged, before};
 }

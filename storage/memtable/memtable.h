@@ -35,6 +35,7 @@
 #include "storage/base/prefetch.h"
 #include "storage/memtable/arena.h"
 #include "storage/memtable/epoch.h"
+#include "storage/memtable/expiring_records.h"
 #include "storage/memtable/recent_items.h"
 
 namespace trifecta::storage {
@@ -150,6 +151,7 @@ class Memtable {
   }
   // Null until an item is written.
   RecentItems* items() const { return items_.load(std::memory_order_acquire); }
+  const ExpiringRecords& expiring() const { return expiring_; }
   // No entry weighs more.
   uint64_t weight_max() const { return weight_max_.load(std::memory_order_acquire); }
   // Whether there is an entry from `begin` on and below `end` (empty: no bound).
@@ -221,6 +223,7 @@ class Memtable {
   const MemtableRecord* MakeRecord(const Entry& entry, int live_change,
                                    const MemtableRecord* replaced);
   void NoteItem(const MemtableRecord* record, const MemtableRecord* replaced);
+  void NoteExpiry(const MemtableRecord* record, const MemtableRecord* replaced);
   const char* StoreValue(std::string_view value, const MemtableRecord* replaced);
   void Descend(std::string_view word, const Route& route);
   bool IsAppend(std::string_view word) const;
@@ -272,6 +275,8 @@ class Memtable {
   std::deque<RetiredNode> retired_;
   std::vector<Leaf*> free_leaves_;
   std::vector<Inner*> free_inners_;
+
+  ExpiringRecords expiring_;
 };
 
 // Five halvings of 31 heads, whatever their count, so that no branch has to be predicted.

@@ -10,6 +10,7 @@
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/tablet/base_cursor.h"
+#include "storage/tablet/expiry_list.h"
 #include "storage/tablet/value_decoder.h"
 
 namespace trifecta::storage {
@@ -61,7 +62,7 @@ Status BaseFile::ReadHeader() {
   if (header_.magic != kBaseMagic) return Damaged(0, "not a Trifecta base file");
   if (!IsKnownBaseFormat(header_.format)) {
     return Damaged(8, StrCat("format version ", header_.format, ", this program reads up to ",
-                             kWideBaseFormat));
+                             kExpiryBaseFormat));
   }
   std::string page(reinterpret_cast<const char*>(data_), kBasePageBytes);
   StoreFixed<uint32_t>(page.data() + offsetof(BaseHeader, header_crc), 0);
@@ -101,6 +102,8 @@ Status BaseFile::ReadHeader() {
       is_outside(header_.filter) || header_.filter.bytes % kFilterBlockBytes != 0) {
     return Damaged(0, "the dictionary or the filter lies outside its section");
   }
+  if (is_outside(header_.expiry_list))
+    return Damaged(0, "the expiry list lies outside its section");
   extra_flags_ = (header_.format >= kStampedBaseFormat ? kHasStamp : 0) |
                  (header_.filter.bytes != 0 ? kReplacesLive : 0) |
                  (has_dictionary() ? kPlainValue : 0);
@@ -380,6 +383,8 @@ void BaseFile::Verify(
     report(0, "the header is wrong about how many entries replace live ones");
   } else if (found_items != has_items()) {
     report(0, "the header is wrong about whether the file holds items");
+  } else if (header_.format >= kExpiryBaseFormat && !HasCorrectExpiryList(*this)) {
+    report(header_.expiry_list.offset, "the expiry list does not match the entries");
   }
 }
 

@@ -123,6 +123,7 @@ class BaseFile {
   friend class BaseSalvage;
   friend class BaseWalk;
   friend class BestWords;
+  friend class ExpiryCursor;
   friend class RankedBucket;
 
   static constexpr uint32_t kBulkLookups = 32;

@@ -7,6 +7,7 @@
 #include "storage/base/crc32c.h"
 #include "storage/tablet/base_file.h"
 #include "storage/tablet/bucket_writer.h"
+#include "storage/tablet/expiry_list.h"
 #include "storage/tablet/symbol_trainer.h"
 #include "storage/tablet/trie_builder.h"
 #include "storage/tablet/value_decoder.h"
@@ -81,6 +82,7 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
                     BaseHeader* header, std::string* file) {
   const std::vector<uint8_t> filter = is_delta ? FilterOf(entries) : std::vector<uint8_t>();
   const ValueDictionary& dictionary = entries.dictionary();
+  const std::string expiries = EncodeExpiryList(entries);
   const std::string versions = entries.versions().Serialize();
   const std::vector<BestSlot> best_table = trie.BestTable();
   const std::string_view sections[] = {AsBytes(trie.array().labels()),
@@ -95,7 +97,7 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
   static_assert(kLabels + std::size(sections) == kChecksums);
   // Reserved at once, because a reallocation would hold the values once more.
   size_t bytes = file->size() + entries.values().size() + filter.size() + dictionary.bytes.size() +
-                 2 * kBasePageBytes;
+                 expiries.size() + 2 * kBasePageBytes;
   for (const std::string_view section : sections) bytes += section.size();
   file->reserve(bytes + bytes / 512);
 
@@ -104,6 +106,10 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
     header->dictionary = AppendSection(dictionary.bytes, file);
     header->dictionary_id = DictionaryIdOf(dictionary.bytes);
     header->dictionary_cost = dictionary.cost;
+  }
+  if (!expiries.empty()) {
+    header->expiry_list = AppendSection(expiries, file);
+    header->earliest_expiry = entries.expiries().front().first;
   }
   if (is_delta) {
     file->append(-file->size() % kFilterBlockBytes, '\0');
@@ -115,6 +121,7 @@ void AppendSections(const EntryBuffer& entries, const TrieBuilder& trie,
 }
 
 uint32_t FormatOf(const EntryBuffer& entries, Encoding encoding, bool is_layered) {
+  if (entries.holds_expiry()) return kExpiryBaseFormat;
   if (entries.wide()) return kWideBaseFormat;
   if (is_layered) return kLayeredBaseFormat;
   if (entries.stamped()) return kStampedBaseFormat;

@@ -26,14 +26,16 @@ inline constexpr uint32_t kStampedBaseFormat = 6;
 inline constexpr uint32_t kLayeredBaseFormat = 7;
 // Of a file that holds wide entries, whether or not it is a delta. A superset of format 7.
 inline constexpr uint32_t kWideBaseFormat = 8;
+// Of a file that holds expiries: format 8 with an expiry list.
+inline constexpr uint32_t kExpiryBaseFormat = 9;
 constexpr bool IsKnownBaseFormat(uint32_t format) {
-  return format >= kBaseFormat && format <= kWideBaseFormat;
+  return format >= kBaseFormat && format <= kExpiryBaseFormat;
 }
 
 // How the words of a file are coded.
 enum class Encoding : uint8_t {
   kCompatible,  // formats 1 to 3: at most 255 symbols of up to 8 bytes, and fixed entry heads
-  kCompact,     // formats 4 to 8: thousands of symbols of up to 16 bytes, and trained entry heads
+  kCompact,     // formats 4 to 9: thousands of symbols of up to 16 bytes, and trained entry heads
 };
 constexpr Encoding EncodingOf(uint32_t format) {
   return format >= kCompactBaseFormat ? Encoding::kCompact : Encoding::kCompatible;
@@ -95,6 +97,9 @@ struct BaseHeader {
   uint64_t dictionary_cost;  // ValueEncoder::CostOf when it was trained
   SectionExtent filter;      // of a delta
   uint64_t replacing;        // entries with kReplacesLive
+  // From format 9; zero if no entry is to be deleted. The section lies before kLabels too.
+  SectionExtent expiry_list;
+  uint64_t earliest_expiry;
 };
 // In format 4, where the entry heads (storage/tablet/entry_heads.h) are in the header's page.
 inline constexpr size_t kEntryHeadsOffset = 1024;

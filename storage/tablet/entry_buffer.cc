@@ -48,8 +48,21 @@ void EntryBuffer::AddStored(std::string_view word, const WordState& state, Store
       has_items_ || (!value.compressed && IsItemBody(value.bytes) && IsItem(word, value.bytes));
   versions_.Add(state);
   extended_ |= IsExtended(word, !value.bytes.empty(), state.blocked);
-  wide_ |= !value.bytes.empty() && !value.compressed && IsWide(word, value.bytes);
+  if (!value.bytes.empty() && !value.compressed && IsWide(word, value.bytes)) {
+    wide_ = true;
+    NoteExpiry(value.bytes);
+  }
   AddWeightAndValue(state, value.bytes);
+}
+
+void EntryBuffer::NoteExpiry(std::string_view plain_value) {
+  holds_expiry_ = holds_expiry_ || HoldsExpiry(plain_value);
+  const std::string_view key(last_, last_length_);
+  const uint64_t expiry = DueTimeOf(key, plain_value);
+  if (expiry == 0) return;
+  const bool follows = !expiries_.empty() && expiries_.back().first == expiry;
+  expiry_bytes_ += 3 + (follows ? rows_.back().length : TextOf(key).size());
+  expiries_.emplace_back(expiry, size() - 1);
 }
 
 inline void EntryBuffer::AddWeightAndValue(const WordState& state, std::string_view value) {
@@ -120,8 +133,9 @@ void EntryBuffer::Clear() {
   weights_.clear();
   value_ends_.clear();
   values_.clear();
-  suffix_bytes_ = weight_max_ = last_length_ = 0;
-  extended_ = wide_ = stamped_ = has_items_ = false;
+  expiries_.clear();
+  suffix_bytes_ = expiry_bytes_ = weight_max_ = last_length_ = 0;
+  extended_ = wide_ = holds_expiry_ = stamped_ = has_items_ = false;
   live_ = replacing_ = 0;
   dictionary_ = {};
 }

@@ -4,6 +4,7 @@
 // has one.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <cstring>
@@ -12,6 +13,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/base/entry.h"
@@ -46,6 +48,8 @@ class EntryBuffer {
   // A compressed value requires a call of Recode.
   void AddStored(std::string_view word, const WordState& state, StoredValue value,
                  const StoredSuffix& stored);
+  // Records the expiry of the last entry, if it has one. Needed only if its value came compressed.
+  void NoteExpiry(std::string_view plain_value);
   // Sets kReplacesLive of the last entry.
   void MarkReplacing() {
     flags_.back() |= kReplacesLive;
@@ -53,8 +57,11 @@ class EntryBuffer {
   }
   // Replaces each value that is not empty.
   void Recode(ValueDictionary dictionary, const std::function<StoredValue(size_t i)>& value_of);
-  // Call after the last Add, before reading versions.
-  void Finish() { versions_.Finish(); }
+  // Call after the last Add, before reading versions or expiries.
+  void Finish() {
+    versions_.Finish();
+    std::ranges::sort(expiries_);
+  }
   // Encodes the suffixes that have no codes, or with `keeps_codes` false, all of them.
   void Encode(const SymbolEncoder& encoder, bool keeps_codes);
   // Keeps the memory.
@@ -107,6 +114,11 @@ class EntryBuffer {
   // These two are judged by the values that came uncompressed.
   bool wide() const { return wide_; }
   bool has_items() const { return has_items_; }
+  bool holds_expiry() const { return holds_expiry_; }
+  // The due time and the index of each entry that has one, in ascending order.
+  const std::vector<std::pair<uint64_t, size_t>>& expiries() const { return expiries_; }
+  // About the size of their list.
+  size_t expiry_bytes() const { return expiry_bytes_; }
   uint64_t live() const { return live_; }
   uint64_t replacing() const { return replacing_; }
   int64_t live_change() const { return static_cast<int64_t>(live_ - replacing_); }
@@ -150,9 +162,10 @@ class EntryBuffer {
   std::vector<uint64_t> weights_;     // up to the last entry that was given one
   std::vector<uint32_t> value_ends_;  // up to the last entry that has one
   std::string values_;
-  size_t suffix_bytes_ = 0;
+  std::vector<std::pair<uint64_t, size_t>> expiries_;
+  size_t suffix_bytes_ = 0, expiry_bytes_ = 0;
   uint64_t weight_max_ = 0;
-  bool extended_ = false, wide_ = false;
+  bool extended_ = false, wide_ = false, holds_expiry_ = false;
   bool stamped_ = false, has_items_ = false;
   uint64_t live_ = 0, replacing_ = 0;
   ValueDictionary dictionary_;

@@ -58,7 +58,7 @@ struct LayerFile {
 
   bool Matches(const BaseHeader& header) const {
     // The manifest does not record the format of a delta, which may be either of these.
-    const bool may_be_delta = format == kLayeredBaseFormat && header.format == kWideBaseFormat;
+    const bool may_be_delta = format == kLayeredBaseFormat && header.format >= kWideBaseFormat;
     return header.file_number == number && header.header_crc == header_crc &&
            header.file_bytes == bytes && (header.format == format || may_be_delta);
   }

@@ -14,6 +14,15 @@ std::vector<std::string> LowsBehindFirst(const std::vector<TabletPtr>& tablets) 
   return lows;
 }
 
+uint64_t EarliestExpiryOf(const Tablet& tablet) {
+  uint64_t earliest = UINT64_MAX;
+  for (size_t i = 0; i < tablet.layers() && tablet.layer(i) != nullptr; ++i) {
+    const uint64_t own = tablet.layer(i)->header().earliest_expiry;
+    if (own != 0) earliest = std::min(earliest, own);
+  }
+  return earliest;
+}
+
 }  // namespace
 
 TabletPtr WithLow(const TabletPtr& tablet, std::string_view low) {
@@ -58,6 +67,7 @@ TabletMap::TabletMap(std::vector<TabletPtr> tablets)
     bytes_ += record.file_bytes;
     value_bytes_ += ValueBytesOf(*tablets_[i]);
     weight_max_ = std::max(weight_max_, WeightMaxOf(*tablets_[i]));
+    earliest_expiry_ = std::min(earliest_expiry_, EarliestExpiryOf(*tablets_[i]));
     for (size_t layer = 1; layer < tablets_[i]->layers(); ++layer) {
       const DeltaRecord& slice = record.deltas[layer - 1];
       live_through_.back() += static_cast<uint64_t>(slice.live_change);

@@ -59,6 +59,8 @@ class TabletMap {
   uint64_t RoomForMerges() const;
   // No word of any tablet weighs more.
   uint64_t weight_max() const { return weight_max_; }
+  // Of all files; UINT64_MAX if nothing expires.
+  uint64_t earliest_expiry() const { return earliest_expiry_; }
 
   // The tablet whose range holds `word`. Not when empty.
   size_t IndexFor(std::string_view word) const { return ranges_.IndexFor(word); }
@@ -83,7 +85,7 @@ class TabletMap {
   RangeIndex ranges_;
   std::vector<uint64_t> live_through_;  // of the tablets up to each, it included
   uint64_t entries_ = 0, bytes_ = 0, value_bytes_ = 0, weight_max_ = 0;
-  uint64_t delta_files_ = 0, delta_bytes_ = 0;
+  uint64_t delta_files_ = 0, delta_bytes_ = 0, earliest_expiry_ = UINT64_MAX;
 };
 
 }  // namespace trifecta::storage

@@ -74,11 +74,16 @@ void TabletWriter::Copy(const TabletCursor& cursor, const WordState* newer) {
   const WordState state = newer != nullptr ? *newer : entry.StateWithoutValue();
   const bool is_new_value = newer != nullptr && newer->value.bytes() != entry.value();
   const StoredValue value = is_new_value ? StoredValue{newer->value.bytes()} : ValueOf(entry);
-  if (&oldest.file() != source_) return Add(entry.word(), state, value, oldest.replaces());
-  buffer_.AddStored(entry.word(), state, value, {oldest.shared(), oldest.codes()});
-  output_.bytes += source_entry_bytes_ + EstimateValue(value.bytes.size());
-  ++output_.from_source;
-  output_.new_run = 0;
+  if (&oldest.file() != source_) {
+    Add(entry.word(), state, value, oldest.replaces());
+  } else {
+    buffer_.AddStored(entry.word(), state, value, {oldest.shared(), oldest.codes()});
+    output_.bytes += source_entry_bytes_ + EstimateValue(value.bytes.size());
+    ++output_.from_source;
+    output_.new_run = 0;
+  }
+  if (value.compressed && entry.file().header().format >= kExpiryBaseFormat)
+    buffer_.NoteExpiry(entry.value());
 }
 
 // Null if the output needs a codebook of its own.

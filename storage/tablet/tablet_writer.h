@@ -44,7 +44,9 @@ class TabletWriter {
   void Copy(const TabletCursor& cursor, const WordState* newer = nullptr);
 
   size_t entries() const { return buffer_.size(); }
-  double bytes() const { return output_.bytes; }  // estimated
+  double bytes() const {
+    return output_.bytes + static_cast<double>(buffer_.expiry_bytes());
+  }  // estimated
   int64_t live_change() const { return buffer_.live_change(); }
 
   // Writes, syncs and maps the gathered entries. A failure leaves no file behind.

@@ -197,3 +197,13 @@ tests:
       - expr: count by (alertname, peer) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="TrifectaPeerSlow",peer="slow:8000"}', value: 1}]
+
+  - name: A backlog of expired entries that lasts
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_expiry_lag_seconds{job="trifecta",instance="stuck:8000"}', values: '0+60x30'}
+      - {series: 'trifecta_expiry_lag_seconds{job="trifecta",instance="fine:8000"}', values: '5x30'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="TrifectaExpiryBehind",instance="stuck:8000"}', value: 1}]

@@ -26,12 +26,13 @@ struct MemberCollection {
     node.Ok(std::move(arguments), std::move(input));
     return node.Ok({"-C", std::string(member.name), "dump"});
   }
+  std::string Text(std::string_view text) const { return test::MemberText(member, text); }
   std::string Line(std::string_view text) const {
     return StrCat(kBareLamp, ",", test::MemberJson(member, text), "}\n");
   }
   std::string Option(std::string_view text) const {
     const std::string_view quote = member.type == ItemMember::kJson ? "\"" : "";
-    return StrCat(member.option.flag, "=", quote, text, quote);
+    return StrCat(member.option.flag, "=", quote, Text(text), quote);
   }
   std::string ColumnX() const {
     return StrCat(member.load_option.flag, member == kTagsMember ? "==x" : "=x");
@@ -45,7 +46,7 @@ TEST_CASE("every item member survives add, get, update, a block, backup and rest
     const std::string name(member.name);
     CHECK(c.After({"add", "lamp", "--id=1", c.Option("red")}) == c.Line("red"));
     const std::string shown = node.OnTerminal({"-C", name, "get", "1"}).output;
-    CHECK(shown.find("red", shown.find(member.noun())) != std::string::npos);
+    CHECK(shown.find(c.Text("red"), shown.find(member.noun())) != std::string::npos);
     CHECK(
         Mentions(node.Ok({"-C", name, "search", "la", "--json"}), test::MemberJson(member, "red")));
     CHECK(c.After({"update", "1", "--text=lamp"}) == c.Line("red"));
@@ -73,9 +74,10 @@ TEST_CASE("every item member is loaded and synced from a dump, and by its flag")
     for (const char* mode : {"--items", "--sync"}) {
       CAPTURE(mode);
       CHECK(c.After({"load", mode}, c.Line("b")) == c.Line("b"));
-      CHECK(c.After({"load", mode, c.ColumnX()}, "id,text,x\n1,lamp,c\n") == c.Line("c"));
-      CHECK(c.After({"load", mode, c.ColumnX()}, R"({"id":1,"name":"lamp","x":"d"})") ==
-            c.Line("d"));
+      CHECK(c.After({"load", mode, c.ColumnX()}, StrCat("id,text,x\n1,lamp,", c.Text("c"), '\n')) ==
+            c.Line("c"));
+      CHECK(c.After({"load", mode, c.ColumnX()},
+                    StrCat(R"({"id":1,"name":"lamp","x":")", c.Text("d"), "\"}")) == c.Line("d"));
     }
     if (member.type != ItemMember::kString) continue;
     // Columns are joined, and cut between characters.

@@ -47,6 +47,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto lines = static_cast<uint64_t>(std::count(bytes.begin(), bytes.end(), '\n'));
   Read(text + cmd::EndLine({lines, ""}, Crc32c(text)));
   Read(cmd::SealedBackup(bytes));
+  Read(cmd::SealedBackup(bytes, cmd::kExpiryBackupFormat));
   Read(cmd::SealedBackup(cmd::CollectionLine({"a", {{"type", "items"}}}) + bytes));
   return 0;
 }

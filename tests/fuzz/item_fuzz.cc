@@ -8,6 +8,7 @@
 #include "net/entry_json.h"
 #include "net/item_patch.h"
 #include "storage/base/check.h"
+#include "storage/base/expiry.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -137,5 +138,11 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     TRIFECTA_CHECK(ItemView("id", EncodeItem(view.ToItem()).bytes()).ToItem() == view.ToItem());
   }
   CheckTaggedFields(rest);
+
+  // As the value of a word, and as a time.
+  const std::string word = kTaggedWordMark + std::string(rest);
+  TRIFECTA_CHECK(ExpiryOf(WithExpiry(word, 7).bytes()) <= kUtcSecondsMax);
+  if (const auto time = ParseUtcTime(rest))
+    TRIFECTA_CHECK(ParseUtcTime(FormatUtcTime(*time)) == time);
   return 0;
 }

@@ -60,6 +60,7 @@ TEST_CASE("Every item member is stored, and a patch keeps, replaces or removes i
 TEST_CASE("Every item member needs a text, and is refused by name if it is too long") {
   for (const ItemMember& member : kItemMembers) {
     CAPTURE(member.name);
+    if (member == kExpiresMember) continue;  // an increment may have it alone
     CHECK_FALSE(ParseItemObject(StrCat(R"({"id":7,)", test::MemberJson(member, "b"), "}")).ok());
     const std::string text(member.string_bytes_max + 1, 'b');
     const std::string json = StrCat(R"({"id":7,"text":"a",)", test::MemberJson(member, text), "}");
@@ -73,7 +74,7 @@ TEST_CASE("An item and a patch need the protocol of their newest member") {
     CAPTURE(member.name);
     CHECK(member.needs.protocol <= kProtocolVersion);
     Item item{"7", "a"};
-    item.Set(member, {std::string(member.needs_above_bytes + 1, '1')});
+    item.Set(member, {test::MemberText(member, std::string(member.needs_above_bytes + 1, '1'))});
     CHECK(ProtocolNeedOf(item).feature == member.needs.feature);
     const auto removal = ParseItemPatch(StrCat("{\"", member.name, "\":null}"), "7");
     CHECK(ProtocolNeedOf(*removal->patch).protocol ==

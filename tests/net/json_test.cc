@@ -179,7 +179,8 @@ TEST_CASE("Anything but one string member named word is refused") {
     CHECK(CodeOfWord(text) == StatusCode::kInvalidArgument);
   }
   CHECK(ParseWordObject("{\"wrod\":\"a\"}").status().message() ==
-        "unknown member \"wrod\": expected \"word\", \"weight\", \"increment\", \"value\" or "
+        "unknown member \"wrod\": expected \"word\", \"weight\", \"increment\", \"value\", "
+        "\"expires\", \"ttl\" or "
         "\"blocked\"");
 }
 

@@ -1,11 +1,12 @@
 // The data directories tests/golden/format-2, with values, blocks and keys with leads; format-6,
-// which adds update stamps; and format-8, which adds wide entries. They must be read, and the same
-// writes must produce the same bytes.
+// which adds update stamps; format-8, which adds wide entries; and format-9, which adds expiries.
+// They must be read, and the same writes must produce the same bytes.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-8]"` writes the last, until it is released.
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-9]"` writes the last, until it is released.
 #include <cstdlib>
 #include <string>
 
+#include "storage/base/expiry.h"
 #include "storage/base/file_names.h"
 #include "storage/base/item.h"
 #include "storage/base/key.h"
@@ -69,8 +70,15 @@ test::EntryMap InFormat(int format, test::EntryMap entries) {
     item.Set(kDetailsMember, {"Acme TS-100"});
     entries[LeadOfWords("shop", 5) + item.id] = WordState::Added(kMergedAt, 1, EncodeItem(item));
   }
+  if (format == 9) {
+    Item item{StrCat("offer ", entries.size()), "Shirt"};
+    item.set_expiry(kUtcSecondsMax);
+    entries[LeadOfWords("shop", 5) + item.id] = WordState::Added(kMergedAt, 1, EncodeItem(item));
+  }
   uint32_t count = 0;
   for (auto& [word, state] : entries) {
+    if (format == 9 && !state.tombstone && count % 2 == 1)
+      state.value = WithExpiry(state.value.bytes(), 1'800'000'000 + count % 5);
     if (format < 6 || ++count % 3 == 0) continue;
     state.stamp = UpdateStamp::Of(kMergedAt.milliseconds(), count);
     state.stamp.set_accepted(count % 2 == 0);
@@ -108,15 +116,15 @@ test::FolderImage WriteExtended(int format) {
   return image;
 }
 
-TEST_CASE("The files of formats 2, 6 and 8 are written byte for byte") {
-  const int format = GENERATE(2, 6, 8);
+TEST_CASE("The files of formats 2, 6, 8 and 9 are written byte for byte") {
+  const int format = GENERATE(2, 6, 8, 9);
   const test::FolderImage golden = test::ReadFolder(DirectoryOfFormat(format));
   CHECK(golden.size() == 4);
   CHECK((WriteExtended(format) == golden));
 }
 
-TEST_CASE("A directory of format 2, 6 or 8 passes the check and holds what was written") {
-  const int format = GENERATE(2, 6, 8);
+TEST_CASE("A directory of format 2, 6, 8 or 9 passes the check and holds what was written") {
+  const int format = GENERATE(2, 6, 8, 9);
   test::EntryMap expected = InFormat(format, ExtendedTablet());
   expected.merge(PlainTablet());
   for (const auto& [word, state] : InFormat(format, LoggedEntries()))
@@ -133,10 +141,10 @@ TEST_CASE("A directory of format 2, 6 or 8 passes the check and holds what was w
   CHECK(test::Difference(*test::HeldBy(*store), expected) == "");
 }
 
-TEST_CASE("Writes the golden files of format 8", "[.][write-golden-8]") {
+TEST_CASE("Writes the golden files of format 9", "[.][write-golden-9]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(DirectoryOfFormat(8)).ok());
-  test::WriteFolder(DirectoryOfFormat(8), WriteExtended(8));
+  REQUIRE(PosixFileSystem()->CreateFolder(DirectoryOfFormat(9)).ok());
+  test::WriteFolder(DirectoryOfFormat(9), WriteExtended(9));
 }
 
 }  // namespace

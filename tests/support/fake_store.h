@@ -45,6 +45,12 @@ class FakeStore : public storage::Store {
       std::string_view prefix, unsigned k_factor,
       std::chrono::steady_clock::time_point deadline =
           std::chrono::steady_clock::time_point::max()) const override;
+  // It keeps no expiry lists, so nothing sweeps it.
+  uint64_t EarliestExpiry() const override { return 1; }
+  Status FindDue(uint64_t, size_t, storage::DueScan*, storage::Page* keys) const override {
+    keys->Clear();
+    return Status::Ok();
+  }
   Status Checkpoint() override;
   Status Purge(const std::function<bool(const Entry& entry)>& keep) override;
   Status PurgeRanges(const std::vector<WordRange>& ranges) override {

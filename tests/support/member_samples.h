@@ -4,15 +4,24 @@
 #include <string>
 #include <string_view>
 
+#include "storage/base/crc32c.h"
 #include "storage/base/item_members.h"
 #include "storage/base/text.h"
+#include "storage/base/utc_time.h"
 
 namespace trifecta::test {
+
+// `text`, or for a time, a distant one that stands for it.
+inline std::string MemberText(const ItemMember& member, std::string_view text) {
+  if (member.type != ItemMember::kTime) return std::string(text);
+  return FormatUtcTime(kUtcSecondsMax - Crc32c(text));
+}
 
 // The member with one string, as in "tags":["red"]. `text` needs no escapes.
 inline std::string MemberJson(const ItemMember& member, std::string_view text) {
   const bool is_list = member.type == ItemMember::kStrings;
-  return StrCat('"', member.name, is_list ? "\":[\"" : "\":\"", text, is_list ? "\"]" : "\"");
+  return StrCat('"', member.name, is_list ? "\":[\"" : "\":\"", MemberText(member, text),
+                is_list ? "\"]" : "\"");
 }
 
 }  // namespace trifecta::test

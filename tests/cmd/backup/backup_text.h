@@ -98,16 +98,16 @@ inline std::string RewrittenBackup(std::string_view text) {
             ? writer.BeginCollection(item.collection)
             : writer.Add(item.word, item.weight,
                          item.item ? ItemField(*item.item) : std::string(item.value),
-                         item.kind == BackupItem::Kind::kBlock);
+                         item.kind == BackupItem::Kind::kBlock, item.expiry);
     if (!written.ok()) return "";
   }
   return writer.Finish(read.end.finished).ok() ? Unpacked(packed) : "";
 }
 
-// `lines` between a first and a last line of format 2 that fit them.
-inline std::string SealedBackup(std::string_view lines) {
+// `lines` between a first and a last line that fit them.
+inline std::string SealedBackup(std::string_view lines, uint64_t format = 2) {
   BackupHead head = kSomeHead;
-  head.format = 2;
+  head.format = format;
   const std::string text = HeadLine(head).append(lines);
   BackupEnd end;
   for (bool in_blocks = false; !lines.empty();) {

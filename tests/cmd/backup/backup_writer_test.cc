@@ -135,6 +135,14 @@ TEST_CASE("a backup of format 5 is the golden file, and has the lines of the ear
   CheckGoldenBackup("backup-5", text);
 }
 
+TEST_CASE("a backup of format 6 is the golden file, and only it has the expiries of words") {
+  const std::string lines =
+      "a\t1\t\texpires=2027-01-31T00:00:00Z\nb\t2\t7\texpires=2027-01-31T00:00:01Z\nc\t3\n";
+  CheckGoldenBackup("backup-6", SealedBackup(lines, 6));
+  CHECK_FALSE(ReadPlainBackup(SealedBackup(lines, 5)).status.ok());
+  CHECK_FALSE(ReadPlainBackup(SealedBackup("a\t1\t\texpires=soon\n", 6)).status.ok());
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(
@@ -220,8 +228,8 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":6}\n").status.message() ==
-        "text: the backup has format 6, but this version supports only formats 1 to 5; restore it "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":7}\n").status.message() ==
+        "text: the backup has format 7, but this version supports only formats 1 to 6; restore it "
         "with a "
         "newer trifecta");
 }

@@ -1,0 +1,18 @@
+// The options that say how long an entry or a search key lasts.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "cmd/cli/options.h"
+#include "net/entry_json.h"
+
+namespace trifecta::cmd {
+
+// The seconds of "90s", "15m", "1h" or "30d".
+Result<uint64_t> ParseLifetime(std::string_view flag, std::string_view text);
+
+// Reads --ttl and --expires. `--expires never` gives an empty result, like neither.
+Result<net::Lifetime> LifetimeOf(const Arguments& arguments);
+
+}  // namespace trifecta::cmd
