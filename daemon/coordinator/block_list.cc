@@ -63,7 +63,7 @@ Status BlockList::Write(Mutations mutations, std::vector<MutationResult>* writte
     const Lookup& indexed = earlier->contents[place->second];
     if (ChangesBlock(one.kind) && state.blocked && state.value.empty() && indexed.live()) {
       if (one.weight == kNoWeight) one.weight = indexed.weight;
-      if (one.value.empty()) one.value = indexed.value;
+      one.value = replication::GivenValueOr(one.value, indexed.value);
     }
     MutationResult unused;
     ApplyUpdate(one, 0, &state, &unused);

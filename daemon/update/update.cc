@@ -29,12 +29,7 @@ void MakeLive(uint64_t weight, Value value, Lookup* state) {
 Lookup ContentsFor(const Mutation& update, const Lookup& state) {
   Lookup contents = state.live() ? state : RememberedBy(state);
   contents.weight = WeightOr(update, contents.weight);
-  const std::string_view given = update.value.bytes();
-  if (IsItemBody(given) || !JsonValueOf(update.value).empty()) {
-    contents.value = update.value;
-  } else if (!given.empty()) {
-    contents.value = WithExpiry(contents.value.bytes(), ExpiryOf(given));
-  }
+  contents.value = GivenValueOr(update.value, contents.value);
   return contents;
 }
 
@@ -141,6 +136,12 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
   result->half_life = HalfLifeOf(state->value.bytes());
   result->state = *state;
   return changed;
+}
+
+Value GivenValueOr(const Value& given, const Value& earlier) {
+  if (given.empty()) return earlier;
+  const bool is_only_expiry = !IsItemBody(given.bytes()) && JsonValueOf(given).empty();
+  return is_only_expiry ? WithExpiry(earlier.bytes(), ExpiryOf(given.bytes())) : given;
 }
 
 void StampResult(UpdateStamp stamp, WordState* state) {

@@ -14,6 +14,9 @@ namespace trifecta::replication {
 bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationResult* result,
                  net::ProtocolVersion protocol = net::kProtocolVersion);
 
+// The value that a block remembers or an unblock restores. An expiry alone keeps the earlier JSON.
+Value GivenValueOr(const Value& given, const Value& earlier);
+
 // Makes `state` supersede the state that it was derived from, and all results of earlier stamps.
 void StampResult(UpdateStamp stamp, WordState* state);
 

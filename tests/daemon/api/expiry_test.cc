@@ -118,6 +118,16 @@ TEST_CASE_METHOD(ExpiryApi, "a block outlasts the expiry, which applies again on
   CHECK(Expiry() == (is_due ? "404" : "22:13:25"));
 }
 
+TEST_CASE_METHOD(ExpiryApi, "an unblock with a ttl restores the value of a word") {
+  UseItems(false);
+  Put(R"("ttl":5,"value":7,)");
+  Call("PUT", path + GENERATE("", "?consistency=one"), R"({"blocked":true})");
+  Pass(5'000);
+  Put(R"("blocked":false,"ttl":5,)");
+  CHECK(Expiry() == "22:13:30");
+  CHECK(Stored("value") == 7);
+}
+
 TEST_CASE_METHOD(ExpiryApi, "a bad expiry is refused by name, and any awaits protocol 4") {
   UseItems(GENERATE(false, true));
   for (const std::string member :
