@@ -69,8 +69,10 @@ Status RecordParser::Parse(const Line& line) {
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
   if (kind_.fields.patches && options_.fields.empty() &&
-      (kind_.fields.empty() || (net::ParseItemPatch(text).ok() && !NamesLifetime(text))))
-    return TakePatch(line, text);
+      (kind_.fields.empty() || net::ParseItemPatch(text).ok())) {
+    if (!net::CheckJson(text).ok() || !NamesLifetime(text)) return TakePatch(line, text);
+    if (kind_.fields.empty()) return InvalidArgument("an expiry is read only with --expires-field");
+  }
   if (kind_.fields.is_chosen && net::WithoutJsonSpace(text).starts_with('{'))
     return TakeRecord(line, text);
   Result<ItemLine> item = ParseItemLine(text, kind_.fields, field_names_,

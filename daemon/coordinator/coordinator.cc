@@ -263,8 +263,8 @@ Status Coordinator::DeleteDue(Mutations mutations, const CallOptions& options) {
   constexpr size_t kLookupsMax = 1'000;  // more would slow down a load
   if (mutations.size() > kLookupsMax || options.consistency == Consistency::kOne)
     return Status::Ok();
+  if (parts_.store->EarliestExpiry() > parts_.clock->WallMilliseconds() / 1000) return Status::Ok();
   const uint64_t reached = parts_.clock->ReachedMilliseconds();
-  if (parts_.store->EarliestExpiry() > reached / 1000) return Status::Ok();
   replication::UpdateRequest due;
   for (const Mutation& one : mutations) {
     const Result<Lookup> state = parts_.store->Get(one.key);

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <map>
-#include <numeric>
 #include <utility>
 
 #include "daemon/replication/ballot.h"
+#include "daemon/update/leader_links.h"
 #include "storage/base/expiry.h"
 
 namespace trifecta::replication {
@@ -13,14 +13,6 @@ namespace {
 
 constexpr Millis kSweepInterval = 250, kCheckInterval = 500, kSweepPatience = 5'000;
 constexpr uint64_t kCheckDelay = 2'000;
-
-// Usually the set's leader, so that nothing is forwarded.
-bool IsResponsibleFor(const ClusterView& view, const QuorumSet& set) {
-  std::vector<NodeNumber> live = set.first;
-  std::erase_if(live, [&view](NodeNumber node) { return !view.IsLive(node); });
-  const size_t sum = std::accumulate(live.begin(), live.end(), size_t{0});
-  return !live.empty() && live[sum % live.size()] == view.self;
-}
 
 bool IsReplicaIn(const ClusterView& view, const QuorumSet& set) {
   return net::Contains(set.first, view.self) || net::Contains(set.second, view.self);
@@ -67,7 +59,8 @@ ExpirySweeper::Batch ExpirySweeper::Find(storage::DueScan* scan, uint64_t reache
     if (const uint32_t next = view->PartitionOfWord(key); next != partition) {
       partition = next;
       const QuorumSet set = QuorumSetOf(view->partition(partition));
-      const bool covers = only_responsible ? IsResponsibleFor(*view, set) : IsReplicaIn(*view, set);
+      const bool covers =
+          only_responsible ? FirstLeaderOf(*view, set) == view->self : IsReplicaIn(*view, set);
       request = covers ? &batch.requests[set] : nullptr;
     }
     if (request == nullptr) continue;

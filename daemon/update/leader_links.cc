@@ -1,5 +1,8 @@
 #include "daemon/update/leader_links.h"
 
+#include <numeric>
+#include <vector>
+
 namespace trifecta::replication {
 namespace {
 
@@ -9,6 +12,13 @@ constexpr Millis kDriftParts = 500;
 constexpr Millis kFailureMemory = 5'000;
 
 }  // namespace
+
+NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set) {
+  std::vector<NodeNumber> live = set.first;
+  std::erase_if(live, [&](NodeNumber node) { return !view.IsLive(node); });
+  if (live.empty()) return net::kNoNodeNumber;
+  return live[std::accumulate(live.begin(), live.end(), size_t{0}) % live.size()];
+}
 
 void LeaderLinks::OnReply(NodeNumber node, uint64_t clock, Millis now) {
   const MutexLock lock(&mutex_);

@@ -16,6 +16,10 @@
 
 namespace trifecta::replication {
 
+// The leader that all nodes try first. Nodes that each began by taking over would depose each other
+// in the middle of a round. The choice varies with the set, so that leaders spread over the nodes.
+NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set);
+
 // Thread-safe. Times of type Millis are this node's.
 class LeaderLinks {
  public:

@@ -82,15 +82,6 @@ Status CheckReplicasUp(const ClusterView& view, std::string_view key) {
                  " are up, ", tally.needed, " are required")};
 }
 
-// Nodes that each began by taking over would depose each other in the middle of a round. The choice
-// varies with the set, so that leaders spread over the nodes.
-NodeNumber FirstLeaderOf(const ClusterView& view, const QuorumSet& set) {
-  std::vector<NodeNumber> live = set.first;
-  std::erase_if(live, [&](NodeNumber node) { return !view.IsLive(node); });
-  if (live.empty()) return net::kNoNodeNumber;
-  return live[std::accumulate(live.begin(), live.end(), size_t{0}) % live.size()];
-}
-
 }  // namespace
 
 struct Updater::Attempts {

@@ -59,6 +59,17 @@ TEST_CASE("--expires-field reads the usual forms of times, and a second sync cha
                  "not a time"));
 }
 
+TEST_CASE("load --update reads an expiry only by its flag") {
+  LiveNode node;
+  node.Ok({"-C", "c", "add", "coupon", "--id=1"});
+  const std::string line = R"({"id":"1","expires":"2099-01-01T00:00:00Z"})";
+  CHECK(Mentions(node.Run({"-C", "c", "load", "--update"}, {.input = line}).error,
+                 "--expires-field"));
+  CHECK_FALSE(Mentions(node.Ok({"-C", "c", "dump"}), "2099"));
+  node.Ok({"-C", "c", "load", "--update", "--expires-field=expires"}, line);
+  CHECK(Mentions(node.Ok({"-C", "c", "dump"}), "2099"));
+}
+
 TEST_CASE("add, increment and update set a ttl, and counts follow without a lookup") {
   LiveNode node;
   node.Ok({"add", "a", "--ttl=1s"});

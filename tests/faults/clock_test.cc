@@ -1,28 +1,12 @@
 // One node's clock is wrong. Only its calendar: the monotonic clock is the machine's.
-#include <unistd.h>
-
-#include <iostream>
-
 #include "tests/faults/scene.h"
+#include "tests/faults/settable_clock.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::faults {
 namespace {
 
 using namespace std::chrono_literals;
-
-constexpr const char* kLibraries[] = {
-    "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
-    "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
-};
-
-std::string Library() {
-  for (const char* path : kLibraries) {
-    if (access(path, R_OK) == 0) return path;
-  }
-  std::cout << "skipped: there is no libfaketime (package faketime)\n";
-  return "";
-}
 
 // Another node shows about that offset of the node's clock: it is wrong indeed, and people can see
 // it.
@@ -39,15 +23,13 @@ bool SeesOffset(Scene* scene, size_t node, int64_t milliseconds) {
 // The node is started again with a clock that is off by so much, serves for a while, and is put
 // right by another start.
 void RunWithClock(const std::string& offset, int64_t milliseconds) {
-  const std::string library = Library();
-  if (library.empty()) return;
+  if (!SettableClock::IsAvailable()) return;
+  const SettableClock clock;
+  clock.Set(offset);
   Scene scene(3);
   for (const size_t node : {size_t{1}, size_t{0}}) {
     scene.cluster().Kill(node);
-    scene.cluster().Start(node, {{"LD_PRELOAD", library},
-                                 {"FAKETIME", offset},
-                                 {"FAKETIME_DONT_FAKE_MONOTONIC", "1"},
-                                 {"FAKETIME_DISABLE_SHM", "1"}});
+    scene.cluster().Start(node, clock.Environment());
     scene.AwaitReady(node);
     scene.ServesAt(scene.AllNodes());
     CHECK(Await([&] { return SeesOffset(&scene, node, milliseconds); }));
