@@ -70,7 +70,8 @@ Status RecordParser::Parse(const Line& line) {
   if (!of_items_) return TakeJson(line, text);
   if (kind_.fields.patches && options_.fields.empty() &&
       (kind_.fields.empty() || net::ParseItemPatch(text).ok())) {
-    if (!net::CheckJson(text).ok() || !NamesLifetime(text)) return TakePatch(line, text);
+    if (!net::CheckJson(text).ok() || !NamesLifetime(text) || HasDumpedMembers(text))
+      return TakePatch(line, text);
     if (kind_.fields.empty()) return InvalidArgument("an expiry is read only with --expires-field");
   }
   if (kind_.fields.is_chosen && net::WithoutJsonSpace(text).starts_with('{'))
