@@ -1,7 +1,10 @@
 #include "daemon/topology/clock_poll.h"
 
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
+
+#include "storage/base/text.h"
 
 namespace trifecta::replication {
 namespace {
@@ -61,10 +64,19 @@ void ClockPoll::Begin(Millis now) {
   silent_.clear();
   votes_.clear();
   for (const net::Member* const member : timekeepers) Ask(*member);
-  time.Follow(votes_, polled_, self_);
+  CountVotes();
   const size_t intervals =
       time.trust() == TimeTrust::kAgreed ? 2 + gossip_.live_count() / kClockPollsPerInterval : 1;
   due_ = now + intervals * options_.interval;
+}
+
+void ClockPoll::CountVotes() {
+  const int64_t seconds = options_.time->Follow(votes_, polled_, self_) / 1'000;
+  if (seconds == 0) return;
+  outbox_->Log(LogLevel::kWarning,
+               StrCat("this node's cluster time stepped ", seconds > 0 ? "forward" : "back", " by ",
+                      std::abs(seconds), " s",
+                      options_.time->hold_left() != 0 ? "; expiry is suspended for a day" : ""));
 }
 
 void ClockPoll::Ask(const net::Member& member) {
@@ -109,7 +121,7 @@ void ClockPoll::Receive(const NodeId& from, const TopologyMessage& message, Mill
   const uint64_t ended = time.BootMilliseconds();
   votes_.push_back({member->number, OffsetRange::Of(message.wall_clock, began_, ended),
                     OffsetRange::Of(message.cluster_time, began_, ended), message.trust});
-  time.Follow(votes_, polled_, self_);
+  CountVotes();
 }
 
 }  // namespace trifecta::replication

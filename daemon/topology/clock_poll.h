@@ -33,6 +33,7 @@ class ClockPoll {
  private:
   std::vector<const net::Member*> Timekeepers() const;
   void Begin(Millis now);
+  void CountVotes();
   void Ask(const net::Member& member);
 
   const TopologyOptions& options_;

@@ -41,7 +41,7 @@ OffsetRange ClusterTime::ReadMachine() const {
   return OffsetRange::Of(wall, from, machine_.BootMilliseconds());
 }
 
-void ClusterTime::Follow(std::span<const ClockVote> votes, size_t polled, net::NodeNumber self) {
+int64_t ClusterTime::Follow(std::span<const ClockVote> votes, size_t polled, net::NodeNumber self) {
   const MutexLock lock(&mutex_);
   // Where the wall clocks leave a choice, all nodes follow the same one of them.
   ClockVote guide{self, {}, {offset_, offset_}, trust_};
@@ -70,8 +70,9 @@ void ClusterTime::Follow(std::span<const ClockVote> votes, size_t polled, net::N
   }
   if (trust == TimeTrust::kAgreed || reached_ > offset) reached_ = offset;
   UpdateHold(offset, polled, agreed);
-  offset_ = offset;
+  const int64_t before = offset_.exchange(offset);
   trust_ = trust;
+  return offset - before;
 }
 
 void ClusterTime::UpdateHold(int64_t offset, size_t polled, bool agreed) {

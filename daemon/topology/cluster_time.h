@@ -62,8 +62,9 @@ class ClusterTime final : public Clock {
 
   // The data directory was in use at `time`. Of two disputed clocks, one before that loses.
   void NoteLastUse(uint64_t time) { last_use_ = time; }
-  // Takes the responses so far to one poll of `polled` nodes, which may include `self`.
-  void Follow(std::span<const ClockVote> votes, size_t polled, net::NodeNumber self);
+  // Takes the responses so far to one poll of `polled` nodes, which may include `self`. Returns by
+  // how much the time has moved.
+  int64_t Follow(std::span<const ClockVote> votes, size_t polled, net::NodeNumber self);
 
   Clock& machine() const { return machine_; }
   OffsetRange ReadMachine() const;

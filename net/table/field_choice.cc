@@ -137,7 +137,12 @@ class FieldChooser {
       fields_.word = stored_->word;
       if (fields_.joined.empty()) fields_.joined = stored_->joined;
     }
-    if (!follows_) return;
+    if (!follows_) {
+      // A flag for another column must not bring back what has expired.
+      if (adds() && fields_.members[kExpiresMember].empty() && !fields_.only_named[kExpiresMember])
+        RecallMember(kExpiresMember);
+      return;
+    }
     if (fields_.word.empty()) NotePartialText();
     if (fields_.list_separator.empty()) fields_.list_separator = stored_->list_separator;
     fields_.whole_record = stored_->whole_record;
