@@ -23,6 +23,7 @@ target_link_libraries(bench_relevance PRIVATE trifecta_cmd)
 
 target_sources(bench_links PRIVATE links/link_set.cc links/link_stores.cc)
 # They start the real programs.
-foreach(name collections expiry highlights items links relevance search_box sync tables topology)
+foreach(name collections expiry highlights items links relevance scale_out search_box sync tables
+             topology)
   add_dependencies(bench_${name} trifecta trifectad)
 endforeach()

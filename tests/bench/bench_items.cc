@@ -24,8 +24,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         size       one node with all items, and with a tenth, in both rankings
                         ranking    relevance and weight on one node, with and without weights;
                                    relevance and Meilisearch
-                        nodes      six nodes, and three
-                        spread     the same with the items in 12 collections
+                        spread     six nodes and three, with the items in 12 collections
                         clicks     three nodes with 200 increments per second, and without
                         baseline   one node of this build, and of another
   --sets NAMES        some of packages,cities,mixed,names (the first three)
@@ -55,7 +54,7 @@ void Run(const Flags& flags) {
   const std::vector<std::string> set_parts = {"engine", "changed", "worst",
                                               "growth", "load",    "http"};
   std::vector<std::string> parts = set_parts;
-  parts.insert(parts.end(), {"size", "ranking", "nodes", "spread", "clicks", "baseline"});
+  parts.insert(parts.end(), {"size", "ranking", "spread", "clicks", "baseline"});
   run.chosen = flags.Choices("parts", parts, StrJoin(set_parts, ","));
   const bool uses_sets = std::ranges::any_of(set_parts, std::bind_front(&ItemRun::Has, &run));
   if (uses_sets) {

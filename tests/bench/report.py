@@ -52,7 +52,7 @@ RUNS = {
                  "--phrases {phrases 1000000}", "--seconds 0.5 --loads 1"),
     "typos": Run("typos", quick="--every 50"),
     "size": Run("items --parts size", "--count 1m"),
-    "nodes": Run("items --parts nodes", "--count 300k"),
+    "nodes": Run("scale-out --parts search,replicas,overload,far"),
     "clicks": Run("items --parts clicks", "--count 300k"),
     "links": Run("links --parts load,growth,rocksdb --memtable 16", "--count 3m", "--count 20k"),
     "index": Run("items --parts engine --sets packages"),

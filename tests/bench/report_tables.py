@@ -178,9 +178,8 @@ def cpu_factors(outputs: Outputs, run: str, ratios: list[Row]) -> str:
 
 
 def more_nodes(outputs: Outputs) -> str:
-    return cpu_factors(outputs, "nodes", select(read(outputs, "nodes", "Ratio"), {
-        "(Six nodes / three): CPU per search": r"\1: all nodes together",
-        "(Six nodes / three): CPU of the busiest node": r"\1: the busiest node"}))
+    return "\n\n".join(table(heading, read(outputs, "nodes", heading), ("Measured", "Range"))
+                       for heading in ("Ratio", "Round trips"))
 
 
 def clicks(outputs: Outputs) -> str:

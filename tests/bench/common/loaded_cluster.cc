@@ -30,15 +30,20 @@ LoadedCluster::LoadedCluster(const std::string& program, size_t nodes, const std
   WaitUntilIdle();
 }
 
-void LoadedCluster::AddNode(const WorkFolder& work) {
+void LoadedCluster::AddNode(const WorkFolder& work, const std::vector<std::string>& flags) {
   const std::string number = std::to_string(daemons_.size());
   test::DaemonProcessOptions node{.data_dir = work.Fresh(options_.name + "-" + number),
                                   .flags = options_.flags,
                                   .program = program()};
   if (!daemons_.empty()) node.seeds = daemons_[0]->address();
-  // The node keeps this port when it restarts.
-  node.flags.insert(node.flags.end(), {"--zone", "z" + number, "--listen",
-                                       "127.0.0.1:" + std::to_string(FreePort())});
+  const auto address = [](uint16_t port) { return "127.0.0.1:" + std::to_string(port); };
+  const uint16_t port = FreePort();  // the node keeps it when it restarts
+  node.flags.insert(node.flags.end(), {"--zone", "z" + number, "--listen", address(port)});
+  node.flags.insert(node.flags.end(), flags.begin(), flags.end());
+  if (options_.proxied) {
+    proxies_.push_back(std::make_unique<test::TcpProxy>("127.0.0.1", "127.0.0.1", port));
+    node.flags.insert(node.flags.end(), {"--advertise", address(proxies_.back()->port())});
+  }
   auto& daemon = *daemons_.emplace_back(std::make_unique<test::DaemonProcess>(node));
   if (!daemon.running()) Die("cannot start " + program() + ": " + daemon.Wait().error);
   ports_.push_back(daemon.port());
@@ -77,6 +82,7 @@ ClusterMetrics LoadedCluster::ReadMetrics() const {
       if (name == "trifecta_wal_syncs_total") metrics.log_syncs += value;
       if (name == "trifecta_index_merge_pending") metrics.pending_merges += value;
       if (name == "trifecta_merge_backlog_bytes") metrics.pending_merges += value > 0 ? 1 : 0;
+      if (name == "trifecta_mirror_partitions_behind") metrics.pending_merges += value;
       if (name == "trifecta_tablet_layers_max") metrics.layers_max += value;
       if (name == "trifecta_memtable_entries") metrics.memtable_entries += value;
     }

@@ -1,6 +1,7 @@
 // One or more real daemons on this machine that hold a data set.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -10,6 +11,7 @@
 #include "net/client/http_client.h"
 #include "tests/bench/common/work_folder.h"
 #include "tests/support/daemon_process.h"
+#include "tests/support/tcp_proxy.h"
 
 namespace trifecta::bench {
 
@@ -20,7 +22,7 @@ struct ClusterMetrics {
   double peer_bytes = 0;  // received
   double log_syncs = 0;
   double memtable_entries = 0;
-  double pending_merges = 0;
+  double pending_merges = 0;  // and mirrors that are behind
   double layers_max = 0;
   std::vector<double> node_cpu_seconds;
 };
@@ -32,6 +34,7 @@ struct ClusterOptions {
   std::vector<std::string> flags = {};  // of every node
   std::string token = {};               // that the flags make the nodes require
   net::TlsContextPtr tls = nullptr;     // of clients, if the flags turn TLS on
+  bool proxied = false;                 // nodes reach each other through proxies
 };
 
 class LoadedCluster {
@@ -60,7 +63,9 @@ class LoadedCluster {
   void WaitUntilIdle() const;
 
   // Starts an empty node that joins the others.
-  void AddNode(const WorkFolder& work);
+  void AddNode(const WorkFolder& work, const std::vector<std::string>& flags = {});
+  // Delays the requests of other nodes to this one, and its responses. The cluster must be proxied.
+  void SetRoundTrip(size_t i, std::chrono::milliseconds time) { proxies_.at(i)->Delay(time / 2); }
   // Starts a node that was stopped or killed.
   void Start(size_t i);
   // Restarts the nodes one by one, which moves all entries into base files. Returns the mean size
@@ -71,6 +76,7 @@ class LoadedCluster {
   double MemoryBytes() const;
 
  private:
+  std::vector<std::unique_ptr<test::TcpProxy>> proxies_;
   std::vector<std::unique_ptr<test::DaemonProcess>> daemons_;
   std::vector<uint16_t> ports_;
   ClusterOptions options_;

@@ -158,7 +158,7 @@ LoadPlan ItemTraffic::Plan(const Workload& workload, const std::vector<uint16_t>
   return PlanRound(workload, ports, seconds, [this, workload](std::string* text) {
     using enum Workload::Kind;
     ++sent_;
-    if (workload.kind == kSearch) return AppendSearch(workload.access, text);
+    if (workload.kind == kSearch) return AppendSearch(workload, text);
     if (workload.kind == kIncrement) return AppendClick(text);
     const WeightedItem& item = set_.items[random_() % set_.items.size()];
     const std::string route = ItemsRoute() + "/items";
@@ -175,8 +175,9 @@ LoadPlan ItemTraffic::Plan(const Workload& workload, const std::vector<uint16_t>
   });
 }
 
-void ItemTraffic::AppendSearch(Workload::Access access, std::string* text) {
+void ItemTraffic::AppendSearch(const Workload& workload, std::string* text) {
   using enum Workload::Access;
+  const Workload::Access access = workload.access;
   static const std::string kSecret = SearchSecret();
   static const std::string kKey =
       net::SearchKeys({&kSecret, 1}).Sign(std::nullopt, {{"items0"}, {}});
@@ -189,6 +190,7 @@ void ItemTraffic::AppendSearch(Workload::Access access, std::string* text) {
         text);
   }
   std::string target = apis_[sent_ % apis_.size()].Target(query);
+  target += workload.parameters;
   if (access == kSearchKey) StrAppend(&target, "&key=", kKey);
   AppendGet(target, text,
             access == kToken ? StrCat("Authorization: Bearer ", kAccessToken, "\r\n") : "");
@@ -219,7 +221,7 @@ std::function<RoundResult(double)> ItemRounds(const Workload& workload, const It
                                               size_t collections) {
   std::vector<SearchApi> apis;
   for (size_t i = 0; i < collections; ++i) {
-    apis.push_back(TrifectaApi(std::string(workload.parameters), i));
+    apis.push_back(TrifectaApi("", i));
   }
   const auto traffic = std::make_shared<ItemTraffic>(set, std::move(apis));
   std::vector<uint16_t> ports = cluster.ports();

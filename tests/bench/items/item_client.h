@@ -64,7 +64,7 @@ class ItemTraffic {
   void Check(const LoadResult& result);
 
  private:
-  void AppendSearch(Workload::Access access, std::string* text);
+  void AppendSearch(const Workload& workload, std::string* text);
 
   const ItemSet& set_;
   const std::vector<SearchApi> apis_;

@@ -148,7 +148,6 @@ void MeasureItemScaling(size_t count, ItemRun* run) {
     CompareRankings(deploy({.items = count, .weighted = false}), 2.5, false, run);
   }
   const std::vector<ScalingPart> parts = {
-      {"nodes", "Six nodes / three", {count, 6}, {count, 3}, 1.5},
       {"spread", "Six / three, 12 collections", {count / 12, 6, 12}, {count / 12, 3, 12}, -1, 0.7},
       {"clicks", "With / without clicks", {count, 3, 1, 200}, {count, 3}, 1.3},
       {"baseline", "This build / baseline", {count}, {.items = count, .baseline = true}, 1.05},
