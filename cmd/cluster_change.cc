@@ -17,6 +17,7 @@ struct Change {
   std::string id, address;
   uint64_t ring_epoch = 0;
   std::string plan;  // see PlanText
+  bool is_done = false;
 
   const char* noun() const { return verb == "remove" ? "removal" : "decommission"; }
 };
@@ -52,6 +53,7 @@ Result<Change> ParseChange(std::string verb, std::string_view document) {
                 (*json)["ring_epoch"].number(),
                 {}};
   change.plan = PlanText(change, *json);
+  change.is_done = (*json)["done"].boolean();
   return change;
 }
 
@@ -125,6 +127,7 @@ int RunChange(Context& context, const std::string& verb, const std::string& node
     out.Data(out.json() ? *document + "\n" : change->plan);
     return kExitDone;
   }
+  if (change->is_done) return TellEnd(context, *change);
   if (!out.json()) out.Note(change->plan.substr(0, change->plan.size() - 1));
   context.client().LearnNodes();  // the node that answers may be the one that leaves
   return Follow(context, *change);

@@ -34,10 +34,20 @@ NodeEntry ParseNode(const JsonValue& json) {
     node.clock_offset_ms = offset.real();
   }
   node.uptime_seconds = json["uptime_seconds"].number();
+  node.is_search_node = json["role"].string() == "search";
+  if (const JsonValue& mirror = json["mirror"]; !mirror.is_null()) {
+    node.mirror_age_ms = mirror["age_ms"].number();
+    node.mirrors_behind = mirror["partitions_behind"].number();
+  }
   return node;
 }
 
 }  // namespace
+
+std::string NodeEntry::Lag() const {
+  if (!mirror_age_ms) return "";
+  return mirrors_behind > 0 ? "behind" : Seconds(static_cast<double>(*mirror_age_ms) / 1000);
+}
 
 const NodeEntry* ClusterDocument::self() const {
   const auto found =

@@ -14,6 +14,9 @@ namespace trifecta::cmd {
 struct NodeEntry {
   std::string id, address, zone, state, version;
   bool self = false;
+  bool is_search_node = false;
+  std::optional<uint64_t> mirror_age_ms;  // of a search node that responds
+  uint64_t mirrors_behind = 0;
   uint64_t words = 0, bytes = 0;
   double owns_ratio = 0;
   uint64_t requests_per_second = 0;
@@ -23,6 +26,9 @@ struct NodeEntry {
   std::optional<double> clock_offset_ms;
   uint64_t uptime_seconds = 0;
 
+  std::string role() const { return is_search_node ? "search" : "replica"; }
+  // How far its mirrors lag, for people; "" if it reports none.
+  std::string Lag() const;
   bool answers() const {
     return state != "down" && state != "suspect" && state != "drained" && state != "refusing";
   }

@@ -36,6 +36,7 @@ class RepairCommand {
           {kExitServerError, "not_understood", cluster.status().message(), ""});
     }
     for (const NodeEntry& node : cluster->nodes) {
+      if (node.is_search_node) continue;
       done_.push_back({&node, 0, 0, 0, {}});
       Repair(&done_.back());
       if (interrupted_) {

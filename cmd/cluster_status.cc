@@ -1,5 +1,7 @@
+#include <algorithm>
 #include <cstdint>
 #include <cstdio>
+#include <utility>
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
@@ -39,22 +41,33 @@ std::vector<std::string> Row(const NodeEntry& node) {
           node.self || !node.clock_offset_ms ? none : Format("%+.0f ms", *node.clock_offset_ms)};
 }
 
+bool HasSearchNodes(const ClusterDocument& cluster) {
+  return std::ranges::any_of(cluster.nodes, &NodeEntry::is_search_node);
+}
+
 std::string NodeTable(const ClusterDocument& cluster, size_t width) {
-  Table table({{"", TableColumn::kAlways},
-               {"NODE", 8},
-               {"ADDRESS", TableColumn::kAlways},
-               {"ZONE", 7},
-               {"STATE", TableColumn::kAlways},
-               {"VERSION", 2},
-               {"WORDS", 9, true},
-               {"DATA", 6, true},
-               {"OWNS", 5, true},
-               {"REQ/S", 4, true},
-               {"SHARDS", 3, true},
-               {"HINTS", 4, true},
-               {"SEEN", 3, true},
-               {"CLOCK", 1, true}});
-  for (const NodeEntry& node : cluster.nodes) table.Add(Row(node));
+  std::vector<TableColumn> columns({{"", TableColumn::kAlways},
+                                    {"NODE", 8},
+                                    {"ADDRESS", TableColumn::kAlways},
+                                    {"ZONE", 7},
+                                    {"STATE", TableColumn::kAlways},
+                                    {"VERSION", 2},
+                                    {"WORDS", 9, true},
+                                    {"DATA", 6, true},
+                                    {"OWNS", 5, true},
+                                    {"REQ/S", 4, true},
+                                    {"SHARDS", 3, true},
+                                    {"HINTS", 4, true},
+                                    {"SEEN", 3, true},
+                                    {"CLOCK", 1, true}});
+  const bool shows_roles = HasSearchNodes(cluster);
+  if (shows_roles) columns.insert(columns.end(), {{"ROLE", 9}, {"LAG", 9, true}});
+  Table table(std::move(columns));
+  for (const NodeEntry& node : cluster.nodes) {
+    std::vector<std::string> row = Row(node);
+    if (shows_roles) row.insert(row.end(), {node.role(), node.mirror_age_ms ? node.Lag() : "-"});
+    table.Add(std::move(row));
+  }
   return table.Format(width);
 }
 
@@ -86,6 +99,8 @@ int RunClusterStatus(Context& context) {
   print(
       "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
       "since the node's last message");
+  if (HasSearchNodes(*cluster))
+    print("LAG: time since a search node's mirrors were known to be current");
   print(RingLine(*cluster));
   if (!cluster->spare.empty()) print(cluster->spare);
   for (const std::string& note : cluster->notes) print("note: " + note);

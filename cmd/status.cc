@@ -13,6 +13,8 @@ void PrintNode(Output* out, const NodeState& state) {
   if (node == nullptr) return;
   print("id", node->id);
   print("zone", node->zone);
+  if (node->is_search_node) print("role", node->role());
+  print("lag", node->Lag());
   print("words", Thousands(node->words));
   print("data", Bytes(node->bytes));
   print("uptime", Seconds(static_cast<double>(node->uptime_seconds)));

@@ -7,7 +7,7 @@
 
 namespace trifecta::cmd {
 
-std::vector<std::string> TagsAsStored(Context& context) {
+std::vector<std::string> TagsAsStored(Context& context, bool exact) {
   const std::vector<std::string> given = context.arguments().Values("tag");
   std::vector<std::string> tags = given;
   for (std::string& tag : tags) {
@@ -15,6 +15,7 @@ std::vector<std::string> TagsAsStored(Context& context) {
     if (composed == tag) continue;
     net::SearchRequest probe;
     probe.limit = 1;
+    probe.exact = exact;
     // Tags of one name stay alternatives only if their name changes in all or in none.
     const bool renames = NameOfTag(composed) != NameOfTag(tag);
     for (const std::string& other : given) {
@@ -46,7 +47,7 @@ Status CheckTagFilter(const Context& context) {
 Status SelectByTags(Context& context) {
   TRIFECTA_RETURN_IF_ERROR(CheckTagFilter(context));
   context.client().Use(
-      {.collection = context.settings().collection, .tags = TagsAsStored(context)});
+      {.collection = context.settings().collection, .tags = TagsAsStored(context, true)});
   return Status::Ok();
 }
 

@@ -10,8 +10,8 @@
 namespace trifecta::cmd {
 
 // The tags of the option. `load` composes accents and the API does not, so a decomposed tag that no
-// item has stands for its composed form. Each such tag costs a search.
-std::vector<std::string> TagsAsStored(Context& context);
+// item has stands for its composed form. Each such tag costs a search, which may be `exact`.
+std::vector<std::string> TagsAsStored(Context& context, bool exact = false);
 
 // The failures of these are usage errors.
 Status ValidateTagOptions(const std::vector<std::string>& tags);

@@ -186,7 +186,7 @@ Status SendTogether(net::Client* client, const WordWrite& write,
   }
   // A bulk request skips blocked words, but the result must not depend on the number of arguments.
   for (size_t i = 0; summary->blocked > 0 && i < words.size(); ++i) {
-    const auto entry = client->Get(words[i]);
+    const auto entry = client->Get(words[i], true);
     if (!entry.ok()) return entry.status();
     if (entry->blocked) TRIFECTA_RETURN_IF_ERROR(SendSingly(client, write, {words[i]}, tally));
   }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "daemon/algolia/response.h"
+#include "daemon/cluster/directory_role.h"
 #include "daemon/cluster/former_folder.h"
 #include "daemon/cluster/own_status.h"
 #include "daemon/cluster/write_slots.h"
@@ -312,8 +313,10 @@ Event Daemon::HandleStartupEvent(milliseconds timeout, std::string_view activity
 
 void Daemon::BeginStopAsLeft() {
   log_->Info(StrCat("decommissioned: this node has left the cluster '", config_.cluster,
-                    "', and its partitions have moved to the other nodes; to reuse this machine, "
-                    "start it with an empty data directory"));
+                    config_.role == net::Role::kSearch
+                        ? "'"
+                        : "', and its partitions have moved to the other nodes",
+                    "; to reuse this machine, start it with an empty data directory"));
   BeginStop("draining: the node has left its cluster and is shutting down");
 }
 
@@ -369,9 +372,12 @@ ExitStatus Daemon::Close() {
 // What was acknowledged is set aside before anything else can go wrong, and given to the cluster in
 // the next life. A signal to stop that comes meanwhile ends that one.
 ExitStatus Daemon::GiveWay() {
-  readiness_.Set(Phase::kDraining,
-                 "joining an older cluster: this node was the only member of its own");
-  parts_.notifier->ShowStatus("joining an older cluster");
+  const bool is_search_node = config_.role == net::Role::kSearch;
+  const std::string_view activity =
+      is_search_node ? "joining the cluster as a new search node"
+                     : "joining an older cluster: this node was the only member of its own";
+  readiness_.Set(Phase::kDraining, activity);
+  parts_.notifier->ShowStatus(activity);
   AwaitRequests();
   server_->Stop(parts_.times.hang_up);
   cluster_->Stop();
@@ -381,13 +387,19 @@ ExitStatus Daemon::GiveWay() {
   if (!closed.ok()) log_->Warning(closed.message());  // the log has the rest
   cluster_.reset();
   node_.reset();
-  const Status aside = SetAside(config_.data_dir, contact_, SystemClock()->WallMilliseconds());
+  const Status aside =
+      is_search_node ? AbandonMirrors(config_.data_dir)
+                     : SetAside(config_.data_dir, contact_, SystemClock()->WallMilliseconds());
   if (!aside.ok()) {
     log_->Error(aside.message());
     return ExitStatusForFolder(aside);
   }
   next_life_ = config_;
   next_life_->listen.port = bound_.port;
+  // The configured seeds may be the replicas that were lost.
+  const Result<Endpoint> contact = net::ParseEndpoint(contact_);
+  if (is_search_node && contact.ok() && std::ranges::count(config_.seeds, *contact) == 0)
+    next_life_->seeds.push_back(*contact);
   return kExitClean;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/admin/cluster_setting.h"
+#include "daemon/cluster/directory_role.h"
 #include "daemon/cluster/former_folder.h"
 #include "daemon/cluster/node_identity.h"
 #include "daemon/cluster/saved_ring.h"
@@ -21,6 +22,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   TRIFECTA_RETURN_IF_ERROR(FinishSetAside(config.data_dir));
   TRIFECTA_RETURN_IF_ERROR(CheckDataFolder(config.data_dir, config.in_pod));
   TRIFECTA_RETURN_IF_ERROR(upgrade::RefuseNewerFormats(config.data_dir));
+  TRIFECTA_RETURN_IF_ERROR(PrepareForRole(config.data_dir, config.role));
   TRIFECTA_RETURN_IF_ERROR(upgrade::ConvertDirectory(
       {config.data_dir, RingConstantsOf(config), PosixFileSystem(), logger}));
   const Result<bool> copies = EachWordHasCopies(config.data_dir, protocol);
@@ -34,7 +36,7 @@ Result<std::unique_ptr<LocalNode>> LocalNode::Open(const Config& config,
   options.cache_bytes = config.budget.cache_bytes;
   options.merge_threads = config.budget.merge_threads;
   options.close_threads = config.budget.close_threads;
-  options.tolerate_damage = *copies;
+  options.tolerate_damage = *copies || config.role == net::Role::kSearch;
   Result<std::unique_ptr<storage::Store>> store = open_store(options);
   if (!store.ok()) return store.status();
   Result<std::unique_ptr<HybridClock>> clock =

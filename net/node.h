@@ -18,9 +18,14 @@ namespace trifecta::net {
 using Millis = uint64_t;
 
 // The short number of a node: part of the versions that it stamps and of its ballots. Given at
-// joining and never given again, to whichever node. 0 stands for no node.
+// joining. A replica's is never given again, to whichever node. 0 stands for no node.
 using NodeNumber = uint16_t;
 inline constexpr NodeNumber kNoNodeNumber = 0;
+
+// A search node has no partitions and no vote. It mirrors what the replicas store.
+enum class Role : uint8_t { kReplica, kSearch };
+inline constexpr std::array<std::string_view, 2> kRoleNames = {"replica", "search"};
+constexpr std::string_view RoleName(Role role) { return kRoleNames[static_cast<size_t>(role)]; }
 
 // "host:port", where a node listens to its peers. It may change; the id does not.
 using Address = std::string;

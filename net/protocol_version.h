@@ -35,6 +35,8 @@ inline constexpr ProtocolVersion kListingProtocol = 3;
 inline constexpr ProtocolVersion kLongTagsProtocol = 3;
 // The first version in which each record of a forwarded batch has its own kind.
 inline constexpr ProtocolVersion kMutationProtocol = 4;
+// The first version whose rings may have search nodes.
+inline constexpr ProtocolVersion kSearchRoleProtocol = 4;
 // The first version with clock polls, and with forwarded updates that are valid for a limited time.
 inline constexpr ProtocolVersion kClusterTimeProtocol = 4;
 // The first version with the setting `fields`, details, and items of up to 64 tags and 16 KiB.

@@ -30,12 +30,7 @@ void ItemIndexer::OnApplied(const MemtableSet& active) {
   }
 }
 
-// The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.
-void ItemIndexer::IndexAndPause() {
-  using Clock = std::chrono::steady_clock;
-  constexpr Clock::duration kPauseMin = std::chrono::milliseconds(5);
-  constexpr Clock::duration kPauseMax = std::chrono::milliseconds(250);
-  const Clock::time_point began = Clock::now();
+void ItemIndexer::IndexTails() {
   std::vector<std::shared_ptr<RecentItems>> all;
   {
     const Epoch::Guard guard(layers_->epoch());
@@ -45,7 +40,15 @@ void ItemIndexer::IndexAndPause() {
     }
   }
   for (const std::shared_ptr<RecentItems>& items : all) items->Index();
-  all.clear();
+}
+
+// The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.
+void ItemIndexer::IndexAndPause() {
+  using Clock = std::chrono::steady_clock;
+  constexpr Clock::duration kPauseMin = std::chrono::milliseconds(5);
+  constexpr Clock::duration kPauseMax = std::chrono::milliseconds(250);
+  const Clock::time_point began = Clock::now();
+  IndexTails();
   std::this_thread::sleep_for(std::clamp(3 * (Clock::now() - began), kPauseMin, kPauseMax));
 }
 

@@ -12,12 +12,16 @@ namespace trifecta::storage {
 class ItemIndexer {
  public:
   // `layers` outlives it. Without `background`, the writers do the indexing.
-  ItemIndexer(Layers* layers, bool background) : layers_(layers), background_(background) {}
+  // It first indexes what the log has replayed, so that an open store searches at full speed.
+  ItemIndexer(Layers* layers, bool background) : layers_(layers), background_(background) {
+    IndexTails();
+  }
 
   // Call it after entries were applied to `active`, with Layers::mutex() held.
   void OnApplied(const MemtableSet& active);
 
  private:
+  void IndexTails();
   void IndexAndPause();
 
   Layers* const layers_;

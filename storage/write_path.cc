@@ -73,8 +73,6 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
   {
     MutexLock lock(files_->mutex());
     has_log_.store(files_->has_log());
-    MutexLock applying(layers_->mutex());
-    indexer_.OnApplied(layers_->view().active);  // what was replayed
   }
   if (!options.background) return;
   prepare_ = std::make_unique<BackgroundTask>([this] {

@@ -32,8 +32,6 @@ start_node 1
 start_node 2 1
 start_node 3 1
 export TRIFECTA_NODES=${addresses[1]},${addresses[2]},${addresses[3]}
-# Searches of a restarted node are slow until it has indexed its log again, more so on a busy machine.
-export TRIFECTA_TIMEOUT=30s
 trifecta health --wait 2m >/dev/null
 show "trifecta cluster nodes"
 

@@ -21,6 +21,7 @@ ValueShape SampleValues(net::Client& client) {
   constexpr uint64_t kSampledValues = 200;
   net::SearchRequest request;
   request.limit = kSampledValues;
+  request.exact = true;
   ValueShape shape;
   const Result<net::SearchPage> page = client.Search(request);
   if (!page.ok()) return shape;

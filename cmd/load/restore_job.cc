@@ -214,7 +214,7 @@ class RestoreJob {
   Result<bool> IsStored(std::string_view word, bool blocked) {
     if (stored_words_ == nullptr) return false;
     if (!blocked) return stored_words_->Has(word);
-    const auto entry = client_.Get(word);
+    const auto entry = client_.Get(word, true);
     if (!entry.ok()) return entry.status();
     return entry->found || entry->blocked;
   }

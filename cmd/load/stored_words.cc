@@ -19,6 +19,7 @@ Status StoredWords::ReadWords() {
   request.after = after_;
   request.limit = net::kSearchLimitMax;
   request.order = "asc";
+  request.exact = true;
   auto page = client_.Search(request);
   if (page.ok()) page_ = std::move(*page);
   return page.status();

@@ -160,6 +160,27 @@ void JudgeNodes(const ClusterSnapshot& cluster, ClusterHealth* health) {
   }
 }
 
+// The cluster is healthy whatever they do.
+void NoteSearchNodes(const ClusterSnapshot& cluster, std::vector<std::string>* notes) {
+  std::vector<std::string> silent;
+  for (const NodeSnapshot& node : cluster.nodes) {
+    if (!node.member.is_search_node()) continue;
+    const std::string name = StrCat("search node ", node.member.address);
+    if (node.status && !(node.status->reads && node.status->writes)) {
+      notes->push_back(StrCat(name, ": ", node.status->message));
+    } else if (!node.answers() && node.fault != PeerFault::kNone &&
+               node.fault != PeerFault::kOtherNode) {
+      notes->push_back(StrCat(name, " ", FaultText(node.fault)));
+    } else if (!node.answers()) {
+      silent.push_back(node.member.address);
+    }
+  }
+  if (silent.empty()) return;
+  notes->push_back(
+      StrCat("search nodes that are not responding: ", StrJoin(silent, ", "),
+             "; each leaves the cluster after an hour, and joins again if it returns"));
+}
+
 // The document that this node has may be out of date: by a later one there may be more copies to
 // make.
 void JudgeRing(const ClusterSnapshot& cluster, ClusterHealth* health) {
@@ -251,20 +272,28 @@ const NodeSnapshot* ClusterSnapshot::Find(net::NodeNumber number) const {
 }
 
 std::string CopiesWaitFor(const ClusterSnapshot& cluster) {
-  const std::string away =
-      NodesThat(cluster, [](const NodeSnapshot& node) { return !node.answers(); });
+  const std::string away = NodesThat(cluster, [](const NodeSnapshot& node) {
+    return node.member.is_replica() && !node.answers();
+  });
   if (away.empty()) return "";
   return StrCat("replicas on ", away,
                 " will be created when it responds again, or elsewhere once it is removed");
 }
 
+ClusterSnapshot WithoutSearchNodes(ClusterSnapshot cluster) {
+  std::erase_if(cluster.nodes,
+                [](const NodeSnapshot& node) { return node.member.is_search_node(); });
+  return cluster;
+}
+
 ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
+  const ClusterSnapshot replicas = WithoutSearchNodes(cluster);
   ClusterHealth health;
-  JudgePartitions(cluster, &health);
-  JudgeNodes(cluster, &health);
-  JudgeRing(cluster, &health);
+  JudgePartitions(replicas, &health);
+  JudgeNodes(replicas, &health);
+  JudgeRing(replicas, &health);
   JudgeVersions(cluster, &health);
-  JudgeClocks(cluster, &health);
+  JudgeClocks(replicas, &health);
   health.healthy = health.healthy && health.reads && health.writes && cluster.given_up.empty();
   if (!cluster.given_up.empty()) health.notes.push_back(cluster.given_up);
   if (!cluster.refused_peer.empty()) {
@@ -276,7 +305,7 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
   if (health.copies < ring.replication_factor) {
     const std::string kept = StrCat("each word is stored ",
                                     health.copies == 1 ? "once" : StrCat(health.copies, " times"));
-    if (health.copies < cluster.nodes.size()) {
+    if (health.copies < replicas.nodes.size()) {
       // Whoever waits for a healthy cluster before he stops a node must wait for them, too.
       health.healthy = false;
       const std::string lacking = CopiesWaitFor(cluster);
@@ -286,8 +315,8 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
                                     : lacking.empty() ? "replicas will be created shortly"
                                                       : lacking));
     } else {
-      health.notes.push_back(StrCat(cluster.nodes.size(),
-                                    cluster.nodes.size() == 1 ? " node" : " nodes",
+      health.notes.push_back(StrCat(replicas.nodes.size(),
+                                    replicas.nodes.size() == 1 ? " node" : " nodes",
                                     " for replication_factor ", ring.replication_factor, ": ", kept,
                                     "; more replicas are created as nodes join"));
     }
@@ -305,12 +334,14 @@ ClusterHealth HealthOf(const ClusterSnapshot& cluster) {
   if (const net::Member* member = ring.Find(ring.to_replace)) {
     health.notes.push_back(StrCat("the next node that joins will replace node ", member->address));
   }
+  NoteSearchNodes(cluster, &health.notes);
   return health;
 }
 
 std::vector<net::NodeNumber> DownIn(const ClusterSnapshot& cluster) {
   std::vector<net::NodeNumber> down;
   for (const NodeSnapshot& node : cluster.nodes) {
+    if (node.member.is_search_node()) continue;
     if (!node.answers() && !net::IsLive(node.liveness)) down.push_back(node.member.number);
   }
   return down;

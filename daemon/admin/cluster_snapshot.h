@@ -73,6 +73,9 @@ struct ClusterSnapshot {
   const NodeSnapshot* Find(net::NodeNumber number) const;
 };
 
+// Health, advice and plans go by the replicas alone.
+ClusterSnapshot WithoutSearchNodes(ClusterSnapshot cluster);
+
 // What works now, by the nodes that answer.
 struct ClusterHealth {
   size_t copies = 1;  // of each word; the fewest
@@ -149,6 +152,8 @@ class ClusterSource {
   virtual std::string GivenUp() const { return ""; }
   // Whether updates are refused only until a protocol switch that is in progress. At once.
   virtual bool IsSwitching() const { return false; }
+  // Nothing on a replica. At once.
+  virtual std::optional<replication::MirrorStats> Mirrors() const { return std::nullopt; }
 };
 
 }  // namespace trifecta::daemon

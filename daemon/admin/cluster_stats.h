@@ -9,13 +9,14 @@
 #include <vector>
 
 #include "daemon/admin/clock_report.h"
+#include "daemon/replication/mirror_stats.h"
 #include "net/node.h"
 #include "net/peer/peer_transport.h"
 #include "net/ring/ring.h"
 
 namespace trifecta::daemon {
 
-// Another member of the cluster that has not left.
+// Another replica of the cluster that has not left.
 struct MemberStats {
   net::Address address;
   bool live = false;                       // alive or suspect
@@ -26,7 +27,7 @@ struct ClusterStats {
   std::string name;
   net::NodeId id;
   ClockReport clocks;
-  size_t members = 0;       // that have not left, this node included
+  size_t members = 0;       // replicas that have not left, this node included
   size_t members_live = 0;  // of them: alive or suspect
   std::vector<MemberStats> others;
 
@@ -34,6 +35,8 @@ struct ClusterStats {
   // Fewer live copies than replication_factor, or than there are members.
   size_t under_replicated = 0;
   size_t without_quorum = 0;  // that cannot be read, or not be written
+
+  replication::MirrorStats mirrors;
 
   net::Epoch ring_epoch = 0;
   bool disk_full = false;   // there is no room for the next ring document

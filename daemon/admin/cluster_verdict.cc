@@ -209,7 +209,8 @@ std::string SpareSentence(const ClusterHealth& health) {
 }  // namespace
 
 ClusterVerdict VerdictOn(const ClusterSnapshot& cluster, const ClusterHealth& health) {
-  return {StateSentence(cluster, health), NextStep(cluster, health), SpareSentence(health)};
+  const ClusterSnapshot replicas = WithoutSearchNodes(cluster);
+  return {StateSentence(replicas, health), NextStep(replicas, health), SpareSentence(health)};
 }
 
 }  // namespace trifecta::daemon

@@ -36,7 +36,8 @@ Status CheckNotGivenUp(const ClusterSnapshot& cluster) {
 // share of them.
 Status CheckOthers(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
   for (const NodeSnapshot& other : cluster.nodes) {
-    if (other.member.id == node.member.id || other.answers()) continue;
+    if (other.member.id == node.member.id || other.member.is_search_node() || other.answers())
+      continue;
     if (StateOf(other) == "drained") {
       return Refused(
           StrCat("node ", other.member.address,
@@ -47,6 +48,13 @@ Status CheckOthers(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
                           "remove it if it is permanently lost"));
   }
   return Status::Ok();
+}
+
+Status CheckMajority(const ClusterSnapshot& cluster) {
+  const VoteCount votes = CountVotes(cluster, &NodeSnapshot::answers);
+  if (votes.is_majority()) return Status::Ok();
+  return Refused(StrCat("only ", votes.present, " of ", votes.all,
+                        " nodes are responding, and a majority must agree; ", kStartOrRecover));
 }
 
 Status CheckIdle(const ClusterSnapshot& cluster) {
@@ -80,6 +88,12 @@ net::Ring Settled(net::Ring ring, const net::NodeId& node) {
 }  // namespace
 
 Result<LeavePlan> PlanLeave(const net::Ring& ring, const net::NodeId& node, net::Away away) {
+  const net::Member* const member = ring.Find(node);
+  if (member != nullptr && member->is_search_node()) {
+    const auto copies_of = [](const net::Partition& one) { return one.owners.size(); };
+    const size_t copies = copies_of(*std::ranges::min_element(ring.partitions, {}, copies_of));
+    return LeavePlan{0, {}, copies, copies};
+  }
   const Result<net::Ring> next =
       IsLeavingAlready(ring, node) ? ring : net::BeginLeave(Settled(ring, node), node, away);
   if (!next.ok()) return next.status();
@@ -105,6 +119,12 @@ Result<LeavePlan> PlanLeave(const net::Ring& ring, const net::NodeId& node, net:
 Status CheckDecommission(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
   if (IsLeavingAlready(*cluster.ring, node.member.id)) return Status::Ok();
   TRIFECTA_RETURN_IF_ERROR(CheckNotGivenUp(cluster));
+  if (node.member.is_search_node()) {
+    if (node.answers()) return CheckMajority(cluster);
+    return Refused(StrCat("search node ", node.member.address,
+                          " is not responding; use 'trifecta cluster remove', or let it leave by "
+                          "itself after an hour"));
+  }
   if (node.member.state == net::MemberState::kJoining) {
     return Refused(StrCat("node ", node.member.address,
                           " is joining; wait until it has joined, or stop it and remove it"));
@@ -128,6 +148,7 @@ Status CheckDecommission(const ClusterSnapshot& cluster, const NodeSnapshot& nod
   }
   // The leave would wait for it, and with fewer nodes so might every write.
   for (const NodeSnapshot& other : cluster.nodes) {
+    if (other.member.is_search_node()) continue;
     if (other.member.id == node.member.id || !other.status || other.status->writes) continue;
     return Refused(StrCat("the disk of node ", other.member.address,
                           " is full, and it may need to receive replicas; free some space first"));
@@ -140,7 +161,8 @@ Status CheckRemove(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
   TRIFECTA_RETURN_IF_ERROR(CheckNotGivenUp(cluster));
   if (node.answers()) {
     return Refused(StrCat("node ", node.member.address,
-                          " is up; use 'trifecta cluster decommission' to hand over its data"));
+                          " is up; use 'trifecta cluster decommission'",
+                          node.member.is_search_node() ? "" : " to hand over its data"));
   }
   // Where another node runs in its place, this one is gone.
   if (node.fault != PeerFault::kNone && node.fault != PeerFault::kOtherNode) {
@@ -151,10 +173,8 @@ Status CheckRemove(const ClusterSnapshot& cluster, const NodeSnapshot& node) {
     return Refused(StrCat("node ", node.member.address,
                           " is not responding but is not yet marked down; retry in a few seconds"));
   }
-  if (const VoteCount votes = CountVotes(cluster, &NodeSnapshot::answers); !votes.is_majority()) {
-    return Refused(StrCat("only ", votes.present, " of ", votes.all,
-                          " nodes are responding, and a majority must agree; ", kStartOrRecover));
-  }
+  TRIFECTA_RETURN_IF_ERROR(CheckMajority(cluster));
+  if (node.member.is_search_node()) return Status::Ok();
   const size_t unreadable = HealthOf(cluster).partitions_without_reads;
   // Last, since a change that waits for the same nodes never ends. The node's own join is given up.
   if (unreadable == 0) {

@@ -18,6 +18,7 @@ RecoverPlan PlanRecover(const ClusterSnapshot& cluster) {
   // A survivor that is still fetching what it has lost may have less than it has acknowledged.
   std::vector<net::NodeNumber> left, whole;
   for (const NodeSnapshot& node : cluster.nodes) {
+    if (node.member.is_search_node()) continue;
     (node.answers() ? plan.survivors : plan.lost).push_back(node.member);
     if (!node.answers()) continue;
     left.push_back(node.member.number);
@@ -37,8 +38,15 @@ RecoverPlan PlanRecover(const ClusterSnapshot& cluster) {
 }
 
 Status CheckRecover(const ClusterSnapshot& cluster) {
+  const auto self = std::ranges::find_if(cluster.nodes, &NodeSnapshot::self);
+  if (self != cluster.nodes.end() && self->member.is_search_node()) {
+    return NoRecovery(
+        "a search node cannot recover a cluster; send the request to a surviving replica, with "
+        "--node");
+  }
   size_t silent = 0;
   for (const NodeSnapshot& node : cluster.nodes) {
+    if (node.member.is_search_node()) continue;
     silent += !node.answers();
     if (!node.answers() && node.fault != PeerFault::kNone) {
       return NoRecovery(StrCat("node ", node.member.address, " cannot be considered lost: it ",

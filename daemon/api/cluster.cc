@@ -43,7 +43,8 @@ void WriteNode(const net::Ring& ring, const NodeSnapshot& node, JsonWriter* json
   json->Key("clock_offset_ms");
   node.clock_offset_ms ? json->Number(*node.clock_offset_ms) : json->Null();
   json->Key("uptime_seconds").Number(status.uptime_seconds);
-  json->Key("ring_epoch").Number(status.ring_epoch).EndObject();
+  json->Key("ring_epoch").Number(status.ring_epoch);
+  json->Key("role").String(net::RoleName(node.member.role)).EndObject();
 }
 
 void WriteNodes(const ClusterSnapshot& cluster, JsonWriter* json) {
@@ -178,7 +179,8 @@ void Nodes(const ApiContext& context, const Request& request, Response& response
     json.Key("status").BeginObject().Key("healthy").Bool(healthy);
     json.Key("message").String(MessageOf(node)).EndObject();
     json.Key("version").String(node.status ? node.status->version : "");
-    json.Key("words").Number(node.status ? node.status->words : 0).EndObject();
+    json.Key("words").Number(node.status ? node.status->words : 0);
+    json.Key("role").String(net::RoleName(node.member.role)).EndObject();
   }
   for (const Newcomer& node : cluster.newcomers) {
     json.BeginObject().Key("id").String(node.id.ToString());
@@ -254,8 +256,11 @@ void Ranges(const ApiContext& context, const Request& request, Response& respons
     response = NodeNotFound(name);
     return;
   }
-  const Result<std::vector<std::string>> roots = context.coordinator->ShardRootsOf(
-      node->member.number, CallOptionsOf(request, Consistency::kOne));
+  const Result<std::vector<std::string>> roots =
+      node->member.is_search_node()
+          ? std::vector<std::string>()
+          : context.coordinator->ShardRootsOf(node->member.number,
+                                              CallOptionsOf(request, Consistency::kOne));
   if (!roots.ok()) {
     response = net::ResponseFor(roots.status());
     return;

@@ -142,12 +142,18 @@ Response Leave(const ApiContext& context, const Request& request, const ClusterS
   BeginAnswer(name, node, dry_run, &json);
   json.Key("ring_epoch").Number(uint64_t{context.members->LocalSnapshot().ring->epoch});
   WritePlan(*plan, &json);
+  if (node.member.is_search_node() && !dry_run) json.Key("done").Bool(true);
   return ObjectResponse(dry_run ? 200 : 202, &json);
 }
 
 // The node to replace is down, as one to be removed is; nothing moves before another node joins.
 Response Replace(const ApiContext& context, const Request& request, const ClusterSnapshot& cluster,
                  const NodeSnapshot& node, bool dry_run) {
+  if (node.member.is_search_node()) {
+    return ChangeProblem(InvalidArgument(
+        StrCat("node ", node.member.address,
+               " is a search node and needs no replacement; just start another one")));
+  }
   if (Status allowed = CheckRemove(cluster, node); !allowed.ok()) return ChangeProblem(allowed);
   if (!dry_run) {
     context.logger->Info(StrCat("replacement of node ", node.member.address, " (",
@@ -186,8 +192,9 @@ Response Recover(const ApiContext& context, const Request& request, const AdminR
                             "the listed nodes differ from the unresponsive nodes; check 'trifecta "
                             "cluster-status' and retry"});
     }
-    context.logger->Warning(StrCat("recovery without ", lost.size(), " of ", cluster.nodes.size(),
-                                   " nodes requested by ", request.remote));
+    context.logger->Warning(StrCat("recovery without ", lost.size(), " of ",
+                                   cluster.ring->CountReplicas(), " nodes requested by ",
+                                   request.remote));
     const Status done = context.admin->Recover(lost, request.deadline);
     if (!done.ok()) return ChangeProblem(done);
   }

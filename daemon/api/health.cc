@@ -12,6 +12,7 @@
 #include "daemon/api/routes.h"
 #include "net/json.h"
 #include "storage/base/file_system.h"
+#include "storage/base/text.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -27,9 +28,14 @@ void Live(const ApiContext&, const Request&, Response& response) { response.body
 std::vector<std::string> ReasonsAgainst(const ApiContext& context) {
   std::vector<std::string> reasons = context.readiness->Reasons();
   if (!reasons.empty()) return reasons;
+  const auto mirrors = context.members == nullptr ? std::nullopt : context.members->Mirrors();
+  if (mirrors && !mirrors->was_complete) {
+    reasons.push_back(StrCat("this search node is filling its mirrors: ", mirrors->behind, " of ",
+                             mirrors->partitions, " partitions are behind"));
+  }
   // Whoever puts back old folders on one node after the other goes by /ready, and must not go on
   // before the first has its words.
-  if (HoldsAllWords(context.coordinator->LocalStats().lost_ranges)) {
+  if (!mirrors && HoldsAllWords(context.coordinator->LocalStats().lost_ranges)) {
     reasons.emplace_back(
         "the data directory is stale: this node is fetching missing data from other replicas");
   }

@@ -38,8 +38,9 @@ const prometheus::Histogram::BucketBoundaries kDurationBuckets = {
 constexpr std::array<std::string_view, 7> kMethods = {"GET",   "HEAD",   "POST",   "PUT",
                                                       "PATCH", "DELETE", "OPTIONS"};
 // By the number of a net::ItemClass.
-constexpr std::array<std::string_view, net::kItemClasses> kPeerLanes = {"protocol", "read", "write",
-                                                                        "background", "update"};
+constexpr std::string_view kPeerLanes[] = {"protocol", "read",   "write", "background",
+                                           "update",   "search", "round"};
+static_assert(std::size(kPeerLanes) >= net::kItemClasses);
 constexpr std::array<std::string_view, 4> kWordResults = {"added", "existing", "deleted",
                                                           "missing"};
 
@@ -224,7 +225,7 @@ void AppendPeerDurations(const std::vector<net::PeerStats>& peers, std::vector<M
       MetricType::Histogram);
   std::map<std::pair<std::string, size_t>, net::DurationCounts> series;
   for (const net::PeerStats& peer : peers) {
-    for (size_t lane = 0; lane < kPeerLanes.size(); ++lane) {
+    for (size_t lane = 0; lane < net::kItemClasses; ++lane) {
       if (peer.durations[lane].total() == 0) continue;
       series[{peer.peer.address, lane}] += peer.durations[lane];
     }
@@ -267,7 +268,7 @@ void AppendCluster(const ClusterStats& stats, std::vector<MetricFamily>* to) {
   AppendGauge(to, "trifecta_expiry_suspended_seconds",
               "Time until expiry resumes after a step of the clock.",
               Number(stats.clocks.expiry_hold) / 1e3);
-  AppendGauge(to, "trifecta_cluster_members", "Members of the cluster that have not left.",
+  AppendGauge(to, "trifecta_cluster_members", "Members of the cluster, without search nodes.",
               Number(stats.members));
   AppendGauge(to, "trifecta_cluster_members_live", "Members that this node considers alive.",
               Number(stats.members_live));
@@ -278,6 +279,13 @@ void AppendCluster(const ClusterStats& stats, std::vector<MetricFamily>* to) {
   AppendGauge(to, "trifecta_partitions_without_quorum",
               "Partitions with too few live replicas for reads or writes.",
               Number(stats.without_quorum));
+  AppendGauge(to, "trifecta_mirror_partitions", "Partitions that this search node mirrors.",
+              Number(stats.mirrors.partitions));
+  AppendGauge(to, "trifecta_mirror_partitions_behind", "Mirrors that are being copied or repaired.",
+              Number(stats.mirrors.behind));
+  AppendGauge(to, "trifecta_mirror_age_seconds",
+              "Time since the stalest mirror was known to be current.",
+              Number(stats.mirrors.age_ms) / 1e3);
   AppendGauge(to, "trifecta_ring_epoch", "Epoch of the current ring.", Number(stats.ring_epoch));
   AppendGauge(to, "trifecta_operations", "Cluster operations in progress on this node.",
               Number(stats.operations));

@@ -46,6 +46,7 @@ replication::TopologyOptions TopologyOf(const ClusterParts& parts) {
   options.process = RandomSeed() | 1;
   options.address = parts.address;
   options.zone = config.zone;
+  options.role = config.role;
   options.version = TRIFECTA_VERSION;
   options.protocol = parts.protocol;
   for (const Endpoint& seed : config.seeds) options.seeds.push_back(seed.HostAndPort());
@@ -312,10 +313,14 @@ std::string Cluster::Waiting() {
 
 std::string Cluster::Summary() {
   const ViewPtr view = gate_.view();
-  const size_t nodes = view->nodes.size();
-  std::string text =
-      StrCat("node ", parts_.self.ToString(), " of cluster '", view->ring->cluster_name, "', ",
-             nodes == 1 ? "its only node" : StrCat("one of ", nodes, " nodes"));
+  if (view->IsSearchNode()) {
+    return StrCat("search node ", parts_.self.ToString(), " of cluster '", view->ring->cluster_name,
+                  "', mirroring ", JoinList(parts_.config->mirror));
+  }
+  const size_t nodes = view->replica_count();
+  std::string text = StrCat(
+      "node ", parts_.self.ToString(), " of cluster '", view->ring->cluster_name, "', ",
+      view->nodes.size() == 1 ? "its only node" : StrCat("one of ", view->nodes.size(), " nodes"));
   if (nodes < view->ring->replication_factor) {
     text += StrCat("; each word has ", nodes, " of its ", view->ring->replication_factor,
                    " replicas until more nodes join");

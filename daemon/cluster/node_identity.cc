@@ -15,17 +15,28 @@ namespace trifecta::daemon {
 namespace {
 
 constexpr std::string_view kHeader = "trifecta-node 1\n";
-// The file is 78 bytes long.
+constexpr std::string_view kSearchNodeHeader = "trifecta-node 2\n";
+// The file is under 100 bytes long.
 constexpr size_t kFileBytesMax = 4096;
 
-std::string Encode(std::string_view id) { return WithCrc32cLine(StrCat(kHeader, "id ", id, "\n")); }
+struct NodeIdentity {
+  std::string id;
+  net::Role role;
+};
 
-Result<std::string> Decode(const std::string& path, std::string_view text) {
+std::string Encode(std::string_view id, net::Role role) {
+  return WithCrc32cLine(role == net::Role::kSearch
+                            ? StrCat(kSearchNodeHeader, "id ", id, "\nrole search\n")
+                            : StrCat(kHeader, "id ", id, "\n"));
+}
+
+Result<NodeIdentity> Decode(const std::string& path, std::string_view text) {
   const std::string_view id = text.size() < kHeader.size() + 3
                                   ? ""
                                   : text.substr(kHeader.size() + 3, net::NodeId::kTextBytes);
+  const net::Role role = text.starts_with(kHeader) ? net::Role::kReplica : net::Role::kSearch;
   // There is one right file for each id, so writing it again checks every byte of it.
-  if (IsUuid(id) && Encode(id) == text) return std::string(id);
+  if (IsUuid(id) && Encode(id, role) == text) return NodeIdentity{std::string(id), role};
   return Status(
       StatusCode::kDataDamaged,
       StrCat(path, ": offset 0: the node identity is corrupt; restore this file from a ",
@@ -33,17 +44,33 @@ Result<std::string> Decode(const std::string& path, std::string_view text) {
              "if it is the only node of its cluster, remove the file and restart"));
 }
 
+Result<NodeIdentity> LoadIdentity(const std::string& folder) {
+  const std::string path = PathIn(folder, kNodeFile);
+  const Result<std::string> text = ReadSmallFile(path, kFileBytesMax);
+  if (text.ok()) return Decode(path, *text);
+  if (text.status().code() == StatusCode::kTooLarge) return Decode(path, "");
+  return text.status();
+}
+
 }  // namespace
 
 Result<std::string> LoadOrMakeNodeId(const std::string& folder) {
-  const std::string path = PathIn(folder, kNodeFile);
-  Result<std::string> text = ReadSmallFile(path, kFileBytesMax);
-  if (text.ok()) return Decode(path, *text);
-  if (text.status().code() == StatusCode::kTooLarge) return Decode(path, "");
-  if (text.status().code() != StatusCode::kNotFound) return text.status();
+  const Result<NodeIdentity> identity = LoadIdentity(folder);
+  if (identity.ok()) return identity->id;
+  if (identity.status().code() != StatusCode::kNotFound) return identity.status();
+  return MakeNodeId(folder, net::Role::kReplica);
+}
+
+Result<std::string> MakeNodeId(const std::string& folder, net::Role role) {
   std::string id = MakeUuid();
-  TRIFECTA_RETURN_IF_ERROR(WriteSmallFile(path, Encode(id)));
+  TRIFECTA_RETURN_IF_ERROR(WriteSmallFile(PathIn(folder, kNodeFile), Encode(id, role)));
   return id;
+}
+
+Result<net::Role> LoadRole(const std::string& folder) {
+  const Result<NodeIdentity> identity = LoadIdentity(folder);
+  if (!identity.ok()) return identity.status();
+  return identity->role;
 }
 
 std::string MakeUuid() {

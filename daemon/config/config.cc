@@ -9,6 +9,7 @@
 #include "net/client_address.h"
 #include "net/host_pattern.h"
 #include "net/ring/ring.h"
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 
@@ -106,6 +107,28 @@ Status TakeMemoryLimit(Text text, uint64_t* bytes) {
   return Status::Ok();
 }
 
+Status TakeMirror(Text text, std::vector<std::string>* patterns) {
+  std::vector<std::string> parts = SplitList(text);
+  for (const Text part : parts) {
+    const Text name = part.ends_with('*') ? part.substr(0, part.size() - 1) : part;
+    if (part == "*" || ValidateCollectionName(name).ok()) continue;
+    return InvalidArgument(StrCat(
+        "'", part,
+        "' is neither a collection name (a-z, 0-9, '_', '.', '-') nor a prefix followed by *"));
+  }
+  *patterns = std::move(parts);
+  return Status::Ok();
+}
+
+Status TakeStaleness(Text text, Duration* bound) {
+  const Result<Duration> parsed = ParseDuration(text, Duration(0), hours(1));
+  if (parsed.ok() && *parsed > Duration(0) && *parsed < Duration(100)) {
+    return InvalidArgument(
+        StrCat("'", text, "' is too short; use 100ms to 1h, or 0s for exact reads"));
+  }
+  return Take(parsed, bound);
+}
+
 constexpr auto kText = ValueKind::kText;
 constexpr auto kNumber = ValueKind::kNumber;
 constexpr auto kEither = ValueKind::kTextOrNumber;
@@ -130,6 +153,15 @@ const Key kKeys[] = {
     {"data_dir", kText, "DIR", "data directory", false,
      [](Config* c, Text t) { return TakePath(t, false, &c->data_dir); },
      [](const Config& c) { return c.data_dir; }},
+    {"role", kText, "ROLE", "replica, or search for a node that only mirrors", false,
+     [](Config* c, Text t) { return TakeOneOf(net::kRoleNames, t, &c->role); },
+     [](const Config& c) { return std::string(net::RoleName(c.role)); }},
+    {"mirror", kList, "PATTERN,...", "collections that a search node holds; default all", false,
+     [](Config* c, Text t) { return TakeMirror(t, &c->mirror); },
+     [](const Config& c) { return JoinList(c.mirror); }},
+    {"max_staleness", kText, "TIME", "how far searches may lag behind writes", false,
+     [](Config* c, Text t) { return TakeStaleness(t, &c->max_staleness); },
+     [](const Config& c) { return ShowDuration(c.max_staleness); }},
 
     {"replication_factor", kNumber, "N", "replicas of each word", false,
      [](Config* c, Text t) {
@@ -345,6 +377,19 @@ void CheckTls(Effective* effective) {
   }
 }
 
+void CheckSearchRole(Effective* effective) {
+  if (AnyFaulty(*effective, {"role", "mirror", "seeds"})) return;
+  const Config& config = effective->config;
+  if (config.role == net::Role::kReplica && !config.mirror.empty()) {
+    AddError("mirror", "only a search node mirrors; set role to search, or remove this key",
+             effective);
+  }
+  if (config.role == net::Role::kSearch && config.seeds.empty()) {
+    AddError("role", "a search node cannot bootstrap a cluster; set seeds to its replicas",
+             effective);
+  }
+}
+
 void CheckTokens(Effective* effective) {
   if (!effective->config.token_file.empty()) return;
   for (const std::string_view key : {"read_token_file", "scoped_token_file", "search_key_file"}) {
@@ -439,10 +484,13 @@ void Apply(std::span<const Setting> settings, Effective* effective) {
           StrCat(setting.origin, ": ", setting.key->name, ": ", set.message()));
     }
   }
+  Config& config = effective->config;
+  if (config.role == net::Role::kSearch && config.mirror.empty()) config.mirror = {"*"};
 }
 
 void CheckTogether(Effective* effective) {
   CheckQuorums(effective);
+  CheckSearchRole(effective);
   CheckTls(effective);
   CheckTokens(effective);
   CheckExposure(effective);

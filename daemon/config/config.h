@@ -18,6 +18,7 @@
 #include "daemon/config/cgroup.h"
 #include "daemon/config/resource_budget.h"
 #include "daemon/config/values.h"
+#include "net/node.h"
 #include "storage/base/logger.h"
 #include "storage/base/status.h"
 
@@ -39,6 +40,10 @@ struct Config {
   std::vector<Endpoint> seeds;
   std::string zone;
   std::string data_dir = "/var/lib/trifecta";
+  net::Role role = net::Role::kReplica;
+  // Names, or prefixes followed by '*'. Apply makes it "*" on a search node that names none.
+  std::vector<std::string> mirror;
+  Duration max_staleness{0};
 
   unsigned replication_factor = 3;
   Quorum read_quorum = kMajority;

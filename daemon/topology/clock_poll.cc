@@ -44,7 +44,7 @@ void ClockPoll::Tick(Millis now) {
 std::vector<const net::Member*> ClockPoll::Timekeepers() const {
   std::vector<const net::Member*> members;
   for (const net::Member& member : ring_->members) {
-    if (member.state != net::MemberState::kLeft) members.push_back(&member);
+    if (member.is_replica()) members.push_back(&member);
   }
   std::stable_partition(members.begin(), members.end(), [this](const net::Member* member) {
     return directory_.IsLive(member->id);

@@ -196,17 +196,26 @@ std::set<NodeId> ClusterSearch::Members(Millis now) const {
   for (const Address& seed : Required(now)) {
     const Answer* answer = FreshAnswer(seed, now);
     if (answer == nullptr) return {};
-    members.insert(answer->from);
+    if (answer->group != kSearchNodeGroup) members.insert(answer->from);
   }
   return members;
 }
 
-uint64_t ClusterSearch::Group(Millis now) const { return HashOfGroup(Members(now)); }
+uint64_t ClusterSearch::Group(Millis now) const {
+  return options_.is_search_node() ? kSearchNodeGroup : HashOfGroup(Members(now));
+}
 
 ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
   if (failed_) return Verdict::kFailed;
   if (dispute_ && IsFresh(dispute_->at, now)) return Verdict::kGoOn;
   if (!contacts_.empty()) return Verdict::kJoin;
+  if (options_.is_search_node()) {
+    reason_ = StrCat(
+        "waiting for a seed that belongs to a cluster, because a search node never bootstraps one; "
+        "check that a replica runs at ",
+        StrJoin(options_.seeds, " or "), " and can reach this node at ", options_.address);
+    return Verdict::kGoOn;
+  }
   if (!began_) began_ = now;
   if (IsContactAwaited(now)) {
     reason_ = StrCat("waiting for a response from ", options_.contact,
@@ -229,7 +238,8 @@ ClusterSearch::Verdict ClusterSearch::Judge(Millis now) {
   const uint64_t group = HashOfGroup(members);
   for (const Address& seed : required) {
     const Answer& answer = answers_.at(seed);
-    if (answer.from == options_.self || answer.group == group) continue;
+    if (answer.from == options_.self || answer.group == group || answer.group == kSearchNodeGroup)
+      continue;
     if (answer.given_up) {
       reason_ = StrCat("seed ", seed, " was evicted by 'cluster recover'; ",
                        "add a member of the recovered cluster to `seeds`");

@@ -25,6 +25,7 @@
 // nodes that its seeds turned out to be. Where all of a group tell the same group, each has heard
 // of each of the others that it is of no cluster, and nobody else is asked by any of them; the
 // lowest id founds. A node that is not a seed of its seeds has another group, and waits for them.
+// A search node is in no group, and founds nothing.
 //
 // Pure: told of answers and time, it says what to do.
 #pragma once

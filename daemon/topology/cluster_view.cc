@@ -33,11 +33,17 @@ bool ClusterView::IsLive(NodeNumber number) const {
   return node != nullptr && node->live;
 }
 
+bool ClusterView::IsSearchNode() const {
+  const net::Member* own = ring->Find(self);
+  return own != nullptr && own->is_search_node();
+}
+
 Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view features) const {
   if (ring->protocol >= needed) return Status::Ok();
   std::vector<std::string> behind;
   for (const NodeView& node : nodes) {
-    if (node.number == self || (node.live && node.protocol >= needed)) continue;
+    if (node.number == self || (node.live ? node.protocol >= needed : node.is_search_node))
+      continue;
     behind.push_back(node.live ? node.address : StrCat(node.address, " (down)"));
   }
   const bool switches =

@@ -37,6 +37,7 @@ struct NodeView {
   bool live = true;       // alive or suspect, as the membership has it; this node itself always
   Millis round_trip = 0;  // 0: not measured yet
   net::ProtocolVersion protocol = 0;  // the latest that it speaks; 0: unknown
+  bool is_search_node = false;
 };
 
 struct ClusterView {
@@ -48,6 +49,9 @@ struct ClusterView {
   // Null when there is none; valid as long as this view.
   const NodeView* Find(NodeNumber number) const;
   bool IsLive(NodeNumber number) const;
+  // Of this node, also once it has left.
+  bool IsSearchNode() const;
+  size_t replica_count() const { return ring->CountReplicas(); }
   // True when every partition is this node's alone and none moves: no other node has to be asked.
   bool IsSole() const { return sole; }
   bool sole = false;  // kept by Finish

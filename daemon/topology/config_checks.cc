@@ -9,6 +9,7 @@ Status CheckDataDirectory(const TopologyOptions& options, const net::RingPtr& ri
                           bool has_words) {
   if (ring) {
     const net::Member* own = ring->Find(options.self);
+    if (own != nullptr) TRIFECTA_RETURN_IF_ERROR(CheckRole(own->role, options.role));
     if (own != nullptr) return own->state == net::MemberState::kLeft ? HasLeft(options) : Status();
     return {
         StatusCode::kInvalidArgument,
@@ -39,7 +40,22 @@ Status CheckDataDirectory(const TopologyOptions& options, const net::RingPtr& ri
   return Status::Ok();
 }
 
+Status CheckRole(net::Role stored, net::Role configured) {
+  if (stored == configured) return Status::Ok();
+  return InvalidArgument(
+      StrCat("the data directory has the role '", net::RoleName(stored),
+             "', but this node is configured for '", net::RoleName(configured),
+             "'; a directory never changes its role, so correct `role` or use an empty directory"));
+}
+
 Status HasLeft(const TopologyOptions& options) {
+  if (options.is_search_node()) {
+    return {
+        StatusCode::kExcluded,
+        StrCat(
+            "search node ", options.self.ToString(),
+            " was decommissioned; to reuse this machine, start it with an empty data directory")};
+  }
   return {StatusCode::kExcluded,
           StrCat("node ", options.self.ToString(), " has permanently left the cluster '",
                  options.constants.cluster_name,

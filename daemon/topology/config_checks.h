@@ -9,6 +9,8 @@ namespace trifecta::replication {
 // marks and words. Fails with kInvalidArgument, or as HasLeft.
 Status CheckDataDirectory(const TopologyOptions& options, const net::RingPtr& ring, bool has_marks,
                           bool has_words);
+// kInvalidArgument unless a directory of the role `stored` suits the configured one.
+Status CheckRole(net::Role stored, net::Role configured);
 // kExcluded, with the message for a node that has left its cluster.
 Status HasLeft(const TopologyOptions& options);
 // How to save the contents of a data directory that no node will open again.

@@ -30,8 +30,9 @@ void DecommissionWitness::Tick(Millis now) {
 
 void DecommissionWitness::OnRing(const net::Ring& ring) {
   const net::Member& own = *ring.Find(options_.self);
-  if (ring.cluster_id != witnessed_in_) witnessed_in_ = {};  // a recovery changes the ID
-  if (own.state == net::MemberState::kLeft) return;
+  if (ring.cluster_id != witnessed_in_) witnessed_in_ = {};   // a recovery changes the ID
+  if (own.is_search_node()) witnessed_in_ = ring.cluster_id;  // it has nothing to hand over
+  if (!own.is_replica()) return;
   if (!IsHandedOver(ring, own)) {
     witnessed_in_ = {};
   } else if (now_ >= backlog_until_) {

@@ -19,7 +19,7 @@ constexpr Millis kPresumedIntervals = 5;
 std::vector<const net::Member*> PeersIn(const net::Ring& ring, const NodeId& self) {
   std::vector<const net::Member*> peers;
   for (const net::Member& member : ring.members) {
-    if (member.state != net::MemberState::kLeft && member.id != self) peers.push_back(&member);
+    if (member.is_replica() && member.id != self) peers.push_back(&member);
   }
   return peers;
 }
@@ -81,7 +81,8 @@ ViewPtr MemberDirectory::View(std::string given_up) const {
     const net::KnownNode* known = gossip_.Find(member.id);
     view->nodes.push_back({member.number, member.id, AddressOf(member.id, ring_), member.zone,
                            IsLive(member.id), known == nullptr ? 0 : known->round_trip,
-                           known != nullptr ? known->record.protocol : net::ProtocolVersion{0}});
+                           known != nullptr ? known->record.protocol : net::ProtocolVersion{0},
+                           member.is_search_node()});
   }
   view->Finish();
   return view;
@@ -97,10 +98,10 @@ std::vector<NodeNumber> MemberDirectory::Down() const {
 
 std::vector<NodeId> MemberDirectory::Unresponsive() const {
   std::vector<NodeId> all, suspects;
-  for (const net::Member* peer : PeersIn(*ring_, options_.self)) {
-    if (IsAlive(peer->id)) continue;
-    all.push_back(peer->id);
-    if (IsLive(peer->id) && !IsPresumedLive(peer->id)) suspects.push_back(peer->id);
+  for (const net::Member& peer : ring_->members) {
+    if (peer.state == net::MemberState::kLeft || IsAlive(peer.id)) continue;
+    if (peer.is_replica()) all.push_back(peer.id);
+    if (IsLive(peer.id) && !IsPresumedLive(peer.id)) suspects.push_back(peer.id);
   }
   return suspects.empty() ? all : suspects;
 }

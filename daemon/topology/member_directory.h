@@ -15,7 +15,7 @@
 
 namespace trifecta::replication {
 
-// The members of `ring` that have not left, except `self`. Valid as long as the ring.
+// The replicas of `ring` that have not left, except `self`. Valid as long as the ring.
 std::vector<const net::Member*> PeersIn(const net::Ring& ring, const NodeId& self);
 
 class MemberDirectory {
@@ -41,8 +41,9 @@ class MemberDirectory {
 
   // The methods below need a ring in force.
 
+  // Of the replicas: nothing waits for a search node.
   std::vector<NodeNumber> Down() const;
-  // The suspect members if there are any, otherwise all that are not known to be alive.
+  // The suspect members if there are any, otherwise all replicas that are not known to be alive.
   std::vector<NodeId> Unresponsive() const;
   // Whether a majority of the voters is known to be alive.
   bool HasMajority() const;

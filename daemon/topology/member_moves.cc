@@ -5,6 +5,7 @@
 
 #include "net/ring/preference.h"
 #include "net/ring/ring_proposal.h"
+#include "net/ring/search_nodes.h"
 #include "storage/base/check.h"
 #include "storage/base/text.h"
 
@@ -98,7 +99,12 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
   }
 
   // A node that the ring knows is joining already, or must not come back as it is.
+  const bool is_search_node = join.kind == TopologyKind::kSearchJoin;
   if (const Member* member = ring_->Find(from)) {
+    if (is_search_node && member->is_search_node() && member->state == MemberState::kActive &&
+        (join.number == net::kNoNodeNumber || join.number == member->number)) {
+      return answer(JoinAnswer::kMember, "");
+    }
     switch (member->state) {
       case MemberState::kJoining:
         if (member->address != join.address) {
@@ -125,9 +131,9 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
     return answer(JoinAnswer::kWait, std::move(why));
   }
 
-  // One change at a time.
-  if (net::EvensOut(*ring_)) GiveUp(now);
-  if (ring_->change) {
+  // One change at a time, of those that move data.
+  if (ring_->change && !is_search_node) {
+    if (net::EvensOut(*ring_)) GiveUp(now);
     return answer(JoinAnswer::kWait, StrCat("queued: ", Describe()));
   }
   if (parts_.ring_register->proposing()) {
@@ -149,7 +155,9 @@ TopologyMessage MemberMoves::AnswerJoin(const NodeId& from, const TopologyMessag
                                        known->record.protocol,
                                        StrCat("the cluster of ", peer.record.address), *conflict));
   }
-  const Status proposed = Propose(JoinOf({from, join.address, join.zone}), now);
+  const net::NewMember joiner{from, join.address, join.zone};
+  const Status proposed = Propose(
+      is_search_node ? net::AddSearchNode(*ring_, joiner, join.number) : JoinOf(joiner), now);
   if (proposed.ok() || proposed.code() == StatusCode::kUnavailable) {
     return answer(JoinAnswer::kWait, "the members are voting on the join");
   }
@@ -169,6 +177,11 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
     if (!parts_.directory->IsLive(voter)) gone.push_back(ring_->Find(voter)->address);
   }
   if (voters.size() - gone.size() >= net::Majority(voters.size())) return "";
+  if (own_->is_search_node()) {
+    return StrCat("the search node at ", parts_.options->address,
+                  " reaches too few replicas of its cluster; start them or, if all are permanently "
+                  "lost, stop the search nodes and empty their data directories");
+  }
   std::string named;
   for (size_t i = 0; i < std::min(gone.size(), kNamed); ++i) {
     named += StrCat(i == 0 ? "" : ", ", gone[i],
@@ -187,7 +200,8 @@ std::string MemberMoves::WhyNoMajority(const Address& joiner) const {
 Result<Ring> MemberMoves::JoinOf(const net::NewMember& member) const {
   const std::vector<net::NodeNumber> away = parts_.directory->Down();
   const auto there = std::ranges::find_if(ring_->members, [&member](const Member& other) {
-    return other.state == MemberState::kActive && other.address == member.address;
+    return other.is_replica() && other.state == MemberState::kActive &&
+           other.address == member.address;
   });
   const bool was_there = there != ring_->members.end();
   const Member* former = was_there ? &*there : ring_->Find(ring_->to_replace);
@@ -221,6 +235,13 @@ void MemberMoves::Beat(Millis now) {
     if (const Member* member = ring_->Find(node.record.id)) {
       driver_.NoteRecorded(member->number, node.record.vitals.ring_epoch);
     }
+  }
+  absent_.Watch(*ring_, now);
+  if (own_ != nullptr && DrivingMember() == own_ && !parts_.ring_register->proposing()) {
+    const std::vector<NodeId> overdue = absent_.Overdue(*ring_, now);
+    // Without a majority, it may be this node that is cut off.
+    if (!overdue.empty() && parts_.directory->HasMajority())
+      TryPropose(net::DropSearchNodes(*ring_, overdue), now);
   }
   if (now >= report_due_) Report(now);
   Drive(now);
@@ -270,7 +291,7 @@ void MemberMoves::OnProgress(const NodeId& from, const TopologyMessage& progress
 
 // Told to whoever drives now; the next one hears it when it is told again.
 void MemberMoves::SetLoads(std::vector<PartitionLoad> loads, uint64_t equal_at, Millis now) {
-  const Member* driving = own_ == nullptr ? nullptr : DrivingMember();
+  const Member* driving = own_ == nullptr || own_->is_search_node() ? nullptr : DrivingMember();
   if (driving == nullptr) return;
   if (driving == own_) {
     shaper_.Note(loads, ring_->epoch);
@@ -348,6 +369,7 @@ void MemberMoves::Drive(Millis now) {
 bool MemberMoves::AllSpeak(net::ProtocolVersion version) const {
   return std::all_of(ring_->members.begin(), ring_->members.end(), [&](const Member& member) {
     if (member.state == MemberState::kLeft) return true;
+    if (member.is_search_node() && !parts_.directory->IsLive(member.id)) return true;
     const net::KnownNode* known = parts_.detector->members().Find(member.id);
     return known != nullptr && known->record.liveness == net::Liveness::kAlive &&
            known->record.protocol >= version;

@@ -18,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/topology/absent_search_nodes.h"
 #include "daemon/topology/member_directory.h"
 #include "daemon/topology/ring_change_driver.h"
 #include "daemon/topology/ring_shaper.h"
@@ -91,7 +92,7 @@ class MemberMoves {
   // For proposals that are made again as long as they are needed.
   void TryPropose(const Result<net::Ring>& next, Millis now);
   const net::Member* DrivingMember() const;  // null when no member is live
-  // Whether all members are alive and can speak this version.
+  // Whether all replicas are alive, and they and the live search nodes can speak this version.
   bool AllSpeak(net::ProtocolVersion version) const;
   // Whether this node is to raise a ring that is too old for updates.
   bool RaisesForUpdates() const;
@@ -111,6 +112,7 @@ class MemberMoves {
   RingChangeDriver driver_;
   RingShaper shaper_;
   TombstoneHorizon horizon_;
+  AbsentSearchNodes absent_{parts_.options, parts_.directory};
   net::RingPtr ring_;
   const net::Member* own_ = nullptr;  // in *ring_
   net::Epoch in_use_ = 0;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/ring/search_nodes.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -63,8 +64,14 @@ std::optional<Status> OperatorRequests::OnResult(const net::ProposalResult& resu
 }
 
 Status OperatorRequests::Begin(const LeaveRequest& leave, const net::Ring& ring, Millis now) {
-  // What a joining node has received is known only once its join is aborted.
   const net::Member* member = ring.Find(leave.node);
+  if (member != nullptr && member->is_search_node()) {
+    return moves_.Propose(directory_.IsLive(leave.node) && !directory_.IsPresumedLive(leave.node)
+                              ? net::RetireSearchNode(ring, leave.node)
+                              : net::DropSearchNodes(ring, {&leave.node, 1}),
+                          now);
+  }
+  // What a joining node has received is known only once its join is aborted.
   if (member != nullptr && member->state == net::MemberState::kJoining) {
     moves_.GiveUp(now);
     return {StatusCode::kUnavailable, "the node's join must be aborted first"};
@@ -79,7 +86,7 @@ Status OperatorRequests::Begin(const ReplaceRequest& replace, const net::Ring& r
 Status OperatorRequests::Begin(const RecoverRequest& recover, const net::Ring& ring, Millis now) {
   std::vector<NodeId> survivors;
   for (const net::Member& member : ring.members) {
-    if (member.state == net::MemberState::kLeft) continue;
+    if (!member.is_replica()) continue;
     if (std::ranges::count(recover.lost, member.id) == 0) {
       survivors.push_back(member.id);
     } else if (directory_.IsLive(member.id)) {
@@ -98,7 +105,7 @@ Status OperatorRequests::Begin(const net::SettingChange& change, const net::Ring
   // Replicas must not be assigned to a member that may be down.
   for (const net::Member& member : ring.members) {
     if (change.setting == net::RingSetting::kReplicationFactor && &member != moves_.own() &&
-        member.state != net::MemberState::kLeft && directory_.IsPresumedLive(member.id)) {
+        member.is_replica() && directory_.IsPresumedLive(member.id)) {
       return {StatusCode::kUnavailable, StrCat("no status is known for ", member.address, " yet")};
     }
   }

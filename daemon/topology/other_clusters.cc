@@ -90,12 +90,16 @@ void OtherClusters::OnHello(const NodeId& from, const TopologyMessage& hello) {
       hello.cluster_name != options_.constants.cluster_name) {
     return;
   }
+  // A search node may have outlived its replicas.
+  if (hello.group == kSearchNodeGroup && hello.standing != Standing::kSeveral) return;
   NoteSuccessor(from, hello);
   if (standing_ == Standing::kYields &&
       Outranks(hello.standing, hello.cluster, standing_, cluster_) &&
       VersionConflictWith(hello, options_).empty()) {  // else this node could not join that one
     stronger_ = {hello.cluster, hello.address};
-  } else if (standing_ != Standing::kYields && hello.standing != Standing::kYields) {
+  } else if (options_.is_search_node()
+                 ? !IsGivenUp()
+                 : standing_ != Standing::kYields && hello.standing != Standing::kYields) {
     TellOnce(from, hello);
   }
 }
@@ -125,7 +129,9 @@ void OtherClusters::TellOnce(const NodeId& from, const TopologyMessage& hello) {
       "they do not merge automatically; to merge them, copy the words of one into the other "
       "(trifecta backup, trifecta restore --merge), then restart the nodes of the first with empty "
       "data directories";
-  if (successor_ && successor_->cluster == hello.cluster) {
+  if (options_.is_search_node()) {
+    advice = "to make this search node follow that cluster, start it with an empty data directory";
+  } else if (successor_ && successor_->cluster == hello.cluster) {
     advice =
         "this node was evicted by 'cluster recover', so it rejects writes and /ready returns 503";
   } else if (former_.contains(from)) {

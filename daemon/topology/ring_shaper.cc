@@ -15,14 +15,8 @@ bool AreNear(uint64_t a, uint64_t b) {
   return std::max(a, b) - std::min(a, b) <= std::max(a, b) / 8;
 }
 
-uint64_t MembersOf(const net::Ring& ring) {
-  return static_cast<uint64_t>(
-      std::count_if(ring.members.begin(), ring.members.end(),
-                    [](const net::Member& one) { return one.state != net::MemberState::kLeft; }));
-}
-
 uint64_t CopiesOf(const net::Ring& ring) {
-  return std::max<uint64_t>(1, std::min<uint64_t>(ring.replication_factor, MembersOf(ring)));
+  return std::max<uint64_t>(1, std::min<uint64_t>(ring.replication_factor, ring.CountReplicas()));
 }
 
 // Members that were away when a change began have got no copies by it.
@@ -34,7 +28,7 @@ bool LacksCopies(const net::Ring& ring) {
 }  // namespace
 
 uint64_t SplitSize(const net::Ring& ring, uint64_t total, const ShapeOptions& options) {
-  const uint64_t members = MembersOf(ring);
+  const uint64_t members = ring.CountReplicas();
   const uint64_t copies = CopiesOf(ring);
   const uint64_t wanted = std::clamp<uint64_t>(options.copies_wanted * members / copies,
                                                options.partitions_min, net::kPartitionsMax / 2);

@@ -20,6 +20,8 @@ Status RollbackDetector::Restore(std::string_view bytes, uint64_t log_frames) {
 }
 
 void RollbackDetector::Announce(net::FailureDetector* gossip, Millis now) {
+  // An old mirror is merely behind.
+  if (parts_.options->is_search_node()) return;
   announced_ = std::max(announced_, own_mark());
   gossip->SetMarks(announced_, first_mark_, life_, now);
 }
@@ -68,7 +70,14 @@ void RollbackDetector::OnRollback(uint64_t known_mark, const Address& peer) {
       {.kind = TopologyEvent::Kind::kOlderCopy, .ring = parts_.ring_register->ring()});
 }
 
+// A single replica has nowhere to rebuild from, so its search nodes let it return to a snapshot.
+void RollbackDetector::OnRing(const net::Ring& ring) {
+  records_marks_ = !parts_.options->is_search_node() || ring.CountReplicas() > 1;
+  changed_ |= records_marks_ ? marks_.Keep(ring) : marks_.Keep({});
+}
+
 bool RollbackDetector::OnGossip(const net::NodeRecord& member) {
+  if (!records_marks_) return false;
   const PeerMarks::Heard heard = marks_.Note(member.id, member.vitals);
   changed_ |= heard == PeerMarks::Heard::kNews;
   return heard == PeerMarks::Heard::kOlderCopy && notified_.insert(member.id).second;
@@ -80,7 +89,7 @@ void RollbackDetector::Beat(const net::Ring& ring, const net::Membership& gossip
   // that member's snapshot, so it must learn the mark second-hand.
   for (const net::Member* peer : PeersIn(ring, parts_.options->self)) {
     const net::KnownNode* known = gossip.Find(peer->id);
-    if (known == nullptr) continue;
+    if (known == nullptr || !records_marks_) continue;
     changed_ |= marks_.Note(peer->id, known->record.vitals) == PeerMarks::Heard::kNews;
   }
   // The store has recorded its lost ranges and the register its recovered promises. Raise the mark

@@ -51,7 +51,7 @@ class RollbackDetector {
   // member was rolled back and must be told.
   bool OnGossip(const net::NodeRecord& member);
   // Forgets former members.
-  void OnRing(const net::Ring& ring) { changed_ |= marks_.Keep(ring); }
+  void OnRing(const net::Ring& ring);
   // Records marks that were relayed by others, and completes the recovery from a rollback.
   void Beat(const net::Ring& ring, const net::Membership& gossip);
 
@@ -77,6 +77,7 @@ class RollbackDetector {
   const Parts parts_;
   const uint64_t life_;
   PeerMarks marks_;
+  bool records_marks_ = true;
 
   uint64_t log_frames_ = 0;
   uint64_t base_ = 0;        // marks_.base as it is on disk

@@ -20,7 +20,7 @@ void TombstoneHorizon::Note(net::NodeNumber member, uint64_t equal_at) {
 uint64_t TombstoneHorizon::Highest(const net::Ring& ring) const {
   uint64_t earliest = Version{net::kHorizonMax, 0}.milliseconds();
   for (const net::Member& member : ring.members) {
-    if (member.state == net::MemberState::kLeft) continue;
+    if (!member.is_replica()) continue;
     const auto told = equal_at_.find(member.number);
     if (told == equal_at_.end()) return 0;
     earliest = std::min(earliest, told->second);

@@ -90,6 +90,7 @@ void Topology::Receive(ItemKind kind, const NodeId& from, std::string_view bytes
       // Two processes with one id would have two votes.
       if (ring_ || joining_ || net::IsCommitted(bytes)) register_.Receive(from, bytes, now);
       BoundLog(from, lines, now);
+      if (register_.TakeDropped()) AskToRejoin(from, "");
       break;
     case ItemKind::kTopology:
       if (!over_) OnTopologyMessage(from, bytes, now);
@@ -108,7 +109,9 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
                                             message.status().message(), "; message dropped"));
     return BoundLog(from, lines, now);
   }
-  const bool knocks = message->kind == TopologyKind::kHello || message->kind == TopologyKind::kJoin;
+  const bool knocks = message->kind == TopologyKind::kHello ||
+                      message->kind == TopologyKind::kJoin ||
+                      message->kind == TopologyKind::kSearchJoin;
   if (knocks && !MayKnock(from, message->address, now)) return;
   switch (message->kind) {
     case TopologyKind::kHello:
@@ -130,11 +133,11 @@ void Topology::OnTopologyMessage(const NodeId& from, std::string_view bytes, Mil
       }
       return;
     case TopologyKind::kJoin:
+    case TopologyKind::kSearchJoin:
       if (from == options_.self) return;
       return Send(from, message->address, moves_.AnswerJoin(from, *message, now));
     case TopologyKind::kJoinReply:
-      if (joining_) joining_->OnJoinReply(from, *message);
-      return;
+      return joining_ ? joining_->OnJoinReply(from, *message) : OnRejoinReply(from, *message);
     case TopologyKind::kProgress:
       if (ring_) moves_.OnProgress(from, *message, now);
       return;
@@ -184,7 +187,7 @@ void Topology::AnswerHello(const NodeId& from, const TopologyMessage& hello, Mil
   // member of a cluster nor that it is not.
   if (joining_ && joining_->founding()) return;
   TopologyMessage reply = HelloOf(options_, TopologyKind::kHelloReply, hello.asked);
-  reply.group = joining_ ? joining_->Group(now) : 0;
+  if (joining_) reply.group = joining_->Group(now);
   reply.standing = others_.standing();
   reply.epoch = register_.epoch();
   reply.ring_protocol = register_.ring() ? register_.ring()->protocol : 0;
@@ -229,6 +232,7 @@ void Topology::HearOfPeer(const NodeId& from, const TopologyMessage& hello, Mill
   const net::RingPtr& ring = register_.ring();
   if (!ring || hello.cluster != ring->cluster_id || from == options_.self) return;
   if (!Require(startup_.CheckVersion(hello)) || hello.epoch <= ring->epoch) return;
+  if (options_.is_search_node() && hello.stranger) return AskToRejoin(from, hello.address);
   startup_.OnNewerRing(now);
   // Only a reply carries this node's mark, which must be checked before that ring is in force.
   if (hello.kind == TopologyKind::kHelloReply) {
@@ -462,6 +466,9 @@ void Topology::Finish(Millis now) {
     }
   }
   YieldIfAlone();
+  if (const auto& successor = others_.successor(); successor && options_.is_search_node()) {
+    StartOver("the cluster was recovered, and may have lost words", successor->address);
+  }
   if (joining_ && !joining_->failure().empty()) {
     Fail(joining_->failure());
   } else if (joining_ && !joining_->cluster().is_zero()) {
@@ -497,6 +504,34 @@ void Topology::YieldIfAlone() {
   events_.push_back({.kind = Event::Kind::kYield, .address = other.address});
 }
 
+// Needs no timer: gossip and hellos keep reporting the later ring until this node has one.
+void Topology::AskToRejoin(const NodeId& member, const Address& address) {
+  if (over_ || moves_.own() == nullptr) return;
+  if (std::exchange(rejoins_through_, member).is_zero()) {
+    outbox_->Log(
+        LogLevel::kInfo,
+        "this search node was dropped from the ring while it was unreachable; joining again");
+  }
+  detector_.Invite(member);
+  TopologyMessage join = JoinRequestOf(options_, cluster());
+  join.number = moves_.own()->number;
+  Send(member, address, std::move(join));
+}
+
+void Topology::OnRejoinReply(const NodeId& from, const TopologyMessage& reply) {
+  if (from.is_zero() || from != rejoins_through_ || reply.cluster != cluster()) return;
+  if (reply.answer == JoinAnswer::kMember) register_.Pull(from);
+  if (reply.answer == JoinAnswer::kRefused)
+    StartOver(reply.text, directory_.AddressOf(from, ring_));
+}
+
+void Topology::StartOver(std::string_view why, const Address& contact) {
+  if (std::exchange(over_, true)) return;
+  outbox_->Log(LogLevel::kWarning,
+               StrCat("discarding the mirrors and joining as a new search node: ", why));
+  events_.push_back({.kind = Event::Kind::kYield, .address = contact});
+}
+
 void Topology::TakeRing(Millis now) {
   const bool first = ring_ == nullptr;
   if (!first && ring_->protocol != register_.ring()->protocol) {
@@ -506,6 +541,7 @@ void Topology::TakeRing(Millis now) {
   }
   const net::RingPtr before = std::exchange(ring_, register_.ring());
   joining_.reset();
+  rejoins_through_ = {};
   startup_.OnRing();
   directory_.OnRing(ring_, now);
   clocks_.OnRing(ring_, now);
@@ -517,25 +553,29 @@ void Topology::TakeRing(Millis now) {
 
   // The detector watches the members, and finds them again by their addresses.
   StartDetector(ring_->cluster_id, now);
-  std::set<NodeId> ids, admitted;
+  std::set<NodeId> ids, admitted, replicas;
   std::vector<Address> addresses = options_.OtherSeeds();
   for (const Member& member : ring_->members) {
     // A member that has left must still hear that it has.
     admitted.insert(member.id);
+    if (member.is_replica()) replicas.insert(member.id);
     if (member.state == MemberState::kLeft || member.id == options_.self) continue;
     ids.insert(member.id);
-    if (std::find(addresses.begin(), addresses.end(), member.address) == addresses.end()) {
+    if (member.is_replica() &&
+        std::find(addresses.begin(), addresses.end(), member.address) == addresses.end()) {
       addresses.push_back(member.address);
     }
   }
   detector_.SetRingMembers(std::move(ids));
+  detector_.SetReplicas(std::move(replicas));
   detector_.SetAdmitted(std::move(admitted));
   detector_.SetSeeds(std::move(addresses));
 
   // This node has missed these joins. Others may have too, and only the new member has their marks.
   for (const Member& member : ring_->members) {
     const bool is_new = !first && before->Find(member.number) == nullptr;
-    if (is_new && member.state == MemberState::kActive) others_.Ask(member.address);
+    if (is_new && member.is_replica() && member.state == MemberState::kActive)
+      others_.Ask(member.address);
   }
   beat_due_ = now;
   if (first) {

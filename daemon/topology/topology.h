@@ -139,6 +139,10 @@ class Topology {
   void AskAbsent(Millis now);
   void AnnounceMark(Millis now);
   void YieldIfAlone();
+  // These three are for a search node that its cluster has dropped.
+  void AskToRejoin(const NodeId& member, const Address& address);
+  void OnRejoinReply(const NodeId& from, const TopologyMessage& reply);
+  void StartOver(std::string_view why, const Address& contact);
   void Beat(Millis now);
   // Ends every call after which the parts may have found something: acts on that.
   void Finish(Millis now);
@@ -175,6 +179,7 @@ class Topology {
   std::string incarnation_;         // as the data folder had it
   uint64_t unix_milliseconds_ = 0;  // as last told
   net::RingPtr ring_;               // in force
+  NodeId rejoins_through_;          // the member that AskToRejoin asked last under that ring
   bool detector_started_ = false;
   bool ready_ = false;
   bool over_ = false;  // fatal, left, or yielding: nothing is done any more

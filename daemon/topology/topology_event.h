@@ -15,7 +15,7 @@ struct TopologyEvent {
     kRing,
     // Topology::View differs in something else: who is live.
     kView,
-    // This node has become a member with a vote; comes once.
+    // This node has become an active member; comes once.
     kReady,
     // By `ring` there are partitions of which this node is neither an owner nor a target any more,
     // and no request that might ask for them runs here: the store can drop those that are not this
@@ -30,6 +30,7 @@ struct TopologyEvent {
     // This node is alone in its cluster and gives way to another one of its name, which has a node
     // at `address`. The caller sets aside what the data folder holds, starts with an empty one,
     // joins that cluster, and gives it what was set aside. Nothing more comes of this topology.
+    // A search node gets it when it cannot stay the member that it was, and keeps nothing.
     kYield,
     // The result of Topology::Propose: `status`.
     kOutcome,

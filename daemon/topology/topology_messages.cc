@@ -83,7 +83,18 @@ TopologyMessage HelloOf(const TopologyOptions& options, TopologyKind kind, const
   hello.process = options.process;
   hello.protocol = options.protocol;
   hello.version = options.version;
+  if (options.is_search_node()) hello.group = kSearchNodeGroup;
   return hello;
+}
+
+TopologyMessage JoinRequestOf(const TopologyOptions& options, const NodeId& cluster) {
+  TopologyMessage join;
+  join.kind = options.is_search_node() ? TopologyKind::kSearchJoin : TopologyKind::kJoin;
+  join.cluster = cluster;
+  join.cluster_name = options.constants.cluster_name;
+  join.address = options.address;
+  join.zone = options.zone;
+  return join;
 }
 
 std::string VersionConflictWith(const TopologyMessage& hello, const TopologyOptions& options) {
@@ -124,9 +135,11 @@ std::string EncodeTopologyMessage(const TopologyMessage& message) {
       PutVarint(&bytes, message.life);
       break;
     case TopologyKind::kJoin:
+    case TopologyKind::kSearchJoin:
       PutText(&bytes, message.cluster_name, net::kClusterNameBytesMax);
       PutText(&bytes, message.address, net::kAddressBytesMax);
       PutText(&bytes, message.zone, net::kZoneBytesMax);
+      if (message.kind == TopologyKind::kSearchJoin) PutVarint(&bytes, message.number);
       break;
     case TopologyKind::kJoinReply:
       PutFixed(&bytes, static_cast<uint8_t>(message.answer));
@@ -186,7 +199,7 @@ Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
   const auto kind = static_cast<uint8_t>(bytes[1]);
   if (version != kFormatVersion) return unknown("format", version);
   if (kind == 0) return damaged();
-  if (kind > static_cast<uint8_t>(TopologyKind::kClockReply)) return unknown("kind", kind);
+  if (kind > static_cast<uint8_t>(TopologyKind::kSearchJoin)) return unknown("kind", kind);
 
   Reader from(bytes.substr(2));
   TopologyMessage message;
@@ -216,9 +229,12 @@ Result<TopologyMessage> DecodeTopologyMessage(std::string_view bytes) {
       message.life = from.Number(PeerMarks::kLifeMax);
       break;
     case TopologyKind::kJoin:
+    case TopologyKind::kSearchJoin:
       message.cluster_name = from.Text(net::kClusterNameBytesMax);
       message.address = from.Text(net::kAddressBytesMax);
       message.zone = from.Text(net::kZoneBytesMax);
+      if (message.kind == TopologyKind::kJoin) break;
+      message.number = static_cast<net::NodeNumber>(from.Number(UINT16_MAX));
       break;
     case TopologyKind::kJoinReply:
       message.answer = static_cast<JoinAnswer>(from.Byte(1, 3));

@@ -32,7 +32,11 @@ enum class TopologyKind : uint8_t {
   kLoad = 8,         // what the sender holds, to the member that drives
   kClock = 9,        // what do your clocks show?
   kClockReply = 10,  // the answer
+  kSearchJoin = 11,  // as kJoin, from a search node
 };
+
+// The `group` in every hello of a search node. The hashes of real groups are odd.
+inline constexpr uint64_t kSearchNodeGroup = 2;
 
 // What a member tells a node that asks to join.
 enum class JoinAnswer : uint8_t {
@@ -84,6 +88,8 @@ struct TopologyMessage {
   bool stranger = false;  // kHelloReply: the sender has a ring, and the asker was never in it
 
   net::Zone zone;  // kJoin
+  // kSearchJoin, which also has the fields of kJoin: the sender's number before it was dropped.
+  net::NodeNumber number = net::kNoNodeNumber;
 
   JoinAnswer answer = JoinAnswer::kWait;  // kJoinReply
   std::string text;                       // kJoinReply: a sentence
@@ -117,6 +123,9 @@ inline constexpr size_t kTopologyBytesMax = 96 * 1024;
 // A kHello or kHelloReply with all that a node says of itself whoever asks. `asked` is where the
 // hello goes, or went.
 TopologyMessage HelloOf(const TopologyOptions& options, TopologyKind kind, const Address& asked);
+
+// The request to join `cluster` in this node's role.
+TopologyMessage JoinRequestOf(const TopologyOptions& options, const NodeId& cluster);
 
 // Why this node cannot be in the cluster of the node that has sent `hello`, and what to do: a
 // sentence. "" where it can, or where that node has no ring.

@@ -33,6 +33,7 @@ struct TopologyOptions {
   uint64_t process = 0;
   Address address;  // where peers reach this node
   net::Zone zone;
+  net::Role role = net::Role::kReplica;
   std::string version;  // of the program
   net::ProtocolVersion protocol = net::kProtocolVersion;
   std::vector<Address> seeds;
@@ -51,8 +52,11 @@ struct TopologyOptions {
   ShapeOptions shape;
   // From one question to a seed to the next. All other times of the topology follow from it.
   Millis interval = 1'000;
+  // A search node that has been down for this long is dropped from the ring.
+  Millis search_node_patience = net::kHourMs;
   ClusterTime* time = nullptr;  // is kept up to date; may be null
 
+  bool is_search_node() const { return role == net::Role::kSearch; }
   // The seeds but for this node's own address. One of them may be this node under another name:
   // asking there tells.
   std::vector<Address> OtherSeeds() const;

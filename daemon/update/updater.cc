@@ -146,13 +146,26 @@ Updater::Route& Updater::RouteOf(const ClusterView& view, std::string_view key) 
   return at->second;
 }
 
+Updater::Target Updater::Delegate(const ClusterView& view, const QuorumSet& set,
+                                  Target target) const {
+  if (target.leader != view.self) {
+    if (view.IsLive(target.leader)) return target;
+    target.suspect = target.leader;
+  }
+  target.leader = links_.Successor(view, set, runtime_.now());
+  // All have failed lately. Apply has checked that one is live.
+  if (target.leader == view.self) target.leader = FirstLeaderOf(view, set);
+  return target;
+}
+
 UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Attempts* attempts) {
   Route& route = RouteOf(view, request.updates[0].key);
   Target target = route.target;
-  const NodeNumber leader = target.leader;
+  const Target chosen = view.IsSearchNode() ? Delegate(view, route.set, target) : target;
+  const NodeNumber leader = chosen.leader;
   const bool is_remote = leader != view.self && view.IsLive(leader);
   const Millis began = runtime_.now(), deadline = attempts->deadline;
-  request.suspect = target.suspect;
+  request.suspect = chosen.suspect;
   UpdateReply reply;
   int refusals = 0;
   do {
@@ -163,7 +176,7 @@ UpdateReply Updater::Send(const ClusterView& view, UpdateRequest& request, Attem
   const Millis now = runtime_.now();
   // A client with a very short timeout says nothing about the leader.
   const bool was_hasty = deadline < began + kLeaderPingDelay && now >= deadline;
-  Target next = target;
+  Target next = chosen;
   if (reply.status.ok()) {
     next = {leader};
   } else if (reply.redirect != net::kNoNodeNumber) {
@@ -206,6 +219,7 @@ std::string Updater::Serve(std::string_view bytes, Millis deadline) {
   UpdateRequest request;
   Status status = Decode(bytes, &request);
   if (status.ok()) status = view->CheckProtocol(net::kUpdateProtocol, "updates under ballots");
+  if (view->IsSearchNode()) status = InvalidArgument("a search node leads no updates");
   if (!status.ok()) return EncodeRefusal({Refusal::kFailed, view->ring->epoch, status.message()});
   UpdateQueue& queue = RouteOf(*view, request.updates[0].key).queue;
   if (resigned_) {

@@ -52,6 +52,8 @@ class Updater {
   struct Attempts;
 
   Route& RouteOf(const ClusterView& view, std::string_view key);
+  // A search node never leads. Where another node would take over, it asks a replica to.
+  Target Delegate(const ClusterView& view, const QuorumSet& set, Target target) const;
   // One attempt, with updates of one replica set.
   UpdateReply Send(const ClusterView& view, UpdateRequest& request, Attempts* attempts);
   UpdateReply Forward(const ClusterView& view, NodeNumber leader, UpdateRequest& request,

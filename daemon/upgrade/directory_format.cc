@@ -25,10 +25,10 @@ struct FileFormat {
 };
 
 std::optional<FileFormat> FormatOf(std::string_view name) {
-  if (name == kNodeFile || name == kIncarnationFile) return {{TextFileVersion, 1, true}};
+  if (name == kNodeFile) return {{TextFileVersion, 2, true}};
+  if (name == kIncarnationFile) return {{TextFileVersion, 1, true}};
   if (name == kClockFile) return {{ClockVersion, 1, true}};
-  if (name == kRingFile) return {{StateFileVersion, 1, false}};
-  if (name == kMarksFile) return {{StateFileVersion, 2, false}};
+  if (name == kRingFile || name == kMarksFile) return {{StateFileVersion, 2, false}};
   const std::optional<FileName> file = ParseFileName(name);
   if (!file) return std::nullopt;
   if (file->kind == FileKind::kManifest)

@@ -131,6 +131,8 @@ struct SearchRequest {
   std::vector<std::string> tags{};  // filters, for items
   std::string ranking{}, match{};   // for items; empty: the default
   bool explain = false;
+  // Asks for a quorum unless the options name a level, so that no `max_staleness` applies.
+  bool exact = false;
 };
 inline constexpr uint64_t kSearchLimitMax = 1000;
 
@@ -201,8 +203,9 @@ class Client {
   // False if the word was not blocked. Sent at most once: a second request would be an ordinary
   // add, which removes the value.
   Result<bool> Unblock(std::string_view word);
-  Result<WordLookup> Get(std::string_view word);
-  // The word's weight; nothing where the word is not there.
+  // For `exact`, see SearchRequest.
+  Result<WordLookup> Get(std::string_view word, bool exact = false);
+  // The word's exact weight; nothing where the word is not there.
   Result<std::optional<uint64_t>> Find(std::string_view word);
   // Adds to the word's weight and gives the new one; nothing where `existing` is set and the word
   // is not there. Never repeated once it may have been counted: then problem().code is "unknown".

@@ -216,8 +216,13 @@ Result<bool> Client::Delete(std::string_view word) {
   return reply.status();
 }
 
-Result<WordLookup> Client::Get(std::string_view word) {
-  const auto reply = CallForEntry([&] { return MakeEntryCall("GET", word); }, {});
+Result<WordLookup> Client::Get(std::string_view word, bool exact) {
+  const auto make_call = [&] {
+    HttpCall call = MakeEntryCall("GET", word);
+    if (exact && options_.consistency.empty()) AddParameter(&call, "consistency", "quorum");
+    return call;
+  };
+  const auto reply = CallForEntry(make_call, {});
   if (!reply.ok() && IsEntryMissing(problem_)) {
     return WordLookup{.blocked = JsonMember(problem_.body, "blocked") == "true"};
   }
@@ -239,7 +244,7 @@ Result<WordLookup> Client::Get(std::string_view word) {
 }
 
 Result<std::optional<uint64_t>> Client::Find(std::string_view word) {
-  const Result<WordLookup> lookup = Get(word);
+  const Result<WordLookup> lookup = Get(word, true);
   if (!lookup.ok()) return lookup.status();
   return lookup->found ? std::optional(lookup->weight) : std::nullopt;
 }
@@ -271,6 +276,7 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   if (request.values) call.target += "&values=true";
   if (!request.ranking.empty()) AddParameter(&call, "ranking", request.ranking);
   if (!request.match.empty()) AddParameter(&call, "match", request.match);
+  if (request.exact && options_.consistency.empty()) call.target += "&consistency=quorum";
   if (request.explain) call.target += "&explain=true";
   for (const std::string& tag : request.tags) AddParameter(&call, "tag", tag);
   auto reply = Call(std::move(call), {});
@@ -454,6 +460,7 @@ void Client::LearnNodes() {
   const bool at_loopback = options_.nodes[current_].IsLoopback();
   const bool tls = options_.nodes[current_].tls;  // the token goes with each request
   for (const JsonValue& node : (*json)["nodes"].array()) {
+    if (node["role"].string() == "search") continue;  // it may be far from the replicas
     auto endpoint = ParseEndpoint(node["address"].string());
     if (!endpoint.ok() || (endpoint->IsLoopback() && !at_loopback)) continue;
     endpoint->tls = tls;

@@ -82,6 +82,8 @@ class FailureDetector {
   // fill no table and cause no connections. Any time; before the first call all of the cluster are
   // admitted.
   void SetAdmitted(std::set<NodeId> ids) { admitted_ = std::move(ids); }
+  // As MemberView::SetReplicas.
+  void SetReplicas(std::set<NodeId> replicas) { view_.SetReplicas(std::move(replicas)); }
   // The node has asked to join. The last 64 that were invited count.
   void Invite(const NodeId& id);
   // Nobody listens at `address`: a suspect that did is dead, and is not waited for.

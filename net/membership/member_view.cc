@@ -44,6 +44,12 @@ void MemberView::TellOwnLife(Millis now) {
 void MemberView::Learn(const NodeRecord& record, Millis now) {
   if (record.id == own_.id()) return LearnAboutSelf(record, now);
   if (IsTooOld(record)) return;
+  if (record.liveness == Liveness::kDead && replicas_.contains(record.id) &&
+      !replicas_.contains(record.accuser)) {
+    const KnownNode* known = members_.Find(record.id);
+    if (known != nullptr && IsLive(known->record.liveness))
+      return LearnAsSuspicion(record, record.accuser, now);
+  }
   if (IsConfirmation(record)) return Confirm(record, now);
   Merge(record, true, now);
 }
@@ -57,13 +63,17 @@ void MemberView::LearnFromTable(const NodeRecord& record, const NodeId& teller, 
   if (record.liveness != Liveness::kDead || !IsLive(known->record.liveness)) {
     return Learn(record, now);
   }
-  NodeRecord suspect = record;
+  LearnAsSuspicion(record, teller, now);
+}
+
+void MemberView::LearnAsSuspicion(const NodeRecord& death, const NodeId& accuser, Millis now) {
+  NodeRecord suspect = death;
   suspect.liveness = Liveness::kSuspect;
-  suspect.accuser = teller;
+  suspect.accuser = accuser;
   suspect.gone = 0;
-  const bool first = Overrides(suspect, known->record) && record.id != own_.id();
+  const bool first = Overrides(suspect, members_.Find(death.id)->record) && death.id != own_.id();
   Learn(suspect, now);
-  if (first) events_.accused.push_back(record.id);
+  if (first) events_.accused.push_back(death.id);
 }
 
 // A node that refutes is found slow by others, and is more careful with its own accusations.

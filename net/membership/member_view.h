@@ -50,6 +50,9 @@ class MemberView {
   // Takes what stood in the table of `teller`. Dead there is only suspect here: the table may be
   // that of the other side of a partition, where everyone here is dead.
   void LearnFromTable(const NodeRecord& record, const NodeId& teller, Millis now);
+  // One of these nodes is dead only on the word of another of them. From anybody else, that is a
+  // suspicion: a search node that was cut off must not make the replicas give each other up.
+  void SetReplicas(std::set<NodeId> replicas) { replicas_ = std::move(replicas); }
   // This node's own finding: `target` did not answer while it was in `incarnation`.
   void Suspect(const NodeId& target, uint64_t incarnation, Millis now);
   // Declares suspects dead whose time to refute is up.
@@ -73,6 +76,7 @@ class MemberView {
     Millis deadline;
   };
 
+  void LearnAsSuspicion(const NodeRecord& death, const NodeId& accuser, Millis now);
   void LearnAboutSelf(const NodeRecord& record, Millis now);
   // A new life of this node, or its end.
   void TellOwnLife(Millis now);
@@ -89,6 +93,7 @@ class MemberView {
   const DetectorOptions& options_;
   Outbox* const outbox_;
   OwnRecord own_;
+  std::set<NodeId> replicas_;
   Membership members_;
   BroadcastQueue news_;
   std::map<NodeId, RunningSuspicion> suspicions_;

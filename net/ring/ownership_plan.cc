@@ -23,7 +23,7 @@ std::vector<uint64_t> SizesOf(const Ring& ring) {
 std::vector<Claimant> ClaimantsOf(const Ring& ring) {
   std::vector<Claimant> claimants;
   for (const Member& member : ring.members) {
-    if (member.state == MemberState::kActive || member.state == MemberState::kJoining) {
+    if (member.is_replica() && member.state != MemberState::kLeaving) {
       claimants.push_back({member.number, member.zone});
     }
   }

@@ -40,6 +40,9 @@ class Recall {
   // Members that are silent for this long are away: four questions, with room. Until then the
   // others cannot agree with this node, and after a power cut with nobody.
   static constexpr Millis kPatience = 2'500;
+  // A search node has no votes to tell of, only a proposal of its own. That has ended after this
+  // time, so one that is down holds back nobody.
+  static constexpr Millis kSearchNodePatience = 15'000;
 
   // `ring` is in force at `self`, which has just started. `ticket` is not 0: answers with another
   // one were meant for an earlier life.
@@ -57,8 +60,10 @@ class Recall {
     epoch_ = ring->epoch;
     voters_ = VotersOf(*ring);
     silent_.clear();
+    search_nodes_.clear();
     for (const Member& member : ring->members) {
       if (member.state != MemberState::kLeft && member.id != self_) silent_.insert(member.id);
+      if (member.is_search_node()) search_nodes_.insert(member.id);
     }
     answered_.clear();
     promised_ = accepted_ = Ballot();
@@ -84,6 +89,8 @@ class Recall {
   // `since`: when it first asked.
   bool IsOver(Millis since, Millis now) const {
     if (silent_.empty() || (free_from_ != 0 && epoch_ >= free_from_)) return true;
+    if (now - since >= kSearchNodePatience && std::ranges::includes(search_nodes_, silent_))
+      return true;
     return !rolled_back_ && now - since >= kPatience && HasMajority(1);
   }
   // This node may propose: what it has forgotten of its own ballots is below promised().
@@ -108,7 +115,7 @@ class Recall {
   bool rolled_back_ = false;
   Epoch epoch_ = 0;
   std::vector<NodeId> voters_;
-  std::set<NodeId> silent_, answered_;
+  std::set<NodeId> silent_, answered_, search_nodes_;
   Ballot promised_, accepted_;
   RingPtr proposed_;
   Epoch free_from_ = 0;  // with a ring of this epoch it may vote; 0: not known yet

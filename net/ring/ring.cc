@@ -18,7 +18,7 @@ std::string Named(const Member& member) {
   return StrCat("member ", member.number, " (", member.id.ToString(), ")");
 }
 
-Status CheckMember(const Member& member) {
+Status CheckMember(const Member& member, ProtocolVersion protocol) {
   const char* wrong = nullptr;
   if (member.number == kNoNodeNumber) wrong = "has no number";
   if (member.id.is_zero()) wrong = "has no ID";
@@ -28,15 +28,19 @@ Status CheckMember(const Member& member) {
   if (left && !(member.address.empty() && member.zone.empty()))
     wrong = "has left but still has an address or zone";
   if (!left && member.address.empty()) wrong = "has no address";
+  if (member.is_search_node()) {
+    if (!left && member.state != MemberState::kActive) wrong = "is a search node, but moves data";
+    if (protocol < kSearchRoleProtocol) wrong = "is a search node, but the protocol has none";
+  }
   return wrong == nullptr ? Status::Ok() : InvalidArgument(StrCat(Named(member), " ", wrong));
 }
 
-Status CheckMembers(const std::vector<Member>& members) {
+Status CheckMembers(const std::vector<Member>& members, ProtocolVersion protocol) {
   size_t live = 0;
   std::vector<NodeId> ids;
   ids.reserve(members.size());
   for (size_t i = 0; i < members.size(); ++i) {
-    TRIFECTA_RETURN_IF_ERROR(CheckMember(members[i]));
+    TRIFECTA_RETURN_IF_ERROR(CheckMember(members[i], protocol));
     if (i > 0 && members[i - 1].number >= members[i].number) {
       return InvalidArgument(StrCat(Named(members[i]), " is out of order"));
     }
@@ -60,6 +64,7 @@ const char* WrongOwners(const Ring& ring, std::span<const NodeNumber> numbers) {
   for (size_t i = 0; i < numbers.size(); ++i) {
     const Member* member = ring.Find(numbers[i]);
     if (member == nullptr || member->state == MemberState::kLeft) return "names no live member";
+    if (member->is_search_node()) return "names a search node";
     const auto before = numbers.first(i);
     if (std::find(before.begin(), before.end(), numbers[i]) != before.end()) {
       return "names a member twice";
@@ -201,6 +206,10 @@ const Member* Ring::Find(NodeNumber number) const {
   return found == members.end() || found->number != number ? nullptr : &*found;
 }
 
+size_t Ring::CountReplicas() const {
+  return static_cast<size_t>(std::ranges::count_if(members, &Member::is_replica));
+}
+
 void Ring::SetOrder() {
   order.resize(partitions.size());
   std::iota(order.begin(), order.end(), 0);
@@ -274,11 +283,12 @@ Status CheckLexicon(std::string_view lexicon) {
 
 Status CheckRing(const Ring& ring) {
   TRIFECTA_RETURN_IF_ERROR(CheckConstants(ring));
-  TRIFECTA_RETURN_IF_ERROR(CheckMembers(ring.members));
+  TRIFECTA_RETURN_IF_ERROR(CheckMembers(ring.members, ring.protocol));
   TRIFECTA_RETURN_IF_ERROR(CheckChange(ring));
   const Member* to_replace = ring.Find(ring.to_replace);
   if (ring.to_replace != kNoNodeNumber &&
-      (to_replace == nullptr || to_replace->state != MemberState::kActive)) {
+      (to_replace == nullptr || to_replace->state != MemberState::kActive ||
+       to_replace->is_search_node())) {
     return InvalidArgument("the member to be replaced is not active");
   }
   for (size_t i = 0; i < ring.partitions.size(); ++i) {

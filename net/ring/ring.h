@@ -69,9 +69,13 @@ struct Member {
   NodeId id;
   NodeNumber number = kNoNodeNumber;
   MemberState state = MemberState::kActive;
-  Address address;  // empty once left
-  Zone zone;        // empty once left
+  Address address;             // empty once left
+  Zone zone;                   // empty once left
+  Role role = Role::kReplica;  // a search node is active or left (net/ring/search_nodes.h)
 
+  bool is_search_node() const { return role == Role::kSearch; }
+  // False once it has left.
+  bool is_replica() const { return !is_search_node() && state != MemberState::kLeft; }
   bool operator==(const Member&) const = default;
 };
 
@@ -169,6 +173,7 @@ struct Ring {
   // Null when there is none; valid as long as this ring.
   const Member* Find(const NodeId& id) const;
   const Member* Find(NodeNumber number) const;
+  size_t CountReplicas() const;
 
   // Call after partitions were added, and before any of the following.
   void SetOrder();
@@ -194,7 +199,7 @@ bool IsValidBorder(std::string_view border, ProtocolVersion protocol = kProtocol
 
 // Takes part in the agreement on the next document.
 inline bool Votes(const Member& member) {
-  return member.state == MemberState::kActive || member.state == MemberState::kLeaving;
+  return member.is_replica() && member.state != MemberState::kJoining;
 }
 
 // Ok when a read of `reads` copies out of `copies` meets every write of `writes`, and so do any two

@@ -79,12 +79,17 @@ Status AddMember(Ring* ring, const NewMember& member, MemberState state) {
                    ? " has permanently left the cluster; start it with an empty data directory"
                    : " is already a member"));
   }
-  const NodeNumber last = ring->members.empty() ? kNoNodeNumber : ring->members.back().number;
+  // After the last replica, and after any search nodes that follow it without a gap.
+  NodeNumber last = kNoNodeNumber;
+  for (const Member& other : ring->members) {
+    if (!other.is_search_node() || other.number == last + 1) last = other.number;
+  }
   if (last == std::numeric_limits<NodeNumber>::max()) {
     return Status(StatusCode::kTooLarge,
                   StrCat("all ", last, " node numbers have been used; no more nodes can join"));
   }
-  ring->members.push_back(
+  ring->members.insert(
+      std::ranges::upper_bound(ring->members, last, {}, &Member::number),
       {member.id, static_cast<NodeNumber>(last + 1), state, member.address, member.zone});
   return Status::Ok();
 }
@@ -120,7 +125,7 @@ Result<Ring> BeginChange(Ring ring, RingChange change, const OwnerLists& basis, 
 
 bool MayLeave(const Ring& ring, const Member& leaving) {
   return std::any_of(ring.members.begin(), ring.members.end(), [&](const Member& member) {
-    return member.state == MemberState::kActive && member.id != leaving.id;
+    return member.is_replica() && member.state == MemberState::kActive && member.id != leaving.id;
   });
 }
 
@@ -132,6 +137,9 @@ Result<Member*> FindActive(Ring* ring, const NodeId& id) {
   }
   if (member->state != MemberState::kActive) {
     return Status(StatusCode::kNotFound, StrCat("node ", id.ToString(), " has already left"));
+  }
+  if (member->is_search_node()) {
+    return InvalidArgument(StrCat("node ", id.ToString(), " is a search node and has no replicas"));
   }
   return member;
 }
@@ -277,9 +285,10 @@ Result<Ring> BeginReplace(const Ring& ring, const NodeId& dead, const NewMember&
   }
   (*old)->state = MemberState::kLeaving;
   TRIFECTA_RETURN_IF_ERROR(AddMember(&next, member, MemberState::kJoining));
+  const NodeNumber successor = next.Find(member.id)->number;
   OwnerLists basis = OwnersOf(ring);
   for (auto& owners : basis) {
-    std::replace(owners.begin(), owners.end(), number, next.members.back().number);
+    std::replace(owners.begin(), owners.end(), number, successor);
   }
   return BeginChange(std::move(next), {RingChangeKind::kReplace, member.id, dead, 0}, basis, away);
 }
@@ -308,6 +317,8 @@ Result<Ring> Recover(const Ring& ring, std::span<const RingPtr> accepted, const 
   Ring next = Next(ring);
   next.cluster_id = cluster;
   next.change.reset();
+  // Mirrors may have entries that no survivor has, so search nodes start over.
+  std::erase_if(next.members, [](const Member& member) { return member.is_search_node(); });
   // The members are those of the document in force: one that only a later document has holds
   // nothing.
   for (Member& member : next.members) {

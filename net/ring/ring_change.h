@@ -160,13 +160,13 @@ Result<Ring> AbortChange(const Ring& ring);
 Result<Ring> ChangeAddress(const Ring& ring, const NodeId& id, const Address& address);
 
 // Ok when `next` may follow `ring`: the checks of CheckRing, the next epoch, the same constants; no
-// member gone, renumbered, or back after it left; no owner changed but at the end of a move; steps
+// replica gone, renumbered, or back after it left; no owner changed but at the end of a move; steps
 // taken one at a time; and each partition's `changed` right. For proposers, and as the one place
 // that says what a change is.
 Status CheckSuccessor(const Ring& ring, const Ring& next);
 
-// Whether `later` may have come of `ring` by any number of changes: it knows every member under the
-// same number, and none that had left is back. Two histories of one cluster, which only data
+// Whether `later` may have come of `ring` by any number of changes: it knows every replica under
+// the same number, and none that had left is back. Two histories of one cluster, which only data
 // folders put back from old copies can begin, differ in this as soon as each has let another node
 // join.
 bool MayDescend(const Ring& ring, const Ring& later);

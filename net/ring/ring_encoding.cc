@@ -12,6 +12,7 @@ namespace trifecta::net {
 namespace {
 
 constexpr uint8_t kNoChange = 0;
+constexpr uint8_t kSearchNodeFlag = 128;  // added to a member's state
 
 void PutNumbers(std::string* to, std::span<const NodeNumber> numbers) {
   PutVarint(to, numbers.size());
@@ -21,7 +22,8 @@ void PutNumbers(std::string* to, std::span<const NodeNumber> numbers) {
 void PutMember(std::string* to, const Member& member) {
   PutVarint(to, member.number);
   to->append(member.id.bytes());
-  PutFixed(to, static_cast<uint8_t>(member.state));
+  PutFixed<uint8_t>(
+      to, static_cast<uint8_t>(member.state) | (member.is_search_node() ? kSearchNodeFlag : 0));
   if (member.state == MemberState::kLeft) return;
   PutBytes(to, member.address);
   PutBytes(to, member.zone);
@@ -56,8 +58,7 @@ T Narrow(uint64_t value) {
 
 // An enum of one byte whose values are `least` to `most`; `least` for any other.
 template <typename E>
-E ReadEnum(Decoder* from, E least, E most) {
-  const auto value = from->Fixed<uint8_t>();
+E EnumOf(uint8_t value, E least, E most) {
   const bool known = value >= static_cast<uint8_t>(least) && value <= static_cast<uint8_t>(most);
   return known ? static_cast<E>(value) : least;
 }
@@ -76,7 +77,9 @@ Member ReadMember(Decoder* from) {
   Member member;
   member.number = Narrow<NodeNumber>(from->Varint());
   member.id = ReadNodeId(from);
-  member.state = ReadEnum(from, MemberState::kJoining, MemberState::kLeft);
+  const auto state = from->Fixed<uint8_t>();
+  if (state >= kSearchNodeFlag) member.role = Role::kSearch;
+  member.state = EnumOf(state % kSearchNodeFlag, MemberState::kJoining, MemberState::kLeft);
   if (member.state == MemberState::kLeft) return member;
   member.address = from->LengthPrefixed();
   member.zone = from->LengthPrefixed();
@@ -89,7 +92,7 @@ Partition ReadPartition(Decoder* from, std::string_view before) {
   partition.begin += from->LengthPrefixed().substr(0, kKeyBorderBytesMax + 1);
   partition.bytes = from->Varint();
   partition.changed = from->Varint();
-  partition.step = ReadEnum(from, MoveStep::kNone, MoveStep::kCleanUp);
+  partition.step = EnumOf(from->Fixed<uint8_t>(), MoveStep::kNone, MoveStep::kCleanUp);
   partition.owners = ReadNumbers(from);
   if (partition.step != MoveStep::kNone) partition.targets = ReadNumbers(from);
   return partition;

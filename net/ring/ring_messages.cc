@@ -1,5 +1,6 @@
 #include "net/ring/ring_messages.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "net/ring/difference.h"
@@ -11,7 +12,7 @@ namespace trifecta::net {
 namespace {
 
 constexpr uint8_t kMessageVersion = 1;
-constexpr uint8_t kStateVersion = 1;
+constexpr uint8_t kStateVersion = 1, kStateVersionWithSearchNodes = 2;
 // Added to the kind where the document is told by its difference.
 constexpr uint8_t kDiffers = 128;
 
@@ -132,6 +133,14 @@ Status CheckMessage(const RingMessage& message) {
   return Status::Ok();
 }
 
+uint8_t StateVersionOf(const RingState& state) {
+  for (const RingPtr& ring : {state.committed, state.proposed, state.recovered}) {
+    if (ring && std::ranges::any_of(ring->members, &Member::is_search_node))
+      return kStateVersionWithSearchNodes;
+  }
+  return kStateVersion;
+}
+
 Status CheckState(const RingState& state) {
   if ((state.accepted == Ballot()) != (state.proposed == nullptr))
     return Damaged("incomplete accepted proposal");
@@ -214,7 +223,7 @@ bool RingState::operator==(const RingState& b) const {
 
 std::string EncodeRingState(const RingState& state) {
   std::string bytes;
-  PutFixed(&bytes, kStateVersion);
+  PutFixed(&bytes, StateVersionOf(state));
   PutDocument(&bytes, state.committed);
   PutBallot(&bytes, state.promised);
   PutBallot(&bytes, state.accepted);
@@ -229,7 +238,8 @@ Result<RingState> DecodeRingState(std::string_view bytes, ProtocolVersion speaks
   constexpr size_t kCrcBytes = 4;
   if (!EndsWithCrc32c(bytes)) return Damaged("checksum mismatch in the ring file");
   Reader from(bytes.substr(0, bytes.size() - kCrcBytes), speaks);
-  if (const uint8_t version = from.Byte(); version != kStateVersion) {
+  const uint8_t version = from.Byte();
+  if (version != kStateVersion && version != kStateVersionWithSearchNodes) {
     return Status(StatusCode::kInvalidArgument,
                   StrCat("unsupported ring file format ", version,
                          ": written by a newer release; upgrade this program"));
@@ -243,6 +253,7 @@ Result<RingState> DecodeRingState(std::string_view bytes, ProtocolVersion speaks
   state.recovered = from.Document();
   TRIFECTA_RETURN_IF_ERROR(from.End().WithContext("ring file"));
   TRIFECTA_RETURN_IF_ERROR(CheckState(state).WithContext("ring file"));
+  if (version != StateVersionOf(state)) return Damaged("ring file: wrong format for its rings");
   return state;
 }
 

@@ -245,6 +245,10 @@ void RingRegister::OnAnswer(const NodeId& from, const RingMessage& message, Mill
 void RingRegister::OnCommitted(const NodeId& from, const RingMessage& message, Millis now) {
   const RingPtr& ring = message.document;
   if (!MayLearn(from, message)) return;
+  if (IsDroppedBy(*ring)) {
+    dropped_ |= ring->epoch > state_.epoch();
+    return;
+  }
   const bool left =
       state_.committed && IsLive(state_.committed->Find(self_)) && !IsLive(ring->Find(self_));
   if (farewell_ && message.ticket == farewell_->ticket()) farewell_->Take(from, ring, left);
@@ -278,15 +282,22 @@ void RingRegister::JudgeFarewell(Millis now) {
                "members does not confirm it");
 }
 
+bool RingRegister::IsDroppedBy(const Ring& ring) const {
+  const Member* own = state_.committed ? state_.committed->Find(self_) : nullptr;
+  if (own == nullptr || !own->is_search_node()) return false;
+  const Member* later = ring.Find(self_);
+  return later == nullptr || later->number != own->number;
+}
+
 // A node without a document takes one of the cluster that it is configured for, in which it is
-// joining. Not one in which it has a vote: then it had a document once and has lost what it
-// promised.
+// joining or a search node. Not one in which it has a vote: then it had a document once and has
+// lost what it promised.
 bool RingRegister::MayLearn(const NodeId& from, const RingMessage& message) const {
   const Ring& ring = *message.document;
   if (!state_.committed) {
     const Member* member = ring.Find(self_);
-    return ring.cluster_name == cluster_name_ && member != nullptr &&
-           member->state == MemberState::kJoining && IsLive(ring.Find(from));
+    return ring.cluster_name == cluster_name_ && IsLive(member) && !Votes(*member) &&
+           IsLive(ring.Find(from));
   }
   const bool asked = message.ticket == pull_ticket_;
   if (!IsLive(state_.committed->Find(from)) && !(asked && IsLive(ring.Find(from)))) return false;
@@ -353,14 +364,17 @@ void RingRegister::SendPhase(Millis now) {
   next_ = now + options_.resend;
 }
 
-// To the voters, and to a member that joins; the others hear of the new epoch by gossip.
+// To the voters, a member that joins and a search node that changes; the others hear of the new
+// epoch by gossip.
 void RingRegister::SpreadChosen() {
   const RingPtr& ring = proposal_->value();
   std::vector<NodeId> nodes = proposal_->Asked();
   for (const Member& member : ring->members) {
     const bool told = std::find(nodes.begin(), nodes.end(), member.id) != nodes.end();
-    if (member.state != MemberState::kJoining || told) continue;
-    if (ring_->Find(member.id) != nullptr) {
+    const Member* before = ring_->Find(member.number);
+    const bool changes = member.is_search_node() && (before == nullptr || *before != member);
+    if (told || !(member.state == MemberState::kJoining || changes)) continue;
+    if (before != nullptr) {
       nodes.push_back(member.id);
     } else {
       Send(member.id, CommittedMessage(ring));  // it has no document yet
@@ -498,7 +512,7 @@ void RingRegister::OnRecover(const NodeId& from, const RingMessage& message) {
   answer.ballot = message.ballot;
   if (message.ballot < state_.promised) return Reject(from, answer);
   for (const Member& member : state_.committed->members) {
-    const bool lost = IsLive(&member) && !IsLive(message.document->Find(member.id));
+    const bool lost = member.is_replica() && !IsLive(message.document->Find(member.id));
     if (!lost || !options_.is_live || !options_.is_live(member.id)) continue;
     answer.kind = RingMessageKind::kHeard;
     answer.other = {1, member.number};

@@ -42,6 +42,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "net/node.h"
 #include "net/outbox.h"
@@ -135,7 +136,10 @@ class RingRegister {
   bool is_saying_farewell() const { return farewell_.has_value(); }
   // This node was told that it has left, and a majority did not confirm it.
   bool is_disputed() const { return disputed_; }
-  // What Tick does about that; for a node that takes no part yet.
+  // Whether a later document without this search node has arrived since the last call. The node
+  // keeps its last document until it is added again.
+  bool TakeDropped() { return std::exchange(dropped_, false); }
+  // What Tick does about a farewell; for a node that takes no part yet.
   void TickFarewell(Millis now);
 
   void Receive(const NodeId& from, std::string_view bytes, Millis now);
@@ -172,6 +176,7 @@ class RingRegister {
   void OnCommitted(const NodeId& from, const RingMessage& message, Millis now);
   void AskFarewell(Millis now);
   void JudgeFarewell(Millis now);
+  bool IsDroppedBy(const Ring& ring) const;
   bool MayLearn(const NodeId& from, const RingMessage& message) const;
   bool MayFollow(const NodeId& from, const Ring& ring) const;
   void Learn(const RingPtr& ring);
@@ -218,6 +223,7 @@ class RingRegister {
   std::optional<Farewell> farewell_;  // while it is not known whether this node has left
   Millis farewell_due_ = 0;           // when to ask again
   bool disputed_ = false;
+  bool dropped_ = false;
   const uint64_t pull_ticket_;  // of this life
 
   std::optional<Recall> recall_;  // while this node does not vote

@@ -6,6 +6,7 @@
 #include "net/ring/ownership_plan.h"
 #include "net/ring/preference.h"
 #include "net/ring/ring_change.h"
+#include "net/ring/search_nodes.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -48,24 +49,30 @@ bool StateMayFollow(MemberState before, MemberState after) {
 }
 
 Status CheckMembers(const Ring& ring, const Ring& next) {
-  const size_t known = ring.members.size();
-  if (next.members.size() < known) return InvalidArgument("a member is missing");
-  for (size_t i = 0; i < known; ++i) {
-    const Member& before = ring.members[i];
-    const Member& after = next.members[i];
-    if (before.id != after.id || before.number != after.number) {
+  NodeNumber last_replica = kNoNodeNumber;
+  for (const Member& before : ring.members) {
+    const Member* after = next.Find(before.number);
+    if (!before.is_search_node()) last_replica = before.number;
+    if (before.is_search_node() && after == nullptr && next.Find(before.id) == nullptr) continue;
+    if (after == nullptr || before.id != after->id) {
       return InvalidArgument(
           StrCat("member ", before.number, " is missing or has a different number"));
     }
-    const bool gone = after.state == MemberState::kLeft;
-    if (!StateMayFollow(before.state, after.state) || (!gone && before.zone != after.zone)) {
+    const bool gone = after->state == MemberState::kLeft;
+    const bool may_follow =
+        StateMayFollow(before.state, after->state) || (gone && before.is_search_node());
+    if (!may_follow || before.role != after->role || (!gone && before.zone != after->zone)) {
       return InvalidArgument(
           StrCat("member ", before.number, " makes an invalid state transition"));
     }
   }
-  if (next.members.size() > known + 1 ||
-      (next.members.size() == known + 1 && next.members.back().state != MemberState::kJoining)) {
-    return InvalidArgument("members are added other than a single joining one");
+  size_t added = 0;
+  for (const Member& member : next.members) {
+    if (ring.Find(member.number) != nullptr) continue;
+    const bool joins = member.state == MemberState::kJoining && member.number > last_replica;
+    if (++added > 1 || !(joins || member.is_search_node())) {
+      return InvalidArgument("members are added other than a single joining one");
+    }
   }
   return Status::Ok();
 }
@@ -150,13 +157,14 @@ Status CheckPartitions(const Ring& ring, const Ring& next) {
   if (next.partitions.size() < ring.partitions.size()) return CheckMerges(ring, next);
   const bool begins = next.change && ring.change != next.change;
   const bool ends = ring.change && !next.change;
+  const bool renews_fences = next.protocol != ring.protocol || LeavesReplicaAlone(ring, next);
   std::vector<bool> split(ring.partitions.size());
   TRIFECTA_RETURN_IF_ERROR(CheckSplits(ring, next, &split));
   for (size_t i = 0; i < ring.partitions.size(); ++i) {
     Partition before = ring.partitions[i];
     const Partition& after = next.partitions[i];
     before.bytes = after.bytes;
-    if (split[i] || next.protocol != ring.protocol) before.changed = next.epoch;
+    if (split[i] || renews_fences) before.changed = next.epoch;
     if (before == after) continue;
     if (before.begin != after.begin)
       return InvalidArgument(StrCat("partition ", i, " has a different lower bound"));
@@ -191,6 +199,7 @@ Status CheckSuccessor(const Ring& ring, const Ring& next) {
 
 bool MayDescend(const Ring& ring, const Ring& later) {
   return std::all_of(ring.members.begin(), ring.members.end(), [&later](const Member& member) {
+    if (member.is_search_node()) return true;
     const Member* after = later.Find(member.id);
     return after != nullptr && after->number == member.number &&
            (member.state != MemberState::kLeft || after->state == MemberState::kLeft);

@@ -79,6 +79,8 @@ void TopologyWorld::Start(NodeIndex index) {
   options.address = AddressOf(index);
   options.zone = StrCat("zone-", index % 3);
   options.version = StrCat("0.", node.protocol, ".0");
+  options.role = node.role;
+  options.search_node_patience = options_.search_node_patience;
   options.protocol = node.protocol;
   for (const NodeIndex seed : node.seeds) options.seeds.push_back(AddressOf(seed));
   options.constants = {node.cluster_name, {}, options_.partitions, options_.copies, 2};
@@ -224,7 +226,7 @@ void TopologyWorld::Take(NodeIndex index, const TopologyEvent& event) {
 
 // What the daemon does: the folder is set aside, and another node begins there.
 void TopologyWorld::Yield(NodeIndex node, const net::Address& contact) {
-  histories_.erase(topology(node).ring()->cluster_id);
+  if (nodes_[node].role == net::Role::kReplica) histories_.erase(topology(node).ring()->cluster_id);
   ++nodes_[node].yields;
   Crash(node);
   Wipe(node);
@@ -297,7 +299,7 @@ bool TopologyWorld::Settled(const std::set<NodeIndex>& members) const {
   if (!newest || newest->change) return false;
   std::set<NodeId> active;
   for (const net::Member& member : newest->members) {
-    if (net::Votes(member)) active.insert(member.id);
+    if (member.state != net::MemberState::kLeft) active.insert(member.id);
   }
   std::set<NodeId> wanted;
   for (const NodeIndex node : members) wanted.insert(nodes_[node].id);

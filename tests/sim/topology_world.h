@@ -26,6 +26,7 @@ class TopologyWorld {
     unsigned copies = 3;
     Millis stream_most = 3'000;
     bool several_clusters = false;  // more than one may be founded
+    Millis search_node_patience = 60'000;
   };
 
   TopologyWorld(uint64_t seed, const Options& options);
@@ -55,6 +56,7 @@ class TopologyWorld {
   void SetProtocol(NodeIndex node, net::ProtocolVersion protocol) {
     nodes_[node].protocol = protocol;
   }
+  void SetRole(NodeIndex node, net::Role role) { nodes_[node].role = role; }
   void SetHasWords(NodeIndex node) { nodes_[node].has_words = true; }
 
   replication::Topology& topology(NodeIndex node) { return *nodes_[node].topology; }
@@ -109,6 +111,7 @@ class TopologyWorld {
     net::ProtocolVersion protocol = net::kProtocolVersion;
     std::map<std::string, std::string> disk;
     std::map<std::string, uint64_t> persisted;  // the newest token of each file
+    net::Role role = net::Role::kReplica;
     bool has_words = false;
     net::Outbox outbox;
     std::unique_ptr<replication::Topology> topology;

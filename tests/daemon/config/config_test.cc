@@ -223,5 +223,25 @@ TEST_CASE("every key is in the manual and, with its default, in the packaged fil
   }
 }
 
+TEST_CASE("a search node needs seeds, and mirrors everything unless it names collections") {
+  using Patterns = std::vector<std::string>;
+  CHECK(FirstError({{"role", "search"}}).starts_with("test:1: role: a search node cannot"));
+  CHECK(Given({{"role", "search"}, {"seeds", "a"}}).config.mirror == Patterns{"*"});
+  const Effective some = Given({{"mirror", "shop, tenant-*"}, {"role", "search"}, {"seeds", "a"}});
+  CHECK(some.errors.empty());
+  CHECK(some.config.mirror == Patterns{"shop", "tenant-*"});
+  for (const char* bad : {"Shop", "*shop", "a*b", "**"}) {
+    CHECK(FirstError({{"mirror", bad}}).find("neither a collection name") != std::string::npos);
+  }
+}
+
+TEST_CASE("a replica takes a staleness bound, but mirrors nothing") {
+  CHECK(FirstError({{"mirror", "*"}}).starts_with("test:1: mirror: only a search node"));
+  for (const char* good : {"0s", "100ms", "1h"})
+    CHECK(FirstError({{"max_staleness", good}}).empty());
+  for (const char* bad : {"99ms", "61m", "1", "-1s"})
+    CHECK_FALSE(FirstError({{"max_staleness", bad}}).empty());
+}
+
 }  // namespace
 }  // namespace trifecta::daemon

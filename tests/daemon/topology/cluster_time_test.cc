@@ -3,6 +3,9 @@
 #include <cstdlib>
 #include <vector>
 
+#include "daemon/topology/clock_poll.h"
+#include "net/ring/search_nodes.h"
+#include "tests/net/ring/ring_samples.h"
 #include "tests/support/catch.h"
 #include "tests/support/manual_clock.h"
 
@@ -51,6 +54,22 @@ TEST_CASE(
   node.Poll(3, {wrong, 0});
   CHECK(node.wall() == 0);
   CHECK(node.reached() == std::min<int64_t>(wrong, 0));
+}
+
+TEST_CASE_METHOD(PollingNode, "only replicas are timekeepers") {
+  net::Ring ring = net::SampleRing(1);
+  for (uint16_t n = 2; n <= 3; ++n) ring = *net::AddSearchNode(ring, net::SampleMember(n));
+  const bool is_replica = GENERATE(true, false);
+  TopologyOptions options;
+  options.self = net::SampleId(is_replica ? 1 : 2);
+  options.time = &time;
+  const net::Membership gossip;
+  const MemberDirectory directory(&options, &gossip);
+  net::Outbox outbox;
+  ClockPoll(&options, &directory, &gossip, &outbox)
+      .OnRing(std::make_shared<const net::Ring>(ring), 1);
+  CHECK(outbox.messages.size() == (is_replica ? 0U : 1U));
+  CHECK(time.trust() == (is_replica ? TimeTrust::kAgreed : TimeTrust::kOwnClock));
 }
 
 TEST_CASE_METHOD(PollingNode, "a step that a majority of three confirms counts at once") {

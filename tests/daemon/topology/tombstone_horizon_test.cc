@@ -1,6 +1,7 @@
 #include "daemon/topology/tombstone_horizon.h"
 
 #include "net/ring/ring_change.h"
+#include "net/ring/search_nodes.h"
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/catch.h"
 
@@ -38,6 +39,14 @@ TEST_CASE("Deletions are forgotten a grace after all members have had them, in s
   ring = *net::RaiseHorizon(ring, *first);
   CHECK_FALSE(horizon.Next(ring, kStep));
   CHECK(horizon.Next(ring, 2 * kStep) == Before(kStart + kStep, kGrace));
+}
+
+TEST_CASE("A silent search node does not hold the horizon back") {
+  const net::Ring ring = *net::AddSearchNode(ThreeMembers(), net::SampleMember(4));
+  TombstoneHorizon horizon;
+  NoteAll(&horizon, kStart);
+  CHECK_FALSE(horizon.Next(ring, 0));
+  CHECK(horizon.Next(ring, kStep) == Before(kStart, kGrace));
 }
 
 TEST_CASE("A member that may lack a deletion holds the horizon where it is") {

@@ -33,6 +33,9 @@ TopologyMessage Sample(TopologyKind kind) {
       message.stranger = true;
       message.life = 300;
       break;
+    case TopologyKind::kSearchJoin:
+      message.number = 40'000;
+      [[fallthrough]];
     case TopologyKind::kJoin:
       message.cluster_name = "sample";
       message.address = "10.0.0.1:8000";
@@ -69,11 +72,11 @@ TopologyMessage Sample(TopologyKind kind) {
   return message;
 }
 
-constexpr TopologyKind kKinds[] = {TopologyKind::kHello,    TopologyKind::kHelloReply,
-                                   TopologyKind::kJoin,     TopologyKind::kJoinReply,
-                                   TopologyKind::kProgress, TopologyKind::kGiveUp,
-                                   TopologyKind::kDrain,    TopologyKind::kLoad,
-                                   TopologyKind::kClock,    TopologyKind::kClockReply};
+constexpr TopologyKind kKinds[] = {
+    TopologyKind::kHello,      TopologyKind::kHelloReply, TopologyKind::kJoin,
+    TopologyKind::kJoinReply,  TopologyKind::kProgress,   TopologyKind::kGiveUp,
+    TopologyKind::kDrain,      TopologyKind::kLoad,       TopologyKind::kClock,
+    TopologyKind::kClockReply, TopologyKind::kSearchJoin};
 
 TEST_CASE("topology messages are read as they were written") {
   for (const TopologyKind kind : kKinds) {
@@ -109,7 +112,7 @@ TEST_CASE("a topology message of a later version says that this node is to be up
   bytes[0] = 2;
   CHECK(DecodeTopologyMessage(bytes).status().code() == StatusCode::kInvalidArgument);
   bytes[0] = 1;
-  bytes[1] = 11;
+  bytes[1] = 12;
   CHECK(DecodeTopologyMessage(bytes).status().code() == StatusCode::kInvalidArgument);
 }
 

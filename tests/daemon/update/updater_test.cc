@@ -5,10 +5,13 @@
 
 #include "daemon/replication/lookup_operation.h"
 #include "daemon/replication/write_operation.h"
+#include "daemon/update/update_operations.h"
+#include "net/ring/search_nodes.h"
 #include "storage/base/decay.h"
 #include "storage/base/item.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/mini_cluster.h"
+#include "tests/net/ring/ring_samples.h"
 #include "tests/support/catch.h"
 #include "tests/support/mutations.h"
 
@@ -474,6 +477,31 @@ TEST_CASE_METHOD(Updaters, "a batch stops at its first rejection, even if it tak
   REQUIRE(results.size() == count + 1);
   CHECK(results.back().is_rejected());
   for (const std::string& key : entries.keys) REQUIRE(Held(2, key).weight == 2);
+}
+
+TEST_CASE("a search node only forwards updates, even if every replica fails it") {
+  const auto view = std::make_shared<ClusterView>();
+  view->ring = std::make_shared<const net::Ring>(
+      *net::AddSearchNode(net::SampleRing(3), net::SampleMember(4)));
+  view->self = view->ring->members.back().number;
+  for (const net::Member& member : view->ring->members)
+    view->nodes.push_back({member.number, member.id, member.address, member.zone});
+  std::map<NodeNumber, int> forwarded;
+  const auto refuse = [&](const std::shared_ptr<Operation>& operation) {
+    Actions actions;
+    operation->Start(view, 1, &actions);
+    for (const auto& call : actions.calls) {
+      CHECK(*KindOf(call.request) == RequestKind::kUpdate);
+      ++forwarded[call.to];
+    }
+    return actions.calls.empty() ? Status::Ok()
+                                 : Status(StatusCode::kUnavailable, "refused").WithNothingDone();
+  };
+  Updater updater({[&] { return view; }, [] { return Millis{1}; }, SystemClock(), nullptr, refuse,
+                   [](const auto& start) { start([] {}); }});
+  CHECK(updater.Apply({{{MutationKind::kSettle, kKey}}}, 5'000).status().nothing_done());
+  CHECK(forwarded.size() == 3);
+  CHECK_FALSE(forwarded.contains(view->self));
 }
 
 }  // namespace

@@ -307,7 +307,7 @@ TEST_CASE("any file of a newer release is refused as such, and the directory sta
     CAPTURE(kind, name);
     FolderImage image = original;
     char newer = 2;
-    if (name == "marks") newer = 3;
+    if (name == "marks" || name == "ring" || name == "node") newer = 3;
     if (name.starts_with("manifest-")) newer = 5;
     if (name.starts_with("log-")) newer = 7;
     if (name.starts_with("base-")) newer = 10;
