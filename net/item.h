@@ -26,7 +26,9 @@ enum class ItemClass : uint8_t {
   kWrite,       // answered after a sync
   kBackground,  // streams, repair, hints: must delay neither of the above
   kUpdate,      // answered after reads and writes by the receiver, which must not queue behind it
+  kSearch,      // may be answered only after a catch-up round by the receiver
+  kRound,       // catch-up rounds, which overlap if the peer is far away
 };
-inline constexpr size_t kItemClasses = 5;
+inline constexpr size_t kItemClasses = 7;
 
 }  // namespace trifecta::net

@@ -67,7 +67,12 @@ if(TRIFECTA_TESTS)
                coordinator/hybrid_clock cluster/generation_sweeper)
     target_sources(sim_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/${part}.cc)
   endforeach()
-  trifecta_compile_by_folder(sim_tests)
+  foreach(layer replication sim)
+    foreach(part search_groups search_router task_pool write_pace)
+      target_sources(${layer}_tests PRIVATE ${CMAKE_SOURCE_DIR}/daemon/coordinator/${part}.cc)
+    endforeach()
+    trifecta_compile_by_folder(${layer}_tests)
+  endforeach()
   set(daemon_folders daemon daemon/config daemon/coordinator daemon/admin daemon/cluster
       daemon/api daemon/upgrade)
   trifecta_add_tests(daemon "${daemon_folders}" "trifecta_daemon;trifecta_client"

@@ -132,7 +132,8 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
     query.search.key_tags = request.grant->tags;
   }
   if (!context.visitors->AdmitSearches(request, queries->size(), &response)) return;
-  auto batch = std::make_shared<Batch>(std::move(*queries), is_list, *options, context.clock);
+  auto batch = std::make_shared<Batch>(std::move(*queries), is_list,
+                                       ForClientRead(request, *options), context.clock);
   response.later = [&context, batch = std::move(batch)](const net::ResponseCallback& respond) {
     batch->Start(&context.coordinator->collections(), respond);
   };

@@ -30,8 +30,9 @@ Result<CollectionRef> CollectionOf(const net::Request& request) {
 Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collection,
                         std::string_view word, const CallOptions& options) {
   return context.coordinator->collections().Read(
-      collection, Access::kReadWords, options,
-      [&](const Scope& scope) { return context.coordinator->Find(scope.KeyOf(word), options); });
+      collection, Access::kReadWords, options, [&](const Scope& scope) {
+        return context.coordinator->Find(scope.KeyOf(word), scope.ForRead(options));
+      });
 }
 
 }  // namespace trifecta::daemon

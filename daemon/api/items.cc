@@ -112,9 +112,10 @@ void DeleteItem(const ApiContext& context, const Request& request, ItemCall&& ca
       response);
 }
 
-void GetItem(const ApiContext& context, const Request& /*request*/, ItemCall&& call,
+void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
              Response& response) {
-  const Result<Lookup> found = FindWord(context, call.collection, call.id, call.options);
+  const Result<Lookup> found =
+      FindWord(context, call.collection, call.id, ForClientRead(request, call.options));
   if (Refuses(&response, found.status())) return;
   if (!found->live()) {
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);

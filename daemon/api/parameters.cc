@@ -134,6 +134,12 @@ CallOptions CallOptionsOf(const net::Request& request, Consistency consistency) 
   return {consistency, request.deadline, request.trace, request.client, request.arrived};
 }
 
+CallOptions ForClientRead(const net::Request& request, CallOptions options) {
+  options.may_use_mirror = true;
+  options.is_bounded = !request.Query("consistency");
+  return options;
+}
+
 std::string MediaType(std::string_view header) {
   return net::LowerCase(net::Trim(header.substr(0, header.find(';'))));
 }

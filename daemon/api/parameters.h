@@ -58,6 +58,9 @@ std::string WithPlainSpaces(std::string_view text);
 Result<CallOptions> CallOptionsOf(const net::Request& request);
 // The same for a route that has no such parameter.
 CallOptions CallOptionsOf(const net::Request& request, Consistency consistency);
+// For a search or lookup whose result only the client gets. A mirror may answer it, and
+// max_staleness applies unless it names a consistency.
+CallOptions ForClientRead(const net::Request& request, CallOptions options);
 
 // A media type or content coding: in lower case, without parameters and blanks.
 std::string MediaType(std::string_view header);

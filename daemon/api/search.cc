@@ -52,6 +52,7 @@ void Search(const ApiContext& context, const Request& request, Response& respons
   Result<SearchRequest> search = ParseSearch(request, collection.ok() && !collection->name.empty());
   Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), search.status(), options.status())) return;
+  options = ForClientRead(request, *options);
   options->partial = search->partial;
   search->after_is_word = IsPlainWord(context, *collection, *search, *options);
   response.later = [&context, collection = std::move(*collection), search = std::move(*search),

@@ -68,7 +68,8 @@ void Get(const ApiContext& context, const Request& request, ItemObject&& given,
   const Result<CollectionRef> collection = CollectionOf(request);
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), options.status())) return;
-  const Result<Lookup> found = FindWord(context, *collection, given.item.id, *options);
+  const Result<Lookup> found =
+      FindWord(context, *collection, given.item.id, ForClientRead(request, *options));
   if (Refuses(&response, found.status())) return;
   if (!found->live()) {
     response = EntryNotFound(CollectionType::kWords, given.item.id, found->blocked);

@@ -16,16 +16,26 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
       purger_(parts, &digests_),
       sweeper_({parts.store, parts.stamper, parts.dead, parts.logger, NowMillis,
                 RunOn(parts.runner),
-                [this, store = parts.store](const std::vector<WordRange>& dead) {
-                  const Status purged = store->PurgeRanges(dead);
-                  for (const WordRange& range : dead) digests_.Invalidate(range);
-                  return purged;
-                }}),
+                std::bind_front(&Maintenance::PurgeRanges, this, parts.store)}),
       expiry_({parts.store, parts.dead, parts.clock, &coordinator->expiry_stats(), NowMillis,
                [gate = parts.gate] { return gate->view(); },
                std::bind_front(&replication::Updater::Apply, &coordinator->updater())}),
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
-      loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_) {}
+      loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_),
+      leases_{coordinator->catch_up().max_staleness() > 0 ? &coordinator->collections() : nullptr} {
+  constexpr size_t kMirrorKeepers = 4;  // they hide each other's round trips
+  while (coordinator->catch_up().is_mirror() && mirrors_.size() < kMirrorKeepers) {
+    mirrors_.emplace_back(replication::MirrorKeeper::Parts{
+        &coordinator->catch_up(), parts.store, parts.digests, parts.dead, RunOn(parts.runner),
+        std::bind_front(&Maintenance::PurgeRanges, this, parts.store)});
+  }
+}
+
+Status Maintenance::PurgeRanges(storage::Store* store, const std::vector<WordRange>& ranges) {
+  Status purged = store->PurgeRanges(ranges);
+  for (const WordRange& range : ranges) digests_.Invalidate(range);
+  return purged;
+}
 
 template <typename Task>
 void Maintenance::Spawn(Task* task) {
@@ -57,9 +67,12 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   Spawn(&expiry_);
   Spawn(&rebuilder_);
   Spawn(&loads_);
+  if (leases_.collections != nullptr) Spawn(&leases_);
+  for (replication::MirrorKeeper& keeper : mirrors_) Spawn(&keeper);
 }
 
 void Maintenance::Purge(net::RingPtr ring) {
+  if (!mirrors_.empty()) return;  // they drop what is not mirrored
   purger_.Request(std::move(ring));
   Wake();
 }

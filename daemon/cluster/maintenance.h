@@ -16,6 +16,7 @@
 #include "daemon/cluster/streamer.h"
 #include "daemon/config/config.h"
 #include "daemon/coordinator/coordinator.h"
+#include "daemon/repair/mirror_keeper.h"
 #include "daemon/update/expiry_sweeper.h"
 
 namespace trifecta::daemon {
@@ -41,6 +42,13 @@ class Maintenance {
   const AntiEntropyTask& anti_entropy() const { return anti_entropy_; }
 
  private:
+  struct LeaseRenewer {
+    net::Millis Step() const { return collections->RenewLeases(); }
+
+    Collections* collections;  // null without a staleness bound
+  };
+
+  Status PurgeRanges(storage::Store* store, const std::vector<WordRange>& ranges);
   // Calls task->Step() on a new thread until Stop.
   template <typename Task>
   void Spawn(Task* task);
@@ -55,6 +63,8 @@ class Maintenance {
   replication::ExpirySweeper expiry_;
   Rebuilder rebuilder_;
   LoadReporter loads_;
+  LeaseRenewer leases_;
+  std::vector<replication::MirrorKeeper> mirrors_;  // none on a replica
 
   Mutex mutex_;
   Condition woken_;

@@ -98,6 +98,7 @@ void Rebuilder::Fetch(const std::vector<WordRange>& lost) {
 // and may be the only node that has them. Entries older than the horizon are skipped: every replica
 // has had them, so one that lacks them has deleted them.
 bool Rebuilder::HandOverForeign() {
+  if (parts_.gate->view()->IsSearchNode()) return true;  // a mirror has acknowledged nothing
   storage::Page page, foreign;
   WordRange rest;
   for (bool end = false; !end; rest.low = Behind(page.word(page.size() - 1))) {
@@ -142,6 +143,7 @@ void Rebuilder::Finish(const std::vector<WordRange>& lost) {
   lost_->Set({});
   last_warning_.clear();
   fetch_at_ = 0;
+  if (parts_.gate->view()->IsSearchNode()) return;  // MirrorKeeper fetches them
   if (rebuild_.MayLackWords(*parts_.gate->view())) {
     *lacks_words_ = true;
     return parts_.logger->Warning(StrCat(

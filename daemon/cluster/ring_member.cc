@@ -6,6 +6,7 @@
 #include "daemon/cluster/processor_wait.h"
 #include "daemon/cluster/write_slots.h"
 #include "daemon/replication/messages.h"
+#include "daemon/replication/set_server.h"
 #include "daemon/replication/status_operation.h"
 #include "net/peer/peer_refusal.h"
 #include "net/ring/preference.h"
@@ -68,6 +69,9 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
     : cluster_(cluster),
       node_(node),
       stamper_(cluster.clock, view.self, cluster.logger),
+      digests_(view.IsSearchNode() ? 0
+                                   : std::min<size_t>(replication::kJournalBytesMax,
+                                                      cluster.config->budget.memtable_size / 16)),
       sole_(cluster.store, cluster.clock, view.self, view.ring->k_factor),
       replica_({.store = cluster.store,
                 .digests = &digests_,
@@ -77,7 +81,11 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .is_busy = WaitsForProcessors,
                 .promises = sole_.promises()}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_,
-                    cluster.config->budget.search_threads, cluster.time}),
+                    std::max(cluster.config->budget.search_threads, cluster.config->workers),
+                    cluster.time,
+                    view.IsSearchNode() ? replication::MirroredRanges(cluster.config->mirror)
+                                        : std::vector<WordRange>(),
+                    static_cast<Millis>(cluster.config->max_staleness.count())}),
       maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_,
                     &dead_, sole_.promises(), cluster.time},
                    *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words,
@@ -96,6 +104,7 @@ void RingMember::OnView(const ViewPtr& view) {
     pace_.OnRing(*view->ring, Uptime());
   }
   maintenance_.OnView(view);
+  coordinator_.catch_up().OnView(view);
 }
 
 void RingMember::Answer(const replication::ClusterView& view,
@@ -104,6 +113,12 @@ void RingMember::Answer(const replication::ClusterView& view,
                         const replication::Replica::Admission& admits,
                         replication::Replica::Deadlines deadlines) {
   rate_.Count(requests.size(), Uptime());
+  std::vector<std::string_view> unwrapped;
+  if (std::ranges::any_of(requests, replication::IsFreshSearch)) {
+    unwrapped.assign(requests.begin(), requests.end());
+    coordinator_.CatchUpFor(unwrapped, std::ranges::max(deadlines));
+    requests = unwrapped;
+  }
   replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines);
   if (std::any_of(requests.begin(), requests.end(), MayStore)) node_.protocol->OnStored();
 }
@@ -123,6 +138,7 @@ std::shared_ptr<const Lexicon> RingMember::lexicon() const {
 void RingMember::Stop() {
   maintenance_.Stop();
   repair_.Stop();
+  coordinator_.Stop();
   cluster_.store->Observe(nullptr);
 }
 

@@ -36,10 +36,21 @@ void CatalogClient::Get(const std::string& name, std::optional<replication::Coll
                         const CallOptions& options, OnRecord done) {
   const Millis now = runtime_->LeaseNow();
   MutexLock lock(&mutex_);
-  if (const std::optional<LeasedRecord> leased = leases_.Find(name);
-      leased && now < leased->until) {
-    if (leases_.BeginRenewal(name, now))
-      Enqueue(&reading_, {name, {}, Now() + kRenewalTimeout, {}});
+  std::optional<LeasedRecord> leased = leases_.Find(name);
+  if (leased && now + replication::kRenewalMargin >= leased->until) {
+    lock.Unlock();
+    const std::optional<LeasedRecord> held = Held(name, now + replication::kRenewalMargin);
+    lock.Lock();
+    leased = leases_.Find(name);
+    // A copy that differs may be on no quorum yet.
+    if (held && leased && held->record == leased->record) {
+      leases_.Note(name, held->record, held->until - replication::kCatalogLease, now);
+      leased->until = held->until;
+    }
+  }
+  const bool renews = leases_.BeginRenewal(name, now);
+  if (leased && now < leased->until) {
+    if (renews) Enqueue(&reading_, {name, {}, Now() + kRenewalTimeout, {}});
     lock.Unlock();
     return done(*leased);
   }
@@ -49,20 +60,49 @@ void CatalogClient::Get(const std::string& name, std::optional<replication::Coll
     const Result<CatalogRecord> record = Read(name, options);
     if (!record.ok()) return done(record.status());
     lock.Lock();
-    if (writes_ == writes) leases_.Note(name, *record, now);
+    if (writes_ == writes) leases_.Note(name, *record, now, runtime_->LeaseNow());
     lock.Unlock();
     if (record->exists || !create) {
-      return done(LeasedRecord{*record, now + replication::kCatalogLease});
+      return done(LeasedRecord{*record, now + replication::kCatalogLease, runtime_->LeaseNow()});
     }
   }
   lock.Lock();
   Enqueue(&reading_, {name, create, options.DeadlineMillis(), std::move(done)});
 }
 
-std::optional<CatalogRecord> CatalogClient::LastKnown(const std::string& name) const {
+std::optional<LeasedRecord> CatalogClient::Held(const std::string& name, Millis until) const {
+  replication::CatchUp& catch_up = runtime_->catch_up();
+  const replication::CatchUp::Standing standing = catch_up.StandingOf(kOptionsPrefix);
+  const Millis end = replication::BootTimeOf(standing.fresh) + replication::kCatalogLease;
+  if (standing.fresh == 0 || end <= until) return std::nullopt;
+  const Result<CatalogRecord> record = replication::StoredRecord(catch_up.store(), name);
+  if (!record.ok() || !catch_up.StillHolds(standing)) return std::nullopt;
+  return LeasedRecord{*record, end, runtime_->LeaseNow()};
+}
+
+std::optional<LeasedRecord> CatalogClient::LastKnown(const std::string& name) const {
+  // A mirror follows publishes, and purges old generations, whether or not it is searched.
+  std::optional<LeasedRecord> held;
+  if (runtime_->catch_up().is_mirror()) held = Held(name, 0);
   const MutexLock lock(&mutex_);
-  const std::optional<LeasedRecord> leased = leases_.Find(name);
-  return leased ? std::optional(leased->record) : std::nullopt;
+  std::optional<LeasedRecord> leased = leases_.Find(name);
+  if (held && (leased ? leased->record < held->record : held->record.exists)) return held;
+  return leased;
+}
+
+Millis CatalogClient::RenewLeases() {
+  constexpr Millis kPeriod = replication::kCatalogLease / 4;
+  constexpr size_t kRenewalsMax = 1'000;
+  const replication::CatchUp::Standing catalog = runtime_->catch_up().StandingOf(kOptionsPrefix);
+  const MutexLock lock(&mutex_);
+  if ((!catalog.is_held || catalog.is_behind) && reading_.in_flight.size() <= 1) {
+    const size_t room =
+        std::min(kRenewalsMax, kBatchNamesMax - std::min(kBatchNamesMax, reading_.waiting.size()));
+    for (std::string& name : leases_.Expiring(runtime_->LeaseNow(), room))
+      reading_.waiting.push_back({std::move(name), {}, Now() + kRenewalTimeout, {}});
+    if (!reading_.waiting.empty()) StartBatch(&reading_);
+  }
+  return Now() + kPeriod;
 }
 
 // A waiter joins the next batch unless those in flight could outlast its deadline.
@@ -85,6 +125,7 @@ void CatalogClient::RunBatch(Queue* queue, std::vector<Waiter> batch, Millis dea
   const uint64_t writes = writes_;
   Status creation;
   const Result<std::vector<CatalogRecord>> records = Fetch(queue, batch, deadline, &creation);
+  const Millis ended = runtime_->LeaseNow();
   const bool was_cut_short = (!records.ok() || !creation.ok()) && Now() >= deadline;
   {
     const MutexLock lock(&mutex_);
@@ -95,7 +136,8 @@ void CatalogClient::RunBatch(Queue* queue, std::vector<Waiter> batch, Millis dea
         Enqueue(&writing_, std::exchange(batch[i], {}));
         continue;
       }
-      if (records.ok() && writes_ == writes) leases_.Note(batch[i].name, (*records)[i], began);
+      if (records.ok() && writes_ == writes)
+        leases_.Note(batch[i].name, (*records)[i], began, ended);
       // Another request's timeout must not fail one that has time left.
       if (was_cut_short && batch[i].deadline > Now()) {
         queue->waiting.push_back(std::exchange(batch[i], {}));
@@ -110,7 +152,7 @@ void CatalogClient::RunBatch(Queue* queue, std::vector<Waiter> batch, Millis dea
     } else if (batch[i].create && !(*records)[i].exists) {
       batch[i].done(creation.WithContext("cannot create the collection").WithNothingDone());
     } else {
-      batch[i].done(LeasedRecord{(*records)[i], began + replication::kCatalogLease});
+      batch[i].done(LeasedRecord{(*records)[i], began + replication::kCatalogLease, ended});
     }
   }
 }

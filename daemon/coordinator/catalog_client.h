@@ -38,7 +38,10 @@ class CatalogClient {
            const CallOptions& options, OnRecord done);
 
   // The record that this node saw last, however long ago.
-  std::optional<CatalogRecord> LastKnown(const std::string& name) const;
+  std::optional<LeasedRecord> LastKnown(const std::string& name) const;
+  // Begins to renew the leases that are in use, unless rounds extend them. Returns when to call it
+  // again.
+  replication::Millis RenewLeases();
   size_t cached() const {
     const MutexLock lock(&mutex_);
     return leases_.size();
@@ -69,6 +72,9 @@ class CatalogClient {
     std::multiset<replication::Millis> in_flight{};  // the batches' deadlines
   };
 
+  // This node's own copy, as if it had been read from a quorum at the last round. Nothing if that
+  // lease would end by `until`.
+  std::optional<LeasedRecord> Held(const std::string& name, replication::Millis until) const;
   void Enqueue(Queue* queue, Waiter waiter) TRIFECTA_REQUIRES(mutex_);
   void StartBatch(Queue* queue) TRIFECTA_REQUIRES(mutex_);
   void RunBatch(Queue* queue, std::vector<Waiter> batch, replication::Millis deadline);

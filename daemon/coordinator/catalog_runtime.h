@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "daemon/replication/catalog.h"
+#include "daemon/replication/catch_up.h"
 #include "storage/base/clock.h"
 
 namespace trifecta::daemon {
@@ -17,6 +18,7 @@ class CatalogRuntime : public Clock {
   replication::Millis LeaseNow() { return BootMilliseconds(); }
   virtual uint64_t RandomBits() = 0;
   virtual replication::ViewPtr view() = 0;
+  virtual replication::CatchUp& catch_up() = 0;
 
   // Both return before they run the task. Only a task of Post may block.
   virtual void Post(Task task) = 0;

@@ -46,7 +46,9 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
                leased.until,
                record.exists,
                static_cast<storage::Ranking>(record.Get(kRanking).value),
-               record};
+               record,
+               nullptr,
+               collection.generation ? replication::kNever : leased.learned_at};
 }
 
 Generation GenerationAfter(const CatalogRecord& record, CatalogRuntime* runtime) {
@@ -89,8 +91,9 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
         if (leased.ok()) return done(ScopeOf(collection, access, *leased));
         const auto known = may_be_stale ? catalog_.LastKnown(collection.name) : std::nullopt;
         if (!known) return done(leased.status());
-        done(ScopeOf(collection, access,
-                     {*known, runtime_->LeaseNow() + replication::kCatalogLease}));
+        done(ScopeOf(
+            collection, access,
+            {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at}));
       });
 }
 
@@ -151,7 +154,7 @@ void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search,
                               const Scope& scope) try {
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
-  coordinator_->Search(std::move(*plan), search->options,
+  coordinator_->Search(std::move(*plan), scope.ForRead(search->options),
                        [this, search, generation = scope.generation, safe_until = scope.safe_until](
                            const Status& status, SearchResult&& result) {
                          if (!status.ok() || runtime_->LeaseNow() < safe_until) {

@@ -55,7 +55,13 @@ struct Scope {
   storage::Ranking ranking = storage::Ranking::kWeight;
   CatalogRecord record{};  // has every setting: record.Get(net::SettingNamed("clicks"))
   SynonymsPtr synonyms{};  // only in the scope that Collections::Search passes; null: none
+  // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
+  replication::Millis learned_at = 0;
 
+  CallOptions ForRead(CallOptions options) const {
+    options.learned_at = learned_at;
+    return options;
+  }
   std::string KeyOf(std::string_view word) const { return lead + std::string(word); }
 };
 
@@ -88,6 +94,9 @@ class Collections {
   // Calls `done` once no node trusts a record from before a change that has just returned.
   // Only then may the change be acknowledged.
   void AfterLeases(std::function<void()> done);
+
+  // See CatalogClient::RenewLeases.
+  replication::Millis RenewLeases() { return catalog_.RenewLeases(); }
 
   // The following methods block.
 

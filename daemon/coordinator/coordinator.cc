@@ -6,8 +6,10 @@
 #include <unordered_set>
 #include <utility>
 
+#include "daemon/coordinator/local_read.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
+#include "daemon/replication/set_server.h"
 #include "daemon/replication/shards_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
@@ -59,7 +61,26 @@ std::vector<net::NodeNumber> ReplicasOfKey(const replication::ClusterView& view,
 
 Coordinator::Coordinator(const CoordinatorParts& parts)
     : parts_(parts),
-      searches_(parts),
+      catch_up_({.store = parts.store,
+                 .digests = parts.digests,
+                 .lost = parts.lost,
+                 .clock = SystemClock(),
+                 .start = std::bind_front(&OperationRunner::RunAsync, parts.runner),
+                 .post = [this](auto task) { round_threads_->Post(std::move(task)); },
+                 .wake_at = [this](replication::Millis time) { alarm_.Set(time); },
+                 .mirrored = parts.mirrored,
+                 .max_staleness = parts.max_staleness}),
+      searches_({.catch_up = &catch_up_,
+                 .view = [this] { return parts_.gate->view(); },
+                 .start = std::bind_front(&OperationRunner::RunAsync, parts.runner),
+                 .post = [this](auto task) { search_threads_.Post(std::move(task)); },
+                 .groups = &groups_,
+                 .search_alone = [this](const CallOptions& options,
+                                        SearchResult* result) -> std::optional<Status> {
+                   const auto alone = parts_.EnterIfAlone();
+                   if (!alone) return std::nullopt;
+                   return parts_.local->Search(result->plan, options.partial, options, result);
+                 }}),
       updater_({.view = [this] { return parts_.gate->view(); },
                 .now = NowMillis,
                 .clock = parts.clock,
@@ -76,11 +97,33 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
                 .random = RandomSeed()}),
       queue_(std::bind_front(&TaskPool::Post, &write_threads_),
              std::bind_front(&Coordinator::Execute, this)),
+      search_threads_("search", parts.search_threads),
       write_threads_("write", kWriteThreadsMax),
-      runtime_(parts) {}
+      runtime_(parts, &catch_up_) {}
+
+void Coordinator::Stop() {
+  alarm_.Stop();
+  round_threads_ = nullptr;
+}
+
+void Coordinator::CatchUpFor(std::span<std::string_view> requests,
+                             std::chrono::steady_clock::time_point deadline) {
+  // Two for each peer can come. The limit leaves workers for the rounds that peers are waiting for.
+  constexpr size_t kWaitingMax = 200;
+  const bool may_wait = ++waiting_peers_ <= kWaitingMax;
+  const replication::Millis until =
+      may_wait ? replication::EndOfPatience(NowMillis(),
+                                            CallOptions{.deadline = deadline}.DeadlineMillis())
+               : 0;
+  runtime_.Wait([&](CatalogRuntime::Task wake) {
+    UnwrapSearches(&catch_up_, parts_.gate->view(), requests, until, std::move(wake));
+  });
+  --waiting_peers_;
+}
 
 void Coordinator::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
   if (const Status known = CheckPeersAccept(parts_, plan); !known.ok()) return done(known, {});
+  plan.deadline = options.deadline;
   searches_.Search(std::move(plan), options, std::move(done));
 }
 
@@ -278,8 +321,15 @@ Status Coordinator::DeleteDue(Mutations mutations, const CallOptions& options) {
 }
 
 Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& options) {
+  if (std::optional<Lookup> hit = FindHit(&catch_up_, word, options, parts_.clock))
+    return std::move(*hit);
   bool is_full = false;
   Result<Lookup> found = FindStored(word, options, &is_full);
+  if (HasLastResort(catch_up_, options, found.status())) {
+    const uint64_t now = parts_.clock->WallMilliseconds();
+    if (auto held = FindLocally(&catch_up_, word, Freshness::LastResort(), now))
+      return std::move(*held);
+  }
   if (!found.ok() || ExpiryOf(found->value.bytes()) == 0 ||
       !ExpireIfDue(word, parts_.clock->ReachedMilliseconds(), &*found) ||
       options.consistency == Consistency::kOne) {

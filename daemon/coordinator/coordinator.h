@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/coordinator/alarm.h"
 #include "daemon/coordinator/collections.h"
 #include "daemon/coordinator/coordinator_parts.h"
 #include "daemon/coordinator/requests.h"
@@ -28,6 +29,9 @@ namespace trifecta::daemon {
 class Coordinator final : public KeySpace {
  public:
   explicit Coordinator(const CoordinatorParts& parts);
+  ~Coordinator() override { Stop(); }
+  // Ends the rounds, and their writes to the store. Stop the runner first.
+  void Stop();
 
   // Finds live words. Reads the local store on the calling thread, but never waits for another
   // node. Calls `done` once, on any thread, possibly before returning.
@@ -57,9 +61,14 @@ class Coordinator final : public KeySpace {
   Status CheckHasCollections() const override { return parts_.gate->view()->CheckHasCollections(); }
 
   replication::Updater& updater() { return updater_; }
+  replication::CatchUp& catch_up() { return catch_up_; }
+  replication::MirrorStats mirror_stats() const { return catch_up_.mirror_stats(); }
 
   // The following methods block.
 
+  // See replication::UnwrapSearches.
+  void CatchUpFor(std::span<std::string_view> requests,
+                  std::chrono::steady_clock::time_point deadline);
   Status WriteAndWait(Mutations mutations, const CallOptions& options,
                       std::vector<MutationResult>* written) override;
   // One state per word. Unlike Find, it repairs nothing, and a due entry is still live.
@@ -105,11 +114,17 @@ class Coordinator final : public KeySpace {
   Status Read(const std::shared_ptr<SomeOperation>& read, const CallOptions& options);
 
   const CoordinatorParts parts_;
+  replication::CatchUp catch_up_;
   SearchRouter searches_;
+  std::atomic<size_t> waiting_peers_ = 0;  // in CatchUpFor
   replication::Updater updater_;
   replication::ExpiryStats expiry_stats_;
   WriteQueue queue_;
   // Last, so that their threads exit before the other members are destroyed.
+  Alarm alarm_{[this] { catch_up_.Tick(); }};
+  SearchGroups groups_;
+  TaskPool search_threads_;
+  std::unique_ptr<TaskPool> round_threads_ = std::make_unique<TaskPool>("round-store", 4);
   TaskPool write_threads_;
   Collections collections_{&runtime_, this};
   SystemRuntime runtime_;

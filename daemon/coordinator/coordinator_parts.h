@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <vector>
 
 #include "daemon/coordinator/local_coordinator.h"
 #include "daemon/coordinator/operation_runner.h"
@@ -15,15 +16,17 @@ namespace trifecta::daemon {
 
 // All parts outlive the coordinator. A single node uses only the first five.
 struct CoordinatorParts {
-  const storage::Store* store = nullptr;
+  storage::Store* store = nullptr;
   LocalCoordinator* local = nullptr;
   RingGate* gate = nullptr;
   OperationRunner* runner = nullptr;
   replication::Stamper* stamper = nullptr;
   const replication::LostWords* lost = nullptr;
   const replication::DigestTable* digests = nullptr;
-  unsigned search_threads = 4;   // at most
-  Clock* clock = SystemClock();  // the cluster time
+  unsigned search_threads = 4;        // at most
+  Clock* clock = SystemClock();       // the cluster time
+  std::vector<WordRange> mirrored{};  // empty on a replica
+  replication::Millis max_staleness = 0;
 
   // Succeeds if this node is the only replica of every word. `local` may then be used for as long
   // as the guard lives: no second node starts to stream before the guard is gone.

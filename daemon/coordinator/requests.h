@@ -42,6 +42,10 @@ struct CallOptions {
   bool returns_bodies = false;      // the results of updates have their values
   bool partial = false;             // a search skips what cannot be read instead of failing
   bool stops_at_rejection = false;  // a batch and its results end with a rejected mutation
+  // Only a client's own search or lookup sets these two, so that no write is derived from a mirror.
+  bool may_use_mirror = false;
+  bool is_bounded = false;             // it may be as stale as max_staleness allows
+  replication::Millis learned_at = 0;  // but must be fresher than this; see Scope::ForRead
 
   // For a part of the request, such as a batch of a load, which may take `time` and no longer than
   // the whole. Without the trace: that belongs to one thread, and a part may run in another.

@@ -1,7 +1,7 @@
-// Starts searches that need other searchers in groups, at the pace of group commit (write_pace.h).
+// Starts searches that wait for other nodes in groups, at the pace of group commit (write_pace.h).
 //
-// A request between nodes costs more CPU than a search. A group shares one request to each searcher
-// and, since the replies then arrive together, one to each witness. While few searches are in
+// A request between nodes costs more CPU than a search. A group shares one round, and one request
+// to each searcher. While few searches are in
 // progress, each starts at once.
 #pragma once
 

@@ -7,6 +7,7 @@
 
 namespace trifecta::daemon {
 
+// kLocal waited for nothing, and kDigest for a round. No search takes kAgreement; its label stays.
 enum class SearchRoute { kLocal, kDigest, kSets, kAgreement, kMerge };
 
 // Both are indexed by SearchRoute.

@@ -5,18 +5,38 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/coordinator/local_read.h"
+#include "daemon/coordinator/operation_runner.h"
+#include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/set_search.h"
+#include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/match/deadline.h"
 
 namespace trifecta::daemon {
+namespace {
+
+// Puts the partitions of a plan in byte order into its direction, and cuts them before the first
+// that is not read at this node. The page mostly ends earlier. Returns whether it removed any.
+bool KeepLeadingReplicas(const replication::ClusterView& view, const storage::SearchPlan& plan,
+                         std::vector<uint32_t>* partitions) {
+  if (plan.order() == storage::Order::kDescending) std::ranges::reverse(*partitions);
+  const auto foreign = std::ranges::find_if(*partitions, [&](uint32_t partition) {
+    return !net::Contains(net::OwnersFor(view.partition(partition)).read, view.self);
+  });
+  if (foreign == partitions->begin() || foreign == partitions->end()) return false;
+  partitions->erase(foreign, partitions->end());
+  return true;
+}
+
+}  // namespace
 
 // A search in progress. One step at a time uses it.
 struct SearchRouter::Pending {
   // Moves on to the next attempt, if there is one.
-  bool Relax(const storage::Page& found) {
-    std::optional<storage::SearchPlan> next = result.plan.Relaxed(found);
+  bool Relax() {
+    std::optional<storage::SearchPlan> next = result.plan.Relaxed(result.page);
     if (next) result.plan = std::move(*next);
     return next.has_value();
   }
@@ -26,22 +46,27 @@ struct SearchRouter::Pending {
   OnFound done;
   SearchResult result;
   SearchRoute route = SearchRoute::kLocal;
-  std::shared_ptr<replication::SetSearch> sets;
-  SearchGroups::GroupPtr group;  // while it waits for other searchers and their witnesses
-  // Witnesses reply concurrently, and the last one takes the next step.
-  std::atomic<size_t> witnesses_left = 0;
-  std::atomic<bool> refuted = false;
-};
+  Freshness freshness;
+  bool may_be_local = true;
+  Status failure;  // of the other routes, if a mirror is the last resort
 
-SearchRouter::SearchRouter(const CoordinatorParts& parts)
-    : parts_(parts),
-      comparisons_(std::bind_front(&OperationRunner::RunAsync, parts.runner)),
-      threads_("search", parts.search_threads) {}
+  // Of the current attempt.
+  replication::ViewPtr view;
+  std::vector<uint32_t> partitions;
+  bool has_more_partitions = false;  // see KeepLeadingReplicas
+  SearchGroups::GroupPtr group;      // while it waits for other nodes
+  std::shared_ptr<replication::SetSearch> sets;
+  // The searchers and this node's own round run concurrently, and the last takes the next step.
+  std::atomic<int> awaited = 0;
+  Status round;
+};
 
 void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
   const auto search = std::make_shared<Pending>();
   search->plan = std::move(plan);
-  search->plan.deadline = options.deadline;
+  search->result.plan = search->plan;
+  search->freshness = Freshness::Of(catch_up_, options);
+  search->may_be_local = options.may_use_mirror || !catch_up_.is_mirror();
   search->options = options;
   search->done = std::move(done);
   const storage::SearchPlan& asked = search->plan;
@@ -50,7 +75,7 @@ void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, 
   search->result.page.Reserve(
       asked.limit + 1,
       asked.limit * (LeadOf(asked.prefix).size() + kUsualWordBytes) + kKeyBytesMax);
-  Begin(search);
+  Attempt(search);
 }
 
 SearchCounts SearchRouter::counts() const {
@@ -59,149 +84,176 @@ SearchCounts SearchRouter::counts() const {
   return counts;
 }
 
-void SearchRouter::Begin(const PendingPtr& search) {
-  const CallOptions& options = search->options;
-  SearchResult& result = search->result;
-  result.plan = search->plan;
-  search->route = SearchRoute::kLocal;
-  Status status;
-  if (const auto alone = parts_.EnterIfAlone()) {
-    do {
-      status = parts_.local->Search(result.plan, options.partial, options, &result);
-    } while (status.ok() && search->Relax(result.page));
-  } else if (status = options.CheckTime(); status.ok()) {
-    return result.plan.is_ranked() ? SearchSets(search) : ReadLocally(search);
+void SearchRouter::Attempt(const PendingPtr& search) {
+  while (Route(search)) {
+    if (!search->Relax()) return Finish(search);
   }
-  status.ok() ? Finish(search) : search->done(status, {});
 }
 
-bool SearchRouter::BeginSets(Pending* search) {
+bool SearchRouter::Route(const PendingPtr& search) {
   const CallOptions& options = search->options;
-  SearchResult& result = search->result;
-  const RingGate::Guard guard = parts_.gate->Enter();
-  const replication::ClusterView& view = *guard.view();
-  std::vector<replication::SearchShare> shares =
-      replication::CoverBySets(view, partition_cache_.Of(view.ring, result.plan),
-                               options.consistency, comparisons_.Paused());
-  if (shares.empty()) return false;
-  search->sets = std::make_shared<replication::SetSearch>(
-      result.plan, std::move(shares), options.DeadlineMillis(), std::exchange(result.page, {}));
-  const StoreTimer timer(options);
-  search->sets->SearchLocally(view, *parts_.store, *parts_.lost, *parts_.digests);
-  return true;
+  const storage::SearchPlan& plan = search->result.plan;
+  const std::optional<Status> alone =
+      parts_.search_alone ? parts_.search_alone(options, &search->result) : std::nullopt;
+  const Status status = alone ? *alone : options.CheckTime(catch_up_.clock().Monotonic());
+  if (!status.ok()) Fail(search, status);
+  if (alone || !status.ok()) return status.ok();
+  if (options.consistency == Consistency::kAll) {
+    Merge(search);
+    return false;
+  }
+  search->view = parts_.view();
+  search->partitions = partition_cache_.Of(search->view->ring, plan);
+  search->has_more_partitions =
+      !plan.is_ranked() && KeepLeadingReplicas(*search->view, plan, &search->partitions);
+  const auto standing = search->may_be_local
+                            ? catch_up_.StandingOf(search->view, search->partitions)
+                            : replication::CatchUp::Standing();
+  if (search->freshness.IsMetBy(standing)) {
+    if (SearchLocally(search.get(), standing)) return true;
+  } else if (standing.is_held && options.consistency == Consistency::kQuorum) {
+    JoinGroup(search, &SearchRouter::AwaitRound);
+    return false;
+  }
+  search->failure.ok() ? SearchSets(search) : Fail(search, search->failure);
+  return false;
 }
+
+// This node alone --------------------------------------------------------------------------------
+
+bool SearchRouter::SearchLocally(Pending* search, const replication::CatchUp::Standing& standing) {
+  const storage::SearchPlan& plan = search->result.plan;
+  storage::Page& page = search->result.page;
+  const StoreTimer timer(search->options);
+  const Status status = plan.is_ranked()
+                            ? catch_up_.store().Search(plan, &page)
+                            : catch_up_.store().Search(replication::InOwnKeySpace(plan), &page);
+  if (status.code() == StatusCode::kTimeout) search->failure = status;
+  if (!status.ok() || !catch_up_.StillHolds(standing)) return false;
+  replication::DropOtherKeySpaces(plan.prefix, &page);
+  return !search->has_more_partitions ||
+         (page.size() == plan.limit &&
+          std::ranges::count(search->partitions,
+                             search->view->PartitionOfWord(page.word(page.size() - 1))) > 0);
+}
+
+void SearchRouter::AwaitRound(const PendingPtr& search) {
+  search->route = std::max(search->route, SearchRoute::kDigest);
+  const replication::ViewPtr view = search->view;
+  const replication::Moment since = search->freshness.since;
+  const replication::Millis until = PatienceOf(*search);
+  const net::SendBurst burst;
+  // Attempts with more typos read more partitions, and should need no round of their own.
+  const auto* const words = std::get_if<storage::PrefixQuery>(&search->plan.query);
+  if (words != nullptr && words->typos.automatic) {
+    catch_up_.Await(view, {view->ring->Within(RangeOfSearch(LeadOf(search->plan.prefix))), since,
+                           until, [](const Result<bool>&) {}});
+  }
+  const auto done = [this, search](const Result<bool>& caught_up) {
+    if (!caught_up.ok()) return OnSilence(search, caught_up.status());
+    search->may_be_local = *caught_up;
+    Resume(search, &SearchRouter::Attempt);
+  };
+  catch_up_.Await(view, {std::move(search->partitions), since, until, done, search->options.trace});
+}
+
+// One replica of each set ------------------------------------------------------------------------
 
 void SearchRouter::SearchSets(const PendingPtr& search) {
-  while (BeginSets(search.get())) {
-    const replication::SetSearch& sets = *search->sets;
-    if (!sets.answered()) {
-      return groups_.Join([this, search](SearchGroups::GroupPtr group) {
-        search->group = std::move(group);
-        Run(search, &SearchRouter::AskSearchers);
-      });
-    }
-    if (!sets.found()) break;
-    if (!search->Relax(sets.page())) return Confirm(search);
-  }
-  ReadLocally(search);
+  if (!search->result.plan.is_ranked()) return Merge(search);
+  const replication::ClusterView& view = *search->view;
+  std::vector<replication::SearchShare> shares =
+      CoverBySets(view, search->partitions, searchers_.Avoided(catch_up_.Now()));
+  if (shares.empty()) shares = CoverBySets(view, search->partitions, {});
+  if (shares.empty() || shares.back().searcher == view.self) return Merge(search);
+  replication::SetSearch::Options options{
+      {}, PatienceOf(*search), search->options.DeadlineMillis(), &searchers_};
+  if (search->options.consistency == Consistency::kQuorum)
+    options.staleness = catch_up_.StalenessOf(search->freshness.since);
+  auto sets = std::make_shared<replication::SetSearch>(search->view, search->result.plan,
+                                                       std::move(shares), options);
+  if (search->sets != nullptr) sets->Follow(*search->sets);
+  search->sets = std::move(sets);
+  if (!SearchOwnShare(search.get()) && search->sets->own_share().empty()) return Merge(search);
+  JoinGroup(search, &SearchRouter::AskSearchers);
+}
+
+bool SearchRouter::SearchOwnShare(Pending* search) {
+  if (search->sets->own_share().empty()) return true;
+  const auto standing = catch_up_.StandingOf(search->view, search->sets->own_share());
+  const StoreTimer timer(search->options);
+  return search->freshness.IsMetBy(standing) &&
+         search->sets->SearchLocally(catch_up_.store()).ok() && catch_up_.StillHolds(standing);
 }
 
 void SearchRouter::AskSearchers(const PendingPtr& search) {
   search->route = SearchRoute::kSets;
-  // A copy, since another thread may begin the next attempt before RunAsync returns.
-  const std::shared_ptr<replication::Operation> sets = search->sets;
-  parts_.runner->RunAsync(
+  // A copy, since another thread may begin the next attempt before this returns.
+  const std::shared_ptr<replication::SetSearch> sets = search->sets;
+  search->awaited = 1;
+  if (!sets->own_share().empty()) {
+    ++search->awaited;
+    const auto done = [this, search](const Result<bool>& caught_up) {
+      search->round = caught_up.status();
+      OnSetsSearched(search);
+    };
+    catch_up_.Await(search->view,
+                    {sets->own_share(), search->freshness.since, PatienceOf(*search), done});
+  }
+  parts_.start(
       sets, [this, search] { OnSetsSearched(search); }, search->options.trace);
 }
 
 void SearchRouter::OnSetsSearched(const PendingPtr& search) {
+  if (--search->awaited > 0) return;
   const replication::SetSearch& sets = *search->sets;
-  if (!sets.answered()) return OnSettled(search, CheckAnswered(sets));
-  for (const net::NodeNumber node : sets.failed()) comparisons_.Pause(node);
-  if (!sets.found()) return Resume(search, &SearchRouter::ReadLocally);
-  search->Relax(sets.page()) ? Resume(search, &SearchRouter::SearchSets) : Confirm(search);
+  const Status status = search->round.ok() ? OutcomeOf(sets) : std::exchange(search->round, {});
+  if (!status.ok()) return OnSilence(search, status);
+  if (!sets.is_covered()) return Resume(search, &SearchRouter::Merge);
+  sets.own_share().empty() ? ConcludeSets(search) : Resume(search, &SearchRouter::ConcludeSets);
 }
 
-void SearchRouter::Confirm(const PendingPtr& search) {
-  const std::shared_ptr<replication::SetSearch> sets = search->sets;
-  if (sets->shares().front().witness == net::kNoNodeNumber) {
-    search->result.page = sets->TakePage();
-    return search->route == SearchRoute::kLocal ? Finish(search) : OnSettled(search, Status::Ok());
-  }
-  if (search->route == SearchRoute::kLocal) search->route = SearchRoute::kDigest;
-  search->witnesses_left = sets->shares().size();
-  search->refuted = false;
-  const auto replied = [this, search](const storage::Page* changes) {
-    if (changes == nullptr || !search->sets->Withstands(*changes)) search->refuted = true;
-    if (--search->witnesses_left > 0) return;
-    if (search->refuted) return Resume(search, &SearchRouter::ReadLocally);
-    search->result.page = search->sets->TakePage();
-    OnSettled(search, Status::Ok());
-  };
-  // A trace has one writer at a time, so it shows the first witness only.
-  net::RequestTrace* trace = search->options.trace;
-  for (const replication::SearchShare& share : sets->shares()) {
-    comparisons_.Ask(share.witness, {&share.held, std::exchange(trace, nullptr), replied});
-  }
+void SearchRouter::ConcludeSets(const PendingPtr& search) {
+  if (!SearchOwnShare(search.get()) || !search->sets->TakePage(&search->result.page))
+    return Resume(search, &SearchRouter::Merge);
+  search->Relax() ? Resume(search, &SearchRouter::Attempt) : OnSettled(search);
 }
 
-void SearchRouter::ReadLocally(const PendingPtr& search) {
-  const CallOptions& options = search->options;
-  SearchResult& result = search->result;
-  result.plan = search->plan;
-  std::optional<replication::Agreement> agreement;
-  {
-    const RingGate::Guard guard = parts_.gate->Enter();
-    const StoreTimer timer(options);
-    do {
-      agreement =
-          replication::SearchOwnStore(*guard.view(), *parts_.store, *parts_.lost, result.plan,
-                                      options.consistency, &result.page, &partition_cache_);
-    } while (agreement && search->Relax(result.page));
-  }
-  if (!agreement) {
-    if (!options.CheckTime().ok()) return search->done(storage::Deadline::Exceeded(), {});
-    result.plan = search->plan;
-    return Merge(search);
-  }
-  search->route = agreement->with.empty() ? SearchRoute::kLocal : SearchRoute::kAgreement;
-  agreement->with.empty() ? Finish(search) : CompareResults(search, *agreement);
-}
-
-void SearchRouter::CompareResults(const PendingPtr& search,
-                                  const replication::Agreement& agreement) {
-  const auto comparison =
-      std::make_shared<replication::AgreedSearch>(agreement, search->options.DeadlineMillis());
-  // The runner keeps the operation alive until it has called this.
-  const auto compared = [this, search, comparison = comparison.get()] {
-    const Status status = CheckAnswered(*comparison);
-    if (!status.ok() || comparison->agreed()) return OnSettled(search, status);
-    search->result.plan = search->plan;
-    Resume(search, &SearchRouter::Merge);
-  };
-  parts_.runner->RunAsync(comparison, compared, search->options.trace);
-}
+// A quorum of each partition ---------------------------------------------------------------------
 
 void SearchRouter::Merge(const PendingPtr& search) {
   const CallOptions& options = search->options;
+  if (catch_up_.Now() >= options.DeadlineMillis())
+    return Fail(search, storage::Deadline::Exceeded());
   search->route = SearchRoute::kMerge;
   const auto merge = std::make_shared<replication::SearchOperation>(
       search->result.plan, options.partial, options.consistency, options.DeadlineMillis());
+  // The runner keeps the operation alive until it has called this.
   const auto merged = [this, search, merge = merge.get()] {
-    const Status status = OutcomeOf(*merge);
-    if (status.ok()) {
-      search->result.page = merge->page();
-      search->result.missing = merge->missing();
-      if (search->Relax(merge->page())) return Resume(search, &SearchRouter::Merge);
-    }
-    OnSettled(search, status);
+    if (const Status status = OutcomeOf(*merge); !status.ok()) return Fail(search, status);
+    search->result.page = merge->page();
+    search->result.missing = merge->missing();
+    search->Relax() ? Resume(search, &SearchRouter::Merge) : OnSettled(search);
   };
-  parts_.runner->RunAsync(merge, merged, options.trace);
+  parts_.start(merge, merged, options.trace);
 }
 
-void SearchRouter::OnSettled(const PendingPtr& search, const Status& status) {
-  groups_.Leave(std::exchange(search->group, nullptr));
-  if (!status.ok()) return search->done(status, {});
+// All routes -------------------------------------------------------------------------------------
+
+// Only a merge can skip partitions, so a partial search leaves it most of the time.
+replication::Millis SearchRouter::PatienceOf(const Pending& search) const {
+  const replication::Millis now = catch_up_.Now();
+  const replication::Millis until =
+      replication::EndOfPatience(now, search.options.DeadlineMillis());
+  return search.options.partial ? now + (until - now) / 4 : until;
+}
+
+void SearchRouter::OnSilence(const PendingPtr& search, const Status& status) {
+  search->options.partial ? Resume(search, &SearchRouter::Merge) : Fail(search, status);
+}
+
+void SearchRouter::OnSettled(const PendingPtr& search) {
+  LeaveGroup(search.get());
   // Highlighting a page of long items can take seconds.
   constexpr size_t kSmallPageBytes = 16 << 10;
   const storage::Page& page = search->result.page;
@@ -213,23 +265,48 @@ void SearchRouter::OnSettled(const PendingPtr& search, const Status& status) {
 void SearchRouter::Finish(const PendingPtr& search) {
   if (auto corrected = search->plan.Corrected(search->result.page)) {
     search->plan = std::move(*corrected);
+    search->result.plan = search->plan;
     search->result.missing.clear();
-    return Resume(search, &SearchRouter::Begin);
+    return Resume(search, &SearchRouter::Attempt);
   }
   counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));
 }
 
+void SearchRouter::Fail(const PendingPtr& search, const Status& status) {
+  LeaveGroup(search.get());
+  if (!search->failure.ok() || !HasLastResort(catch_up_, search->options, status))
+    return search->done(status, {});
+  search->failure = status;
+  search->freshness = Freshness::LastResort();
+  search->route = SearchRoute::kLocal;
+  Resume(search, &SearchRouter::Attempt);
+}
+
+void SearchRouter::JoinGroup(const PendingPtr& search, Step step) {
+  if (parts_.groups == nullptr) return Run(search, step);
+  parts_.groups->Join([this, search, step](SearchGroups::GroupPtr group) {
+    search->group = std::move(group);
+    Run(search, step);
+  });
+}
+
+void SearchRouter::LeaveGroup(Pending* search) const {
+  if (search->group != nullptr) parts_.groups->Leave(std::exchange(search->group, nullptr));
+}
+
 void SearchRouter::Resume(const PendingPtr& search, Step step) {
-  groups_.Leave(std::exchange(search->group, nullptr));
-  threads_.Post([this, search, step] { Run(search, step); });
+  parts_.post([this, search, step] {
+    LeaveGroup(search.get());
+    Run(search, step);
+  });
 }
 
 void SearchRouter::Run(const PendingPtr& search, Step step) {
   try {
     (this->*step)(search);
   } catch (const std::exception& exception) {
-    OnSettled(search, {StatusCode::kInternal, exception.what()});
+    Fail(search, {StatusCode::kInternal, exception.what()});
   }
 }
 

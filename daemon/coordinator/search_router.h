@@ -1,37 +1,47 @@
-// Runs a search by the cheapest route that satisfies its consistency level. Every search tries the
-// same steps in the same order, and stops at the first one that settles it:
+// Runs each attempt of a search by the first of these routes that applies:
 //
-//   1. SearchSets, for a ranked plan: one replica of each partition searches, preferably this node.
-//      Confirm: a second replica holds nothing else that would change the page.
-//   2. ReadLocally, if this node has all partitions. CompareResults: another replica runs the
-//      search too, and finds the same words and weights.
-//   3. Merge: read a quorum of each partition and merge the entries by version.
+//   1. This node holds all partitions. It catches up, unless it is fresh enough, and searches
+//   alone.
+//   2. The plan is ranked. One replica of each partition does the same, and their pages are merged.
+//   3. A quorum of each partition is read, and the entries are merged by version.
 //
-// A read that needs one replica skips the second half of a step, and one that needs more than two
-// goes straight to step 3.
+// The last is for Consistency::kAll, and for partitions that are behind. A late peer is no reason
+// to take it.
 #pragma once
 
 #include <array>
 #include <atomic>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
 
-#include "daemon/coordinator/comparison_queue.h"
-#include "daemon/coordinator/coordinator_parts.h"
 #include "daemon/coordinator/requests.h"
 #include "daemon/coordinator/search_groups.h"
 #include "daemon/coordinator/search_route.h"
-#include "daemon/coordinator/task_pool.h"
-#include "daemon/replication/agreed_search.h"
+#include "daemon/replication/catch_up.h"
 #include "daemon/replication/partition_cache.h"
+#include "daemon/replication/searcher_record.h"
 
 namespace trifecta::daemon {
 
-// Thread-safe.
+// Thread-safe. It has no thread or clock of its own, so the simulator runs it too.
 class SearchRouter {
  public:
-  explicit SearchRouter(const CoordinatorParts& parts);
+  // All of it outlives the searches.
+  struct Parts {
+    replication::CatchUp* catch_up = nullptr;
+    std::function<replication::ViewPtr()> view;
+    replication::StartOperation start;
+    std::function<void(std::function<void()>)> post;  // to a thread that may search
+    SearchGroups* groups = nullptr;                   // null: each search starts at once
+    // Runs the result's plan if this node is the only replica of everything. May be empty.
+    std::function<std::optional<Status>(const CallOptions&, SearchResult*)> search_alone{};
+  };
+  explicit SearchRouter(Parts parts) : parts_(std::move(parts)), catch_up_(*parts_.catch_up) {}
 
-  // See Coordinator::Search.
+  // See Coordinator::Search. The plan has its deadline.
   void Search(storage::SearchPlan plan, const CallOptions& options, OnFound done);
   // Successful searches since startup.
   SearchCounts counts() const;
@@ -41,32 +51,42 @@ class SearchRouter {
   using PendingPtr = std::shared_ptr<Pending>;
   using Step = void (SearchRouter::*)(const PendingPtr&);
 
-  void Begin(const PendingPtr& search);
+  void Attempt(const PendingPtr& search);
+  // True if the attempt has its page. Otherwise the search has ended, or continues elsewhere.
+  bool Route(const PendingPtr& search);
+  bool SearchLocally(Pending* search, const replication::CatchUp::Standing& standing);
+  void AwaitRound(const PendingPtr& search);
+
   void SearchSets(const PendingPtr& search);
-  // Covers the current attempt and does this node's part of it. False if there is no cover.
-  bool BeginSets(Pending* search);
+  // False if this node is not fresh enough, or cannot be read.
+  bool SearchOwnShare(Pending* search);
   void AskSearchers(const PendingPtr& search);
   void OnSetsSearched(const PendingPtr& search);
-  void Confirm(const PendingPtr& search);
-  void ReadLocally(const PendingPtr& search);
-  void CompareResults(const PendingPtr& search, const replication::Agreement& agreement);
-  void Merge(const PendingPtr& search);
-  // Finishes a search that another node has replied to.
-  void OnSettled(const PendingPtr& search, const Status& status);
-  void Finish(const PendingPtr& search);
+  void ConcludeSets(const PendingPtr& search);
 
+  void Merge(const PendingPtr& search);
+
+  // When the search stops waiting for a round or a searcher.
+  replication::Millis PatienceOf(const Pending& search) const;
+  void OnSilence(const PendingPtr& search, const Status& status);
+  // Finishes a search that another node has replied to.
+  void OnSettled(const PendingPtr& search);
+  void Finish(const PendingPtr& search);
+  void Fail(const PendingPtr& search, const Status& status);
+
+  void JoinGroup(const PendingPtr& search, Step step);
+  void LeaveGroup(Pending* search) const;
   // Continues with a step that may take long. Replies arrive on the transport's thread, which
   // serves all peers and must not be delayed.
   void Resume(const PendingPtr& search, Step step);
   // Takes a step on a thread that cannot handle its exceptions.
   void Run(const PendingPtr& search, Step step);
 
-  const CoordinatorParts parts_;
+  const Parts parts_;
+  replication::CatchUp& catch_up_;
   replication::PartitionCache partition_cache_;
-  ComparisonQueue comparisons_;
+  replication::SearcherRecord searchers_;
   std::array<std::atomic<uint64_t>, kSearchRouteNames.size()> counts_{};
-  SearchGroups groups_;
-  TaskPool threads_;  // for Resume
 };
 
 }  // namespace trifecta::daemon

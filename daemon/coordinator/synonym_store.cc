@@ -10,6 +10,16 @@ std::chrono::steady_clock::time_point TimeOfDeadline(replication::Millis deadlin
   return std::chrono::steady_clock::time_point(std::chrono::milliseconds(deadline));
 }
 
+Result<SynonymsPtr> HeldSynonyms(const storage::Store& store, std::span<const std::string> keys) {
+  std::vector<Lookup> chunks;
+  for (const std::string& key : keys) {
+    Result<Lookup> chunk = store.Get(key);
+    if (!chunk.ok()) return chunk.status();
+    chunks.push_back(std::move(*chunk));
+  }
+  return replication::DecodeChunks(chunks);
+}
+
 }  // namespace
 
 void SynonymStore::Get(const std::string& name, const OptionState& revision,
@@ -58,9 +68,12 @@ void SynonymStore::Run(const Load& load) {
 }
 
 Result<SynonymStore::Cached> SynonymStore::Read(const Load& load) try {
-  // Chunks never change, so any replica that has them will do.
+  // Chunks never change, so any replica or mirror that has them will do.
   CallOptions options{Consistency::kOne, TimeOfDeadline(load.deadline)};
   OptionState revision = load.revision;
+  if (const auto held = HeldSynonyms(runtime_->catch_up().store(), ChunkKeys(load.name, revision));
+      held.ok())
+    return Cached{revision, *held, runtime_->LeaseNow()};
   while (revision.value != 0) {
     const std::vector<std::string> keys = ChunkKeys(load.name, revision);
     const auto chunks =

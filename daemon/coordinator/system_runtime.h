@@ -13,7 +13,8 @@ namespace trifecta::daemon {
 // Thread-safe. Destroy it before its users: that runs their remaining tasks.
 class SystemRuntime final : public CatalogRuntime {
  public:
-  explicit SystemRuntime(const CoordinatorParts& parts) : parts_(parts) {}
+  SystemRuntime(CoordinatorParts parts, replication::CatchUp* catch_up)
+      : parts_(std::move(parts)), catch_up_(catch_up) {}
 
   uint64_t WallMilliseconds() override { return parts_.clock->WallMilliseconds(); }
   uint64_t ReachedMilliseconds() override { return parts_.clock->ReachedMilliseconds(); }
@@ -21,6 +22,7 @@ class SystemRuntime final : public CatalogRuntime {
   uint64_t BootMilliseconds() override { return SystemClock()->BootMilliseconds(); }
   uint64_t RandomBits() override { return RandomSeed(); }
   replication::ViewPtr view() override { return parts_.gate->view(); }
+  replication::CatchUp& catch_up() override { return *catch_up_; }
   void Post(Task task) override { threads_.Post(std::move(task)); }
   void AfterLeaseWait(Task task) override;
   void Wait(const std::function<void(Task)>& start) override;
@@ -32,6 +34,7 @@ class SystemRuntime final : public CatalogRuntime {
 
  private:
   const CoordinatorParts parts_;
+  replication::CatchUp* const catch_up_;
   TaskPool threads_{"catalog", 16};
   TaskPool timer_{"lease-timer", 1};  // its tasks come in the order of their times
 };

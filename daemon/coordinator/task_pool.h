@@ -1,5 +1,8 @@
 // A thread pool for tasks that may block. It starts with one thread and adds one whenever a task
 // finds none idle, up to a limit.
+//
+// As in net/http/worker_lane.h, one thread is woken at a time, and wakes the next if tasks remain.
+// So a burst of short tasks runs on few warm threads.
 #pragma once
 
 #include <cstddef>
@@ -26,15 +29,21 @@ class TaskPool {
   void Post(std::function<void()> task);
 
  private:
+  struct Sleeper {
+    Condition wanted;
+    bool is_woken = false;
+  };
+
   void Run();
+  void WakeOne() TRIFECTA_REQUIRES(mutex_);
 
   const char* const name_;
   const size_t threads_max_;
   Mutex mutex_;
-  Condition posted_;
   std::deque<std::function<void()>> tasks_ TRIFECTA_GUARDED_BY(mutex_);
   std::vector<std::thread> threads_ TRIFECTA_GUARDED_BY(mutex_);
-  size_t busy_ TRIFECTA_GUARDED_BY(mutex_) = 0;
+  std::vector<Sleeper*> idle_ TRIFECTA_GUARDED_BY(mutex_);
+  bool is_waking_ TRIFECTA_GUARDED_BY(mutex_) = true;  // a thread is about to look for a task
   bool stopping_ TRIFECTA_GUARDED_BY(mutex_) = false;
 };
 

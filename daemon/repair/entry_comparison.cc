@@ -26,6 +26,12 @@ class Comparison {
     if (next_ == theirs_.size() || theirs_.word(next_) != word) return Push(ours);
     const Entry other = theirs_.entry(next_++);
     if (Adds(other, ours)) pull_->Add(other);
+    // The word was deleted, forgotten, and added again without a weight.
+    const uint64_t weighed = ours.weight_version.time;
+    if (rule_.older_copy && ours.weight != 0 && weighed <= rule_.horizon &&
+        weighed < other.version.time && other.weight_version == Version()) {
+      return Delete(word, weighed);
+    }
     if (push_ != nullptr && Adds(ours, other)) push_->Add(ours);
   }
 
@@ -44,12 +50,15 @@ class Comparison {
   void Push(const Entry& ours) const {
     if (IsForgotten(ours, rule_.horizon)) return;
     if (rule_.older_copy && IsUpToHorizon(ours, rule_.horizon)) {
-      const uint64_t time = std::max(ours.version, ours.weight_version).time;
-      // The highest number: no other version of that time is above it.
-      pull_->Add({ours.word, Version{time, std::numeric_limits<uint16_t>::max()}, true});
+      Delete(ours.word, std::max(ours.version, ours.weight_version).time);
     } else if (push_ != nullptr) {
       push_->Add(ours);
     }
+  }
+
+  void Delete(std::string_view word, uint64_t time) const {
+    // The highest number: no other version of that time is above it.
+    pull_->Add({word, Version{time, std::numeric_limits<uint16_t>::max()}, true});
   }
 
   const MissingRule rule_;

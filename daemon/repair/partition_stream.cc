@@ -5,6 +5,7 @@
 
 #include "daemon/repair/entry_comparison.h"
 #include "daemon/replication/range_reader.h"
+#include "daemon/replication/read_cover.h"
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
@@ -19,9 +20,8 @@ constexpr Millis kRestFactor = 24;
 constexpr Millis kRestMax = 150;
 // How long one call may take: a page is read in a millisecond, but the owner may be busy.
 constexpr Millis kStreamCallPatience = 5'000;
-// A node whose ring document is older is asked again this often, that long; then it counts as
+// A node whose ring document is older is asked again this often; then it counts as
 // failed.
-constexpr Millis kBehindPause = 50;
 constexpr unsigned kBehindTimes = 40;
 // A ring document that was to be fetched and has not come is asked for again.
 constexpr Millis kPullAgain = 1'000;

@@ -124,6 +124,7 @@ Status RangeRepair::OnEntries(const ScanReply& reply, storage::Page* pull, stora
     if (IsUpTo(word, run.high)) theirs.Add(reply.page.entry(i));
   }
   fetched_ += theirs.size();
+  peer_is_busy_ = reply.busy;
   const std::string upto = beyond ? run.high : std::string(before);
   TRIFECTA_RETURN_IF_ERROR(
       CompareWithOwn(store_, PartOf(range_, run.low, upto), rule_, theirs, pull, push));
@@ -132,7 +133,8 @@ Status RangeRepair::OnEntries(const ScanReply& reply, storage::Page* pull, stora
     return Status::Ok();
   }
   run.low = upto;
-  run.theirs -= std::min<uint64_t>(run.theirs, theirs.size());
+  // A peer that has more than it said may have many more.
+  run.theirs = run.theirs >= theirs.size() ? run.theirs - theirs.size() : 2 * theirs.size();
   return Status::Ok();
 }
 

@@ -54,6 +54,8 @@ class RangeRepair {
   // Costs so far: entries read here to be compared, and entries fetched.
   size_t scanned() const { return scanned_; }
   size_t fetched() const { return fetched_; }
+  // Whether the peer's requests were waiting for CPU when it sent its last page.
+  bool peer_is_busy() const { return peer_is_busy_; }
 
  private:
   // Differing ranges that are neighbours.
@@ -83,6 +85,7 @@ class RangeRepair {
   std::deque<Run> runs_;  // to be fetched, all before low_
   size_t scanned_ = 0;
   size_t fetched_ = 0;
+  bool peer_is_busy_ = false;
 };
 
 }  // namespace trifecta::replication

@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "daemon/replication/catalog.h"
 
@@ -20,9 +21,13 @@ namespace trifecta::replication {
 inline constexpr Millis kCatalogLease = 2'000;
 inline constexpr Millis kCatalogLeaseWait = 2'500;
 
+// A lease that is used with less time left is renewed.
+inline constexpr Millis kRenewalMargin = 200;
+
 struct LeasedRecord {
   CatalogRecord record;
-  Millis until = 0;  // it may be used before this time
+  Millis until = 0;       // it may be used before this time
+  Millis learned_at = 0;  // by then this node knew of the generation, so its load had ended
 };
 
 // Pure; one caller at a time.
@@ -32,10 +37,14 @@ class CatalogLeases {
   std::optional<LeasedRecord> Find(const std::string& name) const;
 
   // Whether the lease is about to expire. True once per lease, so that one caller renews it.
+  // Counts as a use.
   bool BeginRenewal(const std::string& name, Millis now);
 
-  // Takes the result of a quorum read that began at `began`.
-  void Note(const std::string& name, const CatalogRecord& record, Millis began);
+  // Takes the result of a quorum read that began at `began`, and ended by `now`.
+  void Note(const std::string& name, const CatalogRecord& record, Millis began, Millis now = 0);
+
+  // Up to `limit` names that were recently used, and whose leases are half over.
+  std::vector<std::string> Expiring(Millis now, size_t limit) const;
 
   void Forget(const std::string& name) { leases_.erase(name); }
 
@@ -46,6 +55,7 @@ class CatalogLeases {
 
   struct Lease : LeasedRecord {
     bool renewing = false;
+    Millis used_at = 0;
   };
 
   std::unordered_map<std::string, Lease> leases_;

@@ -1,7 +1,6 @@
 #include "daemon/replication/digest_table.h"
 
 #include <algorithm>
-#include <bitset>
 #include <cstring>
 #include <utility>
 
@@ -14,8 +13,6 @@ namespace {
 
 // Entries read at a time while a partition is counted.
 constexpr size_t kFillEntries = 1'000;
-// Ranking more changed entries would cost as much as a second search.
-constexpr size_t kChangedKeysMax = 32;
 
 }  // namespace
 
@@ -89,43 +86,61 @@ void DigestTable::SetRing(const net::Ring& ring) {
   const auto stays = [&](const Counted& one) {
     return !forgets || (one.count == Count::kDone && one.digest.live == one.digest.entries);
   };
+  keeps_journals_ = journal_bytes_max_ > 0 && ring.members.size() > 1;
+  journal_bytes_ = 0;
   std::vector<Counted> partitions;
   std::vector<Numbered> by_number(ring.partitions.size());
   for (const uint32_t number : ring.order) {
     by_number[number] = {partitions.size(), ring.partitions[number].changed};
     const WordRange range = ring.RangeOf(number);
     const size_t before = IndexOf(range.low);
-    partitions.push_back(RangeAt(before) == range && stays(partitions_[before])
-                             ? partitions_[before]
-                             : Counted{range.low, {}, 0, Count::kNone});
+    Counted& counted = partitions.emplace_back();
+    counted.begin = range.low;
+    if (RangeAt(before) != range || !stays(partitions_[before])) continue;
+    Journal journal = std::exchange(partitions_[before].journal, {});
+    counted = partitions_[before];
+    if (keeps_journals_) counted.journal = std::move(journal);
+    journal_bytes_ += counted.journal.bytes();
   }
   partitions_ = std::move(partitions);
   by_number_ = std::move(by_number);
   SetReady();
-  if (!ready()) recent_.clear();  // otherwise the partitions are the same as before
 }
 
 void DigestTable::OnApplied(std::span<const storage::AppliedEntry> entries) {
-  const bool is_bulk = entries.size() > kRecentChangesMax;
-  busy_.store(is_bulk, std::memory_order_relaxed);
-  const MutexLock lock(&mutex_);
-  if (is_bulk) recent_.clear();
-  for (const storage::AppliedEntry& applied : entries) {
-    const size_t index = IndexOf(applied.entry.word);
-    Counted& partition = partitions_[index];
-    const uint64_t sum = partition.digest.sum;
-    if (partition.count == Count::kNone) continue;
-    if (partition.count == Count::kRunning && applied.entry.word > counted_to_) {
-      racing_[std::string(applied.entry.word)] = static_cast<const WordState&>(applied.entry);
-      continue;
-    }
-    if (applied.before.known) partition.Remove({applied.entry.word, applied.before}, horizon_);
-    partition.Add(applied.entry, horizon_);
-    if (is_bulk || partition.count != Count::kDone) continue;
-    if (recent_.size() == kRecentChangesMax) recent_.pop_back();
-    recent_.push_front({index, partition.digest.sum - sum, std::string(applied.entry.word)});
+  constexpr size_t kEntriesPerLock = 256;  // so that no round waits for a whole bulk write
+  for (size_t i = 0; i < entries.size();) {
+    const MutexLock lock(&mutex_);
+    for (const size_t end = std::min(entries.size(), i + kEntriesPerLock); i < end; ++i)
+      Apply(entries[i]);
+    TrimJournals();
   }
-  busy_.store(false, std::memory_order_relaxed);
+}
+
+void DigestTable::Apply(const storage::AppliedEntry& applied) {
+  Counted& partition = partitions_[IndexOf(applied.entry.word)];
+  const uint64_t sum = partition.digest.sum;
+  if (partition.count == Count::kNone) return;
+  if (partition.count == Count::kRunning && applied.entry.word > counted_to_) {
+    racing_[std::string(applied.entry.word)] = static_cast<const WordState&>(applied.entry);
+    return;
+  }
+  if (applied.before.known) partition.Remove({applied.entry.word, applied.before}, horizon_);
+  partition.Add(applied.entry, horizon_);
+  if (!keeps_journals_ || partition.count != Count::kDone) return;
+  journal_bytes_ -= partition.journal.bytes();
+  partition.journal.Add({applied.entry.word, sum, ++position_});
+  journal_bytes_ += partition.journal.bytes();
+}
+
+void DigestTable::TrimJournals() {
+  const auto size_of = [](const Counted& one) { return one.journal.bytes(); };
+  while (journal_bytes_ > journal_bytes_max_) {
+    Journal& largest = std::ranges::max_element(partitions_, {}, size_of)->journal;
+    journal_bytes_ -= largest.bytes();
+    largest.Trim();
+    journal_bytes_ += largest.bytes();
+  }
 }
 
 void DigestTable::SetReady() {
@@ -224,48 +239,18 @@ std::optional<Digest> DigestTable::Of(const WordRange& partition) const {
   return counted == nullptr ? std::nullopt : std::optional(counted->digest);
 }
 
-template <typename Visit>
-void DigestTable::Rewind(std::span<const PartitionFence> fences, Visit visit) const {
-  std::bitset<net::kPartitionsMax> fenced;
-  uint64_t sum = 0;
+void DigestTable::Read(const net::Ring& ring, std::span<const uint32_t> partitions,
+                       const std::function<void(Histories, uint64_t)>& read) const {
+  std::vector<const PartitionHistory*> histories(partitions.size());
   const MutexLock lock(&mutex_);
-  for (const PartitionFence& fence : fences) {
-    if (fence.partition >= by_number_.size()) return;
-    const auto [index, changed] = by_number_[fence.partition];
-    if (changed != fence.changed || partitions_[index].count != Count::kDone) return;
-    fenced[index] = true;
-    sum += partitions_[index].digest.sum;
+  for (size_t i = 0; i < partitions.size() && horizon_ == ring.horizon; ++i) {
+    if (partitions[i] >= by_number_.size()) continue;
+    const auto [index, changed] = by_number_[partitions[i]];
+    if (changed == ring.partitions[partitions[i]].changed &&
+        partitions_[index].count == Count::kDone)
+      histories[i] = &partitions_[index];
   }
-  if (!visit(sum, std::string_view())) return;
-  for (const Change& change : recent_) {
-    if (!fenced[change.index]) continue;
-    sum -= change.added;
-    if (!visit(sum, change.key)) return;
-  }
-}
-
-std::vector<uint64_t> DigestTable::RecentSums(std::span<const PartitionFence> fences) const {
-  std::vector<uint64_t> sums;
-  if (busy_.load(std::memory_order_relaxed)) return sums;
-  sums.reserve(kHistorySumsMax);
-  Rewind(fences, [&sums](uint64_t sum, std::string_view) {
-    sums.push_back(sum);
-    return sums.size() < kHistorySumsMax;
-  });
-  return sums;
-}
-
-std::optional<std::vector<std::string>> DigestTable::ChangedSince(
-    const DigestHistory& history) const {
-  std::vector<std::string> keys;
-  bool met = false;
-  Rewind(history.fences, [&](uint64_t sum, std::string_view key) {
-    if (!key.empty() && std::ranges::find(keys, key) == keys.end()) keys.emplace_back(key);
-    met = std::ranges::find(history.sums, sum) != history.sums.end();
-    return !met && keys.size() < kChangedKeysMax;
-  });
-  if (!met) return std::nullopt;
-  return keys;
+  read(histories, position_);
 }
 
 std::optional<uint64_t> DigestTable::BytesOf(const WordRange& partition) const {
@@ -285,8 +270,8 @@ void DigestTable::Forget(const WordRange& range) {
   for (size_t i = IndexOf(range.low); i < partitions_.size(); ++i) {
     if (!range.end.empty() && partitions_[i].begin >= range.end) break;
     partitions_[i].count = Count::kNone;
+    journal_bytes_ -= std::exchange(partitions_[i].journal, {}).bytes();
   }
-  recent_.clear();
   SetReady();
 }
 

@@ -12,7 +12,7 @@
 
 #include <atomic>
 #include <cstdint>
-#include <deque>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/replication/journal.h"
 #include "daemon/replication/messages.h"
 #include "net/ring/ring.h"
 #include "storage/base/mutex.h"
@@ -36,14 +37,20 @@ uint64_t EntryHash(const Entry& entry);
 // memory.
 inline constexpr uint64_t kEntryBytes = 8;
 
-// A table remembers this many changes, of all partitions together.
-inline constexpr size_t kRecentChangesMax = 256;
+// For the journals of all partitions together.
+inline constexpr size_t kJournalBytesMax = size_t{8} << 20;
+
+struct PartitionHistory {
+  Digest digest;
+  Journal journal;
+};
 
 // Any thread may call any method.
 class DigestTable : public storage::EntryObserver {
  public:
   // All words are one partition until SetRing.
-  DigestTable() : partitions_(1) {}
+  explicit DigestTable(size_t journal_bytes = kJournalBytesMax)
+      : journal_bytes_max_(journal_bytes), partitions_(1) {}
 
   // Counts by the partitions and the horizon of this ring from now on. Partitions that are as they
   // were keep their digests; the next Fill counts the others.
@@ -65,12 +72,11 @@ class DigestTable : public storage::EntryObserver {
   // The digest of a partition, by its words. Nothing: it is not counted, or no partition of the
   // ring that the table goes by.
   std::optional<Digest> Of(const WordRange& partition) const;
-  // The sums of a DigestHistory. Empty if a partition is not counted or has another fence, and
-  // while a bulk write is being taken in: that takes milliseconds, for which no search is to wait.
-  std::vector<uint64_t> RecentSums(std::span<const PartitionFence> fences) const;
-  // The distinct keys that have changed since the partitions last had one of the history's sums.
-  // Nothing if no such time is remembered.
-  std::optional<std::vector<std::string>> ChangedSince(const DigestHistory& history) const;
+  // Calls `read` with one history per partition, and the position of the latest change. A history
+  // is null unless it is counted by the fence and horizon of `ring`. Writes wait meanwhile.
+  using Histories = std::span<const PartitionHistory* const>;
+  void Read(const net::Ring& ring, std::span<const uint32_t> partitions,
+            const std::function<void(Histories, uint64_t position)>& read) const;
   // What it holds, in bytes: words, values, and kEntryBytes for each entry besides.
   std::optional<uint64_t> BytesOf(const WordRange& partition) const;
   // Partitions that hold live words.
@@ -81,9 +87,8 @@ class DigestTable : public storage::EntryObserver {
 
  private:
   enum class Count : uint8_t { kNone, kRunning, kDone };
-  struct Counted {
+  struct Counted : PartitionHistory {
     std::string begin;  // as net::Partition::begin; they ascend
-    Digest digest;
     uint64_t bytes = 0;
     Count count = Count::kNone;
 
@@ -96,16 +101,10 @@ class DigestTable : public storage::EntryObserver {
     size_t index = 0;  // in partitions_
     net::Epoch changed = 0;
   };
-  struct Change {
-    size_t index;    // in partitions_
-    uint64_t added;  // to the sum
-    std::string key;
-  };
 
-  // Calls `visit(sum, key)` with the total sum of the partitions and no key, and then with that
-  // before each of their recent changes, newest first, until it returns false.
-  template <typename Visit>
-  void Rewind(std::span<const PartitionFence> fences, Visit visit) const;
+  void Apply(const storage::AppliedEntry& applied) TRIFECTA_REQUIRES(mutex_);
+  // Trims the largest first, so that a load into one partition costs no other its history.
+  void TrimJournals() TRIFECTA_REQUIRES(mutex_);
   size_t IndexOf(std::string_view word) const TRIFECTA_REQUIRES(mutex_);
   // Null where there is none, or it is not counted.
   const Counted* Find(const WordRange& partition) const TRIFECTA_REQUIRES(mutex_);
@@ -119,16 +118,17 @@ class DigestTable : public storage::EntryObserver {
   // Between writes only. Returns whether the partition has more to count.
   bool TakePage(const WordRange& partition, const storage::Page& page, bool is_last, Counted sums);
 
+  const size_t journal_bytes_max_;
   std::atomic<bool> ready_ = false;  // written under mutex_
-  std::atomic<bool> busy_ = false;   // a bulk write has the lock, or waits for it
   std::atomic<uint64_t> forgotten_ = 0;
   Mutex fill_mutex_;  // held by the Fill that runs; taken before mutex_
   // Taken by the store's threads between two writes, so never held while the store is read.
   mutable Mutex mutex_;
   std::vector<Counted> partitions_ TRIFECTA_GUARDED_BY(mutex_);
   std::vector<Numbered> by_number_ TRIFECTA_GUARDED_BY(mutex_);
-  // Of counted partitions, newest first and without gaps.
-  std::deque<Change> recent_ TRIFECTA_GUARDED_BY(mutex_);
+  bool keeps_journals_ TRIFECTA_GUARDED_BY(mutex_) = false;
+  size_t journal_bytes_ TRIFECTA_GUARDED_BY(mutex_) = 0;
+  uint64_t position_ TRIFECTA_GUARDED_BY(mutex_) = 1;
   uint64_t horizon_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // of the ring
   // The partition touched last: neighbours come together.
   mutable size_t last_ TRIFECTA_GUARDED_BY(mutex_) = 0;

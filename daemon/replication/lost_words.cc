@@ -26,6 +26,7 @@ void LostWords::Set(std::vector<WordRange> ranges) {
   LostRanges fresh = ListOf(std::move(ranges));
   const MutexLock lock(&mutex_);
   ranges_ = std::move(fresh);
+  ++changes_;
 }
 
 void LostWords::Replace(const LostRanges& before, std::vector<WordRange> ranges) {

@@ -5,6 +5,7 @@
 // Any thread may call any method.
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <vector>
 
@@ -27,8 +28,11 @@ class LostWords {
   void Replace(const LostRanges& before, std::vector<WordRange> ranges);
   // Null when nothing is lost.
   LostRanges ranges() const;
+  // Grows with each Set, so that a loss shows even after it has been made good.
+  uint64_t changes() const { return changes_; }
 
  private:
+  std::atomic<uint64_t> changes_ = 0;
   mutable Mutex mutex_;
   LostRanges ranges_ TRIFECTA_GUARDED_BY(mutex_);
 };

@@ -101,11 +101,6 @@ void PutDigest(std::string* to, const Digest& digest) {
   PutFixed(to, digest.sum);
 }
 
-void PutSums(std::string* to, std::span<const uint64_t> sums) {
-  PutVarint(to, sums.size());
-  for (const uint64_t sum : sums) PutFixed(to, sum);
-}
-
 void PutRank(std::string* to, const storage::SortKey& rank) {
   PutVarint(to, rank.tier);
   PutVarint(to, rank.score);
@@ -270,13 +265,6 @@ Digest FieldReader::ReadDigest() {
   digest.live = Number(digest.entries, "more words than entries");
   digest.sum = Fixed64();
   return digest;
-}
-
-std::vector<uint64_t> FieldReader::Sums() {
-  std::vector<uint64_t> sums(Count(kHistorySumsMax, sizeof(uint64_t), "too many sums"));
-  if (sums.empty()) Fail("missing sum");
-  for (uint64_t& sum : sums) sum = Fixed64();
-  return sums;
 }
 
 storage::SortKey FieldReader::Rank() {

@@ -66,7 +66,6 @@ void PutLookup(std::string* to, const Lookup& lookup);
 void PutFences(std::string* to, std::span<const PartitionFence> fences);
 void PutBallot(std::string* to, const Ballot& ballot);
 void PutDigest(std::string* to, const Digest& digest);
-void PutSums(std::string* to, std::span<const uint64_t> sums);
 // Omits the key.
 void PutRank(std::string* to, const storage::SortKey& rank);
 void PutBound(std::string* to, const storage::Cursor& bound);
@@ -116,7 +115,6 @@ class FieldReader {
   // The ballot with which a request may end.
   Ballot TrailingBallot();
   Digest ReadDigest();
-  std::vector<uint64_t> Sums();
   storage::SortKey Rank();
   storage::Cursor Bound();
 
@@ -124,6 +122,10 @@ class FieldReader {
   Decoder from_;
   const char* wrong_ = nullptr;
 };
+
+void PutPage(std::string* to, const storage::Page& page);
+// Clears the accepted bits. `pages`: how many share the rest of the message.
+void ReadPage(FieldReader* from, storage::Page* page, size_t pages = 1);
 
 // What every request and reply begins with.
 std::string BeginRequest(RequestKind kind);

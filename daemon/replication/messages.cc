@@ -13,10 +13,8 @@ namespace {
 
 // A word's length and a byte of it.
 constexpr size_t kEntryBytesMin = 2;
-// A count and one fence.
-constexpr size_t kFencesBytesMin = 3;
 
-constexpr uint8_t kSearchWitnessed = 1, kSearchMerged = 2;
+constexpr uint8_t kSearchMerged = 2;
 
 void PutEntries(std::string* to, std::span<const Entry> entries) {
   PutVarint(to, entries.size());
@@ -82,11 +80,6 @@ std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, uint8
   if (query.ok()) return std::move(*query);
   from->Fail("invalid item query");
   return nullptr;
-}
-
-void PutScan(std::string* to, const ScanRequest& request) {
-  PutFences(to, request.fences);
-  request.plan.Encode(to);
 }
 
 storage::SearchPlan ReadPlan(FieldReader* from) {
@@ -167,35 +160,18 @@ std::string Encode(const StatesRequest& request) {
 
 std::string Encode(const ScanRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kScan);
-  PutScan(&bytes, request);
-  return bytes;
-}
-
-std::string Encode(const AgreeRequest& request) {
-  std::string bytes = BeginRequest(RequestKind::kAgree);
-  PutFixed(&bytes, request.hash);
-  PutScan(&bytes, request.scan);
+  PutFences(&bytes, request.fences);
+  request.plan.Encode(&bytes);
   return bytes;
 }
 
 std::string Encode(const SearchRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kSearch);
-  PutVarint(&bytes, request.shares.size());
-  for (const std::vector<PartitionFence>& fences : request.shares) PutFences(&bytes, fences);
-  PutFixed(&bytes, static_cast<uint8_t>((request.witnessed ? kSearchWitnessed : 0) |
-                                        (request.merged ? kSearchMerged : 0)));
+  PutVarint(&bytes, 1);
+  PutFences(&bytes, request.fences);
+  PutFixed(&bytes, request.merged ? kSearchMerged : uint8_t{0});
   PutBound(&bytes, request.bound);
   request.plan.Encode(&bytes);
-  return bytes;
-}
-
-std::string Encode(const ChangesRequest& request) {
-  std::string bytes = BeginRequest(RequestKind::kChanges);
-  PutVarint(&bytes, request.histories.size());
-  for (const DigestHistory& history : request.histories) {
-    PutFences(&bytes, history.fences);
-    PutSums(&bytes, history.sums);
-  }
   return bytes;
 }
 
@@ -264,34 +240,14 @@ Status Decode(std::string_view bytes, ScanRequest* request) {
   return from.End();
 }
 
-Status Decode(std::string_view bytes, AgreeRequest* request) {
-  FieldReader from = ReadRequest(RequestKind::kAgree, bytes);
-  request->hash = from.Fixed64();
-  request->scan = {from.Fences(), ReadPlan(&from)};
-  return from.End();
-}
-
 Status Decode(std::string_view bytes, SearchRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kSearch, bytes);
-  request->shares.resize(from.Count(kHistoriesMax, kFencesBytesMin, "too many shares"));
-  if (request->shares.empty()) from.Fail("missing fence");
-  for (size_t i = 0; i < request->shares.size() && from.ok(); ++i)
-    request->shares[i] = from.Fences();
-  const uint8_t flags = from.Flags(kSearchWitnessed | kSearchMerged);
-  request->witnessed = (flags & kSearchWitnessed) != 0;
-  request->merged = (flags & kSearchMerged) != 0;
+  if (from.Varint() != 1) from.Fail("expected exactly one list of fences");
+  request->fences = from.Fences();
+  request->merged = from.Flags(kSearchMerged) != 0;
   request->bound = from.Bound();
   request->plan = ReadPlan(&from);
   if (!request->plan.is_ranked()) from.Fail("the search is not ranked");
-  return from.End();
-}
-
-Status Decode(std::string_view bytes, ChangesRequest* request) {
-  FieldReader from = ReadRequest(RequestKind::kChanges, bytes);
-  request->histories.resize(from.Count(kHistoriesMax, kFencesBytesMin, "too many histories"));
-  for (DigestHistory& history : request->histories) {
-    if (from.ok()) history = {from.Fences(), from.Sums()};
-  }
   return from.End();
 }
 

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/replication/ballot.h"
+#include "daemon/replication/mirror_stats.h"
 #include "net/limits.h"
 #include "net/node.h"
 #include "net/ring/ring.h"
@@ -44,15 +45,17 @@ enum class RequestKind : uint8_t {
   kStatus = 8,           // what cluster-status shows of a node
   kStates = 9,           // the entries of many words
   kIncrement = 10,       // an update of protocol 2; refused
-  kAgree = 11,           // whether a search finds the same here
+  kAgree = 11,           // a confirmation of release 0.3.0; refused
   kInsert = 12,          // an update of protocol 2; refused
   kIncrementItems = 13,  // an update of protocol 2; refused
   kSearch = 14,          // the best entries of some partitions; protocol 3
-  kChanges = 15,         // what is held here beyond another replica; protocol 3
+  kChanges = 15,         // a confirmation of release 0.3.0; refused
   kBallot = 16,          // promise a ballot; protocol 3
   kUpdate = 17,          // for a leader, not a replica: apply updates; protocol 3
+  kRound = 18,           // what has changed (round_messages.h)
+  kFreshSearch = 19,     // a kSearch for which the receiver catches up first
 };
-inline constexpr RequestKind kLastRequestKind = RequestKind::kUpdate;
+inline constexpr RequestKind kLastRequestKind = RequestKind::kFreshSearch;
 
 struct PartitionFence {
   uint32_t partition = 0;
@@ -109,8 +112,7 @@ struct StatesReply {
 // named; best first, all that match.
 struct ScanRequest {
   std::vector<PartitionFence> fences;  // of those that this replica is to answer for
-  // In byte order, the limit counts tombstones too. With `values`, which needs protocol 2, PageHash
-  // covers the values.
+  // In byte order, the limit counts tombstones too. `values` needs protocol 2.
   storage::SearchPlan plan{};
 };
 // The entries, and whether they end what there is; if not, the last of them is as far as was
@@ -121,48 +123,17 @@ struct ScanReply {
   bool busy = false;  // requests wait for processors there: what is not urgent should ask less
 };
 
-// Asks whether the replica finds the same live words with the same weights (agreed_search.h).
-struct AgreeRequest {
-  ScanRequest scan;
-  uint64_t hash = 0;  // PageHash of what the coordinator has found
-};
-struct AgreeReply {
-  bool same = false;
-};
-
-// What a replica has recently held in some partitions: the total of their Digest::sum now, before
-// the last change, and so on.
-inline constexpr size_t kHistorySumsMax = 16;
-struct DigestHistory {
-  std::vector<PartitionFence> fences;
-  std::vector<uint64_t> sums;
-
-  bool operator==(const DigestHistory&) const = default;
-};
-
 // One searcher's part of a SetSearch.
 struct SearchRequest {
-  std::vector<std::vector<PartitionFence>> shares{};
+  std::vector<PartitionFence> fences{};
   storage::SearchPlan plan{};  // ranked
-  bool witnessed = false;      // the reply needs sums
   bool merged = false;         // other nodes search other partitions
   storage::Cursor bound{};     // if merged and not empty: later entries are not wanted
 };
 struct SearchReply {
-  std::vector<std::vector<uint64_t>> sums{};  // each share's history before the search
   storage::Page page{};
   std::vector<storage::SortKey> ranks{};  // if merged: one per entry, without its key
   storage::Cursor bound{};                // if merged and not empty: the search stopped here
-};
-
-inline constexpr size_t kHistoriesMax = 8'192;
-struct ChangesRequest {
-  std::vector<DigestHistory> histories;
-};
-// Per history, the entries that have changed here since this replica had one of its sums. Nothing
-// if it remembers no such time, or they are too large.
-struct ChangesReply {
-  std::vector<std::optional<storage::Page>> changes;
 };
 
 // The sum of a set of entries, by which replicas compare what they hold: equal sets have equal
@@ -219,8 +190,9 @@ struct StatusReply {
   uint64_t requests_per_second = 0;
   bool reads = true;
   bool writes = true;
-  std::string message;  // "up", or what is wrong
-  std::string version;  // of the program
+  std::string message;                   // "up", or what is wrong
+  std::string version;                   // of the program
+  std::optional<MirrorStats> mirrors{};  // of a search node
 };
 
 // Added to the kind of a request that is to be answered with what is there, although words were
@@ -236,9 +208,7 @@ std::string Encode(const WriteRequest& request);
 std::string Encode(const LookupRequest& request);
 std::string Encode(const StatesRequest& request);
 std::string Encode(const ScanRequest& request);
-std::string Encode(const AgreeRequest& request);
 std::string Encode(const SearchRequest& request);
-std::string Encode(const ChangesRequest& request);
 std::string Encode(const StampRequest& request);
 std::string Encode(const BallotRequest& request);
 std::string Encode(const DigestRequest& request);
@@ -248,9 +218,7 @@ Status Decode(std::string_view bytes, WriteRequest* request);
 Status Decode(std::string_view bytes, LookupRequest* request);
 Status Decode(std::string_view bytes, StatesRequest* request);
 Status Decode(std::string_view bytes, ScanRequest* request);
-Status Decode(std::string_view bytes, AgreeRequest* request);
 Status Decode(std::string_view bytes, SearchRequest* request);
-Status Decode(std::string_view bytes, ChangesRequest* request);
 Status Decode(std::string_view bytes, StampRequest* request);
 Status Decode(std::string_view bytes, BallotRequest* request);
 Status Decode(std::string_view bytes, DigestRequest* request);
@@ -289,9 +257,7 @@ std::string Encode(const ReplyHead& head, const WriteReply& reply);
 std::string Encode(const ReplyHead& head, const Lookup& reply);
 std::string Encode(const ReplyHead& head, const StatesReply& reply);
 std::string Encode(const ReplyHead& head, const ScanReply& reply);
-std::string Encode(const ReplyHead& head, const AgreeReply& reply);
 std::string Encode(const ReplyHead& head, const SearchReply& reply);
-std::string Encode(const ReplyHead& head, const ChangesReply& reply);
 std::string Encode(const ReplyHead& head, const StampReply& reply);
 std::string Encode(const ReplyHead& head, const Ballot& reply);
 std::string Encode(const ReplyHead& head, const DigestReply& reply);
@@ -302,9 +268,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, WriteReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, Lookup* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply);
-Status Decode(std::string_view bytes, ReplyHead* head, AgreeReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply);
-Status Decode(std::string_view bytes, ReplyHead* head, ChangesReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, StampReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, Ballot* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, DigestReply* reply);

@@ -6,6 +6,11 @@
 
 namespace trifecta::replication {
 
+Millis EndOfPatience(Millis now, Millis deadline) {
+  const Millis left = deadline - std::min(deadline, now);
+  return now + std::min(kOwnerPatience, left - std::min(left / 5, kAnswerTime));
+}
+
 uint32_t ReadContext::Send(NodeNumber to, ItemClass item_class, std::string request,
                            Millis deadline, Actions* actions) {
   actions->calls.push_back({++last_call_, to, item_class, std::move(request), deadline});
@@ -16,9 +21,9 @@ void ReadContext::Ask(ReadCover* cover, size_t source, std::string request, Mill
                       Actions* actions) {
   const uint32_t call = Send(cover->source(source).node, ItemClass::kRead, std::move(request),
                              options_.deadline, actions);
-  const Millis left = options_.deadline - std::min(options_.deadline, now);
-  const Millis patience = std::min(kOwnerPatience, left - std::min(left / 5, kAnswerTime));
-  cover->Asked(source, call, now + options_.hedge, now + patience);
+  const Millis hedge =
+      std::max(options_.hedge, 2 * view_->Find(cover->source(source).node)->round_trip);
+  cover->Asked(source, call, now + hedge, EndOfPatience(now, options_.deadline));
 }
 
 bool ReadContext::Refused(std::string_view why, ReadCover* cover, size_t source) {

@@ -14,7 +14,8 @@
 namespace trifecta::replication {
 
 // After this time another owner is asked beside the one that has not answered. Ten times what a
-// loaded node takes for a search: not so early that load makes more load.
+// loaded node takes for a search: not so early that load makes more load. A far
+// owner gets two round trips.
 inline constexpr Millis kHedgeDefault = 20;
 
 // An owner that is silent for this long is given up: it is frozen, or its machine is gone, and
@@ -24,6 +25,9 @@ inline constexpr Millis kOwnerPatience = 2'000;
 // What a read keeps of its time, at most, for what follows on a silent owner: another one is asked,
 // or the client is told.
 inline constexpr Millis kAnswerTime = 100;
+
+// When a read that asks at `now` gives up a silent replica.
+Millis EndOfPatience(Millis now, Millis deadline);
 
 struct ReadOptions {
   Consistency consistency = Consistency::kQuorum;

@@ -4,10 +4,10 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/replication/agreed_search.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/range_reader.h"
 #include "daemon/replication/range_server.h"
+#include "daemon/replication/round_server.h"
 #include "daemon/replication/set_server.h"
 #include "net/ring/preference.h"
 #include "storage/base/key.h"
@@ -136,9 +136,8 @@ class Batch {
   void States(size_t index, const StatesRequest& request);
   void Vote(size_t index, const BallotRequest& request);
   void Scan(size_t index, const ScanRequest& request);
-  void Agree(size_t index, const AgreeRequest& request);
   void Search(size_t index, const SearchRequest& request);
-  void Changes(size_t index, const ChangesRequest& request);
+  void Round(size_t index, const RoundRequest& request);
   void Digests(size_t index, const DigestRequest& request);
   void Ranges(size_t index, const RangesRequest& request);
   void Shards(size_t index);
@@ -163,7 +162,6 @@ class Batch {
   std::vector<Entry> entries_;
   std::vector<WriteOutcome> outcomes_;
   std::vector<bool> fenced_;
-  storage::Page page_;                              // its memory serves all searches of the batch
   bool though_lost_ = false;                        // the request has kThoughLost
   Deadline::TimePoint deadline_ = Deadline::kNone;  // of the request
 };
@@ -214,18 +212,20 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
       return Refuse(index, Refused(Refusal::kUnavailable, std::string(kNeedsBallots)));
     case RequestKind::kScan:
       return Decoded(index, request, &Batch::Scan);
-    case RequestKind::kAgree:
-      return Decoded(index, request, &Batch::Agree);
+    case RequestKind::kFreshSearch:  // UnwrapSearches has left it
+      return Refuse(index, Refused(Refusal::kUnavailable, "this replica could not catch up"));
     case RequestKind::kSearch:
       return Decoded(index, request, &Batch::Search);
-    case RequestKind::kChanges:
-      return Decoded(index, request, &Batch::Changes);
+    case RequestKind::kRound:
+      return Decoded(index, request, &Batch::Round);
     case RequestKind::kDigest:
       return Decoded(index, request, &Batch::Digests);
     case RequestKind::kRanges:
       return Decoded(index, request, &Batch::Ranges);
     case RequestKind::kBallot:
       return Decoded(index, request, &Batch::Vote);
+    case RequestKind::kAgree:
+    case RequestKind::kChanges:
     case RequestKind::kUpdate:
       break;
     case RequestKind::kShards:
@@ -483,27 +483,12 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   replies_[index] = Encode(HeadWithPromise(), reply);
 }
 
-void Batch::Agree(size_t index, const AgreeRequest& request) {
-  if (!Admits(index, request.scan.fences)) return;
-  const LostRanges before = lost();
-  page_.Clear();
-  storage::SearchPlan search = request.scan.plan;
-  search.deadline = deadline_;
-  const Status status = parts_.store->Search(search, &page_);
-  if (!status.ok()) return Refuse(index, Refused(status));
-  if (!KnowsAll(index, before, {})) return;
-  replies_[index] = Encode(head(), AgreeReply{PageHash(page_, search.values) == request.hash});
-}
-
 void Batch::Search(size_t index, const SearchRequest& request) {
-  for (const std::vector<PartitionFence>& fences : request.shares) {
-    if (!Admits(index, fences)) return;
-  }
-  if (!KnowsAll(index, lost(), {})) return;
+  if (!Admits(index, request.fences) || !KnowsAll(index, lost(), {})) return;
   SearchRequest timed = request;
   timed.plan.deadline = deadline_;
   SearchReply reply;
-  const Status status = SearchShares(*ring_, *parts_.store, *parts_.digests, timed, &reply);
+  const Status status = SearchPartitions(*ring_, *parts_.store, timed, &reply);
   if (!status.ok()) return Refuse(index, Refused(status));
   if (CutToMessageSize(&reply.page)) {
     return Refuse(index, Refused(Refusal::kFailed, "the page is too large for one message"));
@@ -538,15 +523,21 @@ void Batch::Digests(size_t index, const DigestRequest& request) {
   replies_[index] = Encode(HeadWithPromise(), reply);
 }
 
-void Batch::Changes(size_t index, const ChangesRequest& request) {
-  for (const DigestHistory& history : request.histories) {
-    if (!Admits(index, history.fences)) return;
+void Batch::Round(size_t index, const RoundRequest& request) {
+  const std::optional<std::vector<uint32_t>> partitions = PartitionsOf(*ring_, request);
+  if (!partitions) {
+    return Refuse(index, Refused(request.epoch < ring_->epoch ? Refusal::kStale : Refusal::kBehind,
+                                 StrCat("the round has the ring of epoch ", request.epoch)));
+  }
+  for (const uint32_t partition : *partitions) {
+    const PartitionFence fence{partition, ring_->partitions[partition].changed};
+    if (!Admits(index, {&fence, 1})) return;
   }
   if (!KnowsAll(index, lost(), {})) return;
-  ChangesReply reply;
-  const Status status = ReadChanges(*parts_.store, *parts_.digests, request, &reply);
-  if (!status.ok()) return Refuse(index, Refused(status));
-  if (KnowsAll(index, nullptr, {})) replies_[index] = Encode(head(), reply);
+  const Result<RoundReply> reply =
+      ServeRound(*ring_, *parts_.store, *parts_.digests, request, *partitions);
+  if (!reply.ok()) return Refuse(index, Refused(reply.status()));
+  if (KnowsAll(index, nullptr, {})) replies_[index] = Encode(head(), *reply);
 }
 
 void Batch::Ranges(size_t index, const RangesRequest& request) {

@@ -65,6 +65,8 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   return outcome;
 }
 
+}  // namespace
+
 void PutPage(std::string* to, const storage::Page& page) {
   PutVarint(to, page.size());
   size_t bound = 0;
@@ -84,8 +86,7 @@ void PutPage(std::string* to, const storage::Page& page) {
   }
 }
 
-// `pages`: how many share the rest of the message.
-void ReadPage(FieldReader* from, storage::Page* page, size_t pages = 1) {
+void ReadPage(FieldReader* from, storage::Page* page, size_t pages) {
   page->Clear();
   const uint64_t count = from->Count(kPageEntriesMax, kPageEntryBytesMin, "too many entries");
   // About as many bytes as come: what words share, and is left out, makes up for the rest.
@@ -104,8 +105,6 @@ void ReadPage(FieldReader* from, storage::Page* page, size_t pages = 1) {
     page->Add({word, state});
   }
 }
-
-}  // namespace
 
 std::string EncodeRefusal(const ReplyHead& head) {
   std::string bytes = BeginReply(head);
@@ -150,30 +149,13 @@ std::string Encode(const ReplyHead& head, const ScanReply& reply) {
   return bytes;
 }
 
-std::string Encode(const ReplyHead& head, const AgreeReply& reply) {
-  std::string bytes = BeginReply(head);
-  PutFixed(&bytes, static_cast<uint8_t>(reply.same));
-  return bytes;
-}
-
 std::string Encode(const ReplyHead& head, const SearchReply& reply) {
   std::string bytes = BeginReply(head);
-  PutVarint(&bytes, reply.sums.size());
-  for (const std::vector<uint64_t>& sums : reply.sums) PutSums(&bytes, sums);
+  PutVarint(&bytes, 0);
   PutBound(&bytes, reply.bound);
   PutVarint(&bytes, reply.ranks.size());
   for (const storage::SortKey& rank : reply.ranks) PutRank(&bytes, rank);
   PutPage(&bytes, reply.page);
-  return bytes;
-}
-
-std::string Encode(const ReplyHead& head, const ChangesReply& reply) {
-  std::string bytes = BeginReply(head);
-  PutVarint(&bytes, reply.changes.size());
-  for (const std::optional<storage::Page>& changes : reply.changes) {
-    PutFixed(&bytes, static_cast<uint8_t>(changes.has_value()));
-    if (changes) PutPage(&bytes, *changes);
-  }
   return bytes;
 }
 
@@ -251,27 +233,13 @@ Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply) {
   });
 }
 
-Status Decode(std::string_view bytes, ReplyHead* head, AgreeReply* reply) {
-  return DecodeReply(bytes, head, [reply](FieldReader* from) { reply->same = from->Bool(); });
-}
-
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    reply->sums.resize(from->Count(kHistoriesMax, sizeof(uint64_t), "too many histories"));
-    for (std::vector<uint64_t>& sums : reply->sums) sums = from->Sums();
+    if (from->Varint() != 0) from->Fail("unexpected sums");
     reply->bound = from->Bound();
     reply->ranks.resize(from->Count(kPageEntriesMax, 3, "too many ranks"));
     for (storage::SortKey& rank : reply->ranks) rank = from->Rank();
     ReadPage(from, &reply->page);
-  });
-}
-
-Status Decode(std::string_view bytes, ReplyHead* head, ChangesReply* reply) {
-  return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    reply->changes.assign(from->Count(kHistoriesMax, 1, "too many histories"), std::nullopt);
-    for (std::optional<storage::Page>& changes : reply->changes) {
-      if (from->ok() && from->Bool()) ReadPage(from, &changes.emplace(), reply->changes.size());
-    }
   });
 }
 

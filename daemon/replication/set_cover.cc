@@ -25,9 +25,9 @@ std::vector<uint32_t> TakeReadable(const ClusterView& view, NodeNumber node,
   return taken;
 }
 
-// The usable nodes besides `excluded` that can read the most of `partitions`, nearest first.
+// The usable nodes besides `excluded` that can read the most of `partitions`.
 std::vector<NodeNumber> WidestReaders(const ClusterView& view, std::span<const uint32_t> partitions,
-                                      NodeNumber excluded, std::span<const NodeNumber> paused) {
+                                      std::span<const NodeNumber> excluded) {
   std::vector<NodeNumber> nodes;
   nodes.reserve(net::kCopiesMax);
   std::vector<uint32_t> counts(net::kCopiesMax);  // by node number
@@ -35,14 +35,13 @@ std::vector<NodeNumber> WidestReaders(const ClusterView& view, std::span<const u
     for (const NodeNumber node : ReadersOf(view, partition)) {
       if (node >= counts.size()) counts.resize(size_t{node} + 1);
       if (counts[node]++ > 0) continue;
-      if (node != excluded && view.IsLive(node) && !net::Contains(paused, node))
-        nodes.push_back(node);
+      if (view.IsLive(node) && !net::Contains(excluded, node)) nodes.push_back(node);
     }
   }
   uint32_t most = 0;
   for (const NodeNumber node : nodes) most = std::max(most, counts[node]);
   std::erase_if(nodes, [&](NodeNumber node) { return counts[node] < most; });
-  return view.NearestFirst(nodes);
+  return nodes;
 }
 
 // Deals the coordinators out to the candidates of their own zone, or else to all. Each keeps to
@@ -60,38 +59,17 @@ NodeNumber AssignedSearcher(const ClusterView& view, std::vector<NodeNumber> can
   return candidates[static_cast<size_t>(turn) % candidates.size()];
 }
 
-SearchShare ShareFor(const ClusterView& view, NodeNumber searcher, NodeNumber witness,
-                     const std::vector<uint32_t>& partitions) {
-  SearchShare share{searcher, witness, {}};
-  share.held.fences.reserve(partitions.size());
-  for (const uint32_t partition : partitions) {
-    share.held.fences.push_back({partition, view.partition(partition).changed});
-  }
-  return share;
-}
-
 }  // namespace
 
 std::vector<SearchShare> CoverBySets(const ClusterView& view, std::vector<uint32_t> partitions,
-                                     Consistency consistency, std::span<const NodeNumber> paused) {
-  size_t copies = 0;
-  for (const uint32_t one : partitions) copies = std::max(copies, ReadersOf(view, one).size());
-  const size_t needed = view.ReadsNeeded(copies, consistency);
-  if (needed > 2 || view.ring->protocol < net::kSetSearchProtocol) return {};
+                                     std::span<const NodeNumber> excluded) {
+  if (view.ring->protocol < net::kSetSearchProtocol) return {};
   std::vector<SearchShare> shares;
   for (NodeNumber searcher = view.self;;) {
     std::vector<uint32_t> searched = TakeReadable(view, searcher, &partitions);
-    if (needed == 1 && !searched.empty()) {
-      shares.push_back(ShareFor(view, searcher, net::kNoNodeNumber, searched));
-    }
-    while (needed == 2 && !searched.empty()) {
-      const std::vector<NodeNumber> witnesses = WidestReaders(view, searched, searcher, paused);
-      if (witnesses.empty()) return {};
-      const NodeNumber witness = witnesses.front();
-      shares.push_back(ShareFor(view, searcher, witness, TakeReadable(view, witness, &searched)));
-    }
+    if (!searched.empty()) shares.push_back({searcher, std::move(searched)});
     if (partitions.empty()) return shares;
-    std::vector<NodeNumber> candidates = WidestReaders(view, partitions, view.self, paused);
+    std::vector<NodeNumber> candidates = WidestReaders(view, partitions, excluded);
     if (candidates.empty()) return {};
     searcher = AssignedSearcher(view, std::move(candidates));
   }

@@ -1,133 +1,172 @@
 #include "daemon/replication/set_search.h"
 
 #include <algorithm>
+#include <string>
+#include <utility>
 
+#include "daemon/replication/round_messages.h"
 #include "daemon/replication/set_server.h"
-#include "net/ring/preference.h"
-#include "storage/search/ranker.h"
+#include "storage/base/text.h"
 
 namespace trifecta::replication {
 
-SetSearch::SetSearch(storage::SearchPlan plan, std::vector<SearchShare> shares, Millis deadline,
-                     storage::Page buffer)
-    : request_{.plan = std::move(plan),
-               .witnessed = shares.front().witness != net::kNoNodeNumber,
-               .merged = shares.front().searcher != shares.back().searcher},
+SetSearch::SetSearch(ViewPtr view, storage::SearchPlan plan, std::vector<SearchShare> shares,
+                     const Options& options)
+    : view_(std::move(view)),
+      options_(options),
+      request_{.plan = std::move(plan)},
       shares_(std::move(shares)),
-      deadline_(deadline),
-      page_(std::move(buffer)) {
-  page_.Clear();
+      covered_(view_->ring->partitions.size()) {
+  for (const SearchShare& share : shares_) partitions_ += share.partitions.size();
+  open_ = partitions_;
+  if (shares_.front().searcher != view_->self) return;
+  own_share_ = std::move(shares_.front().partitions);
+  shares_.erase(shares_.begin());
 }
 
-const SearchRequest& SetSearch::RequestFor(NodeNumber searcher) {
-  request_.shares.clear();
-  for (const SearchShare& share : shares_) {
-    if (share.searcher == searcher) request_.shares.push_back(share.held.fences);
+void SetSearch::Follow(const SetSearch& earlier) {
+  if (earlier.view_->ring->epoch != view_->ring->epoch) return;
+  for (const Asked& asked : earlier.asked_) {
+    if (asked.has_replied) caught_up_.push_back(asked.share);
   }
+}
+
+const SearchRequest& SetSearch::RequestFor(std::span<const uint32_t> partitions) {
+  request_.merged = partitions.size() < partitions_;
+  request_.fences.clear();
+  request_.fences.reserve(partitions.size());
+  for (const uint32_t partition : partitions)
+    request_.fences.push_back({partition, view_->partition(partition).changed});
   return request_;
 }
 
-void SetSearch::SearchLocally(const ClusterView& view, const storage::Store& store,
-                              const LostWords& lost, const DigestTable& digests) {
-  if (shares_.front().searcher != view.self) return;
-  SearchReply reply{.page = std::exchange(page_, {})};
-  answered_ = lost.ranges() != nullptr ||
-              !SearchShares(*view.ring, store, digests, RequestFor(view.self), &reply).ok() ||
-              lost.ranges() != nullptr || !Take(view.self, std::move(reply));
-  if (!answered_ && !request_.merged) Conclude();
+Status SetSearch::SearchLocally(const storage::Store& store) {
+  SearchReply reply;
+  TRIFECTA_RETURN_IF_ERROR(SearchPartitions(*view_->ring, store, RequestFor(own_share_), &reply));
+  Take(std::exchange(own_share_, {}), std::move(reply));
+  return Status::Ok();
 }
 
-void SetSearch::Start(ViewPtr view, Millis now, Actions* actions) {
-  if (answered_) return;
-  late_at_ = now + std::min(kSearcherPatience, (std::max(now, deadline_) - now) / 4);
-  for (const SearchShare& share : shares_) {
+void SetSearch::Start(ViewPtr, Millis now, Actions* actions) {
+  Ask(std::move(shares_), now, actions);
+}
+
+void SetSearch::Ask(std::vector<SearchShare> shares, Millis now, Actions* actions) {
+  for (SearchShare& share : shares) {
     const NodeNumber node = share.searcher;
-    if (node == view->self || net::Contains(awaited_, node)) continue;
-    awaited_.push_back(node);
-    actions->calls.push_back({node, node, ItemClass::kRead, Encode(RequestFor(node)), deadline_});
+    std::string request = Encode(RequestFor(share.partitions));
+    if (options_.staleness) {
+      const bool has_caught_up = std::ranges::count(caught_up_, share) > 0;
+      request =
+          Encode(FreshSearchRequest{has_caught_up ? kAnyStaleness : *options_.staleness, request});
+    }
+    const Millis left = options_.until - std::min(options_.until, now);
+    asked_.push_back(
+        {std::move(share), now, now + std::min(options_.record->PatienceFor(node), left / 2)});
+    actions->calls.push_back({static_cast<uint32_t>(asked_.size()), node,
+                              options_.staleness ? ItemClass::kSearch : ItemClass::kRead,
+                              std::move(request), options_.deadline});
   }
 }
 
-void SetSearch::OnReply(uint32_t id, const Result<std::string_view>& reply, Millis, Actions*) {
+void SetSearch::Replace(size_t asked, Millis now, Actions* actions) {
+  options_.record->Avoid(asked_[asked].share.searcher, now);
+  if (std::exchange(asked_[asked].late_at, kNever) == kNever) return;
+  std::vector<NodeNumber> excluded;
+  for (const Asked& one : asked_) {
+    if (one.late_at == kNever && !one.has_replied) excluded.push_back(one.share.searcher);
+  }
+  std::vector<uint32_t> open = asked_[asked].share.partitions;
+  std::erase_if(open, [this](uint32_t partition) -> bool { return covered_[partition]; });
+  Ask(CoverBySets(*view_, std::move(open), excluded), now, actions);
+}
+
+void SetSearch::OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
+                        Actions* actions) {
   if (answered_) return;
-  const auto searcher = static_cast<NodeNumber>(id);
+  if (reply.status().code() == StatusCode::kTimeout) return OnTick(options_.until, actions);
+  Asked& asked = asked_[id - 1];
+  asked.is_awaited = false;
   ReplyHead head;
   SearchReply found;
-  if (!reply.ok() || !Decode(*reply, &head, &found).ok() || head.refusal != Refusal::kNone ||
-      !Take(searcher, std::move(found))) {
-    awaited_ = {searcher};
+  if (!reply.ok()) {
+    Replace(id - 1, now, actions);
+  } else if (Decode(*reply, &head, &found).ok() && head.refusal == Refusal::kNone &&
+             Take(asked.share.partitions, std::move(found))) {
+    options_.record->NoteReply(asked.share.searcher, now - asked.sent_at);
+    asked.late_at = kNever;
+    asked.has_replied = true;
+  } else {
+    // Whatever keeps it from catching up, such as a bulk load, mostly keeps the others too.
+    options_.record->Avoid(asked.share.searcher, now);
+    if (head.text == kReadTimedOut) failure_ = storage::Deadline::Exceeded();
     answered_ = true;
+  }
+  answered_ = answered_ || is_covered() || std::ranges::none_of(asked_, &Asked::is_awaited);
+}
+
+void SetSearch::OnTick(Millis now, Actions* actions) {
+  if (answered_) return;
+  if (now < options_.until) {
+    for (size_t i = asked_.size(); i-- > 0;) {
+      if (now >= asked_[i].late_at) Replace(i, now, actions);
+    }
     return;
   }
-  std::erase(awaited_, searcher);
-  if (awaited_.empty()) Conclude();
-}
-
-void SetSearch::OnTick(Millis now, Actions*) {
-  if (!answered_ && now >= late_at_) answered_ = true;
-}
-
-bool SetSearch::Take(NodeNumber searcher, SearchReply reply) {
-  size_t next = 0;
-  for (SearchShare& share : shares_) {
-    if (share.searcher != searcher || !request_.witnessed) continue;
-    if (next == reply.sums.size()) return false;
-    share.held.sums = std::move(reply.sums[next++]);
+  std::vector<std::string> silent;
+  for (const Asked& asked : asked_) {
+    if (asked.is_awaited) silent.push_back(StrCat(asked.share.searcher));
   }
-  if (!request_.merged) {
-    page_ = std::move(reply.page);
-    return page_.size() <= request_.plan.limit;
-  }
-  if (reply.ranks.size() != reply.page.size()) return false;
-  storage::Cursor& bound = request_.bound;
-  if (!reply.bound.empty() && (bound.empty() || reply.bound.Precedes(bound.view()))) {
-    bound = reply.bound;
-  }
-  replies_.push_back(std::move(reply));
-  return true;
-}
-
-void SetSearch::Conclude() {
-  const storage::Cursor& bound = request_.bound;
-  std::vector<std::pair<storage::SortKey, const WordState*>> entries;
-  for (const SearchReply& reply : replies_) {
-    entries.reserve(entries.size() + reply.page.size());
-    for (size_t i = 0; i < reply.page.size(); ++i) {
-      storage::SortKey rank = reply.ranks[i];
-      rank.key = reply.page.word(i);
-      if (bound.empty() || !bound.Precedes(rank)) entries.emplace_back(rank, &reply.page.state(i));
-    }
-  }
-  std::ranges::sort(entries,
-                    [](const auto& a, const auto& b) { return ComesFirst(a.first, b.first); });
-  entries.resize(std::min(entries.size(), request_.plan.limit));
-  for (const auto& [rank, state] : entries) page_.Add({rank.key, *state});
+  failure_ = {StatusCode::kUnavailable,
+              StrCat("no read quorum: too few replicas can be read (no response in time from node ",
+                     StrJoin(silent, ", "), ")")};
   answered_ = true;
-  // A searcher's page may have been filled by stale entries of partitions that others searched.
-  found_ = bound.empty() || page_.size() == request_.plan.limit;
 }
 
-bool SetSearch::Withstands(const storage::Page& changes) const {
-  if (changes.empty()) return true;
-  const storage::SearchPlan& plan = request_.plan;
-  storage::Ranker ranker(&plan);
-  const auto is_harmless = [&](std::string_view key, const WordState& state) {
-    for (size_t i = 0; i < page_.size(); ++i) {
-      if (page_.word(i) != key) continue;
-      return !state.tombstone && state.weight == page_.state(i).weight &&
-             (!plan.values || state.value == page_.state(i).value);
-    }
-    if (state.tombstone) return true;
-    const storage::SortKey rank = ranker.KeyOf(key, state);
-    if (!rank.matches() || !ranker.Start().Precedes(rank)) return true;
-    const size_t last = plan.limit - 1;
-    return last < page_.size() &&
-           ComesFirst(ranker.KeyOf(page_.word(last), page_.state(last)), rank);
-  };
-  for (size_t i = 0; i < changes.size(); ++i) {
-    if (!is_harmless(changes.word(i), changes.state(i)) || ranker.timed_out()) return false;
+Millis SetSearch::next_due() const {
+  if (answered_) return kNever;
+  Millis due = options_.until;
+  for (const Asked& asked : asked_) due = std::min(due, asked.late_at);
+  return due;
+}
+
+bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
+  is_whole_ = partitions.size() == partitions_;
+  if (reply.page.size() > request_.plan.limit ||
+      reply.ranks.size() != (is_whole_ ? 0 : reply.page.size()))
+    return false;
+  const size_t was_open = open_;
+  for (const uint32_t partition : partitions) open_ -= covered_[partition] ? 0 : 1;
+  const bool overlaps = was_open - open_ < partitions.size();
+  candidates_.reserve(candidates_.size() + reply.ranks.size());
+  for (size_t i = 0; i < reply.ranks.size(); ++i) {
+    if (!overlaps || !covered_[view_->PartitionOfWord(reply.page.word(i))])
+      candidates_.push_back({reply.ranks[i], pages_.size(), i});
   }
+  for (const uint32_t partition : partitions) covered_[partition] = true;
+  storage::Cursor& bound = request_.bound;
+  if (!reply.bound.empty() && (bound.empty() || reply.bound.Precedes(bound.view())))
+    bound = std::move(reply.bound);
+  pages_.push_back(std::move(reply.page));
   return true;
+}
+
+bool SetSearch::TakePage(storage::Page* page) {
+  if (open_ > 0) return false;
+  if (is_whole_) {
+    *page = std::move(pages_.back());
+    return true;
+  }
+  const storage::Cursor& bound = request_.bound;
+  for (Candidate& one : candidates_) one.rank.key = pages_[one.page].word(one.index);
+  std::ranges::sort(candidates_, storage::ComesFirst, &Candidate::rank);
+  page->Clear();
+  for (const Candidate& one : candidates_) {
+    if (page->size() == request_.plan.limit || (!bound.empty() && bound.Precedes(one.rank))) break;
+    page->Add(pages_[one.page].entry(one.index));
+  }
+  // A searcher's page may have been filled by stale entries of partitions that others searched.
+  return bound.empty() || page->size() == request_.plan.limit;
 }
 
 }  // namespace trifecta::replication

@@ -1,78 +1,91 @@
 // A ranked search in which each partition is searched by one replica only (set_cover.h).
 //
-//   1. SearchLocally searches this node's partitions, if it has any.
-//   2. As an operation, it asks the other searchers for entries that can still enter the page, and
-//      merges them by sort key. Without other searchers it is answered already.
-//   3. The caller asks each share's witness what it holds beyond the searcher
-//      (partition_comparison.h). If the page Withstands all that, a quorum has the same page.
-//
-// It retries nothing: after any failure the caller takes another route.
+// As an operation, it asks the other searchers, each of which catches up first. Other replicas
+// stand in for one that is late or unreachable. The caller searches this node's share before or
+// after that.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string_view>
-#include <utility>
 #include <vector>
 
-#include "daemon/replication/digest_table.h"
-#include "daemon/replication/lost_words.h"
 #include "daemon/replication/operation.h"
+#include "daemon/replication/searcher_record.h"
 #include "daemon/replication/set_cover.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
 
-// Searchers get this long, and at most a quarter of the time that is left. It exceeds
-// kHedgeDefault because the full merge that follows adds more load than a hedge does.
-inline constexpr Millis kSearcherPatience = 60;
-
 class SetSearch : public Operation {
  public:
-  // `shares` is not empty. `buffer` lends its memory to the result.
-  SetSearch(storage::SearchPlan plan, std::vector<SearchShare> shares, Millis deadline,
-            storage::Page buffer = {});
+  struct Options {
+    std::optional<Millis> staleness;  // none: the searchers need not catch up
+    Millis until = 0;                 // silent searchers are given up then
+    Millis deadline = 0;
+    SearcherRecord* record = nullptr;  // outlives the search
+  };
+  // `shares` is a cover by `view` with at least one other node.
+  SetSearch(ViewPtr view, storage::SearchPlan plan, std::vector<SearchShare> shares,
+            const Options& options);
 
-  // `view` is that of the cover, and is still in force.
-  void SearchLocally(const ClusterView& view, const storage::Store& store, const LostWords& lost,
-                     const DigestTable& digests);
+  // `earlier` is the previous attempt of the same search. Its searchers have caught up already.
+  void Follow(const SetSearch& earlier);
+
+  // What SearchLocally still has to search.
+  const std::vector<uint32_t>& own_share() const { return own_share_; }
+  // Before the start, it lets the others omit what cannot enter the page.
+  Status SearchLocally(const storage::Store& store);
 
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
                Actions* actions) override;
   void OnView(ViewPtr, Millis, Actions*) override {}
   void OnTick(Millis now, Actions* actions) override;
-  Millis next_due() const override { return answered_ ? kNever : late_at_; }
+  Millis next_due() const override;
   bool answered() const override { return answered_; }
   bool done() const override { return answered_; }
 
-  // The rest is for an answered search, and the const methods are then thread-safe.
+  // The rest is for an answered search.
 
-  // Whether there is a page.
-  bool found() const { return found_; }
-  // The other searchers that failed or were silent.
-  std::span<const NodeNumber> failed() const { return awaited_; }
-  std::span<const SearchShare> shares() const { return shares_; }
-  const storage::Page& page() const { return page_; }
-  storage::Page TakePage() { return std::move(page_); }
-  // Whether the page would be the same if the searchers held these entries instead of theirs.
-  bool Withstands(const storage::Page& changes) const;
+  // Fails if the searchers were silent or out of time, so that no other route would do better.
+  const Status& status() const { return failure_; }
+  // Whether the other searchers have covered their partitions.
+  bool is_covered() const { return open_ == own_share_.size(); }
+  // Merges the results by sort key. False if the search must take another route.
+  bool TakePage(storage::Page* page);
 
  private:
-  const SearchRequest& RequestFor(NodeNumber searcher);
-  // False if the reply does not fit the request.
-  bool Take(NodeNumber searcher, SearchReply reply);
-  void Conclude();
+  struct Asked {
+    SearchShare share;
+    Millis sent_at = 0, late_at = kNever;
+    bool is_awaited = true, has_replied = false;
+  };
+  struct Candidate {
+    storage::SortKey rank;  // without its key
+    size_t page = 0, index = 0;
+  };
 
+  const SearchRequest& RequestFor(std::span<const uint32_t> partitions);
+  void Ask(std::vector<SearchShare> shares, Millis now, Actions* actions);
+  void Replace(size_t asked, Millis now, Actions* actions);
+  // False if the reply does not fit the request.
+  bool Take(std::span<const uint32_t> partitions, SearchReply reply);
+
+  const ViewPtr view_;
+  const Options options_;
   SearchRequest request_;  // all matches up to its bound are known
-  std::vector<SearchShare> shares_;
-  const Millis deadline_;
-  Millis late_at_ = kNever;
-  std::vector<NodeNumber> awaited_;
-  std::vector<SearchReply> replies_;  // to be merged
-  storage::Page page_;
+  std::vector<uint32_t> own_share_;
+  std::vector<SearchShare> shares_, caught_up_;  // of other nodes
+  std::vector<Asked> asked_;                     // by the ID of the call, less one
+  std::vector<bool> covered_;                    // by partition
+  size_t partitions_ = 0, open_ = 0;
+  std::vector<storage::Page> pages_;
+  std::vector<Candidate> candidates_;
+  bool is_whole_ = false;  // the last page is of all partitions
+  Status failure_;
   bool answered_ = false;
-  bool found_ = false;
 };
 
 }  // namespace trifecta::replication

@@ -1,28 +1,23 @@
 #include "daemon/replication/set_server.h"
 
 #include <algorithm>
-#include <optional>
-#include <string>
+#include <atomic>
+#include <memory>
 #include <utility>
 #include <vector>
 
-#include "daemon/replication/range_reader.h"
+#include "net/send_burst.h"
 #include "storage/search/ranker.h"
 
 namespace trifecta::replication {
 namespace {
-
-// Every search that shares the question ranks these entries, on the transport's thread.
-constexpr size_t kChangedBytesMax = 16 << 10;
 
 // Keeps what can enter the merged page. The store has also returned entries of the node's other
 // partitions, and of those that it once had.
 Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
                       const storage::Page& found, SearchReply* reply) {
   std::vector<bool> fenced(ring.partitions.size());
-  for (const std::vector<PartitionFence>& fences : request.shares) {
-    for (const PartitionFence& fence : fences) fenced[fence.partition] = true;
-  }
+  for (const PartitionFence& fence : request.fences) fenced[fence.partition] = true;
   storage::Ranker ranker(&request.plan);
   reply->ranks.reserve(found.size());
   for (size_t i = 0; i < found.size(); ++i) {
@@ -43,40 +38,46 @@ Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
 
 }  // namespace
 
-Status SearchShares(const net::Ring& ring, const storage::Store& store, const DigestTable& digests,
-                    const SearchRequest& request, SearchReply* reply) {
-  // The table hears of an entry after readers can see it, so the search sees all that is summed.
-  for (size_t i = 0; request.witnessed && i < request.shares.size(); ++i) {
-    if (reply->sums.emplace_back(digests.RecentSums(request.shares[i])).empty()) {
-      return {StatusCode::kUnavailable, "this node is updating its digests"};
+bool IsFreshSearch(std::string_view request) {
+  const Result<RequestKind> kind = KindOf(request);
+  return kind.ok() && *kind == RequestKind::kFreshSearch;
+}
+
+void UnwrapSearches(CatchUp* catch_up, const ViewPtr& view, std::span<std::string_view> requests,
+                    Millis until, std::function<void()> done) {
+  const auto left = std::make_shared<std::atomic<size_t>>(1);
+  const auto leave = [left, done = std::move(done)] {
+    if (--*left == 0) done();
+  };
+  const net::SendBurst burst;
+  for (std::string_view& request : requests) {
+    FreshSearchRequest fresh;
+    if (!IsFreshSearch(request) || !Decode(request, &fresh).ok()) continue;
+    std::vector<uint32_t> partitions;
+    partitions.reserve(fresh.fences.size());
+    for (const auto& [partition, changed] : fresh.fences) {
+      if (partition < view->ring->partitions.size() &&
+          view->partition(partition).changed == changed)
+        partitions.push_back(partition);
     }
+    if (partitions.size() < fresh.fences.size()) continue;
+    const Moment since = catch_up->Since(fresh.staleness);
+    ++*left;
+    catch_up->Await(view, {partitions, since, until,
+                           [=, place = &request, search = fresh.search](const Result<bool>&) {
+                             if (catch_up->StandingOf(view, partitions).fresh >= since)
+                               *place = search;
+                             leave();
+                           }});
   }
+  leave();
+}
+
+Status SearchPartitions(const net::Ring& ring, const storage::Store& store,
+                        const SearchRequest& request, SearchReply* reply) {
   TRIFECTA_RETURN_IF_ERROR(store.Search(request.plan, &reply->page));
   if (!request.merged) return Status::Ok();
   return SelectForMerge(ring, request, std::exchange(reply->page, {}), reply);
-}
-
-Status ReadChanges(const storage::Store& store, const DigestTable& digests,
-                   const ChangesRequest& request, ChangesReply* reply) {
-  size_t room = kMessageEntryBytesMax;
-  for (const DigestHistory& history : request.histories) {
-    std::optional<storage::Page>& changes = reply->changes.emplace_back();
-    const std::optional<std::vector<std::string>> keys = digests.ChangedSince(history);
-    if (!keys) continue;
-    storage::Page page;
-    size_t bytes = 0;
-    for (const std::string& key : *keys) {
-      const Result<Lookup> found = store.Get(key);
-      if (!found.ok()) return found.status();
-      bytes += sizeof(Entry) + key.size() + found->value.size();
-      if (!found->known || bytes > std::min(room, kChangedBytesMax)) break;
-      page.Add({key, *found});
-    }
-    if (page.size() < keys->size()) continue;
-    room -= bytes;
-    changes = std::move(page);
-  }
-  return Status::Ok();
 }
 
 }  // namespace trifecta::replication

@@ -1,19 +1,26 @@
-// A node's two roles in a SetSearch: searcher and witness. The caller has checked the fences, and
-// checks that the node has lost nothing.
+// A searcher's side of a SetSearch.
 #pragma once
 
-#include "daemon/replication/digest_table.h"
+#include <functional>
+#include <span>
+#include <string_view>
+
+#include "daemon/replication/catch_up.h"
 #include "daemon/replication/messages.h"
 #include "net/ring/ring.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
 
-// kUnavailable if the request wants sums that `digests` cannot give now.
-Status SearchShares(const net::Ring& ring, const storage::Store& store, const DigestTable& digests,
-                    const SearchRequest& request, SearchReply* reply);
+bool IsFreshSearch(std::string_view request);
 
-Status ReadChanges(const storage::Store& store, const DigestTable& digests,
-                   const ChangesRequest& request, ChangesReply* reply);
+// Catches up for each FreshSearchRequest, and replaces it with the search that it contains. If that
+// fails, the request stays, and Replica refuses it. Calls `done` once, on any thread, by `until`.
+void UnwrapSearches(CatchUp* catch_up, const ViewPtr& view, std::span<std::string_view> requests,
+                    Millis until, std::function<void()> done);
+
+// The caller has checked the fences, and checks that the node has lost nothing.
+Status SearchPartitions(const net::Ring& ring, const storage::Store& store,
+                        const SearchRequest& request, SearchReply* reply);
 
 }  // namespace trifecta::replication

@@ -36,7 +36,9 @@ struct Peer {
                  PeerChannel{this, ItemClass::kRead, host},
                  PeerChannel{this, ItemClass::kWrite, host},
                  PeerChannel{this, ItemClass::kBackground, host},
-                 PeerChannel{this, ItemClass::kUpdate, host}} {}
+                 PeerChannel{this, ItemClass::kUpdate, host},
+                 PeerChannel{this, ItemClass::kSearch, host},
+                 PeerChannel{this, ItemClass::kRound, host}} {}
 
   // What is resolved in order to connect.
   const Endpoint& target() const { return address.via ? *address.via : endpoint; }

@@ -28,7 +28,7 @@ struct Peer;
 // Connections of a channel. Two for reads and writes: a request of many items, or one that waits
 // for the disk, leaves a way for the next; more would make batches smaller. The order is
 // ItemClass's.
-inline constexpr size_t kPeerConnections[kItemClasses] = {1, 2, 2, 1, 2};
+inline constexpr size_t kPeerConnections[kItemClasses] = {1, 2, 2, 1, 2, 2, 4};
 
 // Replies to be called once no lock is held.
 class PeerCallbacks {

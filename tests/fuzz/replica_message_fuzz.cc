@@ -9,6 +9,7 @@
 #include "daemon/replication/catalog.h"
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
+#include "daemon/replication/round_messages.h"
 #include "daemon/replication/synonym_chunks.h"
 #include "daemon/update/update_messages.h"
 
@@ -76,9 +77,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeRequest<StatesRequest>(bytes);
   DecodeRequest<StampRequest>(bytes);
   DecodeRequest<DigestRequest>(bytes);
-  DecodeRequest<AgreeRequest>(bytes);
+  DecodeRequest<RoundRequest>(bytes);
   DecodeRequest<SearchRequest>(bytes);
-  DecodeRequest<ChangesRequest>(bytes);
+  DecodeRequest<FreshSearchRequest>(bytes);
   DecodeRequest<RangesRequest>(bytes);
   DecodeRequest<BallotRequest>(bytes);
   DecodeRequest<UpdateRequest>(bytes);
@@ -88,9 +89,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeReply<trifecta::Lookup>(bytes);
   DecodeReply<ScanReply>(bytes);
   DecodeReply<StatesReply>(bytes);
-  DecodeReply<AgreeReply>(bytes);
+  DecodeReply<RoundReply>(bytes);
   DecodeReply<SearchReply>(bytes);
-  DecodeReply<ChangesReply>(bytes);
   DecodeReply<StampReply>(bytes);
   DecodeReply<DigestReply>(bytes);
   DecodeReply<ShardsReply>(bytes);

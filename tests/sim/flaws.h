@@ -39,7 +39,9 @@ struct Flaws {
   bool unordered_inserts = false;  // an insert is a lookup followed by an add
   bool blind_retry = false;        // an insert whose outcome is unknown is retried as an add
   bool trusts_own_store = false;   // a replica that coordinates a search asks no other
-  bool trusts_searchers = false;   // another node's page stands, whatever its witness has changed
+  bool trusts_searchers = false;   // a node searches for another one without catching up
+  bool stretches_bound = false;    // a node allows ten times its staleness bound
+  bool ignores_publish = false;    // a bounded read may be older than its generation
 };
 
 // A write request with versions that replace whatever the store holds; others as they are.

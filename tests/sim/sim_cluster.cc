@@ -46,7 +46,7 @@ SimCluster::SimCluster(uint64_t seed, ClusterOptions options)
                                SimCalls::Reply reply) {
         nodes_[at]->Serve(from, std::move(request), patience, std::move(reply));
       }) {
-  for (size_t i = 0; i < options_.nodes + options_.later; ++i) AddNode();
+  for (size_t i = 0; i < options_.nodes + options_.later + options_.mirrors.size(); ++i) AddNode();
   world_ = AddOutsider("world");
   if (options_.topology) return;
   // For nodes that run without a membership protocol.
@@ -83,6 +83,10 @@ void SimCluster::AddNode() {
     node.seeds.push_back(AddressOf(seed));
   }
   node.constants = Constants();
+  if (const size_t replicas = options_.nodes + options_.later; node.index >= replicas)
+    node.mirror = {options_.mirrors[node.index - replicas]};
+  node.max_staleness = options_.max_staleness;
+  node.journal_bytes = options_.journal_bytes;
   node.detector = options_.detector;
   network_.AddNode(node.address, [this, index = node.index](const SimMessage& message) {
     nodes_[index]->Receive(message);
@@ -122,6 +126,7 @@ void SimCluster::Start(NodeIndex index) {
 }
 
 void SimCluster::TakeOut(NodeIndex index) {
+  if (node(index).is_search_node()) return;
   // Whoever is still to join knows the seeds alone: one of them has to stay a member.
   const bool all_joined =
       started_ >= size() && std::all_of(members_.begin(), members_.end(),
@@ -149,7 +154,7 @@ bool SimCluster::HasCopiesElsewhere(NodeIndex index) {
 // should.
 bool SimCluster::TakeCopy(NodeIndex index) {
   if (!options_.topology || !node(index).ready() || !node(index).is_whole()) return false;
-  if (!HasCopiesElsewhere(index)) return false;
+  if (node(index).is_search_node() || !HasCopiesElsewhere(index)) return false;
   copies_[index] = {node(index).disk().TakeCopy(), node(index).member()->DiskMark()};
   return true;
 }
@@ -163,7 +168,7 @@ bool SimCluster::PutBackCopy(NodeIndex index) {
     return false;
   }
   for (const NodeIndex other : members_) {
-    if (other == index) continue;
+    if (other == index || node(other).is_search_node()) continue;
     if (!HasEverything(other)) return false;
     const replication::Topology& topology = node(other).member()->topology();
     if (topology.marks().Of(node(index).options().id) <= copy->second.mark) return false;
@@ -187,7 +192,9 @@ bool SimCluster::HasAllVoters() const {
   for (const net::Member& member : ring_ ? ring_->members : std::vector<net::Member>()) {
     if (net::Votes(member)) voters.insert(*network_.Listener(member.address));
   }
-  return voters == members_;
+  std::set<NodeIndex> replicas = members_;
+  std::erase_if(replicas, [this](NodeIndex index) { return nodes_[index]->is_search_node(); });
+  return voters == replicas;
 }
 
 void SimCluster::LoseForGood(NodeIndex index, Millis until) {
@@ -288,6 +295,8 @@ bool SimCluster::AllAgree(std::string* why) {
     if (node(index).view() == nullptr || node(index).view()->ring->epoch != ring_->epoch) {
       return No(why, StrCat("node ", index, " has an older ring"));
     }
+    if (node(index).catch_up().mirror_stats().behind > 0)
+      return No(why, StrCat("node ", index, " is behind"));
     for (const replication::NodeView& other : node(index).view()->nodes) {
       if (!other.live) return No(why, StrCat("node ", index, " takes another one for dead"));
     }
@@ -297,8 +306,15 @@ bool SimCluster::AllAgree(std::string* why) {
 
 bool SimCluster::OwnersAreEqual(uint32_t partition, std::string* why) {
   std::vector<std::pair<NodeIndex, Digest>> digests;
-  for (const net::NodeNumber owner : ring_->partitions[partition].owners) {
-    const NodeIndex index = *network_.Listener(ring_->Find(owner)->address);
+  std::vector<NodeIndex> holders;
+  for (const net::NodeNumber owner : ring_->partitions[partition].owners)
+    holders.push_back(*network_.Listener(ring_->Find(owner)->address));
+  for (const NodeIndex index : members_) {
+    if (node(index).is_search_node() &&
+        node(index).catch_up().StandingOf(ring_->partitions[partition].begin).is_held)
+      holders.push_back(index);
+  }
+  for (const NodeIndex index : holders) {
     // It died for good, and is not taken out yet.
     if (!node(index).running()) return No(why, StrCat("an owner, node ", index, ", does not run"));
     if (!node(index).digests().ready()) {

@@ -23,6 +23,10 @@ namespace trifecta::sim {
 struct ClusterOptions {
   size_t nodes = 3;
   size_t later = 0;  // more, which are not started with the others
+  // The pattern of each search node. They come after those, and need a topology.
+  std::vector<std::string> mirrors;
+  Millis max_staleness = 0;
+  size_t journal_bytes = replication::kJournalBytesMax;
   size_t zones = 3;
   unsigned replication_factor = 3;
   unsigned partitions = 16;

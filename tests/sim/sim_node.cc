@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "daemon/replication/messages.h"
+#include "daemon/replication/set_server.h"
 #include "net/ring/preference.h"
 #include "tests/sim/collections/sim_collections.h"
 
@@ -149,6 +150,7 @@ Status SimNode::StartProcess() {
   process->runner = MakeRunner(view, true);
   process->read_runner = MakeRunner(view, !options_.flaws.no_repair);
   process->stream_runner = MakeRunner(options_.flaws.one_source ? OneSource(view) : view, true);
+  StartRounds();
   process->upkeep = MakeUpkeep();
   process->rebuild = MakeRebuild();
   process->collections = std::make_unique<SimCollections>(SimCollections::Parts{
@@ -161,7 +163,7 @@ Status SimNode::StartProcess() {
 }
 
 Status SimNode::OpenStore(Process* process) {
-  process->digests = std::make_unique<DigestTable>();
+  process->digests = std::make_unique<DigestTable>(is_search_node() ? 0 : options_.journal_bytes);
   storage::StoreOptions options;
   options.folder = disk_.folder();
   options.file_system = disk_.files();
@@ -240,6 +242,33 @@ void SimNode::CheckpointLater() {
   });
 }
 
+void SimNode::StartRounds() {
+  Process* const process = process_.get();
+  const auto start = [process](const auto& operation, SimNetwork::Task answered,
+                               net::RequestTrace*) {
+    process->read_runner->Run(operation, std::move(answered));
+  };
+  const auto post = [this](SimNetwork::Task task) {
+    network_->After(options_.index, Within(options_.pace.serve_max),
+                    [this, task = std::move(task)] {
+                      task();
+                      (void)Survived();
+                    });
+  };
+  const auto wake_at = [this, process](Millis time) {
+    process->tick_at = time;
+    network_->After(options_.index, time - network_->now(), [process, time] {
+      if (process->tick_at == time) process->catch_up->Tick();
+    });
+  };
+  process->catch_up = std::make_unique<replication::CatchUp>(replication::CatchUp::Parts{
+      process->store.get(), process->digests.get(), &process->lost, &clock_, start, post, wake_at,
+      is_search_node() ? replication::MirroredRanges(options_.mirror) : std::vector<WordRange>(),
+      options_.max_staleness * (options_.flaws.stretches_bound ? 10 : 1)});
+  process->searches = std::make_unique<daemon::SearchRouter>(daemon::SearchRouter::Parts{
+      process->catch_up.get(), [process] { return process->view; }, start, post});
+}
+
 std::unique_ptr<SimUpkeep> SimNode::MakeUpkeep() {
   Process* const process = process_.get();
   SimUpkeep::Parts parts;
@@ -292,6 +321,7 @@ void SimNode::TakeView(ViewPtr view) {
   process_->digests->SetRing(*process_->view->ring);
   process_->hybrid_clock->Observe(process_->view->ring->horizon);
   if (!process_->digests->ready()) FillDigestsLater();
+  process_->catch_up->OnView(process_->view);
   for (SimRunner* const runner :
        {process_->runner.get(), process_->read_runner.get(), process_->stream_runner.get()}) {
     runner->OnView();
@@ -318,6 +348,7 @@ std::unique_ptr<SimMember> SimNode::MakeMember() {
   options.address = options_.address;
   options.zone = options_.zone;
   options.version = "0.2.0";
+  if (is_search_node()) options.role = net::Role::kSearch;
   options.seeds = options_.seeds;
   options.constants = options_.constants;
   options.detector = options_.detector;
@@ -353,6 +384,7 @@ void SimNode::Take(const replication::TopologyEvent& event) {
       process_->ready = true;
       return;
     case Kind::kPurge:
+      if (is_search_node()) return;
       process_->purging = true;
       network_->After(options_.index, 0, [this, event] { Purge(event.ring); });
       return;
@@ -395,9 +427,23 @@ void SimNode::Serve(NodeIndex from, std::string request, Millis patience, SimCal
   if (process_->view != nullptr && replication::IsUpdateRequest(request)) {
     return collections().Lead(std::move(request), network_->now() + patience, std::move(reply));
   }
+  Waiting waiting{from, std::move(request), network_->now() + patience, std::move(reply)};
+  if (replication::FreshSearchRequest fresh;
+      options_.flaws.trusts_searchers && Decode(waiting.request, &fresh).ok())
+    waiting.request = std::string(fresh.search);
+  if (view() == nullptr || !replication::IsFreshSearch(waiting.request))
+    return Enqueue(std::move(waiting));
+  const auto held = std::make_shared<Waiting>(std::move(waiting));
+  const auto search = std::make_shared<std::string_view>(held->request);
+  UnwrapSearches(&catch_up(), view(), {search.get(), 1},
+                 replication::EndOfPatience(network_->now(), held->until), [this, held, search] {
+                   Enqueue({held->from, std::string(*search), held->until, held->reply});
+                 });
+}
+
+void SimNode::Enqueue(Waiting waiting) {
   const bool idle = process_->waiting.empty();
-  process_->waiting.push_back(
-      {from, std::move(request), network_->now() + patience, std::move(reply)});
+  process_->waiting.push_back(std::move(waiting));
   if (idle) WorkAfter(Within(options_.pace.serve_max));
 }
 

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "daemon/coordinator/hybrid_clock.h"
+#include "daemon/coordinator/search_router.h"
 #include "daemon/repair/hint_store.h"
 #include "daemon/replication/dead_generations.h"
 #include "daemon/replication/digest_table.h"
@@ -60,6 +61,9 @@ class SimNode {
     std::vector<net::Address> seeds;
     net::RingConstants constants;  // of a cluster that it founds
     net::DetectorOptions detector;
+    std::vector<std::string> mirror;  // not empty: it is a search node
+    Millis max_staleness = 0;
+    size_t journal_bytes = replication::kJournalBytesMax;
   };
   // What a node tells of itself.
   struct Listener {
@@ -78,6 +82,7 @@ class SimNode {
   ~SimNode();
 
   const Options& options() const { return options_; }
+  bool is_search_node() const { return !options_.mirror.empty(); }
   SimDisk& disk() { return disk_; }
   SimClock& clock() { return clock_; }
 
@@ -124,6 +129,8 @@ class SimNode {
   SimRunner& runner() { return *process_->runner; }
   // The same, for lookups, searches and counts.
   SimRunner& read_runner() { return *process_->read_runner; }
+  replication::CatchUp& catch_up() { return *process_->catch_up; }
+  daemon::SearchRouter& searches() { return *process_->searches; }
   SimCollections& collections() { return *process_->collections; }
 
   // A peer's request, or its own.
@@ -149,6 +156,9 @@ class SimNode {
     replication::LostWords lost;
     replication::DeadRanges dead;
     std::unique_ptr<SimRunner> runner, read_runner, stream_runner;
+    std::unique_ptr<replication::CatchUp> catch_up;
+    std::unique_ptr<daemon::SearchRouter> searches;
+    Millis tick_at = replication::kNever;  // of catch_up
     std::unique_ptr<SimMember> member;
     std::unique_ptr<SimUpkeep> upkeep;
     std::unique_ptr<SimRebuild> rebuild;
@@ -172,7 +182,9 @@ class SimNode {
   void NoteLoss();
   void Purge(const net::RingPtr& ring);
   void PurgeForgottenLater();
-  void PurgeDead(const std::vector<WordRange>& ranges);
+  Status PurgeDead(const std::vector<WordRange>& ranges);
+  void StartRounds();
+  void Enqueue(Waiting waiting);
   void Work();
   void Answer(std::vector<Waiting> waiting);
   // True when the reply is that this node's ring is older than the request's, and a later one may

@@ -45,11 +45,12 @@ void SimNode::PurgeForgottenLater() {
 }
 
 // After a failure the next survey finds the ranges again.
-void SimNode::PurgeDead(const std::vector<WordRange>& ranges) {
-  (void)process_->store->PurgeRanges(ranges);
-  if (!Survived()) return;
+Status SimNode::PurgeDead(const std::vector<WordRange>& ranges) {
+  Status status = process_->store->PurgeRanges(ranges);
+  if (!Survived()) return status;
   for (const WordRange& range : ranges) process_->digests->Forget(range);
   FillDigestsLater();
+  return status;
 }
 
 }  // namespace trifecta::sim

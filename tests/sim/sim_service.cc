@@ -5,10 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "daemon/replication/agreed_search.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
-#include "daemon/replication/search_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "tests/support/mutations.h"
 #include "tests/support/search_options.h"
@@ -58,25 +56,19 @@ void Search(SimNode* node, const Request& request, Done done) {
   search.after = request.after;
   search.limit = request.limit;
   search.order = request.order;
-  const auto everywhere = [=, after = request.after, prefix = request.words.front()] {
-    storage::SearchOptions again = search;
-    again.prefix = prefix;
-    again.after = after;
-    const auto running = std::make_shared<replication::SearchOperation>(
-        again, false, request.consistency, request.deadline);
-    Run(&node->read_runner(), running, done,
-        [](const auto& operation, Answer* answer) { TakeWords(operation.page(), answer); });
-  };
-  Answer answer;
-  answer.outcome = Outcome::kOk;
-  storage::Page page;
-  const auto agreement = replication::SearchOwnStore(*node->view(), node->store(), node->lost(),
-                                                     search, request.consistency, &page);
-  if (!agreement) return everywhere();
-  TakeWords(page, &answer);
-  if (agreement->with.empty()) return done(std::move(answer));
-  const auto asks = std::make_shared<replication::AgreedSearch>(*agreement, request.deadline);
-  node->read_runner().Run(asks, [=] { asks->agreed() ? done(answer) : everywhere(); });
+  const daemon::CallOptions options{.consistency = request.consistency,
+                                    .deadline = std::chrono::steady_clock::time_point(
+                                        std::chrono::milliseconds(request.deadline)),
+                                    .may_use_mirror = true};
+  node->searches().Search(
+      search, options,
+      [done = std::move(done)](const Status& status, daemon::SearchResult&& found) {
+        if (!status.ok()) return done(Failed(status));
+        Answer answer;
+        answer.outcome = Outcome::kOk;
+        TakeWords(found.page, &answer);
+        done(std::move(answer));
+      });
 }
 
 }  // namespace

@@ -156,6 +156,9 @@ class SimulationRun {
     }
     for (NodeIndex node = 0; node < cluster_.size(); ++node) {
       verdict.rollbacks += cluster_.node(node).older_copies();
+      if (!cluster_.node(node).is_search_node() || !cluster_.node(node).running()) continue;
+      for (const auto route : {daemon::SearchRoute::kLocal, daemon::SearchRoute::kDigest})
+        verdict.from_mirrors += cluster_.node(node).searches().counts()[static_cast<size_t>(route)];
     }
     verdict.log = weather_.log();
     return verdict;

@@ -41,6 +41,7 @@ struct Verdict {
   size_t acknowledged = 0;
   std::map<Verb, size_t> in_collections;  // acknowledged requests; of inserts, the winners
   size_t later_pages = 0;                 // acknowledged searches with a cursor
+  size_t from_mirrors = 0;                // searches, since the last start of each search node
   Millis healed_after = 0;
   net::Epoch epoch = 0;    // of the last ring
   uint64_t horizon = 0;    // the same

@@ -107,4 +107,36 @@ TEST_CASE("A stale replica corrects typos by what the quorum holds, not by its o
   }
 }
 
+TEST_CASE(
+    "A search node serves its mirrors within the bound, and with consistency one when alone") {
+  const auto replica = StartNode("a");
+  const std::string links = "/api/v1/collections/links";
+  const auto add = [&](const std::string& word) {
+    REQUIRE(RawClient(replica->port()).Ask("PUT", links + "/words/" + word).status / 100 == 2);
+  };
+  add("a");
+  DaemonProcessOptions options;
+  options.flags = {"--role", "search", "--max-staleness", "1h"};
+  const auto mirror = StartNode("b", replica->address(), options);
+  REQUIRE(mirror->running());
+  const auto status_of = [&](const std::string& target) {
+    return RawClient(mirror->port()).Get(target).status;
+  };
+  CHECK(Get(*mirror, links + "/search?q=") == R"({"results":["a"]})");
+  add("b");
+  CHECK(status_of(links + "/words/b") == 200);
+  add("c");
+  CHECK(Get(*mirror, links + "/search?q=&consistency=quorum") == R"({"results":["a","b","c"]})");
+  CHECK(Await([&] { return Has(Get(*mirror, links + "/search?q="), R"("c")"); }, kPatience));
+
+  replica->Kill();
+  CHECK(status_of("/search?q=") == 200);
+  CHECK(status_of("/search?q=&consistency=quorum") == 503);
+  CHECK(
+      Await([&] { return status_of(links + "/search?q=") == 503; }, kPatience));  // the lease ends
+  CHECK(Get(*mirror, links + "/search?q=a&consistency=one") == R"({"results":["a"]})");
+  CHECK(status_of(links + "/words/a?consistency=one") == 200);
+  CHECK(status_of(links + "/words/d?consistency=one") == 404);
+}
+
 }  // namespace trifecta::test

@@ -1,7 +1,7 @@
 // What protocols 2 to 4 add to the messages between coordinators and replicas.
-#include "daemon/replication/agreed_search.h"
 #include "daemon/replication/digest_table.h"
 #include "daemon/replication/messages.h"
+#include "daemon/replication/round_messages.h"
 #include "daemon/update/update_messages.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
@@ -65,24 +65,29 @@ TEST_CASE("The bytes of values, blocks and the new flags are fixed") {
         "0100ac020186800100000068e5cf8b0101000e035b315d");
 }
 
-TEST_CASE("The bytes of searches by replica set and of their confirmations are fixed") {
+TEST_CASE("The bytes of searches by replica set and of rounds are fixed") {
   const storage::Cursor bound{"b", 7, 1, 4};
   const std::vector<PartitionFence> fences = {kGoldenFence};
   storage::Page page;
   page.Add({"a", WordState::Weighing(9)});
-  CheckGolden(SearchRequest{{fences}, {"a", storage::PrefixQuery()}, true, true, bound},
-              "01 0e 01 01 fd01 ac02 03 0162 01 07 04 0161 00 0a 02 00 00 00");
-  CheckGolden(Headed<SearchReply>{{{std::vector<uint64_t>{2}}, page, {{0, 9, 3}}, bound}},
-              "01 00 ac02 01 01 0200000000000000 0162 01 07 04 01 00 09 03 01 0c 12 00 61");
-  CheckGolden(ChangesRequest{{{fences, {2, 1}}}},
-              "01 0f 01 01 fd01 ac02 02 0200000000000000 0100000000000000");
-  CheckGolden(Headed<ChangesReply>{{{std::nullopt, storage::Page(), page}}},
-              "01 00 ac02 03 00 01 00 01 01 0c 12 00 61");
+  const SearchRequest search{fences, {"a", storage::PrefixQuery()}, true, bound};
+  const std::string search_hex = "01 0e 01 01 fd01 ac02 02 0162 01 07 04 0161 00 0a 02 00 00 00";
+  CheckGolden(search, search_hex);
+  CHECK(Encode(FreshSearchRequest{300, Encode(search)}) == "\x01\x13\xac\x02" + Encode(search));
+  CheckGolden(Headed<SearchReply>{{page, {{0, 9, 3}}, bound}},
+              "01 00 ac02 00 0162 01 07 04 01 00 09 03 01 0c 12 00 61");
+  CheckGolden(
+      RoundRequest{300, 5, true, {{0, 1, {2}}, {4, 9, {3}, 77}}},
+      "01 12 ac02 0500000000000000 01 02 00 01 01 0200000000000000 04 09 4d 0300000000000000");
+  CheckGolden(Headed<RoundReply>{{78, {{2, PartitionChanges::kPage, {0, 0, 6}, page}}}},
+              "01 00 ac02 4e 01 02 01 00 00 0600000000000000 01 0c 12 00 61");
   CHECK(IsMalformed(SearchRequest{{}, {"a", storage::PrefixQuery()}}));
-  CHECK(IsMalformed(SearchRequest{{fences}, {"a", storage::ByteRange()}}));
-  for (const size_t sums : {size_t{0}, kHistorySumsMax + 1}) {
-    CHECK(IsMalformed(ChangesRequest{{{fences, std::vector<uint64_t>(sums)}}}));
-  }
+  CHECK(IsMalformed(SearchRequest{fences, {"a", storage::ByteRange()}}));
+  CHECK(IsMalformed(FreshSearchRequest{0, Encode(ScanRequest{fences})}));
+  CHECK(IsMalformed(RoundRequest{.runs = {{0, 1, std::vector<uint64_t>(kRunSumsMax + 1)}}}));
+  CHECK(IsMalformed(RoundRequest{.runs = {{0, 2, {1}}, {1, 1}}}));
+  CHECK(IsMalformed(RoundRequest{.runs = {{net::kPartitionsMax, 1}}}));
+  CHECK(IsMalformed(Headed<RoundReply>{{1, {{2}, {2}}}}));
 }
 
 TEST_CASE("Updates of one kind keep the bytes of protocol 3, and mixed ones name each kind") {
@@ -197,17 +202,12 @@ TEST_CASE("Item searches that break a rule are refused") {
   }
 }
 
-TEST_CASE("Digests tell values and blocks apart, and page hashes tell values if asked") {
+TEST_CASE("Digests tell values and blocks apart") {
   const Entry one("a", WordState::Added(kGoldenVersion, 7, Value("1")));
   const Entry two("a", WordState::Added(kGoldenVersion, 7, Value("2")));
   CHECK(EntryHash(one) != EntryHash(two));
   CHECK(EntryHash({"a", WordState::Blocked(kGoldenVersion)}) !=
         EntryHash({"a", kGoldenVersion, true}));
-  storage::Page first, second;
-  first.Add(one);
-  second.Add(two);
-  CHECK(PageHash(first) == PageHash(second));
-  CHECK(PageHash(first, true) != PageHash(second, true));
 }
 
 }  // namespace

@@ -1,12 +1,12 @@
 // Reads and increments of values, and of one key space among others.
 #include <algorithm>
 
-#include "daemon/replication/agreed_search.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "net/ring/ring_change.h"
 #include "tests/daemon/replication/collection_fixture.h"
+#include "tests/daemon/replication/routed_cluster.h"
 #include "tests/daemon/replication/write_fixture.h"
 #include "tests/support/mutations.h"
 #include "tests/support/search_options.h"
@@ -62,11 +62,7 @@ TEST_CASE("Searches and counts stay in their key space, the default collection i
                                           .fold = is_ranked,
                                           .typos = is_ranked ? 2U : 0U};
       CHECK(SortedKeys(MergedPage(&cluster, search)) == expected);
-      storage::Page own;
-      const MiniNode& node = cluster.node(2);
-      REQUIRE(SearchOwnStore(*cluster.ViewOf(2), *node.store, *node.lost, search,
-                             Consistency::kQuorum, &own));
-      CHECK(SortedKeys(own) == expected);
+      CHECK(SortedKeys(RoutedCluster(&cluster).Search(2, search).page) == expected);
     }
   }
 }
@@ -79,15 +75,8 @@ TEST_CASE("A search returns the latest value, though a replica has the same weig
       .prefix = "t",
       .after = {},
       .order = GENERATE(storage::Order::kAscending, storage::Order::kRanked)};
-  storage::Page own;
-  const MiniNode& node = cluster.node(1);
-  const auto agreement = SearchOwnStore(*cluster.ViewOf(1), *node.store, *node.lost, search,
-                                        Consistency::kQuorum, &own);
-  REQUIRE(agreement);
-  AgreedSearch comparison(agreement.value_or(Agreement()), kDeadline);
-  cluster.Run(&comparison);
-  CHECK_FALSE(comparison.agreed());
-  const storage::Page page = MergedPage(&cluster, search);
+  const storage::Page page = GENERATE(true, false) ? MergedPage(&cluster, search)
+                                                   : RoutedCluster(&cluster).Search(1, search).page;
   REQUIRE(page.size() == 1);
   CHECK(page.state(0).value.bytes() == "Leeds");
 }

@@ -3,7 +3,6 @@
 #include <map>
 #include <tuple>
 
-#include "daemon/replication/agreed_search.h"
 #include "daemon/replication/search_operation.h"
 #include "storage/base/item.h"
 #include "tests/daemon/replication/collection_fixture.h"
@@ -41,16 +40,7 @@ struct ItemSearch {
                  : *storage::ItemQuery::Parse(typed, filters);
   }
 
-  // As the daemon falls back: the local result if another replica agrees with it, or else a merge.
   storage::Page PageOf(MiniCluster* cluster, const storage::SearchOptions& options) const {
-    storage::Page own;
-    const MiniNode& node = cluster->node(coordinator);
-    if (const auto agreement = SearchOwnStore(*cluster->ViewOf(coordinator), *node.store,
-                                              *node.lost, options, Consistency::kQuorum, &own)) {
-      AgreedSearch comparison(*agreement, cluster->now() + 1'000);
-      cluster->Run(&comparison, coordinator);
-      if (comparison.agreed()) return own;
-    }
     SearchOperation search(options, false, Consistency::kQuorum, cluster->now() + 1'000);
     cluster->Run(&search, coordinator);
     INFO(search.status().ToString());

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/replication/messages.h"
+#include "daemon/replication/round_messages.h"
 
 namespace trifecta::replication {
 
@@ -30,7 +31,7 @@ inline std::vector<std::string> SampleRequests() {
           EncodeStatusRequest(),
           Encode(ranked),
           Encode(StatesRequest{{fence}, {"trial", "tribe"}}),
-          Encode(AgreeRequest{ranked, 0x0123456789abcdef})};
+          Encode(RoundRequest{300, 0x0123456789abcdef, true, {{0, 1, {2, 1}}, {4, 9, {3}, 77}}})};
 }
 
 inline std::vector<std::string> SampleReplies() {
@@ -57,7 +58,7 @@ inline std::vector<std::string> SampleReplies() {
           Encode(head, ShardsReply{{"", "tr"}}),
           Encode(head, status),
           Encode(head, StatesReply{{held, {}}}),
-          Encode(head, AgreeReply{true})};
+          Encode(head, RoundReply{78, {{2, PartitionChanges::kAll, digest, scan.page}}})};
 }
 
 }  // namespace trifecta::replication

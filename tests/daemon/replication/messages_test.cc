@@ -80,8 +80,8 @@ TEST_CASE("Every request is read as it was written, and says its kind") {
   CHECK(Again<DigestRequest>(all[4]) == all[4]);
   CHECK(Again<ScanRequest>(all[7]) == all[7]);
   CHECK(Again<StatesRequest>(all[8]) == all[8]);
-  CHECK(Again<AgreeRequest>(all[9]) == all[9]);
-  constexpr size_t kKinds[] = {1, 2, 3, 5, 4, 7, 8, 3, 9, 11};
+  CHECK(Again<RoundRequest>(all[9]) == all[9]);
+  constexpr size_t kKinds[] = {1, 2, 3, 5, 4, 7, 8, 3, 9, 18};
   REQUIRE(all.size() == std::size(kKinds));
   for (size_t i = 0; i < all.size(); ++i) {
     const auto kind = KindOf(all[i]);
@@ -120,7 +120,7 @@ TEST_CASE("Every reply is read as it was written") {
   CHECK(AgainReply<ShardsReply>(all[6]) == all[6]);
   CHECK(AgainReply<StatusReply>(all[7]) == all[7]);
   CHECK(AgainReply<StatesReply>(all[8]) == all[8]);
-  CHECK(AgainReply<AgreeReply>(all[9]) == all[9]);
+  CHECK(AgainReply<RoundReply>(all[9]) == all[9]);
 }
 
 TEST_CASE("Outcomes keep what they say of the version before and the newest") {

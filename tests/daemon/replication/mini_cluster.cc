@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "storage/base/text.h"
-#include "tests/daemon/replication/set_route.h"
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/fake_store.h"
 
@@ -34,7 +33,7 @@ MiniCluster::MiniCluster(Options options) {
     node.number = number;
     node.zone = ring.Find(number)->zone;
     node.store = options.store ? options.store(number) : std::make_unique<FakeStore>();
-    node.digests = std::make_unique<replication::DigestTable>();
+    node.digests = std::make_unique<replication::DigestTable>(options.journal_bytes);
     node.digests->SetRing(ring);
     node.store->Observe(node.digests.get());
     const std::atomic<bool> stop = false;
@@ -276,19 +275,6 @@ void MiniCluster::Run(Operation* operation, NodeNumber coordinator) {
 void MiniCluster::RunUntilAnswered(Operation* operation, NodeNumber coordinator) {
   Start(operation, coordinator);
   RunUntil(operation, &Operation::answered);
-}
-
-std::optional<storage::Page> MiniCluster::SearchBySets(NodeNumber coordinator,
-                                                       const storage::SearchPlan& plan,
-                                                       replication::Consistency consistency) {
-  const auto run = [&](const auto& operation) {
-    Run(operation.get(), coordinator);
-    return Status::Ok();
-  };
-  const MiniNode& at = node(coordinator);
-  const replication::SetRoute route{ViewOf(coordinator), at.store.get(), at.lost.get(),
-                                    at.digests.get(),    now_ + 1'000,   run};
-  return route.Search(plan, consistency);
 }
 
 Lookup MiniCluster::Held(NodeNumber number, std::string_view word) const {

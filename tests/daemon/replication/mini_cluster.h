@@ -80,6 +80,7 @@ struct MiniClusterOptions {
   unsigned copies = 3;
   // Nothing: a FakeStore.
   std::function<std::unique_ptr<storage::Store>(NodeNumber)> store;
+  size_t journal_bytes = replication::kJournalBytesMax;
 };
 
 class MiniCluster {
@@ -111,6 +112,7 @@ class MiniCluster {
   void Forget(replication::Operation* operation);
   // The calls that wait, oldest first.
   const std::vector<Flight>& flights() const { return flights_; }
+  Flight& flight(size_t index) { return flights_.at(index); }
   // Lets the call at `index` meet its fate.
   void Deliver(size_t index);
   // Until none waits but lost ones; calls that come up meanwhile too.
@@ -126,11 +128,6 @@ class MiniCluster {
   // Start, then all of it until it is done, or answered. Throws when that comes to nothing.
   void Run(replication::Operation* operation, NodeNumber coordinator = 1);
   void RunUntilAnswered(replication::Operation* operation, NodeNumber coordinator = 1);
-
-  // The confirmed page of a SetSearch. Nothing if the search must take another route.
-  std::optional<storage::Page> SearchBySets(
-      NodeNumber coordinator, const storage::SearchPlan& plan,
-      replication::Consistency consistency = replication::Consistency::kQuorum);
 
   // What a call comes to instead of its node's fate.
   std::function<Fate(const Flight&)> fate_of;

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "daemon/replication/round_messages.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "tests/daemon/replication/mini_cluster.h"
@@ -265,20 +266,33 @@ TEST_CASE("What the store refuses is said as what it is") {
   CHECK(node.Ask(Encode(LookupRequest{{0, 1}, "a"}), &lookup).refusal == Refusal::kUnavailable);
 }
 
+TEST_CASE("A replica refuses the confirmations of release 0.3.0, and a search before its round") {
+  Fixture node;
+  const std::string search =
+      Encode(SearchRequest{{node.FenceOf("a")}, {"a", storage::PrefixQuery()}});
+  SearchReply reply;
+  CHECK(node.Ask(search, &reply).refusal == Refusal::kNone);
+  CHECK(node.Ask(Encode(FreshSearchRequest{0, search}), &reply).refusal == Refusal::kUnavailable);
+  std::string witnessed = search;
+  witnessed.at(6) = 1;
+  CHECK(node.Ask(witnessed, &reply).text == "malformed replica message: unknown flags");
+  CHECK(node.Ask("\x01\x0b", &reply).refusal == Refusal::kFailed);
+  CHECK(node.Ask("\x01\x0f", &reply).refusal == Refusal::kFailed);
+}
+
 TEST_CASE("Each read is stopped at its own deadline") {
   Fixture node;
   const ScanRequest scan{node.AllFences(), storage::SearchOptions{"", "", 10}};
-  AgreeRequest agree;
-  agree.scan = scan;
+  const SearchRequest search{node.AllFences(), {"", storage::PrefixQuery()}};
   const auto now = std::chrono::steady_clock::now();
   const std::vector deadlines = {now, now, now + std::chrono::hours(1)};
   const auto replies =
-      node.AnswerAll({Encode(scan), Encode(agree), Encode(scan)}, 1, {}, deadlines);
+      node.AnswerAll({Encode(scan), Encode(search), Encode(scan)}, 1, {}, deadlines);
   ScanReply page;
-  AgreeReply agreed;
+  SearchReply found;
   CHECK(Fixture::Read(replies[0], &page).refusal == Refusal::kUnavailable);
   CHECK(Fixture::Read(replies[0], &page).text == kReadTimedOut);
-  CHECK(Fixture::Read(replies[1], &agreed).text == kReadTimedOut);
+  CHECK(Fixture::Read(replies[1], &found).text == kReadTimedOut);
   CHECK(Fixture::Read(replies[2], &page).refusal == Refusal::kNone);
 }
 

@@ -7,6 +7,7 @@
 #include "storage/base/item.h"
 #include "storage/search/ranker.h"
 #include "tests/daemon/replication/collection_fixture.h"
+#include "tests/daemon/replication/routed_cluster.h"
 #include "tests/net/ring/ring_samples.h"
 
 namespace trifecta::replication {
@@ -48,23 +49,17 @@ struct ReplicaSets {
     Put({owners.begin(), owners.end()}, id, Item(weight));
   }
 
-  // The ids of the best two, or "fallback".
+  // The ids of the best two, after the route unless that is "sets".
   std::string Ids(NodeNumber coordinator = 1, Consistency consistency = Consistency::kQuorum) {
-    calls.clear();
-    cluster.fate_of = [this](const MiniCluster::Flight& flight) {
-      calls.emplace_back(*KindOf(flight.call.request), flight.call.to);
-      request = flight.call.request;
-      return cluster.node(flight.call.to).fate;
-    };
-    const auto page = cluster.SearchBySets(coordinator, SetPlan("york"), consistency);
-    if (!page) return "fallback";
-    std::string ids;
-    for (size_t i = 0; i < page->size(); ++i) ids += TextOf(page->word(i));
+    const storage::Page page = routed.Search(coordinator, SetPlan("york"), {consistency}).page;
+    std::string ids = routed.route == "sets" ? "" : routed.route + " ";
+    for (size_t i = 0; i < page.size(); ++i) ids += TextOf(page.word(i));
     return ids;
   }
 
-  using Calls = std::vector<std::pair<RequestKind, NodeNumber>>;
-  static constexpr RequestKind kSearch = RequestKind::kSearch, kChanges = RequestKind::kChanges;
+  using Calls = RoutedCluster::Calls;
+  static constexpr RequestKind kSearch = RequestKind::kSearch, kRound = RequestKind::kRound,
+                               kFreshSearch = RequestKind::kFreshSearch;
 
   ReplicaSets() {
     for (NodeNumber node = 1; node <= cluster.size(); ++node) cluster.node(node).zone = "";
@@ -73,22 +68,22 @@ struct ReplicaSets {
   MiniCluster cluster{{6, 8, 3, {}}};
   net::Ring ring = *cluster.node(1).ring;
   uint64_t time = 0;
-  Calls calls;          // of the last search
-  std::string request;  // of its last call
+  RoutedCluster routed{&cluster};
+  const Calls& calls = routed.calls;
 };
 
-TEST_CASE_METHOD(ReplicaSets, "Each replica set is searched once and confirmed once") {
+TEST_CASE_METHOD(ReplicaSets, "Each replica set is searched once, after one round") {
   Place({{1, 2, 3}, {4, 5, 6}, {3, 2, 1}, {6, 5, 4}});
   Add("a", 1);
   Add("b", 2);
   Add("c", 3);
   Add("d", 4);
   CHECK(Ids() == "dc");
-  CHECK(calls == Calls{{kSearch, 4}, {kChanges, 2}, {kChanges, 5}});
+  CHECK(Ids() == "dc");  // without the first probes
+  CHECK(calls == Calls{{kRound, 2}, {kFreshSearch, 4}, {kRound, 5}});
   CHECK(Ids(1, Consistency::kOne) == "dc");
   CHECK(calls == Calls{{kSearch, 4}});
-  CHECK(Ids(1, Consistency::kAll) == "fallback");
-  CHECK(calls.empty());
+  CHECK(Ids(1, Consistency::kAll) == "merge dc");
 }
 
 TEST_CASE_METHOD(ReplicaSets, "The coordinators outside a set each have a searcher of their own") {
@@ -102,22 +97,21 @@ TEST_CASE_METHOD(ReplicaSets, "The coordinators outside a set each have a search
   CHECK(searchers == NodeSet{2, 3, 5});
 }
 
-TEST_CASE_METHOD(ReplicaSets, "A node in two sets searches both, unless it is paused or dead") {
+TEST_CASE_METHOD(ReplicaSets, "A node in two sets searches both, unless it is excluded or dead") {
   Place({{2, 3, 4}, {4, 5, 6}});
-  const auto roles = [this](const std::vector<NodeNumber>& paused) {
+  const auto roles = [this](const std::vector<NodeNumber>& excluded) {
     std::string text;
     for (const SearchShare& share :
-         CoverBySets(*cluster.ViewOf(1), PartitionsToSearch(ring, SetPlan("")),
-                     Consistency::kQuorum, paused)) {
-      text += StrCat(share.searcher, "/", share.witness, " ");
+         CoverBySets(*cluster.ViewOf(1), PartitionsToSearch(ring, SetPlan("")), excluded)) {
+      text += StrCat(share.searcher, " ");
     }
     return text;
   };
-  CHECK(roles({}) == "4/2 4/5 ");
-  CHECK(roles({4}) == "2/3 5/6 ");
+  CHECK(roles({}) == "4 ");
+  CHECK(roles({4}) == "2 5 ");
   cluster.node(4).live = false;
-  CHECK(roles({}) == "2/3 5/6 ");
-  CHECK(roles({5}).empty());
+  CHECK(roles({}) == "2 5 ");
+  CHECK(roles({5, 6}).empty());
 }
 
 TEST_CASE_METHOD(ReplicaSets, "A searcher returns only its own entries that can enter the page") {
@@ -128,7 +122,7 @@ TEST_CASE_METHOD(ReplicaSets, "A searcher returns only its own entries that can 
   Add("b", weight);
   CHECK(Ids(1, Consistency::kOne) == (weight > 7 ? "a1b" : "a1a2"));
   const NodeNumber node = GENERATE(4, 5);
-  const std::string_view bytes = request;
+  const std::string_view bytes = routed.last_request;
   std::vector<std::string> replies;
   cluster.node(node).replica->Answer(cluster.node(node).ring, node, {&bytes, 1}, &replies);
   ReplyHead head;
@@ -144,98 +138,83 @@ TEST_CASE_METHOD(ReplicaSets, "What a former replica has kept neither shows nor 
   Put({4}, "a1", Item(8));
   CHECK(Ids() == "ab");
   Put({4}, "a2", Item(7));
-  CHECK(Ids() == "fallback");
+  CHECK(Ids() == "merge ab");
 }
 
-TEST_CASE_METHOD(ReplicaSets, "A write in flight matters only if it would change the page") {
-  Place({{1, 2, 3}});
+TEST_CASE_METHOD(ReplicaSets, "Every searcher first fetches the writes that it has missed") {
+  Place({{1, 2, 3}, {4, 5, 6}});
   Add("a", 9);
   Add("b", 7);
-  Add("c", 1);
-  const NodeNumber coordinator = GENERATE(1, 4);
-  std::string expected = "fallback";
-  SECTION("it has reached the searcher first") {
-    Put({1}, "c", Item(8));
-    expected = "ac";
-  }
-  SECTION("each replica lacks some, which stay off the page") {
-    Put({1}, "d", Item(2));
-    Put({2}, "c", Item(7));
-    Put({2}, "e", Item(99, "Leeds"));
-    Put({2}, "f", WordState({++time, 1}, true));
-    Hold(&cluster, {2}, LeadOfWords("other", 0) + "a", Item(99));
-    expected = "ab";
-  }
-  SECTION("it enters the page") { Put({2}, "c", Item(8)); }
-  SECTION("it changes a weight") { Put({2}, "a", Item(1)); }
-  SECTION("it changes a tag") { Put({2}, "a", Item(9, "York", "a=2")); }
-  SECTION("it deletes a result") { Put({2}, "b", WordState({++time, 1}, true)); }
-  cluster.InstallEverywhere(ring);  // as with every new view
-  CHECK(Ids(coordinator) == expected);
+  Put({2, 3}, "a", Item(1));
+  Put({5, 6}, "c", Item(8));
+  CHECK(Ids() == "cb");
 }
 
-TEST_CASE_METHOD(ReplicaSets, "A witness that no longer remembers a difference confirms nothing") {
-  Place({{1, 2, 3}});
-  SECTION("many writes have followed") {
-    Put({2, 3}, "a", Item(9));
-    for (size_t i = 0; i < kRecentChangesMax; ++i) Add("b", 1);
-  }
-  SECTION("it was a bulk write") {
-    LargeEntries(SetKey("a"), kRecentChangesMax + 1).StoreOn(&cluster, {2, 3});
-  }
-  SECTION("it has counted the partition again") {
-    Put({2, 3}, "a", Item(9, "Leeds"));
-    cluster.node(2).digests->Forget({});
-    cluster.Install(2, ring);
-  }
-  CHECK(Ids() == "fallback");
+TEST_CASE_METHOD(ReplicaSets, "A searcher catches up once for all attempts of a search") {
+  Place({{4, 5, 6}});
+  Add("a", 1);
+  REQUIRE(Ids() == "a");
+  storage::SearchPlan plan = SetPlan("yrok");
+  std::get<storage::TermQuery>(plan.query).typos.automatic = true;
+  CHECK(routed.Search(1, plan).page.size() == 1);
+  CHECK(calls == Calls{{kFreshSearch, 4}, {kRound, 5}, {kFreshSearch, 4}});
 }
 
-TEST_CASE_METHOD(ReplicaSets, "A searcher or witness that cannot vouch for its data is not used") {
+TEST_CASE_METHOD(ReplicaSets, "A searcher keeps the staleness bound of its coordinator") {
+  Place({{4, 5, 6}});
+  routed.Boot(1, {}, 500);
+  REQUIRE(Ids().empty());
+  Put({5, 6}, "a", Item(1));
+  routed.RunFor(400);
+  CHECK(routed.Search(1, SetPlan("york"), {.is_bounded = true}).page.empty());
+  routed.RunFor(100);
+  CHECK(routed.Search(1, SetPlan("york"), {.is_bounded = true}).page.size() == 1);
+}
+
+TEST_CASE_METHOD(ReplicaSets, "A searcher that cannot vouch for its data is not used") {
   Place({{1, 2, 3}, {4, 5, 6}});
   Add("b", 1);
-  REQUIRE(Ids() == "b");
-  MiniNode& node = cluster.node(GENERATE(1, 2, 4, 5));
+  MiniNode& node = cluster.node(GENERATE(1, 4));
   SECTION("it has lost entries") { node.lost->Set({{SetKey("a"), SetKey("c")}}); }
   SECTION("it is counting") { node.digests->Forget({}); }
-  SECTION("it has another ring") {
+  SECTION("it has an older ring") {
     ++ring.epoch;
     for (net::Partition& partition : ring.partitions) partition.changed = ring.epoch;
-    cluster.Install(node.number, ring);
+    for (NodeNumber other = 1; other <= cluster.size(); ++other) {
+      if (other != node.number) cluster.Install(other, ring);
+    }
   }
-  CHECK(Ids() == "fallback");
+  CHECK(Ids() == "merge b");
+}
+
+TEST_CASE_METHOD(ReplicaSets, "Other replicas stand in for an unreachable or silent searcher") {
+  Place({{2, 3, 4}, {4, 5, 6}});
+  Add("a", 1);
+  Add("b", 2);
+  cluster.node(4).fate = GENERATE(Fate::kRefuse, Fate::kLoseRequest);
+  CHECK(Ids() == "ba");
+  CHECK(routed.took <= kSearcherPatience);
+  CHECK(Ids() == "ba");
+  CHECK(routed.took == 0);
+}
+
+TEST_CASE_METHOD(ReplicaSets, "A late searcher and its stand-in give each result once") {
+  Place({{1, 2, 3}, {4, 5, 6}});
+  Add("a", 1);
+  Add("b", 2);
+  routed.delays = {{2, 500}, {3, 500}, {4, 100}, {5, 100}, {6, 100}};
+  CHECK(Ids() == "ba");
 }
 
 TEST_CASE_METHOD(ReplicaSets,
-                 "An unreachable or silent replica leaves the search to another route") {
-  Place({{4, 5, 6}});
-  const NodeNumber node = GENERATE(4, 5);
-  cluster.node(node).fate = GENERATE(Fate::kRefuse, Fate::kLoseRequest);
-  const Millis began = cluster.now();
-  CHECK(Ids() == "fallback");
-  if (node == 4) CHECK(cluster.now() - began <= kSearcherPatience);
-}
-
-TEST_CASE_METHOD(ReplicaSets, "Before protocol 3, no search goes by replica sets") {
+                 "Before protocol 3, no search goes by replica sets, but rounds work") {
   Place({{1, 2, 3}, {1, 2, 4}});
   ring.protocol = 2;
   cluster.InstallEverywhere(ring);
   Add("a", 1);
   Add("b", 2);
-  CHECK(Ids(4) == "fallback");
-  CHECK(Ids() == "fallback");
-  CHECK(calls.empty());
-}
-
-TEST_CASE_METHOD(ReplicaSets, "One call confirms a hundred partitions") {
-  std::vector<std::string> borders;
-  for (int i = 100; i < 200; ++i) borders.push_back(SetKey(StrCat(i)));
-  Place({{1, 2, 3}});
-  ring = net::SplitAt(ring, borders);
-  cluster.InstallEverywhere(ring);
-  Add("150", 1);
-  CHECK(Ids() == "150");
-  CHECK(calls == Calls{{kChanges, 2}});
+  CHECK(Ids(4) == "merge ba");
+  CHECK(Ids() == "digest ba");
 }
 
 // Four partitions on five or six nodes, with writes that miss replicas, and moves.
@@ -252,7 +231,7 @@ class ChangingSets : ReplicaSets {
     random_.Below(3) == 0 ? Move() : Write();
   }
 
-  // Compares each page of a search with a scan, and counts those that the route has settled.
+  // Compares each page of a search with a scan, and counts those that needed no merge.
   void CheckPages(size_t* settled, size_t* unsettled) {
     storage::SearchPlan plan = AnyPlan();
     MiniNode& down = cluster.node(AnySet()[0]);
@@ -263,19 +242,21 @@ class ChangingSets : ReplicaSets {
     const std::vector<storage::SortKey> ranks = Scan(plan);
     for (size_t first = 0; first <= ranks.size(); first += plan.limit) {
       if (first > 0) plan.after = storage::Cursor::At(ranks[first - 1]);
-      const auto page = cluster.SearchBySets(AnySet()[0], plan);
-      ++*(page ? settled : unsettled);
-      if (!page) continue;
-      REQUIRE(page->size() == std::min(plan.limit, ranks.size() - first));
-      for (size_t i = 0; i < page->size(); ++i) {
-        REQUIRE(page->word(i) == ranks[first + i].key);
-        const WordState& newest = newest_.at(std::string(page->word(i)));
-        REQUIRE(page->state(i).weight == newest.weight);
-        if (plan.values) REQUIRE(page->state(i).value == newest.value);
+      const NodeNumber coordinator = AnySet()[0];
+      const RoutedCluster::Outcome found = routed.Search(coordinator, plan);
+      REQUIRE(found.status.ok());
+      ++*(routed.route != "merge" ? settled : unsettled);
+      REQUIRE(found.page.size() == std::min(plan.limit, ranks.size() - first));
+      for (size_t i = 0; i < found.page.size(); ++i) {
+        REQUIRE(found.page.word(i) == ranks[first + i].key);
+        const WordState& newest = newest_.at(std::string(found.page.word(i)));
+        REQUIRE(found.page.state(i).weight == newest.weight);
+        if (plan.values) REQUIRE(found.page.state(i).value == newest.value);
       }
     }
     down.fate = Fate::kDeliver;
     down.live = true;
+    routed.RunFor(200);
   }
 
  private:
@@ -359,7 +340,7 @@ class ChangingSets : ReplicaSets {
   std::map<std::string, WordState> newest_;
 };
 
-TEST_CASE("Confirmed pages equal a full scan, through missed writes, moves and dead nodes") {
+TEST_CASE("Pages equal a full scan, through missed writes, moves and dead nodes") {
   size_t settled = 0, unsettled = 0;
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     ChangingSets sets(seed);
@@ -370,7 +351,7 @@ TEST_CASE("Confirmed pages equal a full scan, through missed writes, moves and d
     }
   }
   CHECK(settled > 2 * unsettled);
-  CHECK(unsettled > 50);
+  CHECK(unsettled > 0);
 }
 
 }  // namespace

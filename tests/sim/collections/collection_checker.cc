@@ -191,6 +191,8 @@ class CollectionJudge {
   CollectionJudge(const CollectionHistory& history, bool strict)
       : history_(history), strict_(strict) {
     for (const CollectionRequest& request : history.requests) {
+      times_[request.begin] = request.began_at;
+      if (request.end != 0) times_[request.end] = request.ended_at;
       if (!request.value.empty()) writers_[request.value.bytes()] = &request;
       if (!request.generation || !MayTakeEffect(request)) continue;
       if (ReplacesGeneration(request.verb)) changes_[request.name].push_back(&request);
@@ -208,7 +210,8 @@ class CollectionJudge {
         continue;
       CheckGeneration(request);
       if (request.not_found || ReplacesGeneration(request.verb) || MayBePurged(request)) continue;
-      if (CheckOrigins(request)) CheckResult(request);
+      if (!CheckOrigins(request)) continue;
+      request.staleness == 0 ? CheckResult(request) : CheckResult(Backdated(request));
     }
     CheckOrders();
     return std::move(violations_);
@@ -240,12 +243,27 @@ class CollectionJudge {
     return write.outlived_lease && IsSuperseded(write);
   }
 
+  // A bounded read is judged as if it had begun earlier, but not before its generation's publish.
+  CollectionRequest Backdated(CollectionRequest read) {
+    const uint64_t begin = read.begin;
+    for (auto event = std::make_reverse_iterator(times_.find(begin));
+         event != times_.rend() && event->second + read.staleness >= read.began_at; ++event)
+      read.begin = event->first;
+    for (const CollectionRequest* change : changes_[read.name]) {
+      if (change->generation == read.generation)
+        read.begin = std::clamp(change->begin, read.begin, begin);
+    }
+    return read;
+  }
+
   void CheckOrders() {
     std::map<std::tuple<std::string_view, Generation, std::string_view>, Requests> by_key;
     for (const CollectionRequest& request : history_.requests) {
       const bool counts =
           request.verb == Verb::kCounter || (request.verb <= Verb::kLookup && request.generation);
-      if (!counts || request.outcome == Outcome::kFailed || request.not_found) continue;
+      if (!counts || request.staleness > 0 || request.outcome == Outcome::kFailed ||
+          request.not_found)
+        continue;
       for (const std::string& word : request.words)
         by_key[{request.name, GenerationOf(request), word}].push_back(&request);
     }
@@ -547,6 +565,7 @@ class CollectionJudge {
   std::map<std::string_view, const CollectionRequest*> writers_;  // by value
   std::map<std::string_view, Requests> changes_;                  // drops and publishes, by name
   std::map<std::pair<std::string_view, Generation>, Words> words_;
+  std::map<uint64_t, Millis> times_;  // of events
   std::vector<Violation> violations_;
 };
 

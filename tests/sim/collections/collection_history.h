@@ -72,6 +72,7 @@ struct CollectionRequest {
   std::optional<Generation> generation{};  // that it used, or that a drop or publish began
   bool not_found = false;                  // the collection does not exist in that generation
   bool outlived_lease = false;             // a write whose generation may have been purged
+  Millis staleness = 0;                    // that a search or lookup was allowed
   bool inserted = false;
   storage::Page entries{};  // what a lookup or search found, or an increment left
   uint64_t count = 0;

@@ -103,13 +103,32 @@ TEST_CASE("a replica that searches items alone shows old texts and weights, and 
             [](Flaws* flaws) { flaws->trusts_own_store = true; });
 }
 
-TEST_CASE(
-    "a search of other replica sets that ignores the changes of their witnesses misses items") {
+TEST_CASE("a search of other replica sets whose searchers do not catch up misses items") {
   Scenario scenario = OverBadLinks();
   scenario.cluster.nodes = 6;
   scenario.collections.items = true;
   scenario.collections.insert_races = scenario.collections.block_races = 0;
   MustBreak(Rule::kItemMissed, scenario, [](Flaws* flaws) { flaws->trusts_searchers = true; });
+}
+
+TEST_CASE("a node that stretches its staleness bound shows old values") {
+  Scenario scenario = OverBadLinks();
+  scenario.cluster.max_staleness = 100;
+  scenario.collections.insert_races = scenario.collections.block_races = 0;
+  scenario.climate.partition = 1;
+  MustBreak(Rule::kValueLost, scenario, [](Flaws* flaws) { flaws->stretches_bound = true; });
+}
+
+TEST_CASE("a bounded search that may be older than its generation shows a part of it") {
+  Scenario scenario = CollectionsAlone();
+  scenario.cluster.topology = true;
+  scenario.cluster.mirrors = {"*", "*"};
+  scenario.cluster.max_staleness = 5'000;
+  scenario.come_by = 0;
+  scenario.collections.clients = 8;
+  scenario.collections.publishes = 30;
+  scenario.collections.searches = 500;
+  MustBreak(Rule::kValueLost, scenario, [](Flaws* flaws) { flaws->ignores_publish = true; });
 }
 
 TEST_CASE("items that are loaded while their collection is being dropped are published as items") {

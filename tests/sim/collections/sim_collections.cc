@@ -5,13 +5,13 @@
 #include <utility>
 
 #include "daemon/cluster/generation_sweeper.h"
+#include "daemon/coordinator/local_read.h"
+#include "daemon/repair/mirror_keeper.h"
 #include "daemon/replication/count_operation.h"
 #include "daemon/replication/lookup_operation.h"
-#include "daemon/replication/search_operation.h"
 #include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "daemon/update/write_route.h"
-#include "tests/daemon/replication/set_route.h"
 #include "tests/support/search_options.h"
 
 namespace trifecta::sim {
@@ -39,6 +39,9 @@ SimCollections::SimCollections(Parts parts)
                 .wait = std::bind_front(&SimCollections::Wait, this),
                 .random = RandomBits()}) {
   if (!flaws_.no_sweep) Post([this] { Sweep(); });
+  if (node_.is_search_node()) Post([this] { KeepMirrors(); });
+  if (node_.options().max_staleness > 0)
+    Post([this] { Repeat([this] { return collections_.RenewLeases(); }); });
 }
 
 void SimCollections::After(Millis delay, Fibers::Task task) {
@@ -120,7 +123,8 @@ Status SimCollections::Serve(CollectionRequest* request) {
     const std::string lead = LeadOfWords(request->name, 0);
     if (request->update == MutationKind::kIncrement) return Increment(request, lead);
     const bool reads = request->update == MutationKind::kSettle;
-    return reads ? Read(request, lead) : Update(request->update, request, lead);
+    return reads ? Read(request, lead, OptionsOf(*request))
+                 : Update(request->update, request, lead);
   }
   using enum daemon::Access;
   daemon::CollectionRef collection{request->name, request->hidden};
@@ -129,7 +133,11 @@ Status SimCollections::Serve(CollectionRequest* request) {
     request->generation = scope.generation;
     const std::string lead =
         flaws_.short_names ? LeadOfWords(scope.name.substr(0, 4), scope.generation) : scope.lead;
-    return WritesWords(request->verb) ? Write(request, lead) : Read(request, lead);
+    if (WritesWords(request->verb)) return Write(request, lead);
+    CallOptions options = OptionsOf(*request);
+    options.may_use_mirror = true;
+    options.is_bounded = request->begin % 3 != 0;
+    return Read(request, lead, flaws_.ignores_publish ? options : scope.ForRead(options));
   };
   if (!WritesWords(request->verb))
     return collections_.Read(collection, kReadWords, OptionsOf(*request), serve);
@@ -178,7 +186,7 @@ void SimCollections::Sweep() {
   Millis skipped = 0;
   const auto clock = [&] { return now() + skipped; };
   const auto purge = [this](const std::vector<WordRange>& dead) {
-    After(0, [this, dead] { parts_.purge(dead); });  // a process cannot die within its fiber
+    After(0, [this, dead] { (void)parts_.purge(dead); });  // a process cannot die within its fiber
     return Status::Ok();
   };
   daemon::GenerationSweeper sweeper(
@@ -188,6 +196,29 @@ void SimCollections::Sweep() {
         view() == nullptr ? clock() + replication::kCatalogLeaseWait : sweeper.Step();
     if (flaws_.early_purge && view() != nullptr) skipped += replication::kCatalogLeaseWait;
     Wait([&](Task wake) { After(due - std::min(due, clock()), std::move(wake)); });
+  }
+}
+
+void SimCollections::KeepMirrors() {
+  const auto purge = [this](const std::vector<WordRange>& ranges) {
+    Status status;
+    Wait([&](const Task& wake) {
+      After(0, [&, wake] {
+        status = parts_.purge(ranges);
+        if (node_.running()) wake();
+      });
+    });
+    return status;
+  };
+  replication::MirrorKeeper keeper(
+      {&catch_up(), &node_.store(), &node_.digests(), parts_.dead, run_, purge});
+  Repeat([&] { return keeper.Step(); });
+}
+
+void SimCollections::Repeat(const std::function<Millis()>& step) {
+  while (true) {
+    const Millis due = view() == nullptr ? now() + replication::kRoundPeriod : step();
+    Wait([&](Task wake) { After(due - std::min(due, now()), std::move(wake)); });
   }
 }
 
@@ -247,7 +278,7 @@ Result<daemon::SearchResult> SimCollections::SearchAndWait(storage::SearchPlan p
   CollectionRequest search{.limit = plan.limit,
                            .after = std::string(TextOf(plan.after.key)),
                            .deadline = options.DeadlineMillis()};
-  TRIFECTA_RETURN_IF_ERROR(Search(&search, plan.prefix));
+  TRIFECTA_RETURN_IF_ERROR(Search(&search, plan.prefix, options));
   return daemon::SearchResult{.page = std::move(search.entries), .plan = plan, .missing = {}};
 }
 
@@ -315,7 +346,7 @@ Status SimCollections::Increment(CollectionRequest* request, const std::string& 
 
 Status SimCollections::Insert(CollectionRequest* request, const std::string& lead) {
   if (flaws_.unordered_inserts) {
-    TRIFECTA_RETURN_IF_ERROR(Read(request, lead));
+    TRIFECTA_RETURN_IF_ERROR(Read(request, lead, OptionsOf(*request)));
     request->inserted = request->entries.empty();
     return request->inserted ? Put(*request, lead, Verb::kPut) : Status::Ok();
   }
@@ -329,10 +360,18 @@ Status SimCollections::Insert(CollectionRequest* request, const std::string& lea
 
 // Reads -------------------------------------------------------------------------------------------
 
-Status SimCollections::Read(CollectionRequest* request, const std::string& lead) {
+Status SimCollections::Read(CollectionRequest* request, const std::string& lead,
+                            const CallOptions& options) {
   const std::string key = lead + request->words.front();
   request->entries.Clear();
-  if (request->verb == Verb::kSearch) return Search(request, key);
+  request->staleness = options.is_bounded ? node_.options().max_staleness : 0;
+  if (request->verb == Verb::kSearch) return Search(request, key, options);
+  if (const auto hit = request->verb == Verb::kLookup ? FindHit(&catch_up(), key, options, this)
+                                                      : std::nullopt) {
+    request->entries.Add({key, *hit});
+    return Status::Ok();
+  }
+  request->staleness = 0;
   if (request->verb == Verb::kCount) {
     const Result<uint64_t> count = Count(key, OptionsOf(*request));
     if (count.ok()) request->count = *count;
@@ -346,8 +385,8 @@ Status SimCollections::Read(CollectionRequest* request, const std::string& lead)
   return Status::Ok();
 }
 
-// As daemon/coordinator/search_router.cc does.
-Status SimCollections::Search(CollectionRequest* request, const std::string& prefix) {
+Status SimCollections::Search(CollectionRequest* request, const std::string& prefix,
+                              CallOptions options) {
   const std::string after = request->after.empty() ? "" : prefix + request->after.key;
   const storage::SearchOptions search{.prefix = prefix,
                                       .after = after,
@@ -359,30 +398,17 @@ Status SimCollections::Search(CollectionRequest* request, const std::string& pre
                                       .items = request->items,
                                       .after_tier = request->after.tier,
                                       .after_length = request->after.length};
-  const replication::SetRoute route{node_.view(),           &node_.store(),    &node_.lost(),
-                                    &node_.digests(),       request->deadline, run_,
-                                    flaws_.trusts_searchers};
-  if (auto page =
-          flaws_.trusts_own_store ? std::nullopt : route.Search(search, Consistency::kQuorum)) {
-    request->entries = std::move(*page);
-    return Status::Ok();
-  }
-  const auto agreement = replication::SearchOwnStore(
-      *node_.view(), node_.store(), node_.lost(), search, Consistency::kQuorum, &request->entries);
-  if (agreement && (flaws_.trusts_own_store || ReplicasAgree(*agreement, request->deadline))) {
-    return Status::Ok();
-  }
-  const auto merge = std::make_shared<replication::SearchOperation>(
-      search, false, Consistency::kQuorum, request->deadline);
-  TRIFECTA_RETURN_IF_ERROR(Await(merge));
-  request->entries = merge->page();
-  return Status::Ok();
-}
-
-bool SimCollections::ReplicasAgree(const replication::Agreement& agreement, Millis deadline) {
-  if (agreement.with.empty()) return true;
-  const auto results = std::make_shared<replication::AgreedSearch>(agreement, deadline);
-  return Run(results).ok() && results->agreed();
+  if (flaws_.trusts_own_store) options.consistency = Consistency::kOne;
+  Status outcome;
+  Wait([&](const Task& wake) {
+    node_.searches().Search(search, options,
+                            [&, wake](const Status& status, daemon::SearchResult&& found) {
+                              outcome = status;
+                              request->entries = std::move(found.page);
+                              wake();
+                            });
+  });
+  return outcome;
 }
 
 }  // namespace trifecta::sim

@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "daemon/coordinator/collections.h"
-#include "daemon/replication/agreed_search.h"
 #include "daemon/replication/dead_generations.h"
 #include "daemon/update/updater.h"
 #include "tests/sim/collections/collection_history.h"
@@ -26,7 +25,7 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
     SimNode* node = nullptr;
     replication::DeadRanges* dead = nullptr;
     // Removes the ranges from the store. The process may die of it.
-    std::function<void(const std::vector<WordRange>&)> purge;
+    std::function<Status(const std::vector<WordRange>&)> purge;
   };
   explicit SimCollections(Parts parts);
 
@@ -61,6 +60,7 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
   std::chrono::steady_clock::time_point Monotonic() override { return node_.clock().Monotonic(); }
   uint64_t RandomBits() override { return parts_.network->random()->Next(); }
   replication::ViewPtr view() override { return node_.view(); }
+  replication::CatchUp& catch_up() override { return node_.catch_up(); }
   Status CheckHasCollections() const override { return node_.view()->CheckHasCollections(); }
   void Post(Task task) override;
   void AfterLeaseWait(Task task) override {
@@ -89,11 +89,13 @@ class SimCollections final : daemon::CatalogRuntime, daemon::KeySpace {
                 const std::string& lead);
   Status Increment(CollectionRequest* request, const std::string& lead);
   Status Insert(CollectionRequest* request, const std::string& lead);
-  Status Read(CollectionRequest* request, const std::string& lead);
-  Status Search(CollectionRequest* request, const std::string& prefix);
-  bool ReplicasAgree(const replication::Agreement& agreement, Millis deadline);
+  Status Read(CollectionRequest* request, const std::string& lead, const CallOptions& options);
+  Status Search(CollectionRequest* request, const std::string& prefix, CallOptions options);
   Status ChangeGeneration(CollectionRequest* request);
   void Sweep();
+  void KeepMirrors();
+  // Calls `step` whenever it is due, once the node has a ring.
+  void Repeat(const std::function<Millis()>& step);
   Status Run(const std::shared_ptr<replication::Operation>& operation);
   template <typename SomeOperation>
   Status Await(const std::shared_ptr<SomeOperation>& operation);

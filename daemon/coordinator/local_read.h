@@ -1,0 +1,72 @@
+// When a request may be answered from this node's own store.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+
+#include "daemon/coordinator/requests.h"
+#include "daemon/replication/catch_up.h"
+#include "storage/base/expiry.h"
+
+namespace trifecta::daemon {
+
+// What a read demands of the partitions that it covers.
+struct Freshness {
+  // For a request that arrives now.
+  static Freshness Of(const replication::CatchUp& catch_up, const CallOptions& options) {
+    const bool is_weak = options.consistency == Consistency::kOne;
+    if (is_weak && !catch_up.is_mirror()) return {};
+    const replication::Moment exact = catch_up.Since(0);
+    if ((!is_weak && !options.is_bounded) || options.learned_at >= replication::BootTimeOf(exact))
+      return {exact};
+    // An earlier round may have brought only a part of the generation.
+    const replication::Moment whole = replication::MomentAt(options.learned_at + 1);
+    if (is_weak) return {whole, true};
+    return {std::max(whole, catch_up.Since(catch_up.max_staleness()))};
+  }
+  // Any mirror that was once complete.
+  static Freshness LastResort() { return {1}; }
+
+  bool IsMetBy(const replication::CatchUp::Standing& standing) const {
+    return standing.is_held && standing.fresh >= since && !(must_keep_up && standing.is_behind);
+  }
+
+  replication::Moment since = 0;
+  bool must_keep_up = false;
+};
+
+// Whether the request falls back on Freshness::LastResort after this failure.
+inline bool HasLastResort(const replication::CatchUp& catch_up, const CallOptions& options,
+                          const Status& status) {
+  return catch_up.is_mirror() && options.may_use_mirror &&
+         options.consistency == Consistency::kOne && status.code() == StatusCode::kUnavailable;
+}
+
+// The key's state in this node's store, if that is fresh enough now. An entry that is due at the
+// cluster time `now` is returned as its tombstone.
+inline std::optional<Lookup> FindLocally(replication::CatchUp* catch_up, std::string_view key,
+                                         const Freshness& freshness, uint64_t now) {
+  const replication::CatchUp::Standing standing = catch_up->StandingOf(key);
+  if (!freshness.IsMetBy(standing)) return std::nullopt;
+  Result<Lookup> found = catch_up->store().Get(key);
+  if (!found.ok() || !catch_up->StillHolds(standing)) return std::nullopt;
+  ExpireIfDue(key, now, &*found);
+  return *found;
+}
+
+// The live entry, if the lookup needs no other node. A miss is left to the replicas, so that a new
+// entry is found at once.
+inline std::optional<Lookup> FindHit(replication::CatchUp* catch_up, std::string_view key,
+                                     const CallOptions& options, Clock* clock) {
+  const bool may_be_stale = options.consistency == Consistency::kOne
+                                ? options.may_use_mirror && catch_up->is_mirror()
+                                : options.is_bounded && catch_up->max_staleness() > 0;
+  if (!may_be_stale) return std::nullopt;
+  std::optional<Lookup> found =
+      FindLocally(catch_up, key, Freshness::Of(*catch_up, options), clock->WallMilliseconds());
+  if (found && !found->live()) found.reset();
+  return found;
+}
+
+}  // namespace trifecta::daemon
