@@ -46,7 +46,8 @@ NodeEntry ParseNode(const JsonValue& json) {
 
 std::string NodeEntry::Lag() const {
   if (!mirror_age_ms) return "";
-  return mirrors_behind > 0 ? "behind" : Seconds(static_cast<double>(*mirror_age_ms) / 1000);
+  return (mirrors_behind > 0 ? "behind, " : "") +
+         Seconds(static_cast<double>(*mirror_age_ms) / 1000);
 }
 
 const NodeEntry* ClusterDocument::self() const {

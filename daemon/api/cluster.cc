@@ -44,7 +44,15 @@ void WriteNode(const net::Ring& ring, const NodeSnapshot& node, JsonWriter* json
   node.clock_offset_ms ? json->Number(*node.clock_offset_ms) : json->Null();
   json->Key("uptime_seconds").Number(status.uptime_seconds);
   json->Key("ring_epoch").Number(status.ring_epoch);
-  json->Key("role").String(net::RoleName(node.member.role)).EndObject();
+  json->Key("role").String(net::RoleName(node.member.role)).Key("mirror");
+  if (const auto& mirrors = status.mirrors) {
+    json->BeginObject().Key("partitions").Number(uint64_t{mirrors->partitions});
+    json->Key("partitions_behind").Number(uint64_t{mirrors->behind});
+    json->Key("age_ms").Number(mirrors->age_ms).EndObject();
+  } else {
+    json->Null();
+  }
+  json->EndObject();
 }
 
 void WriteNodes(const ClusterSnapshot& cluster, JsonWriter* json) {

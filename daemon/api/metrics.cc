@@ -281,7 +281,8 @@ void AppendCluster(const ClusterStats& stats, std::vector<MetricFamily>* to) {
               Number(stats.without_quorum));
   AppendGauge(to, "trifecta_mirror_partitions", "Partitions that this search node mirrors.",
               Number(stats.mirrors.partitions));
-  AppendGauge(to, "trifecta_mirror_partitions_behind", "Mirrors that are being copied or repaired.",
+  AppendGauge(to, "trifecta_mirror_partitions_behind",
+              "Mirrors that are being copied or repaired, or cannot be refreshed.",
               Number(stats.mirrors.behind));
   AppendGauge(to, "trifecta_mirror_age_seconds",
               "Time since the stalest mirror was known to be current.",

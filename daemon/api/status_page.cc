@@ -70,7 +70,7 @@ std::string RowFor(const net::Ring& ring, const NodeSnapshot& node) {
       {StrCat("state ", kind), state},
       {"number share", share},
       {"number clock", "-"},
-      {"picture", ""}};
+      {"picture", node.member.is_search_node() ? "search node" : ""}};
   std::string row = StrCat("<tr role=\"row\"><th role=\"rowheader\" scope=\"row\">",
                            Escaped(node.member.address), "</th>");
   for (const auto& [name, text] : cells) {

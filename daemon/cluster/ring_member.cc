@@ -27,7 +27,7 @@ void CountPartitions(const replication::ClusterView& view, ClusterStats* stats) 
     return static_cast<size_t>(std::count_if(owners.begin(), owners.end(),
                                              [&](auto owner) { return view.IsLive(owner); }));
   };
-  const size_t wanted = std::min<size_t>(ring.replication_factor, view.nodes.size());
+  const size_t wanted = std::min<size_t>(ring.replication_factor, view.replica_count());
   stats->partitions = ring.partitions.size();
   for (const net::Partition& partition : ring.partitions) {
     const net::OwnerSets owners = net::OwnersFor(partition);
@@ -150,11 +150,17 @@ net::Millis RingMember::Uptime() const {
 
 replication::StatusReply RingMember::OwnReply() const {
   storage::StoreStats stats = cluster_.store->Stats();
-  if (const auto words = CountStoredWords(*cluster_.store); words.ok()) stats.words = *words;
+  const std::optional<replication::MirrorStats> mirrors = Mirrors();
+  if (mirrors) {
+    stats.words = 0;
+  } else if (const auto words = CountStoredWords(*cluster_.store); words.ok()) {
+    stats.words = *words;
+  }
   stats.disk_full |= node_.protocol->disk_full();
   replication::StatusReply status =
       OwnStatus(stats, cluster_.config->data_dir, TRIFECTA_VERSION, cluster_.started);
-  status.partitions = digests_.filled();
+  status.mirrors = mirrors;
+  status.partitions = mirrors ? 0 : digests_.filled();
   status.requests_per_second = rate_.PerSecond(Uptime());
   status.hints = node_.hints->hints();
   status.ring_epoch = node_.gate->view()->ring->epoch;
@@ -169,6 +175,11 @@ replication::StatusReply RingMember::OwnReply() const {
 
 bool RingMember::IsSwitching() const {
   return node_.gate->view()->IsAboutToServeUpdates() && !node_.protocol->disk_full();
+}
+
+std::optional<replication::MirrorStats> RingMember::Mirrors() const {
+  if (!node_.gate->view()->IsSearchNode()) return std::nullopt;
+  return coordinator_.mirror_stats();
 }
 
 ClusterSnapshot RingMember::LocalSnapshot() {
@@ -266,9 +277,11 @@ ClusterStats RingMember::LocalStats() const {
   stats.name = view->ring->cluster_name;
   stats.id = view->ring->cluster_id;
   stats.clocks = ReportClocks(cluster_);
-  stats.members = view->nodes.size();
+  stats.members = view->replica_count();
+  stats.mirrors = coordinator_.mirror_stats();
   const std::map<net::NodeId, int64_t> offsets = node_.protocol->ClockOffsets();
   for (const replication::NodeView& node : view->nodes) {
+    if (node.is_search_node) continue;
     stats.members_live += node.live;
     if (node.number == view->self) continue;
     MemberStats& other = stats.others.emplace_back();

@@ -69,6 +69,7 @@ class RingMember : public ClusterSource {
   std::shared_ptr<const Lexicon> lexicon() const override;
   std::string GivenUp() const override { return node_.gate->view()->given_up; }
   bool IsSwitching() const override;
+  std::optional<replication::MirrorStats> Mirrors() const override;
 
  private:
   net::Millis Uptime() const;

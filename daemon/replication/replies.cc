@@ -9,7 +9,7 @@
 namespace trifecta::replication {
 namespace {
 
-constexpr uint8_t kReads = 1, kWrites = 2;
+constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4;
 constexpr uint8_t kScanEnd = 1, kScanBusy = 2;
 
 // An outcome's byte. What is not said is as in the outcome before: a bulk load has one version, and
@@ -186,9 +186,16 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
         reply.uptime_seconds, reply.streams_left, reply.requests_per_second}) {
     PutVarint(&bytes, number);
   }
-  PutFixed(&bytes, static_cast<uint8_t>((reply.reads ? kReads : 0) | (reply.writes ? kWrites : 0)));
+  PutFixed(&bytes, static_cast<uint8_t>((reply.reads ? kReads : 0) | (reply.writes ? kWrites : 0) |
+                                        (reply.mirrors ? kHasMirrors : 0)));
   PutText(&bytes, reply.message, kReplyTextBytesMax);
   PutText(&bytes, reply.version, kReplyTextBytesMax);
+  if (const auto& mirrors = reply.mirrors) {
+    PutVarint(&bytes, mirrors->partitions);
+    PutVarint(&bytes, mirrors->behind);
+    PutVarint(&bytes, mirrors->age_ms);
+    PutFixed(&bytes, static_cast<uint8_t>(mirrors->was_complete));
+  }
   return bytes;
 }
 
@@ -277,6 +284,8 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply) {
   reply->writes = (flags & kWrites) != 0;
   reply->message = from.Text(kReplyTextBytesMax);
   reply->version = from.Text(kReplyTextBytesMax);
+  if ((flags & kHasMirrors) != 0)
+    reply->mirrors = MirrorStats{from.Varint(), from.Varint(), from.Varint(), from.Bool()};
   return from.status();
 }
 

@@ -312,5 +312,19 @@ TEST_CASE("Writes the golden files of index version 2", "[.][write-golden-index]
   test::WriteFolder(kIndex2Directory, WriteIndex2());
 }
 
+TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",
+                 "[threads]") {
+  options.memtable_bytes = 16 << 20;
+  Open();
+  REQUIRE(test::WriteAll(store.get(), NumberedItems(500)).ok());
+  const uint64_t with_index = store->Stats().memtable_bytes;
+  const test::FolderImage killed = test::ReadFolder(dir.path());
+  Close();
+  test::WriteFolder(dir.path(), killed);
+  options.background = true;
+  Open();
+  CHECK(store->Stats().memtable_bytes == with_index);
+}
+
 }  // namespace
 }  // namespace trifecta::storage

@@ -138,14 +138,22 @@ function clockOf(node) {
   return (node.clock_offset_ms > 0 ? '+' : '') + number(Math.round(node.clock_offset_ms)) + ' ms';
 }
 
+// What a search node has in place of a picture of its partitions.
+function mirrorsOf({ mirror }) {
+  if (!mirror) return 'search node';
+  const behind = mirror.partitions_behind ? `, ${number(mirror.partitions_behind)} behind` : '';
+  return `search node: ${several(mirror.partitions, 'mirror')}${behind}, lag ${(mirror.age_ms / 1000).toFixed(1)} s`;
+}
+
 function showRow(node) {
   const row = rowOf(node);
-  const [name, zone, state, share, clock] = row.children;
+  const [name, zone, state, share, clock, picture] = row.children;
   write(name, node.address);
   write(zone, node.zone || '-');
   write(state, node.state);
   write(share, (node.owns_ratio * 100).toFixed(1) + '%');
   write(clock, clockOf(node));
+  if (node.role === 'search') write(picture, mirrorsOf(node));
   row.className = isAway(node) ? 'away' : '';
   state.className = 'state ' + (isAway(node) ? 'away' : node.state === 'up' ? '' : 'changing');
   return row;
@@ -262,7 +270,7 @@ function takeRing(ring) {
 }
 
 function showRanges(cluster) {
-  const away = new Set(cluster.nodes.filter(isAway).map(node => node.address));
+  const away = new Set(cluster.nodes.filter(node => node.role !== 'search' && isAway(node)).map(node => node.address));
   const counts = new Map();
   for (const range of ranges) {
     range.up = range.owners.filter(owner => !away.has(owner)).length;
@@ -282,7 +290,7 @@ function showRanges(cluster) {
   write($('ranges'), `${several(ranges.length, 'partition')}: ${copies.join(', ')}`);
   for (const node of cluster.nodes) {
     const cell = rowOf(node).lastChild;
-    if (!cell.isConnected) continue;
+    if (!cell.isConnected || node.role === 'search') continue;
     const { held, coming } = shares.get(node.address) || { held: [], coming: [] };
     draw(cell, {
       held: outline(columns(held, () => isAway(node) ? 0.3 : 1)),

@@ -71,10 +71,26 @@ TEST_CASE("a delete that finds the word gone after a lost answer counts as done"
 
 TEST_CASE("a word is asked for and deleted in the query, percent-encoded") {
   Pair pair(Answer(200, R"({"word":"a/b c","weight":120})"));
-  CHECK(*pair.client.Find("a/b c") == 120);
+  CHECK(pair.client.Get("a/b c")->weight == 120);
   CHECK(pair.request().target == "/api/v1/words?word=a%2Fb%20c");
   CHECK(*pair.client.Delete("../+"));
   CHECK(pair.server.requests()[1].target == "/api/v1/words?word=..%2F%2B");
+}
+
+TEST_CASE("an exact read names a quorum, unless the user has chosen a level") {
+  const std::string chosen = GENERATE("", "one");
+  const std::string level = "&consistency=" + (chosen.empty() ? "quorum" : chosen);
+  Pair pair(Answer(200, R"({"weight":120,"results":[]})"));
+  ClientOptions options = pair.client.options();
+  options.consistency = chosen;
+  Client client(options);
+  SearchRequest search;
+  search.limit = 1;
+  search.exact = true;
+  CHECK(*client.Find("a") == 120);
+  REQUIRE(client.Search(search).ok());
+  CHECK(pair.server.requests()[0].target == "/api/v1/words?word=a" + level);
+  CHECK(pair.server.requests()[1].target == "/api/v1/search?q=&limit=1" + level);
 }
 
 TEST_CASE("a search gives its words, whether more follow, and whether it is complete") {

@@ -1,0 +1,80 @@
+// The CLI with a real replica and its search node.
+#include "cmd/cluster_document.h"
+#include "tests/cmd/tool.h"
+#include "tests/daemon/cluster/node_process.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::cmd {
+namespace {
+
+struct ReplicaAndSearchNode {
+  ReplicaAndSearchNode() {
+    OutputAt(*replica, {"add", "trial"});
+    search = test::StartNode("far", replica->address(),
+                             {.flags = {"--role", "search", "--max-staleness", "1h"}});
+    REQUIRE(search->running());
+    REQUIRE(test::GetUntil(*search, "/ready", R"("status":"ready")"));
+  }
+
+  static std::string OutputAt(const test::DaemonProcess& node, std::vector<std::string> arguments) {
+    const ToolResult result =
+        RunTool(std::move(arguments), {.environment = {{"TRIFECTA_NODES", node.address()}}});
+    INFO(result.output << result.error);
+    REQUIRE(result.status == 0);
+    return result.output;
+  }
+
+  std::unique_ptr<test::DaemonProcess> replica = test::StartNode("home"), search;
+};
+
+TEST_CASE_METHOD(ReplicaAndSearchNode,
+                 "the status shows a search node's role and lag, but no words") {
+  const auto cluster = ParseCluster(OutputAt(*replica, {"--json", "cluster-status"}));
+  REQUIRE(cluster->nodes.size() == 2);
+  const NodeEntry &first = cluster->nodes[0], &second = cluster->nodes[1];
+  CHECK((!first.is_search_node && !first.mirror_age_ms && first.words == 1));
+  CHECK((second.is_search_node && second.mirror_age_ms && second.words == 0 &&
+         second.owns_ratio == 0));
+  CHECK(Mentions(OutputAt(*search, {"cluster-status"}), " ROLE "));
+  CHECK(Mentions(test::Get(*replica, "/"), ">search node</td>"));
+  const std::string metrics = test::Get(*search, "/metrics");
+  CHECK(Mentions(metrics, "\ntrifecta_mirror_partitions 16\n"));
+  CHECK(Mentions(metrics, "\ntrifecta_cluster_members 1\n"));
+  CHECK(Mentions(metrics, "\ntrifecta_partitions_under_replicated 0\n"));
+}
+
+TEST_CASE_METHOD(ReplicaAndSearchNode, "a search node takes updates, and its own decommission") {
+  CHECK(OutputAt(*search, {"increment", "trial"}) == "trial\t1\n");
+  CHECK(OutputAt(*replica, {"increment", "trial"}) == "trial\t2\n");
+  CHECK(Mentions(OutputAt(*search, {"cluster", "decommission", search->address()}), "has left"));
+  CHECK(search->Wait().status == 0);
+  CHECK_FALSE(Mentions(OutputAt(*replica, {"cluster-status"}), " ROLE "));
+}
+
+TEST_CASE_METHOD(ReplicaAndSearchNode,
+                 "a stopped search node fails no check, and returns after a removal") {
+  CHECK(search->Stop().status == 0);
+  OutputAt(*replica, {"health"});
+  CHECK(Mentions(OutputAt(*replica, {"cluster", "repair"}), "1 of 1 nodes"));
+  REQUIRE(test::GetUntil(*replica, "/api/v1/cluster", R"("zone":"far","state":"d)"));
+  OutputAt(*replica, {"cluster", "remove", search->address()});
+  OutputAt(*replica, {"add", "tribe"});
+  search->Start();
+  REQUIRE(test::GetUntil(*search, "/ready", R"("status":"ready")"));
+  CHECK(OutputAt(*search, {"search", "tri"}) == "trial\ntribe\n");
+}
+
+TEST_CASE_METHOD(ReplicaAndSearchNode,
+                 "a search node that is cut off stays ready until it restarts") {
+  replica->Kill();
+  REQUIRE(test::GetUntil(*search, "/metrics", "\ntrifecta_cluster_members_live 0\n"));
+  CHECK(test::Get(*search, "/ready") == R"({"status":"ready"})");
+  CHECK(OutputAt(*search, {"search", "tri"}) == "trial\n");
+  CHECK(OutputAt(*search, {"get", "trial"}) == "trial\n");
+  search->Kill();
+  search->Start();
+  CHECK(Mentions(test::Get(*search, "/ready"), "filling its mirrors"));
+}
+
+}  // namespace
+}  // namespace trifecta::cmd
