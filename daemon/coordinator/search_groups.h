@@ -20,7 +20,7 @@ namespace trifecta::daemon {
 class SearchGroups {
  public:
   // A group of this size waits for nothing, so that groups never limit throughput.
-  static constexpr size_t kFullGroup = 16;
+  static constexpr size_t kFullGroup = 32;
 
   struct Group {
     size_t size, left;

@@ -10,6 +10,7 @@
 #include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/set_search.h"
+#include "daemon/replication/set_server.h"
 #include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/match/deadline.h"
@@ -69,12 +70,7 @@ void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, 
   search->may_be_local = options.may_use_mirror || !catch_up_.is_mirror();
   search->options = options;
   search->done = std::move(done);
-  const storage::SearchPlan& asked = search->plan;
-  // The store needs room for the longest possible word to decode each one.
-  constexpr size_t kUsualWordBytes = 24;
-  search->result.page.Reserve(
-      asked.limit + 1,
-      asked.limit * (LeadOf(asked.prefix).size() + kUsualWordBytes) + kKeyBytesMax);
+  replication::ReserveFor(search->plan, &search->result.page);
   Attempt(search);
 }
 
@@ -161,11 +157,9 @@ void SearchRouter::AwaitRound(const PendingPtr& search) {
 
 void SearchRouter::SearchSets(const PendingPtr& search) {
   if (!search->result.plan.is_ranked()) return Merge(search);
-  const replication::ClusterView& view = *search->view;
   std::vector<replication::SearchShare> shares =
-      CoverBySets(view, search->partitions, searchers_.Avoided(catch_up_.Now()));
-  if (shares.empty()) shares = CoverBySets(view, search->partitions, {});
-  if (shares.empty() || shares.back().searcher == view.self) return Merge(search);
+      searchers_.Cover(search->view, search->partitions, catch_up_.Now());
+  if (shares.empty() || shares.back().searcher == search->view->self) return Merge(search);
   replication::SetSearch::Options options{
       {}, PatienceOf(*search), search->options.DeadlineMillis(), &searchers_};
   if (search->options.consistency == Consistency::kQuorum)

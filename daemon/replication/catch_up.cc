@@ -51,11 +51,13 @@ Millis CatchUp::Peer::late_at() const {
   return unanswered.empty() ? kNever : unanswered.begin()->second + round_trips.patience();
 }
 
-// A near peer gets one pull at a time, so that each serves many searches.
-Millis CatchUp::Peer::send_at() const {
+// A near peer gets one pull at a time, so that each serves many searches. Pulls that serve none
+// hold up no search.
+Millis CatchUp::Peer::send_at(Moment oldest) const {
   constexpr size_t kPullsMax = 4;  // as many as there are connections
   if (unanswered.empty()) return 0;
   if (unanswered.size() >= kPullsMax) return kNever;
+  if (oldest != kNever && oldest > unanswered.rbegin()->first) return 0;
   const Millis spacing = round_trips.shortest() / kPullsMax;
   return unanswered.rbegin()->second + (spacing > 0 ? spacing : round_trips.patience());
 }
@@ -199,23 +201,43 @@ void CatchUp::Await(const ViewPtr& view, Waiter waiter) {
 
 void CatchUp::Plan() {
   is_plan_deferred_ = false;
-  pursued_.assign(holdings_.size(), 0);
-  // What serves the latest waiter serves the earlier ones too.
-  for (size_t i = waiters_.size(); i-- > 0;) {
-    if (std::optional<Result<bool>> outcome = Serve(waiters_[i]))
-      Release(&waiters_[i], std::move(*outcome));
-  }
-  std::erase_if(waiters_, [](const Waiter& waiter) { return waiter.done == nullptr; });
+  PlanWaiters();
+  Moment oldest = kNever;
+  for (const Waiter& waiter : waiters_) oldest = std::min(oldest, waiter.since);
   if (period_ != 0) PlanBackground();
   if (std::exchange(may_page_, false)) PlanPages();
   for (auto& [node, peer] : peers_) {
-    if (!peer.wanted.empty() && now_ >= peer.send_at())
+    if (!peer.wanted.empty() && now_ >= peer.send_at(oldest))
       Send(node, std::exchange(peer.wanted, {}), false);
-    if (!peer.wanted.empty()) WakeAt(peer.send_at());
+    if (!peer.wanted.empty()) WakeAt(peer.send_at(oldest));
     if (peer.is_chosen) WakeAt(peer.late_at());
     peer.wanted.clear();
     peer.is_chosen = false;
   }
+}
+
+// Latest first, since what serves that one serves the earlier ones. Most want the same partitions.
+void CatchUp::PlanWaiters() {
+  pursued_.assign(holdings_.size(), 0);
+  Standing standing;
+  Moment pursued = 0;
+  for (size_t i = waiters_.size(); i-- > 0;) {
+    Waiter& waiter = waiters_[i];
+    if (i + 1 == waiters_.size() || waiter.partitions != waiters_[i + 1].partitions) {
+      standing = Assess(waiter.partitions);
+      pursued = 0;
+    }
+    if (!standing.is_held || standing.fresh >= waiter.since) {
+      Release(&waiter, standing.is_held);
+    } else if (waiter.since <= pursued && now_ < waiter.until) {
+      WakeAt(waiter.until);
+    } else if (std::optional<Result<bool>> outcome = Serve(waiter)) {
+      Release(&waiter, std::move(*outcome));
+    } else {
+      pursued = waiter.since;
+    }
+  }
+  std::erase_if(waiters_, [](const Waiter& waiter) { return waiter.done == nullptr; });
 }
 
 void CatchUp::PlanBackground() {
@@ -256,15 +278,12 @@ void CatchUp::PlanPages() {
 }
 
 std::optional<Result<bool>> CatchUp::Serve(const Waiter& waiter) {
-  bool is_fresh = true;
   for (const uint32_t partition : waiter.partitions) {
     if (holdings_[partition].IsFresh(waiter.since)) continue;
-    is_fresh = false;
     if (pursued_[partition] < waiter.since && !CanReach(partition, waiter.since))
       return Result<bool>(false);
     if (now_ >= waiter.until) return Result<bool>(Silence(partition, waiter.since));
   }
-  if (is_fresh) return Result<bool>(true);
   for (const uint32_t partition : waiter.partitions) {
     if (pursued_[partition] >= waiter.since || holdings_[partition].IsFresh(waiter.since)) continue;
     pursued_[partition] = waiter.since;

@@ -128,7 +128,8 @@ class CatchUp {
 
     bool is_usable(Millis now) const { return is_live && now >= retry_at; }
     Millis late_at() const;
-    Millis send_at() const;
+    // `oldest`: the least freshness that anyone waits for.
+    Millis send_at(Moment oldest) const;
     // Peers at about the same distance have the same one.
     unsigned distance() const;
   };
@@ -146,9 +147,10 @@ class CatchUp {
   Standing Assess(std::span<const uint32_t> partitions) TRIFECTA_REQUIRES(mutex_);
 
   void Plan() TRIFECTA_REQUIRES(mutex_);
+  void PlanWaiters() TRIFECTA_REQUIRES(mutex_);
   void PlanBackground() TRIFECTA_REQUIRES(mutex_);
   void PlanPages() TRIFECTA_REQUIRES(mutex_);
-  // Nothing while it has to wait.
+  // For a waiter whose partitions are not fresh enough. Nothing while it has to wait.
   std::optional<Result<bool>> Serve(const Waiter& waiter) TRIFECTA_REQUIRES(mutex_);
   Status Silence(uint32_t partition, Moment since) TRIFECTA_REQUIRES(mutex_);
   void Release(Waiter* waiter, Result<bool> outcome) TRIFECTA_REQUIRES(mutex_);

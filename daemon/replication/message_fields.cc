@@ -82,10 +82,12 @@ void PutLookup(std::string* to, const Lookup& lookup) {
 }
 
 void PutFences(std::string* to, std::span<const PartitionFence> fences) {
-  PutVarint(to, fences.size());
+  constexpr size_t kFenceBytesMax = 5 + 10;
+  FieldWriter writer(to, (fences.size() + 1) * kFenceBytesMax);
+  writer.Varint(fences.size());
   for (const PartitionFence& fence : fences) {
-    PutVarint(to, fence.partition);
-    PutVarint(to, fence.changed);
+    writer.Varint(fence.partition);
+    writer.Varint(fence.changed);
   }
 }
 

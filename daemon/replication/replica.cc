@@ -162,6 +162,7 @@ class Batch {
   std::vector<Entry> entries_;
   std::vector<WriteOutcome> outcomes_;
   std::vector<bool> fenced_;
+  std::vector<PartitionFence> searched_;            // admitted for the last search
   bool though_lost_ = false;                        // the request has kThoughLost
   Deadline::TimePoint deadline_ = Deadline::kNone;  // of the request
 };
@@ -265,6 +266,7 @@ ReplyHead Batch::Compare(const PartitionFence& fence) const {
 }
 
 bool Batch::Admits(size_t index, std::span<const PartitionFence> fences) {
+  if (std::ranges::equal(fences, searched_)) return true;
   for (const PartitionFence& fence : fences) {
     ReplyHead compared = Compare(fence);
     if (compared.refusal == Refusal::kNone) continue;
@@ -485,6 +487,7 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
 
 void Batch::Search(size_t index, const SearchRequest& request) {
   if (!Admits(index, request.fences) || !KnowsAll(index, lost(), {})) return;
+  searched_ = request.fences;
   SearchRequest timed = request;
   timed.plan.deadline = deadline_;
   SearchReply reply;

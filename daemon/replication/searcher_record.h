@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/replication/round_trips.h"
+#include "daemon/replication/set_cover.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::replication {
@@ -31,17 +32,33 @@ class SearcherRecord {
     const MutexLock lock(&mutex_);
     avoided_until_[node] = now + kAvoidTime;
   }
-  std::vector<NodeNumber> Avoided(Millis now) {
-    std::vector<NodeNumber> nodes;
+
+  // CoverBySets, without the avoided nodes if that is possible.
+  std::vector<SearchShare> Cover(const ViewPtr& view, const std::vector<uint32_t>& partitions,
+                                 Millis now) {
+    std::vector<NodeNumber> avoided;
     const MutexLock lock(&mutex_);
     for (const auto& [node, until] : avoided_until_) {
-      if (now < until) nodes.push_back(node);
+      if (now < until) avoided.push_back(node);
     }
-    return nodes;
+    if (view != last_.view || partitions != last_.partitions || avoided != last_.avoided) {
+      last_ = {view, partitions, avoided, CoverBySets(*view, partitions, avoided)};
+      if (last_.shares.empty()) last_.shares = CoverBySets(*view, partitions, {});
+    }
+    return last_.shares;
   }
 
  private:
+  // All searches of a collection of items have the same one.
+  struct LastCover {
+    ViewPtr view;
+    std::vector<uint32_t> partitions;
+    std::vector<NodeNumber> avoided;
+    std::vector<SearchShare> shares;
+  };
+
   Mutex mutex_;
+  LastCover last_ TRIFECTA_GUARDED_BY(mutex_);
   std::map<NodeNumber, RoundTrips> round_trips_ TRIFECTA_GUARDED_BY(mutex_);
   std::map<NodeNumber, Millis> avoided_until_ TRIFECTA_GUARDED_BY(mutex_);
 };

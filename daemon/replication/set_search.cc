@@ -19,6 +19,7 @@ SetSearch::SetSearch(ViewPtr view, storage::SearchPlan plan, std::vector<SearchS
       covered_(view_->ring->partitions.size()) {
   for (const SearchShare& share : shares_) partitions_ += share.partitions.size();
   open_ = partitions_;
+  pages_.reserve(shares_.size());
   if (shares_.front().searcher != view_->self) return;
   own_share_ = std::move(shares_.front().partitions);
   shares_.erase(shares_.begin());
@@ -33,16 +34,18 @@ void SetSearch::Follow(const SetSearch& earlier) {
 
 const SearchRequest& SetSearch::RequestFor(std::span<const uint32_t> partitions) {
   request_.merged = partitions.size() < partitions_;
-  request_.fences.clear();
-  request_.fences.reserve(partitions.size());
-  for (const uint32_t partition : partitions)
-    request_.fences.push_back({partition, view_->partition(partition).changed});
+  request_.fences.resize(partitions.size());
+  for (size_t i = 0; i < partitions.size(); ++i)
+    request_.fences[i] = {partitions[i], view_->partition(partitions[i]).changed};
   return request_;
 }
 
 Status SetSearch::SearchLocally(const storage::Store& store) {
+  std::vector<storage::SortKey> rivals(candidates_.size());
+  std::ranges::transform(candidates_, rivals.begin(), &Candidate::rank);
   SearchReply reply;
-  TRIFECTA_RETURN_IF_ERROR(SearchPartitions(*view_->ring, store, RequestFor(own_share_), &reply));
+  TRIFECTA_RETURN_IF_ERROR(
+      SearchPartitions(*view_->ring, store, RequestFor(own_share_), &reply, rivals));
   Take(std::exchange(own_share_, {}), std::move(reply));
   return Status::Ok();
 }
@@ -77,7 +80,7 @@ void SetSearch::Replace(size_t asked, Millis now, Actions* actions) {
     if (one.late_at == kNever && !one.has_replied) excluded.push_back(one.share.searcher);
   }
   std::vector<uint32_t> open = asked_[asked].share.partitions;
-  std::erase_if(open, [this](uint32_t partition) -> bool { return covered_[partition]; });
+  std::erase_if(open, [this](uint32_t partition) { return covered_[partition] != 0; });
   Ask(CoverBySets(*view_, std::move(open), excluded), now, actions);
 }
 
@@ -135,15 +138,19 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
   if (reply.page.size() > request_.plan.limit ||
       reply.ranks.size() != (is_whole_ ? 0 : reply.page.size()))
     return false;
-  const size_t was_open = open_;
-  for (const uint32_t partition : partitions) open_ -= covered_[partition] ? 0 : 1;
-  const bool overlaps = was_open - open_ < partitions.size();
-  candidates_.reserve(candidates_.size() + reply.ranks.size());
+  size_t known = 0;
+  for (const uint32_t partition : partitions) known += covered_[partition];
+  open_ -= partitions.size() - known;
+  candidates_.reserve(2 * reply.ranks.size());
   for (size_t i = 0; i < reply.ranks.size(); ++i) {
-    if (!overlaps || !covered_[view_->PartitionOfWord(reply.page.word(i))])
+    reply.ranks[i].key = reply.page.word(i);
+    if (known == 0 || covered_[view_->PartitionOfWord(reply.page.word(i))] == 0)
       candidates_.push_back({reply.ranks[i], pages_.size(), i});
   }
-  for (const uint32_t partition : partitions) covered_[partition] = true;
+  for (const uint32_t partition : partitions) covered_[partition] = 1;
+  std::ranges::sort(candidates_, [](const Candidate& a, const Candidate& b) {
+    return ComesFirst(a.rank, b.rank);
+  });
   storage::Cursor& bound = request_.bound;
   if (!reply.bound.empty() && (bound.empty() || reply.bound.Precedes(bound.view())))
     bound = std::move(reply.bound);
@@ -158,8 +165,6 @@ bool SetSearch::TakePage(storage::Page* page) {
     return true;
   }
   const storage::Cursor& bound = request_.bound;
-  for (Candidate& one : candidates_) one.rank.key = pages_[one.page].word(one.index);
-  std::ranges::sort(candidates_, storage::ComesFirst, &Candidate::rank);
   page->Clear();
   for (const Candidate& one : candidates_) {
     if (page->size() == request_.plan.limit || (!bound.empty() && bound.Precedes(one.rank))) break;

@@ -63,7 +63,7 @@ class SetSearch : public Operation {
     bool is_awaited = true, has_replied = false;
   };
   struct Candidate {
-    storage::SortKey rank;  // without its key
+    storage::SortKey rank;  // its key is in the page
     size_t page = 0, index = 0;
   };
 
@@ -79,11 +79,11 @@ class SetSearch : public Operation {
   std::vector<uint32_t> own_share_;
   std::vector<SearchShare> shares_, caught_up_;  // of other nodes
   std::vector<Asked> asked_;                     // by the ID of the call, less one
-  std::vector<bool> covered_;                    // by partition
+  std::vector<uint8_t> covered_;                 // by partition
   size_t partitions_ = 0, open_ = 0;
   std::vector<storage::Page> pages_;
-  std::vector<Candidate> candidates_;
-  bool is_whole_ = false;  // the last page is of all partitions
+  std::vector<Candidate> candidates_;  // in order
+  bool is_whole_ = false;              // the last page is of all partitions
   Status failure_;
   bool answered_ = false;
 };

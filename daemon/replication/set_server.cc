@@ -3,10 +3,13 @@
 #include <algorithm>
 #include <atomic>
 #include <memory>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "net/send_burst.h"
+#include "storage/base/key.h"
+#include "storage/base/limits.h"
 #include "storage/search/ranker.h"
 
 namespace trifecta::replication {
@@ -15,25 +18,59 @@ namespace {
 // Keeps what can enter the merged page. The store has also returned entries of the node's other
 // partitions, and of those that it once had.
 Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
-                      const storage::Page& found, SearchReply* reply) {
-  std::vector<bool> fenced(ring.partitions.size());
-  for (const PartitionFence& fence : request.fences) fenced[fence.partition] = true;
+                      std::span<const storage::SortKey> rivals, SearchReply* reply) {
+  storage::Page& page = reply->page;
+  if (page.empty()) return Status::Ok();
   storage::Ranker ranker(&request.plan);
-  reply->ranks.reserve(found.size());
-  for (size_t i = 0; i < found.size(); ++i) {
-    const bool is_wanted = fenced[ring.PartitionOf(found.word(i))];
+  std::vector<storage::SortKey>& ranks = reply->ranks;
+  ranks.reserve(page.size());
+  size_t ahead = 0;  // of the rivals
+  for (size_t i = 0; i < page.size() && ranks.size() + ahead < request.plan.limit; ++i) {
+    const bool is_wanted = std::ranges::find(request.fences, ring.PartitionOf(page.word(i)),
+                                             &PartitionFence::partition) != request.fences.end();
     const bool fills_page = i + 1 == request.plan.limit;
     if (!is_wanted && !fills_page) continue;
-    storage::SortKey rank = ranker.KeyOf(found.word(i), found.state(i));
+    storage::SortKey rank = ranker.KeyOf(page.word(i), page.state(i));
     if (ranker.timed_out()) return storage::Deadline::Exceeded();
     if (!request.bound.empty() && request.bound.Precedes(rank)) break;
+    while (ahead < rivals.size() && ComesFirst(rivals[ahead], rank)) ++ahead;
     if (fills_page) reply->bound = storage::Cursor::At(rank);
     if (!is_wanted) continue;
+    if (ranks.size() < i) {
+      const std::string key(page.word(i));
+      key.copy(page.Room(key.size()), key.size());
+      page.KeepAt(ranks.size(), key.size(), page.state(i));
+    }
     rank.key = {};
-    reply->ranks.push_back(rank);
-    reply->page.Add(found.entry(i));
+    ranks.push_back(rank);
   }
+  page.Resize(ranks.size());
   return Status::Ok();
+}
+
+// Requests of one batch that have the same fences, and so wait together.
+struct WrappedSearches {
+  struct Wrapped {
+    std::string_view* request;
+    std::string_view search;
+    Moment since;
+  };
+
+  std::vector<PartitionFence> fences;
+  std::vector<Wrapped> searches{};
+};
+
+std::vector<WrappedSearches> FindWrapped(const CatchUp& catch_up,
+                                         std::span<std::string_view> requests) {
+  std::vector<WrappedSearches> groups;
+  for (std::string_view& request : requests) {
+    FreshSearchRequest fresh;
+    if (!IsFreshSearch(request) || !Decode(request, &fresh).ok()) continue;
+    if (groups.empty() || groups.back().fences != fresh.fences)
+      groups.push_back({std::move(fresh.fences)});
+    groups.back().searches.push_back({&request, fresh.search, catch_up.Since(fresh.staleness)});
+  }
+  return groups;
 }
 
 }  // namespace
@@ -50,34 +87,43 @@ void UnwrapSearches(CatchUp* catch_up, const ViewPtr& view, std::span<std::strin
     if (--*left == 0) done();
   };
   const net::SendBurst burst;
-  for (std::string_view& request : requests) {
-    FreshSearchRequest fresh;
-    if (!IsFreshSearch(request) || !Decode(request, &fresh).ok()) continue;
+  for (WrappedSearches& group : FindWrapped(*catch_up, requests)) {
     std::vector<uint32_t> partitions;
-    partitions.reserve(fresh.fences.size());
-    for (const auto& [partition, changed] : fresh.fences) {
+    partitions.reserve(group.fences.size());
+    for (const auto& [partition, changed] : group.fences) {
       if (partition < view->ring->partitions.size() &&
           view->partition(partition).changed == changed)
         partitions.push_back(partition);
     }
-    if (partitions.size() < fresh.fences.size()) continue;
-    const Moment since = catch_up->Since(fresh.staleness);
+    if (partitions.size() < group.fences.size()) continue;
+    const Moment since =
+        std::ranges::max(group.searches, {}, &WrappedSearches::Wrapped::since).since;
+    auto unwrap = [=, searches = std::move(group.searches)](const Result<bool>&) {
+      const Moment fresh = catch_up->StandingOf(view, partitions).fresh;
+      for (const WrappedSearches::Wrapped& one : searches) {
+        if (fresh >= one.since) *one.request = one.search;
+      }
+      leave();
+    };
     ++*left;
-    catch_up->Await(view, {partitions, since, until,
-                           [=, place = &request, search = fresh.search](const Result<bool>&) {
-                             if (catch_up->StandingOf(view, partitions).fresh >= since)
-                               *place = search;
-                             leave();
-                           }});
+    catch_up->Await(view, {std::move(partitions), since, until, std::move(unwrap)});
   }
   leave();
 }
 
+void ReserveFor(const storage::SearchPlan& plan, storage::Page* page) {
+  // The store needs room for the longest possible word to decode each one.
+  constexpr size_t kUsualWordBytes = 24;
+  page->Reserve(plan.limit + 1,
+                plan.limit * (LeadOf(plan.prefix).size() + kUsualWordBytes) + kKeyBytesMax);
+}
+
 Status SearchPartitions(const net::Ring& ring, const storage::Store& store,
-                        const SearchRequest& request, SearchReply* reply) {
+                        const SearchRequest& request, SearchReply* reply,
+                        std::span<const storage::SortKey> rivals) {
+  ReserveFor(request.plan, &reply->page);
   TRIFECTA_RETURN_IF_ERROR(store.Search(request.plan, &reply->page));
-  if (!request.merged) return Status::Ok();
-  return SelectForMerge(ring, request, std::exchange(reply->page, {}), reply);
+  return request.merged ? SelectForMerge(ring, request, rivals, reply) : Status::Ok();
 }
 
 }  // namespace trifecta::replication

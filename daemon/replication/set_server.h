@@ -19,8 +19,13 @@ bool IsFreshSearch(std::string_view request);
 void UnwrapSearches(CatchUp* catch_up, const ViewPtr& view, std::span<std::string_view> requests,
                     Millis until, std::function<void()> done);
 
-// The caller has checked the fences, and checks that the node has lost nothing.
+// Gives the page room for the usual results of the plan.
+void ReserveFor(const storage::SearchPlan& plan, storage::Page* page);
+
+// The caller has checked the fences, and checks that the node has lost nothing. `rivals` are the
+// sorted results of other partitions; what they push off the page is left out.
 Status SearchPartitions(const net::Ring& ring, const storage::Store& store,
-                        const SearchRequest& request, SearchReply* reply);
+                        const SearchRequest& request, SearchReply* reply,
+                        std::span<const storage::SortKey> rivals = {});
 
 }  // namespace trifecta::replication

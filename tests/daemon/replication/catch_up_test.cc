@@ -2,6 +2,7 @@
 #include "daemon/replication/catch_up.h"
 
 #include "daemon/coordinator/local_read.h"
+#include "daemon/replication/catalog_leases.h"
 #include "daemon/replication/round_server.h"
 #include "tests/daemon/replication/routed_cluster.h"
 #include "tests/daemon/replication/uneven_cluster.h"
@@ -230,6 +231,29 @@ TEST_CASE_METHOD(Rounds,
   CHECK(Words(1) == "digest");
   CHECK(routed.calls == Calls{{kRound, 3}});
   CHECK(routed.took == 80);
+}
+
+TEST_CASE_METHOD(Rounds, "A background round delays no search") {
+  Boot(1, 1'000);
+  routed.delays[2] = 10;
+  routed.RunFor(kRoundPeriod + 1);
+  CHECK(Words(1) == "digest");
+  CHECK(routed.took == 10);
+}
+
+TEST_CASE("A lease is due for renewal while it is in use, and dates its generation") {
+  CatalogLeases leases;
+  const auto learned_at = [&] { return leases.Find("shop").value_or(LeasedRecord()).learned_at; };
+  leases.Note("shop", {1, true}, 0, 80);
+  CHECK(leases.Expiring(500, 9).empty());
+  CHECK(leases.Expiring(1'000, 9) == std::vector<std::string>{"shop"});
+  leases.Note("shop", {1, true}, 1'000, 1'080);
+  CHECK(learned_at() == 80);
+  leases.Note("shop", {2, true}, 700'000, 700'080);
+  CHECK(learned_at() == 700'080);
+  CHECK(leases.Expiring(701'000, 9).empty());
+  leases.BeginRenewal("shop", 701'000);
+  CHECK(leases.Expiring(701'000, 9).size() == 1);
 }
 
 TEST_CASE_METHOD(Rounds, "The staleness bound is kept or refused") {

@@ -175,7 +175,11 @@ TEST_CASE_METHOD(ReplicaSets, "A searcher that cannot vouch for its data is not 
   Place({{1, 2, 3}, {4, 5, 6}});
   Add("b", 1);
   MiniNode& node = cluster.node(GENERATE(1, 4));
-  SECTION("it has lost entries") { node.lost->Set({{SetKey("a"), SetKey("c")}}); }
+  SECTION("it has lost entries") {
+    node.lost->Set({{SetKey("a"), SetKey("c")}});
+    CHECK(Ids(1, Consistency::kOne) == "merge b");
+    routed.RunFor(200);
+  }
   SECTION("it is counting") { node.digests->Forget({}); }
   SECTION("it has an older ring") {
     ++ring.epoch;
