@@ -18,7 +18,7 @@ constexpr size_t kSurplusMax = 1'000;
 }  // namespace
 
 Millis MirrorKeeper::Step() {
-  constexpr Millis kIdlePause = 100, kForeignPeriod = 5'000;
+  constexpr Millis kIdlePause = 100, kFullDiskPause = 1'000, kForeignPeriod = 5'000;
   // A busy replica gets a rest of some times the page's duration.
   constexpr Millis kBusyFactor = 4, kBusyPauseMax = 150;
   const Millis began = parts_.catch_up->Now();
@@ -35,7 +35,7 @@ Millis MirrorKeeper::Step() {
   parts_.catch_up->EndRepair(job_, has_more.ok() && DropSurplus().ok());
   repair_ = nullptr;
   surplus_ = {};
-  return now;
+  return now + (has_more.status().code() == StatusCode::kDiskFull ? kFullDiskPause : 0);
 }
 
 bool MirrorKeeper::Begin() {
@@ -44,7 +44,7 @@ bool MirrorKeeper::Begin() {
   job_ = std::move(*job);
   const WordRange range = job_.ring->RangeOf(job_.partition);
   const std::optional<Digest> own = parts_.digests->Of(range);
-  if (!own || parts_.store->IsDiskFull()) {
+  if (!own) {
     parts_.catch_up->EndRepair(job_, false);
     return false;
   }

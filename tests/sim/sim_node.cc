@@ -244,9 +244,10 @@ void SimNode::CheckpointLater() {
 
 void SimNode::StartRounds() {
   Process* const process = process_.get();
-  const auto start = [process](const auto& operation, SimNetwork::Task answered,
-                               net::RequestTrace*) {
-    process->read_runner->Run(operation, std::move(answered));
+  const auto start_on = [](SimRunner* runner) {
+    return [runner](const auto& operation, SimNetwork::Task answered, net::RequestTrace*) {
+      runner->Run(operation, std::move(answered));
+    };
   };
   const auto post = [this](SimNetwork::Task task) {
     network_->After(options_.index, Within(options_.pace.serve_max),
@@ -262,11 +263,13 @@ void SimNode::StartRounds() {
     });
   };
   process->catch_up = std::make_unique<replication::CatchUp>(replication::CatchUp::Parts{
-      process->store.get(), process->digests.get(), &process->lost, &clock_, start, post, wake_at,
+      process->store.get(), process->digests.get(), &process->lost, &clock_,
+      start_on(process->runner.get()), post, wake_at,
       is_search_node() ? replication::MirroredRanges(options_.mirror) : std::vector<WordRange>(),
       options_.max_staleness * (options_.flaws.stretches_bound ? 10 : 1)});
-  process->searches = std::make_unique<daemon::SearchRouter>(daemon::SearchRouter::Parts{
-      process->catch_up.get(), [process] { return process->view; }, start, post});
+  process->searches = std::make_unique<daemon::SearchRouter>(
+      daemon::SearchRouter::Parts{process->catch_up.get(), [process] { return process->view; },
+                                  start_on(process->read_runner.get()), post});
 }
 
 std::unique_ptr<SimUpkeep> SimNode::MakeUpkeep() {
