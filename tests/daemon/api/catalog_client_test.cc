@@ -28,7 +28,8 @@ TEST_CASE("A catalog read does not wait for the creation of another collection")
     };
   };
   std::unique_ptr<daemon::CatalogClient> catalog;  // outlives the runtime's threads
-  daemon::SystemRuntime runtime({&api.store, api.local.get(), &api.gate});
+  daemon::SystemRuntime runtime({&api.store, api.local.get(), &api.gate},
+                                &api.coordinator->catch_up());
   catalog = std::make_unique<daemon::CatalogClient>(&runtime);
   REQUIRE_FALSE(catalog->IsOnlyMember());
   catalog->Get("new", replication::CollectionType::kWords, {}, report_to(&created));

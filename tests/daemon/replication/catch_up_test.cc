@@ -320,7 +320,8 @@ TEST_CASE_METHOD(Rounds,
   CHECK_FALSE(Stats().was_complete);
   routed.keeper(kMirror).Step();
   REQUIRE(cluster.Held(kMirror, "a10000").live());
-  Delete({1, 2, 3}, "a10000");
+  Delete({1, 3}, "a10000");
+  SetFate({3}, Fate::kRefuse);
   routed.Keep(kMirror, 1'000);
   CHECK(Words(kMirror) == "digest a10001 a10002");
   CHECK(Stats().behind == 0);
