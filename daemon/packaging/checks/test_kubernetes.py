@@ -70,6 +70,8 @@ class ChartTest(unittest.TestCase):
     def test_the_api_server_accepts_every_option_under_the_restricted_profile(self):
         for values in ["replicas=1,auth.enabled=false,podDisruptionBudget.enabled=false",
                        "tls.existingSecret=a,auth.existingSecret=b,service.type=LoadBalancer",
+                       "searchReplicas=2,search.resources.limits.memory=2Gi,"
+                       "search.service.type=NodePort,search.service.externalTrafficPolicy=Local",
                        "image.pullSecrets={a},podLabels.a=b,podAnnotations.a=b,nodeSelector.a=b,"
                        "tolerations[0].operator=Exists,priorityClassName=a,service.annotations.a=b,"
                        "persistence.storageClass=a,spread.zones=DoNotSchedule,listenAddress=[::],"
@@ -102,6 +104,12 @@ class ChartTest(unittest.TestCase):
             "config.scoped_token_file=a": "use the value auth.existingSecret",
             "auth.enabled=false,service.type=NodePort": "invalid value service.type",
             "auth.enabled=false,auth.existingSecret=a": "invalid value auth.existingSecret",
+            "service.externalTrafficPolicy=Local": "a ClusterIP has no external traffic",
+            "config.role=search": "use the value searchReplicas",
+            "config.mirror=shop": "use the value search.config.mirror",
+            "searchReplicas=1,search.config.seeds=a": "invalid value search.config.seeds",
+            "searchReplicas=1,auth.enabled=false,search.service.type=NodePort":
+                "invalid value search.service.type",
             "serviceMonitor.enabled=true": "install the Prometheus Operator",
         }.items():
             self.assertIn(message, refusal("helm", "template", CHART, "--set",
@@ -297,6 +305,29 @@ class InstallationTest(PlayedTest):
         release.await_pods(0)
         release.apply(*values)
         release.verify(5)
+
+    def test_search_nodes_come_and_go_behind_their_own_service_and_disturb_no_replica(self):
+        release = self.release("wide")
+        release.apply()
+        release.load(1000)
+        replicas = {pod["metadata"]["uid"] for pod in release.pods()}
+        self.assertIn("--max-staleness", refusal(
+            *release.command("searchReplicas=1", "search.config.max_staleness=soon")))
+        with release.writing() as failures:
+            for count in 2, 1, 2:
+                release.apply(f"searchReplicas={count}", "search.config.max_staleness=1s")
+        self.assertEqual(failures, [])
+        self.assertCountEqual([node["role"] for node in release.nodes()],
+                              ["replica"] * 3 + ["search"] * 2)
+        for service, mirrors in ("wide-trifecta", False), ("wide-trifecta-search", True):
+            curl = "curl", "-fsS", "-H", f"Authorization: Bearer {release.secret('token')}"
+            self.assertIn('"a000000"', run(*curl, f"http://{service}:8000/search?q=a000000"))
+            metrics = run(*curl, f"http://{service}:8000/metrics")
+            self.assertEqual(bool(re.search(r"\ntrifecta_mirror_partitions [1-9]", metrics)),
+                             mirrors)
+        release.apply("searchReplicas=0")
+        release.cli("health", "--wait", "2m")
+        self.assertEqual({pod["metadata"]["uid"] for pod in release.pods()}, replicas)
 
     def test_a_rollback_does_not_remove_pods_that_are_pending(self):
         release = self.release("back")

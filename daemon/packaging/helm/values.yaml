@@ -1,7 +1,22 @@
 # docs/kubernetes.md explains these values and the procedures that change them.
 
-# The number of nodes. Lowering it with `helm upgrade` decommissions the surplus nodes first.
+# The number of nodes that store replicas. Lowering it with `helm upgrade` decommissions the surplus
+# nodes first.
 replicas: 3
+
+# The number of search nodes. Their Service has the suffix `-search`.
+searchReplicas: 0
+# Search nodes share all other values with the replicas.
+search:
+  # Overrides keys of `config`, such as `max_staleness: 1s` or `mirror: [shop-*]`.
+  config: {}
+  # Replaces `resources`, unless it is empty.
+  resources: {}
+  service:
+    type: ClusterIP
+    port: 8000
+    externalTrafficPolicy: ""
+    annotations: {}
 
 image:
   # Required: where you pushed the image that you built.
@@ -39,6 +54,9 @@ resources:
 service:
   type: ClusterIP
   port: 8000
+  # For a NodePort or LoadBalancer. `Local` keeps the visitors' addresses, which rate limits and
+  # clicks need.
+  externalTrafficPolicy: ""
   annotations: {}
 
 # How long a stopping node keeps serving, so that Services can stop sending it requests.

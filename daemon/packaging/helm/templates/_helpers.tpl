@@ -7,6 +7,26 @@
 {{- $name -}}
 {{- end }}
 
+{{/* The groups of pods, as JSON: the replicas, and the search nodes if there are any. */}}
+{{- define "trifecta.groups" -}}
+{{- $name := include "trifecta.name" . -}}
+{{- $groups := list (dict "component" "node" "name" $name "count" .Values.replicas "path" ""
+      "config" .Values.config "resources" .Values.resources "service" .Values.service) -}}
+{{- if .Values.searchReplicas -}}
+{{- if gt (len $name) 45 -}}
+{{- fail (printf "invalid value searchReplicas: %s-search is too long to name a StatefulSet; use a release name of at most 36 characters" $name) -}}
+{{- end -}}
+{{- $search := required "missing value search: the release has the values of an older chart; upgrade with --reset-then-reuse-values" .Values.search -}}
+{{- $config := dict -}}
+{{- range list .Values.config $search.config -}}
+{{- range $key, $value := . }}{{ $_ := set $config (replace "-" "_" $key) $value }}{{ end -}}
+{{- end -}}
+{{- $groups = append $groups (dict "component" "search" "name" (print $name "-search") "count" .Values.searchReplicas
+      "path" "search." "config" $config "resources" ($search.resources | default .Values.resources) "service" $search.service) -}}
+{{- end -}}
+{{- toJson $groups -}}
+{{- end }}
+
 {{/* The DNS domain of the pods. */}}
 {{- define "trifecta.domain" -}}
 {{ include "trifecta.name" . }}-headless.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
@@ -38,21 +58,25 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 
-{{/* Values.config and the Service's names, as options of trifectad. */}}
+{{/* A group's settings and its Service's names, as options of trifectad. Takes the keys `root` and `group`. */}}
 {{- define "trifecta.options" -}}
 {{- $tls := "tls.existingSecret" -}}
 {{- $auth := "auth.existingSecret" -}}
 {{- $managed := dict "listen" "listenAddress" "advertise" "clusterDomain" "seeds" "replicas"
       "data_dir" "persistence" "drain_wait" "drainWaitSeconds" "token_file" $auth "scoped_token_file" $auth
       "read_token_file" $auth "peer_token_file" $auth "search_key_file" $auth "tls_cert_file" $tls
-      "tls_certificate_file" $tls "tls_key_file" $tls "tls_ca_file" $tls -}}
-{{- $name := include "trifecta.name" . -}}
-{{- $qualified := printf "%s.%s" $name .Release.Namespace -}}
-{{- $hosts := list $name $qualified (print $qualified ".svc") (print $qualified ".svc." .Values.clusterDomain) -}}
-{{- range $key, $value := .Values.config -}}
+      "tls_certificate_file" $tls "tls_key_file" $tls "tls_ca_file" $tls "role" "searchReplicas" -}}
+{{- if eq .group.component "search" }}
+- "--role=search"
+{{- else -}}
+{{- $_ := set $managed "mirror" "search.config.mirror" -}}
+{{- end -}}
+{{- $qualified := printf "%s.%s" .group.name .root.Release.Namespace -}}
+{{- $hosts := list .group.name $qualified (print $qualified ".svc") (print $qualified ".svc." .root.Values.clusterDomain) -}}
+{{- range $key, $value := .group.config -}}
 {{- $setting := replace "-" "_" $key -}}
 {{- if hasKey $managed $setting -}}
-{{- fail (printf "invalid value config.%s: the chart manages this setting; remove it, and use the value %s" $key (get $managed $setting)) -}}
+{{- fail (printf "invalid value %sconfig.%s: the chart manages this setting; remove it, and use the value %s" $.group.path $key (get $managed $setting)) -}}
 {{- end -}}
 {{- if kindIs "slice" $value }}{{ $value = join "," $value }}{{ end -}}
 {{- if kindIs "float64" $value }}{{ $value = int64 $value }}{{ end -}}

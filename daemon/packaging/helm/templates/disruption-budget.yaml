@@ -1,14 +1,17 @@
 {{- if .Values.podDisruptionBudget.enabled -}}
+{{- range $group := include "trifecta.groups" . | fromJsonArray }}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "trifecta.name" . }}
-  namespace: {{ quote .Release.Namespace }}
-  labels: {{- include "trifecta.labels" . | nindent 4 }}
+  name: {{ $group.name }}
+  namespace: {{ quote $.Release.Namespace }}
+  labels: {{- include "trifecta.labels" $ | nindent 4 }}
 spec:
-  maxUnavailable: {{ int .Values.podDisruptionBudget.maxUnavailable }}
+  maxUnavailable: {{ int $.Values.podDisruptionBudget.maxUnavailable }}
   selector:
     matchLabels:
-      {{- include "trifecta.selector" . | nindent 6 }}
-      app.kubernetes.io/component: node
+      {{- include "trifecta.selector" $ | nindent 6 }}
+      app.kubernetes.io/component: {{ $group.component }}
+{{- end }}
 {{- end }}

@@ -1,24 +1,33 @@
-{{- if and (ne .Values.service.type "ClusterIP") (not .Values.auth.enabled) }}
-{{- fail (printf "invalid value service.type: a %s without a token would let anyone change the data; set auth.enabled, or use ClusterIP" .Values.service.type) }}
-{{- end -}}
+{{- range $group := include "trifecta.groups" . | fromJsonArray }}
+{{- if and (ne $group.service.type "ClusterIP") (not $.Values.auth.enabled) }}
+{{- fail (printf "invalid value %sservice.type: a %s without a token would let anyone change the data; set auth.enabled, or use ClusterIP" $group.path $group.service.type) }}
+{{- end }}
+{{- if and (eq $group.service.type "ClusterIP") $group.service.externalTrafficPolicy }}
+{{- fail (printf "invalid value %sservice.externalTrafficPolicy: a ClusterIP has no external traffic; remove it, or use NodePort or LoadBalancer" $group.path) }}
+{{- end }}
+---
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "trifecta.name" . }}
-  namespace: {{ quote .Release.Namespace }}
+  name: {{ $group.name }}
+  namespace: {{ quote $.Release.Namespace }}
   labels:
-    {{- include "trifecta.labels" . | nindent 4 }}
-    app.kubernetes.io/component: client
-  {{- with .Values.service.annotations }}
+    {{- include "trifecta.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ eq $group.component "search" | ternary "search" "client" }}
+  {{- with $group.service.annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
-  type: {{ .Values.service.type }}
+  type: {{ $group.service.type }}
+  {{- with $group.service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   selector:
-    {{- include "trifecta.selector" . | nindent 4 }}
-    app.kubernetes.io/component: node
+    {{- include "trifecta.selector" $ | nindent 4 }}
+    app.kubernetes.io/component: {{ $group.component }}
   ports:
-    - {name: {{ include "trifecta.scheme" . }}, port: {{ int .Values.service.port }}, targetPort: api}
+    - {name: {{ include "trifecta.scheme" $ }}, port: {{ int $group.service.port }}, targetPort: api}
+{{- end }}
 ---
 apiVersion: v1
 kind: Service
@@ -34,6 +43,9 @@ spec:
   publishNotReadyAddresses: true
   selector:
     {{- include "trifecta.selector" . | nindent 4 }}
+    {{- /* Search nodes share the domain, and so the certificate. The hooks' pods have no port. */}}
+    {{- if not .Values.searchReplicas }}
     app.kubernetes.io/component: node
+    {{- end }}
   ports:
     - {name: api, port: 8000, targetPort: api}
