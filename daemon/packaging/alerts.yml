@@ -74,6 +74,39 @@ groups:
             the node is starting, joining or draining, or cannot find its cluster. A drained node must be
             restarted.
 
+      # Search nodes.
+
+      # trifecta_peer_up covers only replicas, so that removing a search node raises no alert.
+      - alert: TrifectaSearchNodeDown
+        expr: up == 0 and on (job, instance) last_over_time(trifecta_mirror_partitions[1d]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Search node {{ $labels.instance }} is down.
+          description: >-
+            No data is at risk, but other nodes must serve its searches. Start it again, or remove it from
+            the targets of Prometheus. It leaves the cluster by itself after an hour.
+
+      - alert: TrifectaMirrorBehind
+        expr: trifecta_mirror_partitions_behind > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Search node {{ $labels.instance }} is behind in {{ $value }} partitions.
+          description: >-
+            It passes searches of them to the replicas, which is slower. This is normal during a large load.
+            Otherwise check its free disk space, its CPU and its link to the replicas.
+
+      - alert: TrifectaMirrorStale
+        expr: trifecta_mirror_age_seconds > 30 unless trifecta_mirror_partitions_behind > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Search node {{ $labels.instance }} last caught up {{ $value | humanizeDuration }} ago.
+          description: >-
+            It cannot reach a quorum of replicas. It stays ready, but beyond max_staleness its searches get
+            503 unless they name consistency=one. Restore the link, or send its clients to other nodes.
+
       # Storage.
 
       - alert: TrifectaDiskFull
@@ -137,6 +170,16 @@ groups:
             automatically, but has not succeeded for 15 minutes; check that they are up. Then find the cause
             (disk, controller or memory) and replace the faulty hardware before other replicas are affected.
 
+      - alert: TrifectaIndexIncomplete
+        expr: trifecta_index_incomplete == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Node {{ $labels.instance }} refuses some searches of items.
+          description: >-
+            It is rebuilding its index, and no data is lost. journalctl -u trifectad shows the progress, or
+            what it lacks, which is usually disk space.
+
       # Maintenance.
 
       - alert: TrifectaHintsRemain
@@ -146,7 +189,7 @@ groups:
         annotations:
           summary: Node {{ $labels.instance }} cannot deliver its hints.
           description: >-
-            All nodes are up, but {{ $value }} hints are still undelivered. Check the logs of the other
+            All replicas are up, but {{ $value }} hints are still undelivered. Check the logs of the other
             nodes for a full disk or a rejected token.
 
       - alert: TrifectaClockSkew
@@ -173,8 +216,8 @@ groups:
 
       - alert: TrifectaRequestsFail
         expr: >-
-          sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{code=~"5..",route=~"/search|/api/.*"}[3m]))
-          / sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{route=~"/search|/api/.*"}[3m]))
+          sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{code=~"5..",route=~"/search.*|/nodes.*|/api/.*|/1/.*"}[3m]))
+          / sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{route=~"/search.*|/nodes.*|/api/.*|/1/.*"}[3m]))
           > 0.01
         for: 5m
         labels: {severity: critical}
@@ -188,7 +231,7 @@ groups:
       - alert: TrifectaRequestsSlow
         expr: >-
           sum by (job, instance) (rate(trifecta_slow_requests_total{lane="client"}[5m]))
-          / sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{route=~"/search|/api/.*"}[5m]))
+          / sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{route=~"/search.*|/nodes.*|/api/.*|/1/.*"}[5m]))
           > 0.01
         for: 10m
         labels: {severity: warning}
@@ -219,8 +262,8 @@ groups:
           summary: Requests are queuing on {{ $labels.instance }}.
           description: >-
             All workers have been busy for several minutes. When the queue reaches max_queue, clients get
-            503. Spread the requests over all nodes, or add a node. If the CPU is idle, the "slow request"
-            log lines show what the requests are waiting for.
+            503. Spread the requests over all nodes, or add cores or search nodes. If the CPU is idle, the
+            "slow request" log lines show what the requests are waiting for.
 
       - alert: TrifectaExpiryBehind
         expr: trifecta_expiry_lag_seconds > 600

@@ -207,3 +207,59 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="TrifectaExpiryBehind",instance="stuck:8000"}', value: 1}]
+
+  - name: Failures on Algolia's routes count
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_http_request_duration_seconds_count{job="trifecta",instance="db1:8000",route="/1/indexes/*/queries",code="504"}', values: '0+60x30'}
+      - {series: 'trifecta_slow_requests_total{job="trifecta",instance="db1:8000",lane="client"}', values: '0+60x30'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="TrifectaRequestsFail",instance="db1:8000"}', value: 1}
+          - {labels: '{alertname="TrifectaRequestsSlow",instance="db1:8000"}', value: 1}
+
+  - name: An index that stays incomplete is reported, and a short rebuild is not
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_index_incomplete{job="trifecta",instance="db1:8000"}', values: '1x30'}
+      - {series: 'trifecta_index_incomplete{job="trifecta",instance="db2:8000"}', values: '0x15 1x5'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="TrifectaIndexIncomplete",instance="db1:8000"}', value: 1}
+
+  - name: A search node that is cut off is reported soon, and one that is behind only after a long time
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_mirror_age_seconds{job="trifecta",instance="cut:8000"}', values: '0+60x30'}
+      - {series: 'trifecta_mirror_partitions_behind{job="trifecta",instance="cut:8000"}', values: '0x30'}
+      - {series: 'trifecta_mirror_age_seconds{job="trifecta",instance="slow:8000"}', values: '0+60x30'}
+      - {series: 'trifecta_mirror_partitions_behind{job="trifecta",instance="slow:8000"}', values: '2x30'}
+      - {series: 'trifecta_mirror_age_seconds{job="trifecta",instance="well:8000"}', values: '0.25x30'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="TrifectaMirrorStale",instance="cut:8000"}', value: 1}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="TrifectaMirrorStale",instance="cut:8000"}', value: 1}
+          - {labels: '{alertname="TrifectaMirrorBehind",instance="slow:8000"}', value: 1}
+
+  - name: A search node that died is reported, and one that was removed is not
+    interval: 1m
+    input_series:
+      - {series: 'up{job="trifecta",instance="db1:8000"}', values: '1x40'}
+      - {series: 'up{job="trifecta",instance="removed:8000"}', values: '1 stale'}
+      - {series: 'trifecta_mirror_partitions{job="trifecta",instance="removed:8000"}', values: '4 stale'}
+      - {series: 'up{job="trifecta",instance="dead:8000"}', values: '1 0x40'}
+      - {series: 'trifecta_mirror_partitions{job="trifecta",instance="dead:8000"}', values: '4 stale'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="TrifectaSearchNodeDown",instance="dead:8000"}', value: 1}
