@@ -57,6 +57,12 @@ Result<std::vector<IpNetwork>> ParseIpNetworks(std::span<const std::string> text
   return networks;
 }
 
+bool IsInNetworks(std::string_view remote, std::span<const IpNetwork> networks) {
+  return std::ranges::any_of(networks, [address = AddressOfHop(remote)](const IpNetwork& network) {
+    return address && network.Contains(*address);
+  });
+}
+
 ClientId IdentifyClient(std::string_view remote, std::string_view forwarded_for,
                         std::span<const IpNetwork> trusted) {
   IpAddress client = AddressOfHop(remote).value_or(IpAddress());

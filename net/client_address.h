@@ -25,6 +25,9 @@ struct IpNetwork {
 // Each text is an address, or a network such as "10.0.0.0/8" or "fd00::/8".
 Result<std::vector<IpNetwork>> ParseIpNetworks(std::span<const std::string> texts);
 
+// Whether the address `remote`, which may have a port, is in one of the networks.
+bool IsInNetworks(std::string_view remote, std::span<const IpNetwork> networks);
+
 // Identifies an IPv4 address or an IPv6 /64 network, since one subscriber has all of the latter.
 using ClientId = uint64_t;
 

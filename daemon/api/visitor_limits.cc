@@ -22,8 +22,9 @@ net::Response RateLimited(std::string_view cause, std::chrono::nanoseconds wait)
 
 }  // namespace
 
-VisitorLimits::VisitorLimits(trifecta::Clock* clock, size_t entries_max)
+VisitorLimits::VisitorLimits(trifecta::Clock* clock, Logger* logger, size_t entries_max)
     : clock_(clock),
+      logger_(logger),
       searches_(std::chrono::seconds(1), entries_max),
       click_requests_(std::chrono::minutes(1), entries_max),
       clicks_(std::chrono::minutes(1), entries_max) {}
@@ -35,9 +36,17 @@ void VisitorLimits::Configure(unsigned search_key_rate,
   trusted_proxies_ = std::move(trusted_proxies);
 }
 
-net::ClientId VisitorLimits::ClientOf(const net::Request& request) const {
-  return net::IdentifyClient(request.remote, net::HeaderList(request.headers, "x-forwarded-for"),
-                             trusted_proxies_);
+net::ClientId VisitorLimits::ClientOf(const net::Request& request) {
+  const std::string forwarded_for = net::HeaderList(request.headers, "x-forwarded-for");
+  if (forwarded_for.empty() && net::IsInNetworks(request.remote, trusted_proxies_) &&
+      clock_->Monotonic() >= next_warning_) {
+    next_warning_ = clock_->Monotonic() + std::chrono::hours(1);
+    logger_->Warning(
+        StrCat("trusted proxy ", request.remote,
+               " sent no X-Forwarded-For: its visitors count as one, and can claim any address; "
+               "make it append that header, or remove it from trusted_proxies"));
+  }
+  return net::IdentifyClient(request.remote, forwarded_for, trusted_proxies_);
 }
 
 bool VisitorLimits::AdmitSearches(const net::Request& request, size_t count,
@@ -64,10 +73,12 @@ bool VisitorLimits::AdmitClickRequest(const net::Request& request, net::Response
   const auto now = clock_->Monotonic();
   WindowCounter::Window* const window = click_requests_.Find(ClientOf(request), now);
   if (window == nullptr) {
+    ++limited_clicks_;
     *response = RateLimited(kClickTableFull, click_requests_.oldest_end() - now);
     return false;
   }
   if (++window->count <= kClickRequestsPerMinute) return true;
+  ++limited_clicks_;
   *response = RateLimited(
       StrCat("more than ", kClickRequestsPerMinute, " clicks per minute from this address"),
       window->end - now);
@@ -85,10 +96,12 @@ bool VisitorLimits::AdmitClick(uint64_t click, net::Response* response) {
   const auto now = clock_->Monotonic();
   WindowCounter::Window* const window = clicks_.Find(click, now);
   if (window == nullptr) {
+    ++limited_clicks_;
     *response = RateLimited(kClickTableFull, clicks_.oldest_end() - now);
     return false;
   }
   if (++window->count == 1) return true;
+  ++repeated_clicks_;
   response->status = 204;
   return false;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -11,6 +12,7 @@
 #include "net/client_address.h"
 #include "net/http/http.h"
 #include "storage/base/clock.h"
+#include "storage/base/logger.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {
@@ -21,7 +23,8 @@ class VisitorLimits {
   static constexpr size_t kClickRequestsPerMinute = 60;
   static constexpr size_t kEntriesMax = 65'536;  // per table, at 72 bytes each
 
-  explicit VisitorLimits(Clock* clock, size_t entries_max = kEntriesMax);
+  explicit VisitorLimits(Clock* clock, Logger* logger = NullLogger(),
+                         size_t entries_max = kEntriesMax);
 
   // A rate of 0 means no limit.
   void Configure(unsigned search_key_rate, std::vector<net::IpNetwork> trusted_proxies);
@@ -38,12 +41,20 @@ class VisitorLimits {
   // Lets the client repeat a click that was certainly not stored.
   void ForgetClick(uint64_t click);
 
+  // Clicks that were not counted: repeats, and those that got 429.
+  uint64_t repeated_clicks() const { return repeated_clicks_; }
+  uint64_t limited_clicks() const { return limited_clicks_; }
+
  private:
-  net::ClientId ClientOf(const net::Request& request) const TRIFECTA_REQUIRES(mutex_);
+  // Warns, at most once an hour, of a trusted proxy that names no client.
+  net::ClientId ClientOf(const net::Request& request) TRIFECTA_REQUIRES(mutex_);
 
   Clock* const clock_;
+  Logger* const logger_;
+  std::atomic<uint64_t> repeated_clicks_ = 0, limited_clicks_ = 0;
   std::atomic<unsigned> search_key_rate_ = 0;
   Mutex mutex_;
+  std::chrono::steady_clock::time_point next_warning_ TRIFECTA_GUARDED_BY(mutex_);
   std::vector<net::IpNetwork> trusted_proxies_ TRIFECTA_GUARDED_BY(mutex_);
   WindowCounter searches_ TRIFECTA_GUARDED_BY(mutex_);
   WindowCounter click_requests_ TRIFECTA_GUARDED_BY(mutex_);

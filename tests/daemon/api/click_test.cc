@@ -106,6 +106,36 @@ TEST_CASE("A client gets 60 click requests a minute, and only a trusted proxy ca
   CHECK(api.Click("1").status == 204);
 }
 
+TEST_CASE("Clicks that are dropped are counted by their cause") {
+  ClickApi api;
+  for (int i = 0; i < 62; ++i) api.Click("1");
+  CHECK(api.visitors.repeated_clicks() == 59);
+  CHECK(api.visitors.limited_clicks() == 2);
+}
+
+TEST_CASE("A trusted proxy that names no client gets one warning an hour") {
+  struct : Logger {
+    void Log(LogLevel, std::string_view text) override { lines.emplace_back(text); }
+    std::vector<std::string> lines;
+  } log;
+  ClickApi api;
+  daemon::VisitorLimits limits(&api.wall, &log);
+  limits.Configure(0, *net::ParseIpNetworks(std::vector<std::string>{"192.0.2.9"}));
+  api.context.visitors = &limits;
+  api.Click("1");
+  api.remote = "192.0.2.9:1";
+  api.headers = {{"x-forwarded-for", "198.51.100.7"}};
+  api.Click("1");
+  CHECK(log.lines.empty());
+  api.headers = {{"forwarded", "for=198.51.100.7"}};
+  for (const size_t warnings : {1, 1, 2}) {
+    api.Click("1");
+    REQUIRE(log.lines.size() == warnings);
+    api.wall.Advance(std::chrono::minutes(30));
+  }
+  CHECK(log.lines[0].starts_with("trusted proxy 192.0.2.9:1 sent no X-Forwarded-For"));
+}
+
 TEST_CASE("search_key_rate limits each client's searches with keys, and not those with tokens") {
   ClickApi api;
   api.visitors.Configure(2, {});
@@ -122,7 +152,7 @@ TEST_CASE("search_key_rate limits each client's searches with keys, and not thos
 
 TEST_CASE("Full tables refuse new clicks until entries expire, and let searches pass") {
   ClickApi api;
-  daemon::VisitorLimits small(&api.wall, 1);
+  daemon::VisitorLimits small(&api.wall, NullLogger(), 1);
   small.Configure(1, {});
   api.context.visitors = &small;
   CHECK(api.Click("1").status == 204);
@@ -134,6 +164,7 @@ TEST_CASE("Full tables refuse new clicks until entries expire, and let searches 
   api.wall.Advance(std::chrono::minutes(1));
   CHECK(api.Click("1").status == 204);
   CHECK(api.DrillWeight() == 32);
+  CHECK(small.limited_clicks() == 2);
 }
 
 }  // namespace
