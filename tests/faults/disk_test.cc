@@ -15,6 +15,7 @@
 #include "storage/base/small_file.h"
 #include "storage/base/text.h"
 #include "tests/faults/scene.h"
+#include "tests/faults/small_disk.h"
 #include "tests/support/catch.h"
 #include "tests/support/temp_dir.h"
 
@@ -22,38 +23,6 @@ namespace trifecta::faults {
 namespace {
 
 using namespace std::chrono_literals;
-
-// A disk of 64 MB for a node that is to run out of room; its data folder is a link to it.
-class SmallDisk {
- public:
-  explicit SmallDisk(const std::string& data_folder) : path_(data_folder + "-disk") {
-    mkdir(path_.c_str(), 0755);
-    mounted_ = mount("trifecta-small", path_.c_str(), "tmpfs", 0, "size=64m") == 0;
-    std::filesystem::create_directory(path_ + "/data");
-    std::filesystem::create_directory_symlink(path_ + "/data", data_folder);
-  }
-  ~SmallDisk() {
-    if (mounted_) umount2(path_.c_str(), MNT_DETACH);
-  }
-
-  bool mounted() const { return mounted_; }
-
-  // Leaves so many bytes free.
-  void Fill(uintmax_t but = 0) {
-    const std::vector<char> block(4096);
-    std::ofstream file(path_ + "/ballast", std::ios::binary);
-    while (std::filesystem::space(path_).free > but &&
-           file.write(block.data(), static_cast<std::streamsize>(block.size())).flush()) {
-    }
-  }
-  bool MakeRoom() {
-    return mount("trifecta-small", path_.c_str(), "tmpfs", MS_REMOUNT, "size=1g") == 0;
-  }
-
- private:
-  const std::string path_;
-  bool mounted_;
-};
 
 // The cluster's nodes and the small disks of some of them, full but for what is written ahead.
 class FullDisks {

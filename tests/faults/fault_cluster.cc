@@ -86,6 +86,9 @@ void FaultCluster::Start(size_t node) {
                                     "--partitions",
                                     "32"};
   flags.insert(flags.end(), options_.flags.begin(), options_.flags.end());
+  if (const auto own = options_.node_flags.find(node); own != options_.node_flags.end()) {
+    flags.insert(flags.end(), own->second.begin(), own->second.end());
+  }
   if (options_.advertised.contains(node)) flags.insert(flags.end(), {"--advertise", address(node)});
   Node& started = nodes_[node];
   started.earlier_log = Log(node);
@@ -186,7 +189,6 @@ void FaultCluster::KillAll() {
   }
 }
 
-// The body of a successful response, or "".
 std::string FaultCluster::Get(size_t node, const std::string& target) {
   net::HttpClient client(endpoint(node), {});
   net::HttpCall call;
@@ -194,6 +196,12 @@ std::string FaultCluster::Get(size_t node, const std::string& target) {
   call.timeout = kStatusPatience;
   const auto reply = client.Send(call);
   return reply.ok() && reply->status == 200 ? reply->body : "";
+}
+
+double FaultCluster::Metric(size_t node, std::string_view series) {
+  const std::string metrics = Get(node, "/metrics"), start = StrCat("\n", series, " ");
+  const size_t at = metrics.find(start);
+  return at == std::string::npos ? -1 : std::stod(metrics.substr(at + start.size()));
 }
 
 net::JsonValue FaultCluster::Status(size_t node) {

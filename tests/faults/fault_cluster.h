@@ -39,6 +39,7 @@ struct FaultClusterOptions {
   std::map<size_t, std::string> advertised = {};
   std::chrono::milliseconds gossip_interval{100};
   std::chrono::milliseconds request_timeout{3'000};
+  std::map<size_t, std::vector<std::string>> node_flags = {};  // further ones, by node
 };
 
 // The thread of the test; const calls any thread.
@@ -92,6 +93,10 @@ class FaultCluster {
   // clients ask of it meanwhile may remain without an answer.
   uint64_t disturbances(size_t node) const { return nodes_[node].disturbances; }
 
+  // The body of a successful response, or "".
+  std::string Get(size_t node, const std::string& target);
+  // The value of a series, with its labels; -1 if the node does not report it.
+  double Metric(size_t node, std::string_view series);
   // What /api/v1/cluster of the node says; a null value when it does not answer.
   net::JsonValue Status(size_t node);
   // Waits until every node that was started finds the cluster healthy, with all nodes up, by the
@@ -122,7 +127,6 @@ class FaultCluster {
   std::string Missing();
   std::string MissingAt(size_t node, size_t members, uint64_t* epoch);
   std::string MissingBesideCollections();
-  std::string Get(size_t node, const std::string& target);
   void Disturb(size_t node, bool serves);
 
   const FaultClusterOptions options_;
