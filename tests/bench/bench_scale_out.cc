@@ -27,7 +27,7 @@ constexpr char kUsage[] = R"(usage: bench_scale_out [FLAGS]
                     overload   twice the load that saturates a cluster
                     far        searches and writes at a round trip of 80 ms
   --count N       items of the data set `names` (150k)
-  --rounds N      report the median of N rounds; the contenders alternate (5)
+  --rounds N      report the median of N rounds; the contenders alternate (3)
   --seconds S     duration of a round (0.5)
   --daemon FILE   the trifectad to measure (this build's)
   --beside FILE   the other build's trifectad (none: those rows are left out)
@@ -50,7 +50,7 @@ constexpr Workload kLocal{.title = "purely local", .parameters = "&consistency=o
 class ScaleOut {
  public:
   ScaleOut(const Flags& flags, size_t count)
-      : rounds_(Positive<size_t>(flags, "rounds", flags.Has("quick") ? "1" : "5")),
+      : rounds_(Positive<size_t>(flags, "rounds", flags.Has("quick") ? "1" : "3")),
         seconds_(Positive<double>(flags, "seconds", flags.Has("quick") ? "0.3" : "0.5")),
         daemon_(ExistingProgram(flags.Text("daemon", test::DaemonProgram()))),
         baseline_(flags.Has("beside") ? ExistingProgram(flags.Text("beside", "")) : ""),
