@@ -104,7 +104,7 @@ void RingMember::OnView(const ViewPtr& view) {
     pace_.OnRing(*view->ring, Uptime());
   }
   maintenance_.OnView(view);
-  coordinator_.catch_up().OnView(view);
+  coordinator_.OnView(view);
 }
 
 void RingMember::Answer(const replication::ClusterView& view,

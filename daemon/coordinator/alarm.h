@@ -15,10 +15,15 @@ namespace trifecta::daemon {
 // Any thread may call Set.
 class Alarm {
  public:
-  explicit Alarm(std::function<void()> ring) : ring_(std::move(ring)), thread_(&Alarm::Run, this) {}
+  explicit Alarm(std::function<void()> ring) : ring_(std::move(ring)) {}
   ~Alarm() { Stop(); }
   Alarm(const Alarm&) = delete;
   Alarm& operator=(const Alarm&) = delete;
+
+  // It does not ring before the first call.
+  void Start() {
+    if (!thread_.joinable()) thread_ = std::thread(&Alarm::Run, this);
+  }
 
   // `time` is on the clock of NowMillis.
   void Set(replication::Millis time) {

@@ -66,7 +66,7 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
                  .lost = parts.lost,
                  .clock = SystemClock(),
                  .start = std::bind_front(&OperationRunner::RunAsync, parts.runner),
-                 .post = [this](auto task) { round_threads_->Post(std::move(task)); },
+                 .post = [this](auto task) { write_threads_.Post(std::move(task)); },
                  .wake_at = [this](replication::Millis time) { alarm_.Set(time); },
                  .mirrored = parts.mirrored,
                  .max_staleness = parts.max_staleness}),
@@ -101,9 +101,14 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
       write_threads_("write", kWriteThreadsMax),
       runtime_(parts, &catch_up_) {}
 
+void Coordinator::OnView(const replication::ViewPtr& view) {
+  if (!view->IsSole() || view->nodes.size() > 1) alarm_.Start();
+  catch_up_.OnView(view);
+}
+
 void Coordinator::Stop() {
   alarm_.Stop();
-  round_threads_ = nullptr;
+  write_threads_.Drain();
 }
 
 void Coordinator::CatchUpFor(std::span<std::string_view> requests,

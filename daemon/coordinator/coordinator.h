@@ -30,6 +30,8 @@ class Coordinator final : public KeySpace {
  public:
   explicit Coordinator(const CoordinatorParts& parts);
   ~Coordinator() override { Stop(); }
+  // A view is in force. One caller at a time.
+  void OnView(const replication::ViewPtr& view);
   // Ends the rounds, and their writes to the store. Stop the runner first.
   void Stop();
 
@@ -124,7 +126,6 @@ class Coordinator final : public KeySpace {
   Alarm alarm_{[this] { catch_up_.Tick(); }};
   SearchGroups groups_;
   TaskPool search_threads_;
-  std::unique_ptr<TaskPool> round_threads_ = std::make_unique<TaskPool>("round-store", 4);
   TaskPool write_threads_;
   Collections collections_{&runtime_, this};
   SystemRuntime runtime_;

@@ -48,6 +48,8 @@ struct SearchRouter::Pending {
   SearchResult result;
   SearchRoute route = SearchRoute::kLocal;
   Freshness freshness;
+  // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
+  replication::Millis hurried_at = replication::kNever;
   bool may_be_local = true;
   Status failure;  // of the other routes, if a mirror is the last resort
 
@@ -67,6 +69,9 @@ void SearchRouter::Search(storage::SearchPlan plan, const CallOptions& options, 
   search->plan = std::move(plan);
   search->result.plan = search->plan;
   search->freshness = Freshness::Of(catch_up_, options);
+  const replication::Millis now = catch_up_.Now(), deadline = options.DeadlineMillis();
+  if (deadline < now + replication::kHedgeDefault)
+    search->hurried_at = replication::EndOfPatience(now, deadline);
   search->may_be_local = options.may_use_mirror || !catch_up_.is_mirror();
   search->options = options;
   search->done = std::move(done);
@@ -269,6 +274,8 @@ void SearchRouter::Finish(const PendingPtr& search) {
 
 void SearchRouter::Fail(const PendingPtr& search, const Status& status) {
   LeaveGroup(search.get());
+  if (status.code() == StatusCode::kUnavailable && catch_up_.Now() >= search->hurried_at)
+    return search->done(storage::Deadline::Exceeded(), {});
   if (!search->failure.ok() || !HasLastResort(catch_up_, search->options, status))
     return search->done(status, {});
   search->failure = status;

@@ -13,13 +13,18 @@ TaskPool::TaskPool(const char* name, size_t threads_max) : name_(name), threads_
   threads_.emplace_back(&TaskPool::Run, this);
 }
 
-TaskPool::~TaskPool() {
+void TaskPool::Drain() {
   MutexLock lock(&mutex_);
   stopping_ = true;
   for (Sleeper* const sleeper : std::exchange(idle_, {})) sleeper->wanted.NotifyOne();
-  std::vector<std::thread> threads = std::move(threads_);
-  lock.Unlock();
-  for (std::thread& thread : threads) thread.join();
+  // The tasks may wait for each other, so the pool can still grow.
+  for (size_t joined = 0; joined < threads_.size();) {
+    std::thread thread = std::move(threads_[joined++]);
+    lock.Unlock();
+    thread.join();
+    lock.Lock();
+  }
+  threads_.clear();
 }
 
 void TaskPool::Post(std::function<void()> task) {
@@ -30,7 +35,7 @@ void TaskPool::Post(std::function<void()> task) {
 }
 
 void TaskPool::WakeOne() {
-  if (is_waking_ || stopping_) return;
+  if (is_waking_) return;
   if (!idle_.empty()) {
     is_waking_ = idle_.back()->is_woken = true;
     idle_.back()->wanted.NotifyOne();

@@ -20,13 +20,14 @@ class TaskPool {
  public:
   // `name` is a literal of at most 15 characters that names the threads.
   TaskPool(const char* name, size_t threads_max);
-  // Runs the remaining tasks first.
-  ~TaskPool();
+  ~TaskPool() { Drain(); }
   TaskPool(const TaskPool&) = delete;
   TaskPool& operator=(const TaskPool&) = delete;
 
   // Does not wait for the task, which must not throw.
   void Post(std::function<void()> task);
+  // Runs the remaining tasks, and keeps no idle thread from then on. One caller at a time.
+  void Drain();
 
  private:
   struct Sleeper {

@@ -99,7 +99,9 @@ TEST_CASE("A batch of increments keeps values that together exceed a message") {
   }
   const std::string ndjson = "Content-Type: application/x-ndjson\r\n";
   REQUIRE(cluster.Send(0, "POST", "big/bulk", entries, ndjson).status == 200);
-  CHECK(Has(cluster.Send(1, "POST", "big/bulk?op=increment", words).body, R"("existing":2200)"));
+  const auto incremented = cluster.Send(1, "POST", "big/bulk?op=increment", words);
+  CAPTURE(incremented.body);
+  CHECK(Has(incremented.body, R"("existing":2200)"));
   for (const char* word : {"w0", "w2199"}) {
     CHECK(cluster.Send(2, "GET", StrCat("big/words/", word)).body ==
           StrCat(R"({"word":")", word, R"(","weight":1,"value":)", value, "}"));

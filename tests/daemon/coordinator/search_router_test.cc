@@ -122,6 +122,7 @@ TEST_CASE(
   const auto status_of = [&](const std::string& target) {
     return RawClient(mirror->port()).Get(target).status;
   };
+  REQUIRE(Await([&] { return status_of("/ready") == 200; }, kPatience));
   CHECK(Get(*mirror, links + "/search?q=") == R"({"results":["a"]})");
   add("b");
   CHECK(status_of(links + "/words/b") == 200);
