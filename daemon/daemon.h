@@ -143,7 +143,7 @@ class Daemon {
   Metrics metrics_;
   SlowLog slow_log_;
   InFlight in_flight_;
-  VisitorLimits visitors_{SystemClock()};
+  VisitorLimits visitors_{SystemClock(), log_};
   BulkWindow bulk_window_{config_.budget.window_words};
   replication::ClusterTime time_{SystemClock()};
   ApiContext context_;

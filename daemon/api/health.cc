@@ -10,6 +10,7 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
+#include "daemon/api/visitor_limits.h"
 #include "net/json.h"
 #include "storage/base/file_system.h"
 #include "storage/base/text.h"
@@ -87,6 +88,10 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
     node.expiry_swept = expiry.swept;
     node.expiry_backlog = expiry.backlog;
     node.expiry_lag_ms = expiry.lag_ms;
+  }
+  if (context.visitors != nullptr) {
+    node.repeated_clicks = context.visitors->repeated_clicks();
+    node.limited_clicks = context.visitors->limited_clicks();
   }
   if (context.server != nullptr) node.lanes = context.server->Lanes();
   if (context.slow_log != nullptr) node.slow = context.slow_log->counts();

@@ -121,6 +121,11 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
   for (size_t route = 0; route < stats.searches.size(); ++route) {
     Add(searches, "route", kSearchRouteNames[route], Number(stats.searches[route]));
   }
+  MetricFamily* const clicks = AppendFamily(
+      to, "trifecta_clicks_dropped_total",
+      "Clicks that the limits per client address kept from counting.", MetricType::Counter);
+  Add(clicks, "reason", "repeat", Number(stats.repeated_clicks));
+  Add(clicks, "reason", "rate", Number(stats.limited_clicks));
   AppendCounter(to, "trifecta_expiry_swept_total",
                 "Expired entries that this node found and had deleted.",
                 Number(stats.expiry_swept));

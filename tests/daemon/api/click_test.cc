@@ -109,8 +109,9 @@ TEST_CASE("A client gets 60 click requests a minute, and only a trusted proxy ca
 TEST_CASE("Clicks that are dropped are counted by their cause") {
   ClickApi api;
   for (int i = 0; i < 62; ++i) api.Click("1");
-  CHECK(api.visitors.repeated_clicks() == 59);
-  CHECK(api.visitors.limited_clicks() == 2);
+  const std::string metrics = api.Call("GET", "/metrics").body;
+  CHECK(metrics.find("trifecta_clicks_dropped_total{reason=\"repeat\"} 59\n") != std::string::npos);
+  CHECK(metrics.find("trifecta_clicks_dropped_total{reason=\"rate\"} 2\n") != std::string::npos);
 }
 
 TEST_CASE("A trusted proxy that names no client gets one warning an hour") {
