@@ -39,7 +39,10 @@ struct Leader::Round {
   bool Admit(const Ballot& ballot, uint64_t since) const {
     for (UpdateJob* const job : jobs) {
       if (!job->reply.status.ok()) continue;
-      if (ballot.number > job->request->ballot_max || since >= job->valid_until) {
+      // Nobody repeats increments, so those of a round that has begun are better completed.
+      const bool goes_on =
+          finished > 0 && std::ranges::all_of(job->request->updates, IsIncrement, &Mutation::kind);
+      if (!goes_on && (ballot.number > job->request->ballot_max || since >= job->valid_until)) {
         job->reply = RefuseAsLate(ballot.leader);
         if (finished > 0) job->reply = {AfterPartStored(job->reply.status)};
       }

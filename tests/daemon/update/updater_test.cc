@@ -395,6 +395,22 @@ TEST_CASE_METHOD(Updaters, "values that together exceed a message are inserted a
   }
 }
 
+TEST_CASE_METHOD(Updaters, "forwarded increments that take several reads outlast a new ring") {
+  const LargeEntries large("w", kMoreThanAMessage);
+  UpdateRequest clicks{.valid_until = 0};
+  for (const Entry& entry : large.entries) {
+    Hold(this, {1, 2, 3}, entry.word, WordState::Added({5, 1}, 7, entry.value));
+    clicks.updates.push_back({MutationKind::kIncrement, entry.word});
+  }
+  clicks.valid_until = Serve(1, Encode(clicks)).clock + 100;
+  after_write = [this] {
+    AdvanceTo(now() + 100);
+    SwitchTo(net::kProtocolVersion);
+  };
+  REQUIRE(Serve(1, Encode(clicks)).status.ok());
+  for (const Entry& entry : large.entries) REQUIRE(Held(3, entry.word).weight == 8);
+}
+
 Mutation MergeOf(std::string_view key, std::string_view fields, std::string_view members) {
   const auto patch = std::make_shared<net::ItemPatch>();
   patch->text = members;
