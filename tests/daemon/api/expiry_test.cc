@@ -13,9 +13,9 @@ struct ExpiryApi : test::Api {
                      test::Headers headers = {}) {
     return Call(method, path, body, std::move(headers));
   }
-  // `members` each end with a comma.
-  net::Response Put(std::string_view members, test::Headers headers = {}) {
-    return Send("PUT", StrCat('{', members, is_item ? R"("text":"a"})" : R"("word":"a"})"),
+  // The `given` members each end with a comma.
+  net::Response Put(std::string_view given, test::Headers headers = {}) {
+    return Send("PUT", StrCat('{', given, is_item ? R"("text":"a"})" : R"("word":"a"})"),
                 std::move(headers));
   }
   // The time of day, "never", or the status of the lookup.
@@ -26,7 +26,7 @@ struct ExpiryApi : test::Api {
     return time.empty() ? "never" : time.substr(11, 8);
   }
   uint64_t Stored(std::string_view member) { return test::Json(Send("GET"))[member].number(); }
-  void Pass(int milliseconds) { wall.Advance(std::chrono::milliseconds(milliseconds)); }
+  void Pass(int ms) { wall.Advance(std::chrono::milliseconds(ms)); }
   void UseItems(bool items) {
     is_item = items;
     path = items ? "/api/v1/collections/c/items/a" : "/api/v1/words/a";

@@ -326,6 +326,8 @@ TEST_CASE_METHOD(Rounds,
   CHECK(Words(kMirror) == "digest a10001 a10002");
   CHECK(Stats().behind == 0);
   CHECK(Stats().was_complete);
+  // After a restart, one round is enough if the digests are equal.
+  Hold(&cluster, {2}, "a10000", cluster.Held(1, "a10000"));
   Boot(kMirror);
   CHECK(routed.route == "digest");
 }
