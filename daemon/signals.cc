@@ -76,7 +76,7 @@ uintptr_t TakeHex(std::string_view* text) {
   return value;
 }
 
-// Writes the name of the file mapped at `address`; false when none is.
+// Reports the file mapped at `address`; false when none is.
 bool SayMappedFile(uintptr_t address) {
   MapLines lines;
   for (;;) {
@@ -88,17 +88,20 @@ bool SayMappedFile(uintptr_t address) {
     const uintptr_t end = TakeHex(&rest);
     const size_t path = line.find('/');
     if (address < begin || address >= end || path == std::string_view::npos) continue;
-    if (say_to_journal) WriteLastWords("<3>");
-    WriteLastWords("trifectad: ");
-    WriteLastWords(line.substr(path));
+    // One write, because another thread may log, or meet the same page.
+    char text[8192];
+    size_t size = 0;
+    const std::string_view parts[] = {
+        say_to_journal ? "<3>" : "", "trifectad: ", line.substr(path),
+        ": cannot read a page of this file: the disk failed, or the file was truncated\n"};
+    for (const std::string_view part : parts) size += part.copy(text + size, sizeof text - size);
+    WriteLastWords({text, size});
     return true;
   }
 }
 
 void OnBusError(int signal_number, siginfo_t* info, void*) {
   if (info->si_code == BUS_ADRERR && SayMappedFile(reinterpret_cast<uintptr_t>(info->si_addr))) {
-    WriteLastWords(
-        ": cannot read a page of this file: the disk failed, or the file was truncated\n");
     _exit(kExitIoError);
   }
   signal(signal_number, SIG_DFL);  // back to the faulting instruction, which now ends the process
