@@ -328,11 +328,9 @@ bool CatchUp::CanReach(uint32_t partition, Moment since) {
     const Peer& peer = peers_[link.node];
     if (link.seen >= since) {
       ++prompt;
-    } else if (link.lags(now_)) {
-      ++lagging;
-    } else if (peer.is_usable(now_)) {
+    } else if (!link.lags(now_) && peer.is_usable(now_)) {
       ++(now_ < peer.late_at() ? prompt : late);
-    } else if (peer.is_live && peer.has_refused) {
+    } else if (link.lags(now_) || (peer.is_live && peer.has_refused)) {
       ++lagging;
     }
   }
