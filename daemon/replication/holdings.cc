@@ -83,13 +83,13 @@ void Holdings::Inherit(const net::Ring& ring, const WordRange& range, Holding* h
   for (const uint32_t part : parts) {
     holding->fresh = std::min(holding->fresh, holdings_[part].fresh);
     holding->is_behind |= holdings_[part].is_behind;
+    holding->audit_at = std::min(holding->audit_at, holdings_[part].audit_at);
   }
   // After an add, a delete and its collection, a digest has its old value again.
   if (ring.horizon != ring_->horizon) return;
   if (old.life == 0 || ring_->RangeOf(parts.front()) != range) return;
   holding->life = old.life;
   holding->is_in_repair = old.is_in_repair;
-  holding->audit_at = old.audit_at;
   for (Link& link : holding->links) {
     if (const Link* const before = old.LinkTo(link.node)) link = *before;
     link.asked = link.seen = 0;  // a quorum counts under one ring

@@ -384,44 +384,55 @@ TEST_CASE("blocks and collections outlive the tombstone horizon, in every weathe
   CHECK(events.forgot >= SeedsOr(2).count / 2);
 }
 
+Scenario WithMirrors(Random* random) {
+  Scenario scenario = InAnyWeather(Growing(random->Below(3) / 2, 0), random);
+  scenario.workload = ByQuorum();
+  scenario.workload.words = 12;
+  scenario.workload.searches = 60;
+  scenario = WithCollections(scenario, random);
+  scenario.duration = 20'000;
+  scenario.come_by = 20;
+  scenario.climate.calm_max += 2'000;
+  ClusterOptions& cluster = scenario.cluster;
+  cluster.partitions = 8;
+  cluster.mirrors = {random->Below(4) == 0 ? "shop*" : "*"};
+  cluster.max_staleness = random->Below(4) == 0 ? 0 : 400 + random->Below(2'000);
+  cluster.journal_bytes = size_t{256} << random->Below(8);
+  cluster.pace.fill_max = 50;
+  CollectionWorkload& workload = scenario.collections;
+  workload.items = random->Below(2) == 0;
+  workload.searches = 200;
+  workload.think_max = 200;
+  workload.insert_races = workload.block_races = workload.counter_races = 2;
+  if (const uint64_t loss = random->Below(4); loss == 0) {
+    scenario.climate.rollback = scenario.climate.sum() + 1;
+  } else if (loss == 1) {
+    scenario.climate.damage = scenario.climate.sum() / 2 + 1;
+    cluster.pace.checkpoint_max = 3'000;
+  } else if (loss == 2) {
+    // Updates and late messages need a longer grace than a seed lasts.
+    cluster.tombstone_grace = 5'000;
+    workload.clients = 0;
+    scenario.duration = 40'000;
+    scenario.climate.calm_max = 10'000;
+  }
+  return scenario;
+}
+
 TEST_CASE("rounds and mirrors keep searches exact or within their bound", "[seeds]") {
-  const Events events = MustBeGood(20, [](Random* random) {
-    Scenario scenario = InAnyWeather(Growing(random->Below(3) / 2, 0), random);
-    scenario.workload = ByQuorum();
-    scenario.workload.words = 12;
-    scenario.workload.searches = 60;
-    scenario = WithCollections(scenario, random);
-    scenario.duration = 20'000;
-    scenario.come_by = 20;
-    scenario.climate.calm_max += 2'000;
-    ClusterOptions& cluster = scenario.cluster;
-    cluster.partitions = 8;
-    cluster.mirrors = {random->Below(4) == 0 ? "shop*" : "*"};
-    cluster.max_staleness = random->Below(4) == 0 ? 0 : 400 + random->Below(2'000);
-    cluster.journal_bytes = size_t{256} << random->Below(8);
-    cluster.pace.fill_max = 50;
-    CollectionWorkload& workload = scenario.collections;
-    workload.items = random->Below(2) == 0;
-    workload.searches = 200;
-    workload.think_max = 200;
-    workload.insert_races = workload.block_races = workload.counter_races = 2;
-    if (const uint64_t loss = random->Below(4); loss == 0) {
-      scenario.climate.rollback = scenario.climate.sum() + 1;
-    } else if (loss == 1) {
-      scenario.climate.damage = scenario.climate.sum() / 2 + 1;
-      cluster.pace.checkpoint_max = 3'000;
-    } else if (loss == 2) {
-      // Updates and late messages need a longer grace than a seed lasts.
-      cluster.tombstone_grace = 5'000;
-      workload.clients = 0;
-      scenario.duration = 40'000;
-      scenario.climate.calm_max = 10'000;
-    }
-    return scenario;
-  });
+  const Events events = MustBeGood(20, WithMirrors);
   std::printf("%zu searches of mirrors, %zu rollbacks, %zu seeds with a horizon\n",
               events.from_mirrors, events.rollbacks, events.forgot);
   CHECK(events.from_mirrors >= SeedsOr(20).count);
+}
+
+TEST_CASE("a mirror is audited although the horizon keeps rising") {
+  constexpr uint64_t kSeed = 907;  // its mirror keeps a weight version that the replicas forgot
+  Random random(kSeed);
+  const Verdict verdict = Simulate(kSeed, WithMirrors(&random));
+  INFO(Report(kSeed, verdict));
+  CHECK(verdict.horizon > 0);
+  CHECK(verdict.violations.empty());
 }
 
 TEST_CASE("the same seed gives the same run of a whole cluster, another seed another one") {
