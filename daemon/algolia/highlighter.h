@@ -21,7 +21,10 @@ class Highlighter {
 
   // Precedes the strings of an entry. If that matches without typos, none are marked: "drill" then
   // leaves "grill" in its description alone.
-  void BeginEntry(const ItemView& item) { matcher_.MarkLike(item); }
+  void BeginEntry(const ItemView& item, const storage::Grading* grading) {
+    matcher_.MarkLike(item, grading);
+  }
+  size_t TakeSteps() { return matcher_.TakeSteps(); }
 
   // Appends {"value":...}: a highlight for Attributes::kWhole, and otherwise a snippet.
   void Append(std::string_view text, size_t words, std::string* json);

@@ -22,7 +22,7 @@ HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, std::s
       highlighted_(&query.highlighted, &highlighter_, json),
       snippeted_(&query.snippeted, &highlighter_, json) {}
 
-void HitWriter::Append(const ItemView& item, uint64_t weight) {
+void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Grading* grading) {
   ListMembers(item, weight);
   json_.push_back('{');
   for (const Member& member : members_) {
@@ -32,7 +32,7 @@ void HitWriter::Append(const ItemView& item, uint64_t weight) {
       retrieved_.Append(member.quoted_name, member.value);
     }
   }
-  highlighter_.BeginEntry(item);
+  highlighter_.BeginEntry(item, grading);
   AppendMarkedMembers(R"("_highlightResult")", &highlighted_);
   AppendMarkedMembers(R"("_snippetResult")", &snippeted_);
   json_.back() = '}';

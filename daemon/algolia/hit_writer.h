@@ -20,7 +20,10 @@ class HitWriter {
   HitWriter(const HitWriter&) = delete;
   HitWriter& operator=(const HitWriter&) = delete;
 
-  void Append(const ItemView& item, uint64_t weight);
+  // A word has no grading.
+  void Append(const ItemView& item, uint64_t weight, const storage::Grading* grading);
+  // The work of highlighting since the last call, in the steps of Deadline.
+  size_t TakeSteps() { return highlighter_.TakeSteps(); }
 
  private:
   struct Member {

@@ -47,10 +47,12 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
   body->append(R"({"hits":[)");
   for (size_t i = begin; i < end; ++i) {
     const WordState& state = page.state(i);
-    if (!deadline.SpendOnItem(state.value.bytes())) return storage::Deadline::Exceeded();
     if (i > begin) body->push_back(',');
     const size_t before = body->size();
-    hits.Append({TextOf(page.word(i)), state.value.bytes()}, CurrentWeight(state, now));
+    hits.Append({TextOf(page.word(i)), state.value.bytes()}, CurrentWeight(state, now),
+                page.is_graded(i) ? &page.grading(i) : nullptr);
+    if (!deadline.Spend(hits.TakeSteps() + state.value.size()))
+      return storage::Deadline::Exceeded();
     if ((*hit_bytes += body->size() - before) > kHitBytesMax) {
       return InvalidArgument(
           StrCat("the response would exceed ", kHitBytesMax >> 20,

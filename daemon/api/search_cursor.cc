@@ -9,7 +9,6 @@
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
-#include "storage/search/item_matcher.h"
 
 namespace trifecta::daemon {
 
@@ -22,14 +21,14 @@ std::optional<std::string> FormatCursor(const storage::SearchPlan& plan, const s
     const bool was_relaxed = words->typos.automatic && words->typos.allowed > 0;
     return was_relaxed ? std::nullopt : std::optional(StrCat(last.weight, ":", name));
   }
-  const auto& [query, typos, tier_max] = std::get<storage::TermQuery>(plan.query);
-  const storage::SortKey key = storage::ItemMatcher(query.get(), typos.allowed)
-                                   .KeyOf(last.word, last.weight, last.value.bytes());
-  const unsigned attempt = query->relevance() == nullptr     ? typos.allowed
+  const auto& terms = std::get<storage::TermQuery>(plan.query);
+  const auto key = storage::SortKey::Of(page.grading(shown - 1), last.word);
+  const bool by_weight = terms.parsed->relevance() == nullptr;
+  const unsigned attempt = by_weight                         ? terms.typos.allowed
                            : plan.NeedsCostlierMatches(page) ? storage::kQueryErrorsMax
-                                                             : tier_max;
-  return StrCat(query->relevance() == nullptr ? "" : "r", attempt, ":", key.tier, ":", key.score,
-                ":", key.length, ":", name);
+                                                             : terms.tier_max;
+  return StrCat(by_weight ? "" : "r", attempt, ":", key.tier, ":", key.score, ":", key.length, ":",
+                name);
 }
 
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor) {

@@ -50,27 +50,29 @@ std::string ExplanationJson(const storage::Explanation& explanation) {
 // Appends the texts to the open array "results", and leaves the array "items" open.
 Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, uint64_t now,
                         std::string* body) {
-  const auto& [query, typos, tier_max] = std::get<storage::TermQuery>(result.plan.query);
-  storage::ItemMatcher matcher(query.get(), typos.allowed);
+  const auto& terms = std::get<storage::TermQuery>(result.plan.query);
+  storage::ItemMatcher matcher(terms.parsed.get(), terms.typos.allowed);
   storage::Deadline deadline(result.plan.deadline);
   std::string items;
   items.reserve(body->capacity());
   for (size_t i = 0; i < count; ++i) {
     const WordState& state = result.page.state(i);
-    if (!deadline.SpendOnItem(state.value.bytes())) return storage::Deadline::Exceeded();
+    if (!deadline.Spend(matcher.TakeSteps()) || !deadline.SpendOnItem(state.value.bytes()))
+      return storage::Deadline::Exceeded();
     const ItemView item(TextOf(result.page.word(i)), state.value.bytes());
     if (i > 0) body->push_back(',');
     net::AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
     net::AppendItemMembers(&items, item, CurrentWeight(state, now));
-    net::AppendJsonStrings(&items.append(R"(,"matched":)"), matcher.Highlight(item));
-    if (const storage::RelevanceMatcher* const relevance = matcher.relevance()) {
-      if (const auto pieces = matcher.HighlightDetails(item); !pieces.empty())
-        net::AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
-      if (const auto missing = relevance->Missing(); !missing.empty())
-        net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
-      if (explain) StrAppend(&items, R"(,"explain":)", ExplanationJson(relevance->Explain(item)));
-    }
+    const auto marks = result.page.marks(i);
+    net::AppendJsonStrings(&items.append(R"(,"matched":)"),
+                           matcher.Highlight(item, result.page.grading(i), marks));
+    if (const auto pieces = matcher.HighlightDetails(item, marks); !pieces.empty())
+      net::AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
+    if (const auto missing = matcher.Missing(marks); !missing.empty())
+      net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
+    if (explain && terms.parsed->relevance() != nullptr)
+      StrAppend(&items, R"(,"explain":)", ExplanationJson(matcher.Explain(item)));
     items.push_back('}');
   }
   StrAppend(body, R"(],"items":[)", items);
@@ -85,17 +87,16 @@ void AppendWords(const storage::Page& page, size_t count, std::string* to) {
 }
 
 // The first sort criterion of each result. With relevance, each item explains itself instead.
-Status AppendTiers(const SearchResult& result, size_t count, std::string* body) {
+void AppendTiers(const SearchResult& result, size_t count, std::string* body) {
   const auto* const terms = std::get_if<storage::TermQuery>(&result.plan.query);
   if (!result.plan.is_ranked() || (terms != nullptr && terms->parsed->relevance() != nullptr))
-    return Status::Ok();
+    return;
   storage::Ranker ranker(&result.plan);
   body->append(R"(,"tiers":[)");
   for (size_t i = 0; i < count; ++i) {
-    StrAppend(body, i > 0 ? "," : "", ranker.KeyOf(result.page.word(i), result.page.state(i)).tier);
+    StrAppend(body, i > 0 ? "," : "", ranker.KeyOf(result.page, i).tier);
   }
   body->push_back(']');
-  return ranker.timed_out() ? storage::Deadline::Exceeded() : Status::Ok();
 }
 
 }  // namespace
@@ -117,7 +118,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
     AppendWords(page, shown, body);
   }
   body->push_back(']');
-  if (format.explain) TRIFECTA_RETURN_IF_ERROR(AppendTiers(result, shown, body));
+  if (format.explain) AppendTiers(result, shown, body);
   if (format.weights) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {

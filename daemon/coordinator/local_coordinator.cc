@@ -134,7 +134,7 @@ Status LocalCoordinator::SearchByShard(const storage::SearchPlan& search,
   }
   const std::string_view root = ShardRoot(search.prefix, k_factor_);
   Result<std::vector<std::string>> roots =
-      store_->ShardRoots(search.prefix, k_factor_, search.deadline);
+      store_->ShardRoots(search.prefix, k_factor_, search.deadline.at);
   if (roots.status().code() == StatusCode::kTimeout) return roots.status();
   if (!root.empty() || !roots.ok()) {
     answer->missing.emplace_back(root.empty() ? search.prefix : root);
@@ -151,7 +151,8 @@ Status LocalCoordinator::SearchByShard(const storage::SearchPlan& search,
     storage::SearchPlan one = search;
     one.prefix = shard;
     if (!ranked) one.limit = search.limit - answer->page.size();
-    if (std::chrono::steady_clock::now() >= search.deadline) return storage::Deadline::Exceeded();
+    if (std::chrono::steady_clock::now() >= search.deadline.at)
+      return storage::Deadline::Exceeded();
     const Status searched = store_->Search(one, &found);
     if (searched.code() == StatusCode::kTimeout) return searched;
     if (!searched.ok()) {

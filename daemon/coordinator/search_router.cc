@@ -14,6 +14,7 @@
 #include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/match/deadline.h"
+#include "storage/search/ranker.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -37,6 +38,7 @@ bool KeepLeadingReplicas(const replication::ClusterView& view, const storage::Se
 struct SearchRouter::Pending {
   // Moves on to the next attempt, if there is one.
   bool Relax() {
+    (void)storage::GradePage(result.plan, 1, &result.page);  // the others may never be needed
     std::optional<storage::SearchPlan> next = result.plan.Relaxed(result.page);
     if (next) result.plan = std::move(*next);
     return next.has_value();
@@ -268,6 +270,10 @@ void SearchRouter::Finish(const PendingPtr& search) {
     search->result.missing.clear();
     return Resume(search, &SearchRouter::Attempt);
   }
+  storage::Page& page = search->result.page;
+  if (const Status graded = storage::GradePage(search->result.plan, page.size(), &page);
+      !graded.ok())
+    return Fail(search, graded);
   counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));
 }

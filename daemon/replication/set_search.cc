@@ -168,7 +168,7 @@ bool SetSearch::TakePage(storage::Page* page) {
   page->Clear();
   for (const Candidate& one : candidates_) {
     if (page->size() == request_.plan.limit || (!bound.empty() && bound.Precedes(one.rank))) break;
-    page->Add(pages_[one.page].entry(one.index));
+    page->AddFrom(pages_[one.page], one.index);
   }
   // A searcher's page may have been filled by stale entries of partitions that others searched.
   return bound.empty() || page->size() == request_.plan.limit;

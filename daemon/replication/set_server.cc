@@ -30,17 +30,13 @@ Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
                                              &PartitionFence::partition) != request.fences.end();
     const bool fills_page = i + 1 == request.plan.limit;
     if (!is_wanted && !fills_page) continue;
-    storage::SortKey rank = ranker.KeyOf(page.word(i), page.state(i));
+    storage::SortKey rank = ranker.KeyOf(page, i);
     if (ranker.timed_out()) return storage::Deadline::Exceeded();
     if (!request.bound.empty() && request.bound.Precedes(rank)) break;
     while (ahead < rivals.size() && ComesFirst(rivals[ahead], rank)) ++ahead;
     if (fills_page) reply->bound = storage::Cursor::At(rank);
     if (!is_wanted) continue;
-    if (ranks.size() < i) {
-      const std::string key(page.word(i));
-      key.copy(page.Room(key.size()), key.size());
-      page.KeepAt(ranks.size(), key.size(), page.state(i));
-    }
+    if (ranks.size() < i) page.MoveUp(i, ranks.size());
     rank.key = {};
     ranks.push_back(rank);
   }

@@ -7,6 +7,8 @@ Page& Page::operator=(const Page& other) {
   Clear();
   Reserve(other.size_, other.used_);
   for (size_t i = 0; i < other.size_; ++i) Add(other.entry(i));
+  graded_ = other.graded_;
+  marks_ = other.marks_;
   return *this;
 }
 
@@ -14,10 +16,32 @@ Page& Page::operator=(Page&& other) noexcept {
   if (this == &other) return *this;
   bytes_ = std::move(other.bytes_);
   items_ = std::exchange(other.items_, {});
+  graded_ = std::exchange(other.graded_, {});
+  marks_ = std::exchange(other.marks_, {});
   room_ = std::exchange(other.room_, 0);
   used_ = std::exchange(other.used_, 0);
   size_ = std::exchange(other.size_, 0);
   return *this;
+}
+
+void Page::SetGrading(size_t i, const Grading& grading, std::span<const MatchMark> marks) {
+  constexpr size_t kUsualMarks = 4;
+  graded_.reserve(items_.size());
+  if (!marks.empty()) marks_.reserve(kFirstItems * kUsualMarks);
+  if (i >= graded_.size()) graded_.resize(i + 1);
+  graded_[i] = {grading, static_cast<uint32_t>(marks_.size()), static_cast<uint16_t>(marks.size()),
+                true};
+  marks_.insert(marks_.end(), marks.begin(), marks.end());
+}
+
+void Page::AddFrom(const Page& other, size_t i) {
+  Add(other.entry(i));
+  if (other.is_graded(i)) SetGrading(size_ - 1, other.grading(i), other.marks(i));
+}
+
+void Page::MoveUp(size_t from, size_t place) {
+  items_[place] = items_[from];
+  if (place < graded_.size()) graded_[place] = is_graded(from) ? graded_[from] : Graded();
 }
 
 void Page::Grow(size_t room) {

@@ -2,14 +2,17 @@
 #pragma once
 
 #include <algorithm>
+#include <cassert>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <vector>
 
 #include "storage/base/entry.h"
+#include "storage/base/grading.h"
 
 namespace trifecta::storage {
 
@@ -30,7 +33,27 @@ class Page {
   const WordState& state(size_t i) const { return items_[i].state; }
   Entry entry(size_t i) const { return {word(i), state(i)}; }
 
-  void Clear() { size_ = used_ = 0; }
+  // A ranked search of items grades its entries, but pages from other nodes arrive without that.
+  bool is_graded(size_t i) const { return i < graded_.size() && graded_[i].is_set; }
+  // These two require is_graded(i).
+  const Grading& grading(size_t i) const {
+    assert(is_graded(i));
+    return graded_[i].grading;
+  }
+  std::span<const MatchMark> marks(size_t i) const {
+    return {marks_.data() + graded_[i].first_mark, graded_[i].marks};
+  }
+  // The marks must not point into this page.
+  void SetGrading(size_t i, const Grading& grading, std::span<const MatchMark> marks);
+  size_t grading_bytes() const {
+    return graded_.size() * sizeof(Graded) + marks_.size() * sizeof(MatchMark);
+  }
+
+  void Clear() {
+    size_ = used_ = 0;
+    graded_.clear();
+    marks_.clear();
+  }
   // Makes room for so many words, of so many bytes together.
   void Reserve(size_t words, size_t bytes) {
     if (words > items_.size()) items_.resize(words);
@@ -41,6 +64,10 @@ class Page {
     entry.word.copy(Room(entry.word.size()), entry.word.size());
     Keep(entry.word.size(), entry);
   }
+  // Adds an entry of another page, with its grading.
+  void AddFrom(const Page& other, size_t i);
+  // Replaces the entry at `place` with the later one at `from`.
+  void MoveUp(size_t from, size_t place);
 
   // Gives room for `bytes` bytes, into which the caller decodes a word. It gives the same room
   // again until Keep or KeepAt is called.
@@ -59,6 +86,7 @@ class Page {
   // and KeepAt has to fill each that is new. What KeepAt puts at place size() is no entry.
   void Resize(size_t entries) {
     if (entries >= items_.size()) items_.resize(entries + 1);
+    if (entries < graded_.size()) graded_.resize(entries);
     size_ = entries;
   }
   void KeepAt(size_t place, size_t bytes, const WordState& state) {
@@ -66,9 +94,10 @@ class Page {
     used_ += bytes;
   }
 
-  // Puts the entries in the order of `less`, which takes two of them.
+  // Puts the entries in the order of `less`, which takes two of them. Drops their gradings.
   template <typename Less>
   void Sort(const Less& less) {
+    graded_.clear();
     const auto entry_of = [this](const Item& item) {
       return Entry({bytes_.get() + item.begin, item.bytes}, item.state);
     };
@@ -83,6 +112,12 @@ class Page {
     WordState state;
     uint32_t begin = 0, bytes = 0;  // of its word, in bytes_
   };
+  struct Graded {
+    Grading grading;
+    uint32_t first_mark = 0;
+    uint16_t marks = 0;
+    bool is_set = false;
+  };
 
   void Grow(size_t room);
 
@@ -91,6 +126,8 @@ class Page {
   std::vector<Item> items_;
   size_t room_ = 0, used_ = 0;  // of bytes_
   size_t size_ = 0;             // of items_
+  std::vector<Graded> graded_;  // by entry, up to the last graded one
+  std::vector<MatchMark> marks_;
 };
 
 }  // namespace trifecta::storage

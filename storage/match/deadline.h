@@ -1,12 +1,15 @@
-// The time limit of a read, checked by amortized polling: loops report their work, and the clock is
-// read once per few thousand steps. An ordinary search finishes before the first reading.
+// When a read must stop, checked by amortized polling: loops report their work, and the clock and
+// the budget are consulted once per few thousand steps. An ordinary search finishes before that.
 #pragma once
 
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <string_view>
+#include <utility>
 
 #include "storage/base/status.h"
+#include "storage/match/work_budget.h"
 
 namespace trifecta::storage {
 
@@ -19,24 +22,31 @@ class Deadline {
   // A step is the work of matching one byte, about 10 ns. Visiting an entry or a trie node costs:
   static constexpr size_t kEntrySteps = 8;
 
-  explicit Deadline(TimePoint at = kNone) : at_(at) {}
+  struct Limits {
+    Limits(TimePoint time = kNone, std::shared_ptr<WorkBudget> work = nullptr)
+        : at(time), budget(std::move(work)) {}
 
-  // Accounts for `steps` of work. Returns false once the deadline is found to have passed.
+    TimePoint at;
+    std::shared_ptr<WorkBudget> budget;  // may be null
+  };
+
+  explicit Deadline(TimePoint at = kNone) : at_(at) {}
+  // The budget outlives it.
+  explicit Deadline(const Limits& limits) : at_(limits.at), budget_(limits.budget.get()) {}
+
+  // Accounts for `steps` of work. Returns false once a limit is found to be exceeded.
   bool Spend(size_t steps) {
     if (steps < steps_left_) [[likely]] {
       steps_left_ -= steps;
       return true;
     }
-    const bool in_time = std::chrono::steady_clock::now() < at_;
-    steps_left_ = in_time ? kStepsPerCheck : 0;
-    return in_time;
+    return Check(steps);
   }
 
-  // Accounts for matching or highlighting an item. With typos, that can take hundreds of steps per
-  // byte, so the clock is read before each long one.
-  bool SpendOnItem(std::string_view body) { return Spend(kEntrySteps + 16 * body.size()); }
+  // Accounts for reading or copying an item. ItemMatcher counts the steps of matching it.
+  bool SpendOnItem(std::string_view body) { return Spend(kItemSteps + body.size() / 8); }
 
-  // The result of a read that was stopped.
+  // The result of a read that was stopped. Whoever gave it a budget asks that for the cause.
   static Status Exceeded() {
     return {StatusCode::kTimeout,
             "read timed out: it did not finish before the deadline; narrow the query or raise the "
@@ -44,9 +54,12 @@ class Deadline {
   }
 
  private:
-  static constexpr size_t kStepsPerCheck = 4'096;
+  static constexpr size_t kStepsPerCheck = 4'096, kItemSteps = 100;
+
+  bool Check(size_t steps);
 
   TimePoint at_;
+  WorkBudget* budget_ = nullptr;
   size_t steps_left_ = kStepsPerCheck;
 };
 

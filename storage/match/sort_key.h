@@ -6,6 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "storage/base/grading.h"
+
 namespace trifecta::storage {
 
 struct SortKey {
@@ -16,6 +18,10 @@ struct SortKey {
   uint32_t length = 0;  // then shorter first: the characters of an item's text; 0 for a word
   std::string_view key{};
 
+  static SortKey Of(const Grading& grading, std::string_view key) {
+    return {grading.tier, grading.score, grading.length, key};
+  }
+  Grading ToGrading() const { return {score, length, static_cast<uint8_t>(tier)}; }
   bool matches() const { return tier != kNoMatch; }
 };
 

@@ -6,12 +6,11 @@
 namespace trifecta::storage {
 
 SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
-  text_.Assign(item.texts());
-  details_text_ = item.details();
-  has_read_details_ = false;
-  const auto [cost, missing, synonyms] = FindSteps(typos_, kCostMax);
-  if (cost > kCostMax || missing > query_.missing_max() || (missing > 0 && !HasSignificantMatch()))
+  Read(item.texts(), item.details());
+  const std::optional<Price> price = FindSteps(typos_, kCostMax, query_.missing_max());
+  if (!price || (price->missing > 0 && !HasSignificantMatch()))
     return {SortKey::kNoMatch, row.score, row.length, row.key};
+  const auto [cost, missing, synonyms] = *price;
   const Factors phrase = PhraseFactors();
   factors_ = TermFactors() | (synonyms == 0 ? phrase | kNoSynonym : phrase & kPhrase);
   grade_ = Grade::Of(cost, factors_,
@@ -24,67 +23,110 @@ SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
 }
 
 bool RelevanceMatcher::MatchText(std::string_view text, unsigned typos) {
-  text_.Assign({&text, 1});
-  details_text_ = {};
-  return FindSteps(typos, kMissingCost * static_cast<unsigned>(query_.terms().size())).missing == 0;
+  Read({&text, 1}, {});
+  const auto terms = static_cast<unsigned>(query_.terms().size());
+  const std::optional<Price> price = FindSteps(typos, kMissingCost * terms, terms);
+  return price && price->missing == 0;
 }
 
-RelevanceMatcher::Price RelevanceMatcher::FindSteps(unsigned typos, unsigned cost_max) {
+void RelevanceMatcher::Read(std::span<const std::string_view> texts, std::string_view details) {
+  for (const std::string_view text : texts) work_ += text.size();
+  text_.Assign(texts);
+  details_text_ = details;
+  has_read_details_ = false;
+  const std::span<const TextPart> parts = text_.parts();
+  letters_ = initials_ = {};
+  part_letters_.resize(parts.size());
+  for (size_t i = parts.size(); i-- > 0;) {
+    const bool ends_chunk = i + 1 == parts.size() || parts[i + 1].begin >= parts[i].chunk_end;
+    const std::string_view own =
+        text_.Letters(parts[i], ends_chunk ? parts[i].chunk_end : parts[i + 1].begin);
+    LetterSet letters = ends_chunk ? LetterSet() : part_letters_[i + 1];
+    for (const char byte : own) letters.AddByte(byte);
+    part_letters_[i] = letters;
+    letters_.Add(letters);
+    initials_.AddByte(own[0]);
+  }
+}
+
+std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(unsigned typos,
+                                                                   unsigned cost_max,
+                                                                   size_t missing_max) {
   const size_t terms = query_.terms().size();
+  const auto is_allowed = [&](const Price& price) {
+    return price.cost <= cost_max && price.missing <= missing_max;
+  };
   places_.clear();
   steps_.clear();
+  by_group_.clear();
+  by_group_.reserve(query_.groups().size());
   cheapest_.assign(terms + 1, {{cost_max + 1}});
   cheapest_[0].price = {};
-  const auto offer = [this](Step step) {
-    const Price& before = cheapest_[step.first].price;
+  size_t reached = 0;  // no allowed way leads further
+  for (const ReadingGroup& group : query_.groups()) {
+    const std::span<const Reading> readings = query_.ReadingsIn(group);
+    const size_t first = readings[0].first, end = readings[0].end;
+    if (first > reached) return std::nullopt;
+    Step step =
+        group.original < by_group_.size() ? by_group_[group.original] : StepOf(readings, typos);
+    by_group_.push_back(step);
+    work_ += 1 + step.places;
+    if (step.places == 0 && end > first + 1) continue;
+    const Price& before = cheapest_[first].price;
     step.price = {before.cost + step.price.cost, before.missing + step.price.missing,
                   before.synonyms + step.price.synonyms};
-    if (step.price < cheapest_[step.end].price) cheapest_[step.end] = step;
-  };
-  for (std::span<const Reading> rest = query_.readings(); !rest.empty();) {
-    const size_t first = rest[0].first, end = rest[0].end;
-    size_t count = 1;
-    while (count < rest.size() && rest[count].first == first && rest[count].end == end) ++count;
-    if (cheapest_[first].price.cost <= cost_max) {
-      Step step = StepOf(rest.first(count), typos);
-      if (!details_text_.empty() && step.price.cost > kDetailsCost)
-        TryDetails(rest.first(count), &step);
-      if (step.places > 0 || end == first + 1) offer(step);
-    }
-    rest = rest.subspan(count);
+    step.first = first;
+    step.end = end;
+    if (step.price < cheapest_[end].price) cheapest_[end] = step;
+    if (is_allowed(step.price)) reached = std::max(reached, end);
   }
-  const Price price = cheapest_[terms].price;
-  for (size_t end = terms; end > 0 && price.cost <= cost_max; end = cheapest_[end].first)
-    steps_.push_back(cheapest_[end]);
+  if (!is_allowed(cheapest_[terms].price)) return std::nullopt;
+  steps_.reserve(terms);
+  for (size_t end = terms; end > 0; end = cheapest_[end].first) steps_.push_back(cheapest_[end]);
   std::ranges::reverse(steps_);
-  return price;
+  return cheapest_[terms].price;
 }
 
 RelevanceMatcher::Step RelevanceMatcher::StepOf(std::span<const Reading> readings, unsigned typos) {
-  Step step{{kMissingCost, 1}, readings[0].first, readings[0].end, places_.size()};
+  Step step{.price = {kMissingCost, 1}, .first_place = places_.size()};
+  work_ += readings.size() / 4;
   for (const Reading& reading : readings) {
+    if (!initials_.MayHave(reading.initials) || !reading.IsWithin(typos) ||
+        !letters_.MayHave(reading.letters, reading.typo_count()))
+      continue;
     const Price price{reading.cost, 0, reading.kind == Reading::kSynonym ? 1U : 0U};
     if (price > step.price) break;
-    if (!reading.IsWithin(typos)) continue;
-    const char initial = query_.WordsIn(reading)[0].letters[0];
-    const bool any_initial = reading.kind == Reading::kTypo && reading.cost == kCostUnit;
-    for (const TextPart& part : text_.parts()) {
-      if (!any_initial && text_.Letters(part, part.word_end)[0] != initial) continue;
-      const auto place = reading.typos ? MatchTypos(reading, part) : Match(reading, text_, part);
-      if (!place || IsHalfOfSplit(*place)) continue;
-      places_.push_back(*place);
-      ++step.places;
-      step.price = price;
-    }
+    FindPlaces(reading);
+    step.places = places_.size() - step.first_place;
+    if (step.places > 0) step.price = price;
   }
+  if (!details_text_.empty() && step.price.cost > kDetailsCost) TryDetails(readings, &step);
   return step;
+}
+
+void RelevanceMatcher::FindPlaces(const Reading& reading) {
+  const std::span<const TextPart> parts = text_.parts();
+  const char initial = query_.WordsIn(reading)[0].letters[0];
+  work_ += parts.size() / 4;
+  for (size_t i = 0; i < parts.size(); ++i) {
+    const TextPart& part = parts[i];
+    if (reading.has_exact_initial() && text_.Letters(part, part.word_end)[0] != initial) continue;
+    if (reading.typos && !part_letters_[i].MayHave(reading.letters, reading.typo_count())) continue;
+    ++work_;
+    const auto place = reading.typos ? MatchTypos(reading, part) : Match(reading, text_, part);
+    if (place && !IsHalfOfSplit(*place)) places_.push_back(*place);
+  }
 }
 
 void RelevanceMatcher::TryDetails(std::span<const Reading> readings, Step* step) {
   const size_t first_place = places_.size();
   for (const Reading& reading : readings) {
     if (!reading.applies_to_details()) continue;
-    if (!std::exchange(has_read_details_, true)) details_.Assign({&details_text_, 1});
+    if (!std::exchange(has_read_details_, true)) {
+      details_.Assign({&details_text_, 1});
+      work_ += details_text_.size();
+    }
+    work_ += details_.parts().size() / 4;
     const char initial = query_.WordsIn(reading)[0].letters[0];
     const bool needs_whole = query_.NeedsWholeDetails(reading);
     for (const TextPart& part : details_.parts()) {
@@ -94,7 +136,10 @@ void RelevanceMatcher::TryDetails(std::span<const Reading> readings, Step* step)
     }
   }
   if (places_.size() == first_place) return;
-  *step = {{kDetailsCost}, step->first, step->end, first_place, places_.size() - first_place, true};
+  *step = {.price = {kDetailsCost},
+           .first_place = first_place,
+           .places = places_.size() - first_place,
+           .in_details = true};
 }
 
 bool RelevanceMatcher::HasCode() const {
@@ -129,13 +174,14 @@ std::optional<RelevanceMatcher::Place> RelevanceMatcher::Match(const Reading& re
 
 // Prefers a whole word, and otherwise as many letters as were typed.
 std::optional<RelevanceMatcher::Place> RelevanceMatcher::MatchTypos(const Reading& reading,
-                                                                    const TextPart& part) const {
+                                                                    const TextPart& part) {
   if (part.unspaced) return std::nullopt;
   const size_t typed_end = part.begin + query_.WordsIn(reading)[0].letters.size();
   std::optional<Place> place;
   Pattern::State state = reading.typos->Start();
   size_t end = part.begin;
   for (const char byte : text_.Letters(part, part.chunk_end)) {
+    work_ += 2;
     if (!reading.typos->Step(static_cast<uint8_t>(byte), &state)) break;
     ++end;
     if (!reading.typos->MayEnd(state)) continue;
@@ -203,12 +249,13 @@ Factors RelevanceMatcher::PhraseFactors() {
       }
       if (DoublingsOf(factors) > DoublingsOf(best)) best = factors;
     }
+    if (best == 0) break;
     phrases_.swap(next_phrases_);
   }
   return best;
 }
 
-size_t RelevanceMatcher::Locate(std::vector<std::pair<size_t, size_t>>* extents) const {
+uint8_t RelevanceMatcher::TextWithMostTerms() const {
   std::array<size_t, 1 + kItemAliasesMax> terms{}, counted_to{};
   for (const Step& step : steps_) {
     if (step.in_details) continue;
@@ -217,43 +264,42 @@ size_t RelevanceMatcher::Locate(std::vector<std::pair<size_t, size_t>>* extents)
         terms[place.part->text] += step.end - step.first;
     }
   }
-  const size_t best = std::ranges::max_element(terms) - terms.begin();
-  extents->clear();
-  for (const Step& step : steps_) {
-    if (step.in_details) continue;
-    for (const Place& place : PlacesOf(step)) {
-      if (place.part->text == best) extents->push_back(text_.Source(*place.part, place.end));
-    }
-  }
-  return best;
+  return static_cast<uint8_t>(std::ranges::max_element(terms) - terms.begin());
 }
 
-void RelevanceMatcher::LocateInDetails(std::vector<std::pair<size_t, size_t>>* extents) const {
-  extents->clear();
+void RelevanceMatcher::AppendMarks(MatchMark::Kind kind, size_t text,
+                                   std::vector<MatchMark>* marks) {
+  const bool in_details = kind == MatchMark::kDetails;
+  const TextParts& marked = in_details ? details_ : text_;
+  const std::span<const TextPart> parts = marked.parts();
+  marked_ends_.clear();
+  marked_ends_.resize(parts.size());
   for (const Step& step : steps_) {
-    if (!step.in_details) continue;
+    if (step.in_details != in_details) continue;
+    for (const Place& place : PlacesOf(step)) {
+      size_t& end = marked_ends_[place.part - parts.data()];
+      end = std::max(end, place.end);
+    }
+  }
+  for (size_t i = 0; i < parts.size(); ++i) {
+    if (marked_ends_[i] == 0 || parts[i].text != text) continue;
+    const auto [begin, end] = marked.Source(parts[i], marked_ends_[i]);
+    marks->push_back({kind, static_cast<uint16_t>(begin), static_cast<uint16_t>(end)});
+  }
+}
+
+void RelevanceMatcher::Describe(Grading* grading, std::vector<MatchMark>* marks) {
+  grading->is_phrase = (~factors_ & (kPhrase | kWholeWords)) == 0;
+  grading->text = TextWithMostTerms();
+  AppendMarks(MatchMark::kText, grading->text, marks);
+  if (has_read_details_) AppendMarks(MatchMark::kDetails, 0, marks);
+  for (const Step& step : steps_) {
     for (const Place& place : PlacesOf(step))
-      extents->push_back(details_.Source(*place.part, place.end));
+      grading->typos = std::max(grading->typos, static_cast<uint8_t>(place.reading->typo_count()));
+    if (step.places > 0) continue;
+    marks->push_back(
+        {MatchMark::kMissing, static_cast<uint16_t>(step.first), static_cast<uint16_t>(step.end)});
   }
-}
-
-unsigned RelevanceMatcher::TyposNeeded() const {
-  unsigned most = 0;
-  for (const Step& step : steps_) {
-    for (const Place& place : PlacesOf(step)) {
-      if (place.reading->kind == Reading::kTypo)
-        most = std::max(most, place.reading->cost / kCostUnit);
-    }
-  }
-  return most;
-}
-
-std::vector<std::string_view> RelevanceMatcher::Missing() const {
-  std::vector<std::string_view> missing;
-  for (const Step& step : steps_) {
-    if (step.places == 0) missing.push_back(query_.terms()[step.first].typed);
-  }
-  return missing;
 }
 
 Explanation RelevanceMatcher::Explain(const ItemView& item) const {

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "storage/base/hash.h"
+#include "storage/base/repeats.h"
 #include "storage/base/word.h"
 #include "storage/match/letter_kinds.h"
 #include "storage/match/query.h"
@@ -28,6 +30,19 @@ size_t LongTermOf(const std::vector<QueryWord>& terms) {
                                                              : terms.size();
 }
 
+// `parts` has the text.
+void AppendWordsOf(std::string_view text, const TextParts& parts, std::vector<QueryWord>* words) {
+  for (const TextPart& part : parts.parts()) {
+    if (part.begins < TextPart::kWord) continue;
+    const std::string_view letters = parts.Letters(part, part.word_end);
+    const auto [begin, end] = parts.Source(part, part.word_end);
+    words->push_back(
+        {std::string(letters),
+         std::ranges::any_of(letters, IsAsciiDigit) ? parts.Spelling(part, part.word_end) : "",
+         text.substr(begin, end - begin)});
+  }
+}
+
 }  // namespace
 
 std::vector<QueryWord> WordsOf(std::string_view text) {
@@ -35,15 +50,7 @@ std::vector<QueryWord> WordsOf(std::string_view text) {
   parts.Assign({&text, 1});
   std::vector<QueryWord> words;
   words.reserve(2 * parts.parts().size());
-  for (const TextPart& part : parts.parts()) {
-    if (part.begins < TextPart::kWord) continue;
-    const std::string_view letters = parts.Letters(part, part.word_end);
-    const auto [begin, end] = parts.Source(part, part.word_end);
-    words.push_back(
-        {std::string(letters),
-         std::ranges::any_of(letters, IsAsciiDigit) ? parts.Spelling(part, part.word_end) : "",
-         text.substr(begin, end - begin)});
-  }
+  AppendWordsOf(text, parts, &words);
   return words;
 }
 
@@ -54,20 +61,20 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
       terms_(words_.size()),
       long_term_(LongTermOf(words_)) {
   constexpr size_t kUsualReadings = 6, kEqualCharactersMin = 3;
-  readings_.reserve(kUsualReadings * terms_);
+  readings_.reserve(kUsualReadings * terms_ + options_.synonyms.size());
   for (size_t term = 0; term < terms_; ++term) {
     identity_ += words_[term].letters;
     AddReadings(term);
   }
-  for (const auto& [first, end, synonym] : options_.synonyms) {
-    const std::vector<QueryWord> words = WordsOf(synonym);
-    if (first >= end || end > terms_ || words.empty()) continue;
-    const auto place = std::ranges::upper_bound(
-        readings_, std::tuple(first, end, 0U), {},
-        [](const Reading& other) { return std::tuple(other.first, other.end, other.cost); });
-    readings_.insert(place, {Reading::kSynonym, 0, first, end, words_.size(), words.size()});
-    words_.insert(words_.end(), words.begin(), words.end());
+  if (!options_.synonyms.empty()) AddSynonyms();
+  for (Reading& reading : readings_) {
+    for (const QueryWord& word : WordsIn(reading)) {
+      reading.letters.Add(word.letters);
+      if (reading.has_exact_initial()) reading.initials.AddByte(word.letters[0]);
+    }
   }
+  GroupReadings();
+  FindRepeats();
 
   if (IsOneLetter(identity_)) exact_factor_ = kExactLetter;
   text = WithoutLeadingBlanks(text.substr(0, text.find_last_not_of(' ') + 1));
@@ -118,6 +125,50 @@ void RelevanceQuery::AddReadings(size_t term) {
   readings_.push_back({kSplit, kCostUnit, term, term + 2, words_.size()});
   words_.push_back({letters + next.letters,
                     has_digits || !next.spelling.empty() ? word.spelled() + next.spelled() : ""});
+}
+
+void RelevanceQuery::AddSynonyms() {
+  TextParts parts;
+  for (const auto& [first, end, synonym] : options_.synonyms) {
+    if (first >= end || end > terms_) continue;
+    const std::string_view text = synonym;
+    const size_t before = words_.size();
+    parts.Assign({&text, 1});
+    AppendWordsOf(text, parts, &words_);
+    if (words_.size() > before)
+      readings_.push_back({Reading::kSynonym, 0, first, end, before, words_.size() - before});
+  }
+  std::ranges::stable_sort(readings_, {}, [](const Reading& reading) {
+    return std::tuple(reading.first, reading.end, reading.cost);
+  });
+}
+
+void RelevanceQuery::GroupReadings() {
+  groups_.reserve(2 * terms_);
+  for (size_t i = 0; i < readings_.size(); ++i) {
+    if (i == 0 || readings_[i].first != readings_[i - 1].first ||
+        readings_[i].end != readings_[i - 1].end)
+      groups_.push_back({i, 0, groups_.size()});
+    ++groups_.back().readings;
+  }
+}
+
+// Without synonyms, what a group matches depends only on its first term and the next one.
+void RelevanceQuery::FindRepeats() {
+  const auto key_of = [this](size_t group) {
+    const Reading& reading = readings_[groups_[group].first_reading];
+    return std::tuple<size_t, std::string_view, std::string_view>(
+        reading.end - reading.first, words_[reading.first].spelled(),
+        words_[reading.first + 1].spelled());
+  };
+  Repeats repeats;
+  for (size_t i = 0; i + 1 < groups_.size(); ++i) {
+    if (std::ranges::count(ReadingsIn(groups_[i]), Reading::kSynonym, &Reading::kind) > 0) continue;
+    const auto [terms, word, next] = key_of(i);
+    groups_[i].original =
+        repeats.OriginalOf(i, terms + HashBytes(word) + (HashBytes(next) >> 8),
+                           [&](size_t earlier) { return key_of(earlier) == key_of(i); });
+  }
 }
 
 size_t RelevanceQuery::missing_max() const {

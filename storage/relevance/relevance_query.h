@@ -11,6 +11,7 @@
 
 #include "storage/match/pattern.h"
 #include "storage/relevance/grade.h"
+#include "storage/relevance/letter_set.h"
 
 namespace trifecta::storage {
 
@@ -56,12 +57,20 @@ struct Reading {
   size_t first, end;
   size_t first_word, words = 1;    // to look for: see RelevanceQuery::WordsIn
   std::optional<Pattern> typos{};  // of kTypo, for whole words
+  // What an item needs: these letters but for the typos, and parts that begin with these bytes.
+  LetterSet letters{}, initials{};
 
+  unsigned typo_count() const { return kind == kTypo ? cost / kCostUnit : 0; }
+  bool has_exact_initial() const { return typo_count() != 1; }
   bool needs_whole_words() const { return kind == kPlural || kind == kSynonym || kind == kSign; }
-  bool IsWithin(unsigned typos_allowed) const {
-    return kind != kTypo || cost <= typos_allowed * kCostUnit;
-  }
+  bool IsWithin(unsigned typos_allowed) const { return typo_count() <= typos_allowed; }
   bool applies_to_details() const { return kind == kPrefix || kind == kPlural; }
+};
+
+// The readings of the same terms.
+struct ReadingGroup {
+  size_t first_reading, readings;
+  size_t original;  // an earlier group that matches any item alike, or else this one
 };
 
 // Immutable and thread-safe.
@@ -77,6 +86,10 @@ class RelevanceQuery {
   const std::vector<Reading>& readings() const { return readings_; }
   std::span<const QueryWord> WordsIn(const Reading& reading) const {
     return {&words_[reading.first_word], reading.words};
+  }
+  const std::vector<ReadingGroup>& groups() const { return groups_; }
+  std::span<const Reading> ReadingsIn(const ReadingGroup& group) const {
+    return {&readings_[group.first_reading], group.readings};
   }
 
   size_t missing_max() const;
@@ -100,12 +113,16 @@ class RelevanceQuery {
 
  private:
   void AddReadings(size_t term);
+  void AddSynonyms();
+  void GroupReadings();
+  void FindRepeats();
 
   RelevanceOptions options_;
   Decay decay_;
   std::vector<QueryWord> words_;  // the terms, then the other words of readings
   size_t terms_, long_term_;
   std::vector<Reading> readings_;
+  std::vector<ReadingGroup> groups_;
   Factor exact_factor_ = kExact;
   std::string identity_;
 };

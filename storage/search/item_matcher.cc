@@ -15,17 +15,19 @@ ItemMatcher::ItemMatcher(const ItemQuery* query, unsigned typos)
   if (typos == 0) return;
   for (const QueryTerm& term : query->terms()) {
     std::vector<Pattern>& patterns = patterns_.emplace_back();
+    if (const size_t index = patterns_.size() - 1; query->OriginalOf(index) != index) continue;
     for (unsigned errors = 1; errors <= std::min(typos, term.typos_max); ++errors) {
       patterns.emplace_back(term.text, nullptr, Pattern::Extent::kBeginning, errors);
     }
   }
 }
 
-unsigned ItemMatcher::ErrorsIn(size_t term, std::string_view word) const {
+unsigned ItemMatcher::ErrorsIn(size_t term, std::string_view word) {
   const std::string& typed = query_->terms()[term].text;
   if (word.front() != typed.front()) return kNoMatch;
   if (word.starts_with(typed)) return 0;
   for (const Pattern& pattern : PatternsOf(term)) {
+    steps_ += 2 * typed.size();
     if (pattern.Matches(word)) return pattern.errors();
   }
   return kNoMatch;
@@ -45,12 +47,16 @@ std::optional<unsigned> ItemMatcher::ErrorsOf(const ItemView& item) {
   for (const std::string_view text : item.texts()) {
     if (sum == 0) break;
     terms_.Assign(text);
+    steps_ += text.size() + count / 4;
     sum = 0;
     for (size_t term = 0; term < count; ++term) {
-      for (size_t i = 0; i < terms_.size() && least_[term] > 0; ++i) {
-        least_[term] = std::min(least_[term], ErrorsIn(term, terms_[i]));
+      const size_t original = query_->OriginalOf(term);
+      if (original == term) {
+        steps_ += terms_.size() / 4;
+        for (size_t i = 0; i < terms_.size() && least_[term] > 0; ++i)
+          least_[term] = std::min(least_[term], ErrorsIn(term, terms_[i]));
       }
-      sum += least_[term];
+      sum += least_[term] = least_[original];
     }
   }
   return sum < kNoMatch ? std::optional(sum) : std::nullopt;
@@ -71,6 +77,17 @@ SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_vi
   return row;
 }
 
+Grading ItemMatcher::Describe(const SortKey& key, std::vector<MatchMark>* marks) {
+  Grading grading = key.ToGrading();
+  if (relevance_ && key.matches()) relevance_->Describe(&grading, marks);
+  return grading;
+}
+
+Explanation ItemMatcher::Explain(const ItemView& item) {
+  relevance_->KeyOf(item, {});
+  return relevance_->Explain(item);
+}
+
 size_t ItemMatcher::MatchedBytes(size_t term, unsigned errors, std::string_view word) const {
   const std::string& typed = query_->terms()[term].text;
   if (errors == 0) return typed.size();
@@ -89,11 +106,18 @@ unsigned ItemMatcher::FindMatches(std::string_view text, unsigned typos,
                                   std::vector<Extent>* extents) {
   extents->clear();
   located_terms_.Assign(text);
+  steps_ += text.size();
+  least_.assign(query_->terms().size(), kNoMatch);
   unsigned sum = 0;
   marked_all_terms_ = true;
   for (size_t term = 0; term < query_->terms().size(); ++term) {
+    unsigned& least = least_[query_->OriginalOf(term)];
+    if (query_->OriginalOf(term) != term) {
+      sum += least;
+      continue;
+    }
+    steps_ += 1 + located_terms_.size() / 4;
     const size_t first = extents->size();
-    unsigned least = kNoMatch;
     for (size_t i = 0; i < located_terms_.size(); ++i) {
       const unsigned errors = ErrorsIn(term, located_terms_[i]);
       if (errors > typos || errors > least) continue;
@@ -107,10 +131,6 @@ unsigned ItemMatcher::FindMatches(std::string_view text, unsigned typos,
 }
 
 std::string_view ItemMatcher::Locate(const ItemView& item) {
-  if (relevance_) {
-    relevance_->KeyOf(item, {});
-    return item.texts()[relevance_->Locate(&extents_)];
-  }
   std::string_view text = item.text();
   unsigned least = FindMatches(text, Pattern::kErrorsMax, &extents_);
   for (const std::string_view alias : item.aliases()) {
@@ -125,20 +145,40 @@ std::string_view ItemMatcher::Locate(const ItemView& item) {
   return text;
 }
 
-std::span<const std::string_view> ItemMatcher::Highlight(const ItemView& item) {
-  return Cut(Locate(item));
+void ItemMatcher::SetExtents(std::span<const MatchMark> marks, MatchMark::Kind kind) {
+  extents_.clear();
+  extents_.reserve(marks.size());
+  for (const MatchMark& mark : marks) {
+    if (mark.kind == kind) extents_.emplace_back(mark.begin, mark.end);
+  }
 }
 
-std::span<const std::string_view> ItemMatcher::HighlightDetails(const ItemView& item) {
-  if (!relevance_) return {};
-  relevance_->LocateInDetails(&extents_);
+std::span<const std::string_view> ItemMatcher::Highlight(const ItemView& item,
+                                                         const Grading& grading,
+                                                         std::span<const MatchMark> marks) {
+  if (!relevance_) return Cut(Locate(item));
+  SetExtents(marks, MatchMark::kText);
+  return Cut(item.texts()[grading.text]);
+}
+
+std::span<const std::string_view> ItemMatcher::HighlightDetails(const ItemView& item,
+                                                                std::span<const MatchMark> marks) {
+  SetExtents(marks, MatchMark::kDetails);
   return extents_.empty() ? std::span<const std::string_view>() : Cut(item.details());
 }
 
-void ItemMatcher::MarkLike(const ItemView& hit) {
-  if (relevance_) {
-    relevance_->KeyOf(hit, {});
-    marked_typos_ = relevance_->TyposNeeded();
+std::span<const std::string_view> ItemMatcher::Missing(std::span<const MatchMark> marks) {
+  pieces_.clear();
+  for (const MatchMark& mark : marks) {
+    if (mark.kind == MatchMark::kMissing)
+      pieces_.push_back(query_->relevance()->terms()[mark.begin].typed);
+  }
+  return pieces_;
+}
+
+void ItemMatcher::MarkLike(const ItemView& hit, const Grading* grading) {
+  if (grading != nullptr && (relevance_ || grading->tier == 0)) {
+    marked_typos_ = grading->typos;
   } else if (!patterns_.empty()) {
     marked_typos_ = ErrorsOf(hit) ? std::ranges::max(least_) : 0;
   }
@@ -146,12 +186,15 @@ void ItemMatcher::MarkLike(const ItemView& hit) {
 
 std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
   if (!screen_) screen_.emplace(*query_);
+  steps_ += screen_->StepsFor(text);
   if (!screen_->Passes(text, marked_typos_)) {
     extents_.clear();
     marked_all_terms_ = relevance_ ? query_->relevance()->terms().empty() : query_->terms().empty();
   } else if (relevance_) {
     marked_all_terms_ = relevance_->MatchText(text, marked_typos_);
-    relevance_->Locate(&extents_);
+    marks_.clear();
+    Describe({}, &marks_);
+    SetExtents(marks_, MatchMark::kText);
   } else {
     FindMatches(text, marked_typos_, &extents_);
   }
@@ -161,6 +204,8 @@ std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
 std::span<const std::string_view> ItemMatcher::Cut(std::string_view text) {
   std::sort(extents_.begin(), extents_.end());
   pieces_.clear();
+  pieces_.reserve(2 * extents_.size() + 1);
+  steps_ += extents_.size();
   size_t done = 0;
   for (size_t i = 0; i < extents_.size();) {
     auto [begin, end] = extents_[i];

@@ -28,41 +28,53 @@ class ItemMatcher {
   const ItemQuery& query() const { return *query_; }
   // The automata of a term for one error and for two, as far as those are allowed.
   std::span<const Pattern> PatternsOf(size_t term) const {
-    return patterns_.empty() ? std::span<const Pattern>() : patterns_[term];
+    return patterns_.empty() ? std::span<const Pattern>() : patterns_[query_->OriginalOf(term)];
   }
 
-  // Null without relevance. It describes the item that was last highlighted, until a Mark.
-  const RelevanceMatcher* relevance() const { return relevance_ ? &*relevance_ : nullptr; }
+  // The work done since the last call, in the steps of Deadline.
+  size_t TakeSteps() {
+    return std::exchange(steps_, 0) + (relevance_ ? relevance_->TakeWork() : 0);
+  }
 
   // Without relevance only. Nothing if the item does not match.
   std::optional<unsigned> ErrorsOf(const ItemView& item);
   // The place of an entry among the results. Without relevance, its tier is the number of errors.
   SortKey KeyOf(std::string_view key, uint64_t weight, std::string_view value);
+  // For the entry of the last KeyOf, which returned `key`. Appends its marks.
+  Grading Describe(const SortKey& key, std::vector<MatchMark>* marks);
+  // With relevance only. It matches the item again.
+  Explanation Explain(const ItemView& item);
 
   // The text, or the alias that matches best, cut into pieces of which every second one matched.
   // Only the first piece may be empty. Valid until the next call.
-  std::span<const std::string_view> Highlight(const ItemView& item);
-  // The same for the details of the item that was just highlighted; none if no term needs them.
-  std::span<const std::string_view> HighlightDetails(const ItemView& item);
+  std::span<const std::string_view> Highlight(const ItemView& item, const Grading& grading,
+                                              std::span<const MatchMark> marks);
+  // The same for the details; none if no term needs them.
+  std::span<const std::string_view> HighlightDetails(const ItemView& item,
+                                                     std::span<const MatchMark> marks);
+  // The terms that an item lacks, as they were typed. Valid until the next call.
+  std::span<const std::string_view> Missing(std::span<const MatchMark> marks);
 
-  // The same for any text of up to kItemValueBytesMax by itself, whichever terms it has. A text
+  // Highlights any text of up to kItemValueBytesMax by itself, whichever terms it has. A text
   // without a match is one piece.
   std::span<const std::string_view> Mark(std::string_view text);
   // Whether the text of the last Mark has every term.
   bool marked_all_terms() const { return marked_all_terms_; }
   // From now on Mark allows only as many typos as this result needs: a hit that has "cat" gets no
-  // mark on "car". Call it for each hit, since Mark is also far faster without typos.
-  void MarkLike(const ItemView& hit);
+  // mark on "car". Call it for each hit, since Mark is also far faster without typos. A word has no
+  // grading.
+  void MarkLike(const ItemView& hit, const Grading* grading);
 
  private:
   static constexpr unsigned kNoMatch = kQueryErrorsMax + 1;
   using Extent = std::pair<size_t, size_t>;
 
   bool PassesFilters(const ItemView& item) const;
-  // Sets `extents_`, and returns the text that they are in.
+  void SetExtents(std::span<const MatchMark> marks, MatchMark::Kind kind);
+  // Without relevance: sets `extents_`, and returns the text that they are in.
   std::string_view Locate(const ItemView& item);
   // The errors with which a term of the query begins `word`, or kNoMatch.
-  unsigned ErrorsIn(size_t term, std::string_view word) const;
+  unsigned ErrorsIn(size_t term, std::string_view word);
   // How many bytes of a `word` that matches with these errors are highlighted.
   size_t MatchedBytes(size_t term, unsigned errors, std::string_view word) const;
   // Sets the extents of `text` that match. Returns the errors, with kNoMatch per missing term.
@@ -80,6 +92,8 @@ class ItemMatcher {
   ItemTerms terms_, located_terms_{ItemTerms::Sources::kKeep};
   std::vector<Extent> extents_, other_extents_;
   std::vector<std::string_view> pieces_;
+  std::vector<MatchMark> marks_;
+  size_t steps_ = 0;
 };
 
 }  // namespace trifecta::storage

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/base/hash.h"
+#include "storage/base/repeats.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 
@@ -23,6 +25,17 @@ Status CheckTagFilters(std::span<const TagFilter> filters) {
         StrCat("the query has ", tags, " tags, and the limit is ", kQueryTagsMax));
   }
   return Status::Ok();
+}
+
+std::vector<size_t> OriginalsOf(std::span<const QueryTerm> terms) {
+  std::vector<size_t> originals(terms.size());
+  Repeats repeats;
+  for (size_t i = 0; i < terms.size(); ++i) {
+    originals[i] = repeats.OriginalOf(i, HashBytes(terms[i].text), [&](size_t earlier) {
+      return terms[earlier].text == terms[i].text && terms[earlier].typos_max == terms[i].typos_max;
+    });
+  }
+  return originals;
 }
 
 }  // namespace
@@ -47,6 +60,7 @@ Result<std::shared_ptr<const ItemQuery>> ItemQuery::Parse(
     query->relevance_.emplace(query->text_, std::move(*relevance));
   } else {
     query->terms_ = TermsOfQuery(text);
+    query->originals_ = OriginalsOf(query->terms_);
   }
   query->filters_ = std::move(filters);
   return std::shared_ptr<const ItemQuery>(std::move(query));

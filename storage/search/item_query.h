@@ -44,6 +44,8 @@ class ItemQuery {
   // Null under Ranking::kWeight, which alone has terms().
   const RelevanceQuery* relevance() const { return relevance_ ? &*relevance_ : nullptr; }
   const std::vector<QueryTerm>& terms() const { return terms_; }
+  // An earlier term that equals this one, or else the term itself.
+  size_t OriginalOf(size_t term) const { return originals_[term]; }
   const std::vector<TagFilter>& filters() const { return filters_; }
   // Allowing more errors per term than this finds nothing more.
   unsigned typos_max() const;
@@ -52,6 +54,7 @@ class ItemQuery {
   bool is_listing_ = false;
   std::string text_;
   std::vector<QueryTerm> terms_;
+  std::vector<size_t> originals_;
   std::vector<TagFilter> filters_;
   std::optional<RelevanceQuery> relevance_;
 };

@@ -54,7 +54,8 @@ bool ItemResults::IsNewest(const Hit& hit, std::string_view key, uint64_t hash) 
 }
 
 void ItemResults::Offer(const IndexSource& source, const Candidate& row) {
-  const Hit hit = HitOf(source, row.rank);
+  Hit hit = HitOf(source, row.rank);
+  hit.grading = row.bound.ToGrading();
   const std::string_view key = KeyOf(row.bound.key);
   const uint64_t hash = HashBytes(key);
   if (IsNewest(hit, key, hash)) return top_.Offer(row.bound, hash, hit);
@@ -95,7 +96,14 @@ void ItemResults::Match(std::string_view key, uint64_t weight, std::string_view 
   if (!deadline_.SpendOnItem(body)) return;
   SortKey rank = matcher_.KeyOf(key, weight, body);
   rank.key.remove_prefix(lead_.size());
-  if (query_.Admits(rank)) top_.Offer(rank, HashBytes(key), std::move(hit));
+  if (!deadline_.Spend(matcher_.TakeSteps())) return;
+  if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return;
+  constexpr size_t kUsualMarks = 128;
+  marks_.reserve(kUsualMarks);
+  hit.first_mark = marks_.size();
+  hit.grading = matcher_.Describe(rank, &marks_);
+  hit.marks = marks_.size() - hit.first_mark;
+  top_.Offer(rank, HashBytes(key), std::move(hit));
 }
 
 Status ItemResults::Fetch(Page* page) {
@@ -111,10 +119,12 @@ Status ItemResults::Fetch(Page* page) {
     const std::string_view key = KeyOf(top_.key(i).key);
     if (hit.segment == nullptr) {
       page->Add({key, hit.record == nullptr ? hit.state : hit.record->state()});
-      continue;
+    } else {
+      if (!IsItemBody(next->value.bytes())) hit.segment->MarkCorrupt();
+      page->Add({key, *next++});
     }
-    if (!IsItemBody(next->value.bytes())) hit.segment->MarkCorrupt();
-    page->Add({key, *next++});
+    page->SetGrading(page->size() - 1, hit.grading,
+                     std::span(marks_).subspan(hit.first_mark, hit.marks));
   }
   return Status::Ok();
 }

@@ -58,14 +58,17 @@ class ItemResults {
   // Matches the newest record of the key of `record`.
   void Judge(const MemtableRecord* record);
 
+  // Adds the results with their gradings.
   Status Fetch(Page* page);
 
  private:
-  // A result's state, or where to get it: one of the three is set.
+  // A result's state, or where to get it: one of the first three is set.
   struct Hit {
     const Segment* segment = nullptr;
     const MemtableRecord* record = nullptr;
     WordState state{};
+    Grading grading{};
+    size_t first_mark = 0, marks = 0;  // in `marks_`
   };
 
   static Hit HitOf(const IndexSource& source, uint32_t rank);
@@ -82,6 +85,7 @@ class ItemResults {
   ItemMatcher matcher_;
   Cursor after_;
   TopK<Hit> top_;  // by id
+  std::vector<MatchMark> marks_;
   std::string key_;
   Page unread_;
   uint64_t superseded_ = 0;

@@ -31,7 +31,7 @@ void PageCache::Keep(std::string key, uint64_t changes, const Page& page) {
   const auto tag = static_cast<uint16_t>(hash >> 48);
   std::atomic<uint16_t>& seen = slot.seen[(hash >> 32) % slot.seen.size()];
   if (seen.exchange(tag, std::memory_order_relaxed) != tag) return;
-  size_t bytes = key.size();
+  size_t bytes = key.size() + page.grading_bytes();
   for (size_t i = 0; i < page.size(); ++i) {
     bytes += sizeof(WordState) + page.word(i).size() + page.state(i).value.size();
   }

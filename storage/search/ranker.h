@@ -18,6 +18,11 @@ class Ranker {
   explicit Ranker(const SearchPlan* plan);
 
   SortKey KeyOf(std::string_view key, const WordState& state);
+  // Uses the grading if the entry has one.
+  SortKey KeyOf(const Page& page, size_t i) {
+    return page.is_graded(i) ? SortKey::Of(page.grading(i), page.word(i))
+                             : KeyOf(page.word(i), page.state(i));
+  }
   // Whether matching has reached the plan's deadline. Nothing matches from then on.
   bool timed_out() const { return timed_out_; }
   // The plan's cursor, with its tier.
@@ -34,5 +39,9 @@ class Ranker {
   Deadline deadline_;
   bool timed_out_ = false;
 };
+
+// Grades those of the first `count` items that came from other nodes. Does nothing for words and
+// listings. Fails at the plan's deadline, but always grades one item.
+Status GradePage(const SearchPlan& plan, size_t count, Page* page);
 
 }  // namespace trifecta::storage

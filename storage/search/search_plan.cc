@@ -8,7 +8,6 @@
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 #include "storage/match/query.h"
-#include "storage/relevance/relevance_matcher.h"
 
 namespace trifecta::storage {
 namespace {
@@ -57,17 +56,16 @@ SearchPlan SearchPlan::After(Cursor cursor, size_t count) const {
 bool SearchPlan::NeedsCostlierMatches(const Page& found) const {
   const auto* const terms = std::get_if<TermQuery>(&query);
   if (terms == nullptr || terms->tier_max == kQueryErrorsMax || !after.empty()) return false;
-  if (found.empty()) return true;
-  RelevanceMatcher matcher(terms->parsed->relevance(), terms->typos.allowed);
-  matcher.KeyOf({TextOf(found.word(0)), found.state(0).value.bytes()}, {});
-  return (~matcher.factors() & (kPhrase | kWholeWords)) != 0;
+  return found.empty() || !found.grading(0).is_phrase;
 }
 
 std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
   if (found.size() < limit && NeedsCostlierMatches(found)) {
     SearchPlan next = *this;
-    unsigned& tier = std::get<TermQuery>(next.query).tier_max;
-    tier = found.empty() && tier == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
+    auto& terms = std::get<TermQuery>(next.query);
+    terms.tier_tried = terms.tier_max;
+    terms.tier_max =
+        found.empty() && terms.tier_tried == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
     return next;
   }
   if (!found.empty() || !after.empty() || !is_ranked()) return std::nullopt;

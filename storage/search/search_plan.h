@@ -49,6 +49,8 @@ struct TermQuery {
   std::shared_ptr<const ItemQuery> parsed;  // not null
   TypoLimit typos{};                        // per term
   unsigned tier_max = kQueryErrorsMax;      // lower only with relevance: see SearchPlan::Relaxed
+  // A hint, which is not encoded: the matches up to this tier have not filled the page.
+  unsigned tier_tried = 0;
 
   // Whether an item with this sort key is among the results.
   bool Admits(const SortKey& key) const {
@@ -76,7 +78,7 @@ struct SearchPlan {
   // Ranked results come with versions and values, at a lookup per word, and replicas must agree on
   // the values.
   bool values = false;
-  Deadline::TimePoint deadline = Deadline::kNone;  // then the search fails with kTimeout
+  Deadline::Limits deadline{};  // beyond them the search fails with kTimeout
 
   Order order() const;
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
@@ -88,7 +90,8 @@ struct SearchPlan {
   // The plan for the next `count` results.
   SearchPlan After(Cursor cursor, size_t count) const;
   // Whether the first page calls for costlier matches than a plan with relevance allows. It does
-  // not if the best item has the query as a phrase: the user is typing it.
+  // not if the best item has the query as a phrase: the user is typing it. That item must be
+  // graded.
   bool NeedsCostlierMatches(const Page& found) const;
   // The plan to try instead if this one `found` nothing, or left room for such matches. Whatever
   // matches this one ranks first there, so only the last attempt needs to be confirmed by other

@@ -17,6 +17,8 @@ class TextScreen {
 
   // False only if no term matches with up to `typos`. Texts beyond ASCII always pass.
   bool Passes(std::string_view text, unsigned typos);
+  // The most that this takes, in the steps of Deadline.
+  size_t StepsFor(std::string_view text) const { return words_.size() * (1 + text.size() / 32); }
 
  private:
   std::vector<std::string> words_;  // a match begins with one of these

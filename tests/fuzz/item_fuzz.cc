@@ -31,9 +31,10 @@ std::optional<unsigned> FindInIndex(const IndexedItem& item, const ItemMatcher* 
   return matches.empty() ? std::nullopt : std::optional(matches.front().errors);
 }
 
-void CheckHighlight(const ItemView& item, ItemMatcher* matcher) {
+void CheckHighlight(const ItemView& item, ItemMatcher* matcher, const Grading& grading = {},
+                    std::span<const MatchMark> marks = {}) {
   std::string joined;
-  for (const std::string_view piece : matcher->Highlight(item)) {
+  for (const std::string_view piece : matcher->Highlight(item, grading, marks)) {
     TRIFECTA_CHECK(IsValidUtf8(piece));
     joined += piece;
   }
@@ -55,11 +56,13 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const SortKey key = matcher.KeyOf(item.key, item.weight, item.body);
   if (!key.matches()) return key;
   const ItemView view(TextOf(item.key), item.body);
-  matcher.MarkLike(view);
+  std::vector<MatchMark> marks;
+  const Grading grading = matcher.Describe(key, &marks);
+  matcher.MarkLike(view, &grading);
   CheckMarks(view.text(), &matcher);
-  CheckHighlight(view, &matcher);
+  CheckHighlight(view, &matcher, grading, marks);
   const Grade grade{Grade::LevelIn(key, query->relevance()->decay()),
-                    DoublingsOf(matcher.relevance()->Explain(view).factors)};
+                    DoublingsOf(matcher.Explain(view).factors)};
   const SegmentPtr segment = *BuildSegment({&item, 1}, nullptr);
   RelevanceScan scan(query.get(), 2);
   TRIFECTA_CHECK(scan.Open(segment->Part(0), grade) && !scan.NextBatch(grade).empty());
@@ -133,7 +136,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   for (const char mark : {kItemBodyMark, kTaggedBodyMark}) {
     const std::string key = lead + "id", body = mark + std::string(rest);
     const ItemView view("id", body);
-    (void)matcher.Highlight(view);
+    (void)matcher.Highlight(view, {}, {});
     (void)FindInIndex({key, body, 0}, &matcher);
     TRIFECTA_CHECK(ItemView("id", EncodeItem(view.ToItem()).bytes()).ToItem() == view.ToItem());
   }

@@ -4,8 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "storage/search/ranker.h"
 #include "storage/search/synonyms.h"
 #include "tests/storage/item_model.h"
+#include "tests/support/graded_item.h"
 
 namespace trifecta::storage {
 namespace {
@@ -51,11 +53,10 @@ class RelevanceCatalog {
     for (size_t i = 0; i < page.size(); ++i) {
       shown += i > 0 ? "; " : "";
       const ItemView item(TextOf(page.word(i)), page.state(i).value.bytes());
-      shown += Bracketed(matcher.Highlight(item));
-      if (const auto details = matcher.HighlightDetails(item); !details.empty())
+      shown += Bracketed(matcher.Highlight(item, page.grading(i), page.marks(i)));
+      if (const auto details = matcher.HighlightDetails(item, page.marks(i)); !details.empty())
         StrAppend(&shown, " / ", Bracketed(details));
-      if (!options) continue;
-      for (const std::string_view term : matcher.relevance()->Missing())
+      for (const std::string_view term : matcher.Missing(page.marks(i)))
         StrAppend(&shown, " -", term);
     }
     return shown;
@@ -64,7 +65,7 @@ class RelevanceCatalog {
   std::optional<RelevanceOptions> options = RelevanceOptions();
   std::vector<TagFilter> filters;
   unsigned typos = 2, tier_max = kQueryErrorsMax;
-  Deadline::TimePoint deadline = Deadline::kNone;
+  Deadline::Limits deadline;
 
  private:
   ItemModel model_{1, 1, 1 << 20};
@@ -250,9 +251,14 @@ TEST_CASE("any text is marked by itself in both rankings, whichever terms it lac
   CHECK_FALSE(matcher.marked_all_terms());
   for (const char* text : {"", "Saw", "mandrill"}) CHECK(matcher.Mark(text).size() == 1);
 
-  matcher.MarkLike({"Power Drill", ""});
+  const auto mark_like = [&](const char* text) {
+    const Value body = EncodeItem({"id", text});
+    const GradedItem hit(&matcher, "id", body.bytes());
+    matcher.MarkLike({"id", body.bytes()}, &hit.grading);
+  };
+  mark_like("Power Drill");
   CHECK(Bracketed(matcher.Mark("Poker drill")) == "Poker [drill]");
-  matcher.MarkLike({"Poker Drill", ""});
+  mark_like("Poker Drill");
   CHECK(Bracketed(matcher.Mark("Poker")) == "[Poker]");
 
   const auto many = *ItemQuery::Parse("a b c d e f g h i j saw", {}, options);
@@ -283,8 +289,68 @@ TEST_CASE("a query of any length finds its item in both rankings, and obeys its 
   RelevanceCatalog catalog{{title}, {title.substr(4), 99}, {costly}};
   if (GENERATE(false, true)) catalog.options.reset();
   CHECK(catalog.Find(title, 1).starts_with("[Dr]. [Strangelove] [or]"));
-  catalog.deadline = std::chrono::steady_clock::now();
+  SECTION("in time") { catalog.deadline = std::chrono::steady_clock::now(); }
+  SECTION("in work") { catalog.deadline.budget = std::make_shared<WorkBudget>(1'000); }
+  SECTION("for a client that has left") {
+    catalog.deadline.budget =
+        std::make_shared<WorkBudget>(WorkBudget::kUnlimited, 1, [](auto) { return true; });
+  }
   CHECK(catalog.Find(typed) == "timeout");
+}
+
+TEST_CASE("a page carries the gradings that its items would get on arrival, also from the cache") {
+  ItemModel model(1, 1, 1 << 20);
+  REQUIRE(test::WriteAll(&model.store(), NumberedItems(50)).ok());
+  if (GENERATE(false, true)) REQUIRE(model.store().Checkpoint().ok());
+  const auto query = GENERATE(false, true) ? *ItemQuery::Parse("itme 1")
+                                           : *ItemQuery::Parse("itme 1 zq", {}, RelevanceOptions());
+  const SearchPlan plan{ItemLead(), TermQuery{query, {2}}, {}, 5, true};
+  for (int round = 0; round < 3; ++round) {
+    Page page, arrived;
+    REQUIRE(model.store().Search(plan, &page).ok());
+    REQUIRE(page.size() == 5);
+    page.MoveUp(4, 1);
+    page.Resize(4);
+    for (size_t i = 0; i < page.size(); ++i)
+      i == 2 ? arrived.AddFrom(page, i) : arrived.Add(page.entry(i));
+    CHECK((arrived.is_graded(2) && !arrived.is_graded(1)));
+    REQUIRE(GradePage(plan, arrived.size(), &arrived).ok());
+    for (size_t i = 0; i < page.size(); ++i) {
+      CHECK(page.grading(i) == arrived.grading(i));
+      CHECK(std::ranges::equal(page.marks(i), arrived.marks(i)));
+    }
+  }
+}
+
+TEST_CASE("a relaxed plan names the tier that left the page unfilled") {
+  SearchPlan plan{ItemLead(),
+                  TermQuery{*ItemQuery::Parse("a b", {}, RelevanceOptions()), {2}, TierOf(0)}};
+  for (const unsigned cost : {0U, kCostUnit}) {
+    plan = plan.Relaxed({}).value();
+    CHECK(std::get<TermQuery>(plan.query).tier_tried == TierOf(cost));
+  }
+}
+
+TEST_CASE("repeated words and synonyms do not multiply the work of matching an item") {
+  const Value body = EncodeItem({"id", "The Strange History of the House by the Northern Sea"});
+  const auto steps = [&](const std::string& typed, const std::optional<RelevanceOptions>& options) {
+    const auto query = *ItemQuery::Parse(typed, {}, options);
+    ItemMatcher matcher(query.get(), 2);
+    CHECK(matcher.KeyOf("id", 0, body.bytes()).matches());
+    return matcher.TakeSteps();
+  };
+  const std::string repeated = StrJoin(std::vector<std::string>(15, "histroy"), " ");
+  RelevanceOptions options;
+  CHECK(steps(repeated, {}) < 2 * steps("histroy", {}));
+  CHECK(steps(repeated, options) < 3 * steps("histroy", options));
+  const size_t plain = steps("house night", options);
+  options.synonyms.assign(kQuerySynonymsMax, {1, 2, "the dark hours"});
+  CHECK(steps("house night", options) < 2 * plain);
+}
+
+TEST_CASE("a repeated word is half of a split one only before the other half") {
+  CHECK(RelevanceCatalog{{"Firefox ESR Foxy"}}.Find("fire esr fire esr fire fox") ==
+        "[Firefox] [ESR] Foxy");
 }
 
 }  // namespace

@@ -131,7 +131,7 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
   std::lock_guard lock(mutex_);
   page->Clear();
   TRIFECTA_RETURN_IF_ERROR(read_failure_);
-  if (std::chrono::steady_clock::now() >= plan.deadline) return {StatusCode::kTimeout, "late"};
+  if (std::chrono::steady_clock::now() >= plan.deadline.at) return {StatusCode::kTimeout, "late"};
   if (plan.is_ranked()) {
     storage::Ranker ranker(&plan);
     const storage::Cursor after = ranker.Start();

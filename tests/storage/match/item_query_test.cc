@@ -28,7 +28,7 @@ std::string Highlighted(std::string_view typed, const Item& item) {
   const Value body = EncodeItem(item);
   ItemMatcher matcher(query->get(), 2);
   std::string joined;
-  for (const std::string_view piece : matcher.Highlight(ItemView(item.id, body.bytes()))) {
+  for (const std::string_view piece : matcher.Highlight(ItemView(item.id, body.bytes()), {}, {})) {
     StrAppend(&joined, "|", piece);
   }
   return joined.substr(1);
