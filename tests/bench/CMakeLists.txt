@@ -18,8 +18,10 @@ foreach(source ${bench_programs})
   add_executable(${name} ${source})
   target_link_libraries(${name} PRIVATE bench_support)
 endforeach()
-target_sources(bench_relevance PRIVATE relevance/catalog_files.cc relevance/judged_queries.cc)
-target_link_libraries(bench_relevance PRIVATE trifecta_cmd)
+add_library(bench_catalogs STATIC relevance/catalog_files.cc relevance/judged_queries.cc)
+target_link_libraries(bench_catalogs PRIVATE bench_support trifecta_cmd)
+target_link_libraries(bench_items PRIVATE bench_catalogs)
+target_link_libraries(bench_relevance PRIVATE bench_catalogs)
 
 target_sources(bench_links PRIVATE links/link_set.cc links/link_stores.cc)
 # They start the real programs.

@@ -47,13 +47,14 @@ class Run:
 
 RUNS = {
     "relevance": Run("relevance"),
+    "keystrokes": Run("items --parts keystrokes"),
+    "repeats": Run("items --parts repeats"),
     "items": Run("items --parts http --sets cities,packages"),
     "words": Run("search-box --workloads box,few,add,hot,load,put "
                  "--phrases {phrases 1000000}", "--seconds 0.5 --loads 1"),
     "typos": Run("typos", quick="--every 50"),
-    "size": Run("items --parts size", "--count 1m"),
+    "size": Run("items --parts size"),
     "nodes": Run("scale-out --parts search,replicas,overload,far"),
-    "clicks": Run("items --parts clicks", "--count 300k"),
     "links": Run("links --parts load,growth,rocksdb --memtable 16", "--count 3m", "--count 20k"),
     "index": Run("items --parts engine --sets packages"),
     "store": Run("storage --set words --engines trifecta,lmdb,leveldb,rocksdb,marisa",

@@ -124,6 +124,22 @@ def typos(outputs: Outputs) -> str:
                  ("Searches", "Intended word first, %", "In the top 10, %"))
 
 
+def keystrokes(outputs: Outputs) -> str:
+    costs = read(outputs, "keystrokes", "CPU per search")
+    blocks = [comparison(f"{row['Items']} {title(row)}, {row['Relaxed, %']}% relaxed",
+                         select(costs, {f"{title(row)}: (.*)": r"\1"}),
+                         ("Mean, µs", "Costliest 1%, µs"))
+              for row in read(outputs, "keystrokes", "Catalog")]
+    ratios = table("Ratio of CPU", read(outputs, "keystrokes", "Ratio"), ("Measured", "Range"))
+    return "\n\n".join([*blocks, ratios])
+
+
+def repeats(outputs: Outputs) -> str:
+    rows = read(outputs, "repeats", "Repeats or synonyms")
+    return table(items_of(outputs, "repeats", "titles of prose"), rows,
+                 ("With, ms", "Without, ms", "Factor"))
+
+
 def item_rates(data: str, outputs: Outputs) -> list[Row]:
     return select(read(outputs, "items", "Workload"), {
         f"{data}: items, relevance": RELEVANCE, f"{data}: items": "`ranking=weight`",
@@ -161,31 +177,20 @@ def footprint(data: str, outputs: Outputs) -> str:
 def more_items(outputs: Outputs) -> str:
     rates, loads = read(outputs, "size", "Workload"), read(outputs, "size", "Comparison")
     rows = []
-    for weight in reversed(select(rates, {r"1 × (\S+) names": r"\1"})):
-        name = f"1 × {title(weight)} names"
+    for weight in reversed(select(rates, {r"1 × (\S+) places": r"\1"})):
+        name = f"1 × {title(weight)} places"
         disk = number(find(loads, f"{name}: disk.*")["Measured"])
         rows.append({"": title(weight),
                      "Search by relevance, CPU µs": find(rates, f"{name}, relevance")["CPU, µs"],
                      "Search by weight, CPU µs": weight["CPU, µs"],
                      "Load, CPU µs per item": find(loads, f"{name}: load CPU.*")["Measured"],
                      "Disk, bytes per item": f"{disk / number(title(weight)):.0f}"})
-    return table("Names on one node", rows)
-
-
-def cpu_factors(outputs: Outputs, run: str, ratios: list[Row]) -> str:
-    return table(f"CPU per search of {size_of(outputs, run, '# names')} names",
-                 [row | {"Factor": row["Measured"]} for row in ratios], ("Factor", "Range"))
+    return table("Places on one node", rows)
 
 
 def more_nodes(outputs: Outputs) -> str:
     return "\n\n".join(table(heading, read(outputs, "nodes", heading), ("Measured", "Range"))
                        for heading in ("Ratio", "Round trips"))
-
-
-def clicks(outputs: Outputs) -> str:
-    return cpu_factors(outputs, "clicks", select(read(outputs, "clicks", "Ratio"), {
-        "With / without clicks: CPU per search":
-            f"{size_of(outputs, 'clicks', '# clicks/s')} clicks per second / none"}))
 
 
 def links(outputs: Outputs) -> str:
@@ -246,13 +251,14 @@ def for_each_catalog(block: Callable[[str, Outputs], str]) -> Block:
 BLOCKS: dict[str, Block] = {
     "relevance": for_each_catalog(relevance),
     "typos": typos,
+    "keystrokes": keystrokes,
+    "repeats": repeats,
     "item-search": for_each_catalog(item_search),
     "word-search": word_search,
     "writes": writes,
     "footprint": for_each_catalog(footprint),
     "more-items": more_items,
     "more-nodes": more_nodes,
-    "clicks": clicks,
     "links": links,
     "item-engine": item_engine,
     "word-engine": partial(word_engine, "store", "English words"),

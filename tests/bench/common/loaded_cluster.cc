@@ -84,6 +84,7 @@ ClusterMetrics LoadedCluster::ReadMetrics() const {
       if (name == "trifecta_merge_backlog_bytes") metrics.pending_merges += value > 0 ? 1 : 0;
       if (name == "trifecta_mirror_partitions_behind") metrics.pending_merges += value;
       if (name == "trifecta_tablet_layers_max") metrics.layers_max += value;
+      if (name == "trifecta_search_cache_hits_total") metrics.cache_hits += value;
       if (name == "trifecta_memtable_entries") metrics.memtable_entries += value;
     }
   }

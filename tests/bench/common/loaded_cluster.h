@@ -24,6 +24,7 @@ struct ClusterMetrics {
   double memtable_entries = 0;
   double pending_merges = 0;  // and mirrors that are behind
   double layers_max = 0;
+  double cache_hits = 0;
   std::vector<double> node_cpu_seconds;
 };
 

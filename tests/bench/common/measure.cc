@@ -3,10 +3,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <limits>
-#include <sstream>
 
 namespace trifecta::bench {
 namespace fs = std::filesystem;
@@ -47,18 +47,10 @@ uint64_t AnonymousBytes(pid_t pid) {
 uint64_t AnonymousBytes() { return AnonymousBytes(getpid()); }
 
 double ProcessorSeconds(pid_t pid) {
-  std::ifstream file("/proc/" + std::to_string(pid) + "/stat");
-  std::string line;
-  std::getline(file, line);
-  // The program's name, in brackets, may hold anything; user and system time are the 12th and 13th
-  // fields behind it (proc(5)).
-  constexpr int kFieldsBefore = 11;
-  std::istringstream fields(line.substr(line.rfind(')') + 1));
-  std::string passed;
-  for (int i = 0; i < kFieldsBefore; ++i) fields >> passed;
-  double user = 0, system = 0;
-  fields >> user >> system;
-  return (user + system) / static_cast<double>(sysconf(_SC_CLK_TCK));
+  clockid_t clock = 0;
+  timespec time{};
+  if (clock_getcpuclockid(pid, &clock) != 0 || clock_gettime(clock, &time) != 0) return 0;
+  return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_nsec) / 1e9;
 }
 
 FolderSize SizeOfFolder(const std::string& folder) {

@@ -46,8 +46,8 @@ double Median(std::vector<double> values);
 uint64_t AnonymousBytes(pid_t pid);
 uint64_t AnonymousBytes();
 
-// Processor time that a process has used so far, its own and the system's for it. The kernel counts
-// it in hundredths of a second.
+// Processor time that a process has used so far, its own and the system's for it. A running thread
+// may lag by a tick of the scheduler. 0 if there is no such process.
 double ProcessorSeconds(pid_t pid);
 
 // The size of all files in and below a folder.

@@ -76,9 +76,10 @@ bool WordList::Contains(std::string_view word) const {
 }
 
 std::string DataSetFile(const std::string& name, size_t count) {
-  constexpr std::string_view kMade[] = {"words",    "paths",   "hosts",  "urls",
-                                        "codes",    "phrases", "counts", "misspelt",
-                                        "packages", "cities",  "names"};
+  constexpr std::string_view kMade[] = {
+      "words",  "paths",     "hosts",    "urls",         "codes",        "phrases",
+      "counts", "misspelt",  "packages", "cities",       "names",        "titles",
+      "places", "addresses", "prose",    "typed-cities", "typed-titles", "typed-addresses"};
   if (std::find(std::begin(kMade), std::end(kMade), name) == std::end(kMade)) return name;
   std::string command = TRIFECTA_SOURCE "/tests/bench/datasets.sh " + name;
   if (count != 0 && name != "words") command += " " + std::to_string(count);

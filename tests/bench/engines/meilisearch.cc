@@ -61,6 +61,7 @@ Meilisearch::Meilisearch(const std::string& program, const std::string& director
   test::Await([&] { return process_.Ended() || client.Send({}).ok(); }, test::kPatience);
   if (process_.Ended()) Die("cannot start " + program + ": " + process_.Wait().error);
   title_ = StrCat("Meilisearch ", Call("GET", "/version")["pkgVersion"].string());
+  if (Count() > 0) return;
   Configure(R"({"searchableAttributes":["text"],"filterableAttributes":["tags"],)"
             R"("rankingRules":["words","typo","weight:desc"]})");
 }
@@ -71,8 +72,12 @@ void Meilisearch::Configure(std::string_view settings) const {
 
 void Meilisearch::Load(std::string_view ndjson, size_t count) const {
   AwaitTask(Call("POST", "/indexes/items/documents?primaryKey=id", ndjson, "application/x-ndjson"));
-  const uint64_t found = Call("GET", "/indexes/items/stats")["numberOfDocuments"].number();
+  const uint64_t found = Count();
   if (found != count) Die(StrCat("Meilisearch has ", found, " documents, not ", count));
+}
+
+uint64_t Meilisearch::Count() const {
+  return Call("GET", "/stats")["indexes"]["items"]["numberOfDocuments"].number();
 }
 
 double Meilisearch::DiskBytes() const {

@@ -23,7 +23,8 @@ class Meilisearch {
  public:
   static constexpr std::string_view kSearchRoute = "/indexes/items/search";
 
-  // Returns when the empty index is configured. `program` is an absolute path.
+  // Returns when the index is configured. One that is already in the directory keeps its documents
+  // and settings. `program` is an absolute path.
   Meilisearch(const std::string& program, const std::string& directory);
 
   // Both return when the change is searchable.
@@ -34,6 +35,7 @@ class Meilisearch {
   const std::string& title() const { return title_; }
   uint16_t port() const { return port_; }
   pid_t pid() const { return process_.pid(); }
+  uint64_t Count() const;
   // Of the index alone, without the task queue.
   double DiskBytes() const;
   // Waits until the requests of closed connections have been worked off.

@@ -28,10 +28,6 @@ constexpr uint64_t kPrices = 10'000;
 
 std::string SearchSecret() { return std::string(net::kSearchSecretBytesAdvised, 's'); }
 
-std::string ItemsRoute(size_t collection = 0) {
-  return CollectionRoute(StrCat("items", collection));
-}
-
 std::string ItemJson(const std::string& id, const WeightedItem& item, ItemShape shape = {},
                      uint64_t price = 0) {
   std::string json = StrCat(R"({"id":)", JsonString(id), R"(,"text":)", JsonString(item.text));
@@ -88,6 +84,12 @@ void AwaitBalance(const LoadedCluster& cluster) {
 }
 
 }  // namespace
+
+std::string ItemsRoute(size_t collection) { return CollectionRoute(StrCat("items", collection)); }
+
+std::string ClickJson(const WeightedItem& item) {
+  return StrCat(R"({"id":)", JsonString(item.id), R"(,"increment":1})");
+}
 
 SearchApi TrifectaApi(const std::string& parameters, size_t collection) {
   return {ItemsRoute(collection) + "/search", parameters, "items"};
@@ -197,8 +199,7 @@ void ItemTraffic::AppendSearch(const Workload& workload, std::string* text) {
 }
 
 void ItemTraffic::AppendClick(std::string* text) {
-  const std::string id = JsonString(set_.items[random_() % set_.items.size()].id);
-  AppendPost(ItemsRoute() + "/items", StrCat(R"({"id":)", id, R"(,"increment":1})"), text);
+  AppendPost(ItemsRoute() + "/items", ClickJson(set_.items[random_() % set_.items.size()]), text);
 }
 
 void ItemTraffic::Check(const LoadResult& result) {

@@ -25,6 +25,9 @@ struct SearchApi {
   }
 };
 
+std::string ItemsRoute(size_t collection = 0);
+std::string ClickJson(const WeightedItem& item);
+
 SearchApi TrifectaApi(const std::string& parameters, size_t collection = 0);
 SearchApi MeilisearchApi(const std::string& parameters);
 

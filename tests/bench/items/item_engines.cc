@@ -105,14 +105,9 @@ class ItemStore {
     return weights;
   }
 
-  // The same with a suffix of punctuation, which has no terms and never recurs.
+  // The same with a suffix that never recurs.
   uint64_t TopUncached(std::string_view text) {
-    constexpr std::string_view kDigits = "!$%&()*,-./:;<=>";
-    std::string query = StrCat(text, " ");
-    for (size_t rest = ++searches_; rest > 0; rest /= kDigits.size()) {
-      query.push_back(kDigits[rest % kDigits.size()]);
-    }
-    return Top(query);
+    return Top(StrCat(text, " ", Punctuation(++searches_)));
   }
 
  private:

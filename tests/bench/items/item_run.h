@@ -30,14 +30,21 @@ struct ItemRun {
   const Timer timer;
   const WorkFolder work;
   std::set<std::string> chosen;
-  std::string daemon, baseline, meilisearch;  // programs
+  std::string daemon, baseline, meilisearch;  // programs; the last two may be empty
+  std::string kept;  // the directory of Meilisearch's databases, if they outlive the run
   std::vector<size_t> nodes;
-  size_t rounds = 0, changes = 0;
+  size_t rounds = 0, changes = 0, searches = 0;
   double seconds = 0;
 
   Table times{{"Top 10, mean µs", "1 term", "2 terms", "3 terms"}};
   Table worst{{"Worst query", "Mean, ms", "Slowest, ms", "Slowest with a 1 ms deadline, ms"}};
   Table loads{{"Server", "Load, s", "Disk, MiB", "Memory at start, MiB", "After searches, MiB"}};
+  Table catalogs{
+      {"Catalog", "Items", "Keystrokes", "Relaxed, %", "Clicks per second", "Costliest search"}};
+  Table costs{
+      {"CPU per search", "Mean, µs", "One by one, µs", "Costliest 1%, µs", "Empty pages, %"}};
+  Table repeats{{"Repeats or synonyms", "First time, ms", "With, ms", "Without, ms", "Factor",
+                 "Target", "Met"}};
   TargetTable targets{"Comparison"};
   RateTable rates;
   TargetTable ratios;
@@ -49,11 +56,22 @@ struct Growth {
   std::function<Items(size_t begin, size_t end)> items;
 };
 
+// Items, and the whole queries that users type to find them.
+struct TypedCatalog {
+  std::string name;
+  Items items;
+  std::vector<std::string> queries;
+  Bound mean = {}, tail = {};  // of Meilisearch's CPU divided by ours
+};
+
+// The parts `keystrokes` and `repeats`.
+void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run);
+void MeasureItemRepeats(const Items& titles, ItemRun* run);
 // The parts `engine`, `changed`, `worst` and `growth`, in the storage engine.
 void MeasureItemEngines(const ItemSet& set, const Growth& growth, ItemRun* run);
 // The parts `load` and `http`, on real servers.
 void MeasureItemServers(const ItemSet& set, ItemRun* run);
-// The parts from `size` to `baseline`, on `count` items of `names`.
-void MeasureItemScaling(size_t count, ItemRun* run);
+// The parts `size` and `spread`, on `count` items of a data set.
+void MeasureItemScaling(const std::string& set, size_t count, ItemRun* run);
 
 }  // namespace trifecta::bench

@@ -1,6 +1,4 @@
-// How the server CPU of an item search changes with items, ranking, nodes, clicks and the build.
-#include <memory>
-
+// How the server CPU of an item search changes with the number of items and of nodes.
 #include "tests/bench/items/item_client.h"
 #include "tests/bench/items/item_run.h"
 
@@ -8,36 +6,26 @@ namespace trifecta::bench {
 namespace {
 
 struct Deployment {
+  std::string set;
   size_t items;  // per collection
   size_t nodes = 1, collections = 1;
-  double clicks_per_second = 0;
-  bool baseline = false, weighted = true;
 };
-
-Items WithoutWeights(Items items) {
-  for (WeightedItem& item : items) item.weight = 0;
-  return items;
-}
 
 // A loaded cluster and its keystroke traffic.
 struct Deployed {
   Deployed(const Deployment& setup, const std::string& name, const ItemRun& run)
       : collections(setup.collections),
-        set(name, ReadItems(DataSetFile("names", setup.items), setup.items), run.work.Fresh(name)),
-        cluster({setup.baseline ? run.baseline : run.daemon, setup.nodes, name}, run.work),
-        load(setup.weighted ? LoadItems(set.items, &cluster, collections)
-                            : LoadItems(WithoutWeights(set.items), &cluster, collections)),
-        searches{
-            StrCat(setup.collections, " × ", Figure(static_cast<double>(setup.items)), " names",
-                   setup.baseline ? " (baseline)" : "", setup.weighted ? "" : " without weights"),
-            ItemRounds({.increments_per_second = setup.clicks_per_second}, set, cluster,
-                       setup.nodes, setup.collections)} {}
+        set(name, ReadItems(DataSetFile(setup.set, setup.items), setup.items),
+            run.work.Fresh(name)),
+        cluster({run.daemon, setup.nodes, name}, run.work),
+        load(LoadItems(set.items, &cluster, collections)),
+        searches{StrCat(setup.collections, " × ", Figure(static_cast<double>(setup.items)), " ",
+                        setup.set),
+                 ItemRounds({}, set, cluster, setup.nodes, setup.collections)} {}
 
   void Report(const Rounds& rounds, ItemRun* run) const {
     const size_t nodes = cluster.ports().size();
-    const double clicks = Median(Values(rounds, &RoundResult::increment_rate));
-    const std::string title =
-        searches.title + (clicks > 0 ? ", " + Figure(clicks) + " clicks/s" : "");
+    const std::string& title = searches.title;
     run->rates.Add(title, nodes, rounds);
     run->targets.Add(title + ": load CPU per item, µs", nodes, {load.cpu_us});
     run->targets.Add(title + ": disk per node, bytes", nodes, {load.disk_bytes}, {}, 0);
@@ -70,8 +58,9 @@ struct ScalingPart {
   double relevance_cpu_max = -1;  // if set, also measures `ranking=relevance`
 };
 
-void MeasurePart(const ScalingPart& part, const Deployed& top, ItemRun* run) {
-  const Deployed bottom(part.bottom, "bottom", *run);
+void MeasurePart(const ScalingPart& part, ItemRun* run) {
+  run->Progress(part.name + ": loading");
+  const Deployed top(part.top, "top", *run), bottom(part.bottom, "bottom", *run);
   run->Progress(part.name + ": searching");
   Series upper = top.searches, lower = bottom.searches;
   Alternate({&upper, &lower}, run->rounds, run->seconds);
@@ -86,7 +75,7 @@ void MeasurePart(const ScalingPart& part, const Deployed& top, ItemRun* run) {
     run->ratios.Add(StrCat(part.title, ": ", figure), part.top.nodes, ratios, {.max = limit});
   };
   const Rounds &above = upper.rounds, &below = lower.rounds;
-  add("CPU per search", Ratios(above, below, &RoundResult::cpu_us), part.cpu_max);
+  add("CPU per search, by weight", Ratios(above, below, &RoundResult::cpu_us), part.cpu_max);
   if (part.relevance_cpu_max > 0) {
     Series of_top = top.by_relevance, of_bottom = bottom.by_relevance;
     alternate(&of_top, &of_bottom);
@@ -108,52 +97,21 @@ void MeasurePart(const ScalingPart& part, const Deployed& top, ItemRun* run) {
   }
 }
 
-void CompareRankings(const Deployed& node, double cpu_max, bool with_meilisearch, ItemRun* run) {
-  std::unique_ptr<Meilisearch> meilisearch;
-  Series weight = node.searches, relevance = node.by_relevance, peer;
-  std::vector<Series*> all = {&weight, &relevance};
-  if (with_meilisearch) {
-    run->Progress("ranking: loading Meilisearch");
-    meilisearch = std::make_unique<Meilisearch>(run->meilisearch, run->work.Fresh("meilisearch"));
-    LoadItems(node.set.items, *meilisearch);
-    peer = {weight.title + ", " + meilisearch->title(), ItemRounds(node.set, *meilisearch)};
-    all.push_back(&peer);
-  }
-  run->Progress("ranking: searching " + weight.title);
-  Alternate(all, run->rounds, run->seconds);
-  for (const Series* series : all) run->rates.Add("Ranking: " + series->title, 1, series->rounds);
-  run->ratios.Add(weight.title + ": CPU of relevance / weight", 1,
-                  Ratios(relevance.rounds, weight.rounds, &RoundResult::cpu_us), {.max = cpu_max});
-  if (!with_meilisearch) return;
-  run->ratios.Add(weight.title + ": CPU of Meilisearch / relevance", 1,
-                  Ratios(peer.rounds, relevance.rounds, &RoundResult::cpu_us), {.min = 10});
-}
-
 }  // namespace
 
-void MeasureItemScaling(size_t count, ItemRun* run) {
-  const auto deploy = [run](const Deployment& setup) {
-    run->Progress("loading names");
-    return Deployed(setup, "top", *run);
-  };
-  if (run->Has("size") || run->Has("ranking")) {
-    const double cpu_max = count > 3'000'000 ? 2 : 1.5;
-    const ScalingPart size{"size", "All items / a tenth", {count}, {count / 10}, cpu_max, -1, 1.4,
-                           2};
-    const Deployed node = deploy(size.top);
-    if (run->Has("size")) MeasurePart(size, node, run);
-    if (run->Has("ranking")) CompareRankings(node, 1.5, run->Has("meilisearch"), run);
-  }
-  if (run->Has("ranking")) {
-    CompareRankings(deploy({.items = count, .weighted = false}), 2.5, false, run);
-  }
+void MeasureItemScaling(const std::string& set, size_t count, ItemRun* run) {
+  const double cpu_max = count > 3'000'000 ? 2 : 1.5;
   const std::vector<ScalingPart> parts = {
-      {"spread", "Six / three, 12 collections", {count / 12, 6, 12}, {count / 12, 3, 12}, -1, 0.7},
-      {"clicks", "With / without clicks", {count, 3, 1, 200}, {count, 3}, 1.3},
-      {"baseline", "This build / baseline", {count}, {.items = count, .baseline = true}, 1.05},
+      {"size", "All items / a tenth", {set, count}, {set, count / 10}, cpu_max, -1, 1.4, 2},
+      {"spread",
+       "Six / three, 12 collections",
+       {set, count / 12, 6, 12},
+       {set, count / 12, 3, 12},
+       -1,
+       0.7},
   };
   for (const ScalingPart& part : parts) {
-    if (run->Has(part.name)) MeasurePart(part, deploy(part.top), run);
+    if (run->Has(part.name)) MeasurePart(part, run);
   }
 }
 

@@ -86,6 +86,13 @@ std::vector<std::string> TypedTerms(std::string_view text) {
   return terms;
 }
 
+std::string Punctuation(size_t number) {
+  constexpr std::string_view kDigits = "!$%&()*,-./:;<=>";
+  std::string text;
+  for (; number > 0; number /= kDigits.size()) text += kDigits[number % kDigits.size()];
+  return text;
+}
+
 ItemSet::ItemSet(std::string title, Items all, const std::string& directory)
     : name(std::move(title)),
       items(std::move(all)),

@@ -31,6 +31,9 @@ Items MixItems(const Items& packages, const Items& cities, size_t begin, size_t 
 // than ASCII are left out.
 std::vector<std::string> TypedTerms(std::string_view text);
 
+// A number in digits that form no term. It makes a query unique, so that no cached page serves it.
+std::string Punctuation(size_t number);
+
 struct ItemSet {
   // Writes the phrases to `directory`.
   ItemSet(std::string title, Items all, const std::string& directory);

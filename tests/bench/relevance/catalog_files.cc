@@ -74,6 +74,14 @@ Items ReadCatalog(const std::string& path) {
   return items;
 }
 
+std::vector<std::string> ReadPlainQueries(const std::string& path) {
+  std::vector<std::string> queries;
+  ParseLines(path, "one query, without tabs", [&](const std::string& line) {
+    return queries.emplace_back(line).find('\t') == std::string::npos;
+  });
+  return queries;
+}
+
 JudgedQueries ReadQueries(const std::string& path) {
   JudgedQueries queries;
   ParseLines(path, "a kind (see --help), a query and ids, with tabs", [&](const std::string& line) {

@@ -1,0 +1,253 @@
+// The server CPU of a search by relevance at every keystroke: beside Meilisearch, beside a node
+// that gets clicks, and beside another build.
+#include <algorithm>
+#include <deque>
+#include <filesystem>
+#include <memory>
+#include <numeric>
+
+#include "tests/bench/common/die.h"
+#include "tests/bench/items/item_run.h"
+#include "tests/bench/items/metered_server.h"
+
+namespace trifecta::bench {
+namespace {
+
+constexpr size_t kSlicesPerRound = 4, kTypists = 32, kPageItems = 10;
+constexpr size_t kClicksAtOnce = 6'000, kClicksPerSecond = 100;
+constexpr char kByRelevance[] = "&ranking=relevance";
+
+using Texts = std::span<const std::string>;
+
+// Up to `count` keystrokes. Each query is typed once, by one of several users who take turns.
+std::vector<std::string> TypeQueries(Texts queries, size_t count) {
+  std::vector<std::string> searches;
+  std::deque<std::pair<std::string_view, size_t>> typists;  // a query, and its typed bytes
+  for (auto next = queries.begin(); searches.size() < count;) {
+    while (typists.size() < kTypists && next != queries.end()) typists.emplace_back(*next++, 0);
+    if (typists.empty()) break;
+    auto [query, typed] = typists.front();
+    typists.pop_front();
+    ++typed;
+    while (IsWithinCharacter(query, typed)) ++typed;
+    searches.emplace_back(query.substr(0, typed));
+    if (typed < query.size()) typists.emplace_back(query, typed);
+  }
+  return searches;
+}
+
+double MeanOf(const std::vector<double>& values) {
+  return std::reduce(values.begin(), values.end()) / static_cast<double>(values.size());
+}
+
+// A server, and what its searches cost in microseconds.
+struct Searched {
+  Searched(std::string name, uint16_t port, pid_t pid, const SearchApi& api)
+      : title(std::move(name)), results(api.results), server(port, pid, api) {}
+  Searched(std::string name, LoadedCluster& node, const std::string& parameters = kByRelevance)
+      : Searched(std::move(name), node.ports()[0], node.node(0).process().pid(),
+                 TrifectaApi(parameters)) {}
+
+  double Tail() const {
+    std::vector<double> costliest = singles;
+    std::ranges::sort(costliest, std::greater());
+    costliest.resize((costliest.size() + 99) / 100);
+    return MeanOf(costliest);
+  }
+
+  std::string title, results;
+  MeteredServer server;
+  std::vector<double> rounds, singles;
+  std::vector<std::string> pages;  // of the single searches
+};
+
+// A quarter of the keystrokes warms the servers up, half are sent concurrently, and a quarter one
+// by one. Returns the last kind.
+std::vector<std::string> SearchInTurns(Texts keystrokes, std::vector<Searched*> all,
+                                       size_t rounds) {
+  const size_t slices = rounds * kSlicesPerRound, unit = keystrokes.size() / 4 / slices;
+  const auto take = [&](size_t count) {
+    return std::exchange(keystrokes, keystrokes.subspan(count)).first(count);
+  };
+  const Texts warm_up = take(unit * slices);
+  for (Searched* one : all) {
+    one->server.SearchConcurrently(warm_up);
+    one->rounds.resize(rounds);
+  }
+  std::vector<std::string> sent_singly;
+  for (size_t slice = 0; slice < slices; ++slice) {
+    const Texts concurrent = take(2 * unit), single = take(unit);
+    for (Searched* one : all) {
+      one->rounds[slice / kSlicesPerRound] +=
+          one->server.SearchConcurrently(concurrent) / kSlicesPerRound;
+    }
+    for (Searched* one : all) {
+      for (MeteredSearch& search : one->server.SearchOneByOne(single)) {
+        one->singles.push_back(search.cpu_us);
+        one->pages.push_back(std::move(search.reply.body));
+      }
+    }
+    sent_singly.insert(sent_singly.end(), single.begin(), single.end());
+    std::ranges::rotate(all, all.begin() + 1);
+  }
+  return sent_singly;
+}
+
+// Follows SearchPlan::Relaxed: of a query with several terms, the matches without a correction
+// neither fill the page nor begin with a phrase of whole words.
+bool WasRelaxed(const std::string& query, const net::JsonValue& explained) {
+  const auto& items = explained["items"].array();
+  if (items.empty()) return TypedTerms(query).size() > 1;
+  const net::JsonValue& best = items.front()["explain"];
+  if (best["terms"].array().size() < 2) return false;
+  if (items.back()["explain"]["cost"].number() > 0) return true;
+  return items.size() < kPageItems &&
+         (best["factors"]["phrase"].is_null() || best["factors"]["whole_words"].is_null());
+}
+
+std::string PercentOf(ptrdiff_t part, size_t whole) {
+  return Figure(100 * static_cast<double>(part) / static_cast<double>(whole), 1);
+}
+
+std::string RelaxedPercent(LoadedCluster& node, Texts queries) {
+  Searched explained("", node, StrCat(kByRelevance, "&explain=true"));
+  const auto relaxes = [&](const std::string& query) {
+    return WasRelaxed(query, Must(net::ParseJson(explained.server.Search(query).reply.body)));
+  };
+  return PercentOf(std::ranges::count_if(queries, relaxes), queries.size());
+}
+
+std::string EmptyPercent(const Searched& one) {
+  const auto is_empty = [&](const std::string& page) {
+    return Must(net::ParseJson(page))[one.results].array().empty();
+  };
+  return PercentOf(std::ranges::count_if(one.pages, is_empty), one.pages.size());
+}
+
+// Prints the first few.
+double CountDifferentPages(Texts queries, const Searched& ours, const Searched& other) {
+  size_t count = 0;
+  for (size_t i = 0; i < queries.size(); ++i) {
+    if (ours.pages[i] == other.pages[i] || ++count > 3) continue;
+    std::fprintf(stderr, "bench: the pages for '%s' differ\n  this build: %s\n  the other: %s\n",
+                 queries[i].c_str(), ours.pages[i].c_str(), other.pages[i].c_str());
+  }
+  return static_cast<double>(count);
+}
+
+// A kept database is named after its content, so that a changed catalog is loaded again.
+std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, const ItemRun& run) {
+  Items items = catalog.items;
+  size_t number = 0, hash = 0;
+  bool has_aliases = false;
+  for (WeightedItem& item : items) {
+    item.id = StrCat(number++);  // it allows few characters in an id
+    has_aliases = has_aliases || !item.aliases.empty();
+    hash = std::hash<std::string>()(
+        StrCat(hash, item.text, item.weight, item.tag, StrJoin(item.aliases, "\n")));
+  }
+  const std::string directory = run.kept.empty() ? run.work.Fresh("meilisearch")
+                                                 : StrCat(run.kept, "/", catalog.name, "-", hash);
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  if (error) Die(StrCat("cannot create ", directory, ": ", error.message()));
+  auto server = std::make_unique<Meilisearch>(run.meilisearch, directory);
+  if (server->Count() != items.size()) {
+    run.Progress(catalog.name + ": loading Meilisearch");
+    if (has_aliases) server->Configure(R"({"searchableAttributes":["text","aliases"]})");
+    LoadItems(items, *server);
+  }
+  return server;
+}
+
+// The nodes that hold a catalog. Each is loaded at least once.
+struct CatalogNodes {
+  CatalogNodes(const TypedCatalog& catalog, const ItemRun& run) {
+    const auto load = [&](std::unique_ptr<LoadedCluster>* node, const std::string& program,
+                          const char* name) {
+      node->reset();
+      *node = std::make_unique<LoadedCluster>(ClusterOptions{program, 1, name}, run.work);
+      return LoadItems(catalog.items, node->get());
+    };
+    constexpr double kEnoughSeconds = 10;
+    run.Progress(catalog.name + ": loading Trifecta");
+    const Timer timer;
+    loads.push_back(load(&plain, run.daemon, "plain"));
+    do {
+      if (!run.baseline.empty()) other_loads.push_back(load(&other, run.baseline, "other"));
+      loads.push_back(load(&clicked, run.daemon, "clicked"));
+    } while (other != nullptr && other_loads.size() < run.rounds &&
+             timer.Seconds() < kEnoughSeconds);
+  }
+
+  // For each load of the other build, the mean of ours before and after it, divided by it.
+  std::vector<double> LoadRatios(const std::function<double(const Footprint&)>& figure) const {
+    std::vector<double> ratios(other_loads.size());
+    for (size_t i = 0; i < ratios.size(); ++i) {
+      ratios[i] = (figure(loads[i]) + figure(loads[i + 1])) / 2 / figure(other_loads[i]);
+    }
+    return ratios;
+  }
+
+  std::unique_ptr<LoadedCluster> plain, clicked, other;  // the last may be null
+  std::vector<Footprint> loads, other_loads;
+};
+
+}  // namespace
+
+void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
+  const std::string prefix = catalog.name + ": ";
+  const std::vector<std::string> keystrokes = TypeQueries(catalog.queries, run->searches);
+  if (const size_t needed = 4 * kSlicesPerRound * run->rounds; keystrokes.size() < needed) {
+    Die(StrCat(prefix, keystrokes.size(), " keystrokes are too few: ", needed,
+               " are needed; add queries, raise --searches or lower --rounds"));
+  }
+  const auto meilisearch = run->Has("meilisearch") ? LoadedMeilisearch(catalog, *run) : nullptr;
+  const CatalogNodes nodes(catalog, *run);
+  Searched ours("Trifecta", *nodes.plain), clicked("Trifecta with clicks", *nodes.clicked);
+  std::unique_ptr<Searched> peer, other;
+  if (meilisearch != nullptr) {
+    peer = std::make_unique<Searched>(meilisearch->title(), meilisearch->port(), meilisearch->pid(),
+                                      MeilisearchApi(StrCat("&limit=", kPageItems)));
+  }
+  if (nodes.other != nullptr) other = std::make_unique<Searched>("other build", *nodes.other);
+  std::vector<Searched*> all = {&ours, &clicked, peer.get(), other.get()};
+  std::erase(all, nullptr);
+
+  run->Progress(prefix + "searching");
+  clicked.server.StartClicks(catalog.items, kClicksAtOnce, kClicksPerSecond);
+  const std::vector<std::string> singles = SearchInTurns(keystrokes, all, run->rounds);
+
+  run->catalogs.Add({catalog.name, Figure(static_cast<double>(catalog.items.size())),
+                     Figure(static_cast<double>(keystrokes.size())),
+                     RelaxedPercent(*nodes.plain, singles),
+                     Figure(clicked.server.ClicksPerSecond()),
+                     singles[static_cast<size_t>(std::ranges::max_element(ours.singles) -
+                                                 ours.singles.begin())]});
+  for (const Searched* one : all) {
+    run->costs.Add({prefix + one->title, Figure(MeanOf(one->rounds)), Figure(MeanOf(one->singles)),
+                    Figure(one->Tail()), EmptyPercent(*one)});
+  }
+  const auto add = [&](const std::string& title, const std::vector<double>& values, Bound bound) {
+    run->ratios.Add(prefix + title, 1, values, bound);
+  };
+  const auto compare = [&](const std::string& title, const Searched& top, Bound mean, Bound tail) {
+    std::vector<double> ratios(run->rounds);
+    std::ranges::transform(top.rounds, ours.rounds, ratios.begin(), std::divides());
+    add(title + ", mean", ratios, mean);
+    add(title + ", costliest 1%", {top.Tail() / ours.Tail()}, tail);
+  };
+  if (peer != nullptr) compare("Meilisearch / Trifecta", *peer, catalog.mean, catalog.tail);
+  compare("with / without clicks", clicked, {.max = 1.2}, {});
+  if (other == nullptr) return;
+  compare("other build / this", *other, {}, {});
+  run->ratios.Add(StrCat(prefix, "pages that differ, of ", singles.size()), 1,
+                  {CountDifferentPages(singles, ours, *other)}, {.max = 0}, 0);
+  const auto rate = [](const Footprint& load) { return 1 / load.load_seconds; };
+  add("this build / other, data directory", nodes.LoadRatios(&Footprint::disk_bytes), {.max = 1.5});
+  add("this build / other, load rate", nodes.LoadRatios(rate), {.min = 0.85});
+  add("this build / other, load CPU", nodes.LoadRatios(&Footprint::cpu_us), {});
+  add("this build / other, memory", {nodes.plain->MemoryBytes() / nodes.other->MemoryBytes()}, {});
+}
+
+}  // namespace trifecta::bench
