@@ -115,28 +115,31 @@ void Secure(Workload::Access access, const std::string& directory, ClusterOption
   }
 }
 
-Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections,
-                    ItemShape shape) {
+double TimeLoad(const Items& items, const LoadedCluster& cluster, size_t collection,
+                ItemShape shape) {
   const std::vector<std::string> batches = NdjsonBatches(items, shape);
   const std::vector<std::string> terms = TypedTerms(items.back().text);
   const std::string probe = terms.empty() ? "" : terms[0];
+  const std::string route = ItemsRoute(collection);
+  const Timer timer;
+  Send(cluster, {"PUT", route, R"({"type":"items"})"});
+  SendBatches(cluster, route, batches);
+  if (Send(cluster, {"GET", TrifectaApi("", collection).Target(probe)})["items"].array().empty()) {
+    Die("the loaded items are not searchable");
+  }
+  return timer.Seconds();
+}
+
+Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections,
+                    ItemShape shape) {
   const auto cpu_seconds = [&] {
     return CpuSecondsOfExitedChildren() + cluster->ReadMetrics().cpu_seconds;
   };
   const double cpu_before = cpu_seconds();
   Footprint footprint;
   for (size_t collection = 0; collection < collections; ++collection) {
-    const std::string route = ItemsRoute(collection);
-    const Timer timer;
-    Send(*cluster, {"PUT", route, R"({"type":"items"})"});
-    SendBatches(*cluster, route, batches);
-    if (Send(*cluster, {"GET", TrifectaApi("", collection).Target(probe)})["items"]
-            .array()
-            .empty()) {
-      Die("the loaded items are not searchable");
-    }
-    footprint.load_seconds += timer.Seconds();
-    CheckCount(*cluster, route, items.size());
+    footprint.load_seconds += TimeLoad(items, *cluster, collection, shape);
+    CheckCount(*cluster, ItemsRoute(collection), items.size());
   }
   AwaitBalance(*cluster);
   footprint.disk_bytes = cluster->Restart();

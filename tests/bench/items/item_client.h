@@ -45,6 +45,9 @@ struct Footprint {
   double cpu_us = -1;  // of all nodes, per item, including the restart
 };
 
+// Loads a new collection, and returns the seconds until its items were searchable.
+double TimeLoad(const Items& items, const LoadedCluster& cluster, size_t collection = 0,
+                ItemShape shape = {});
 // Loads the same items into each collection of new nodes. Ends with a restart, which moves all
 // items into base files.
 Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections = 1,

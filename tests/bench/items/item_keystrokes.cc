@@ -88,7 +88,7 @@ std::vector<std::string> SearchInTurns(Texts keystrokes, std::vector<Searched*> 
       }
     }
     sent_singly.insert(sent_singly.end(), single.begin(), single.end());
-    std::ranges::rotate(all, all.begin() + 1);
+    std::rotate(all.begin(), all.begin() + 1, all.end());
   }
   return sent_singly;
 }
@@ -160,38 +160,27 @@ std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, cons
   return server;
 }
 
-// The nodes that hold a catalog. Each is loaded at least once.
-struct CatalogNodes {
-  CatalogNodes(const TypedCatalog& catalog, const ItemRun& run) {
-    const auto load = [&](std::unique_ptr<LoadedCluster>* node, const std::string& program,
-                          const char* name) {
-      node->reset();
-      *node = std::make_unique<LoadedCluster>(ClusterOptions{program, 1, name}, run.work);
-      return LoadItems(catalog.items, node->get());
-    };
-    constexpr double kEnoughSeconds = 10;
-    run.Progress(catalog.name + ": loading Trifecta");
-    const Timer timer;
-    loads.push_back(load(&plain, run.daemon, "plain"));
-    do {
-      if (!run.baseline.empty()) other_loads.push_back(load(&other, run.baseline, "other"));
-      loads.push_back(load(&clicked, run.daemon, "clicked"));
-    } while (other != nullptr && other_loads.size() < run.rounds &&
-             timer.Seconds() < kEnoughSeconds);
-  }
+struct CatalogNode {
+  CatalogNode(const Items& items, const std::string& program, const char* name, const ItemRun& run)
+      : cluster({program, 1, name}, run.work), load(LoadItems(items, &cluster)) {}
 
-  // For each load of the other build, the mean of ours before and after it, divided by it.
-  std::vector<double> LoadRatios(const std::function<double(const Footprint&)>& figure) const {
-    std::vector<double> ratios(other_loads.size());
-    for (size_t i = 0; i < ratios.size(); ++i) {
-      ratios[i] = (figure(loads[i]) + figure(loads[i + 1])) / 2 / figure(other_loads[i]);
-    }
-    return ratios;
-  }
-
-  std::unique_ptr<LoadedCluster> plain, clicked, other;  // the last may be null
-  std::vector<Footprint> loads, other_loads;
+  LoadedCluster cluster;
+  const Footprint load;
 };
+
+// This build's rate divided by the other's. Single loads vary widely, so short ones are repeated.
+std::vector<double> LoadRateRatios(const Items& items, const ItemRun& run) {
+  constexpr double kEnoughSeconds = 12;
+  const auto time = [&](const std::string& program) {
+    return TimeLoad(items, LoadedCluster({program, 1, "timed"}, run.work));
+  };
+  std::vector<double> ratios;
+  for (const Timer timer; ratios.size() < run.rounds && timer.Seconds() < kEnoughSeconds;) {
+    const double before = time(run.daemon), other = time(run.baseline) + time(run.baseline);
+    ratios.push_back(other / (before + time(run.daemon)));
+  }
+  return ratios;
+}
 
 }  // namespace
 
@@ -203,14 +192,20 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
                " are needed; add queries, raise --searches or lower --rounds"));
   }
   const auto meilisearch = run->Has("meilisearch") ? LoadedMeilisearch(catalog, *run) : nullptr;
-  const CatalogNodes nodes(catalog, *run);
-  Searched ours("Trifecta", *nodes.plain), clicked("Trifecta with clicks", *nodes.clicked);
+  run->Progress(prefix + "loading Trifecta");
+  CatalogNode clicked_node(catalog.items, run->daemon, "clicked", *run);
+  CatalogNode node(catalog.items, run->daemon, "plain", *run);
+  std::unique_ptr<CatalogNode> other_node;
+  Searched ours("Trifecta", node.cluster), clicked("Trifecta with clicks", clicked_node.cluster);
   std::unique_ptr<Searched> peer, other;
   if (meilisearch != nullptr) {
     peer = std::make_unique<Searched>(meilisearch->title(), meilisearch->port(), meilisearch->pid(),
                                       MeilisearchApi(StrCat("&limit=", kPageItems)));
   }
-  if (nodes.other != nullptr) other = std::make_unique<Searched>("other build", *nodes.other);
+  if (!run->baseline.empty()) {
+    other_node = std::make_unique<CatalogNode>(catalog.items, run->baseline, "other", *run);
+    other = std::make_unique<Searched>("other build", other_node->cluster);
+  }
   std::vector<Searched*> all = {&ours, &clicked, peer.get(), other.get()};
   std::erase(all, nullptr);
 
@@ -220,7 +215,7 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
 
   run->catalogs.Add({catalog.name, Figure(static_cast<double>(catalog.items.size())),
                      Figure(static_cast<double>(keystrokes.size())),
-                     RelaxedPercent(*nodes.plain, singles),
+                     RelaxedPercent(node.cluster, singles),
                      Figure(clicked.server.ClicksPerSecond()),
                      singles[static_cast<size_t>(std::ranges::max_element(ours.singles) -
                                                  ours.singles.begin())]});
@@ -243,11 +238,12 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   compare("other build / this", *other, {}, {});
   run->ratios.Add(StrCat(prefix, "pages that differ, of ", singles.size()), 1,
                   {CountDifferentPages(singles, ours, *other)}, {.max = 0}, 0);
-  const auto rate = [](const Footprint& load) { return 1 / load.load_seconds; };
-  add("this build / other, data directory", nodes.LoadRatios(&Footprint::disk_bytes), {.max = 1.5});
-  add("this build / other, load rate", nodes.LoadRatios(rate), {.min = 0.85});
-  add("this build / other, load CPU", nodes.LoadRatios(&Footprint::cpu_us), {});
-  add("this build / other, memory", {nodes.plain->MemoryBytes() / nodes.other->MemoryBytes()}, {});
+  add("this build / other, data directory", {node.load.disk_bytes / other_node->load.disk_bytes},
+      {.max = 1.5});
+  add("this build / other, load rate", LoadRateRatios(catalog.items, *run), {.min = 0.85});
+  add("this build / other, load CPU", {node.load.cpu_us / other_node->load.cpu_us}, {});
+  add("this build / other, memory",
+      {node.cluster.MemoryBytes() / other_node->cluster.MemoryBytes()}, {});
 }
 
 }  // namespace trifecta::bench

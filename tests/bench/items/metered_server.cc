@@ -2,6 +2,8 @@
 
 #include <atomic>
 #include <chrono>
+#include <filesystem>
+#include <fstream>
 #include <thread>
 #include <utility>
 
@@ -29,6 +31,19 @@ void CheckReply(const net::HttpReply& reply, const std::string& request) {
   if (reply.status / 100 != 2) Die(StrCat("the request for '", request, "' failed: ", reply.body));
 }
 
+// Whether a thread is runnable or waits for the disk. Its state follows its name (proc(5)).
+bool HasBusyThread(pid_t pid) {
+  std::error_code exited;
+  for (const auto& task :
+       std::filesystem::directory_iterator(StrCat("/proc/", pid, "/task"), exited)) {
+    std::string line;
+    std::getline(std::ifstream(task.path() / "stat"), line);
+    const std::string state = line.substr(line.rfind(')') + 1, 2);
+    if (state == " R" || state == " D") return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 MeteredServer::MeteredServer(uint16_t port, pid_t pid, SearchApi api)
@@ -42,9 +57,7 @@ MeteredServer::MeteredServer(uint16_t port, pid_t pid, SearchApi api)
 MeteredSearch MeteredServer::Search(const std::string& query) {
   const double before = ProcessorSeconds(pid_);
   net::HttpReply reply = Exchange(clients_[0], api_.Target(query));
-  // The kernel adds a thread's time when it blocks, which is just after it has responded.
-  std::this_thread::sleep_for(std::chrono::microseconds(50));
-  return {std::move(reply), (ProcessorSeconds(pid_) - before) * 1e6};
+  return {std::move(reply), (CpuSecondsWhenIdle() - before) * 1e6};
 }
 
 std::vector<MeteredSearch> MeteredServer::SearchOneByOne(std::span<const std::string> queries) {
@@ -107,13 +120,10 @@ void MeteredServer::ClickIfDue(Client& client, const Timer& slice) {
   }
 }
 
+// The kernel adds a thread's time when it blocks, which is some time after it has responded.
 double MeteredServer::CpuSecondsWhenIdle() const {
-  constexpr std::chrono::duration<double> kWindow(0.01);  // at least one tick of the scheduler
-  double seconds = ProcessorSeconds(pid_);
-  for (const Timer waited; waited.Seconds() < 60;) {
-    std::this_thread::sleep_for(kWindow);
-    const double before = std::exchange(seconds, ProcessorSeconds(pid_));
-    if (seconds - before < kWindow.count() / 10) return seconds;
+  for (const Timer waited; waited.Seconds() < 60; std::this_thread::yield()) {
+    if (!HasBusyThread(pid_)) return ProcessorSeconds(pid_);
   }
   Die("a server is still busy a minute after its last search");
 }
