@@ -14,6 +14,10 @@ class ClientLink {
   // undo what was written since. Any thread, until the answer is given.
   virtual bool HasGone(std::chrono::steady_clock::time_point since,
                        std::chrono::steady_clock::time_point now) const = 0;
+  // Whether the client has certainly left; one that has only ended its output has not. Ask again
+  // and again during long work. Any thread, from when the body is read until the response is given,
+  // which must not be a stream.
+  virtual bool HasLeft(std::chrono::steady_clock::time_point now) = 0;
 
  protected:
   ~ClientLink() = default;

@@ -44,6 +44,8 @@ inline constexpr ProtocolVersion kRecordsProtocol = 4;
 
 // The first version with entries that expire.
 inline constexpr ProtocolVersion kExpiryProtocol = 4;
+// Ranked searches carry a budget of work, and replies say what they spent.
+inline constexpr ProtocolVersion kBudgetProtocol = 4;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

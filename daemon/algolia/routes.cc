@@ -16,6 +16,7 @@
 #include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/search_budget.h"
 #include "daemon/api/visitor_limits.h"
 #include "net/json_source.h"
 #include "storage/base/clock.h"
@@ -26,10 +27,9 @@ namespace trifecta::daemon {
 namespace algolia {
 namespace {
 
-net::Response SearchProblem(const Query& query, const Status& status) {
-  if (status.code() == StatusCode::kPermissionDenied)
-    return net::ProblemResponse(403, "search_key_forbidden", status.message());
-  if (status.code() != StatusCode::kWrongCollectionType) return net::ResponseFor(status);
+net::Response SearchProblem(const ApiContext& context, const Query& query, const Status& status) {
+  if (status.code() != StatusCode::kWrongCollectionType)
+    return FailedSearchResponse(context, *query.search.budget, status);
   return net::ResponseFor(InvalidArgument(
       StrCat("collection ", Shown(query.collection), " has words, which cannot be filtered")));
 }
@@ -43,21 +43,22 @@ bool ValuesAreRecords(const Scope& scope) {
 class Batch : public std::enable_shared_from_this<Batch> {
  public:
   // There is at least one query. `is_list`: the results are wrapped in an object.
-  Batch(std::vector<Query> queries, bool is_list, const CallOptions& options, Clock* clock)
+  Batch(std::vector<Query> queries, bool is_list, const CallOptions& options,
+        const ApiContext& context)
       : queries_(std::move(queries)),
         is_list_(is_list),
         options_(options),
-        clock_(clock),
+        context_(context),
         outcomes_(queries_.size()),
         left_(queries_.size()) {}
 
-  void Start(Collections* collections, const net::ResponseCallback& respond) {
+  void Start(const net::ResponseCallback& respond) {
     respond_ = respond;
     if (is_list_) outcomes_.front().json = R"({"results":[)";
     for (size_t i = 0; i < queries_.size(); ++i) {
       CallOptions options = options_;
       if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
-      collections->Search(
+      context_.coordinator->collections().Search(
           {queries_[i].collection},
           [this, i](const Scope& scope) {
             queries_[i].has_whole_records = ValuesAreRecords(scope);
@@ -77,12 +78,12 @@ class Batch : public std::enable_shared_from_this<Batch> {
   };
 
   void Finish(size_t i, const Status& status, const SearchResult& result) {
-    const auto took =
-        std::chrono::ceil<std::chrono::milliseconds>(clock_->Monotonic() - options_.read_at);
-    outcomes_[i].status = status.ok()
-                              ? AppendResult(queries_[i], result, clock_->WallMilliseconds(), took,
-                                             &hit_bytes_, &outcomes_[i].json)
-                              : status;
+    const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
+                                                                   options_.read_at);
+    outcomes_[i].status =
+        status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,
+                                   &hit_bytes_, &outcomes_[i].json)
+                    : status;
     if (--left_ == 0) respond_(Join());
   }
 
@@ -90,7 +91,8 @@ class Batch : public std::enable_shared_from_this<Batch> {
     net::Response response;
     response.body = std::move(outcomes_.front().json);
     for (size_t i = 0; i < outcomes_.size(); ++i) {
-      if (!outcomes_[i].status.ok()) return SearchProblem(queries_[i], outcomes_[i].status);
+      if (!outcomes_[i].status.ok())
+        return SearchProblem(context_, queries_[i], outcomes_[i].status);
       if (i > 0) response.body.append(",").append(outcomes_[i].json);
     }
     if (is_list_) response.body.append("]}");
@@ -100,7 +102,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
   std::vector<Query> queries_;
   const bool is_list_;
   const CallOptions options_;
-  Clock* const clock_;
+  const ApiContext& context_;
   net::ResponseCallback respond_;
   std::vector<Outcome> outcomes_;
   std::atomic<size_t> left_, hit_bytes_ = 0;
@@ -123,6 +125,7 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
     response.body = R"({"results":[]})";
     return;
   }
+  const auto budget = NewSearchBudget(context, request, queries->size());
   for (Query& query : *queries) {
     if (!AuthorizeSearch(*request.grant, query.collection, &response)) return;
     if (const Status valid = ValidateCollectionName(query.collection); !valid.ok()) {
@@ -130,12 +133,13 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
       return;
     }
     query.search.key_tags = request.grant->tags;
+    query.search.budget = budget;
   }
   if (!context.visitors->AdmitSearches(request, queries->size(), &response)) return;
   auto batch = std::make_shared<Batch>(std::move(*queries), is_list,
-                                       ForClientRead(request, *options), context.clock);
-  response.later = [&context, batch = std::move(batch)](const net::ResponseCallback& respond) {
-    batch->Start(&context.coordinator->collections(), respond);
+                                       ForClientRead(request, *options), context);
+  response.later = [batch = std::move(batch)](const net::ResponseCallback& respond) {
+    batch->Start(respond);
   };
 }
 

@@ -92,6 +92,7 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
   if (context.visitors != nullptr) {
     node.repeated_clicks = context.visitors->repeated_clicks();
     node.limited_clicks = context.visitors->limited_clicks();
+    node.costly_requests = context.visitors->costly_requests();
   }
   if (context.server != nullptr) node.lanes = context.server->Lanes();
   if (context.slow_log != nullptr) node.slow = context.slow_log->counts();

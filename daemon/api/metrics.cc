@@ -126,6 +126,9 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
       "Clicks that the limits per client address kept from counting.", MetricType::Counter);
   Add(clicks, "reason", "repeat", Number(stats.repeated_clicks));
   Add(clicks, "reason", "rate", Number(stats.limited_clicks));
+  AppendCounter(to, "trifecta_search_budget_exceeded_total",
+                "Requests with search keys that were refused for needing too much work.",
+                Number(stats.costly_requests));
   AppendCounter(to, "trifecta_expiry_swept_total",
                 "Expired entries that this node found and had deleted.",
                 Number(stats.expiry_swept));

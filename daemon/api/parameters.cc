@@ -197,7 +197,7 @@ Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding c
     room->append(piece, *read);
     if (room->size() > bytes_max) {
       return Status(StatusCode::kTooLarge, StrCat("the request body exceeds ", bytes_max,
-                                                  " bytes; use /api/v1/bulk for many words"));
+                                                  " bytes; send less in one request"));
     }
   }
 }

@@ -6,6 +6,7 @@
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
+#include "daemon/api/search_budget.h"
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/search_response.h"
 #include "net/json.h"
@@ -37,14 +38,13 @@ bool IsPlainWord(const ApiContext& context, const CollectionRef& collection,
   return named.ok() && !(named->live() && named->weight == cursor.score);
 }
 
-Response SearchResponse(const SearchFormat& format, Status status, const SearchResult& result,
-                        trifecta::Clock* clock) {
+Response SearchResponse(const ApiContext& context, const SearchFormat& format,
+                        const storage::WorkBudget& budget, Status status,
+                        const SearchResult& result) {
   Response found;
-  if (status.ok()) status = WriteSearchResult(format, result, clock, &found.body);
+  if (status.ok()) status = WriteSearchResult(format, result, context.clock, &found.body);
   if (status.ok()) return found;
-  return status.code() == StatusCode::kPermissionDenied
-             ? net::ProblemResponse(403, "search_key_forbidden", status.message())
-             : net::ResponseFor(status);
+  return FailedSearchResponse(context, budget, status);
 }
 
 void Search(const ApiContext& context, const Request& request, Response& response) {
@@ -55,14 +55,16 @@ void Search(const ApiContext& context, const Request& request, Response& respons
   options = ForClientRead(request, *options);
   options->partial = search->partial;
   search->after_is_word = IsPlainWord(context, *collection, *search, *options);
+  search->budget = NewSearchBudget(context, request, 1);
   response.later = [&context, collection = std::move(*collection), search = std::move(*search),
                     options = *options](const net::ResponseCallback& respond) mutable {
-    const SearchFormat format = search.format;
-    context.coordinator->collections().Search(
-        std::move(collection), std::bind_front(CompileSearch, std::move(search)), options,
-        [format, respond, clock = context.clock](const Status& status, SearchResult&& result) {
-          respond(SearchResponse(format, status, result, clock));
-        });
+    OnFound done = [&context, format = search.format, budget = search.budget, respond](
+                       const Status& status, SearchResult&& result) {
+      respond(SearchResponse(context, format, *budget, status, result));
+    };
+    context.coordinator->collections().Search(std::move(collection),
+                                              std::bind_front(CompileSearch, std::move(search)),
+                                              options, std::move(done));
   };
 }
 

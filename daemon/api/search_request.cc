@@ -180,6 +180,7 @@ Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Sc
   // One result beyond the limit shows whether there is a next page.
   storage::SearchPlan plan{.prefix = scope.lead,
                            .limit = request.format.limit + (request.format.paged ? 1 : 0)};
+  plan.deadline.budget = request.budget;
   const bool has_items = scope.settings.type == CollectionType::kItems;
   TRIFECTA_RETURN_IF_ERROR(has_items ? CompileForItems(request, scope, &plan)
                                      : CompileForWords(request, &plan));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -36,6 +37,7 @@ struct SearchRequest {
   bool match_all = false;
   bool partial = false;
   std::vector<std::string> tags, key_tags;
+  std::shared_ptr<storage::WorkBudget> budget{};  // may be null
   SearchFormat format;
 
   bool is_ranked() const {

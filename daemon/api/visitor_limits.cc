@@ -53,6 +53,12 @@ bool VisitorLimits::AdmitSearches(const net::Request& request, size_t count,
                                   net::Response* response) {
   const unsigned rate = search_key_rate_;
   if (rate == 0 || !request.grant->is_search_key) return true;
+  if (count > rate) {
+    *response = net::ResponseFor(InvalidArgument(
+        StrCat("the request has ", count, " searches, but search_key_rate allows only ", rate,
+               " per second; send fewer in one request, or raise that setting")));
+    return false;
+  }
   const MutexLock lock(&mutex_);
   const auto now = clock_->Monotonic();
   WindowCounter::Window* const window = searches_.Find(ClientOf(request), now);
@@ -62,8 +68,7 @@ bool VisitorLimits::AdmitSearches(const net::Request& request, size_t count,
     return true;
   }
   *response = RateLimited(
-      StrCat("more than ", rate, " searches per second from this address (search_key_rate)",
-             count > rate ? "; send fewer in one request" : ""),
+      StrCat("more than ", rate, " searches per second from this address (search_key_rate)"),
       window->end - now);
   return false;
 }

@@ -1,4 +1,5 @@
 // The rate limits per client address: on searches with keys, and on clicks. Each node counts alone.
+// It also holds the setting and the counter of search_budget.h.
 #pragma once
 
 #include <atomic>
@@ -29,6 +30,12 @@ class VisitorLimits {
   // A rate of 0 means no limit.
   void Configure(unsigned search_key_rate, std::vector<net::IpNetwork> trusted_proxies);
 
+  // The work of one request with a search key; 0 means no limit.
+  void set_search_budget(std::chrono::milliseconds work) { search_budget_ = work; }
+  std::chrono::milliseconds search_budget() const { return search_budget_; }
+  void CountCostlyRequest() { ++costly_requests_; }
+  uint64_t costly_requests() const { return costly_requests_; }
+
   // Counts all of the searches or none. Tokens are not limited, nor are new clients while the table
   // is full: a flood must not stop all searches.
   bool AdmitSearches(const net::Request& request, size_t count, net::Response* response);
@@ -51,7 +58,8 @@ class VisitorLimits {
 
   Clock* const clock_;
   Logger* const logger_;
-  std::atomic<uint64_t> repeated_clicks_ = 0, limited_clicks_ = 0;
+  std::atomic<uint64_t> repeated_clicks_ = 0, limited_clicks_ = 0, costly_requests_ = 0;
+  std::atomic<std::chrono::milliseconds> search_budget_{std::chrono::milliseconds(0)};
   std::atomic<unsigned> search_key_rate_ = 0;
   Mutex mutex_;
   std::chrono::steady_clock::time_point next_warning_ TRIFECTA_GUARDED_BY(mutex_);

@@ -273,6 +273,11 @@ const Key kKeys[] = {
     {"search_key_rate", kNumber, "N", "searches with keys per second and client; 0: any", true,
      [](Config* c, Text t) { return Take(ParseNumber(t, 0, 1'000'000), &c->search_key_rate); },
      [](const Config& c) { return StrCat(c.search_key_rate); }},
+    {"search_key_budget", kText, "TIME", "work per request with a key; 0s: any", true,
+     [](Config* c, Text t) {
+       return Take(ParseDuration(t, Duration(0), minutes(10)), &c->search_key_budget);
+     },
+     [](const Config& c) { return ShowDuration(c.search_key_budget); }},
     {"trusted_proxies", kList, "CIDR,...", "proxies whose X-Forwarded-For is believed", true,
      [](Config* c, Text t) { return TakeNetworks(t, &c->trusted_proxies); },
      [](const Config& c) { return JoinList(c.trusted_proxies); }},

@@ -128,7 +128,7 @@ void Coordinator::CatchUpFor(std::span<std::string_view> requests,
 
 void Coordinator::Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) {
   if (const Status known = CheckPeersAccept(parts_, plan); !known.ok()) return done(known, {});
-  plan.deadline = options.deadline;
+  plan.deadline.at = options.deadline;
   searches_.Search(std::move(plan), options, std::move(done));
 }
 

@@ -43,6 +43,10 @@ struct SearchRouter::Pending {
     if (next) result.plan = std::move(*next);
     return next.has_value();
   }
+  // Whether the request has used up its budget, or its client has left.
+  bool MustStop(Clock& clock) const {
+    return plan.deadline.budget != nullptr && !plan.deadline.budget->AllowsMore(clock.Monotonic());
+  }
 
   storage::SearchPlan plan;  // the first attempt; the current one is that of the result
   CallOptions options;
@@ -88,9 +92,11 @@ SearchCounts SearchRouter::counts() const {
 }
 
 void SearchRouter::Attempt(const PendingPtr& search) {
-  while (Route(search)) {
-    if (!search->Relax()) return Finish(search);
-  }
+  do {
+    if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
+    if (!Route(search)) return;
+  } while (search->Relax());
+  Finish(search);
 }
 
 bool SearchRouter::Route(const PendingPtr& search) {
@@ -176,6 +182,7 @@ void SearchRouter::SearchSets(const PendingPtr& search) {
   if (search->sets != nullptr) sets->Follow(*search->sets);
   search->sets = std::move(sets);
   if (!SearchOwnShare(search.get()) && search->sets->own_share().empty()) return Merge(search);
+  if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
   JoinGroup(search, &SearchRouter::AskSearchers);
 }
 
@@ -224,7 +231,7 @@ void SearchRouter::ConcludeSets(const PendingPtr& search) {
 
 void SearchRouter::Merge(const PendingPtr& search) {
   const CallOptions& options = search->options;
-  if (catch_up_.Now() >= options.DeadlineMillis())
+  if (catch_up_.Now() >= options.DeadlineMillis() || search->MustStop(catch_up_.clock()))
     return Fail(search, storage::Deadline::Exceeded());
   search->route = SearchRoute::kMerge;
   const auto merge = std::make_shared<replication::SearchOperation>(

@@ -17,8 +17,8 @@ constexpr uint8_t kPromiseFollows = 0x40;
 
 // A number of a later program is a failure of a kind that this one cannot tell.
 Refusal RefusalOf(uint8_t number) {
-  return number > static_cast<uint8_t>(Refusal::kLost) ? Refusal::kFailed
-                                                       : static_cast<Refusal>(number);
+  return number > static_cast<uint8_t>(Refusal::kOverBudget) ? Refusal::kFailed
+                                                             : static_cast<Refusal>(number);
 }
 
 }  // namespace
@@ -252,6 +252,13 @@ std::vector<PartitionFence> FieldReader::Fences() {
 Ballot FieldReader::ReadBallot() {
   return {Number(kBallotMax, "invalid ballot"), Number(net::kEpochMax, "an epoch is out of range"),
           static_cast<net::NodeNumber>(Number(UINT16_MAX, "invalid node number"))};
+}
+
+uint64_t FieldReader::TrailingSteps() {
+  if (left() == 0) return 0;
+  const uint64_t steps = Number(uint64_t{1} << 48, "too many steps");
+  if (steps == 0) Fail("trailing bytes");
+  return steps;
 }
 
 Ballot FieldReader::TrailingBallot() {

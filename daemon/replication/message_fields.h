@@ -114,6 +114,8 @@ class FieldReader {
   Ballot ReadBallot();
   // The ballot with which a request may end.
   Ballot TrailingBallot();
+  // The steps of work with which a message may end, or 0.
+  uint64_t TrailingSteps();
   Digest ReadDigest();
   storage::SortKey Rank();
   storage::Cursor Bound();

@@ -162,6 +162,7 @@ std::string Encode(const ScanRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kScan);
   PutFences(&bytes, request.fences);
   request.plan.Encode(&bytes);
+  if (request.budget != 0) PutVarint(&bytes, request.budget);
   return bytes;
 }
 
@@ -172,6 +173,7 @@ std::string Encode(const SearchRequest& request) {
   PutFixed(&bytes, request.merged ? kSearchMerged : uint8_t{0});
   PutBound(&bytes, request.bound);
   request.plan.Encode(&bytes);
+  if (request.budget != 0) PutVarint(&bytes, request.budget);
   return bytes;
 }
 
@@ -237,6 +239,7 @@ Status Decode(std::string_view bytes, StatesRequest* request) {
 Status Decode(std::string_view bytes, ScanRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kScan, bytes);
   *request = {from.Fences(), ReadPlan(&from)};
+  if (request->plan.is_ranked()) request->budget = from.TrailingSteps();
   return from.End();
 }
 
@@ -247,6 +250,7 @@ Status Decode(std::string_view bytes, SearchRequest* request) {
   request->merged = from.Flags(kSearchMerged) != 0;
   request->bound = from.Bound();
   request->plan = ReadPlan(&from);
+  request->budget = from.TrailingSteps();
   if (!request->plan.is_ranked()) from.Fail("the search is not ranked");
   return from.End();
 }

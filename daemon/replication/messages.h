@@ -114,6 +114,7 @@ struct ScanRequest {
   std::vector<PartitionFence> fences;  // of those that this replica is to answer for
   // In byte order, the limit counts tombstones too. `values` needs protocol 2.
   storage::SearchPlan plan{};
+  uint64_t budget = 0;  // see peer_budget.h
 };
 // The entries, and whether they end what there is; if not, the last of them is as far as was
 // scanned.
@@ -121,6 +122,7 @@ struct ScanReply {
   storage::Page page;
   bool end = false;
   bool busy = false;  // requests wait for processors there: what is not urgent should ask less
+  uint64_t spent = 0;
 };
 
 // One searcher's part of a SetSearch.
@@ -129,11 +131,13 @@ struct SearchRequest {
   storage::SearchPlan plan{};  // ranked
   bool merged = false;         // other nodes search other partitions
   storage::Cursor bound{};     // if merged and not empty: later entries are not wanted
+  uint64_t budget = 0;         // see peer_budget.h
 };
 struct SearchReply {
   storage::Page page{};
   std::vector<storage::SortKey> ranks{};  // if merged: one per entry, without its key
   storage::Cursor bound{};                // if merged and not empty: the search stopped here
+  uint64_t spent = 0;
 };
 
 // The sum of a set of entries, by which replicas compare what they hold: equal sets have equal
@@ -236,6 +240,7 @@ enum class Refusal : uint8_t {
   kFailed = 8,       // anything else
   kNotAdding = 9,    // the ballot is outdated
   kLost = 10,        // of a read: words are lost here that the answer may lack
+  kOverBudget = 11,  // of a search that was given a budget
 };
 
 // The text of a kUnavailable refusal by a replica that stopped a read at its deadline. DO NOT

@@ -1,5 +1,7 @@
 #include "daemon/replication/ranked_scan.h"
 
+#include "daemon/replication/peer_budget.h"
+
 namespace trifecta::replication {
 namespace {
 
@@ -14,6 +16,12 @@ bool AreSame(const storage::Page& a, const storage::Page& b, bool values) {
     if (values && a.state(i).value != b.state(i).value) return false;
   }
   return true;
+}
+
+bool IsOverBudget(const Result<std::string_view>& reply) {
+  if (!reply.ok()) return false;
+  const Result<Refusal> refusal = replication::RefusalOf(*reply);
+  return refusal.ok() && *refusal == Refusal::kOverBudget;
 }
 
 }  // namespace
@@ -44,8 +52,14 @@ bool RankedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
   } else {
     const size_t source = cover_.Find(call);
     if (source == ReadCover::kNone) return false;
+    if (IsOverBudget(reply)) {
+      running_ = false;
+      status_ = ExhaustBudget(spec_.plan);
+      return true;
+    }
     ScanReply words;
     if (context_->Accept(reply, &cover_, source, now, actions, &words)) {
+      ChargeForPeer(spec_.plan, words.spent);
       Told& told = told_[source];
       told.end = words.end;
       if (!words.page.empty()) {
@@ -183,7 +197,8 @@ void RankedScan::AskForMore(Millis now, Actions* actions) {
   // Equal replicas need no spare words, and files have the first ten or so written down.
   const size_t limit = rounds_ == 0 ? std::min(sink_->wanted(), kPageEntriesMax)
                                     : EntriesToAsk(sink_->wanted(), rounds_);
-  ScanRequest request{{}, spec_.plan.After(asked_after_, limit)};
+  ScanRequest request{
+      {}, spec_.plan.After(asked_after_, limit), BudgetForPeer(*context_->view().ring, spec_.plan)};
   for (const size_t source : cover_.Choose()) {
     request.fences = cover_.FencesOf(source);
     context_->Ask(&cover_, source, Encode(request), now, actions);

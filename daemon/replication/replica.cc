@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/replication/peer_budget.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/range_reader.h"
 #include "daemon/replication/range_server.h"
@@ -42,6 +43,8 @@ ReplyHead Refused(const Status& status) {
       return Refused(Refusal::kFailed, status.message());
   }
 }
+
+ReplyHead OverBudget() { return Refused(Refusal::kOverBudget, "the search exceeds its budget"); }
 
 // For a node of release 0.3.0 whose ring has not risen to protocol 3 yet.
 constexpr std::string_view kNeedsBallots = "this replica serves updates only under protocol 3";
@@ -476,8 +479,10 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   ScanReply reply;
   const WordRange fenced = RangeOf(request.fences);
   storage::SearchPlan plan = request.plan.ForMerge(fenced);
-  plan.deadline = deadline_;
+  plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
   const Status status = parts_.store->Search(plan, &reply.page);
+  reply.spent = SpentOn(plan);
+  if (reply.spent > request.budget) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
   reply.end = !CutToMessageSize(&reply.page) && reply.page.size() < plan.limit;
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
@@ -489,9 +494,11 @@ void Batch::Search(size_t index, const SearchRequest& request) {
   if (!Admits(index, request.fences) || !KnowsAll(index, lost(), {})) return;
   searched_ = request.fences;
   SearchRequest timed = request;
-  timed.plan.deadline = deadline_;
+  timed.plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
   SearchReply reply;
   const Status status = SearchPartitions(*ring_, *parts_.store, timed, &reply);
+  reply.spent = SpentOn(timed.plan);
+  if (reply.spent > request.budget) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
   if (CutToMessageSize(&reply.page)) {
     return Refuse(index, Refused(Refusal::kFailed, "the page is too large for one message"));

@@ -146,6 +146,7 @@ std::string Encode(const ReplyHead& head, const ScanReply& reply) {
   std::string bytes = BeginReply(head);
   PutFixed(&bytes, static_cast<uint8_t>((reply.end ? kScanEnd : 0) | (reply.busy ? kScanBusy : 0)));
   PutPage(&bytes, reply.page);
+  if (reply.spent != 0) PutVarint(&bytes, reply.spent);
   return bytes;
 }
 
@@ -156,6 +157,7 @@ std::string Encode(const ReplyHead& head, const SearchReply& reply) {
   PutVarint(&bytes, reply.ranks.size());
   for (const storage::SortKey& rank : reply.ranks) PutRank(&bytes, rank);
   PutPage(&bytes, reply.page);
+  if (reply.spent != 0) PutVarint(&bytes, reply.spent);
   return bytes;
 }
 
@@ -236,6 +238,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply) {
     reply->end = (flags & kScanEnd) != 0;
     reply->busy = (flags & kScanBusy) != 0;
     ReadPage(from, &reply->page);
+    reply->spent = from->TrailingSteps();
     if (!reply->end && reply->page.empty()) from->Fail("the scan makes no progress");
   });
 }
@@ -247,6 +250,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply) {
     reply->ranks.resize(from->Count(kPageEntriesMax, 3, "too many ranks"));
     for (storage::SortKey& rank : reply->ranks) rank = from->Rank();
     ReadPage(from, &reply->page);
+    reply->spent = from->TrailingSteps();
   });
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "daemon/replication/peer_budget.h"
 #include "daemon/replication/round_messages.h"
 #include "daemon/replication/set_server.h"
 #include "storage/base/text.h"
@@ -33,6 +34,7 @@ void SetSearch::Follow(const SetSearch& earlier) {
 }
 
 const SearchRequest& SetSearch::RequestFor(std::span<const uint32_t> partitions) {
+  request_.budget = BudgetForPeer(*view_->ring, request_.plan);
   request_.merged = partitions.size() < partitions_;
   request_.fences.resize(partitions.size());
   for (size_t i = 0; i < partitions.size(); ++i)
@@ -99,6 +101,9 @@ void SetSearch::OnReply(uint32_t id, const Result<std::string_view>& reply, Mill
     options_.record->NoteReply(asked.share.searcher, now - asked.sent_at);
     asked.late_at = kNever;
     asked.has_replied = true;
+  } else if (head.refusal == Refusal::kOverBudget) {
+    failure_ = ExhaustBudget(request_.plan);
+    answered_ = true;
   } else {
     // Whatever keeps it from catching up, such as a bulk load, mostly keeps the others too.
     options_.record->Avoid(asked.share.searcher, now);
@@ -134,6 +139,7 @@ Millis SetSearch::next_due() const {
 }
 
 bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
+  ChargeForPeer(request_.plan, reply.spent);
   is_whole_ = partitions.size() == partitions_;
   if (reply.page.size() > request_.plan.limit ||
       reply.ranks.size() != (is_whole_ ? 0 : reply.page.size()))

@@ -21,6 +21,9 @@
 
 namespace trifecta::net {
 
+// Recorded for a request whose client has left. No client receives it.
+inline constexpr int kStatusClientGone = 499;
+
 // A request's body. Small bodies (up to the route's body_bytes_max) are there before the
 // handler runs; on streaming routes the rest comes as it is read. Content-Encoding is not undone.
 class BodyReader {
@@ -48,7 +51,7 @@ struct Request {
   std::chrono::steady_clock::time_point arrived;   // its last byte, or its buffered ones
   std::chrono::steady_clock::time_point deadline;  // the answer is worthless after it
   BodyReader* body = nullptr;                      // never null in a handler
-  const ClientLink* client = nullptr;  // of the request, as long as `trace` lives; null in tests
+  ClientLink* client = nullptr;  // of the request, as long as `trace` lives; null in tests
   // What handlers tell of the time that they take; null where nobody wants to know. It lives until
   // the answer is given.
   RequestTrace* trace = nullptr;

@@ -24,8 +24,6 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using After = ServerConnection::After;
 
-constexpr int kStatusClientGone = 499;
-
 // Whether further requests have come behind one that anybody may send.
 bool HasMoreOfStranger(const ServerConnection& connection) {
   const Route* const route = connection.request.route;
@@ -348,6 +346,7 @@ void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Respons
   std::string bytes = std::move(connection->output);  // empty, with the room of the last answer
   RewriteError(connection->request, &response);
   const bool whole = WriterFor(connection->request).Write(response, &sink, &bytes);
+  bytes.erase(0, connection->probe.Finish());
   EndRequest(lane, connection, whole ? response.status : kStatusClientGone);
   if (!whole) {
     (void)sink.Write(bytes);  // the answer's beginning, where nothing of it has gone out yet

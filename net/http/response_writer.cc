@@ -105,7 +105,7 @@ bool ResponseWriter::Write(const Response& response, BodyWriter* sink, std::stri
 }
 
 void ResponseWriter::AppendHead(const Response& response, std::string* bytes) const {
-  StrAppend(bytes, "HTTP/1.1 ", response.status, " ", ReasonPhrase(response.status));
+  StrAppend(bytes, kResponseStart, response.status, " ", ReasonPhrase(response.status));
   if (response.stream) {
     // HTTP/1.0 has no chunks: its body ends with the connection.
     if (!http10_) bytes->append("\r\nTransfer-Encoding: chunked");

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "net/http/http.h"
 
 namespace trifecta::net {
+
+inline constexpr std::string_view kResponseStart = "HTTP/1.1 ";
 
 // Writes the response to one request.
 class ResponseWriter {

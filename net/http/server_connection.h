@@ -15,6 +15,7 @@
 
 #include "net/body_decoder.h"
 #include "net/client_link.h"
+#include "net/http/departure_probe.h"
 #include "net/http/http.h"
 #include "net/http/http_head.h"
 #include "net/http/stall_watch.h"
@@ -100,6 +101,7 @@ struct ServerConnection final : ClientLink {
   std::atomic<bool> handshaking = false;
   bool deferred = false;  // it may not begin one yet: the next sweep looks again
   PendingRequest request;
+  DepartureProbe probe;
 
   // Where a client has closed its end this long after its request, it does not read any more.
   static constexpr std::chrono::milliseconds kHalfClosedPatience{500};
@@ -107,6 +109,7 @@ struct ServerConnection final : ClientLink {
     const bool old = now - since > kHalfClosedPatience || stalls->MayPrecede(since, now);
     return old && socket.OtherEndHasClosed();
   }
+  bool HasLeft(TimePoint now) override { return probe.HasLeft(&socket, request.arrived, now); }
 
   // The client's address, without the port.
   std::string_view address() const { return std::string_view(remote).substr(0, remote.rfind(':')); }

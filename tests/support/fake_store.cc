@@ -140,6 +140,7 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
       const storage::SortKey one = ranker.KeyOf(word, state);
       if (!state.tombstone && one.matches() && after.Precedes(one)) found.push_back(one);
     }
+    if (ranker.timed_out()) return storage::Deadline::Exceeded();
     std::ranges::sort(found, storage::ComesFirst);
     found.resize(std::min(found.size(), plan.limit));
     for (const storage::SortKey& one : found) page->Add({one.key, words_.find(one.key)->second});

@@ -357,6 +357,7 @@ TEST_CASE("Each request of an Algolia batch is authorized and counted by itself"
   CHECK(api.Batch({"shop", "other"}).body ==
         R"({"message":"this search key is for another collection","status":403})");
   api.visitors.Configure(3, {});
+  CHECK(api.Batch({"shop", "shop", "shop", "shop"}).status == 400);
   CHECK(api.Batch({"shop", "shop"}).status == 200);
   CHECK(api.Batch({"shop", "shop"}).status == 429);
   CHECK(api.Batch({"shop"}).status == 200);
@@ -398,6 +399,43 @@ TEST_CASE("Algolia's API key counts only on its routes, and is not logged") {
         "X-Algolia-API-Key=REDACTED&a=b");
 }
 
+TEST_CASE("A request with a search key has one budget for its batch, and tokens have none") {
+  AlgoliaApi api;
+  api.visitors.set_search_budget(std::chrono::milliseconds(1));
+  const auto add = [&](int first, int end) {
+    for (int id = first; id < end; ++id)
+      api.AddProduct(StrCat(R"({"id":"n)", id, R"(","text":"Dri)", std::string(1'000, 'l'), "\"}"));
+  };
+  add(0, 10);
+  const std::vector<std::string> batch(16, "shop");
+  for (const std::string& index : batch) CHECK(api.Batch({index}).status == 200);
+  const net::Response refused = api.Batch(batch);
+  CHECK(refused.status == 422);
+  CHECK_THAT(refused.body, Catch::Contains("search_key_budget"));
+
+  add(10, 100);
+  const std::string search = "/api/v1/collections/shop/search?q=dri&key=" + api.key;
+  CHECK(ProblemOf(api.Call("GET", search)) == "422 search_too_costly");
+  api.Admin("GET", "shop/search?q=dri");
+  CHECK_THAT(api.Call("GET", "/metrics", "", AsBearer("full")).body,
+             Catch::Contains("trifecta_search_budget_exceeded_total 2\n"));
+  api.visitors.set_search_budget({});
+  CHECK(api.Call("GET", search).status == 200);
+}
+
+TEST_CASE("No search route works for a client that has left") {
+  using TimePoint = std::chrono::steady_clock::time_point;
+  struct Left final : net::ClientLink {
+    bool HasGone(TimePoint, TimePoint) const override { return true; }
+    bool HasLeft(TimePoint) override { return true; }
+  } left;
+  AlgoliaApi api;
+  api.client_link = &left;
+  CHECK(api.Batch({"shop", "queries"}).status == net::kStatusClientGone);
+  for (const char* target : {"/search?q=a", "/api/v1/collections/shop/search?q=a"})
+    CHECK(api.Call("GET", target, "", AsBearer("full")).status == net::kStatusClientGone);
+}
+
 TEST_CASE("Errors of every layer reach a page in Algolia's shape") {
   const TempDir folder;
   std::ofstream(folder.File("token")) << "full";
@@ -424,7 +462,7 @@ TEST_CASE("Errors of every layer reach a page in Algolia's shape") {
   CHECK(post("a/batch", key, "{}") == 403);
   CHECK(post("a/query", key, "{}") == 404);
   CHECK(post("a/query", key, std::string(70'000, ' ')) == 413);
-  CHECK(post("*/queries", key, R"({"requests":[{"indexName":"a"},{"indexName":"a"}]})") == 429);
+  CHECK(post("*/queries", key, R"({"requests":[{"indexName":"a"},{"indexName":"a"}]})") == 400);
   for (const char* path : {"/1/indexes/*/queries", "/api/v1/collections/a/click"}) {
     CHECK(RawClient(node.port()).Ask("OPTIONS", path).headers["access-control-allow-methods"] ==
           "POST");

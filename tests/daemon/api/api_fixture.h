@@ -222,6 +222,7 @@ class Api {
     request.deadline = deadline;
     request.body = body;
     request.remote = remote;
+    request.client = client_link;
     if (mark != std::string_view::npos) {
       auto query = net::ParseQuery(target.substr(mark + 1));
       REQUIRE(query.ok());
@@ -277,6 +278,7 @@ class Api {
   daemon::VisitorLimits visitors{&wall};
   daemon::BulkWindow bulk_window{4 * net::kBulkBatchWords};
   std::string remote = "192.0.2.1:40000";
+  net::ClientLink* client_link = nullptr;
   daemon::ApiContext context;
   LoneNode members{&context, &store};
   std::unique_ptr<net::Router> router;

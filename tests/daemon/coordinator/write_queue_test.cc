@@ -168,6 +168,7 @@ TEST_CASE(
 
 TEST_CASE("An increment whose client has gone when its turn comes is not counted") {
   struct Gone final : net::ClientLink {
+    bool HasLeft(std::chrono::steady_clock::time_point) override { return true; }
     bool HasGone(std::chrono::steady_clock::time_point,
                  std::chrono::steady_clock::time_point) const override {
       return true;

@@ -182,6 +182,15 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
       "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 01");
 }
 
+TEST_CASE("The bytes of budgets are fixed") {
+  ScanRequest scan{{kGoldenFence}, {.query = storage::PrefixQuery()}, 300};
+  CheckGolden(scan, "01 03 01 fd01 ac02 00 00 0a 02 00 00 00 ac02", 2);
+  CHECK(HexOfMessage(Encode(ReplyHead(), ScanReply{.page = {}, .end = true, .spent = 300})) ==
+        "0100000100ac02");
+  scan.budget = UINT64_MAX;
+  CHECK(IsMalformed(scan));
+}
+
 TEST_CASE("Item searches that break a rule are refused") {
   ScanRequest scan = ItemScanRequest();
   scan.plan.values = false;

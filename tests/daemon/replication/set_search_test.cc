@@ -86,6 +86,24 @@ TEST_CASE_METHOD(ReplicaSets, "Each replica set is searched once, after one roun
   CHECK(Ids(1, Consistency::kAll) == "merge dc");
 }
 
+TEST_CASE_METHOD(ReplicaSets, "Other nodes work within the request's budget, from protocol 4 on") {
+  const Consistency consistency =
+      GENERATE(Consistency::kOne, Consistency::kQuorum, Consistency::kAll);
+  const bool has_budgets = GENERATE(false, true);
+  ring.protocol = has_budgets ? net::kBudgetProtocol : net::kSetSearchProtocol;
+  Place({{4, 5, 6}});
+  for (int id = 0; id < 30; ++id) Put({4, 5, 6}, StrCat("a", id), Item(1, std::string(1'000, 'x')));
+  storage::SearchPlan plan = SetPlan("york");
+  auto& budget = plan.deadline.budget = std::make_shared<storage::WorkBudget>(200'000);
+  CHECK(routed.Search(1, plan, {consistency}).status.ok());
+  CHECK((budget->spent() > 30'000) == has_budgets);
+
+  budget = std::make_shared<storage::WorkBudget>(200'000, 16);
+  CHECK(routed.Search(1, plan, {consistency}).status.code() ==
+        (has_budgets ? StatusCode::kTimeout : StatusCode::kOk));
+  CHECK(budget->is_exhausted() == has_budgets);
+}
+
 TEST_CASE_METHOD(ReplicaSets, "The coordinators outside a set each have a searcher of their own") {
   Place({{5, 2, 3}});
   Add("a", 1);

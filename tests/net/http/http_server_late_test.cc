@@ -3,6 +3,7 @@
 #include <atomic>
 #include <future>
 #include <mutex>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -52,6 +53,36 @@ class Late {
 };
 
 constexpr char kAsk[] = "GET /late HTTP/1.1\r\nHost: a\r\n\r\n";
+
+TEST_CASE("a client that closes has left, and one that ends its output gets its whole answer") {
+  std::promise<std::pair<ClientLink*, ResponseCallback>> arrival;
+  RunningServer server(
+      QuietOptions(),
+      {NewRoute("GET", "/late", Lane::kClient, [&](const Request& request, Response& response) {
+        response.later = [&, link = request.client](const ResponseCallback& respond) {
+          arrival.set_value({link, respond});
+        };
+      })});
+  auto arrived = arrival.get_future();
+  std::optional<RawClient> client = server.Connect();
+  client->Send(std::string(kAsk) + "GET /search?q=next HTTP/1.1\r\nHost: a\r\n\r\n");
+  const auto [link, respond] = arrived.get();
+  const auto now = [] { return std::chrono::steady_clock::now(); };
+  const auto start = now();
+  if (GENERATE(false, true)) {
+    client.reset();
+    while (!link->HasLeft(now()) && now() < start + kPatience) std::this_thread::yield();
+    CHECK(link->HasLeft(now()));
+    respond({});
+    return;
+  }
+  client->EndOutput();
+  for (int minute = 1; minute < 20; ++minute)
+    CHECK_FALSE(link->HasLeft(start + std::chrono::minutes(minute)));
+  respond({});
+  CHECK(client->Read().status == 200);
+  CHECK(client->Read().status == 200);
+}
 
 TEST_CASE("requests that wait for a late answer take no worker") {
   Late late;

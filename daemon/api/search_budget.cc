@@ -1,0 +1,38 @@
+#include "daemon/api/search_budget.h"
+
+#include <cstdint>
+
+#include "daemon/api/visitor_limits.h"
+
+namespace trifecta::daemon {
+
+using storage::WorkBudget;
+
+std::shared_ptr<WorkBudget> NewSearchBudget(const ApiContext& context, const net::Request& request,
+                                            size_t searches) {
+  const bool has_key = request.grant != nullptr && request.grant->is_search_key;
+  const uint64_t steps =
+      has_key ? context.visitors->search_budget() / WorkBudget::kStepTime : WorkBudget::kUnlimited;
+  return std::make_shared<WorkBudget>(steps, searches,
+                                      [client = request.client](WorkBudget::TimePoint now) {
+                                        return client != nullptr && client->HasLeft(now);
+                                      });
+}
+
+net::Response FailedSearchResponse(const ApiContext& context, const WorkBudget& budget,
+                                   const Status& status) {
+  if (status.code() == StatusCode::kPermissionDenied)
+    return net::ProblemResponse(403, "search_key_forbidden", status.message());
+  if (budget.is_abandoned())
+    return net::ProblemResponse(net::kStatusClientGone, "client_left", "the client has left");
+  if (status.code() != StatusCode::kTimeout || !budget.is_exhausted())
+    return net::ResponseFor(status);
+  context.visitors->CountCostlyRequest();
+  // Clients and proxies would repeat a 429 or 5xx on the next node.
+  return net::ProblemResponse(
+      422, "search_too_costly",
+      "search stopped: the request needs more work than a search key allows (search_key_budget); "
+      "shorten the query, or ask for fewer results or searches");
+}
+
+}  // namespace trifecta::daemon

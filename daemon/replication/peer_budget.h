@@ -1,0 +1,42 @@
+// How a request's budget of work extends to replicas. A ranked search names the steps that the
+// replica may spend, or 0 for any. The replica reports what it has spent, or refuses with
+// kOverBudget.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "net/protocol_version.h"
+#include "net/ring/ring.h"
+#include "storage/search/search_plan.h"
+
+namespace trifecta::replication {
+
+// At the coordinator.
+
+inline uint64_t BudgetForPeer(const net::Ring& ring, const storage::SearchPlan& plan) {
+  const auto& budget = plan.deadline.budget;
+  return budget != nullptr && ring.protocol >= net::kBudgetProtocol ? budget->Share() : 0;
+}
+
+inline void ChargeForPeer(const storage::SearchPlan& plan, uint64_t spent) {
+  if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(spent);
+}
+
+// After kOverBudget. Ends the request's other searches too, and returns the status of this one.
+inline Status ExhaustBudget(const storage::SearchPlan& plan) {
+  if (plan.deadline.budget != nullptr) plan.deadline.budget->Exhaust();
+  return storage::Deadline::Exceeded();
+}
+
+// At the replica.
+
+inline std::shared_ptr<storage::WorkBudget> BudgetFromPeer(uint64_t steps) {
+  return steps == 0 ? nullptr : std::make_shared<storage::WorkBudget>(steps);
+}
+
+inline uint64_t SpentOn(const storage::SearchPlan& plan) {
+  return plan.deadline.budget == nullptr ? 0 : plan.deadline.budget->spent();
+}
+
+}  // namespace trifecta::replication
