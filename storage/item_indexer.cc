@@ -5,6 +5,8 @@
 #include <thread>
 #include <vector>
 
+#include "storage/view/index_update.h"
+
 namespace trifecta::storage {
 
 void ItemIndexer::OnApplied(const MemtableSet& active) {
@@ -17,7 +19,7 @@ void ItemIndexer::OnApplied(const MemtableSet& active) {
       return items->tail_size();
     }();
     if (!background_) {
-      if (tail >= kForegroundTailMax) items->Index();
+      if (tail >= kForegroundTailMax) Index(items);
     } else if (tail > 0) {
       if (task_ == nullptr) {
         task_ = std::make_unique<BackgroundTask>([this] {
@@ -30,6 +32,14 @@ void ItemIndexer::OnApplied(const MemtableSet& active) {
   }
 }
 
+void ItemIndexer::Index(RecentItems* items) const {
+  const auto find = [this](const RecentItems::Records& records) {
+    const Epoch::Guard guard(layers_->epoch());
+    return FindKnownBodies(layers_->view(), records);
+  };
+  items->Index(*find({}).index, find);
+}
+
 void ItemIndexer::IndexTails() {
   std::vector<std::shared_ptr<RecentItems>> all;
   {
@@ -39,7 +49,7 @@ void ItemIndexer::IndexTails() {
       if (RecentItems* items = part.memtable->items()) all.push_back(items->shared_from_this());
     }
   }
-  for (const std::shared_ptr<RecentItems>& items : all) items->Index();
+  for (const std::shared_ptr<RecentItems>& items : all) Index(items.get());
 }
 
 // The pause lets writes accumulate, so that a bulk load makes few runs and keeps its CPUs.

@@ -21,6 +21,7 @@ class ItemIndexer {
   void OnApplied(const MemtableSet& active);
 
  private:
+  void Index(RecentItems* items) const;
   void IndexTails();
   void IndexAndPause();
 

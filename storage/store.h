@@ -78,7 +78,7 @@ struct StoreOptions {
   // anything else; each takes about ten times tablet_bytes. One: by the thread of the checkpoint.
   unsigned merge_threads = 1;
   unsigned close_threads = 1;
-  // Bounds the cached pages with values. More than this is not used.
+  // Bounds the cached pages with values, and apart from them the cached expansions of terms.
   uint64_t cache_bytes = 40u << 20;
   // False: checkpoints run only when Checkpoint() is called (tests).
   bool background = true;

@@ -17,7 +17,7 @@
 namespace trifecta::storage {
 namespace {
 
-// Every row also counts as a posting of the token with the hash 0.
+// Every row also counts as a posting of its sketch.
 uint64_t HashOfPosting(uint64_t token_hash, uint32_t row) {
   const std::array<uint64_t, 2> both = {token_hash, row};
   return HashBytes({reinterpret_cast<const char*>(both.data()), sizeof both});
@@ -28,9 +28,13 @@ uint64_t SumOfPostings(const LiveSegment& segment) {
   const auto add = [&](uint64_t token_hash, uint32_t row) {
     sum += segment.IsDead(row) ? 0 : HashOfPosting(token_hash, row);
   };
-  for (uint32_t row = 0; row < segment->rows(); ++row) add(0, row);
   for (uint32_t i = 0; i < segment->parts(); ++i) {
     const SegmentPart part = segment->Part(i);
+    RowReader rows(part, 0);
+    for (uint32_t rank = 0; rank < part.rows; ++rank) {
+      rows.Next();
+      add(HashBytes(rows.sketch()), part.first_row + rank);
+    }
     for (TokenTrie trie(&part); trie.NextToken();) {
       const uint64_t hash = HashBytes(trie.token());
       PostingCursor list = trie.list();
@@ -94,10 +98,11 @@ void IndexCheck::AddTablet(const Tablet& tablet, std::string_view end) {
       return AddFault(PathIn(directory_.path, kSegmentListName), 0,
                       StrCat("the index lacks the item '", DescribeKey(cursor.word()), "'"));
     }
-    tokens = {0};
-    item_tokens.Visit({id, cursor.entry().value()});
+    tokens.clear();
+    const std::string_view sketch = item_tokens.Visit({id, cursor.entry().value()});
     std::ranges::sort(tokens);
     tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
+    tokens.push_back(HashBytes(sketch));
     for (const uint64_t token : tokens) sums_[place->segment] += HashOfPosting(token, place->row);
   }
 }

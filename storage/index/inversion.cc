@@ -88,7 +88,7 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
   for (; !items->empty() && items->front().key.starts_with(lead); *items = items->subspan(1)) {
     const IndexedItem& item = items->front();
     const SortKey row = RowOf(item.key.substr(lead.size()), item.weight, item.body);
-    rows.push_back({row.score, row.length, &item});
+    rows.push_back({row.score, row.length, 0, &item});
   }
   // The items are in key order already.
   std::stable_sort(rows.begin(), rows.end(), [](const Row& a, const Row& b) {
@@ -111,7 +111,9 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
       __builtin_prefetch(rows[rank + kAhead].item->body.data());
     }
     const IndexedItem& item = *rows[rank].item;
-    item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    const std::string_view sketch = item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    sketches += sketch;
+    rows[rank].sketch_bytes = static_cast<uint32_t>(sketch.size());
   }
   SortPostings(numbers, postings, this);
 }
@@ -121,8 +123,10 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
   SegmentWriter writer(directory);
   while (!items.empty()) {
     const Inversion part(&items);
+    Decoder sketches(part.sketches);
     for (const Inversion::Row& row : part.rows) {
-      writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())});
+      writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
+                    sketches.Bytes(row.sketch_bytes));
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
     }
     RankSet ranks(static_cast<uint32_t>(part.rows.size()));

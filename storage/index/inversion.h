@@ -43,11 +43,12 @@ struct Inversion {
 
   struct Row {
     uint64_t weight;
-    uint32_t length;
+    uint32_t length, sketch_bytes;
     const IndexedItem* item;
   };
   std::string_view lead;
   std::vector<Row> rows;  // by rank
+  std::string sketches;   // by rank
   std::string token_bytes;
   std::vector<uint32_t> token_ends = {0}, rank_ends = {0}, ranks;
 };

@@ -14,7 +14,7 @@ std::string IdentityToken(std::string_view identity) {
 
 std::string CodeToken(std::string_view letters) { return std::string(CutAsTerm(letters)) + ' '; }
 
-void ItemTokens::Visit(const ItemView& item) {
+std::string_view ItemTokens::Visit(const ItemView& item) {
   for (const std::string_view& text : item.texts()) {
     terms_.Assign(text);
     for (size_t i = 0; i < terms_.size(); ++i) visitor_(terms_[i]);
@@ -24,10 +24,12 @@ void ItemTokens::Visit(const ItemView& item) {
   for (const std::string_view tag : item.tags()) {
     if (tag.size() <= kTagBytesMax) VisitMarked(kTagTokenMark, tag);
   }
+  return sketch_.Finish();
 }
 
 void ItemTokens::VisitParts(std::string_view text, bool is_alias) {
   parts_.Assign({&text, 1});
+  sketch_.Add(parts_);
   if (!is_alias) VisitMarked(kIdentityTokenMark, IdentityToken(parts_.identity()));
   // Most parts are terms too, in the same order. Missing that only costs a token.
   auto is_term = [this, next = size_t{0}](std::string_view letters) mutable {

@@ -8,6 +8,7 @@
 
 #include "storage/base/item.h"
 #include "storage/index/segment_format.h"
+#include "storage/index/sketch.h"
 #include "storage/match/terms.h"
 #include "storage/relevance/text_parts.h"
 
@@ -26,7 +27,8 @@ class ItemTokens {
 
   explicit ItemTokens(Visitor visitor) : visitor_(std::move(visitor)) {}
 
-  void Visit(const ItemView& item);
+  // Returns the bytes of the item's Sketch, which are valid until the next call.
+  std::string_view Visit(const ItemView& item);
 
  private:
   void VisitParts(std::string_view text, bool is_alias);
@@ -36,6 +38,7 @@ class ItemTokens {
   const Visitor visitor_;
   ItemTerms terms_;
   TextParts parts_;
+  SketchWriter sketch_;
 };
 
 }  // namespace trifecta::storage

@@ -6,7 +6,18 @@
 namespace trifecta::storage {
 
 void SortRanks(std::vector<uint32_t>* ranks, uint32_t begin, uint32_t end) {
-  constexpr size_t kRadixSortFrom = 64;
+  constexpr size_t kRadixSortFrom = 64, kBitsPerRankMax = 128;
+  if (ranks->size() > 1 && end - begin < kBitsPerRankMax * ranks->size()) {
+    std::vector<uint64_t> bits((end - begin) / 64 + 1);
+    for (const uint32_t rank : *ranks) {
+      const uint32_t bit = std::min(rank - begin, end - 1 - begin);  // if its list is malformed
+      bits[bit / 64] |= uint64_t{1} << bit % 64;
+    }
+    auto next = ranks->begin();
+    VisitBits(bits, [&](uint32_t bit) { *next++ = begin + bit; });
+    ranks->erase(next, ranks->end());
+    return;
+  }
   if (ranks->size() < kRadixSortFrom) {
     std::ranges::sort(*ranks);
   } else if (!std::ranges::is_sorted(*ranks)) {

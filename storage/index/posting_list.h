@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
+#include <utility>
 #include <vector>
 
 #include "storage/base/coding.h"
@@ -59,6 +61,8 @@ class PostingCursor {
   // Of a bitmap.
   bool Contains(uint32_t rank) const { return (bits_[rank / 8] >> rank % 8 & 1) != 0; }
 
+  std::string_view bitmap() const { return {bits_, shape_.bytes}; }
+
   void Start() {
     JumpTo(0);
     Next();
@@ -88,8 +92,15 @@ class PostingCursor {
   void VisitBelow(uint32_t end, const Visit& visit) {
     for (; rank_ < end; Next()) {
       visit(rank_);
-      // The rest of the word, in registers. The last word also holds low bits.
-      if (shape_.is_bitmap || count_ - read_ < 64) continue;
+      // The rest of the word, in registers.
+      if (shape_.is_bitmap) {
+        const uint32_t first = word_begin_;
+        if (first + 64 > end) continue;
+        for (uint64_t word = std::exchange(word_, 0); word != 0; word &= word - 1)
+          visit(first + std::countr_zero(word));
+        continue;
+      }
+      if (count_ - read_ < 64) continue;  // the last word also holds low bits
       const char* const bits = bits_;
       const uint32_t width = shape_.low_bits, bucket_size = 1U << width;
       uint32_t bucket = word_begin_ - read_, at = shape_.high_bits + read_ * width;
@@ -138,6 +149,8 @@ class PostingCursor {
   uint32_t read_ = 0, rank_ = kEnd, word_begin_ = 0;
   uint64_t word_ = 0;  // the unread bits from word_begin_ on
 };
+
+using PostingLists = std::vector<PostingCursor>;
 
 // Sorts ranks from `begin` on and below `end`, and removes repetitions.
 void SortRanks(std::vector<uint32_t>* ranks, uint32_t begin, uint32_t end);

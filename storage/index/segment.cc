@@ -27,6 +27,16 @@ uint32_t FirstNotBefore(uint32_t count, const IsBefore& is_before) {
   return first;
 }
 
+// Where the block of a row begins and ends.
+std::pair<uint64_t, uint64_t> BlockOf(const SegmentPart& part, uint32_t rank) {
+  constexpr uint64_t kOffsetMask = (uint64_t{1} << 8 * kBlockOffsetBytes) - 1;
+  const std::string_view offsets = part.segment->Read(
+      part.blocks + rank / kRowsPerBlock * kBlockOffsetBytes, 2 * kBlockOffsetBytes);
+  if (offsets.size() < 2 * kBlockOffsetBytes) return {};
+  return {LoadFixed<uint64_t>(offsets.data()) & kOffsetMask,
+          LoadFixed<uint64_t>(offsets.data() + kBlockOffsetBytes) & kOffsetMask};
+}
+
 }  // namespace
 
 [[gnu::flatten]] RowReader::RowReader(const SegmentPart& part, uint32_t rank)
@@ -37,26 +47,43 @@ uint32_t FirstNotBefore(uint32_t count, const IsBefore& is_before) {
 SortKey RowReader::Next() {
   const Segment& segment = *part_->segment;
   if (rank_ % kRowsPerBlock == 0) {
-    Decoder offsets(segment.Read(part_->blocks + rank_ / kRowsPerBlock * kBlockOffsetBytes,
-                                 2 * kBlockOffsetBytes));
-    const auto take = [&offsets] {
-      const auto low = offsets.Fixed<uint32_t>();
-      return low | uint64_t{offsets.Fixed<uint8_t>()} << 32;
-    };
-    const uint64_t begin = take(), end = take();
+    const auto [begin, end] = BlockOf(*part_, rank_);
     block_ = Decoder(segment.Read(begin, end - begin));
     weight_ = block_.Varint();
+    sketch_from_end_ = 0;
   } else {
     weight_ -= block_.Varint();
   }
   ++rank_;
   const auto length = static_cast<uint32_t>(block_.Varint());
   const std::string_view id = block_.LengthPrefixed();
+  sketch_bytes_ = block_.Fixed<uint8_t>();
+  sketch_from_end_ += sketch_bytes_;
   if (!block_.ok()) segment.MarkCorrupt();
   return {0, weight_, length, id};
 }
 
-SortKey SegmentPart::Row(uint32_t rank) const { return RowReader(*this, rank).Next(); }
+std::string_view RowReader::sketch() const {
+  const std::string_view rest = block_.rest();
+  if (sketch_from_end_ > rest.size()) return part_->segment->MarkCorrupt();
+  return rest.substr(rest.size() - sketch_from_end_, sketch_bytes_);
+}
+
+[[gnu::flatten]] SortKey SegmentPart::Row(uint32_t rank) const {
+  return RowReader(*this, rank).Next();
+}
+
+void SegmentPart::Prefetch(uint32_t rank) const {
+  const auto [begin, end] = BlockOf(*this, rank);
+  const uint64_t bytes = (end - begin) * (rank % kRowsPerBlock + 1) / kRowsPerBlock / 2;
+  for (const uint64_t offset : {begin, begin + bytes, end - bytes}) segment->Prefetch(offset);
+}
+
+[[gnu::flatten]] Sketch SegmentPart::SketchOf(uint32_t rank) const {
+  RowReader reader(*this, rank);
+  reader.Next();
+  return Sketch(reader.sketch());
+}
 
 uint32_t SegmentPart::RowsThrough(const SortKey& row) const {
   const uint32_t block =
@@ -76,6 +103,8 @@ std::optional<uint32_t> SegmentPart::RankOf(const SortKey& row) const {
 Result<SegmentPtr> Segment::Open(std::unique_ptr<SpillFile> file) {
   constexpr size_t kTrailerBytes = 20;
   const auto segment = std::make_shared<Segment>();
+  static std::atomic<uint64_t> opened = 0;
+  segment->serial_ = ++opened;
   segment->file_ = std::move(file);
   const auto refuse = [&](std::string_view what) {
     return Status(StatusCode::kDataDamaged, StrCat(segment->file_->path(), ": offset 0: ", what));

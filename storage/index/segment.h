@@ -19,6 +19,7 @@
 #include "storage/base/coding.h"
 #include "storage/base/word_range.h"
 #include "storage/index/segment_format.h"
+#include "storage/index/sketch.h"
 #include "storage/index/spill_file.h"
 #include "storage/match/sort_key.h"
 
@@ -36,9 +37,16 @@ struct SegmentPart {
 
   // The key of a row is the item's id, and its tier is 0.
   SortKey Row(uint32_t rank) const;
+  Sketch SketchOf(uint32_t rank) const;
+  // Starts to load a row into the CPU's cache, so that several rows wait for memory together.
+  void Prefetch(uint32_t rank) const;
   // How many rows do not come after `row`.
   uint32_t RowsThrough(const SortKey& row) const;
   std::optional<uint32_t> RankOf(const SortKey& row) const;
+
+  bool operator==(const SegmentPart& other) const {
+    return segment == other.segment && first_row == other.first_row;
+  }
 };
 
 // Reads the rows of a part in order.
@@ -47,12 +55,16 @@ class RowReader {
   RowReader(const SegmentPart& part, uint32_t rank);
   // Not past the last row.
   SortKey Next();
+  // Of the row that Next returned.
+  std::string_view sketch() const;
 
  private:
   const SegmentPart* part_;
   uint32_t rank_;
   Decoder block_{{}};
   uint64_t weight_ = 0;
+  // Sketches are counted from the end of the block, so that they do not lie between the rows.
+  size_t sketch_bytes_ = 0, sketch_from_end_ = 0;
 };
 
 // Thread-safe.
@@ -62,6 +74,8 @@ class Segment {
   static Result<std::shared_ptr<const Segment>> Open(std::unique_ptr<SpillFile> file);
 
   const SpillFile& file() const { return *file_; }
+  // No other segment of this process has had it.
+  uint64_t serial() const { return serial_; }
   uint32_t checksum() const { return checksum_; }
   uint32_t rows() const { return rows_; }
   // From its first collection through its last.
@@ -84,6 +98,9 @@ class Segment {
     }
     return {body_.data() + offset, size};
   }
+  void Prefetch(uint64_t offset) const {
+    if (offset < body_.size()) __builtin_prefetch(body_.data() + offset);
+  }
   // Verifies all pages again. Returns the offset of the first corrupt one.
   std::optional<uint64_t> FindCorruptPage() const;
 
@@ -98,6 +115,7 @@ class Segment {
   std::unique_ptr<SpillFile> file_;
   std::string_view body_;  // the checksums of its pages follow
   uint32_t checksum_ = 0, parts_ = 0, rows_ = 0;
+  uint64_t serial_ = 0;
   WordRange range_;
   mutable std::vector<std::atomic<uint64_t>> verified_;  // a bit per page
   mutable std::atomic<bool> corrupt_{false};

@@ -10,7 +10,7 @@ namespace trifecta::storage {
 
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
 // that a release can have stored. A node rebuilds an index of another version from its entries.
-inline constexpr uint32_t kIndexVersion = 2;
+inline constexpr uint32_t kIndexVersion = 3;
 inline constexpr std::string_view kSegmentMagic = "TRIFSEG\n";
 inline constexpr size_t kSegmentPageBytes = 4096;
 

@@ -50,7 +50,7 @@ Status SegmentMerge::Run() {
   // Numbering the rows first lets one mapped file per input serve all collections.
   uint32_t rows = 0;
   TRIFECTA_RETURN_IF_ERROR(VisitCollections([&](std::span<const Source> sources) {
-    return VisitRows(sources, [&](const Input& input, const SortKey* row) {
+    return VisitRows(sources, [&](const Input& input, const SortKey* row, std::string_view) {
       const uint32_t number = row == nullptr ? kDropped : rows++;
       input.new_rows->Append({reinterpret_cast<const char*>(&number), sizeof number});
     });
@@ -64,11 +64,12 @@ Status SegmentMerge::Run() {
   rows = 0;
   const auto merge = [&](std::span<const Source> sources) -> Status {
     const uint32_t first_row = rows;
-    TRIFECTA_RETURN_IF_ERROR(VisitRows(sources, [&](const Input&, const SortKey* row) {
-      if (row == nullptr) return;
-      writer_.AddRow(*row);
-      ++rows;
-    }));
+    TRIFECTA_RETURN_IF_ERROR(
+        VisitRows(sources, [&](const Input&, const SortKey* row, std::string_view sketch) {
+          if (row == nullptr) return;
+          writer_.AddRow(*row, sketch);
+          ++rows;
+        }));
     if (rows > first_row)
       TRIFECTA_RETURN_IF_ERROR(MergeLists(sources, first_row, rows - first_row));
     return writer_.EndPart(sources.front().part.lead);
@@ -116,7 +117,7 @@ Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& 
     while (head->read < source.part.rows) {
       head->row = head->reader.Next();
       if (source.input->segment.IsDead(source.part.first_row + head->read++)) {
-        visit(*source.input, nullptr);
+        visit(*source.input, nullptr, {});
         continue;
       }
       auto place = queue.end();
@@ -129,7 +130,7 @@ Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& 
   while (!queue.empty() && !stopping_) {
     Head* const best = queue.back();
     queue.pop_back();
-    visit(*best->source->input, &best->row);
+    visit(*best->source->input, &best->row, best->reader.sketch());
     advance(best);
   }
   return CheckInputs();

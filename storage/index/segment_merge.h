@@ -49,7 +49,8 @@ class SegmentMerge {
     SegmentPart part;
   };
   using VisitCollection = std::function<Status(std::span<const Source> sources)>;
-  using VisitRow = std::function<void(const Input& input, const SortKey* row)>;
+  using VisitRow =
+      std::function<void(const Input& input, const SortKey* row, std::string_view sketch)>;
 
   static uint32_t NewRow(const Input& input, uint32_t row) {
     return LoadFixed<uint32_t>(input.new_rows->bytes().data() + row * sizeof(uint32_t));

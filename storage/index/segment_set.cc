@@ -28,7 +28,7 @@ std::optional<SegmentSet::Place> SegmentSet::Find(std::string_view lead, const S
     if (!part) continue;
     const std::optional<uint32_t> rank = part->RankOf(row);
     if (rank && !segments[i].IsDead(part->first_row + *rank))
-      return Place{i, part->first_row + *rank};
+      return Place{i, part->first_row + *rank, *part};
   }
   return std::nullopt;
 }

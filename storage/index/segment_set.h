@@ -50,6 +50,7 @@ struct SegmentSet {
   struct Place {
     size_t segment;
     uint32_t row;
+    SegmentPart part;
   };
 
   // The live row of an item; see RowOf.

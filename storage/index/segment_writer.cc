@@ -38,19 +38,22 @@ Status SegmentWriter::PutAll(std::unique_ptr<SpillFile>* scratch) {
 
 // Notes where the next block begins, or the last one ends.
 void SegmentWriter::PutBlock() {
-  Put(block_);
+  Put(block_.append(sketches_));
+  sketches_.clear();
   block_.clear();
   const uint64_t offset = file_->size();
   block_offsets_->Append({reinterpret_cast<const char*>(&offset), kBlockOffsetBytes});
 }
 
-void SegmentWriter::AddRow(const SortKey& row) {
+void SegmentWriter::AddRow(const SortKey& row, std::string_view sketch) {
   const bool begins_block = part_rows_++ % kRowsPerBlock == 0;
   if (begins_block) PutBlock();
   PutVarint(&block_, begins_block ? row.score : weight_ - row.score);
   weight_ = row.score;
   PutVarint(&block_, row.length);
   PutBytes(&block_, row.key);
+  PutFixed(&block_, static_cast<uint8_t>(sketch.size()));
+  sketches_.insert(0, sketch);
 }
 
 void SegmentWriter::EndRows() {

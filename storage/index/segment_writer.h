@@ -22,7 +22,7 @@ class SegmentWriter {
   explicit SegmentWriter(IndexDirectory* directory);
 
   // Best first. The key is the item's id.
-  void AddRow(const SortKey& row);
+  void AddRow(const SortKey& row, std::string_view sketch);
   // In ascending order. Empties `ranks`, whose universe is the number of rows of the part.
   void AddToken(std::string_view token, RankSet* ranks);
   // A part without rows is left out.
@@ -60,7 +60,7 @@ class SegmentWriter {
   std::unique_ptr<SpillFile> block_offsets_, nodes_;
   uint32_t part_rows_ = 0;
   uint64_t weight_ = 0;
-  std::string block_, token_, list_;
+  std::string block_, sketches_, token_, list_;
   std::vector<OpenNode> path_;  // those from `open_` on are spare
   size_t open_ = 0;
 };

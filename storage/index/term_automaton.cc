@@ -14,7 +14,9 @@ TermAutomaton::TermAutomaton(std::string_view typed, const Pattern* pattern)
     uint8_t& own = class_of_[static_cast<uint8_t>(byte)];
     if (own < untyped) own = classes_++;
   }
-  table_.resize(states_.size() * classes_);
+  constexpr size_t kUsualStates = 32;
+  states_.reserve(kUsualStates);
+  table_.resize(kUsualStates * classes_);
 }
 
 TermAutomaton::State TermAutomaton::Compute(State state, uint8_t byte) {

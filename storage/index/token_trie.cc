@@ -6,8 +6,7 @@
 namespace trifecta::storage {
 
 const TokenTrie::Node& TokenTrie::Root(char mark) {
-  // The root is the last node, so a walk that reads more of them than this is going in circles.
-  visits_max_ = visits_ + part_.root + 1;
+  BeginWalk();
   std::optional<Node>& node = roots_[static_cast<uint8_t>(mark)];
   if (node) return *node;
   if (mark == kTermMark) return node.emplace(ReadNode(part_.root, 0));
@@ -16,10 +15,13 @@ const TokenTrie::Node& TokenTrie::Root(char mark) {
   return node.emplace(i == std::string_view::npos ? Node() : Child(root, i));
 }
 
+uint64_t TokenTrie::OffsetOf(const Node& parent, size_t child) {
+  return parent.children +
+         (LoadFixed<uint32_t>(parent.child_offsets + child * kChildOffsetBytes) & 0xffffff);
+}
+
 TokenTrie::Node TokenTrie::Child(const Node& parent, size_t i) {
-  const uint32_t offset =
-      LoadFixed<uint32_t>(parent.child_offsets + i * kChildOffsetBytes) & 0xffffff;
-  return ReadNode(parent.children + offset, parent.depth + 1);
+  return ReadNode(OffsetOf(parent, i), parent.depth + 1);
 }
 
 [[gnu::flatten]] TokenTrie::Node TokenTrie::ReadNode(uint64_t offset, size_t depth) {
@@ -90,36 +92,111 @@ void TokenTrie::AppendPrefix(MarkedToken prefix, PostingLists* lists) {
   if (const std::optional<Node> node = Descend(prefix)) AppendBelow(*node, lists);
 }
 
-void TokenTrie::AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
-                              Variants* variants) {
-  Walk walk{automaton, lists, variants, mark == kTermMark ? 0U : 1U};
-  Visit(Root(mark), TermAutomaton::kStart, false, &walk);
+void TokenTrie::AppendEach(char mark, std::span<const std::string> texts, bool whole,
+                           PostingLists* lists) {
+  struct Descent {
+    std::string_view rest;
+    uint64_t offset;
+    size_t depth;
+  };
+  std::vector<Descent> descents;
+  const auto advance = [&](const Node& node, std::string_view rest) {
+    if (!node.label.starts_with(rest.substr(0, node.label.size()))) return;
+    if (rest.size() > node.label.size()) {
+      const size_t i = node.first_bytes.find(rest[node.label.size()]);
+      if (i == std::string_view::npos) return;
+      descents.push_back({rest.substr(node.label.size() + 1), OffsetOf(node, i), node.depth + 1});
+      part_.segment->Prefetch(part_.nodes + descents.back().offset);
+    } else if (!whole) {
+      AppendBelow(node, lists);
+    } else if (rest.size() == node.label.size()) {
+      AppendOwn(node, lists);
+    }
+  };
+  descents.reserve(8 * texts.size());
+  for (const std::string& text : texts) advance(Root(mark), text);
+  for (size_t next = 0; next < descents.size();) {
+    const Descent descent = descents[next++];
+    BeginWalk();
+    advance(ReadNode(descent.offset, descent.depth), descent.rest);
+  }
 }
 
-void TokenTrie::Visit(const Node& node, TermAutomaton::State state, bool appended, Walk* walk) {
-  TermAutomaton& automaton = *walk->automaton;
-  size_t depth = node.depth - node.label.size();
-  const auto path = [&] {
-    return std::string(walk->path.data(), depth).erase(0, walk->mark_bytes);
-  };
-  for (std::string_view label = node.label;; label.remove_prefix(1)) {
-    if (automaton.IsNear(state) && !std::exchange(appended, true)) {
-      AppendBelow(node, walk->lists);
-      if (walk->variants == nullptr) return;
-      walk->variants->prefixes.push_back(path());
+void TokenTrie::AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
+                              Variants* variants) {
+  const Node& root = Root(kTermMark);
+  if (mark == kTermMark) {
+    Enqueue({part_.root, 0, TermAutomaton::kStart});
+  } else if (const size_t i = root.first_bytes.find(mark); i != std::string_view::npos) {
+    Enqueue({OffsetOf(root, i), 1, TermAutomaton::kStart});
+  }
+  Walk(automaton, lists, variants);
+}
+
+void TokenTrie::AppendMatchesIn(std::string_view branches, TermAutomaton* automaton,
+                                PostingLists* lists, Variants* variants) {
+  for (Decoder from(branches); !from.empty();) {
+    Reached node{from.Varint(), static_cast<uint32_t>(from.Varint()), TermAutomaton::kStart,
+                 from.LengthPrefixed()};
+    for (size_t i = 0; i < node.before.size() && node.state != TermAutomaton::kDead; ++i)
+      node.state = automaton->Next(node.state, node.before[i]);
+    if (node.state != TermAutomaton::kDead) Enqueue(node);
+  }
+  Walk(automaton, lists, variants);
+}
+
+inline void TokenTrie::Enqueue(const Reached& node) {
+  constexpr size_t kUsualNodes = 512;
+  if (queue_.empty()) queue_.reserve(kUsualNodes);
+  part_.segment->Prefetch(part_.nodes + node.offset);
+  queue_.push_back(node);
+}
+
+std::string TokenTrie::PathTo(uint32_t index) const {
+  const Reached& node = queue_[index];
+  if (node.parent == Reached::kNoParent) return std::string(node.before);
+  std::string path = PathTo(node.parent);
+  path.append(queue_[node.parent].label).append(node.before);
+  return path;
+}
+
+void TokenTrie::Walk(TermAutomaton* automaton, PostingLists* lists, Variants* variants) {
+  BeginWalk();
+  for (uint32_t at = 0; at < queue_.size(); ++at) {
+    const Node node = ReadNode(queue_[at].offset, queue_[at].depth);
+    queue_[at].label = node.label;
+    TermAutomaton::State state = queue_[at].state;
+    bool appended = queue_[at].appended;
+    for (size_t read = 0; state != TermAutomaton::kDead;
+         state = automaton->Next(state, node.label[read++])) {
+      if (!appended && automaton->IsNear(state)) {
+        appended = true;
+        AppendBelow(node, lists);
+        if (variants == nullptr) break;
+        std::string& prefix = variants->prefixes.emplace_back(PathTo(at));
+        PutVarint(&variants->branches, queue_[at].offset);
+        PutVarint(&variants->branches, queue_[at].depth);
+        PutBytes(&variants->branches, prefix);
+        prefix.append(node.label, 0, read);
+      }
+      if (read == node.label.size()) break;
     }
-    if (label.empty()) break;
-    state = automaton.Next(state, walk->path[depth++] = label.front());
-    if (state == TermAutomaton::kDead) return;
+    if (state == TermAutomaton::kDead || (appended && variants == nullptr)) continue;
+    if (appended && automaton->IsNear(state) && AppendOwn(node, &variants->word_lists))
+      variants->words.emplace_back(PathTo(at)).append(node.label);
+    for (size_t i = 0; i < node.first_bytes.size(); ++i) {
+      const TermAutomaton::State next = automaton->Next(state, node.first_bytes[i]);
+      if (next != TermAutomaton::kDead &&
+          static_cast<uint8_t>(node.first_bytes[i]) > kLastTokenMark)
+        Enqueue({OffsetOf(node, i),
+                 static_cast<uint32_t>(node.depth + 1),
+                 next,
+                 {&node.first_bytes[i], 1},
+                 at,
+                 appended});
+    }
   }
-  if (automaton.IsNear(state) && AppendOwn(node, nullptr)) walk->variants->words.push_back(path());
-  for (size_t i = 0; i < node.first_bytes.size(); ++i) {
-    const TermAutomaton::State next = automaton.Next(state, node.first_bytes[i]);
-    if (next == TermAutomaton::kDead || static_cast<uint8_t>(node.first_bytes[i]) <= kLastTokenMark)
-      continue;
-    walk->path[depth] = node.first_bytes[i];
-    Visit(Child(node, i), next, appended, walk);
-  }
+  queue_.clear();
 }
 
 bool TokenTrie::NextToken() {

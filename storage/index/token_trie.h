@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -14,8 +15,6 @@
 #include "storage/index/term_automaton.h"
 
 namespace trifecta::storage {
-
-using PostingLists = std::vector<PostingCursor>;
 
 inline constexpr char kTermMark = 0;  // stands for no mark
 struct MarkedToken {
@@ -32,6 +31,8 @@ class TokenTrie {
   struct Variants {
     std::vector<std::string> prefixes;  // the shortest ones
     std::vector<std::string> words;
+    PostingLists word_lists;
+    std::string branches;  // where the prefixes are in the trie: see AppendMatchesIn
   };
 
   // These append the lists whose union is the items with the token, with one that begins with
@@ -40,6 +41,13 @@ class TokenTrie {
   void AppendPrefix(MarkedToken prefix, PostingLists* lists);
   void AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
                      Variants* variants = nullptr);
+  // As AppendToken or AppendPrefix for each text, but the lookups wait for memory together.
+  void AppendEach(char mark, std::span<const std::string> texts, bool whole, PostingLists* lists);
+  // As AppendMatches, but only in the branches where an earlier walk found its prefixes. Whatever
+  // matches "lond" with a typo also matches "lon" with one, so the next keystroke need not start at
+  // the root.
+  void AppendMatchesIn(std::string_view branches, TermAutomaton* automaton, PostingLists* lists,
+                       Variants* variants);
   bool HasMark(char mark) {
     return Root(kTermMark).first_bytes.find(mark) != std::string_view::npos;
   }
@@ -65,16 +73,24 @@ class TokenTrie {
     Node node;
     size_t next_child = 0;
   };
-  struct Walk {
-    TermAutomaton* automaton;
-    PostingLists* lists;
-    Variants* variants;
-    size_t mark_bytes;
-    std::array<char, kTokenBytesMax + 1> path{};
+  // A node that a walk for typos has reached.
+  struct Reached {
+    static constexpr uint32_t kNoParent = UINT32_MAX;
+
+    uint64_t offset;
+    uint32_t depth;               // before its label
+    TermAutomaton::State state;   // likewise
+    std::string_view before{};    // its path between the labels of its parent and itself
+    uint32_t parent = kNoParent;  // in `queue_`
+    bool appended = false;        // so are all lists below it
+    std::string_view label{};
   };
 
+  // The root is the last node, so a walk that reads more nodes than its offset goes in circles.
+  void BeginWalk() { visits_max_ = visits_ + part_.root + 1; }
   // The highest node of the tokens with a mark; an empty one if there are none.
   const Node& Root(char mark);
+  static uint64_t OffsetOf(const Node& parent, size_t child);
   Node Child(const Node& parent, size_t i);
   Node ReadNode(uint64_t offset, size_t depth);
   // The highest node whose path begins with `prefix`.
@@ -83,12 +99,17 @@ class TokenTrie {
   bool ReadList(Decoder* from, PostingLists* lists) const;
   bool AppendOwn(const Node& node, PostingLists* lists) const;
   void AppendBelow(const Node& node, PostingLists* lists);
-  // `state` is that before the node's label. `appended`: so are all lists below the node.
-  void Visit(const Node& node, TermAutomaton::State state, bool appended, Walk* walk);
+  // Visits the nodes of `queue_` and those below. It goes breadth first, so that a node is
+  // prefetched long before it is read.
+  void Walk(TermAutomaton* automaton, PostingLists* lists, Variants* variants);
+  void Enqueue(const Reached& node);
+  // Up to the label of a node of `queue_`, without a mark.
+  std::string PathTo(uint32_t index) const;
 
   const SegmentPart& part_;
   std::array<std::optional<Node>, kLastTokenMark + 1> roots_;  // by mark, once they are read
   size_t visits_ = 0, visits_max_ = 0;
+  std::vector<Reached> queue_;
   std::vector<Step> path_;
   std::string token_;
   PostingLists list_;

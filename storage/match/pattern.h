@@ -126,6 +126,7 @@ class Pattern {
   bool IsLiteral() const { return table_ == nullptr && errors_ == 0; }
   Extent extent() const { return extent_; }
   unsigned errors() const { return errors_; }
+  bool is_first_letter_fallible() const { return (fallible_at_first_ & 1) != 0; }
 
  private:
   static constexpr unsigned kWindow = 16;

@@ -8,7 +8,6 @@
 // DO NOT CHANGE: indexes on disk hold these terms, and replicas must agree on them.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -65,18 +64,7 @@ struct QueryTerm {
 // together, kUnspacedTermLettersMax at a time.
 std::vector<QueryTerm> TermsOfQuery(std::string_view query);
 
+// Release 0.2.0 refuses a query with more terms. An item may lack at most half as many.
 inline constexpr size_t kDrivingTermsMax = 8;
-
-// Which terms are looked up in the index: those with the longest `text`, which tend to be the
-// rarest. The others are checked on the candidates.
-std::vector<bool> DrivingTerms(const auto& terms, auto text) {
-  std::vector<bool> drives(terms.size(), terms.size() <= kDrivingTermsMax);
-  if (terms.size() <= kDrivingTermsMax) return drives;
-  std::vector<std::pair<size_t, size_t>> sizes;
-  for (const auto& term : terms) sizes.emplace_back((term.*text).size(), sizes.size());
-  std::ranges::sort(sizes, std::greater());
-  for (size_t i = 0; i < kDrivingTermsMax; ++i) drives[sizes[i].second] = true;
-  return drives;
-}
 
 }  // namespace trifecta::storage

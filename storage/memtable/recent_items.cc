@@ -1,27 +1,37 @@
 #include "storage/memtable/recent_items.h"
 
 #include <algorithm>
+#include <map>
 #include <new>
+#include <string_view>
+#include <unordered_set>
 #include <utility>
 
 #include "storage/base/item.h"
+#include "storage/base/key.h"
 #include "storage/index/inversion.h"
 #include "storage/memtable/memtable.h"
 
 namespace trifecta::storage {
 namespace {
 
+using Records = RecentItems::Records;
+
 bool HasLesserKey(const MemtableRecord* a, const MemtableRecord* b) {
   return a->word() < b->word();
 }
 
-// `records` are sorted by key, and those of one key by age, the newest last.
-std::shared_ptr<const RecentItems::Run> MakeRun(const std::vector<const MemtableRecord*>& records) {
+// Of records that are sorted by key and then by age, keeps the newest of each key.
+void KeepNewest(Records* records) {
+  const auto same_key = [](const auto* a, const auto* b) { return a->word() == b->word(); };
+  records->erase(records->begin(),
+                 std::unique(records->rbegin(), records->rend(), same_key).base());
+}
+
+std::shared_ptr<const RecentItems::Run> MakeRun(const Records& records) {
   auto run = std::make_shared<RecentItems::Run>();
   std::vector<IndexedItem> items;
-  for (size_t i = 0; i < records.size(); ++i) {
-    const MemtableRecord* const record = records[i];
-    if (i + 1 < records.size() && records[i + 1]->word() == record->word()) continue;
+  for (const MemtableRecord* record : records) {
     if (!IsItemBody(record->value())) continue;
     items.push_back({record->word(), record->value(), record->weight(), run->records.size()});
     run->records.push_back(record);
@@ -32,13 +42,58 @@ std::shared_ptr<const RecentItems::Run> MakeRun(const std::vector<const Memtable
   return run;
 }
 
+void AddRun(Records records, std::vector<std::shared_ptr<const RecentItems::Run>>* runs) {
+  // Each run is more than this many times the size of the next, which bounds their number.
+  constexpr size_t kRunGrowth = 2, kRunMin = 16;
+  while (!runs->empty() &&
+         runs->back()->records.size() <= std::max(kRunMin, kRunGrowth * records.size())) {
+    const Records& older = runs->back()->records;
+    Records merged(older.size() + records.size());
+    std::merge(older.begin(), older.end(), records.begin(), records.end(), merged.begin(),
+               HasLesserKey);
+    records.swap(merged);
+    runs->pop_back();
+  }
+  KeepNewest(&records);
+  runs->push_back(MakeRun(records));
+}
+
+// Moves the records whose bodies are known into the overlays.
+void AddToOverlays(const RecentItems::KnownBodies& known, Records* records,
+                   RecentItems::Overlays* overlays) {
+  struct Added {
+    const SegmentSet::Place* place = nullptr;
+    std::vector<WeightOverlay::Row> rows;
+  };
+  std::map<std::pair<size_t, uint32_t>, Added> by_part;
+  for (size_t i = 0; i < records->size(); ++i) {
+    const std::optional<SegmentSet::Place>& place = known.rows[i];
+    if (!place) continue;
+    const MemtableRecord* const record = std::exchange((*records)[i], nullptr);
+    Added& added = by_part[{place->segment, place->part.first_row}];
+    added.place = &*place;
+    const std::string_view id = TextOf(record->word());
+    added.rows.push_back({place->row - place->part.first_row, TextLengthOf(id, record->value()),
+                          record->weight(), record, id});
+  }
+  std::erase(*records, nullptr);
+  for (auto& [key, added] : by_part) {
+    const SegmentPart& part = added.place->part;
+    auto at = std::ranges::lower_bound(*overlays, part.lead, {}, &WeightOverlay::lead);
+    while (at != overlays->end() && (*at)->lead() == part.lead && (*at)->part() != part) ++at;
+    if (at == overlays->end() || (*at)->part() != part) at = overlays->emplace(at);
+    *at = std::make_shared<WeightOverlay>(known.index->segments[key.first].segment(), part,
+                                          at->get(), std::move(added.rows));
+  }
+}
+
 }  // namespace
 
 RecentItems::RecentItems(Epoch* epoch, std::shared_ptr<Arena> arena)
     : epoch_(epoch),
       arena_(std::move(arena)),
       last_(NewChunk()),
-      origin_{{}, 0, last_},
+      origin_{{}, {}, 0, last_},
       snapshot_(new Snapshot(origin_)) {}
 
 RecentItems::Chunk* RecentItems::NewChunk() {
@@ -55,33 +110,50 @@ void RecentItems::Append(const MemtableRecord* record) {
   appended_.store(count + 1, std::memory_order_release);
 }
 
-void RecentItems::Index() {
-  // Each run is more than this many times the size of the next, which bounds their number.
-  constexpr size_t kRunGrowth = 2, kRunMin = 16;
-  const Snapshot* const before = &snapshot();
-  auto next = std::make_unique<Snapshot>(*before);
-  std::vector<const MemtableRecord*> records;
-  next->tail = VisitTail(*before, [&records](const MemtableRecord* record) {
-    records.push_back(record);
+Records RecentItems::TakeOutdated(const SegmentSet& index, Snapshot* snapshot) const {
+  std::unordered_set<std::string_view> keys;
+  std::erase_if(snapshot->overlays, [&](const auto& overlay) {
+    const auto is_its = [&](const LiveSegment& one) {
+      return one.segment().get() == overlay->part().segment;
+    };
+    if (std::ranges::any_of(index.segments, is_its)) return false;
+    for (const WeightOverlay::Row& row : overlay->rows()) keys.insert(row.record->word());
     return true;
   });
-  if (records.empty()) return;
-  next->indexed += records.size();
+  Records records;
+  uint64_t left = keys.empty() ? 0 : snapshot->indexed;
+  VisitTail(origin_, [&](const MemtableRecord* record) {
+    if (left-- == 0) return false;
+    if (keys.contains(record->word())) records.push_back(record);
+    return true;
+  });
+  return records;
+}
+
+void RecentItems::Index(const SegmentSet& index, const FindBodies& find) {
+  // An overlay is copied whole, so a large one waits for several records.
+  constexpr size_t kRowsCopiedPerRecord = 2'048;
+  const Snapshot* const before = &snapshot();
+  size_t largest = 0;
+  for (const auto& overlay : before->overlays) largest = std::max(largest, overlay->rows().size());
+  if (tail_size() <= largest / kRowsCopiedPerRecord) return;
+
+  auto next = std::make_unique<Snapshot>(*before);
+  Records records = TakeOutdated(index, next.get());
+  next->tail = VisitTail(*before, [&](const MemtableRecord* record) {
+    records.push_back(record);
+    ++next->indexed;
+    return true;
+  });
   std::stable_sort(records.begin(), records.end(), HasLesserKey);
-  while (!next->runs.empty() &&
-         next->runs.back()->records.size() <= std::max(kRunMin, kRunGrowth * records.size())) {
-    const std::vector<const MemtableRecord*>& older = next->runs.back()->records;
-    std::vector<const MemtableRecord*> merged(older.size() + records.size());
-    std::merge(older.begin(), older.end(), records.begin(), records.end(), merged.begin(),
-               HasLesserKey);
-    records.swap(merged);
-    next->runs.pop_back();
-  }
-  next->runs.push_back(MakeRun(records));
+  KeepNewest(&records);
+  AddToOverlays(find(records), &records, &next->overlays);
+  if (!records.empty()) AddRun(std::move(records), &next->runs);
 
   uint64_t bytes = 0;
   for (const auto& run : next->runs)
     bytes += run->index->file().size() + run->records.size() * (sizeof(void*) + sizeof(uint32_t));
+  for (const auto& overlay : next->overlays) bytes += overlay->bytes();
   bytes_.store(bytes, std::memory_order_relaxed);
   snapshot_.store(next.release());
   epoch_->Retire([before] { delete before; });

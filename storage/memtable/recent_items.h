@@ -1,20 +1,25 @@
 // The item index of a memtable, in the manner of a log-structured merge tree.
 //
 // The writer appends each record to a list. A background task turns the unindexed end of the list,
-// the tail, into an immutable run, merging it with earlier runs of a similar size. Searches read
-// the runs and scan the tail. Records may have been superseded since: readers check each one.
+// the tail, into an immutable run, merging it with earlier runs of a similar size. A record whose
+// body a segment has indexed already goes into an overlay of that segment instead. Searches read
+// the runs and overlays, and scan the tail. Records may have been superseded since: readers check
+// each one.
 #pragma once
 
 #include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
-#include "storage/index/segment.h"
+#include "storage/index/segment_set.h"
 #include "storage/memtable/arena.h"
 #include "storage/memtable/epoch.h"
+#include "storage/memtable/weight_overlay.h"
 
 namespace trifecta::storage {
 
@@ -23,8 +28,10 @@ struct MemtableRecord;
 // Shares the arena with its memtable, so that Index can run outside a guard of the epoch.
 class RecentItems : public std::enable_shared_from_this<RecentItems> {
  public:
+  using Records = std::vector<const MemtableRecord*>;
+  using Overlays = std::vector<std::shared_ptr<const WeightOverlay>>;
   struct Run {
-    std::vector<const MemtableRecord*> records;  // by key
+    Records records;  // by key
     SegmentPtr index;
     std::vector<uint32_t> places;  // in `records`, by row
   };
@@ -35,9 +42,17 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   };
   struct Snapshot {
     std::vector<std::shared_ptr<const Run>> runs;  // the oldest and largest first
-    uint64_t indexed = 0;                          // records of the list that the runs cover
+    Overlays overlays;                             // by lead
+    uint64_t indexed = 0;                          // records of the list that these cover
     const Chunk* tail = nullptr;                   // holds the first record after those
   };
+
+  // The segments at some moment, and for each of some records, a row of theirs that has its body.
+  struct KnownBodies {
+    std::shared_ptr<const SegmentSet> index;
+    std::vector<std::optional<SegmentSet::Place>> rows;
+  };
+  using FindBodies = std::function<KnownBodies(const Records& records)>;
 
   RecentItems(Epoch* epoch, std::shared_ptr<Arena> arena);
   ~RecentItems() { delete snapshot_.load(); }
@@ -48,8 +63,8 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
   // here too. The record is an item or replaces one.
   void Append(const MemtableRecord* record);
 
-  // Makes a run of the tail. One thread at a time.
-  void Index();
+  // Indexes the tail, unless it is too short to be worth the work. One thread at a time.
+  void Index(const SegmentSet& index, const FindBodies& find);
 
   // The rest: any thread, inside a guard of the epoch.
 
@@ -60,7 +75,7 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
     const uint64_t indexed = snapshot().indexed;
     return appended_.load(std::memory_order_acquire) - indexed;
   }
-  // The memory of the runs.
+  // The memory of the runs and overlays.
   uint64_t bytes() const { return bytes_.load(std::memory_order_relaxed); }
 
   // Calls `visit(record)` for the records after `snapshot`, oldest first, while it returns true.
@@ -77,6 +92,8 @@ class RecentItems : public std::enable_shared_from_this<RecentItems> {
 
  private:
   Chunk* NewChunk();
+  // Removes the overlays of segments that are gone, and returns all records of their keys by age.
+  Records TakeOutdated(const SegmentSet& index, Snapshot* snapshot) const;
 
   Epoch* const epoch_;
   const std::shared_ptr<Arena> arena_;

@@ -22,6 +22,10 @@ constexpr unsigned RoundedUp(unsigned eighths) { return (eighths + kCostUnit - 1
 
 // A level is a tier in eighths. Level 0 and tier 0 are for the items whose text is the query.
 constexpr unsigned LevelOf(unsigned cost) { return cost + kCostUnit; }
+// The greatest cost up to a level.
+constexpr unsigned CostMaxOf(unsigned level) {
+  return std::clamp(level, LevelOf(0), LevelOf(kCostMax)) - kCostUnit;
+}
 constexpr unsigned TierOf(unsigned cost) { return RoundedUp(LevelOf(cost)); }
 // The last level of a search up to `tier`. It takes in the fractions that follow, so a search that
 // allows no correction still finds a term in the details.

@@ -256,6 +256,7 @@ Factors RelevanceMatcher::PhraseFactors() {
 }
 
 uint8_t RelevanceMatcher::TextWithMostTerms() const {
+  if (text_.parts().empty() || text_.parts().back().text == 0) return 0;
   std::array<size_t, 1 + kItemAliasesMax> terms{}, counted_to{};
   for (const Step& step : steps_) {
     if (step.in_details) continue;

@@ -135,12 +135,12 @@ void RelevanceQuery::AddSynonyms() {
     const size_t before = words_.size();
     parts.Assign({&text, 1});
     AppendWordsOf(text, parts, &words_);
-    if (words_.size() > before)
-      readings_.push_back({Reading::kSynonym, 0, first, end, before, words_.size() - before});
+    if (words_.size() == before) continue;
+    const auto place = std::ranges::upper_bound(
+        readings_, std::tuple(first, end, 0U), {},
+        [](const Reading& other) { return std::tuple(other.first, other.end, other.cost); });
+    readings_.insert(place, {Reading::kSynonym, 0, first, end, before, words_.size() - before});
   }
-  std::ranges::stable_sort(readings_, {}, [](const Reading& reading) {
-    return std::tuple(reading.first, reading.end, reading.cost);
-  });
 }
 
 void RelevanceQuery::GroupReadings() {
@@ -172,7 +172,6 @@ void RelevanceQuery::FindRepeats() {
 }
 
 size_t RelevanceQuery::missing_max() const {
-  // A match of a long query keeps half of the terms that drive the index.
   return options_.match_all ? 0 : std::min(terms_, kDrivingTermsMax) / 2;
 }
 

@@ -1,228 +1,209 @@
 #include "storage/search/grade_bound.h"
 
 #include <algorithm>
-
-#include "storage/index/item_tokens.h"
-#include "storage/match/deadline.h"
+#include <bit>
+#include <utility>
 
 namespace trifecta::storage {
 namespace {
 
-// The traits of a way are its factors, and these.
-constexpr unsigned kAllMissing = 1U << 16;
-constexpr unsigned kBeginsName = 1U << 17;  // with whole matches only
-
-bool Meets(GradeBound::Features features, GradeBound::Features condition) {
-  return (condition & ~features) == 0;
+constexpr size_t RuleOf(Factor factor) {
+  return std::ranges::find(kFactorRules, factor, &FactorRule::factor) - kFactorRules.begin();
 }
 
 }  // namespace
 
-GradeBound::GradeBound(const ItemQuery* query, unsigned typos)
-    : query_(*query),
-      relevance_(*query->relevance()),
-      typos_allowed_(typos),
-      drives_(DrivingTerms(relevance_.terms(), &QueryWord::letters)) {
-  lists_.reserve(kListsPerPrefixMax);
-  features_.reserve(kListsPerPrefixMax);
-}
-
-bool GradeBound::Open(const SegmentPart& part, Grade least) {
-  trie_.emplace(&part);
-  lists_.clear();
-  features_.clear();
-  edges_.clear();
-  passes_filters_ = equal_ = kUnknown;
-  has_code_ = kNever;
-  for (const TagFilter& filter : query_.filters()) {
-    for (const std::string& tag : filter) trie_->AppendToken({kTagTokenMark, tag}, &lists_);
-    passes_filters_ |= TakeFeature();
-  }
-  if (!Meets(all(), passes_filters_)) return false;
-  const unsigned cost_max = std::max(least.level, LevelOf(0)) - LevelOf(0);
-  for (unsigned cost = 0; cost <= std::min(cost_max, kMissingCost); cost += kCostUnit) {
-    for (const Reading& reading : relevance_.readings()) {
-      if (reading.cost == cost && reading.IsWithin(typos_allowed_)) AddEdges(reading);
+void GradeBound::FindCosts(const Lanes* has, std::span<const Edge> edges, unsigned cost_max,
+                           Node* node) {
+  std::array<uint64_t, kCostMax / 64 + 1> costs{};
+  const size_t first_taken = taken_.size();
+  for (const Edge& edge : edges) {
+    const Lanes matches = has[edge.features[Expansion::kMatches]];
+    if (matches == 0) continue;
+    taken_.push_back({&edge, matches});
+    for (const CostClass& before : ClassesOf(nodes_[edge.first])) {
+      const unsigned cost = before.cost + edge.cost;
+      if (cost > cost_max) break;
+      by_cost_[cost] |= before.lanes & matches;
+      costs[cost / 64] |= uint64_t{1} << cost % 64;
     }
-    if (cost == 0 && cost_max > 0 && trie_->HasMark(kDetailsTokenMark)) AddDetails(cost_max);
   }
-  std::ranges::sort(edges_, {}, &Edge::reading);
-  const bool may_match = Of(all()) >= least;
-  if (may_match) {
-    if (!relevance_.identity().empty())
-      trie_->AppendToken({kIdentityTokenMark, IdentityToken(relevance_.identity())}, &lists_);
-    equal_ = TakeFeature();
-    for (Edge& edge : edges_)
-      AddFactors(&edge, std::min<size_t>(relevance_.missing_max(), cost_max / kMissingCost));
+  node->first_class = classes_.size();
+  Lanes cheaper = 0;
+  VisitBits(costs, [&](unsigned cost) {
+    by_cost_[cost] &= ~cheaper;
+    cheaper |= by_cost_[cost];
+    if (by_cost_[cost] != 0) classes_.push_back({cost, by_cost_[cost]});
+  });
+  node->end_class = classes_.size();
+
+  size_t kept = first_taken;
+  for (const Taken& one : std::span(taken_).subspan(first_taken)) {
+    Lanes shortest = 0;
+    for (const CostClass& before : ClassesOf(nodes_[one.edge->first]))
+      shortest |= before.lanes & by_cost_[before.cost + one.edge->cost];
+    shortest &= one.lanes;
+    taken_[kept] = {one.edge, shortest};
+    kept += shortest != 0 ? 1 : 0;
   }
-  steps_ += Deadline::kEntrySteps * trie_->visits();
-  return may_match;
+  taken_.resize(kept);
+  for (const CostClass& own : ClassesOf(*node)) by_cost_[own.cost] = 0;
 }
 
-bool GradeBound::AppendWord(std::string_view word, bool whole) {
-  const size_t before = lists_.size();
-  for (const char mark : {kTermMark, kPartTokenMark}) {
-    const MarkedToken token{mark, CutAsTerm(word)};
-    whole ? trie_->AppendToken(token, &lists_) : trie_->AppendPrefix(token, &lists_);
+// The index admits more edges than an item has, so its real path need not be a shortest one here.
+Lanes GradeBound::LackingFewTerms(const Lanes* has) {
+  for (Node& node : nodes_) node.lacking.fill(&node == nodes_.data() ? kAllLanes : 0);
+  const size_t most = graph_.query().missing_max();
+  Lanes significant = 0;
+  for (const Edge& edge : graph_.edges()) {
+    const Lanes matches = has[edge.features[Expansion::kMatches]];
+    if (matches == 0) continue;
+    if (edge.is_significant) significant |= matches;
+    const size_t own = edge.kind == Edge::kMissing ? 1 : 0;
+    for (size_t count = own; count <= most; ++count)
+      nodes_[edge.end].lacking[count] |= nodes_[edge.first].lacking[count - own] & matches;
   }
-  return lists_.size() > before;
+  return nodes_.back().lacking[0] | (nodes_.back().lacking[most] & significant);
 }
 
-GradeBound::Features GradeBound::TakeFeature() {
-  const size_t first = features_.empty() ? 0 : features_.back().end;
-  if (first == lists_.size()) return kNever;
-  if (features_.size() == kFeaturesMax) {
-    lists_.erase(lists_.begin() + first, lists_.end());
-    return kUnknown;
+Lanes GradeBound::Reaching(const Lanes* has, unsigned level) {
+  const unsigned cost_max = CostMaxOf(level);
+  Lanes passing = kAllLanes;
+  for (const QueryGraph::FeatureId filter : graph_.filters()) passing &= has[filter];
+  std::span<const Edge> edges = graph_.edges();
+  nodes_.resize(graph_.query().terms().size() + 1);
+  taken_.clear();
+  taken_.reserve(edges.size());
+  classes_.reserve(4 * nodes_.size());
+  classes_.assign(1, {0, passing});
+  nodes_[0].end_class = 1;
+  for (size_t end = 1; end < nodes_.size(); ++end) {
+    size_t count = 0;
+    while (count < edges.size() && edges[count].end == end) ++count;
+    FindCosts(has, edges.first(count), cost_max, &nodes_[end]);
+    edges = edges.subspan(count);
   }
-  features_.push_back(ListUnion::From(first, &lists_));
-  return Features{1} << (features_.size() - 1);
-}
+  steps_ += graph_.edges().size() + 2 * classes_.size();
 
-std::optional<GradeBound::Typos>& GradeBound::TyposOf(const Reading& reading) {
-  typos_.resize(relevance_.readings().size());
-  return typos_[&reading - relevance_.readings().data()];
-}
-
-void GradeBound::AddEdge(const Reading& reading, Features matches, std::string_view first,
-                         std::string_view last) {
-  if (Meets(all(), matches))
-    edges_.push_back({&reading, first, last, relevance_.IsSignificant(reading), matches});
-}
-
-void GradeBound::AddEdges(const Reading& reading) {
-  const std::span<const QueryWord> words = relevance_.WordsIn(reading);
-  const std::string_view letters = words[0].letters;
-  if (std::count(drives_.begin() + reading.first, drives_.begin() + reading.end, true) == 0) {
-    if (reading.kind == Reading::kPrefix)
-      edges_.push_back({.reading = &reading, .significant = true});
-  } else if (reading.kind == Reading::kTypo) {
-    std::optional<Typos>& typos = TyposOf(reading);
-    if (!typos) typos.emplace(Typos{{letters, &*reading.typos}});
-    typos->variants = {};
-    for (const char mark : {kTermMark, kPartTokenMark})
-      trie_->AppendMatches(mark, &typos->automaton, &lists_, &typos->variants);
-    AddEdge(reading, TakeFeature(), letters, letters);
-  } else if (reading.kind == Reading::kJoined) {
-    for (size_t cut = 1; cut < letters.size(); ++cut) {
-      const std::string_view left = letters.substr(0, cut), right = letters.substr(cut);
-      if ((right[0] & 0xc0) == 0x80 || !AppendWord(left, true)) continue;
-      const Features has_left = TakeFeature();
-      if (AppendWord(right, false)) {
-        AddEdge(reading, has_left | TakeFeature(), left, right);
-      } else if (has_left != kUnknown) {
-        lists_.erase(lists_.begin() + features_.back().first, lists_.end());
-        features_.pop_back();
-      }
-    }
-  } else {
-    Features matches = kUnknown;
-    for (const QueryWord& word : words) {
-      AppendWord(word.letters, reading.needs_whole_words());
-      matches |= TakeFeature();
-      const size_t separator = word.spelling.find_first_of("./");
-      if (separator == std::string::npos || reading.kind == Reading::kDigits) continue;
-      trie_->AppendToken({kNumberTokenMark, word.spelling.substr(separator - 1, 3)}, &lists_);
-      matches |= TakeFeature();
-    }
-    AddEdge(reading, matches, letters, words.back().letters);
+  codes_ = level >= kCodeGrade.level ? has[graph_.has_code()] & passing : 0;
+  Lanes reaching = 0;
+  for (const auto& [cost, lanes] : ClassesOf(nodes_.back())) {
+    reaching |= lanes;
+    if (cost == 0) codes_ &= ~lanes;
   }
+  if (reaching != 0 && cost_max >= kMissingCost) reaching &= LackingFewTerms(has);
+  return reaching | codes_;
 }
 
-void GradeBound::AddDetails(unsigned cost_max) {
-  const auto find = [this](std::string_view text, bool whole) {
-    const MarkedToken token{kDetailsTokenMark, text};
-    whole ? trie_->AppendToken(token, &lists_) : trie_->AppendPrefix(token, &lists_);
-    return TakeFeature();
+void GradeBound::Traits::Add(const Traits& other, Lanes lanes) {
+  phrase |= other.phrase & lanes;
+  start |= other.start & lanes;
+  exact |= other.exact & lanes;
+  whole_words |= other.whole_words & lanes;
+  whole_last |= other.whole_last & lanes;
+  no_synonym |= other.no_synonym & lanes;
+  long_term |= other.long_term & lanes;
+  all_missing |= other.all_missing & lanes;
+  begins_name |= other.begins_name & lanes;
+}
+
+inline GradeBound::Traits GradeBound::TraitsAfter(const Edge& edge, const Lanes* has) const {
+  using enum Expansion::Role;
+  Traits traits = nodes_[edge.first].traits;
+  if (edge.kind == Edge::kMissing) return traits;
+  const auto with = [&](Expansion::Role role) { return has[edge.features[role]]; };
+  const Lanes is_first = std::exchange(traits.all_missing, 0);
+  traits.start |= is_first & with(kBeginsText);
+  traits.begins_name |= is_first & (with(kBeginsText) | with(kBeginsAlias));
+  traits.begins_name &= with(kWhole);
+  (edge.end + 1 == nodes_.size() ? traits.whole_last : traits.whole_words) &= with(kWhole);
+  if (edge.has_long_term) traits.long_term = kAllLanes;
+  if (edge.kind != Edge::kText) traits.start = traits.begins_name = 0;
+  if (edge.kind == Edge::kSynonym) traits.no_synonym = 0;
+  if (edge.kind == Edge::kDetails) traits.phrase = 0;
+  traits.exact = traits.begins_name & with(kEndsName);
+  return traits;
+}
+
+void GradeBound::FindFactors(const Lanes* has) {
+  for (Node& node : nodes_) node.traits = {};
+  Traits& first = nodes_[0].traits;
+  first.phrase = first.whole_words = first.whole_last = first.no_synonym = kAllLanes;
+  first.all_missing = kAllLanes;
+  if (nodes_.size() == 1) first.start = first.exact = kAllLanes;
+  for (const auto& [edge, lanes] : taken_)
+    nodes_[edge->end].traits.Add(TraitsAfter(*edge, has), lanes);
+  steps_ += 2 * taken_.size();
+
+  const Traits& last = nodes_.back().traits;
+  factors_[RuleOf(kPhrase)] = last.phrase;
+  factors_[RuleOf(kStart)] = last.start;
+  factors_[RuleOf(graph_.query().exact_factor())] = last.exact;
+  factors_[RuleOf(kWholeWords)] = last.whole_words;
+  factors_[RuleOf(kWholeLast)] = last.whole_last;
+  factors_[RuleOf(kNoSynonym)] = last.no_synonym;
+  factors_[RuleOf(kLongTerm)] = last.long_term;
+  equal_ = has[graph_.equal()] & last.start & last.exact;
+}
+
+// Adds in binary, with a word for each digit, from a value that overflows at `least`.
+Lanes GradeBound::WithDoublings(unsigned least) const {
+  constexpr size_t kDigits = std::bit_width(kDoublingsMax) + 1;
+  const auto digit = [](unsigned number, size_t i) {
+    return (number >> i & 1) != 0 ? kAllLanes : 0;
   };
-  if (relevance_.may_be_code()) has_code_ = find(CodeToken(relevance_.identity()), true);
-  if (cost_max < kDetailsCost) return;
-  for (const Reading& reading : relevance_.readings()) {
-    if (!reading.applies_to_details() || !drives_[reading.first]) continue;
-    const std::string_view word = CutAsTerm(relevance_.WordsIn(reading)[0].letters);
-    const bool needs_whole = relevance_.NeedsWholeDetails(reading);
-    const Features matches = find(word, needs_whole);
-    if (matches == kNever) continue;
-    edges_.push_back({.reading = &reading,
-                      .significant = relevance_.IsSignificant(reading),
-                      .matches = matches,
-                      .whole = needs_whole ? kUnknown : find(word, true),
-                      .in_details = true});
-  }
-}
-
-void GradeBound::AddFactors(Edge* edge, size_t missing_max) {
-  const Reading& reading = *edge->reading;
-  if (edge->first_word.empty() || reading.kind == Reading::kSynonym) return;
-  // Looks up a word, or its variants with typos.
-  const auto find = [&](char mark, std::string_view word) {
-    const auto append = [&](std::string_view text) {
-      if (mark == kTermMark) return void(AppendWord(text, true));
-      const MarkedToken token{mark, CutAsTerm(text)};
-      mark == kStartTokenMark ? trie_->AppendPrefix(token, &lists_)
-                              : trie_->AppendToken(token, &lists_);
-    };
-    if (reading.kind == Reading::kTypo) {
-      const TokenTrie::Variants& variants = TyposOf(reading)->variants;
-      std::ranges::for_each(mark == kStartTokenMark ? variants.prefixes : variants.words, append);
-    } else {
-      append(word);
-    }
-    return TakeFeature();
-  };
-  const bool may_begin = reading.first <= missing_max;
-  const bool may_end = reading.end + missing_max >= relevance_.terms().size();
-  edge->begins_text = may_begin ? find(kStartTokenMark, edge->first_word) : kNever;
-  if (!reading.needs_whole_words()) edge->whole = find(kTermMark, edge->last_word);
-  if (edge->whole == kNever) return;
-  edge->begins_alias = may_begin ? find(kAliasTokenMark, edge->first_word) : kNever;
-  edge->ends_name = may_end ? find(kEndTokenMark, edge->last_word) : kNever;
-}
-
-unsigned GradeBound::TraitsAfter(unsigned traits, const Edge& edge, Features features) const {
-  traits |= relevance_.FactorFor(*edge.reading);
-  if (edge.reading->kind == Reading::kSynonym)
-    return traits & (kLongTerm | kPhrase | kWholeWords | kWholeLast);
-  if (edge.in_details) traits &= kLongTerm | kNoSynonym | kWholeWords | kWholeLast;
-  if ((traits & kAllMissing) != 0) {
-    if (Meets(features, edge.begins_text)) traits |= kStart | kBeginsName;
-    if (Meets(features, edge.begins_alias)) traits |= kBeginsName;
-  }
-  traits &= ~(kAllMissing | relevance_.exact_factor());
-  if (!Meets(features, edge.whole))
-    traits &= ~(kBeginsName | (edge.reading->end == drives_.size() ? kWholeLast : kWholeWords));
-  const bool is_name = (traits & kBeginsName) != 0 && Meets(features, edge.ends_name);
-  return is_name ? traits | relevance_.exact_factor() : traits;
-}
-
-Grade GradeBound::Of(Features features) {
-  if (!Meets(features, passes_filters_)) return {};
-  steps_ += edges_.size();
-  const size_t terms = drives_.size();
-  ways_.assign(terms + 1, {UINT16_MAX, UINT16_MAX, 0});
-  ways_[0] = {0, 0, kAllMissing | kPhrase | kWholeWords | kWholeLast | kNoSynonym};
-  const auto offer = [](const Way& way, Way* to) {
-    if (way.cost <= to->cost) to->traits = way.traits | (way.cost == to->cost ? to->traits : 0);
-    to->cost = std::min(to->cost, way.cost);
-    to->missing = std::min(to->missing, way.missing);
-  };
-  const size_t missing_max = relevance_.missing_max();
-  bool significant = false;
-  auto edge = edges_.begin();
-  for (size_t term = 0; term < terms; ++term) {
-    const auto [cost, missing, traits] = ways_[term];
-    if (missing < missing_max) offer({cost + kMissingCost, missing + 1, traits}, &ways_[term + 1]);
-    for (; edge != edges_.end() && edge->reading->first == term; ++edge) {
-      if (!Meets(features, edge->matches)) continue;
-      significant |= edge->significant;
-      offer({cost + edge->cost(), missing, TraitsAfter(traits, *edge, features)},
-            &ways_[edge->reading->end]);
+  std::array<Lanes, kDigits> sum{};
+  for (size_t i = 0; i < kDigits; ++i) sum[i] = digit((1U << (kDigits - 1)) - least, i);
+  for (size_t rule = 0; rule < factors_.size(); ++rule) {
+    Lanes carry = 0;
+    for (size_t i = 0; i < kDigits; ++i) {
+      const Lanes added = factors_[rule] & digit(kFactorRules[rule].doublings, i),
+                  odd = sum[i] ^ added;
+      sum[i] = odd ^ std::exchange(carry, (sum[i] & added) | (odd & carry));
     }
   }
-  const auto [cost, missing, traits] = ways_.back();
-  if (cost > 0 && Meets(features, has_code_)) return kCodeGrade;
-  if (cost > kCostMax || (missing > 0 && !significant)) return {};
-  return Grade::Of(cost, terms == 0 ? traits | kStart | kExact : traits, Meets(features, equal_));
+  return sum.back();
+}
+
+Lanes GradeBound::AtLeast(Grade least) const {
+  Lanes reaching = kCodeGrade >= least ? codes_ : 0;
+  const auto admit = [&](unsigned level, Lanes lanes) {
+    if (lanes == 0 || level > least.level) return;
+    if (level == least.level && least.doublings > 0) lanes &= WithDoublings(least.doublings);
+    reaching |= lanes;
+  };
+  for (const auto& [cost, lanes] : ClassesOf(nodes_.back())) {
+    admit(LevelOf(cost), lanes);
+    if (cost == 0) admit(0, lanes & equal_);
+  }
+  return reaching;
+}
+
+Factors GradeBound::DeniedBy(const Sketch& sketch, unsigned lane) {
+  steps_ += Sketch::kSteps + taken_.size() / 4;
+  for (Node& node : nodes_) node.phrases = {};
+  nodes_[0].phrases = sketch.Start();
+  for (const auto& [edge, lanes] : taken_) {
+    if ((lanes >> lane & 1) == 0 || edge->kind == Edge::kDetails) continue;
+    nodes_[edge->end].phrases.Add(sketch.After(nodes_[edge->first].phrases, edge->words));
+  }
+  const Sketch::Phrases& whole = nodes_.back().phrases;
+  return (whole.any == 0 ? Factors{kPhrase} : 0) | (whole.of_start == 0 ? Factors{kStart} : 0) |
+         (sketch.IsName(whole) ? 0 : kExact | kExactLetter);
+}
+
+Grade GradeBound::Of(unsigned lane, const SegmentPart& part, uint32_t rank) {
+  const auto is_in = [lane](Lanes lanes) { return (lanes >> lane & 1) != 0; };
+  if (is_in(codes_)) return kCodeGrade;
+  Factors factors = 0;
+  for (size_t rule = 0; rule < factors_.size(); ++rule)
+    factors |= static_cast<Factors>(factors_[rule] >> lane & 1) * kFactorRules[rule].factor;
+  const size_t terms = nodes_.size() - 1;
+  const Factors doubtful = terms > 1 ? Factors{kPhrase} : kExact | kExactLetter;
+  if (terms > 0 && (factors & doubtful) != 0 && graph_.knows_all_words())
+    factors &= ~DeniedBy(part.SketchOf(rank), lane);
+  const auto own = std::ranges::find_if(ClassesOf(nodes_.back()), is_in, &CostClass::lanes);
+  return Grade::Of(own->cost, factors, is_in(equal_));
 }
 
 }  // namespace trifecta::storage

@@ -1,96 +1,86 @@
-// What the index of a segment part can tell about the grades of its items.
+// The best grade that an item can get, judged by its features alone: an upper bound, as in WAND.
 //
-// A feature is a union of posting lists, such as the items that have a term with one typo, or that
-// begin with it. From the features that an item may have follows the best grade that it may get.
-// More features never give a worse bound. The index has no positions, so the bound assumes that
-// terms form a phrase.
+// The cost is that of the shortest path through the query graph, over the edges whose features the
+// item has. The factors are those of any such path. More features never give a worse bound. Each
+// value here is a word with a bit for each of 64 items, so that one pass bounds them all.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <span>
-#include <string>
-#include <string_view>
-#include <utility>
 #include <vector>
 
-#include "storage/base/uint128.h"
-#include "storage/index/list_union.h"
-#include "storage/index/token_trie.h"
-#include "storage/search/item_query.h"
+#include "storage/search/query_graph.h"
 
 namespace trifecta::storage {
 
-// One thread. Keeps its memory and its automata from part to part.
+// One thread.
 class GradeBound {
  public:
-  using Features = Uint128;  // a bit for each of features()
+  // Both outlive the bound, which adds its work to `steps`.
+  GradeBound(const QueryGraph* graph, size_t* steps) : graph_(*graph), steps_(*steps) {}
 
-  // The query has relevance, and outlives the bound.
-  GradeBound(const ItemQuery* query, unsigned typos);
+  // `has` holds, for each feature, the items that have it. Returns the items that may reach a
+  // level, which depends only on the features of matches and filters.
+  Lanes Reaching(const Lanes* has, unsigned level);
+  // Follows Reaching, and needs all features. The methods below then describe those items.
+  void FindFactors(const Lanes* has);
 
-  // Finds the features that matter to grades from `least` on. False if no item can reach that.
-  bool Open(const SegmentPart& part, Grade least);
-  // Those that rule out the most tend to come first.
-  std::span<const ListUnion> features() const { return features_; }
-  Features all() const { return (Features{1} << features_.size()) - 1; }
-  PostingLists* lists() { return &lists_; }
-
-  Grade Of(Features features);
-  // The work done since the last call, in the steps of Deadline.
-  size_t TakeSteps() { return std::exchange(steps_, 0); }
+  Lanes AtLeast(Grade least) const;
+  // The bound of one item. Lists have no positions, so only
+  // the sketch of its row can deny that its terms form a phrase.
+  Grade Of(unsigned lane, const SegmentPart& part, uint32_t rank);
 
  private:
-  // As conditions: no item meets the first, and any item may meet the second.
-  static constexpr size_t kFeaturesMax = 127;
-  static constexpr Features kNever = Features{1} << kFeaturesMax, kUnknown = 0;
+  using Edge = QueryGraph::Edge;
+  static constexpr size_t kMissingMax = kDrivingTermsMax / 2;
 
-  // A reading, and the features that an item needs for it and for its factors.
-  struct Edge {
-    const Reading* reading;
-    std::string_view first_word{}, last_word{};  // empty if it needs no AddFactors
-    bool significant = false;
-    Features matches = kUnknown, whole = kUnknown;
-    Features begins_text = kUnknown, begins_alias = kUnknown, ends_name = kUnknown;
-    bool in_details = false;
-
-    unsigned cost() const { return in_details ? kDetailsCost : reading->cost; }
+  // The items whose shortest path to a node has this cost.
+  struct CostClass {
+    unsigned cost;
+    Lanes lanes;
   };
-  struct Typos {
-    TermAutomaton automaton;
-    TokenTrie::Variants variants{};
+  // The items with a shortest path to a node that has each property.
+  struct Traits {
+    Lanes phrase = 0, start = 0, exact = 0, whole_words = 0, whole_last = 0, no_synonym = 0,
+          long_term = 0;
+    Lanes all_missing = 0;
+    Lanes begins_name = 0;  // with whole matches only
+
+    void Add(const Traits& other, Lanes lanes);
   };
-  // What any of the cheapest ways through the first terms may have.
-  struct Way {
-    unsigned cost, missing, traits;
+  struct Node {
+    size_t first_class = 0, end_class = 0;  // by ascending cost
+    std::array<Lanes, kMissingMax + 1>
+        lacking{};  // with some path that lacks at most so many terms
+    Traits traits;
+    Sketch::Phrases phrases;  // of one item
+  };
+  // An edge, and the items for which it ends a shortest path.
+  struct Taken {
+    const Edge* edge;
+    Lanes lanes;
   };
 
-  void AddEdges(const Reading& reading);
-  void AddEdge(const Reading& reading, Features matches, std::string_view first,
-               std::string_view last);
-  void AddDetails(unsigned cost_max);
-  void AddFactors(Edge* edge, size_t missing_max);
-  std::optional<Typos>& TyposOf(const Reading& reading);
-  // Appends the lists of a word, or of all that begin with it. False if there are none.
-  bool AppendWord(std::string_view word, bool whole);
-  // Makes a feature of the lists that have been appended since the last one.
-  Features TakeFeature();
-  unsigned TraitsAfter(unsigned traits, const Edge& edge, Features features) const;
+  std::span<const CostClass> ClassesOf(const Node& node) const {
+    return {classes_.data() + node.first_class, classes_.data() + node.end_class};
+  }
+  // `edges` are all that end at the node.
+  void FindCosts(const Lanes* has, std::span<const Edge> edges, unsigned cost_max, Node* node);
+  Lanes LackingFewTerms(const Lanes* has);
+  Traits TraitsAfter(const Edge& edge, const Lanes* has) const;
+  Lanes WithDoublings(unsigned least) const;
+  Factors DeniedBy(const Sketch& sketch, unsigned lane);
 
-  const ItemQuery& query_;
-  const RelevanceQuery& relevance_;
-  const unsigned typos_allowed_;
-  const std::vector<bool> drives_;           // by term
-  std::vector<std::optional<Typos>> typos_;  // by reading
-
-  std::optional<TokenTrie> trie_;
-  PostingLists lists_;
-  std::vector<ListUnion> features_;
-  std::vector<Edge> edges_;
-  Features passes_filters_ = kUnknown, equal_ = kUnknown, has_code_ = kNever;
-  std::vector<Way> ways_;
-  size_t steps_ = 0;
+  const QueryGraph& graph_;
+  size_t& steps_;
+  std::vector<Node> nodes_;
+  std::vector<CostClass> classes_;
+  std::array<Lanes, kCostMax + kMissingCost + 1> by_cost_{};  // all zero between uses
+  std::vector<Taken> taken_;
+  std::array<Lanes, kFactorRules.size()> factors_{};  // by rule
+  Lanes equal_ = 0, codes_ = 0;
 };
 
 }  // namespace trifecta::storage

@@ -12,87 +12,84 @@ constexpr uint32_t kCandidatesMin = 16;
 
 }  // namespace
 
-IndexScan::IndexScan(const ItemMatcher* matcher)
-    : matcher_(*matcher), drives_(DrivingTerms(matcher->query().terms(), &QueryTerm::text)) {
-  const std::vector<QueryTerm>& terms = matcher->query().terms();
-  for (size_t term = 0; term < terms.size(); ++term) {
-    if (!drives_[term]) continue;
-    for (const Pattern& pattern : matcher->PatternsOf(term))
-      automata_.emplace_back(terms[term].text, &pattern);
+IndexScan::IndexScan(const ItemMatcher* matcher) : matcher_(*matcher) {
+  const std::vector<QueryTerm>& typed = matcher->query().terms();
+  terms_.reserve(typed.size());
+  for (size_t i = 0; i < typed.size(); ++i) {
+    const auto same = std::ranges::find(terms_, matcher->query().OriginalOf(i), &Term::index);
+    ++(same == terms_.end() ? terms_.emplace_back(Term{i, 0}) : *same).repeats;
   }
   lists_.reserve(kListsPerPrefixMax);
-  candidates_.reserve(4 * kCandidatesMin);
 }
 
-bool IndexScan::FindLists(TokenTrie* trie) {
+bool IndexScan::FindConditions(TokenTrie* trie) {
+  conditions_.clear();
+  errors_min_ = 0;
+  const auto add = [this](unsigned errors) {
+    if (lists_.empty()) return false;
+    conditions_.push_back({Feature::AnyOf(&lists_), errors});
+    return true;
+  };
   for (const TagFilter& filter : matcher_.query().filters()) {
-    const size_t first = lists_.size();
     for (const std::string& tag : filter) trie->AppendToken({kTagTokenMark, tag}, &lists_);
-    if (lists_.size() == first) return false;
-    required_.push_back(ListUnion::From(first, &lists_));
+    if (!add(kRequired)) return false;
   }
-  const std::vector<QueryTerm>& terms = matcher_.query().terms();
-  auto automaton = automata_.begin();
-  for (size_t term = 0; term < terms.size(); ++term) {
-    if (!drives_[term]) continue;
-    size_t first = lists_.size();
-    trie->AppendPrefix({kTermMark, terms[term].text}, &lists_);
-    for (size_t errors = 0; errors < matcher_.PatternsOf(term).size(); ++errors) {
-      errors_min_ += lists_.size() == first ? 1 : 0;
-      stricter_.push_back(ListUnion::From(first, &lists_));
-      first = lists_.size();
-      trie->AppendMatches(kTermMark, &*automaton++, &lists_);
+  for (Term& term : terms_) {
+    const std::string& text = matcher_.query().terms()[term.index].text;
+    trie->AppendPrefix({kTermMark, text}, &lists_);
+    const std::span<const Pattern> patterns = matcher_.PatternsOf(term.index);
+    for (size_t i = 0; i < patterns.size(); ++i) {
+      if (!add(term.repeats)) errors_min_ += term.repeats;
+      if (i == term.automata.size()) term.automata.emplace_back(text, &patterns[i]);
+      trie->AppendMatches(kTermMark, &term.automata[i], &lists_);
     }
-    if (lists_.size() == first) return false;
-    required_.push_back(ListUnion::From(first, &lists_));
+    if (!add(kRequired) || errors_min_ > kQueryErrorsMax) return false;
   }
   return true;
 }
 
-bool IndexScan::Open(const SegmentPart& part) {
-  lists_.clear();
+bool IndexScan::Open(const SegmentPart& part, const Feature* only) {
+  if (std::exchange(part_, part) != part) {
+    TokenTrie trie(&part);
+    may_match_ = FindConditions(&trie);
+    steps_ += Deadline::kEntrySteps * trie.visits();
+  }
+  if (!may_match_) return false;
   required_.clear();
-  stricter_.clear();
-  errors_min_ = next_ = 0;
-  batches_ = {part.rows, kCandidatesMin};
-  TokenTrie trie(&part);
-  const bool may_match = FindLists(&trie);
-  steps_ += Deadline::kEntrySteps * trie.visits();
-  if (!may_match) return false;
-  std::ranges::sort(required_, {}, &ListUnion::count);
-  for (PostingCursor& list : lists_) list.Start();
-  return true;
-}
-
-void IndexScan::Propose() {
-  const uint32_t end = batches_.NextEnd(next_, candidates());
-  if (required_.empty()) {
-    for (candidates_.clear(); next_ < end; ++next_) candidates_.push_back(next_);
-    return;
+  required_.reserve(conditions_.size() + 1);
+  optional_.clear();
+  if (only != nullptr) required_.emplace_back(only, &part_, &steps_);
+  for (const auto& [feature, errors] : conditions_) {
+    const FeatureReader reader(feature.get(), &part_, &steps_);
+    errors == kRequired ? required_.push_back(reader)
+                        : void(optional_.emplace_back(reader, errors));
   }
-  const std::span<PostingCursor> lists = required_.front().In(&lists_);
-  next_ = ReadUnion(lists, next_, end, &candidates_, &found_);
-  steps_ += lists.size() + candidates_.size();
+  std::ranges::sort(required_, {}, &FeatureReader::count);
+  next_ = 0;
+  batches_ = {part.rows, kCandidatesMin};
+  return true;
 }
 
 std::span<const IndexScan::Match> IndexScan::NextBatch() {
-  Propose();
-  for (size_t i = 1; i < required_.size(); ++i) {
-    steps_ += ProbeUnion(required_[i].In(&lists_), candidates_, &found_);
-    candidates_.swap(found_);
+  const uint32_t end = batches_.NextEnd(next_, candidates());
+  if (required_.empty()) {
+    for (std::vector<uint32_t>* const ranks = candidates_.Refill(); next_ < end; ++next_)
+      ranks->push_back(next_);
+  } else {
+    next_ = required_[0].Read(next_, end, &candidates_);
   }
-  matches_.resize(candidates_.size());
-  for (size_t at = 0; at < matches_.size(); ++at) matches_[at] = {candidates_[at], 0};
-  for (const ListUnion& clause : stricter_) {
-    steps_ += ProbeUnion(clause.In(&lists_), candidates_, &found_);
-    auto next = found_.begin();
-    for (Match& match : matches_) {
-      if (next != found_.end() && *next == match.rank) {
-        ++next;
-      } else {
-        ++match.errors;
-      }
-    }
+  for (size_t i = 1; i < required_.size(); ++i) required_[i].Filter(&candidates_, &lanes_);
+  if (candidates_.empty()) return {};
+  matches_.resize(candidates_.ranks().size());
+  for (size_t lane = 0; lane < matches_.size(); ++lane)
+    matches_[lane] = {candidates_.ranks()[lane], errors_min_};
+  for (size_t lane = 0; lane < std::min<size_t>(matches_.size(), kCandidatesMin); ++lane)
+    part_.Prefetch(matches_[lane].rank);
+  for (auto& [reader, errors] : optional_) {
+    reader.Probe(&candidates_, &lanes_);
+    for (size_t lane = 0; lane < matches_.size(); ++lane)
+      matches_[lane].errors +=
+          (lanes_[lane / kLaneCount] >> lane % kLaneCount & 1) == 0 ? errors : 0;
   }
   steps_ += matches_.size();
   return matches_;

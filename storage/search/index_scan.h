@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "storage/index/list_union.h"
+#include "storage/index/feature.h"
 #include "storage/index/token_trie.h"
 #include "storage/search/item_matcher.h"
 
@@ -28,13 +28,12 @@ class IndexScan {
   // `matcher` outlives it.
   explicit IndexScan(const ItemMatcher* matcher);
 
-  // Returns false if nothing in the part can match.
-  bool Open(const SegmentPart& part);
-  // Whether it reads all terms. If not, its matches may have more errors, or be none.
-  bool is_exact() const { return drives_.size() <= kDrivingTermsMax; }
+  // Returns false if nothing in the part can match. Unless `only` is null, the scan keeps to its
+  // rows. Opening the same part again looks nothing up.
+  bool Open(const SegmentPart& part, const Feature* only = nullptr);
   // There are no more matches than this.
   uint64_t candidates() const {
-    return required_.empty() ? batches_.rows : required_.front().count;
+    return required_.empty() ? batches_.rows : required_.front().count();
   }
   // No match has fewer errors.
   unsigned errors_min() const { return errors_min_; }
@@ -47,21 +46,34 @@ class IndexScan {
   size_t TakeSteps() { return std::exchange(steps_, 0); }
 
  private:
-  bool FindLists(TokenTrie* trie);
-  void Propose();
+  struct Term {
+    size_t index;                           // of its first occurrence
+    unsigned repeats;                       // its errors count so many times
+    std::vector<TermAutomaton> automata{};  // by errors; made when they are needed
+  };
+  // A match needs the feature, or else has so many errors more.
+  struct Condition {
+    FeaturePtr feature;
+    unsigned errors;
+  };
+  static constexpr unsigned kRequired = 0;
+
+  bool FindConditions(TokenTrie* trie);
 
   const ItemMatcher& matcher_;
-  const std::vector<bool> drives_;       // by term
-  std::vector<TermAutomaton> automata_;  // by term, then by errors
+  std::vector<Term> terms_;  // distinct
+  SegmentPart part_;
+  bool may_match_ = false;
   PostingLists lists_;
-  std::vector<ListUnion> required_;  // the rarest first
-  // Terms with fewer errors than allowed: a match has one error for each of these that lacks it.
-  std::vector<ListUnion> stricter_;
+  std::vector<Condition> conditions_;
   unsigned errors_min_ = 0;
+  std::vector<FeatureReader> required_;  // the rarest first
+  std::vector<std::pair<FeatureReader, unsigned>> optional_;
 
   uint32_t next_ = 0;
   RankBatches batches_;
-  std::vector<uint32_t> candidates_, found_;  // ascending
+  Candidates candidates_;
+  std::vector<Lanes> lanes_;
   std::vector<Match> matches_;
   size_t steps_ = 0;
 };

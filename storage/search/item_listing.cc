@@ -23,7 +23,7 @@ ItemListing::ItemListing(const View& view, const SearchPlan& plan, size_t limit,
       wanted_(limit) {}
 
 void ItemListing::Measure(const IndexSource& source) {
-  if (scan_.Open(source.part)) candidates_ += scan_.candidates();
+  if (scan_.Open(source.part, source.rows())) candidates_ += scan_.candidates();
 }
 
 Status ItemListing::Walk() {
@@ -42,10 +42,10 @@ Status ItemListing::Walk() {
 }
 
 Status ItemListing::Collect(const IndexSource& source) {
-  if (!scan_.Open(source.part)) return Status::Ok();
+  if (!scan_.Open(source.part, source.rows())) return Status::Ok();
   while (scan_.next_rank() < source.part.rows) {
     for (const IndexScan::Match& match : scan_.NextBatch()) {
-      if (!source.IsDead(match.rank)) Collect(source.part.Row(match.rank).key);
+      if (!source.IsDead(match.rank)) Collect(source.Row(match.rank).key);
     }
     if (!deadline_.Spend(scan_.TakeSteps())) return Deadline::Exceeded();
   }

@@ -37,9 +37,9 @@ ItemResults::ItemResults(const View& view, const SearchPlan& plan, size_t limit,
   unread_.Reserve(kUsualResults, kUsualResults * kUsualKeyBytes);
 }
 
-ItemResults::Hit ItemResults::HitOf(const IndexSource& source, uint32_t rank) {
-  if (source.segment != nullptr) return {.segment = source.part.segment};
-  return {.record = source.run->records[source.run->places[source.part.first_row + rank]]};
+ItemResults::Hit ItemResults::HitOf(const Candidate& row) {
+  if (row.source->segment != nullptr) return {.segment = row.source->part.segment};
+  return {.record = row.source->Record(row.rank)};
 }
 
 std::string_view ItemResults::KeyOf(std::string_view id) {
@@ -53,8 +53,14 @@ bool ItemResults::IsNewest(const Hit& hit, std::string_view key, uint64_t hash) 
   return newest == hit.record;
 }
 
-void ItemResults::Offer(const IndexSource& source, const Candidate& row) {
-  Hit hit = HitOf(source, row.rank);
+bool ItemResults::IsSuperseded(const Candidate& row) {
+  if (row.source->segment == nullptr) return false;
+  const std::string_view key = KeyOf(row.bound.key);
+  return !IsNewest({}, key, HashBytes(key));
+}
+
+void ItemResults::Offer(const Candidate& row) {
+  Hit hit = HitOf(row);
   hit.grading = row.bound.ToGrading();
   const std::string_view key = KeyOf(row.bound.key);
   const uint64_t hash = HashBytes(key);
@@ -62,24 +68,22 @@ void ItemResults::Offer(const IndexSource& source, const Candidate& row) {
   if (hit.record != nullptr) Judge(hit.record);
 }
 
-Status ItemResults::Verify(const IndexSource& source, std::span<const Candidate> candidates) {
+Status ItemResults::Verify(std::span<const Candidate> candidates) {
   unread_.Clear();
-  for (const auto& [bound, rank] : candidates) {
-    const Hit hit = HitOf(source, rank);
-    const std::string_view key = KeyOf(bound.key);
-    const uint64_t hash = HashBytes(key);
-    if (hit.record != nullptr) {
-      Judge(hit.record);
-    } else if (!top_.Has(bound.key, hash) && IsNewest(hit, key, hash)) {
-      unread_.Add({key, WordState()});
-    }
+  for (const Candidate& row : candidates) {
+    if (row.source->segment != nullptr) unread_.Add({KeyOf(row.bound.key), WordState()});
   }
-  const Result<std::vector<Lookup>> states = ReadStates(view_, unread_);
+  Result<std::vector<Lookup>> states = ReadStates(view_, unread_);
   if (!states.ok()) return states.status();
-  for (size_t i = 0; i < unread_.size(); ++i) {
-    const WordState& state = (*states)[i];
-    if (!IsItemBody(state.value.bytes())) source.part.segment->MarkCorrupt();
-    Match(unread_.word(i), state.weight, state.value.bytes(), {.state = state});
+  size_t next = 0;
+  for (const Candidate& row : candidates) {
+    if (const MemtableRecord* const record = row.source->Record(row.rank)) {
+      Judge(record);
+      continue;
+    }
+    const WordState& state = (*states)[next];
+    if (!IsItemBody(state.value.bytes())) row.source->part.segment->MarkCorrupt();
+    Match(unread_.word(next++), state.weight, state.value.bytes(), {.state = state});
   }
   return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
 }

@@ -10,23 +10,12 @@
 #include <string_view>
 #include <vector>
 
+#include "storage/search/item_layers.h"
 #include "storage/search/item_matcher.h"
 #include "storage/search/search_plan.h"
 #include "storage/search/top_k.h"
-#include "storage/view/view.h"
 
 namespace trifecta::storage {
-
-// A collection's part of an index, which is either a segment or a run.
-struct IndexSource {
-  SegmentPart part;
-  const LiveSegment* segment = nullptr;
-  const RecentItems::Run* run = nullptr;
-
-  bool IsDead(uint32_t rank) const {
-    return segment != nullptr && segment->IsDead(part.first_row + rank);
-  }
-};
 
 // One search, inside a guard of the epoch. Once the deadline has passed it ignores items, and the
 // caller's next check fails.
@@ -35,6 +24,7 @@ class ItemResults {
   // A row, and the best key that it may have. As in rows, the key is the item's id.
   struct Candidate {
     SortKey bound;
+    const IndexSource* source;
     uint32_t rank;
   };
 
@@ -49,12 +39,14 @@ class ItemResults {
   bool WouldEnter(const SortKey& row) const { return top_.WouldEnter(row); }
   uint64_t superseded() const { return superseded_; }
 
+  // Whether it is a row of a segment whose key a memtable has.
+  bool IsSuperseded(const Candidate& row);
   // Offers a row whose bound is its key.
-  void Offer(const IndexSource& source, const Candidate& row);
-  // Reads and matches the items of these rows. Lookups that run together wait for memory together,
-  // so it is best called with about batch_size() of them.
-  Status Verify(const IndexSource& source, std::span<const Candidate> candidates);
-  size_t batch_size() const { return std::max<size_t>(4, limit_ - top_.size()); }
+  void Offer(const Candidate& row);
+  // Reads and matches the items of rows that are not superseded. Lookups that run together wait for
+  // memory together, so it is best called with about batch_size() of them.
+  Status Verify(std::span<const Candidate> candidates);
+  size_t batch_size() const { return std::max<size_t>(2, limit_ - top_.size()); }
   // Matches the newest record of the key of `record`.
   void Judge(const MemtableRecord* record);
 
@@ -71,7 +63,7 @@ class ItemResults {
     size_t first_mark = 0, marks = 0;  // in `marks_`
   };
 
-  static Hit HitOf(const IndexSource& source, uint32_t rank);
+  static Hit HitOf(const Candidate& row);
   // Valid until the next call.
   std::string_view KeyOf(std::string_view id);
   bool IsNewest(const Hit& hit, std::string_view key, uint64_t hash);

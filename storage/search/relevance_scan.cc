@@ -1,121 +1,233 @@
 #include "storage/search/relevance_scan.h"
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <numeric>
 
 namespace trifecta::storage {
+namespace {
 
-bool RelevanceScan::Open(const SegmentPart& part, Grade least) {
-  // Enough to hold a page of items that have the factor kStart, so that few others are read.
-  constexpr uint32_t kFirstBatch = 48;
-  if (!bound_.Open(part, least)) return false;
-  for (PostingCursor& list : *bound_.lists()) list.Start();
-  rows_ = part.rows;
-  next_ = 0;
-  batches_ = {rows_, kFirstBatch};
-  least_.reset();
-  best_ = bound_.Of(bound_.all());
-  return true;
+Grade LowestGradeOf(std::span<const RelevanceScan::Target> targets) {
+  return std::ranges::min(targets, {}, &RelevanceScan::Target::least).least;
 }
 
-void RelevanceScan::Plan(Grade least) {
-  least_ = least;
-  const std::span<const ListUnion> features = bound_.features();
-  probed_.resize(features.size());
-  std::iota(probed_.begin(), probed_.end(), 0);
-  proposing_.clear();
+}  // namespace
+
+bool RelevanceScan::Open(const SegmentPart& part, std::span<const Target> targets) {
+  part_ = part;
+  const Grade least = LowestGradeOf(targets);
+  if (least == kUnreachable || !graph_.Open(part_, CostMaxOf(least.level))) return false;
+  target_ids_.clear();
+  for (const Target& target : targets)
+    target_ids_.push_back(target.rows == nullptr ? QueryGraph::kAlways : graph_.Add(target.rows));
+  readers_.clear();
+  readers_.reserve(graph_.features().size());
+  for (const Feature* feature : graph_.features()) readers_.emplace_back(feature, &part_, &steps_);
+  by_count_.resize(readers_.size() - QueryGraph::kFirstFeature);
+  std::iota(by_count_.begin(), by_count_.end(), QueryGraph::kFirstFeature);
+  next_ = 0;
+  batches_ = {part.rows, kLaneCount};
+  Plan(targets);
+  return proposals_ > 0;
+}
+
+Lanes RelevanceScan::Reaching(const Lanes* has) {
+  const Lanes within = bound_.Reaching(has, level_);
+  if (within == 0) return 0;
+  bound_.FindFactors(has);
+  Lanes reaching = 0;
+  for (size_t i = 0; i < targets_.size(); ++i)
+    reaching |= has[target_ids_[i]] & bound_.AtLeast(targets_[i].least);
+  return reaching & within;
+}
+
+void RelevanceScan::BeginTable(size_t words) {
+  has_.assign(words * readers_.size(), 0);
+  for (size_t word = 0; word < words; ++word) Row(word)[QueryGraph::kAlways] = kAllLanes;
+  steps_ += has_.size() / 8;
+}
+
+// Planning asks the bound about imagined items, one in each lane.
+void RelevanceScan::Plan(std::span<const Target> targets) {
+  targets_.assign(targets.begin(), targets.end());
+  level_ = LowestGradeOf(targets).level;
   required_.clear();
-  proposes_all_ = bound_.Of(0) >= least;
-  if (proposes_all_ || best_ < least) return;
-  std::ranges::sort(probed_, std::greater(), [&](uint8_t i) { return features[i].count; });
-  Features insufficient = 0;
-  for (const uint8_t i : probed_) {
-    if (const Features more = insufficient | Features{1} << i; bound_.Of(more) < least) {
-      insufficient = more;
-    } else {
-      proposing_.push_back(i);
-    }
+  proposing_.clear();
+  constexpr Lanes kWithAll = 1, kWithNone = 2;
+  BeginTable(1);
+  for (const FeatureId id : by_count_) has_[id] = kWithAll;
+  const Lanes reaching = Reaching(has_.data());
+  proposes_all_ = (reaching & kWithNone) != 0;
+  proposals_ = proposes_all_ ? part_.rows : 0;
+  if (reaching != kWithAll) return;
+  std::ranges::sort(by_count_, std::greater(),
+                    [this](FeatureId id) { return readers_[id].count(); });
+  required_.reserve(by_count_.size());
+  proposing_.reserve(by_count_.size());
+  FindRequired();
+  FindProposing();
+  for (const FeatureId id : proposing_) proposals_ += readers_[id].count();
+  if (!required_.empty() && readers_[required_[0]].count() <= proposals_) {
+    proposing_ = {required_[0]};
+    proposals_ = readers_[required_[0]].count();
   }
-  std::ranges::reverse(probed_);
-  std::erase_if(probed_, [&](uint8_t i) {
-    if ((insufficient >> i & 1) == 0) return true;
-    const bool is_required = bound_.Of(bound_.all() & ~(Features{1} << i)) < least;
-    if (is_required) required_.push_back(i);
-    return is_required;
-  });
-  std::ranges::sort(probed_);
+}
+
+// Each imagined item lacks one feature.
+void RelevanceScan::FindRequired() {
+  for (size_t first = 0; first < by_count_.size(); first += kLaneCount) {
+    for (size_t i = 0; i < by_count_.size(); ++i)
+      has_[by_count_[i]] = i - first < kLaneCount ? ~(Lanes{1} << (i - first)) : kAllLanes;
+    const Lanes failing = ~Reaching(has_.data());
+    VisitBits({&failing, 1}, [&](unsigned lane) { required_.push_back(by_count_[first + lane]); });
+  }
+  std::ranges::reverse(required_);
+}
+
+// Collects the commonest features that do not reach the grade together. A match has one of the
+// others. Of the next features in turn, lane i has the first i + 1, and lane 32 + i only the last.
+void RelevanceScan::FindProposing() {
+  constexpr size_t kTried = kLaneCount / 2;
+  BeginTable(1);
+  for (undecided_ = by_count_; !undecided_.empty();) {
+    const size_t count = std::min(kTried, undecided_.size());
+    for (size_t i = 0; i < count; ++i)
+      has_[undecided_[i]] = (Lanes{UINT32_MAX} >> i << i) | Lanes{1} << (kTried + i);
+    const Lanes reaching = Reaching(has_.data());
+    const size_t insufficient = std::countr_zero(reaching);
+    for (size_t i = 0; i < count; ++i) {
+      has_[undecided_[i]] = i < insufficient ? kAllLanes : 0;
+      const bool proposes = i == insufficient || (reaching >> (kTried + i) & 1) != 0;
+      if (proposes) proposing_.push_back(undecided_[i]);
+      if (proposes || i < insufficient) undecided_[i] = QueryGraph::kNever;
+    }
+    std::erase(undecided_, QueryGraph::kNever);
+  }
 }
 
 void RelevanceScan::Propose() {
-  uint64_t count = proposes_all_ ? rows_ : 1;
-  for (const uint8_t i : proposing_) count += bound_.features()[i].count;
-  const uint32_t begin = next_, end = batches_.NextEnd(begin, count);
-  candidates_.resize(proposes_all_ ? end - begin : 0);
-  std::iota(candidates_.begin(), candidates_.end(), begin);
-  next_ = proposes_all_ ? end : PostingCursor::kEnd;
+  const uint32_t begin = next_, end = batches_.NextEnd(begin, proposals_);
+  is_probed_.assign(readers_.size(), 0);
+  for (const FeatureId id : proposing_) is_probed_[id] = 1;
   proposed_.clear();
-  proposed_ends_ = {0};
-  for (const uint8_t i : proposing_) {
-    const std::span<PostingCursor> lists = bound_.features()[i].In(bound_.lists());
-    next_ = std::min(next_, ReadUnion(lists, begin, end, &found_, &scratch_));
-    proposed_.insert(proposed_.end(), found_.begin(), found_.end());
-    proposed_ends_.push_back(static_cast<uint32_t>(proposed_.size()));
-    steps_ += lists.size();
-  }
-  if (proposes_all_) return;
-  candidates_ = proposed_;
-  if (proposing_.size() > 1) SortRanks(&candidates_, begin, end);
-}
-
-void RelevanceScan::Narrow(size_t feature, std::span<const uint32_t> found) {
-  steps_ += candidates_.size();
-  for (Class& one : classes_) one.without = 0;
-  size_t kept = 0;
-  auto next = found.begin();
-  for (size_t at = 0; at < candidates_.size(); ++at) {
-    const uint32_t rank = candidates_[at];
-    uint32_t own = class_of_[at];
-    while (next != found.end() && *next < rank) ++next;
-    if (next == found.end() || *next != rank) {
-      if (classes_[own].without == 0) {
-        const Features possible = classes_[own].possible & ~(Features{1} << feature);
-        classes_[own].without = static_cast<uint32_t>(classes_.size());
-        classes_.push_back({possible, bound_.Of(possible)});
-      }
-      own = classes_[own].without;
-      if (classes_[own].bound < *least_) continue;
+  proposed_ends_.clear();
+  if (proposing_.size() == 1) {
+    next_ = readers_[proposing_[0]].Read(begin, end, &candidates_);
+  } else if (std::vector<uint32_t>* const ranks = candidates_.Refill(); proposes_all_) {
+    for (; next_ < end; ++next_) ranks->push_back(next_);
+  } else {
+    next_ = PostingCursor::kEnd;
+    proposed_.reserve(2 * kLaneCount);
+    proposed_ends_.reserve(proposing_.size());
+    for (const FeatureId id : proposing_) {
+      next_ = std::min(next_, readers_[id].Read(begin, end, &read_));
+      proposed_.insert(proposed_.end(), read_.ranks().begin(), read_.ranks().end());
+      proposed_ends_.push_back(static_cast<uint32_t>(proposed_.size()));
     }
-    candidates_[kept] = rank;
-    class_of_[kept++] = own;
+    SortRanks(&(*ranks = proposed_), begin, end);
+    steps_ += proposed_.size();
   }
-  candidates_.resize(kept);
+  for (const FeatureId id : required_) {
+    if (std::exchange(is_probed_[id], 1) == 0) readers_[id].Filter(&candidates_, &lanes_);
+  }
+  if (candidates_.empty()) return;
+
+  BeginTable(candidates_.words());
+  is_probed_[QueryGraph::kNever] = is_probed_[QueryGraph::kAlways] = 1;
+  lanes_.assign(candidates_.words(), kAllLanes);
+  for (const FeatureId id : required_) SetColumn(id);
+  if (proposing_.size() == 1) SetColumn(proposing_[0]);
+  for (size_t i = 0, first = 0; i < proposed_ends_.size(); first = proposed_ends_[i++]) {
+    if (first == proposed_ends_[i]) continue;
+    lanes_.assign(candidates_.words(), 0);
+    candidates_.Mark({proposed_.data() + first, proposed_ends_[i] - first}, lanes_.data());
+    SetColumn(proposing_[i]);
+  }
 }
 
-std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(Grade least) {
-  if (least_ != least) Plan(least);
-  Propose();
-  for (const uint8_t i : required_) {
-    steps_ += candidates_.size() +
-              ProbeUnion(bound_.features()[i].In(bound_.lists()), candidates_, &found_);
-    candidates_.swap(found_);
+void RelevanceScan::SetColumn(FeatureId feature) {
+  for (size_t word = 0; word < lanes_.size(); ++word) Row(word)[feature] = lanes_[word];
+}
+
+bool RelevanceScan::Probe(FeatureId feature) {
+  if (std::exchange(is_probed_[feature], 1) == 0) {
+    readers_[feature].Probe(&candidates_, &lanes_);
+    SetColumn(feature);
   }
-  classes_.assign(1, {bound_.all(), best_});
-  class_of_.assign(candidates_.size(), 0);
-  for (size_t i = 0; proposing_.size() > 1 && i < proposing_.size(); ++i) {
-    Narrow(proposing_[i],
-           {proposed_.data() + proposed_ends_[i], proposed_.data() + proposed_ends_[i + 1]});
+  for (size_t word = 0; word < candidates_.words(); ++word) {
+    if (Row(word)[feature] != 0) return true;
   }
-  for (const uint8_t i : probed_) {
-    if (candidates_.empty()) break;
-    steps_ += ProbeUnion(bound_.features()[i].In(bound_.lists()), candidates_, &found_);
-    Narrow(i, found_);
+  return false;
+}
+
+void RelevanceScan::DropCostly() {
+  lanes_.resize(candidates_.words());
+  size_t kept = 0;
+  for (size_t word = 0; word < lanes_.size(); ++word) {
+    lanes_[word] = bound_.Reaching(Row(word), level_) & candidates_.InWord(word);
+    kept += std::popcount(lanes_[word]);
   }
-  matches_.resize(candidates_.size());
-  for (size_t at = 0; at < matches_.size(); ++at)
-    matches_[at] = {candidates_[at], classes_[class_of_[at]].bound};
-  std::ranges::sort(matches_, [](const Match& a, const Match& b) {
-    return a.bound != b.bound ? a.bound > b.bound : a.rank < b.rank;
+  if (2 * kept > candidates_.ranks().size()) return;  // moving them would cost more than it saves
+  candidates_.Keep(lanes_);
+  old_has_.swap(has_);
+  BeginTable(candidates_.words());
+  std::array<uint32_t, kLaneCount> moved{};
+  uint32_t next = 0;
+  for (size_t word = 0; word < lanes_.size(); ++word) {
+    if (lanes_[word] == 0) continue;
+    VisitBits({&lanes_[word], 1}, [&](unsigned lane) { moved[lane] = next++; });
+    for (FeatureId id = QueryGraph::kFirstFeature; id < readers_.size(); ++id) {
+      const Lanes old = old_has_[word * readers_.size() + id] & lanes_[word];
+      VisitBits({&old, 1}, [&](unsigned lane) {
+        Row(moved[lane] / kLaneCount)[id] |= Lanes{1} << moved[lane] % kLaneCount;
+      });
+    }
+  }
+}
+
+void RelevanceScan::AddMatches(size_t word) {
+  const Lanes reaching = Reaching(Row(word)) & candidates_.InWord(word);
+  const uint32_t* const ranks = &candidates_.ranks()[word * kLaneCount];
+  VisitBits({&reaching, 1}, [&](unsigned lane) { part_.Prefetch(ranks[lane]); });
+  VisitBits({&reaching, 1}, [&](unsigned lane) {
+    const Grade bound = bound_.Of(lane, part_, ranks[lane]);
+    bool has_target = false;
+    for (uint32_t i = 0; i < targets_.size(); ++i) {
+      if (targets_[i].rows == nullptr ? has_target : (Row(word)[target_ids_[i]] >> lane & 1) == 0)
+        continue;
+      has_target = true;
+      if (bound >= targets_[i].least) matches_.push_back({ranks[lane], i, bound});
+    }
   });
+}
+
+std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const Target> targets) {
+  matches_.clear();
+  matches_.reserve(kLaneCount);
+  if (!std::ranges::equal(targets, targets_)) Plan(targets);
+  if (proposals_ == 0) {
+    next_ = PostingCursor::kEnd;
+    return {};
+  }
+  Propose();
+  if (candidates_.empty()) return {};
+  const unsigned cost_max = CostMaxOf(level_);
+  Probe(graph_.has_code());
+  for (const QueryGraph::Edge& edge : graph_.edges()) {
+    if (edge.cost <= cost_max) Probe(edge.features[Expansion::kMatches]);
+  }
+  DropCostly();
+  if (candidates_.empty()) return {};
+
+  Probe(graph_.equal());
+  for (const FeatureId id : target_ids_) Probe(id);
+  for (const QueryGraph::Edge& edge : graph_.edges()) {
+    if (edge.cost > cost_max || !Probe(edge.features[Expansion::kMatches])) continue;
+    for (const FeatureId id : edge.features) Probe(id);
+  }
+  for (size_t word = 0; word < candidates_.words(); ++word) AddMatches(word);
+  steps_ += 2 * matches_.size();
   return matches_;
 }
 

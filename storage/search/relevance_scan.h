@@ -1,14 +1,30 @@
 // The items of a segment part that may reach a given grade, in batches in the order of ranks.
 //
-// As in MaxScore (Turtle and Flood, "Query evaluation: strategies and optimizations", 1995), the
-// most common features that cannot reach the grade together are only probed, and the others propose
-// candidates. As the page fills and weights fall, the grade rises and fewer features propose: at
-// first perhaps the rarest term, then the texts that begin with it, and at last the exact names.
+// Take the query "new yrok". A reading is one way to match some of its terms. The readings that
+// the part has words for become the edges of a graph (storage/search/query_graph.h):
+//
+//     (0) ---- new...: cost 0 ----> (1) ---- york... by a typo: cost 1 ----> (2)
+//     (0) ---- missing: cost 2 ---> (1) ---- missing: cost 2 --------------> (2)
+//
+// An edge names features, which are sets of rows: those that match it, match it as a whole word,
+// begin with it, or end a name with it. The shortest path over the edges that an item matches
+// bounds its grade (storage/search/grade_bound.h). "New York" costs 1, "New Delhi" 2 and "York" 3.
+//
+// Suppose that the page is full of items that cost 1. Then the scan takes these steps:
+//
+// 1. No item reaches that grade without "york". So this rare feature proposes the candidates, and
+//    the common "new" is only probed for them. This is MaxScore (Turtle and Flood, 1995).
+// 2. The costs of 64 candidates are computed at once, and "York" is dropped.
+// 3. The rest are probed for their factors. "New Hall, York" has every feature of "New York".
+// 4. Its sketch (storage/index/sketch.h) shows that the two words are no phrase, so it gets a
+//    lower bound.
+//
+// Later ranks have lower weights and need higher grades, so ever rarer features propose: the texts
+// that begin with a term, and at last the exact names.
 #pragma once
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -20,51 +36,77 @@ namespace trifecta::storage {
 // One thread. Keeps its memory from part to part.
 class RelevanceScan {
  public:
+  // Some rows, and the grade that they need. Rows that have gained weight need a lower one.
+  struct Target {
+    const Feature* rows;  // null: those that no earlier target has
+    Grade least;
+
+    bool operator==(const Target&) const = default;
+  };
+  static constexpr Grade kUnreachable{0, kDoublingsMax + 1};
+
   struct Match {
-    uint32_t rank;
-    Grade bound;
+    uint32_t rank, target;
+    Grade bound;  // does not depend on the grades that were asked for
   };
 
-  RelevanceScan(const ItemQuery* query, unsigned typos) : bound_(query, typos) {}
+  // The query has relevance. It and the cache outlive the scan.
+  RelevanceScan(const ItemQuery* query, unsigned typos, ExpansionCache* cache)
+      : graph_(query, typos, cache, &steps_), bound_(&graph_, &steps_) {}
 
-  // Returns false if nothing in the part can reach `least`.
-  bool Open(const SegmentPart& part, Grade least);
+  // Returns false if no row can reach the grade of its target.
+  bool Open(const SegmentPart& part, std::span<const Target> targets);
   // No further match has a lower rank. At the end, it is not below the number of rows.
   uint32_t next_rank() const { return next_; }
-  // By bound, the best first, and then by rank; perhaps none. `least` never falls within a part.
-  std::span<const Match> NextBatch(Grade least);
+  // By rank; perhaps none. The targets are those of Open, but their grades may have risen.
+  std::span<const Match> NextBatch(std::span<const Target> targets);
 
   // The work done since the last call, in the steps of Deadline.
-  size_t TakeSteps() { return std::exchange(steps_, 0) + bound_.TakeSteps(); }
+  size_t TakeSteps() { return std::exchange(steps_, 0); }
 
  private:
-  using Features = GradeBound::Features;
+  using FeatureId = QueryGraph::FeatureId;
 
-  // The candidates that are known to lack the same features.
-  struct Class {
-    Features possible;
-    Grade bound;
-    uint32_t without = 0;  // the class of those that also lack the current feature; 0: none yet
-  };
-
-  void Plan(Grade least);
+  // The items with these features that may reach the grade of their target.
+  Lanes Reaching(const Lanes* has);
+  void Plan(std::span<const Target> targets);
+  void FindRequired();
+  void FindProposing();
+  // Sets the candidates. They have all features that are required.
   void Propose();
-  // Of the candidates, only `found` have the feature.
-  void Narrow(size_t feature, std::span<const uint32_t> found);
+  // Clears the table of features.
+  void BeginTable(size_t words);
+  Lanes* Row(size_t word) { return &has_[word * readers_.size()]; }
+  void SetColumn(FeatureId feature);
+  // Fills in a feature, unless that has been done. Returns whether any candidate has it.
+  bool Probe(FeatureId feature);
+  void DropCostly();
+  void AddMatches(size_t word);
 
+  size_t steps_ = 0;
+  QueryGraph graph_;
   GradeBound bound_;
-  Grade best_;  // in the part
-  std::optional<Grade> least_;
-  std::vector<uint8_t> proposing_, required_, probed_;  // features
+  SegmentPart part_;
+  std::vector<FeatureReader> readers_;  // by feature
+  std::vector<FeatureId> by_count_;     // the commonest first
+
+  std::vector<FeatureId> target_ids_;
+
+  std::vector<Target> targets_;  // of the plan
+  unsigned level_ = 0;           // the worst that they admit
+  std::vector<FeatureId> required_, proposing_, undecided_;
+  uint64_t proposals_ = 0;  // at most
   bool proposes_all_ = false;
 
-  uint32_t rows_ = 0, next_ = 0;
+  uint32_t next_ = 0;
   RankBatches batches_;
-  std::vector<uint32_t> candidates_, class_of_, found_, scratch_;
+  Candidates candidates_, read_;
   std::vector<uint32_t> proposed_, proposed_ends_;  // by each feature in turn
-  std::vector<Class> classes_;
+  // The table of the batch: for each word of candidates, the lanes that have each feature.
+  std::vector<Lanes> has_, old_has_;
+  std::vector<uint8_t> is_probed_;  // by feature
+  std::vector<Lanes> lanes_;
   std::vector<Match> matches_;
-  size_t steps_ = 0;
 };
 
 }  // namespace trifecta::storage

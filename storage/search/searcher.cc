@@ -44,7 +44,7 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
   if (words != nullptr) {
     status = RankedSearch(view, results_, plan, counts_hold).Fill(limit, page);
   } else if (IsLeadOfNamedWords(plan.prefix)) {
-    ItemSearch search(view, plan, limit);
+    ItemSearch search(view, plan, limit, &expansions_);
     status = search.Fill(page);
     if (search.wasted_steps() > 0) upkeep_.suggest_checkpoint(view, search.wasted_steps());
     if (status.code() == StatusCode::kUnavailable) upkeep_.repair_index();

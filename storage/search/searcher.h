@@ -7,6 +7,7 @@
 #include <functional>
 #include <utility>
 
+#include "storage/search/expansion_cache.h"
 #include "storage/search/page_cache.h"
 #include "storage/search/result_cache.h"
 #include "storage/search/search_plan.h"
@@ -25,7 +26,10 @@ class Searcher {
 
   // `results` is told of all writes, and outlives the searcher.
   Searcher(ResultCache* results, size_t cache_bytes, Upkeep upkeep)
-      : results_(results), pages_(cache_bytes), upkeep_(std::move(upkeep)) {}
+      : results_(results),
+        pages_(cache_bytes),
+        expansions_(cache_bytes),
+        upkeep_(std::move(upkeep)) {}
 
   // As Store::Search, inside a guard of the epoch. `counts_hold`: see LiveCounts.
   Status Search(const View& view, bool counts_hold, const SearchPlan& plan, Page* page);
@@ -36,6 +40,7 @@ class Searcher {
  private:
   ResultCache* const results_;
   PageCache pages_;
+  ExpansionCache expansions_;
   const Upkeep upkeep_;
   std::atomic<uint64_t> hits_ = 0, misses_ = 0;
 };

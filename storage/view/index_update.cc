@@ -4,15 +4,20 @@
 #include <cstddef>
 #include <string_view>
 
+#include "storage/base/hash.h"
 #include "storage/base/key.h"
 #include "storage/base/word.h"
 #include "storage/tablet/tablet_cursor.h"
 #include "storage/view/older_lookup.h"
 
 namespace trifecta::storage {
+namespace {
+
+constexpr size_t kIndexLookups = 1'024;  // at a time
+
+}  // namespace
 
 Status IndexUpdate::AddMemtable(const Memtable& memtable, const TabletMap& tablets) {
-  constexpr size_t kLookups = 1'024;
   View below;
   below.tablets = tablets;
   std::vector<const MemtableRecord*> records;
@@ -30,7 +35,7 @@ Status IndexUpdate::AddMemtable(const Memtable& memtable, const TabletMap& table
     }
     records.clear();
     keys.clear();
-    for (; cursor.valid() && cursor.word().starts_with(lead) && keys.size() < kLookups;
+    for (; cursor.valid() && cursor.word().starts_with(lead) && keys.size() < kIndexLookups;
          cursor.Next()) {
       const MemtableRecord& record = cursor.record();
       if ((!has_rows && !IsItemBody(record.value())) || AnyContains(set_->unindexed, record.word()))
@@ -91,6 +96,29 @@ Status IndexUpdate::Flush() {
   copies_.clear();
   bytes_ = 0;
   return segment.status();
+}
+
+RecentItems::KnownBodies FindKnownBodies(const View& view, const RecentItems::Records& records) {
+  RecentItems::KnownBodies known{view.index, {}};
+  known.rows.resize(records.size());
+  if (view.index->segments.empty()) return known;
+  std::vector<Entry> keys;
+  std::vector<Lookup> older;
+  for (size_t first = 0; first < records.size(); first += kIndexLookups) {
+    keys.resize(std::min(kIndexLookups, records.size() - first));
+    for (size_t i = 0; i < keys.size(); ++i) keys[i].word = records[first + i]->word();
+    older.resize(keys.size());
+    if (!OlderLookup(view).Find(keys, older).ok()) continue;
+    for (size_t i = 0; i < keys.size(); ++i) {
+      const std::string_view key = keys[i].word, body = records[first + i]->value();
+      if (!IsItemBody(body) || body != older[i].value.bytes()) continue;
+      // The row of a key in the frozen memtable may still have an earlier body.
+      if (view.frozen != nullptr && view.frozen->Find(key, HashBytes(key)) != nullptr) continue;
+      known.rows[first + i] =
+          view.index->Find(LeadOf(key), RowOf(TextOf(key), older[i].weight, body));
+    }
+  }
+  return known;
 }
 
 }  // namespace trifecta::storage

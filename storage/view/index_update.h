@@ -8,6 +8,7 @@
 
 #include "storage/index/inversion.h"
 #include "storage/index/segment_set.h"
+#include "storage/memtable/recent_items.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {
@@ -38,5 +39,9 @@ class IndexUpdate {
   std::deque<std::string> copies_;  // of bytes of `items_` that would not last
   uint64_t bytes_ = 0;
 };
+
+// Finds the live rows whose items have the keys and bodies of `records`, which are sorted by key.
+// Inside a guard of the epoch.
+RecentItems::KnownBodies FindKnownBodies(const View& view, const RecentItems::Records& records);
 
 }  // namespace trifecta::storage

@@ -64,8 +64,10 @@ SortKey CheckRelevance(const IndexedItem& item, std::string_view typed) {
   const Grade grade{Grade::LevelIn(key, query->relevance()->decay()),
                     DoublingsOf(matcher.Explain(view).factors)};
   const SegmentPtr segment = *BuildSegment({&item, 1}, nullptr);
-  RelevanceScan scan(query.get(), 2);
-  TRIFECTA_CHECK(scan.Open(segment->Part(0), grade) && !scan.NextBatch(grade).empty());
+  ExpansionCache cache(0);
+  RelevanceScan scan(query.get(), 2, &cache);
+  const RelevanceScan::Target all[] = {{nullptr, grade}};
+  TRIFECTA_CHECK(scan.Open(segment->Part(0), all) && !scan.NextBatch(all).empty());
   return key;
 }
 
@@ -81,8 +83,7 @@ void CheckValidItem(const Item& item, std::string_view lead, ItemMatcher* matche
   const IndexedItem indexed{key, body.bytes(), 0, 0};
   const std::optional<unsigned> found = FindInIndex(indexed, matcher),
                                 errors = matcher->ErrorsOf(view);
-  TRIFECTA_CHECK(IndexScan(matcher).is_exact() ? found == errors
-                                               : !errors || (found && found <= errors));
+  TRIFECTA_CHECK(found == errors);
   CheckHighlight(view, matcher);
   CheckMarks(item.text, matcher);
   CheckRelevance(indexed, matcher->query().text());

@@ -37,11 +37,15 @@ SegmentPtr SampleSegment() {
 
 void ScanByRelevance(const SegmentPart& part, const ItemQuery& by_weight) {
   const auto query = *ItemQuery::Parse(by_weight.text(), by_weight.filters(), RelevanceOptions());
-  RelevanceScan scan(query.get(), 2);
-  if (!scan.Open(part, {LevelOf(kCostMax)})) return;
-  while (scan.next_rank() < part.rows) {
-    for (const RelevanceScan::Match& match : scan.NextBatch({LevelOf(kCostMax)}))
-      TRIFECTA_CHECK(match.rank < part.rows);
+  ExpansionCache cache(1 << 20);
+  RelevanceScan scan(query.get(), 2, &cache);
+  const RelevanceScan::Target all[] = {{nullptr, {LevelOf(kCostMax)}}};
+  // Later rounds merge the lists that the first one has read.
+  for (int round = 0; round < 3 && scan.Open(part, all); ++round) {
+    while (scan.next_rank() < part.rows) {
+      for (const RelevanceScan::Match& match : scan.NextBatch(all))
+        TRIFECTA_CHECK(match.rank < part.rows);
+    }
   }
 }
 
@@ -51,8 +55,8 @@ void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
   TRIFECTA_CHECK(file->Finish().ok());
   const Result<SegmentPtr> segment = Segment::Open(std::move(file));
   if (!segment.ok()) return;
-  for (const auto& query :
-       {*ItemQuery::Parse("itme 1"), *ItemQuery::Parse("lamp 10", {{"t=0", "t=1"}})}) {
+  for (const auto& query : {*ItemQuery::Parse("itme 1"), *ItemQuery::Parse("item11"),
+                            *ItemQuery::Parse("lamp 10", {{"t=0", "t=1"}})}) {
     const ItemMatcher matcher(query.get(), 2);
     IndexScan scan(&matcher);
     const std::optional<SegmentPart> part = (*segment)->Find(LeadOfWords("a", 0));

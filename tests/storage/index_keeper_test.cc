@@ -1,6 +1,6 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-2, until
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-3, until
 // it is released.
 #include <algorithm>
 #include <chrono>
@@ -272,10 +272,10 @@ TEST_CASE_METHOD(IndexedStore, "Segments merge in the background beside checkpoi
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-constexpr const char* kIndex2Directory = TRIFECTA_SOURCE "/tests/golden/index-2";
+constexpr const char* kIndex3Directory = TRIFECTA_SOURCE "/tests/golden/index-3";
 
 // Two segments and collections; dead rows; inline lists, skips, bitmaps and unions.
-test::FolderImage WriteIndex2() {
+test::FolderImage WriteIndex3() {
   IndexedStore made;
   test::EntryMap entries = NumberedItems(1'200);
   entries[ItemLead(1) + "x"] = ItemState(
@@ -287,9 +287,9 @@ test::FolderImage WriteIndex2() {
 
 TEST_CASE_METHOD(
     IndexedStore,
-    "The files of index version 2 are written byte for byte, and searched as they are") {
-  const test::FolderImage golden = test::ReadFolder(kIndex2Directory);
-  CHECK((WriteIndex2() == golden));
+    "The files of index version 3 are written byte for byte, and searched as they are") {
+  const test::FolderImage golden = test::ReadFolder(kIndex3Directory);
+  CHECK((WriteIndex3() == golden));
   test::WriteFolder(dir.path(), golden);
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
@@ -297,8 +297,9 @@ TEST_CASE_METHOD(
   CHECK(stats().indexed_tablets == 0);
 }
 
-TEST_CASE_METHOD(IndexedStore, "An index of version 1 is rebuilt from its base file of format 5") {
-  test::WriteFolder(dir.path(), test::ReadFolder(TRIFECTA_SOURCE "/tests/golden/format-5"));
+TEST_CASE_METHOD(IndexedStore, "An index of version 1 or 2 is rebuilt from its base file") {
+  const char* const name = GENERATE("format-5", "index-2");
+  test::WriteFolder(dir.path(), test::ReadFolder(StrCat(TRIFECTA_SOURCE "/tests/golden/", name)));
   Open();
   CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
   CHECK(stats().indexed_tablets == 1);
@@ -306,10 +307,10 @@ TEST_CASE_METHOD(IndexedStore, "An index of version 1 is rebuilt from its base f
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-TEST_CASE("Writes the golden files of index version 2", "[.][write-golden-index]") {
+TEST_CASE("Writes the golden files of index version 3", "[.][write-golden-index]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex2Directory).ok());
-  test::WriteFolder(kIndex2Directory, WriteIndex2());
+  REQUIRE(PosixFileSystem()->CreateFolder(kIndex3Directory).ok());
+  test::WriteFolder(kIndex3Directory, WriteIndex3());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",

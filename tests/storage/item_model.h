@@ -83,6 +83,7 @@ class ItemModel {
                                  : 1'000'000),
         options_(test::SmallStore(files, dir_.path())) {
     options_.tablet_bytes = tablet_bytes;
+    if (seed % 4 == 3) options_.cache_bytes = 100'000;
     options_.log_segment_bytes = ids < 100 ? 8 << 10 : 1 << 20;
     Restart();
   }
@@ -111,7 +112,8 @@ class ItemModel {
   void Write(size_t count) {
     test::EntryMap batch;
     for (size_t i = 0; i < count; ++i) {
-      Item item{StrCat(test::Below(&random_, ids_)), RandomItemText(&random_, 3)};
+      Item item{StrCat(test::Below(&random_, ids_)),
+                RandomItemText(&random_, i % 64 == 63 ? 40 : 3)};
       const std::string key = ItemLead(test::Below(&random_, 6) == 0 ? 1 : 0) + item.id;
       const auto known = model_.find(key);
       const uint64_t kind = test::Below(&random_, 20);
@@ -129,19 +131,42 @@ class ItemModel {
         batch[key] = ItemState(++time_, test::Below(&random_, weights_), item);
       }
     }
-    REQUIRE(test::WriteAll(store_.get(), batch).ok());
-    for (const auto& [key, state] : batch) test::Merge(&model_, key, state);
+    Apply(batch);
+  }
+
+  // Changes only the weights of some items, mostly upward.
+  void Click(size_t count) {
+    test::EntryMap batch;
+    for (size_t i = 0; i < count; ++i) {
+      const auto known = model_.find(StrCat(ItemLead(i % 16 / 15), test::Below(&random_, ids_)));
+      if (known == model_.end() || known->second.tombstone) continue;
+      const uint64_t weight =
+          (i % 8 == 0 ? 0 : known->second.weight) + test::Below(&random_, 1 + (weights_ << i % 4));
+      batch[known->first] = WordState::Added({++time_, 1}, weight, known->second.value);
+    }
+    Apply(batch);
+  }
+
+  // Reads the first pages at each of the first keystrokes of a random query.
+  void CheckRandomKeystrokes() {
+    const std::string text = RandomQueryText();
+    for (unsigned typed = 3; typed <= std::min<size_t>(10, CountCharacters(text)); ++typed)
+      CheckQuery(ShardRoot(text, typed), true);
   }
 
   // Reads the first pages of a random query in each ranking.
   void CheckRandomQuery() {
-    for (const bool relevance : {false, true}) CheckRandomQuery(relevance);
+    for (const bool relevance : {false, true}) CheckQuery(RandomQueryText(), relevance);
     CheckRandomListing();
   }
 
  private:
-  // Half are near the text or the details of an item, and some have more terms than drive the
-  // index.
+  void Apply(const test::EntryMap& batch) {
+    REQUIRE(test::WriteAll(store_.get(), batch).ok());
+    for (const auto& [key, state] : batch) test::Merge(&model_, key, state);
+  }
+
+  // Half are near the text or the details of an item, and some repeat their terms.
   std::string RandomQueryText() {
     const auto one_in = [this](size_t count) { return test::Below(&random_, count) == 0; };
     const auto near = model_.lower_bound(StrCat(ItemLead(), test::Below(&random_, ids_)));
@@ -171,9 +196,8 @@ class ItemModel {
     return options;
   }
 
-  void CheckRandomQuery(bool relevance) {
+  void CheckQuery(std::string_view text, bool relevance) {
     const std::string lead = ItemLead(test::Below(&random_, 6) == 0 ? 1 : 0);
-    const std::string text = RandomQueryText();
     SearchOptions options = ItemOptions(
         lead, text, test::Below(&random_, 3),
         test::Below(&random_, 3) == 0 ? RandomItemTags(&random_) : std::vector<std::string>());

@@ -36,8 +36,10 @@ TEST_CASE("item searches find what a full scan finds, through memtables, merges 
     for (const size_t part : {2, 10, 60, 300}) model.Write(1 + ids / part);
     if (step % 3 == 1) REQUIRE(model.store().Checkpoint().ok());
     if (step == 5) model.Purge();
+    for (const size_t part : {5, 50}) model.Click(2 + ids / part);
     if (step % 4 == 2) model.Restart();
     for (int query = 0; query < 20; ++query) model.CheckRandomQuery();
+    model.CheckRandomKeystrokes();
     // Small segments beside a large one with dead rows.
     if (step % 3 != 1) continue;
     for (const size_t part : {20, 300}) {
@@ -48,6 +50,19 @@ TEST_CASE("item searches find what a full scan finds, through memtables, merges 
   }
   CHECK(model.store().Stats().index.indexed_tablets == 0);
   CHECK(model.Faults().empty());
+}
+
+TEST_CASE("item searches find what a full scan finds after thousands of clicks") {
+  const auto seed = GENERATE(range(uint64_t{0}, test::Seeds(3)));
+  INFO("seed " << seed);
+  ItemModel model(seed, 4'000, 8 << 20);
+  model.Write(12'000);
+  REQUIRE(model.store().Checkpoint().ok());
+  for (const size_t clicks : {10'000, 100}) {
+    model.Click(clicks);
+    model.Write(50);
+    for (int query = 0; query < 15; ++query) model.CheckRandomQuery();
+  }
 }
 
 TEST_CASE("a cached page of items answers only the same search, and only until the next write") {

@@ -285,7 +285,8 @@ TEST_CASE("a query of any length finds its item in both rankings, and obeys its 
       "Dr. Strangelove or: How I Learned to Stop Worrying and Love the Bomb (1964)";
   std::string costly, typed;
   while (costly.size() < 1'000) costly += "a-";
-  while (typed.size() < 1'000) typed += "aaaaab ";
+  for (size_t i = 0; typed.size() < 1'000; ++i) typed += std::string(8 + i % 20, 'a') + " ";
+  typed += "aaaaab";
   RelevanceCatalog catalog{{title}, {title.substr(4), 99}, {costly}};
   if (GENERATE(false, true)) catalog.options.reset();
   CHECK(catalog.Find(title, 1).starts_with("[Dr]. [Strangelove] [or]"));

@@ -93,13 +93,6 @@ TEST_CASE("tags of one name are alternatives, and tags of different names must a
   CHECK_FALSE(ItemErrors("", item, 0, {"country=D"}));
 }
 
-TEST_CASE("the eight longest terms of a query drive the index") {
-  const auto query = *ItemQuery::Parse("aa b cc dd ee ff gg-hh ii");
-  std::vector<bool> expected(9, true);
-  expected[1] = false;
-  CHECK(DrivingTerms(query->terms(), &QueryTerm::text) == expected);
-}
-
 TEST_CASE("highlighting cuts the text or the best alias at whole characters") {
   CHECK(Highlighted("yo", {"1", "New York City"}) == "New |Yo|rk City");
   CHECK(Highlighted("yrok ne", {"1", "New York City"}) == "|Ne|w |York| City");

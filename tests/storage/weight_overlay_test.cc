@@ -1,0 +1,105 @@
+// What a memtable indexes when only weights change, and searches of it as the segments change.
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "storage/index/inversion.h"
+#include "storage/search/item_search.h"
+#include "tests/storage/item_model.h"
+
+namespace trifecta::storage {
+namespace {
+
+// A memtable above a segment of "item 0" to "item 9".
+struct OverlaidSegment {
+  OverlaidSegment() { ReplaceSegment(); }
+
+  // As a merge does.
+  void ReplaceSegment() {
+    std::vector<IndexedItem> rows;
+    rows.reserve(stored.size());
+    for (const auto& [key, state] : stored)
+      rows.push_back({key, state.value.bytes(), state.weight});
+    index =
+        std::make_shared<SegmentSet>(SegmentSet{{LiveSegment(*BuildSegment(rows, nullptr))}, {}});
+  }
+
+  void Write(const Item& item, uint64_t weight) {
+    const std::string key = ItemLead() + item.id;
+    memtable.Apply({key, ItemState(++time, weight, item)}, Lookup());
+    memtable.items()->Index(*index, [this](const RecentItems::Records& records) {
+      RecentItems::KnownBodies known{index, {}};
+      for (const MemtableRecord* record : records) {
+        const WordState& old = stored.at(std::string(record->word()));
+        const SortKey row = RowOf(TextOf(record->word()), old.weight, old.value.bytes());
+        known.rows.push_back(old.value.bytes() == record->value() ? index->Find(ItemLead(), row)
+                                                                  : std::nullopt);
+      }
+      return known;
+    });
+  }
+
+  std::string Best(std::string_view typed, bool by_relevance) {
+    View view;
+    view.active = MemtableSet(&memtable);
+    view.index = index;
+    const auto query = *ItemQuery::Parse(
+        typed, {}, by_relevance ? std::optional(RelevanceOptions()) : std::nullopt);
+    const SearchPlan plan{ItemLead(), TermQuery{query}};
+    const Epoch::Guard guard(&epoch);
+    Page page;
+    REQUIRE(ItemSearch(view, plan, 1, &cache).Fill(&page).ok());
+    return page.empty() ? "" : std::string(TextOf(page.word(0)));
+  }
+
+  const test::EntryMap stored = NumberedItems(10);
+  std::shared_ptr<const SegmentSet> index;
+  Epoch epoch;
+  Memtable memtable{&epoch, 1 << 20};
+  ExpansionCache cache{1 << 20};
+  uint64_t time = 1;
+};
+
+TEST_CASE_METHOD(OverlaidSegment, "Clicked items are found after their segment is merged away") {
+  const bool by_relevance = GENERATE(false, true);
+  Write({"1", "item 1"}, 500);
+  Write({"2", "item 2"}, 900);
+  Write({"2", "lamp"}, 900);
+  const std::weak_ptr<const Segment> old = index->segments[0].segment();
+  ReplaceSegment();
+  SECTION("through the old segment") { CHECK_FALSE(old.expired()); }
+  SECTION("although that is corrupt") { old.lock()->MarkCorrupt(); }
+  SECTION("through the new one from the next write on") {
+    Write({"3", "item 3"}, 400);
+    const RecentItems::Overlays& overlays = memtable.items()->snapshot().overlays;
+    REQUIRE(overlays.size() == 1);
+    CHECK(overlays[0]->part().segment == index->segments[0].segment().get());
+    CHECK(overlays[0]->rows().size() == 2);
+  }
+  CHECK(Best("item", by_relevance) == "1");
+  CHECK(Best("lamp", by_relevance) == "2");
+}
+
+TEST_CASE("A click indexes no text") {
+  const auto bytes_after = [](const char* last_word) {
+    ItemModel model(1, 1, 1 << 20);
+    for (const uint64_t time : {1, 2}) {
+      REQUIRE(model.store().Checkpoint().ok());
+      test::EntryMap entries;
+      for (size_t i = 0; i < 100; ++i) {
+        Item item{StrCat(i), ""};
+        for (size_t word = 0; word < 50; ++word) StrAppend(&item.text, word * 1'000 + i, " ");
+        item.text += time == 1 ? "old" : last_word;
+        entries[ItemLead() + item.id] = ItemState(time, time * i, item);
+      }
+      REQUIRE(test::WriteAll(&model.store(), entries).ok());
+    }
+    CHECK(FoundIds(model.store(), last_word) == "99 98 97");
+    return model.store().Stats().memtable_bytes;
+  };
+  constexpr uint64_t kTokens = 5'000, kTokenBytesMin = 5;
+  CHECK(bytes_after("old") + kTokens * kTokenBytesMin < bytes_after("new"));
+}
+
+}  // namespace
+}  // namespace trifecta::storage
