@@ -8,7 +8,8 @@ namespace trifecta::bench {
 
 struct ClusterWords {
   std::vector<double> of_nodes;  // of those that are up
-  bool rests = false;            // no node joins or leaves, and no words move
+  double partitions = 0;
+  bool rests = false;  // no node joins or leaves, and no words move
 };
 
 // As the cluster's document says, asked of the node at this port.

@@ -65,24 +65,6 @@ double CpuSecondsOfExitedChildren() {
          static_cast<double>(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6;
 }
 
-// With more nodes than replicas, partitions move after a load, in steps with pauses between them.
-void AwaitBalance(const LoadedCluster& cluster) {
-  constexpr double kQuietSeconds = 10;
-  if (cluster.ports().size() <= 3) return;
-  const Timer total;
-  std::vector<double> held;
-  for (Timer quiet; quiet.Seconds() < kQuietSeconds;) {
-    cluster.WaitUntilIdle();
-    if (total.Seconds() > 1800) Die("partitions are still moving after 30 minutes");
-    const ClusterWords now = AskForWords(cluster.ports()[0]);
-    if (!now.rests || now.of_nodes != held) quiet = Timer();
-    held = now.of_nodes;
-  }
-  std::string counts;
-  for (const double count : held) StrAppend(&counts, " ", Figure(count));
-  std::fprintf(stderr, "bench: entries per node:%s\n", counts.c_str());
-}
-
 }  // namespace
 
 std::string ItemsRoute(size_t collection) { return CollectionRoute(StrCat("items", collection)); }
@@ -130,6 +112,25 @@ double TimeLoad(const Items& items, const LoadedCluster& cluster, size_t collect
   return timer.Seconds();
 }
 
+void AwaitBalance(const std::vector<const LoadedCluster*>& clusters) {
+  constexpr double kQuietSeconds = 10;
+  const Timer total;
+  std::vector<ClusterWords> held(clusters.size());
+  for (Timer quiet; quiet.Seconds() < kQuietSeconds;) {
+    if (total.Seconds() > 1800) Die("partitions are still moving after 30 minutes");
+    for (size_t i = 0; i < clusters.size(); ++i) {
+      clusters[i]->WaitUntilIdle();
+      const ClusterWords now = AskForWords(clusters[i]->ports()[0]);
+      if (!now.rests || now.of_nodes != held[i].of_nodes || now.partitions != held[i].partitions)
+        quiet = Timer();
+      held[i] = now;
+    }
+  }
+  std::string counts;
+  for (const double count : held[0].of_nodes) StrAppend(&counts, " ", Figure(count));
+  std::fprintf(stderr, "bench: entries per node:%s\n", counts.c_str());
+}
+
 Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collections,
                     ItemShape shape) {
   const auto cpu_seconds = [&] {
@@ -141,7 +142,7 @@ Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collectio
     footprint.load_seconds += TimeLoad(items, *cluster, collection, shape);
     CheckCount(*cluster, ItemsRoute(collection), items.size());
   }
-  AwaitBalance(*cluster);
+  if (cluster->ports().size() > 3) AwaitBalance({cluster});
   footprint.disk_bytes = cluster->Restart();
   footprint.memory_bytes = cluster->MemoryBytes();
   footprint.cpu_us =

@@ -87,4 +87,7 @@ std::function<RoundResult(double)> ItemRounds(const Workload& workload, const It
                                               size_t collections = 1);
 std::function<RoundResult(double)> ItemRounds(const ItemSet& set, const Meilisearch& meilisearch);
 
+// After a load, partitions split and move in steps, with pauses between them.
+void AwaitBalance(const std::vector<const LoadedCluster*>& clusters);
+
 }  // namespace trifecta::bench

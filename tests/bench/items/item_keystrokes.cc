@@ -196,6 +196,7 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   CatalogNode clicked_node(catalog.items, run->daemon, "clicked", *run);
   CatalogNode node(catalog.items, run->daemon, "plain", *run);
   std::unique_ptr<CatalogNode> other_node;
+  std::vector<const LoadedCluster*> loaded = {&node.cluster, &clicked_node.cluster};
   Searched ours("Trifecta", node.cluster), clicked("Trifecta with clicks", clicked_node.cluster);
   std::unique_ptr<Searched> peer, other;
   if (meilisearch != nullptr) {
@@ -204,11 +205,13 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   }
   if (!run->baseline.empty()) {
     other_node = std::make_unique<CatalogNode>(catalog.items, run->baseline, "other", *run);
+    loaded.push_back(&other_node->cluster);
     other = std::make_unique<Searched>("other build", other_node->cluster);
   }
   std::vector<Searched*> all = {&ours, &clicked, peer.get(), other.get()};
   std::erase(all, nullptr);
 
+  if (run->rounds > 1) AwaitBalance(loaded);
   run->Progress(prefix + "searching");
   clicked.server.StartClicks(catalog.items, kClicksAtOnce, kClicksPerSecond);
   const std::vector<std::string> singles = SearchInTurns(keystrokes, all, run->rounds);
