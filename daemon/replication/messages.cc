@@ -89,12 +89,12 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   plan.after.key = from->Bytes(kKeyBytesMax, "the cursor is too long");
   plan.limit = from->Number(kPageEntriesMax, "the limit is too high");
   if (plan.limit == 0) from->Fail("the limit is 0");
-  const uint8_t flags = from->Flags(Plan::kDescending | Plan::kRanked | Plan::kValues |
+  const uint8_t flags = from->Flags(Plan::kDescending | Plan::kRanked | Plan::kWithValues |
                                     Plan::kItems | Plan::kRelevance | Plan::kListing);
   const bool has_relevance = (flags & Plan::kRelevance) != 0;
-  plan.values = (flags & Plan::kValues) != 0;
+  plan.values = (flags & Plan::kWithValues) != 0;
   if (flags >= Plan::kItems && (flags & ~(has_relevance ? Plan::kRelevance : Plan::kListing)) !=
-                                   (Plan::kRanked | Plan::kValues | Plan::kItems)) {
+                                   (Plan::kRanked | Plan::kWithValues | Plan::kItems)) {
     from->Fail("a search of items is ranked and has values");
   }
   if ((flags & Plan::kRanked) == 0) {

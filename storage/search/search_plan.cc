@@ -116,7 +116,7 @@ void SearchPlan::Encode(std::string* to) const {
   PutVarint(to, limit);
   PutFixed(to, static_cast<uint8_t>(
                    (order() == Order::kDescending ? kDescending : 0) | (is_ranked() ? kRanked : 0) |
-                   (values ? kValues : 0) | (terms != nullptr ? kItems : 0) |
+                   (values ? kWithValues : 0) | (terms != nullptr ? kItems : 0) |
                    (relevance != nullptr ? kRelevance : 0) |
                    (terms != nullptr && terms->parsed->is_listing() ? kListing : 0)));
   if (!is_ranked()) return;

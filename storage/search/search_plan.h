@@ -65,7 +65,7 @@ struct SearchPlan {
   enum Flags : uint8_t {
     kDescending = 1,
     kRanked = 2,
-    kValues = 4,
+    kWithValues = 4,
     kItems = 8,
     kRelevance = 16,
     kListing = 32
