@@ -9,15 +9,20 @@
 
 namespace trifecta::cmd {
 
-// The tags of the option. `load` composes accents and the API does not, so a decomposed tag that no
-// item has stands for its composed form. Each such tag costs a search, which may be `exact`.
+// Returns the values of --tag, spelled as the collection stores them. An accented letter can be
+// one code point (composed) or a letter and a mark (decomposed). `load` composes tags and the API
+// does not, so a decomposed tag that no item has is replaced by its composed form. Each decomposed
+// tag costs one search; with `exact`, that search is never stale.
 std::vector<std::string> TagsAsStored(Context& context, bool exact = false);
 
-// The failures of these are usage errors.
+// Report a failure of the following functions as a usage error.
+
+// Checks that each tag is well-formed.
 Status ValidateTagOptions(const std::vector<std::string>& tags);
-// Also requires a named collection, if there are tags.
+// Checks the values of --tag with ValidateTagOptions. Fails if there are any but no collection is
+// named, since the default collection holds words, which have no tags.
 Status CheckTagFilter(const Context& context);
-// Also restricts the counts and exports of the context's client to the tags.
+// Calls CheckTagFilter, then restricts the counts and exports of the context's client to the tags.
 Status SelectByTags(Context& context);
 
 }  // namespace trifecta::cmd

@@ -1,4 +1,7 @@
-// The value of a block that an update has written: the weight and value that the block hides.
+// How a blocked entry remembers its contents, that is, the weight and value that the block hides.
+//
+// An update that blocks an entry encodes them as the value of the blocked state: a mark, the weight
+// as a varint, and the former value. Weight 5 with the value `{}` becomes the bytes 02 05 7b 7d.
 #pragma once
 
 #include <algorithm>
@@ -9,17 +12,18 @@
 
 namespace trifecta {
 
-// Its first byte. Neither JSON nor the body of an item begins with it.
+// The first byte of the encoding. Neither JSON nor the body of an item begins with it.
 inline constexpr char kRememberedMark = '\x02';
 
+// Encodes the weight and value of `contents`.
 inline Value Remember(const WordState& contents) {
   std::string bytes(1, kRememberedMark);
   PutVarint(&bytes, contents.weight);
   return Value(bytes.append(contents.value.bytes()));
 }
 
-// The contents as a live state. Unknown if the entry is not blocked, or if a plain write has
-// blocked it: then only the index of blocks has them.
+// Decodes the contents of a blocked entry, as a live state. The result is unknown if the entry is
+// not blocked, or if a plain write has blocked it: then only the index of blocks has the contents.
 inline Lookup RememberedBy(const WordState& state) {
   if (!state.blocked || !state.value.bytes().starts_with(kRememberedMark)) return {};
   Decoder from(state.value.bytes().substr(1));

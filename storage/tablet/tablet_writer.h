@@ -1,8 +1,12 @@
 // Gathers the entries of a merge, one output file at a time, and writes them.
 //
-// An output keeps the codebook of the base file that it replaces, and with it the codes of most
-// suffixes, until its entries have doubled or many of them are unlike the old ones. Likewise it
-// keeps a dictionary, and with it the compressed values.
+// A file is compressed with two tables, both trained on entries. The codebook encodes keys, each of
+// which is stored as its suffix: what follows the prefix shared with the key before ("t" for "cart"
+// after "car"). The dictionary compresses values.
+//
+// An output keeps the codebook of the base file that it replaces, so that most suffixes are copied
+// as they are, until its entries have doubled or many of them are unlike the old ones. Likewise it
+// keeps the dictionary of an input, so that values are copied without being compressed again.
 #pragma once
 
 #include <cstdint>
@@ -21,8 +25,9 @@ namespace trifecta::storage {
 // and reads few values, but a merge holds those of one output in memory, twice.
 inline constexpr uint64_t kValueDiscount = 4;
 
-// What an entry is expected to count, after one with the version `before`. Cutting files needs no
-// more than a rough figure.
+// Estimates the bytes that an entry adds to the size of a tablet, with its value discounted.
+// `before` is the version of the preceding entry, which costs nothing to repeat. A rough figure is
+// enough to decide where one file ends and the next begins.
 double EstimateEntry(size_t suffix_bytes, const WordState& state, size_t value_bytes,
                      const Version& before);
 
@@ -35,7 +40,7 @@ class TabletWriter {
 
   // Discards what was gathered. `source` is the base file that the next outputs replace, or null.
   void Begin(const BaseFile* source, bool writes_deltas = false);
-  // Offers the file's dictionary. The first offer after Begin counts.
+  // Lets the outputs reuse the file's dictionary. After Begin, the first file that has one counts.
   void Inherit(const BaseFilePtr& file);
 
   // Keys ascend. `replaces`: the key is live in the layers below a delta.
@@ -44,9 +49,8 @@ class TabletWriter {
   void Copy(const TabletCursor& cursor, const WordState* newer = nullptr);
 
   size_t entries() const { return buffer_.size(); }
-  double bytes() const {
-    return output_.bytes + static_cast<double>(buffer_.expiry_bytes());
-  }  // estimated
+  // The estimated size of the gathered entries, as in EstimateEntry.
+  double bytes() const { return output_.bytes + static_cast<double>(buffer_.expiry_bytes()); }
   int64_t live_change() const { return buffer_.live_change(); }
 
   // Writes, syncs and maps the gathered entries. A failure leaves no file behind.
