@@ -382,6 +382,19 @@ void CheckTls(Effective* effective) {
   }
 }
 
+// As far as the configuration tells; no name is looked up.
+bool IsOwnAddress(const Config& config, const Endpoint& seed) {
+  const auto is_at = [&seed](Text host, uint16_t port) {
+    const auto numeric = [](Text name) { return name == "localhost" ? Text("127.0.0.1") : name; };
+    return seed.port == port && numeric(seed.host) == numeric(host);
+  };
+  const Endpoint& listen = config.listen;
+  const Endpoint advertised = AdvertisedEndpoint(config, listen.port);
+  return is_at(advertised.host, advertised.port) || is_at(listen.host, listen.port) ||
+         (listen.host == "0.0.0.0" && is_at("127.0.0.1", listen.port)) ||
+         (listen.host == "::" && is_at("::1", listen.port));
+}
+
 void CheckSearchRole(Effective* effective) {
   if (AnyFaulty(*effective, {"role", "mirror", "seeds"})) return;
   const Config& config = effective->config;
@@ -389,8 +402,17 @@ void CheckSearchRole(Effective* effective) {
     AddError("mirror", "only a search node mirrors; set role to search, or remove this key",
              effective);
   }
-  if (config.role == net::Role::kSearch && config.seeds.empty()) {
+  if (config.role != net::Role::kSearch) return;
+  const auto is_own = [&config](const Endpoint& seed) { return IsOwnAddress(config, seed); };
+  if (config.seeds.empty()) {
     AddError("role", "a search node cannot bootstrap a cluster; set seeds to its replicas",
+             effective);
+  } else if (!AnyFaulty(*effective, {"listen", "advertise"}) &&
+             std::ranges::all_of(config.seeds, is_own)) {
+    AddError("seeds",
+             StrCat(config.seeds.front().HostAndPort(),
+                    " is this node's own address, and a search node cannot bootstrap a cluster; "
+                    "add a replica to seeds, or give this node another address"),
              effective);
   }
 }

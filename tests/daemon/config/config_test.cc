@@ -243,5 +243,24 @@ TEST_CASE("a replica takes a staleness bound, but mirrors nothing") {
     CHECK_FALSE(FirstError({{"max_staleness", bad}}).empty());
 }
 
+TEST_CASE("a search node needs a seed other than itself") {
+  const auto is_refused = [](const char* listen, const char* seeds) {
+    return FirstError({{"seeds", seeds},
+                       {"role", "search"},
+                       {"listen", listen},
+                       {"advertise", "far:9000"}})
+               .find("this node's own address") != std::string::npos;
+  };
+  CHECK(is_refused("10.0.0.1:8000", "10.0.0.1"));
+  CHECK(is_refused("10.0.0.1:8000", "far:9000,10.0.0.1"));
+  CHECK(is_refused("127.0.0.1:8000", "localhost"));
+  CHECK(is_refused("0.0.0.0:8000", "localhost"));
+  CHECK(is_refused("[::]:8000", "[::1]:8000"));
+  CHECK_FALSE(is_refused("10.0.0.1:8000", "10.0.0.1,db1"));
+  CHECK_FALSE(is_refused("127.0.0.1:8001", "127.0.0.1:8000"));
+  CHECK_FALSE(is_refused("127.0.0.2:8000", "127.0.0.1:8000"));
+  CHECK(FirstError({{"seeds", "127.0.0.1:8000"}}).empty());  // a replica bootstraps
+}
+
 }  // namespace
 }  // namespace trifecta::daemon
