@@ -132,6 +132,19 @@ std::string StepForDown(const ClusterSnapshot& cluster, const ClusterHealth& hea
                 "cluster remove ", node, "' to continue with fewer replicas");
 }
 
+// A search node cannot tell lost replicas from its own isolation, so it never advises giving one
+// up.
+std::string StepOnSearchNode(const ClusterSnapshot& replicas) {
+  std::vector<std::string> silent;
+  for (const NodeSnapshot& node : replicas.nodes) {
+    if (!node.answers()) silent.push_back(node.member.address);
+  }
+  return StrCat("this search node may be cut off from a healthy cluster: check the network to ",
+                StrJoin(silent, ", "),
+                " and that trifectad runs there; run 'trifecta cluster-status' on a replica before "
+                "you change the cluster");
+}
+
 // What to do where nodes refuse what the one that answered sends: all that do so for one reason.
 std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
   std::vector<std::string> refusing;
@@ -156,7 +169,8 @@ std::string StepForRefusing(const ClusterSnapshot& cluster, PeerFault fault) {
                 fault == PeerFault::kTls ? "TLS certificates from the same CA" : "the same tokens");
 }
 
-std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health) {
+std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health,
+                     bool is_on_search_node) {
   if (health.healthy) return "";
   if (!cluster.given_up.empty()) {
     return "use the nodes of the recovered cluster; save any words that only the evicted nodes "
@@ -165,11 +179,11 @@ std::string NextStep(const ClusterSnapshot& cluster, const ClusterHealth& health
   for (const NodeSnapshot& node : cluster.nodes) {
     if (StateAt(cluster, node) == "refusing") return StepForRefusing(cluster, node.fault);
   }
-  if (const auto emptied = AddressesIn(cluster, kWithoutData); !emptied.empty()) {
-    return StepForEmptied(cluster, health, emptied);
-  }
-  if (!AddressesIn(cluster, "down").empty()) {
-    return StepForDown(cluster, health, ToStart(cluster, health));
+  const std::vector<std::string> emptied = AddressesIn(cluster, kWithoutData);
+  if (!emptied.empty() || !AddressesIn(cluster, "down").empty()) {
+    if (is_on_search_node) return StepOnSearchNode(cluster);
+    return emptied.empty() ? StepForDown(cluster, health, ToStart(cluster, health))
+                           : StepForEmptied(cluster, health, emptied);
   }
   if (const auto drained = AddressesIn(cluster, "drained"); !drained.empty()) {
     // A node that ended since its disk failed has said goodbye, too.
@@ -210,7 +224,11 @@ std::string SpareSentence(const ClusterHealth& health) {
 
 ClusterVerdict VerdictOn(const ClusterSnapshot& cluster, const ClusterHealth& health) {
   const ClusterSnapshot replicas = WithoutSearchNodes(cluster);
-  return {StateSentence(replicas, health), NextStep(replicas, health), SpareSentence(health)};
+  const bool is_on_search_node = std::ranges::any_of(cluster.nodes, [](const NodeSnapshot& node) {
+    return node.self && node.member.is_search_node();
+  });
+  return {StateSentence(replicas, health), NextStep(replicas, health, is_on_search_node),
+          SpareSentence(health)};
 }
 
 }  // namespace trifecta::daemon

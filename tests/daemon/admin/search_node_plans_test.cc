@@ -60,5 +60,18 @@ TEST_CASE("a recovery counts search nodes neither as survivors nor as lost") {
   CHECK(Says(CheckRecover(cluster), "a surviving replica"));
 }
 
+TEST_CASE("a search node that misses replicas refers to a replica, and advises no change") {
+  ClusterSnapshot cluster = WithTwoSearchNodes(3);
+  std::swap(cluster.nodes[0].self, cluster.nodes[3].self);
+  for (size_t node = 0; node < 3; ++node) {
+    TakeDown(&cluster, node);
+    const std::string step = VerdictOn(cluster, HealthOf(cluster)).next_step;
+    CHECK(step.find(AddressOf(node)) != std::string::npos);
+    CHECK(step.find("on a replica") != std::string::npos);
+    for (const char* change : {"recover", "remove", "replace"})
+      CHECK(step.find(change) == std::string::npos);
+  }
+}
+
 }  // namespace
 }  // namespace trifecta::daemon
