@@ -218,6 +218,7 @@ ClusterSnapshot RingMember::LocalSnapshot() {
   if (cluster_.token != nullptr) snapshot.refused_peer = cluster_.token->RefusedPeer();
   // The protocol thread knows who is alive.
   node_.protocol->PostAndWait([&snapshot](Topology* topology, Millis now) {
+    const Millis corrected = topology->CorrectedTime(now);
     for (NodeSnapshot& node : snapshot.nodes) {
       const net::KnownNode* known = topology->members().Find(node.member.id);
       if (node.self) node.liveness = net::Liveness::kAlive;
@@ -230,7 +231,7 @@ ClusterSnapshot RingMember::LocalSnapshot() {
       if (net::IsLive(node.liveness) && !net::Speaks(node.protocol, snapshot.ring->protocol)) {
         node.fault = PeerFault::kTooOld;
       }
-      if (known->heard_at > 0) node.heard_ms_ago = now - std::min(known->heard_at, now);
+      if (known->heard_at > 0) node.heard_ms_ago = corrected - std::min(known->heard_at, corrected);
       if (known->measured_at > 0) node.clock_offset_ms = known->clock_offset;
     }
     for (const net::KnownNode& known : topology->members().nodes()) {

@@ -119,6 +119,8 @@ class Topology {
   const net::RingPtr& ring() const { return ring_; }
   NodeId cluster() const;  // zero before it is known
   const net::Membership& members() const { return detector_.members(); }
+  // `now` as the times in members() are counted: without the pauses of this process.
+  Millis CorrectedTime(Millis now) const { return detector_.CorrectedTime(now); }
   // The durable high-water marks of the peers, and of this node.
   const PeerMarks& marks() const { return rollback_.marks(); }
   uint64_t Mark() const { return rollback_.own_mark(); }

@@ -1,4 +1,6 @@
 // The CLI with a real replica and its search node.
+#include <csignal>
+
 #include "cmd/cluster_document.h"
 #include "tests/cmd/tool.h"
 #include "tests/daemon/cluster/node_process.h"
@@ -74,6 +76,28 @@ TEST_CASE_METHOD(ReplicaAndSearchNode,
   search->Kill();
   search->Start();
   CHECK(Mentions(test::Get(*search, "/ready"), "filling its mirrors"));
+}
+
+TEST_CASE_METHOD(ReplicaAndSearchNode,
+                 "a pause of a node does not age the messages that follow it") {
+  constexpr uint64_t kPauseMillis = 2'000;
+  // Waits until the time since the last message of the node at `index` is as wanted.
+  const auto await_age = [](test::DaemonProcess& asked, size_t index, const auto& is_wanted) {
+    const auto deadline = std::chrono::steady_clock::now() + test::kPatience;
+    while (std::chrono::steady_clock::now() < deadline) {
+      const auto cluster = ParseCluster(test::Get(asked, "/api/v1/cluster"));
+      if (!cluster.ok()) continue;
+      const std::optional<uint64_t> age = cluster->nodes.at(index).heartbeat_age_ms;
+      if (age && is_wanted(*age)) return true;
+    }
+    return false;
+  };
+  const auto is_recent = [](uint64_t age) { return age < kPauseMillis / 4; };
+  REQUIRE(await_age(*replica, 1, is_recent));
+  search->process().Signal(SIGSTOP);
+  REQUIRE(await_age(*replica, 1, [](uint64_t age) { return age > kPauseMillis; }));
+  search->process().Signal(SIGCONT);
+  CHECK(await_age(*search, 0, is_recent));
 }
 
 }  // namespace
