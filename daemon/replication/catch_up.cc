@@ -296,13 +296,11 @@ std::optional<Result<bool>> CatchUp::Serve(const Waiter& waiter) {
 Status CatchUp::Silence(uint32_t partition, Moment since) {
   std::vector<std::string> silent;
   for (const Link& link : holdings_[partition].links) {
-    if (link.seen < since) silent.push_back(StrCat(link.node));
+    if (link.seen < since) silent.push_back(view_->NameOf(link.node));
   }
   const size_t replicas = net::OwnersFor(view_->partition(partition)).read.size();
-  return {StatusCode::kUnavailable,
-          StrCat("no read quorum: too few replicas of partition ", partition, " can be read (",
-                 view_->ReadsNeeded(replicas, Consistency::kQuorum), " of ", replicas,
-                 " required) (no response in time from node ", StrJoin(silent, ", "), ")")};
+  return view_->NoReadQuorum(partition, view_->ReadsNeeded(replicas, Consistency::kQuorum),
+                             StrCat("no response in time from node ", StrJoin(silent, ", ")));
 }
 
 void CatchUp::Release(Waiter* waiter, Result<bool> outcome) {

@@ -27,7 +27,7 @@ void ReadContext::Ask(ReadCover* cover, size_t source, std::string request, Mill
 }
 
 bool ReadContext::Refused(std::string_view why, ReadCover* cover, size_t source) {
-  last_loss_ = StrCat("node ", cover->source(source).node, ": ", why);
+  last_loss_ = StrCat("node ", view_->NameOf(cover->source(source).node), ": ", why);
   cover->Lost(source);
   return false;
 }
@@ -35,7 +35,7 @@ bool ReadContext::Refused(std::string_view why, ReadCover* cover, size_t source)
 bool ReadContext::Refused(const ReplyHead& head, ReadCover* cover, size_t source, Millis now,
                           Actions* actions) {
   if (head.refusal == Refusal::kBehind) {
-    last_loss_ = StrCat("node ", cover->source(source).node, ": ", head.text);
+    last_loss_ = StrCat("node ", view_->NameOf(cover->source(source).node), ": ", head.text);
     cover->Behind(source, now);
     return false;
   }
@@ -55,20 +55,14 @@ bool ReadContext::AwaitView(NodeNumber node, net::Epoch epoch, Actions* actions)
 }
 
 Status ReadContext::TooFew(const ReadCover& cover, size_t index) const {
-  const uint32_t partition = cover.partitions()[index];
-  const size_t owners = net::OwnersFor(view_->partition(partition)).read.size();
-  std::string text = StrCat("no read quorum: too few replicas of partition ", partition,
-                            " can be read (", cover.needed(index), " of ", owners, " required)");
-  std::string silent;
+  std::vector<std::string> silent;
   for (const Source& source : cover.sources()) {
-    if (source.silent) silent += StrCat(silent.empty() ? "" : ", ", source.node);
+    if (source.silent) silent.push_back(view_->NameOf(source.node));
   }
-  if (!silent.empty()) {
-    text += StrCat(" (no response in time from node ", silent, ")");
-  } else if (!last_loss_.empty()) {
-    text += StrCat(" (", last_loss_, ")");
-  }
-  return {StatusCode::kUnavailable, std::move(text)};
+  return view_->NoReadQuorum(cover.partitions()[index], cover.needed(index),
+                             silent.empty()
+                                 ? last_loss_
+                                 : StrCat("no response in time from node ", StrJoin(silent, ", ")));
 }
 
 }  // namespace trifecta::replication

@@ -123,11 +123,11 @@ void SetSearch::OnTick(Millis now, Actions* actions) {
   }
   std::vector<std::string> silent;
   for (const Asked& asked : asked_) {
-    if (asked.is_awaited) silent.push_back(StrCat(asked.share.searcher));
+    if (asked.is_awaited) silent.push_back(view_->NameOf(asked.share.searcher));
   }
   failure_ = {StatusCode::kUnavailable,
               StrCat("no read quorum: too few replicas can be read (no response in time from node ",
-                     StrJoin(silent, ", "), ")")};
+                     StrJoin(silent, ", "), ")", view_->CutOffAdvice())};
   answered_ = true;
 }
 

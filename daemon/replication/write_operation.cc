@@ -182,7 +182,8 @@ void WriteOperation::Fail(const Sent& call, bool may_be_stored, std::string_view
     groups_[index].may_be_stored |= may_be_stored;
     if (WriteGroup* group = Current(index)) group->quorum.Set(call.to, State::kFailed);
   }
-  last_failure_ = StrCat("node ", call.to, ": ", why.empty() ? "no reason given" : why);
+  last_failure_ =
+      StrCat("node ", view_->NameOf(call.to), ": ", why.empty() ? "no reason given" : why);
 }
 
 // The owner has a later ring than this node. Groups that have their quorum keep it: it counts by
@@ -360,7 +361,8 @@ Status WriteOperation::TooFew(const WriteGroup& group, Millis now) const {
   if (in_time && round_ == 0 && !is_sent_) {
     return {StatusCode::kUnavailable,
             StrCat("only ", tally.waiting, " of ", tally.copies, " replicas of ", partition,
-                   " are up, ", tally.needed, " are required; this attempt stored nothing")};
+                   " are up, ", tally.needed, " are required; this attempt stored nothing",
+                   view_->CutOffAdvice())};
   }
   const bool may_be_stored = IsPartStored() || MoreToCome();
   StatusCode code = StatusCode::kUnavailable;

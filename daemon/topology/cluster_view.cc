@@ -38,6 +38,34 @@ bool ClusterView::IsSearchNode() const {
   return own != nullptr && own->is_search_node();
 }
 
+std::string ClusterView::NameOf(NodeNumber number) const {
+  const NodeView* node = Find(number);
+  return node == nullptr ? StrCat(number) : node->address;
+}
+
+Status ClusterView::NoReadQuorum(uint32_t index, size_t needed, std::string_view why) const {
+  std::string text =
+      StrCat("no read quorum: too few replicas of partition ", index, " can be read");
+  // Next to a mirror, "1 of 1" would read as if the one copy were there.
+  if (!IsSearchNode())
+    text +=
+        StrCat(" (", needed, " of ", net::OwnersFor(partition(index)).read.size(), " required)");
+  if (!why.empty()) text += StrCat(" (", why, ")");
+  return {StatusCode::kUnavailable, text + CutOffAdvice()};
+}
+
+std::string ClusterView::CutOffAdvice() const {
+  if (!IsSearchNode()) return "";
+  std::vector<std::string> down;
+  for (const NodeView& node : nodes) {
+    if (!node.live && !node.is_search_node) down.push_back(node.address);
+  }
+  return StrCat("; check that this search node can reach ",
+                down.empty() ? "the replicas" : StrJoin(down, ", "),
+                ", or use another node; a search with consistency=one needs only a complete "
+                "mirror, but may be stale");
+}
+
 Status ClusterView::CheckProtocol(net::ProtocolVersion needed, std::string_view features) const {
   if (ring->protocol >= needed) return Status::Ok();
   std::vector<std::string> behind;

@@ -75,6 +75,13 @@ struct ClusterView {
   size_t ReadsNeeded(size_t copies, Consistency consistency) const;
   size_t WritesNeeded(size_t copies, Consistency consistency) const;
 
+  // For messages: the node's address, or its number once it has left.
+  std::string NameOf(NodeNumber number) const;
+  // The error of a read that needs `needed` replicas of the partition. `why` may be empty.
+  Status NoReadQuorum(uint32_t index, size_t needed, std::string_view why) const;
+  // What a search node appends to an error about too few replicas; "" on a replica.
+  std::string CutOffAdvice() const;
+
   // Whether this node fetches what the partition's owners have, for its move
   // (net/ring/preference.h).
   bool Fetches(const net::Partition& partition) const;

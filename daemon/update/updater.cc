@@ -79,7 +79,7 @@ Status CheckReplicasUp(const ClusterView& view, std::string_view key) {
   const WriteQuorum::Tally tally = quorum.tally();
   return {StatusCode::kUnavailable,
           StrCat("only ", tally.waiting, " of ", tally.copies, " replicas of partition ", partition,
-                 " are up, ", tally.needed, " are required")};
+                 " are up, ", tally.needed, " are required", view.CutOffAdvice())};
 }
 
 }  // namespace

@@ -73,6 +73,12 @@ TEST_CASE_METHOD(ReplicaAndSearchNode,
   CHECK(test::Get(*search, "/ready") == R"({"status":"ready"})");
   CHECK(OutputAt(*search, {"search", "tri"}) == "trial\n");
   CHECK(OutputAt(*search, {"get", "trial"}) == "trial\n");
+  const std::string refusal = test::Get(*search, "/api/v1/search?q=tri&consistency=quorum");
+  INFO(refusal);
+  CHECK(Mentions(refusal, "check that this search node can reach " + replica->address()));
+  CHECK(Mentions(refusal, "consistency=one"));
+  CHECK_FALSE(Mentions(refusal, "1 of 1"));
+  CHECK_FALSE(Mentions(test::Get(*search, "/api/v1/cluster"), "recover"));
   search->Kill();
   search->Start();
   CHECK(Mentions(test::Get(*search, "/ready"), "filling its mirrors"));

@@ -146,8 +146,8 @@ TEST_CASE("A write that too few owners store fails as soon as that is certain, a
   CHECK(write.status().code() == StatusCode::kUnavailable);
   CHECK(write.status().message() ==
         "only 1 of 3 replicas of partition " + PartitionOf(cluster, "trial") +
-            " confirmed it, 2 are required; the write may still take effect (node 3: node 3: "
-            "refused)");
+            " confirmed it, 2 are required; the write may still take effect (node " +
+            cluster.ViewOf(1)->Find(3)->address + ": node 3: refused)");
   CHECK(HintedFor(cluster, "trial") == Nodes{2, 3});
 }
 
