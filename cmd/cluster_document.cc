@@ -4,6 +4,7 @@
 
 #include "cmd/cli/output.h"
 #include "net/json.h"
+#include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -38,16 +39,28 @@ NodeEntry ParseNode(const JsonValue& json) {
   if (const JsonValue& mirror = json["mirror"]; !mirror.is_null()) {
     node.mirror_age_ms = mirror["age_ms"].number();
     node.mirrors_behind = mirror["partitions_behind"].number();
+    node.mirror_patterns = MirrorPatternsOf(json);
   }
   return node;
 }
 
 }  // namespace
 
+std::string MirrorPatternsOf(const JsonValue& node) {
+  std::vector<std::string> patterns;
+  for (const JsonValue& pattern : node["mirror"]["patterns"].array())
+    patterns.push_back(Text(pattern));
+  return StrJoin(patterns, ",");
+}
+
 std::string NodeEntry::Lag() const {
   if (!mirror_age_ms) return "";
   return (mirrors_behind > 0 ? "behind, " : "") +
          Seconds(static_cast<double>(*mirror_age_ms) / 1000);
+}
+
+bool ClusterDocument::HasSearchNodes() const {
+  return std::ranges::any_of(nodes, &NodeEntry::is_search_node);
 }
 
 const NodeEntry* ClusterDocument::self() const {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "net/json.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
@@ -17,6 +18,7 @@ struct NodeEntry {
   bool is_search_node = false;
   std::optional<uint64_t> mirror_age_ms;  // of a search node that responds
   uint64_t mirrors_behind = 0;
+  std::string mirror_patterns;  // as MirrorPatternsOf
   uint64_t words = 0, bytes = 0;
   double owns_ratio = 0;
   uint64_t requests_per_second = 0;
@@ -53,9 +55,14 @@ struct ClusterDocument {
   std::vector<NodeEntry> nodes;
 
   bool healthy() const { return health == "healthy"; }
+  bool HasSearchNodes() const;
   // The node that answered, null when the document does not say.
   const NodeEntry* self() const;
 };
+
+// The patterns of a node of this document or of GET /nodes, joined by commas; "" if it reports
+// none.
+std::string MirrorPatternsOf(const net::JsonValue& node);
 
 // kInternal when `document` is something else.
 Result<ClusterDocument> ParseCluster(std::string_view document);

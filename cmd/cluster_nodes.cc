@@ -1,5 +1,9 @@
+#include <algorithm>
+#include <utility>
+
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
+#include "cmd/cluster_document.h"
 #include "net/json.h"
 
 namespace trifecta::cmd {
@@ -15,14 +19,26 @@ int RunClusterNodes(Context& context) {
   auto json = net::ParseJson(*document);
   if (!json.ok())
     return out.Fail({kExitServerError, "not_understood", json.status().message(), ""});
-  Table table({{"NODE", TableColumn::kAlways},
-               {"ADDRESS", TableColumn::kAlways},
-               {"ZONE", TableColumn::kAlways},
-               {"STATUS", TableColumn::kAlways}});
-  for (const net::JsonValue& node : (*json)["nodes"].array()) {
-    const std::string zone = Escaped(node["zone"].string());
-    table.Add({Escaped(node["id"].string()), Escaped(node["host"].string()),
-               zone.empty() ? "-" : zone, Escaped(node["status"]["message"].string())});
+  const auto& nodes = (*json)["nodes"].array();
+  const bool shows_roles = std::ranges::any_of(
+      nodes, [](const net::JsonValue& node) { return node["role"].string() == "search"; });
+  std::vector<TableColumn> columns({{"NODE", TableColumn::kAlways},
+                                    {"ADDRESS", TableColumn::kAlways},
+                                    {"ZONE", TableColumn::kAlways}});
+  if (shows_roles)
+    columns.insert(columns.end(),
+                   {{"ROLE", TableColumn::kAlways}, {"MIRROR", TableColumn::kAlways}});
+  columns.push_back({"STATUS", TableColumn::kAlways});  // last, because it may have spaces
+  Table table(std::move(columns));
+  const auto or_dash = [](const std::string& cell) { return cell.empty() ? "-" : cell; };
+  for (const net::JsonValue& node : nodes) {
+    std::vector<std::string> row = {Escaped(node["id"].string()), Escaped(node["host"].string()),
+                                    or_dash(Escaped(node["zone"].string()))};
+    if (shows_roles)
+      row.insert(row.end(),
+                 {or_dash(Escaped(node["role"].string())), or_dash(MirrorPatternsOf(node))});
+    row.push_back(Escaped(node["status"]["message"].string()));
+    table.Add(std::move(row));
   }
   std::string text = table.Format(SIZE_MAX);
   if (!out.out_is_terminal()) text.erase(0, text.find('\n') + 1);  // a program reads a node a line

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <cstdint>
 #include <cstdio>
 #include <utility>
@@ -41,10 +40,6 @@ std::vector<std::string> Row(const NodeEntry& node) {
           node.self || !node.clock_offset_ms ? none : Format("%+.0f ms", *node.clock_offset_ms)};
 }
 
-bool HasSearchNodes(const ClusterDocument& cluster) {
-  return std::ranges::any_of(cluster.nodes, &NodeEntry::is_search_node);
-}
-
 std::string NodeTable(const ClusterDocument& cluster, size_t width) {
   std::vector<TableColumn> columns({{"", TableColumn::kAlways},
                                     {"NODE", 8},
@@ -60,7 +55,7 @@ std::string NodeTable(const ClusterDocument& cluster, size_t width) {
                                     {"HINTS", 4, true},
                                     {"SEEN", 3, true},
                                     {"CLOCK", 1, true}});
-  const bool shows_roles = HasSearchNodes(cluster);
+  const bool shows_roles = cluster.HasSearchNodes();
   if (shows_roles) columns.insert(columns.end(), {{"ROLE", 9}, {"LAG", 9, true}});
   Table table(std::move(columns));
   for (const NodeEntry& node : cluster.nodes) {
@@ -99,7 +94,7 @@ int RunClusterStatus(Context& context) {
   print(
       "OWNS: share of all data, by bytes; HINTS: writes held for nodes that are down; SEEN: time "
       "since the node's last message");
-  if (HasSearchNodes(*cluster))
+  if (cluster->HasSearchNodes())
     print("LAG: time since a search node's mirrors were known to be current");
   print(RingLine(*cluster));
   if (!cluster->spare.empty()) print(cluster->spare);

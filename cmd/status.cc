@@ -13,7 +13,8 @@ void PrintNode(Output* out, const NodeState& state) {
   if (node == nullptr) return;
   print("id", node->id);
   print("zone", node->zone);
-  if (node->is_search_node) print("role", node->role());
+  if (state.cluster.HasSearchNodes()) print("role", node->role());
+  print("mirror", node->mirror_patterns);
   print("lag", node->Lag());
   print("words", Thousands(node->words));
   print("data", Bytes(node->bytes));

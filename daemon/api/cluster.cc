@@ -4,6 +4,7 @@
 #include "daemon/admin/cluster_setting.h"
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/admin/cluster_verdict.h"
+#include "daemon/admin/mirror_patterns.h"
 #include "daemon/api/collection_request.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
@@ -26,6 +27,19 @@ std::chrono::steady_clock::time_point SnapshotDeadline(const Request& request) {
   return std::min(request.deadline, std::chrono::steady_clock::now() + kSnapshotTime);
 }
 
+void WriteMirror(const replication::StatusReply& status, JsonWriter* json) {
+  const auto& mirrors = status.mirrors;
+  if (!mirrors) {
+    json->Null();
+    return;
+  }
+  json->BeginObject().Key("partitions").Number(uint64_t{mirrors->partitions});
+  json->Key("partitions_behind").Number(uint64_t{mirrors->behind});
+  json->Key("age_ms").Number(mirrors->age_ms).Key("patterns").BeginArray();
+  for (const std::string& pattern : status.mirror_patterns) json->String(pattern);
+  json->EndArray().EndObject();
+}
+
 void WriteNode(const net::Ring& ring, const NodeSnapshot& node, JsonWriter* json) {
   const replication::StatusReply status = node.status.value_or(replication::StatusReply{});
   json->BeginObject().Key("id").String(node.member.id.ToString());
@@ -45,13 +59,7 @@ void WriteNode(const net::Ring& ring, const NodeSnapshot& node, JsonWriter* json
   json->Key("uptime_seconds").Number(status.uptime_seconds);
   json->Key("ring_epoch").Number(status.ring_epoch);
   json->Key("role").String(net::RoleName(node.member.role)).Key("mirror");
-  if (const auto& mirrors = status.mirrors) {
-    json->BeginObject().Key("partitions").Number(uint64_t{mirrors->partitions});
-    json->Key("partitions_behind").Number(uint64_t{mirrors->behind});
-    json->Key("age_ms").Number(mirrors->age_ms).EndObject();
-  } else {
-    json->Null();
-  }
+  WriteMirror(status, json);
   json->EndObject();
 }
 
@@ -137,7 +145,12 @@ void WriteOperation(const ClusterSnapshot& cluster, JsonWriter* json) {
 
 void Cluster(const ApiContext& context, const Request& request, Response& response) {
   const ClusterSnapshot cluster = SnapshotOf(context, request);
-  const ClusterHealth health = HealthOf(cluster);
+  ClusterHealth health = HealthOf(cluster);
+  if (health.reads) {
+    NoteUnmatchedPatterns(cluster, &context.coordinator->collections(),
+                          CallOptionsOf(request, Consistency::kQuorum).ForPart(kSnapshotTime),
+                          &health.notes);
+  }
   const ClusterVerdict verdict = VerdictOn(cluster, health);
   const net::Ring& ring = *cluster.ring;
   JsonWriter json;
@@ -188,7 +201,9 @@ void Nodes(const ApiContext& context, const Request& request, Response& response
     json.Key("message").String(MessageOf(node)).EndObject();
     json.Key("version").String(node.status ? node.status->version : "");
     json.Key("words").Number(node.status ? node.status->words : 0);
-    json.Key("role").String(net::RoleName(node.member.role)).EndObject();
+    json.Key("role").String(net::RoleName(node.member.role));
+    if (node.status && node.status->mirrors) WriteMirror(*node.status, &json.Key("mirror"));
+    json.EndObject();
   }
   for (const Newcomer& node : cluster.newcomers) {
     json.BeginObject().Key("id").String(node.id.ToString());

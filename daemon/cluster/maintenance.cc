@@ -22,6 +22,7 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
                std::bind_front(&replication::Updater::Apply, &coordinator->updater())}),
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
       loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_),
+      patterns_(config.mirror, &coordinator->collections(), parts.logger),
       leases_{coordinator->catch_up().max_staleness() > 0 ? &coordinator->collections() : nullptr} {
   constexpr size_t kMirrorKeepers = 4;  // they hide each other's round trips
   while (coordinator->catch_up().is_mirror() && mirrors_.size() < kMirrorKeepers) {
@@ -69,6 +70,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   Spawn(&loads_);
   if (leases_.collections != nullptr) Spawn(&leases_);
   for (replication::MirrorKeeper& keeper : mirrors_) Spawn(&keeper);
+  if (!mirrors_.empty()) Spawn(&patterns_);
 }
 
 void Maintenance::Purge(net::RingPtr ring) {

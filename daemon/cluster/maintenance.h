@@ -6,6 +6,7 @@
 #include <thread>
 #include <vector>
 
+#include "daemon/admin/mirror_patterns.h"
 #include "daemon/cluster/anti_entropy_task.h"
 #include "daemon/cluster/digest_builder.h"
 #include "daemon/cluster/generation_sweeper.h"
@@ -63,6 +64,7 @@ class Maintenance {
   replication::ExpirySweeper expiry_;
   Rebuilder rebuilder_;
   LoadReporter loads_;
+  MirrorPatternCheck patterns_;
   LeaseRenewer leases_;
   std::vector<replication::MirrorKeeper> mirrors_;  // none on a replica
 

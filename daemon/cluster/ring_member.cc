@@ -160,6 +160,7 @@ replication::StatusReply RingMember::OwnReply() const {
   replication::StatusReply status =
       OwnStatus(stats, cluster_.config->data_dir, TRIFECTA_VERSION, cluster_.started);
   status.mirrors = mirrors;
+  status.mirror_patterns = cluster_.config->mirror;
   status.partitions = mirrors ? 0 : digests_.filled();
   status.requests_per_second = rate_.PerSecond(Uptime());
   status.hints = node_.hints->hints();

@@ -182,6 +182,9 @@ struct ShardsReply {
   std::vector<std::string> roots;
 };
 
+// A StatusReply omits the patterns after so many.
+inline constexpr size_t kReportedPatternsMax = 256;
+
 // What a node knows of itself.
 struct StatusReply {
   uint64_t words = 0;
@@ -194,9 +197,10 @@ struct StatusReply {
   uint64_t requests_per_second = 0;
   bool reads = true;
   bool writes = true;
-  std::string message;                   // "up", or what is wrong
-  std::string version;                   // of the program
-  std::optional<MirrorStats> mirrors{};  // of a search node
+  std::string message;                         // "up", or what is wrong
+  std::string version;                         // of the program
+  std::optional<MirrorStats> mirrors{};        // of a search node
+  std::vector<std::string> mirror_patterns{};  // sent only with `mirrors`
 };
 
 // Added to the kind of a request that is to be answered with what is there, although words were

@@ -1,5 +1,7 @@
 // The replies of messages.h.
 
+#include <algorithm>
+
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/messages.h"
 #include "storage/base/key.h"
@@ -197,6 +199,10 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
     PutVarint(&bytes, mirrors->behind);
     PutVarint(&bytes, mirrors->age_ms);
     PutFixed(&bytes, static_cast<uint8_t>(mirrors->was_complete));
+    const size_t patterns = std::min(reply.mirror_patterns.size(), kReportedPatternsMax);
+    PutVarint(&bytes, patterns);
+    for (size_t i = 0; i < patterns; ++i)
+      PutText(&bytes, reply.mirror_patterns[i], kCollectionNameBytesMax + 1);
   }
   return bytes;
 }
@@ -288,8 +294,12 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply) {
   reply->writes = (flags & kWrites) != 0;
   reply->message = from.Text(kReplyTextBytesMax);
   reply->version = from.Text(kReplyTextBytesMax);
-  if ((flags & kHasMirrors) != 0)
+  if ((flags & kHasMirrors) != 0) {
     reply->mirrors = MirrorStats{from.Varint(), from.Varint(), from.Varint(), from.Bool()};
+    reply->mirror_patterns.resize(from.Count(kReportedPatternsMax, 1, "too many patterns"));
+    for (std::string& pattern : reply->mirror_patterns)
+      pattern = from.Text(kCollectionNameBytesMax + 1);
+  }
   return from.status();
 }
 

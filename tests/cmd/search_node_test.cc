@@ -106,5 +106,35 @@ TEST_CASE_METHOD(ReplicaAndSearchNode,
   CHECK(await_age(*search, 0, is_recent));
 }
 
+TEST_CASE("mirror patterns are shown, with a warning for each that matches no collection") {
+  const auto output_at = ReplicaAndSearchNode::OutputAt;
+  const auto replica = test::StartNode("home");
+  output_at(*replica, {"-C", "shop", "add", "trial"});
+  CHECK_FALSE(Mentions(output_at(*replica, {"status"}), "role"));
+  CHECK(Mentions(output_at(*replica, {"cluster", "nodes"}), "  home  up\n"));
+
+  const auto search = test::StartNode(
+      "far", replica->address(), {.flags = {"--role", "search", "--mirror", "sho,shop,sh*,x*"}});
+  REQUIRE(search->running());
+  REQUIRE(test::GetUntil(*search, "/ready", R"("status":"ready")"));
+  REQUIRE(test::GetUntil(*replica, "/api/v1/cluster", "'x*' matches no collection"));
+  CHECK(Mentions(output_at(*search, {"status"}), "role      search\nmirror    sho,shop,sh*,x*\n"));
+  CHECK(Mentions(output_at(*replica, {"status"}), "role      replica\nwords "));
+  const std::string nodes = output_at(*replica, {"cluster", "nodes"});
+  CHECK(Mentions(nodes, "  home  replica  -  "));
+  CHECK(Mentions(nodes, "  far   search   sho,shop,sh*,x*  up\n"));
+
+  CHECK_FALSE(search->process().WaitForError("'sho' matches no collection").empty());
+  for (const std::string& text :
+       {search->process().Error(), output_at(*replica, {"cluster-status"})}) {
+    CHECK(Mentions(text, "'sho' matches no"));
+    CHECK(Mentions(text, "'x*' matches no"));
+    CHECK_FALSE(Mentions(text, "'shop' matches no"));
+    CHECK_FALSE(Mentions(text, "'sh*' matches no"));
+  }
+  output_at(*replica, {"-C", "sho", "add", "trial"});
+  CHECK_FALSE(Mentions(output_at(*search, {"cluster-status"}), "'sho' matches no"));
+}
+
 }  // namespace
 }  // namespace trifecta::cmd

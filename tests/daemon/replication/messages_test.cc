@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/random.h"
 #include "tests/daemon/replication/message_samples.h"
@@ -203,6 +204,19 @@ TEST_CASE("A later version may say more of its status") {
   StatusReply reply;
   REQUIRE(Decode(SampleReplies()[7] + "more", &head, &reply).ok());
   CHECK(reply.version == "0.1.0");
+}
+
+TEST_CASE("The status of a search node has its first patterns, each in full") {
+  StatusReply sent, received;
+  sent.mirrors.emplace();
+  sent.mirror_patterns.assign(kReportedPatternsMax + 1,
+                              std::string(kCollectionNameBytesMax, 'a') + "*");
+  ReplyHead head;
+  const std::string bytes = Encode(head, sent);
+  REQUIRE(Decode(bytes, &head, &received).ok());
+  sent.mirror_patterns.pop_back();
+  CHECK(received.mirror_patterns == sent.mirror_patterns);
+  CHECK_FALSE(Decode(std::string_view(bytes).substr(0, bytes.size() - 1), &head, &received).ok());
 }
 
 TEST_CASE("Requests that break a rule are refused") {
