@@ -4,7 +4,7 @@ namespace trifecta::storage {
 
 bool Deadline::Check(size_t steps) {
   if (steps_left_ == 0) return false;
-  if (budget_ != nullptr) budget_->Charge(kStepsPerCheck - steps_left_ + steps);
+  if (budget_ != nullptr && !is_free_) budget_->Charge(kStepsPerCheck - steps_left_ + steps);
   const TimePoint now = std::chrono::steady_clock::now();
   const bool may_go_on = now < at_ && (budget_ == nullptr || budget_->AllowsMore(now));
   steps_left_ = may_go_on ? kStepsPerCheck : 0;

@@ -46,6 +46,9 @@ class Deadline {
   // Accounts for reading or copying an item. ItemMatcher counts the steps of matching it.
   bool SpendOnItem(std::string_view body) { return Spend(kItemSteps + body.size() / 8); }
 
+  // While this is set, work is not charged to the budget. The other limits still hold.
+  void set_free(bool is_free) { is_free_ = is_free; }
+
   // The result of a read that was stopped. Whoever gave it a budget asks that for the cause.
   static Status Exceeded() {
     return {StatusCode::kTimeout,
@@ -60,6 +63,7 @@ class Deadline {
 
   TimePoint at_;
   WorkBudget* budget_ = nullptr;
+  bool is_free_ = false;
   size_t steps_left_ = kStepsPerCheck;
 };
 

@@ -55,6 +55,8 @@ class ItemLayers {
       if (record->word().starts_with(lead_)) judge(record);
       return deadline->Spend(1);
     };
+    // A load makes the tails long, whatever the query, and must not get ordinary ones refused.
+    deadline->set_free(true);
     for (const RecentItems* items : Memtables()) {
       // A memtable that got its first item during the search is all tail.
       const auto read = std::ranges::find(snapshots_, items, &ReadSnapshot::first);
@@ -64,6 +66,7 @@ class ItemLayers {
       if (overlay->part().segment->corrupt())
         (void)std::ranges::all_of(overlay->rows(), visit, &WeightOverlay::Row::record);
     }
+    deadline->set_free(false);
     return deadline->Spend(0) ? Status::Ok() : Deadline::Exceeded();
   }
 

@@ -1,4 +1,4 @@
-// What a memtable indexes when only weights change, and searches of it as the segments change.
+// What a memtable indexes when only weights change, and searches of it as its index changes.
 #include <memory>
 #include <string>
 #include <vector>
@@ -45,7 +45,7 @@ struct OverlaidSegment {
     view.index = index;
     const auto query = *ItemQuery::Parse(
         typed, {}, by_relevance ? std::optional(RelevanceOptions()) : std::nullopt);
-    const SearchPlan plan{ItemLead(), TermQuery{query}};
+    const SearchPlan plan{.prefix = ItemLead(), .query = TermQuery{query}, .deadline = deadline};
     const Epoch::Guard guard(&epoch);
     Page page;
     REQUIRE(ItemSearch(view, plan, 1, &cache).Fill(&page).ok());
@@ -57,6 +57,7 @@ struct OverlaidSegment {
   Epoch epoch;
   Memtable memtable{&epoch, 1 << 20};
   ExpansionCache cache{1 << 20};
+  Deadline::Limits deadline;
   uint64_t time = 1;
 };
 
@@ -78,6 +79,12 @@ TEST_CASE_METHOD(OverlaidSegment, "Clicked items are found after their segment i
   }
   CHECK(Best("item", by_relevance) == "1");
   CHECK(Best("lamp", by_relevance) == "2");
+}
+
+TEST_CASE_METHOD(OverlaidSegment, "Items that a load has left unindexed use up no budget") {
+  for (const auto& [key, state] : NumberedItems(2'000, 2)) memtable.Apply({key, state}, Lookup());
+  deadline.budget = std::make_shared<WorkBudget>(10'000);
+  CHECK(Best("item", GENERATE(false, true)) == "1999");
 }
 
 TEST_CASE("A click indexes no text") {
