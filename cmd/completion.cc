@@ -129,7 +129,7 @@ std::optional<std::vector<std::string>> MatchingSettings(const std::vector<std::
   for (const net::Setting& setting : net::kSettings) {
     if (!setting.can_change()) continue;
     if (given.size() == 2) words.emplace_back(setting.name);
-    if (given.size() == 3 && given[1] == setting.name) words = setting.Choices();
+    if (given.size() == 3 && given[1] == setting.name) words = setting.Suggestions();
   }
   std::ranges::sort(words);
   std::erase_if(words, [&](const std::string& word) { return !word.starts_with(begin); });

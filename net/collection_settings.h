@@ -15,6 +15,7 @@
 
 #include "net/fields_setting.h"
 #include "net/json.h"
+#include "net/language_setting.h"
 #include "net/protocol_version.h"
 
 namespace trifecta::net {
@@ -40,6 +41,7 @@ struct Setting {
   std::string_view help;
   std::string_view example;  // a text other than the default, for messages and tests
   Status (*check)(std::string_view text) = nullptr;  // further rules for a text other than ""
+  std::vector<std::string> (*suggest)() = nullptr;   // what a shell completes, if not the choices
 
   constexpr bool can_change() const { return letter != kFixed; }
   constexpr std::string_view flag() const { return usage.substr(0, usage.find(' ')); }
@@ -47,6 +49,9 @@ struct Setting {
   // Empty if there are not that many choices.
   std::string_view Choice(size_t index) const;
   std::vector<std::string> Choices() const;
+  std::vector<std::string> Suggestions() const {
+    return suggest != nullptr ? suggest() : Choices();
+  }
   std::string_view default_text() const { return Choice(0); }
   // Its text in `values`, or the default.
   std::string_view In(const SettingValues& values) const;
@@ -74,6 +79,8 @@ inline constexpr Setting kSettings[] = {
      "--clicks BOOL", "with --type items: true to count clicks (default: false)", "true"},
     {"fields", 'f', Setting::kObject, "", Setting::kItems, kRecordsProtocol, "--fields JSON",
      "with --type items: how a record becomes an item", R"({"text":"name"})", CheckFieldsSetting},
+    {"language", 'l', Setting::kString, "", Setting::kItems, kLanguageProtocol, "--language CODE",
+     "with --type items: an ISO 639-1 code, such as de", "de", CheckLanguageSetting, LanguageCodes},
 };
 
 // An unknown name does not compile.

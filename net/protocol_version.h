@@ -46,6 +46,9 @@ inline constexpr ProtocolVersion kRecordsProtocol = 4;
 inline constexpr ProtocolVersion kExpiryProtocol = 4;
 // Ranked searches carry a budget of work, and replies say what they spent.
 inline constexpr ProtocolVersion kBudgetProtocol = 4;
+// The first version with the setting `language`, and whose nodes all have this release's rules of
+// relevance.
+inline constexpr ProtocolVersion kLanguageProtocol = 4;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

@@ -378,7 +378,8 @@ constexpr CommandSpec kCommands[] = {
     {"collection set",
      "NAME KEY VALUE",
      "change a setting of a collection of items",
-     "The settings are ranking (weight or relevance), clicks (true or false) and fields (JSON). No "
+     "The settings are ranking (weight or relevance), clicks (true or false), fields (JSON) and "
+     "language (an ISO 639-1 code, such as de). An empty VALUE removes the last two. No "
      "reload is needed, and every node obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance",
      3,

@@ -48,7 +48,17 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
                static_cast<storage::Ranking>(record.Get(kRanking).value),
                record,
                nullptr,
-               collection.generation ? replication::kNever : leased.learned_at};
+               collection.generation ? replication::kNever : leased.learned_at,
+               std::string(record.Get(net::SettingNamed("language")))};
+}
+
+// Release 0.3.0 finds no word in such a member, and then cannot load any of the synonyms.
+bool HasOnlySigns(std::string member) {
+  for (const std::string_view sign : {"&", "＆", "×"}) {
+    for (size_t at = member.find(sign); at != std::string::npos; at = member.find(sign, at))
+      member.replace(at, sign.size(), " ");
+  }
+  return storage::WordsOf(member).empty();
 }
 
 Generation GenerationAfter(const CatalogRecord& record, CatalogRuntime* runtime) {
@@ -132,26 +142,25 @@ void Collections::Search(CollectionRef collection, PlanFor plan_for, const CallO
 }
 
 void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
-  Resolve(search->collection, Access::kInspect, search->options,
-          [this, search](const Result<Scope>& scope) {
-            if (!scope.ok()) return search->done(scope.status(), {});
-            if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
-              return search->done(Status::Ok(), std::move(search->unconfirmed->second));
-            }
-            const OptionState& revision = scope->record.Get(Option::kSynonyms);
-            if (revision.value == 0) return SearchScope(search, *scope);
-            synonyms_.Get(
-                scope->name, revision, search->options.DeadlineMillis(),
-                [this, search, whole = *scope](const Result<SynonymsPtr>& synonyms) mutable {
-                  if (!synonyms.ok()) return search->done(synonyms.status(), {});
-                  whole.synonyms = *synonyms;
-                  SearchScope(search, whole);
-                });
-          });
+  Resolve(
+      search->collection, Access::kInspect, search->options, [this, search](Result<Scope> scope) {
+        if (!scope.ok()) return search->done(scope.status(), {});
+        if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
+          return search->done(Status::Ok(), std::move(search->unconfirmed->second));
+        }
+        const OptionState& revision = scope->record.Get(Option::kSynonyms);
+        if (revision.value == 0) return SearchScope(search, std::move(*scope));
+        synonyms_.Get(scope->name, revision, search->options.DeadlineMillis(),
+                      [this, search, whole = *scope](const Result<SynonymsPtr>& synonyms) mutable {
+                        if (!synonyms.ok()) return search->done(synonyms.status(), {});
+                        whole.synonyms = *synonyms;
+                        SearchScope(search, std::move(whole));
+                      });
+      });
 }
 
-void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search,
-                              const Scope& scope) try {
+void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope scope) try {
+  scope.has_language_protocol = runtime_->view()->ring->protocol >= net::kLanguageProtocol;
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
   coordinator_->Search(std::move(*plan), scope.ForRead(search->options),
@@ -255,6 +264,10 @@ Status Collections::ReplaceSynonyms(const std::string& name, const storage::Syno
                                     const CallOptions& options) {
   Result<CatalogRecord> record = ReadForChange(name, true, options);
   if (!record.ok()) return record.status();
+  for (const std::vector<std::string>& group : synonyms.groups()) {
+    if (std::ranges::any_of(group, HasOnlySigns))
+      TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kLanguageProtocol, "signs as synonyms"));
+  }
   const std::vector<Value> chunks = replication::EncodeChunks(synonyms);
   Set(&*record, Option::kSynonyms, static_cast<uint8_t>(chunks.size()));
   const OptionState revision = record->Get(Option::kSynonyms);

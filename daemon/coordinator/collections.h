@@ -57,6 +57,9 @@ struct Scope {
   SynonymsPtr synonyms{};  // only in the scope that Collections::Search passes; null: none
   // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
   replication::Millis learned_at = 0;
+  std::string language{};  // empty: none
+  // Whether the cluster has net::kLanguageProtocol. Only Collections::Search sets it.
+  bool has_language_protocol = true;
 
   CallOptions ForRead(CallOptions options) const {
     options.learned_at = learned_at;
@@ -160,7 +163,7 @@ class Collections {
 
  private:
   struct PendingSearch;
-  void SearchScope(const std::shared_ptr<PendingSearch>& search, const Scope& scope);
+  void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope scope);
   void ResolveSearch(const std::shared_ptr<PendingSearch>& search);
   Result<PublishIntent> ReadIntent(const std::string& name, const CallOptions& options);
   Status CheckCount(const std::string& lead, const std::string& current_lead, uint64_t expected,

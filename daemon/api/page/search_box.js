@@ -96,7 +96,7 @@ let catalogRows = new Map();  // by name
 let catalogDue = 0;
 let listing = null;  // the requests for the page
 
-function catalogRow({ name, type, ranking = 'weight', half_life, clicks }) {
+function catalogRow({ name, type, ranking = 'weight', language, half_life, clicks }) {
   let row = catalogRows.get(name);
   if (!row) {
     const link = make('a', { href: '#' + new URLSearchParams({ collection: name }) }, name || $('collection').placeholder);
@@ -106,7 +106,8 @@ function catalogRow({ name, type, ranking = 'weight', half_life, clicks }) {
   }
   write(row.querySelector('.type'), type);
   write(row.querySelector('.settings'), type !== 'items' ? ''
-    : [`ranking by ${ranking}`, half_life && `half-life ${half_life}`, clicks && 'clicks on'].filter(Boolean).join(', '));
+    : [`ranking by ${ranking}`, language && `language ${language}`, half_life && `half-life ${half_life}`,
+       clicks && 'clicks on'].filter(Boolean).join(', '));
   return row;
 }
 
