@@ -14,16 +14,30 @@ int PrintSynonyms(Output& out, const net::SynonymGroups& groups) {
   return kExitDone;
 }
 
+// The node counts groups, but the user sees lines.
+int FailAtSynonymLine(Context& context, std::string_view file, const std::vector<size_t>& lines) {
+  net::Problem problem = context.client().problem();
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const std::string group = StrCat("synonym group ", i + 1, ':');
+    if (!problem.detail.starts_with(group)) continue;
+    problem.detail.replace(0, group.size(), StrCat(file, ": line ", lines[i], ':'));
+    return context.out().Fail(ExplainProblem(problem, context.settings().nodes_named));
+  }
+  return context.FailCall();
+}
+
 int LoadSynonyms(Context& context, const std::string& name, const std::string& path) {
   Output& out = context.out();
   const auto input = Input::Open(path, context.process().in_fd, context.process().cancel_fd);
-  const auto groups = input.ok() ? ReadSynonymsFile(input->get()) : input.status();
+  std::vector<size_t> lines;
+  const auto groups = input.ok() ? ReadSynonymsFile(input->get(), &lines) : input.status();
   if (context.interrupted()) return out.Fail({kExitInterrupted, "interrupted", "interrupted", ""});
   if (!groups.ok()) {
     return out.Fail(
         {kExitUsage, "input", Escaped(groups.status().message()), "Nothing was changed."});
   }
-  if (!context.client().ReplaceSynonyms(name, *groups).ok()) return context.FailCall();
+  if (!context.client().ReplaceSynonyms(name, *groups).ok())
+    return FailAtSynonymLine(context, (*input)->name(), lines);
   if (out.json()) return PrintSynonyms(out, *groups);
   out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()),
                   groups->size() == 1 ? " group" : " groups", " of synonyms"));

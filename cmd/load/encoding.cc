@@ -196,6 +196,14 @@ std::string_view GuessEncoding(std::string_view text) {
   return GuessByLetters(bytes, kOtherAlphabets, 1000);
 }
 
+std::string_view GuessCodePage(std::string_view text) {
+  const std::string_view guess = GuessEncoding(text);
+  if (guess != "ISO-8859-1" && guess != "ISO-8859-15" && guess != kWesternCodePage) return guess;
+  // These are Icelandic letters in Windows-1252, and far more often Turkish ones.
+  return text.find_first_of("\xd0\xdd\xde\xf0\xfd\xfe") == std::string_view::npos ? kWesternCodePage
+                                                                                  : "WINDOWS-1254";
+}
+
 size_t CountLetterParts(std::string_view text) {
   size_t parts = 0;
   for (size_t i = 0; i + 1 < text.size(); ++i) {

@@ -426,20 +426,13 @@ std::optional<ListKind> JudgeCommented(ListSample sample) {
   return kind;
 }
 
-// Excel writes CSV in the system's code page. That of Western Europe is read without asking.
 ListKind JudgeEncodingOfTable(ListKind table, std::string_view sample, const Lines& lines,
                               const TextOrigin& origin) {
   const bool is_known = !origin.encoding.empty() || origin.has_mark || origin.sheet;
   if (is_known || lines.not_utf8 <= lines.not_ascii) return table;
-  const std::string_view guess = GuessEncoding(sample);
-  if (guess != "ISO-8859-1" && guess != "ISO-8859-15" && guess != "WINDOWS-1252") {
-    return lines.not_utf8 > 1 ? NotUtf8(guess) : table;
-  }
-  // These are Icelandic letters in Windows-1252, and far more often Turkish ones.
-  if (sample.find_first_of("\xd0\xdd\xde\xf0\xfd\xfe") != std::string_view::npos) {
-    return lines.not_utf8 > 1 ? NotUtf8("WINDOWS-1254") : table;
-  }
-  table.decode_as = "WINDOWS-1252";
+  const std::string_view guess = GuessCodePage(sample);
+  if (guess != kWesternCodePage) return lines.not_utf8 > 1 ? NotUtf8(guess) : table;
+  table.decode_as = guess;
   return table;
 }
 

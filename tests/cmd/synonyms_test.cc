@@ -27,10 +27,75 @@ TEST_CASE("a file of synonyms may have comments, quotes, empty cells, any line e
   CHECK(ReprintedSynonyms({"\xff\xfex\0,\0y\0", 8}) == "x, y\n");
 }
 
-TEST_CASE("an invalid line of synonyms is named") {
-  for (const std::string line : {"a", "a;b", "a, b => c", "a,\"b", "\"a\"b,c", "a,\xe9"}) {
-    CHECK(ReprintedSynonyms("x,y\r\n\r\n" + line).starts_with("text: line 3: "));
+TEST_CASE("synonyms may have the separators and the encoding of any table, or be JSON") {
+  for (const char* text : {"café;bistro;;\n;;;\n", "café\t\"bistro\"\t# x, y", "café | bistro",
+                           "caf\xe9, bistro", "sep=;\r\ncafé;bistro", "café,\tbistro",
+                           R"({"synonyms": [["café", "bistro"]]})", R"( [["café","bistro"]])"}) {
+    CHECK(ReprintedSynonyms(text) == "café, bistro\n");
   }
+  CHECK(ReprintedSynonyms("1,5 l;1500 ml\na;b") == "\"1,5 l\", 1500 ml\na, b\n");
+  CHECK(ReprintedSynonyms("a\t\"b #2\"") == "a, \"b #2\"\n");
+  for (const char* text : {R"({"sofa":["couch"]})", R"([["a","b"])", R"(["a","b"])"})
+    CHECK(Mentions(ReprintedSynonyms(text), "JSON"));
+  CHECK(Mentions(ReprintedSynonyms("PK\x03\x04"), "workbook"));
+}
+
+TEST_CASE("comments and marks within members keep their meaning, and printed synonyms read back") {
+  for (const char* text : {"a,b #note", "a,b, #c, d", R"(a,"b"# 5")", "#1, \"x\na,b"})
+    CHECK(ReprintedSynonyms(text) == "a, b\n");
+  CHECK(ReprintedSynonyms(R"(k,"1,000")") == "k, \"1,000\"\n");
+  CHECK(ReprintedSynonyms("16:9, std::map, Re:Zero") == "16:9, std::map, Re:Zero\n");
+  for (const std::string member : {"a, b", "a -> b", "a → b", "a: b", "a=b", "a;b", "a|b", "a #2",
+                                   "\"a\" #", " a ", "[", "a，b", "sep="}) {
+    for (const net::SynonymGroups& groups :
+         {net::SynonymGroups{{member, "x"}}, net::SynonymGroups{{"x", member}}}) {
+      const std::string line = SynonymsLine(groups[0]);
+      TextInput input(line);
+      const auto read = ReadSynonymsFile(&input);
+      CAPTURE(line);
+      CHECK((read.ok() && *read == groups));
+    }
+  }
+}
+
+TEST_CASE("an invalid or ambiguous line of synonyms is named") {
+  for (const std::string line :
+       {"a", "a;b", "a, b => c", "a,\"b", "\"a\"b,c", "a,\xe9", "sofa -> couch, settee",
+        "sofa → couch, settee", "sofa = couch, settee", "sofa=couch,settee", "sofa, couch = settee",
+        "sofa: couch, settee", "sofa\tcouch, settee", "sofa,\"couch, settee\"",
+        "hb pencil, pencil #2, graphite", "best, top, #1", "red, color #f00, crimson",
+        "手机，电话, phone"}) {
+    CAPTURE(line);
+    CHECK(ReprintedSynonyms("é,y\r\n\r\n" + line).starts_with("text: line 3: "));
+  }
+  CHECK(ReprintedSynonyms("sofa;couch, settee").starts_with("text: line 1: "));
+  CHECK(ReprintedSynonyms("a;b\nsofa;couch, settee").starts_with("text: line 2: "));
+}
+
+TEST_CASE("a group of synonyms beyond a limit is named by its line") {
+  LiveNode node;
+  node.Ok({"collection", "create", "c", "--type", "items"});
+  for (const std::string line : {"a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q,r", "a, b c d e f"}) {
+    const auto ran = node.Run({"-C", "c", "synonyms", "-"}, {.input = "# x\na,b\n\n" + line});
+    CHECK(ran.status == 4);
+    CHECK(Mentions(ran.error, "standard input: line 4: expected"));
+  }
+}
+
+TEST_CASE("a language is a code that is completed, corrected in errors, and can be removed") {
+  LiveNode node;
+  node.Ok({"collection", "create", "c", "--type", "items", "--language", "ru"});
+  for (const auto& [typed, advice] : {std::pair("german", "write \"de\""),
+                                      {"zh-CN", "write \"zh\""},
+                                      {"FR", "write \"fr\""},
+                                      {"xx", "ISO 639-1"}}) {
+    CHECK(Mentions(node.Run({"collection", "set", "c", "language", typed}).error, advice));
+  }
+  CHECK(Mentions(node.Ok({"collection", "show", "c"}), "language   ru"));
+  CHECK(node.Ok({"completion", "collections", "--", "collection", "set", "c", "language", "z"}) ==
+        "za\nzh\nzu\n");
+  node.Ok({"collection", "set", "c", "language", ""});
+  CHECK_FALSE(Mentions(node.Ok({"collection", "show", "c"}), "language"));
 }
 
 TEST_CASE("settings and synonyms survive a replacement, a backup and a restore") {
