@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "daemon/replication/mixed_rules.h"
 #include "daemon/replication/peer_budget.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/range_reader.h"
@@ -480,11 +481,14 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   const WordRange fenced = RangeOf(request.fences);
   storage::SearchPlan plan = request.plan.ForMerge(fenced);
   plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
+  const bool may_mix_rules = MayMixRules(*ring_, plan);
+  if (may_mix_rules) plan.after = CursorByOwnRules(plan, *parts_.store);
   const Status status = parts_.store->Search(plan, &reply.page);
   reply.spent = SpentOn(plan);
   if (reply.spent > request.budget) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
-  reply.end = !CutToMessageSize(&reply.page) && reply.page.size() < plan.limit;
+  // Release 0.3.0 would go on from its own key of the last item, which may be earlier or invalid.
+  reply.end = !CutToMessageSize(&reply.page) && (reply.page.size() < plan.limit || may_mix_rules);
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
   reply.busy = parts_.is_busy && parts_.is_busy();
   replies_[index] = Encode(HeadWithPromise(), reply);
@@ -495,6 +499,8 @@ void Batch::Search(size_t index, const SearchRequest& request) {
   searched_ = request.fences;
   SearchRequest timed = request;
   timed.plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
+  if (MayMixRules(*ring_, timed.plan))
+    timed.plan.after = CursorByOwnRules(timed.plan, *parts_.store);
   SearchReply reply;
   const Status status = SearchPartitions(*ring_, *parts_.store, timed, &reply);
   reply.spent = SpentOn(timed.plan);

@@ -21,6 +21,7 @@ from urllib.parse import urlencode
 
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
+from mixed_relevance import check_spellings, load_spellings, require_language_refused
 from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
                           require_old_release_refuses, use_features)
 from updates import Updates
@@ -406,11 +407,13 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
                 cluster.wait_until_switched()
         for coordinator in cluster.nodes:
             folded.check(coordinator)
+            check_spellings(coordinator)
             updates.check(coordinator)
         wait_until(lambda: not updates.mismatches(node, "one"),
                    f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
+            require_language_refused(node)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
@@ -419,6 +422,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     first = cluster.nodes[0]
     output_of(first.command(old, "add", "-", stdin=format_dump(CATALOG | FOLDED)))
     use_features(cluster, old)
+    load_spellings(first)
     ItemClient().load_catalog(first, old)
     words, items = exactly(CATALOG | DEFAULT_WORDS), exactly(CATALOG)
     folded = FoldedSearches(first)
