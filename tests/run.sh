@@ -57,6 +57,13 @@ stage() {
   await_stage "$1"
 }
 
+# For start_stage: runs a command on the CPU time that no other process wants. Where the system
+# refuses that policy, the lowest priority is the nearest thing.
+when_idle() {
+  chrt --idle --pid 0 "$BASHPID" || renice -n 19 -p "$BASHPID"
+  "$@"
+}
+
 # Runs the CTest tests of a preset, and counts each of them. Further arguments go to CTest.
 ctest_stage() {
   local preset=$1 log=build/test/$1-tests.log started=$SECONDS total bad skipped
@@ -115,7 +122,10 @@ run_test_stages() {
   if (($#)); then
     layer_stages dev "$1" || true
   else
+    # Many tests wait for most of their time. `./dev check` completes this build, and judges it.
+    [[ -z ${TRIFECTA_CI:-} ]] || start_stage "tsan: prebuild" when_idle build_preset tsan
     if stage "dev: build" build_preset dev; then ctest_stage dev || true; fi
+    wait
   fi
   finish
 }
@@ -125,19 +135,18 @@ run_check_stages() {
     export TRIFECTA_ANALYZE=1
     stage "release: build" build_preset release || true
   fi
-  # These stages share the CPUs, so that none is idle while the last file of a stage compiles. The
-  # tests have deadlines, and so run afterwards.
-  start_stage model tests/model/run.sh
-  start_stage lint lint_files
+  # These two fill the gaps of the other stages, so their seconds include much waiting.
+  start_stage model when_idle tests/model/run.sh
+  start_stage lint when_idle lint_files
   local preset built=()
   for preset in asan tsan; do
     if stage "$preset: build" build_preset "$preset"; then built+=("$preset"); fi
   done
-  await_stage model || true
-  await_stage lint || true
   for preset in "${built[@]}"; do
     ctest_stage "$preset" || true
     [[ $preset != asan ]] || fuzz_stage || true
   done
+  await_stage model || true
+  await_stage lint || true
   finish
 }
