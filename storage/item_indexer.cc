@@ -37,7 +37,11 @@ void ItemIndexer::Index(RecentItems* items) const {
     const Epoch::Guard guard(layers_->epoch());
     return FindKnownBodies(layers_->view(), records);
   };
-  items->Index(*find({}).index, find);
+  const std::shared_ptr<const SegmentSet> segments = [this] {
+    const Epoch::Guard guard(layers_->epoch());
+    return layers_->view().index;
+  }();
+  items->Index(*segments, find);
 }
 
 void ItemIndexer::IndexTails() {

@@ -10,6 +10,7 @@
 #include "storage/index/inversion.h"
 #include "storage/index/segment_merge.h"
 #include "tests/storage/item_model.h"
+#include "tests/storage/segment_of.h"
 #include "tests/support/folder_image.h"
 
 namespace trifecta::storage {
@@ -50,15 +51,6 @@ TEST_CASE("A posting list gives back its ranks, in order and by seeking, at any 
       REQUIRE(list.rank() == *expected.lower_bound(target));
     }
   }
-}
-
-// Of the entries whose position is `first` modulo `step`.
-LiveSegment SegmentOf(const test::EntryMap& entries, size_t first = 0, size_t step = 1) {
-  std::vector<IndexedItem> items;
-  for (size_t i = 0; const auto& [key, state] : entries) {
-    if (i++ % step == first) items.push_back({key, state.value.bytes(), state.weight});
-  }
-  return LiveSegment(*BuildSegment(items, nullptr));
 }
 
 TEST_CASE(

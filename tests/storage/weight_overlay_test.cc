@@ -6,6 +6,7 @@
 #include "storage/index/inversion.h"
 #include "storage/search/item_search.h"
 #include "tests/storage/item_model.h"
+#include "tests/storage/segment_of.h"
 
 namespace trifecta::storage {
 namespace {
@@ -16,12 +17,7 @@ struct OverlaidSegment {
 
   // As a merge does.
   void ReplaceSegment() {
-    std::vector<IndexedItem> rows;
-    rows.reserve(stored.size());
-    for (const auto& [key, state] : stored)
-      rows.push_back({key, state.value.bytes(), state.weight});
-    index =
-        std::make_shared<SegmentSet>(SegmentSet{{LiveSegment(*BuildSegment(rows, nullptr))}, {}});
+    index = std::make_shared<SegmentSet>(SegmentSet{{SegmentOf(stored)}, {}});
   }
 
   void Write(const Item& item, uint64_t weight) {
