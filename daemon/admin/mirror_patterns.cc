@@ -1,7 +1,9 @@
 #include "daemon/admin/mirror_patterns.h"
 
+#include <algorithm>
 #include <chrono>
 #include <map>
+#include <optional>
 #include <string_view>
 
 #include "daemon/replication/operation.h"
@@ -10,16 +12,45 @@
 namespace trifecta::daemon {
 namespace {
 
-Result<bool> MatchesAnyCollection(std::string_view pattern, Collections* collections,
-                                  const CallOptions& options) {
-  if (pattern == "*") return true;  // the default collection
-  const bool is_prefix = pattern.ends_with('*');
-  if (is_prefix) pattern.remove_suffix(1);
-  // A name sorts before all others that begin with it.
-  const auto first = collections->List(pattern, "", 1, options);
-  if (!first.ok()) return first.status();
-  return !first->empty() && (is_prefix || first->front().name == pattern);
-}
+// Matches patterns against the first page of the catalog, which it reads once. Only a pattern that
+// sorts after a full page needs a read of its own.
+class PatternMatcher {
+ public:
+  PatternMatcher(Collections* collections, const CallOptions& options)
+      : collections_(collections), options_(options) {}
+
+  Result<bool> MatchesAnyCollection(std::string_view pattern) {
+    if (pattern == "*") return true;  // the default collection
+    const bool is_prefix = pattern.ends_with('*');
+    if (is_prefix) pattern.remove_suffix(1);
+    // A name sorts before all others that begin with it.
+    const Result<std::string> first = FirstNameWith(pattern);
+    if (!first.ok()) return first.status();
+    return is_prefix ? !first->empty() : *first == pattern;
+  }
+
+ private:
+  static constexpr size_t kPageNames = 100;
+
+  // "" if no name has the prefix.
+  Result<std::string> FirstNameWith(std::string_view prefix) {
+    if (!page_) {
+      auto read = collections_->List("", "", kPageNames, options_);
+      if (!read.ok()) return read.status();
+      page_ = std::move(*read);
+    }
+    const auto next = std::ranges::lower_bound(*page_, prefix, {}, &replication::NamedRecord::name);
+    if (next != page_->end()) return next->name.starts_with(prefix) ? next->name : "";
+    if (page_->size() < kPageNames) return std::string();
+    const auto later = collections_->List(prefix, "", 1, options_);
+    if (!later.ok()) return later.status();
+    return later->empty() ? "" : later->front().name;
+  }
+
+  Collections* const collections_;
+  const CallOptions options_;
+  std::optional<std::vector<replication::NamedRecord>> page_;
+};
 
 std::string UnmatchedPatternText(std::string_view pattern) {
   return StrCat("the mirror pattern '", pattern,
@@ -36,8 +67,9 @@ void NoteUnmatchedPatterns(const ClusterSnapshot& cluster, Collections* collecti
     for (const std::string& pattern : node.status->mirror_patterns)
       addresses_by_pattern[pattern].push_back(node.member.address);
   }
+  PatternMatcher matcher(collections, options);
   for (const auto& [pattern, addresses] : addresses_by_pattern) {
-    const Result<bool> matches = MatchesAnyCollection(pattern, collections, options);
+    const Result<bool> matches = matcher.MatchesAnyCollection(pattern);
     if (!matches.ok()) return;
     if (*matches) continue;
     notes->push_back(StrCat(addresses.size() == 1 ? "search node " : "search nodes ",
@@ -48,8 +80,8 @@ void NoteUnmatchedPatterns(const ClusterSnapshot& cluster, Collections* collecti
 net::Millis MirrorPatternCheck::Step() {
   constexpr std::chrono::seconds kReadTime{2};
   if (unchecked_.empty()) return replication::kNever;
-  const Result<bool> matches =
-      MatchesAnyCollection(unchecked_.back(), collections_, CallOptions().ForPart(kReadTime));
+  const Result<bool> matches = PatternMatcher(collections_, CallOptions().ForPart(kReadTime))
+                                   .MatchesAnyCollection(unchecked_.back());
   if (!matches.ok()) return replication::kNever;  // until the next poll
   if (!*matches) logger_->Warning(UnmatchedPatternText(unchecked_.back()));
   unchecked_.pop_back();
