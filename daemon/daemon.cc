@@ -74,8 +74,8 @@ Daemon::Daemon(Config config, DaemonParts parts)
       metrics_(TRIFECTA_VERSION),
       slow_log_(log_) {
   slow_log_.SetThreshold(config_.slow_request);
-  visitors_.Configure(config_.search_key_rate, *net::ParseIpNetworks(config_.trusted_proxies));
-  visitors_.set_search_budget(config_.search_key_budget);
+  visitors_.Configure(config_.search_key_rate, config_.search_key_budget,
+                      *net::ParseIpNetworks(config_.trusted_proxies));
   context_.visitors = &visitors_;
   context_.bulk_window = &bulk_window_;
   context_.readiness = &readiness_;
@@ -433,8 +433,8 @@ void Daemon::TakeConfig(const Effective& fresh) {
   parts_.log->SetLevel(config_.log_level);
   parts_.log->SetFormat(config_.log_format);
   slow_log_.SetThreshold(config_.slow_request);
-  visitors_.Configure(config_.search_key_rate, *net::ParseIpNetworks(config_.trusted_proxies));
-  visitors_.set_search_budget(config_.search_key_budget);
+  visitors_.Configure(config_.search_key_rate, config_.search_key_budget,
+                      *net::ParseIpNetworks(config_.trusted_proxies));
   for (const std::string& line : report.changed) log_->Info(line);
   for (const std::string& line : report.needs_restart) log_->Warning(line);
   log_->Info(StrCat("reloaded: ", report.changed.size(), " changed, ", report.needs_restart.size(),

@@ -7,6 +7,7 @@
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/status_page_files.h"
+#include "daemon/api/visitor_errors.h"
 #include "daemon/cluster/peer_handler.h"
 #include "net/http_text.h"
 #include "net/url.h"
@@ -131,11 +132,15 @@ net::Route Gated(const ApiContext& context, ApiRoute route) {
                     route.streams_body,
                     nullptr,
                     route.body_bytes_max};
-  served.handler = [&context, route](const net::Request& request, net::Response& response) {
+  const bool serves_visitors = TakesKeys(route);
+  served.handler = [&context, route, serves_visitors](const net::Request& request,
+                                                      net::Response& response) {
     if (PassesGate(context, route, request, &response)) Handle(context, route, request, &response);
+    if (serves_visitors && IsFromVisitor(context, request)) HideServerErrorCause(&response);
   };
   served.is_quick = route.is_quick;
   served.needs_no_body = route.needs_no_body;
+  if (route.has_bulk_route) served.too_large_remedy = "use the bulk route for many entries";
   served.for_anybody = !route.gated;
   served.admit = [&context, route](net::HttpHead& head, net::Response& refusal) {
     return Admit(context, route, head, &refusal);

@@ -89,10 +89,6 @@ Refusal CheckRoute(const net::Grant& grant, const ApiRoute& route, std::string_v
   return std::nullopt;
 }
 
-bool RequiresToken(const ApiContext& context) {
-  return context.token != nullptr && context.token->required();
-}
-
 bool IsPeer(const AccessToken& tokens, const net::HttpHead& head) {
   return tokens.Judge(head.Header("authorization"), Right::kPeer) == AccessToken::Verdict::kAllowed;
 }
@@ -219,6 +215,10 @@ bool IsReadableByAnyOrigin(const AccessToken* tokens, const net::HttpHead& head)
 }
 
 }  // namespace
+
+bool RequiresToken(const ApiContext& context) {
+  return context.token != nullptr && context.token->required();
+}
 
 bool TakesKeys(const ApiRoute& route) {
   return std::ranges::any_of(route.parameters, [](std::string_view name) {

@@ -18,6 +18,8 @@ inline bool ChangesState(std::string_view method) { return method != "GET" && me
 
 bool TakesKeys(const ApiRoute& route);
 
+bool RequiresToken(const ApiContext& context);
+
 // Checks the host, the origin and the credential. Sets `head.grant` if it admits a client to a
 // gated route.
 bool Authorize(const ApiContext& context, const ApiRoute& route, net::HttpHead& head,

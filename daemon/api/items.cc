@@ -145,6 +145,7 @@ std::vector<ApiRoute> ItemRoutes() {
       {"DELETE", kItem, ForItem<DeleteItem>, {"consistency", "generation"}}};
   for (ApiRoute& write : routes) {
     write.is_quick = IsShortWrite;
+    write.has_bulk_route = !write.pattern.ends_with('*');
     write.inserts = write.method == "POST" || write.method == "PUT";
   }
   routes.push_back({"GET", kItems, ForItem<GetItem>, {"id", "consistency", "generation"}});

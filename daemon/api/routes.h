@@ -52,6 +52,7 @@ struct ApiRoute {
   bool (*is_quick)(std::string_view body) = nullptr;  // net::Route::is_quick
   bool inserts = false;                               // evaluates "If-None-Match: *"
   bool needs_no_body = false;                         // net::Route::needs_no_body
+  bool has_bulk_route = false;                        // which a 413 then recommends
   Resource resource = Resource::kCluster;
 };
 

@@ -29,10 +29,11 @@ VisitorLimits::VisitorLimits(trifecta::Clock* clock, Logger* logger, size_t entr
       click_requests_(std::chrono::minutes(1), entries_max),
       clicks_(std::chrono::minutes(1), entries_max) {}
 
-void VisitorLimits::Configure(unsigned search_key_rate,
+void VisitorLimits::Configure(unsigned search_key_rate, std::chrono::milliseconds search_budget,
                               std::vector<net::IpNetwork> trusted_proxies) {
   const MutexLock lock(&mutex_);
   search_key_rate_ = search_key_rate;
+  search_budget_ = search_budget;
   trusted_proxies_ = std::move(trusted_proxies);
 }
 

@@ -27,11 +27,11 @@ class VisitorLimits {
   explicit VisitorLimits(Clock* clock, Logger* logger = NullLogger(),
                          size_t entries_max = kEntriesMax);
 
-  // A rate of 0 means no limit.
-  void Configure(unsigned search_key_rate, std::vector<net::IpNetwork> trusted_proxies);
+  // `search_budget` bounds the work of one request with a search key. A rate or a budget of 0 means
+  // no limit.
+  void Configure(unsigned search_key_rate, std::chrono::milliseconds search_budget,
+                 std::vector<net::IpNetwork> trusted_proxies);
 
-  // The work of one request with a search key; 0 means no limit.
-  void set_search_budget(std::chrono::milliseconds work) { search_budget_ = work; }
   std::chrono::milliseconds search_budget() const { return search_budget_; }
   void CountCostlyRequest() { ++costly_requests_; }
   uint64_t costly_requests() const { return costly_requests_; }

@@ -168,6 +168,7 @@ std::vector<ApiRoute> WordRoutes() {
       {"DELETE", "/api/v1/words/*", ForPath<Delete>, {"consistency"}}};
   for (ApiRoute& write : routes) {
     write.is_quick = IsShortWrite;
+    write.has_bulk_route = !write.pattern.ends_with('*');
     write.inserts = write.method != "DELETE";
   }
   routes.push_back({"GET", "/api/v1/words", ForQuery<Get>, {"word", "consistency"}});

@@ -132,6 +132,7 @@ struct Route {
   // minute.
   bool for_anybody = false;
   bool needs_no_body = false;  // a POST may then omit Content-Length, as `curl -X POST` does
+  std::string_view too_large_remedy = "send less in one request";  // a constant; ends a 413
 
   // Whether cpp-httplib serves it (net/http/peer_server.h). Such a route is a POST to a literal
   // path, with a buffered body; its handler neither streams nor defers the response.

@@ -64,12 +64,9 @@ void TakeRequestId(PendingRequest* request) {
 }
 
 Response TooLarge(const Route& route) {
-  const bool has_bulk_route =
-      route.pattern.ends_with("/words") || route.pattern.ends_with("/items");
-  return ProblemResponse(
-      413, "too_large",
-      StrCat("the request body exceeds ", route.body_bytes_max, " bytes; ",
-             has_bulk_route ? "use the bulk route for many entries" : "send less in one request"));
+  return ProblemResponse(413, "too_large",
+                         StrCat("the request body exceeds ", route.body_bytes_max, " bytes; ",
+                                route.too_large_remedy));
 }
 
 // The name of a header that cpp-httplib would act on, and that nodes never send; "" if the request

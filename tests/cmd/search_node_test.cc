@@ -5,6 +5,7 @@
 #include "tests/cmd/tool.h"
 #include "tests/daemon/cluster/node_process.h"
 #include "tests/support/catch.h"
+#include "tests/support/raw_client.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -78,6 +79,11 @@ TEST_CASE_METHOD(ReplicaAndSearchNode,
   CHECK(Mentions(refusal, "check that this search node can reach " + replica->address()));
   CHECK(Mentions(refusal, "consistency=one"));
   CHECK_FALSE(Mentions(refusal, "1 of 1"));
+  const test::RawAnswer for_visitor =
+      test::RawClient(search->port())
+          .Ask("GET", "/api/v1/search?q=tri&consistency=quorum", "X-Forwarded-For: 192.0.2.1\r\n");
+  CHECK(for_visitor.status == 503);
+  CHECK_FALSE(Mentions(for_visitor.body, replica->address()));
   CHECK_FALSE(Mentions(test::Get(*search, "/api/v1/cluster"), "recover"));
   search->Kill();
   search->Start();

@@ -356,12 +356,12 @@ TEST_CASE("Each request of an Algolia batch is authorized and counted by itself"
   AlgoliaApi api;
   CHECK(api.Batch({"shop", "other"}).body ==
         R"({"message":"this search key is for another collection","status":403})");
-  api.visitors.Configure(3, {});
+  api.visitors.Configure(3, {}, {});
   CHECK(api.Batch({"shop", "shop", "shop", "shop"}).status == 400);
   CHECK(api.Batch({"shop", "shop"}).status == 200);
   CHECK(api.Batch({"shop", "shop"}).status == 429);
   CHECK(api.Batch({"shop"}).status == 200);
-  api.visitors.Configure(0, {});
+  api.visitors.Configure(0, {}, {});
   for (const auto& [key, status] : {std::pair{"full", 200},
                                     {"reader", 200},
                                     {"team", 200},
@@ -401,7 +401,7 @@ TEST_CASE("Algolia's API key counts only on its routes, and is not logged") {
 
 TEST_CASE("A request with a search key has one budget for its batch, and tokens have none") {
   AlgoliaApi api;
-  api.visitors.set_search_budget(std::chrono::milliseconds(1));
+  api.visitors.Configure(0, std::chrono::milliseconds(1), {});
   const auto add = [&](int first, int end) {
     for (int id = first; id < end; ++id)
       api.AddProduct(StrCat(R"({"id":"n)", id, R"(","text":"Dri)", std::string(1'000, 'l'), "\"}"));
@@ -419,7 +419,7 @@ TEST_CASE("A request with a search key has one budget for its batch, and tokens 
   api.Admin("GET", "shop/search?q=dri");
   CHECK_THAT(api.Call("GET", "/metrics", "", AsBearer("full")).body,
              Catch::Contains("trifecta_search_budget_exceeded_total 2\n"));
-  api.visitors.set_search_budget({});
+  api.visitors.Configure(0, {}, {});
   CHECK(api.Call("GET", search).status == 200);
 }
 
@@ -463,10 +463,24 @@ TEST_CASE("Errors of every layer reach a page in Algolia's shape") {
   CHECK(post("a/query", key, "{}") == 404);
   CHECK(post("a/query", key, std::string(70'000, ' ')) == 413);
   CHECK(post("*/queries", key, R"({"requests":[{"indexName":"a"},{"indexName":"a"}]})") == 400);
+  int status = 404;  // until two searches fall into the same second
+  for (int i = 0; i < 100 && status == 404; ++i) status = post("a/query", key, "{}");
+  CHECK(status == 429);
   for (const char* path : {"/1/indexes/*/queries", "/api/v1/collections/a/click"}) {
     CHECK(RawClient(node.port()).Ask("OPTIONS", path).headers["access-control-allow-methods"] ==
           "POST");
   }
+}
+
+TEST_CASE("A server error tells its cause to a token, but not to a search key") {
+  AlgoliaApi api;
+  api.readiness.Set(daemon::Phase::kDraining, "node-7 is draining");
+  const std::string search = "/api/v1/collections/shop/search?q=dri";
+  CHECK_THAT(api.Call("GET", search, "", AsBearer("viewer")).body, Catch::Contains("node-7"));
+  const net::Response refused = api.Call("GET", search, "", AsBearer(api.key));
+  CHECK(ProblemOf(refused) == "503 unavailable");
+  CHECK_THAT(refused.body, Catch::Contains(R"("retryable":true)") && !Catch::Contains("node-7"));
+  CHECK_THAT(api.Ids(""), Catch::Contains("503 ") && !Catch::Contains("node-7"));
 }
 
 TEST_CASE("A node that is not ready makes Algolia's clients try another host") {

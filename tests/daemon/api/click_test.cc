@@ -98,7 +98,7 @@ TEST_CASE("A client gets 60 click requests a minute, and only a trusted proxy ca
   const net::Response refused = api.Click("1");
   CHECK(ProblemOf(refused) == "429 rate_limited");
   CHECK(HeaderOf(refused, "Retry-After") == "40");
-  api.visitors.Configure(0, *net::ParseIpNetworks(std::vector<std::string>{"192.0.2.0/24"}));
+  api.visitors.Configure(0, {}, *net::ParseIpNetworks(std::vector<std::string>{"192.0.2.0/24"}));
   CHECK(api.Click("1").status == 204);
   api.headers.clear();
   CHECK(api.Click("1").status == 429);
@@ -121,7 +121,7 @@ TEST_CASE("A trusted proxy that names no client gets one warning an hour") {
   } log;
   ClickApi api;
   daemon::VisitorLimits limits(&api.wall, &log);
-  limits.Configure(0, *net::ParseIpNetworks(std::vector<std::string>{"192.0.2.9"}));
+  limits.Configure(0, {}, *net::ParseIpNetworks(std::vector<std::string>{"192.0.2.9"}));
   api.context.visitors = &limits;
   api.Click("1");
   api.remote = "192.0.2.9:1";
@@ -139,7 +139,7 @@ TEST_CASE("A trusted proxy that names no client gets one warning an hour") {
 
 TEST_CASE("search_key_rate limits each client's searches with keys, and not those with tokens") {
   ClickApi api;
-  api.visitors.Configure(2, {});
+  api.visitors.Configure(2, {}, {});
   for (int second = 0; second < 2; ++second) {
     for (const char* remote : {"192.0.2.1:1", "192.0.2.2:1"}) {
       api.remote = remote;
@@ -154,7 +154,7 @@ TEST_CASE("search_key_rate limits each client's searches with keys, and not thos
 TEST_CASE("Full tables refuse new clicks until entries expire, and let searches pass") {
   ClickApi api;
   daemon::VisitorLimits small(&api.wall, NullLogger(), 1);
-  small.Configure(1, {});
+  small.Configure(1, {}, {});
   api.context.visitors = &small;
   CHECK(api.Click("1").status == 204);
   CHECK(api.Click("2").status == 429);
