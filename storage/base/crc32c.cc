@@ -5,6 +5,7 @@
 #include <cstring>
 
 #include "storage/base/coding.h"
+#include "storage/base/prefetch.h"
 #include "storage/base/text.h"
 
 #if defined(__x86_64__)
@@ -37,9 +38,47 @@ uint32_t ByTable(const char* data, size_t size, uint32_t crc) {
 }
 
 #if defined(__x86_64__)
+// The instruction takes three cycles, but one can start in each. So a block is summed as four
+// independent stripes, whose sums are then joined.
+constexpr size_t kStripeBytes = 1024, kStripedBytes = 4 * kStripeBytes;
+
+// What a stripe of zeros makes of each byte of a sum. That is linear, so single bits determine it.
+constexpr std::array<std::array<uint32_t, 256>, 4> kPastStripe = [] {
+  std::array<std::array<uint32_t, 256>, 4> tables{};
+  for (unsigned bit = 0; bit < 32; ++bit) {
+    uint32_t crc = 1U << bit;
+    for (size_t i = 0; i < kStripeBytes; ++i) crc = (crc >> 8) ^ kTable[crc & 0xff];
+    std::array<uint32_t, 256>& table = tables[bit / 8];
+    const unsigned high = 1U << (bit % 8);
+    for (unsigned low = 0; low < high; ++low) table[high + low] = table[low] ^ crc;
+  }
+  return tables;
+}();
+
+uint64_t PastStripe(uint64_t crc) {
+  return kPastStripe[0][crc & 0xff] ^ kPastStripe[1][(crc >> 8) & 0xff] ^
+         kPastStripe[2][(crc >> 16) & 0xff] ^ kPastStripe[3][crc >> 24];
+}
+
+__attribute__((target("sse4.2"))) uint64_t ByStripes(const char* block, uint64_t first) {
+  constexpr size_t kLineBytes = 64;
+  // A page is usually checked at its first use, when it is in no CPU cache.
+  for (size_t at = 0; at < kStripedBytes; at += kLineBytes) Prefetch(block + at);
+  uint64_t second = 0, third = 0, fourth = 0;
+  for (const char* at = block; at < block + kStripeBytes; at += 8) {
+    first = _mm_crc32_u64(first, LoadFixed<uint64_t>(at));
+    second = _mm_crc32_u64(second, LoadFixed<uint64_t>(at + kStripeBytes));
+    third = _mm_crc32_u64(third, LoadFixed<uint64_t>(at + 2 * kStripeBytes));
+    fourth = _mm_crc32_u64(fourth, LoadFixed<uint64_t>(at + 3 * kStripeBytes));
+  }
+  return PastStripe(PastStripe(PastStripe(first) ^ second) ^ third) ^ fourth;
+}
+
 __attribute__((target("sse4.2"))) uint32_t ByInstruction(const char* data, size_t size,
                                                          uint32_t crc) {
   uint64_t wide = crc;
+  for (; size >= kStripedBytes; size -= kStripedBytes, data += kStripedBytes)
+    wide = ByStripes(data, wide);
   for (; size >= 8; size -= 8, data += 8) {
     uint64_t word;
     std::memcpy(&word, data, 8);

@@ -32,6 +32,18 @@ TEST_CASE("A CRC goes on over parts, wherever they are cut") {
   }
 }
 
+TEST_CASE("The CRC of whole pages equals that of their bytes taken one by one") {
+  std::string text;
+  uint32_t crc = 7;
+  for (const size_t size : {4'095, 4'096, 4'097, 8'192, 100'003}) {
+    while (text.size() < size) {
+      text.push_back(static_cast<char>((crc >> 11) + text.size()));
+      crc = Crc32c({&text.back(), 1}, crc);
+    }
+    CHECK(Crc32c(text, 7) == crc);
+  }
+}
+
 TEST_CASE("One flipped bit changes the CRC") {
   std::string text = "a frame of the log, say";
   const uint32_t right = Crc32c(text);
