@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/base/expiry.h"
+#include "storage/base/hash.h"
 #include "storage/view/view.h"
 
 namespace trifecta::storage {
@@ -11,6 +13,14 @@ namespace {
 void VisitExpiringRecords(const View& view, const auto& visit) {
   if (view.frozen != nullptr) visit(view.frozen->expiring());
   for (const MemtableSet::Part& part : view.active.parts()) visit(part.memtable->expiring());
+}
+
+// Reads no entry of the file. Corruption is left to the caller's lookup.
+bool HasNewestState(const View& view, const BaseFile& file, std::string_view key) {
+  const Tablet& tablet = view.tablets.For(key);
+  if (tablet.damaged() || view.FindRecord(key, HashBytes(key)) != nullptr) return false;
+  const Result<bool> is_newest = tablet.IsNewestIn(&file, key);
+  return is_newest.ok() && *is_newest;
 }
 
 }  // namespace
@@ -25,7 +35,7 @@ Status DueScan::Next(const View& view, uint64_t through, size_t limit, Page* key
   for (const auto& [number, file] : FilesOf(view.tablets.tablets())) {
     if (file->header().earliest_expiry == 0 || file->header().earliest_expiry > through) continue;
     files_.insert(earlier.files_.extract(number));
-    if (Status read = ScanFile(*file, limit, &files_[number], keys); !read.ok())
+    if (Status read = ScanFile(view, *file, limit, &files_[number], keys); !read.ok())
       status = std::move(read);
   }
   VisitExpiringRecords(view, [&](const ExpiringRecords& records) {
@@ -38,12 +48,18 @@ Status DueScan::Next(const View& view, uint64_t through, size_t limit, Page* key
   return status;
 }
 
-Status DueScan::ScanFile(const BaseFile& file, size_t limit, FilePlace* place, Page* keys) {
+Status DueScan::ScanFile(const View& view, const BaseFile& file, size_t limit, FilePlace* place,
+                         Page* keys) {
   Result<bool> more = true;
   while (more.ok() && *more) more = place->counted.Next(file, through_);
+  WordState expiring;
+  uint64_t expiry = 0;
   while (place->yielded.rows() < place->counted.rows() && keys->size() < limit) {
     TRIFECTA_RETURN_IF_ERROR(place->yielded.Next(file, through_).status());
-    keys->Add({place->yielded.key(), {}});
+    const ExpiryCursor& row = place->yielded;
+    if (std::exchange(expiry, row.expiry()) != row.expiry())
+      expiring.value = WithExpiry({}, expiry);
+    keys->Add({row.key(), HasNewestState(view, file, row.key()) ? expiring : WordState()});
   }
   left_ += place->counted.rows() - place->yielded.rows();
   return more.status();

@@ -1,6 +1,9 @@
 // A scan for the keys whose expiry has come. It keeps a place in each memtable and file, so it
-// yields an expiry once per layer, and also finds one that was past when it arrived. A newer layer
-// may have deleted or renewed the entry: the caller must look it up.
+// yields an expiry once per layer, and also finds one that was past when it arrived.
+//
+// If a file has the newest state of a key, the key comes with a value that holds only its expiry,
+// so IsDue is true of it. Any other key may have been deleted or renewed: the caller must look it
+// up.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +32,8 @@ class DueScan {
     ExpiryCursor yielded, counted;
   };
 
-  Status ScanFile(const BaseFile& file, size_t limit, FilePlace* place, Page* keys);
+  Status ScanFile(const View& view, const BaseFile& file, size_t limit, FilePlace* place,
+                  Page* keys);
 
   uint64_t through_ = 0, left_ = 0;
   std::map<uint64_t, ExpiringRecords::Cursor> memtables_;  // by ID

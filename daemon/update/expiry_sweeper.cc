@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <utility>
 
 #include "daemon/replication/ballot.h"
@@ -18,13 +19,16 @@ bool IsReplicaIn(const ClusterView& view, const QuorumSet& set) {
   return net::Contains(set.first, view.self) || net::Contains(set.second, view.self);
 }
 
-// In order, which suits the lookups and writes that follow.
-std::vector<std::string_view> DistinctKeysOf(const storage::Page& page) {
-  std::vector<std::string_view> keys(page.size());
-  for (size_t i = 0; i < keys.size(); ++i) keys[i] = page.word(i);
-  if (!std::ranges::is_sorted(keys)) std::ranges::sort(keys);
-  keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-  return keys;
+// Positions in the page, in the order of their keys, which suits the lookups and writes that
+// follow.
+std::vector<size_t> DistinctKeysOf(const storage::Page& page) {
+  std::vector<size_t> places(page.size());
+  std::iota(places.begin(), places.end(), 0);
+  const auto key = [&page](size_t place) { return page.word(place); };
+  if (!std::ranges::is_sorted(places, {}, key)) std::ranges::sort(places, {}, key);
+  const auto same = [&key](size_t a, size_t b) { return key(a) == key(b); };
+  places.erase(std::unique(places.begin(), places.end(), same), places.end());
+  return places;
 }
 
 }  // namespace
@@ -55,7 +59,8 @@ ExpirySweeper::Batch ExpirySweeper::Find(storage::DueScan* scan, uint64_t reache
   Batch batch;
   uint32_t partition = UINT32_MAX;
   UpdateRequest* request = nullptr;
-  for (const std::string_view key : DistinctKeysOf(keys_)) {
+  for (const size_t place : DistinctKeysOf(keys_)) {
+    const std::string_view key = keys_.word(place);
     if (const uint32_t next = view->PartitionOfWord(key); next != partition) {
       partition = next;
       const QuorumSet set = QuorumSetOf(view->partition(partition));
@@ -64,7 +69,9 @@ ExpirySweeper::Batch ExpirySweeper::Find(storage::DueScan* scan, uint64_t reache
       request = covers ? &batch.requests[set] : nullptr;
     }
     if (request == nullptr) continue;
-    const Result<Lookup> state = parts_.store->Get(key);
+    const WordState& scanned = keys_.state(place);
+    const Result<Lookup> state =
+        IsDue(key, scanned, reached) ? Lookup(scanned) : parts_.store->Get(key);
     if (!state.ok()) {
       ++batch.unreadable;
     } else if (IsDue(key, *state, reached)) {

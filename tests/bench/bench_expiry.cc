@@ -30,7 +30,8 @@ constexpr char kUsage[] = R"(usage: bench_expiry [FLAGS]
   --dir DIR   a directory on the disk to measure (the data set cache)
   --quick     10,000 entries: a smoke test, not a measurement
 
-The sweeper confirms each found key by a lookup, which here is often the first to touch its pages.
+Finding is what the sweeper does: a scan, and a lookup of each key that the scan cannot confirm.
+The deletes then look up every key, and here are often the first to touch its pages.
 "NO" marks a missed target.
 )";
 
@@ -56,7 +57,7 @@ void Fill(storage::Store* store, uint64_t count, bool all_expire) {
 }
 
 struct FindTimes {
-  double found_ms, confirmed_ms;
+  double found_ms, looked_up_ms;
 };
 
 FindTimes TimeFinding(uint64_t count, bool all_expire, const WorkFolder& work) {
@@ -64,18 +65,21 @@ FindTimes TimeFinding(uint64_t count, bool all_expire, const WorkFolder& work) {
   Fill(store.get(), count, all_expire);
   storage::DueScan scan;
   storage::Page keys;
-  std::vector<double> found, confirmed;
+  std::vector<double> found, looked_up;
   for (uint64_t second = kFirstSecond; second < kFirstSecond + kRounds; ++second) {
     const Timer timer;
     Must(store->FindDue(second, 2 * kDue, &scan, &keys));
+    for (size_t i = 0; i < keys.size(); ++i) {
+      if (!IsDue(keys.word(i), keys.state(i), second * 1000)) Must(store->Get(keys.word(i)));
+    }
     found.push_back(timer.Milliseconds());
     uint64_t due = 0;
     for (size_t i = 0; i < keys.size(); ++i)
       due += IsDue(keys.word(i), Must(store->Get(keys.word(i))), second * 1000) ? 1 : 0;
-    confirmed.push_back(timer.Milliseconds());
+    looked_up.push_back(timer.Milliseconds());
     if (due != kDue) Die(StrCat("found ", due, " due entries"));
   }
-  return {Median(found), Median(confirmed)};
+  return {Median(found), Median(looked_up)};
 }
 
 std::string ExpiringWords(uint64_t count, uint64_t expiry, const WorkFolder& work) {
@@ -143,9 +147,9 @@ void Run(const Flags& flags) {
     const FindTimes many = TimeFinding(10 * count, all_expire, work);
     table.Add(StrCat("Finding 1,000 due entries, ", others, ", ms"), 0, {few.found_ms}, {}, 3);
     table.AtMost(StrCat("Time, ten times the entries, ", others), many.found_ms / few.found_ms, 2);
-    table.Add(StrCat("With their lookups, ", others, ", ms"), 0, {few.confirmed_ms});
-    table.Add(StrCat("With lookups, ten times the entries, ", others), 0,
-              {many.confirmed_ms / few.confirmed_ms});
+    table.Add(StrCat("With their lookups, ", others, ", ms"), 0, {few.looked_up_ms});
+    table.AtMost(StrCat("With lookups, ten times the entries, ", others),
+                 many.looked_up_ms / few.looked_up_ms, 2);
   }
   MeasureSweep(count, Positive<size_t>(flags, "nodes", "1"), work, &table);
   table.Print();

@@ -13,7 +13,11 @@ std::multiset<std::string> AllDue(const Store& store, uint64_t through, DueScan*
   Page keys;
   do {
     REQUIRE(store.FindDue(through, 37, scan, &keys).ok());
-    for (size_t i = 0; i < keys.size(); ++i) due.emplace(keys.word(i));
+    for (size_t i = 0; i < keys.size(); ++i) {
+      due.emplace(keys.word(i));
+      if (!IsDue(keys.word(i), keys.state(i), through * 1000)) continue;
+      REQUIRE(IsDue(keys.word(i), *store.Get(keys.word(i)), through * 1000));
+    }
   } while (scan->left() > 0);
   return due;
 }
@@ -60,6 +64,23 @@ TEST_CASE("a scan skips block lists, counts what is left, and restarts if time g
   REQUIRE(layered.store->FindDue(7, 1, &scan, &keys).ok());
   CHECK(scan.left() == 2);
   CHECK(AllDue(*layered.store, 6, &scan) == std::multiset<std::string>{"a", "b"});
+}
+
+TEST_CASE("a scan confirms an expiry of a file unless a newer layer has the key") {
+  LayeredStore layered(8'000);
+  const WordState due = WordState::Added({1, 1}, 1, WithExpiry({}, 5));
+  layered.Flush({{"deleted", due}, {"due", due}, {"renewed", due}});
+  const test::EntryMap changes = {{"deleted", {{2, 1}, true}},
+                                  {"renewed", WordState::Added({2, 1}, 1, WithExpiry({}, 9))}};
+  GENERATE(false, true) ? layered.Flush(changes) : layered.Write(changes);
+  DueScan scan;
+  Page keys;
+  REQUIRE(layered.store->FindDue(5, 10, &scan, &keys).ok());
+  std::set<std::string> confirmed;
+  for (size_t i = 0; i < keys.size(); ++i) {
+    if (IsDue(keys.word(i), keys.state(i), 5'000)) confirmed.emplace(keys.word(i));
+  }
+  CHECK(confirmed == std::set<std::string>{"due"});
 }
 
 TEST_CASE("a time needs a zone and a real date, and is rounded up to a second") {
