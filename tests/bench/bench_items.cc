@@ -15,8 +15,9 @@ namespace {
 
 constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
 
-  --parts NAMES       `all`, or some of these (the first three):
+  --parts NAMES       `all`, or some of these (the first four):
                         keystrokes server CPU by relevance: beside Meilisearch, and with clicks
+                        languages  Chinese and German: beside Meilisearch, and a tenth of the items
                         repeats    queries with repeated words or synonyms, and without
                         size       one node with all items, and with a tenth, in both rankings
                         spread     six nodes and three, with the items in 12 collections
@@ -27,15 +28,17 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         load       load time, disk and memory of the servers
                         http       load, then keystroke traffic
   --sets NAMES        for `keystrokes`, some of cities,titles,addresses (all, or only the catalog);
+                      for `languages`, some of zh,de (both);
                       for `size` and `spread`, places or names (places);
                       from `engine` on, some of packages,cities,mixed,names (the first three)
   --catalog FILE      your items for `keystrokes`: JSON lines with id, text, weight and aliases
   --queries FILE      their queries, one per line; each is typed at most once, in this order
   --searches N        keystrokes per catalog at most, of which a quarter warms up (16k)
   --prose FILE        the items of `repeats`, in the format of a catalog (`prose`)
-  --keep DIR          keep Meilisearch's databases of `keystrokes` there, and use them again
+  --keep DIR          keep Meilisearch's databases of `keystrokes` and `languages` there for reuse
   --peers NAMES       some of meilisearch,lucene,sqlite, or none (all)
-  --count N           items of each set at most (1m; `size` and `spread`: 3m; `repeats`: 200k)
+  --count N           items of each set at most (1m; `size` and `spread`: 3m;
+                      `languages` and `repeats`: 200k)
   --grown N           items of the part `growth` (10 times the count)
   --changes N         changed items of the part `changed` (100k)
   --nodes COUNTS      cluster sizes (1,3)
@@ -72,6 +75,17 @@ void MeasureKeystrokes(const Flags& flags, size_t count, ItemRun* run) {
   measure("addresses", 3, 2);
 }
 
+// The queries look for items of the first tenth, so that both sizes have what is wanted.
+void MeasureLanguages(const Flags& flags, size_t count, ItemRun* run) {
+  for (const std::string language : {"zh", "de"}) {
+    if (flags.Has("sets") && !run->Has(language)) continue;
+    TypedCatalog catalog{language, ReadItems(DataSetFile(language), count), {}, {.min = 2}, {},
+                         language};
+    catalog.queries = ReadPlainQueries(DataSetFile("typed-" + language, catalog.items.size() / 10));
+    MeasureItemKeystrokes(catalog, run);
+  }
+}
+
 void MeasureSets(const Flags& flags, size_t count, ItemRun* run) {
   const Items packages = ReadItems(DataSetFile(flags.Text("packages", "packages")), count);
   const Items cities = ReadItems(DataSetFile(flags.Text("cities", "cities")), count);
@@ -100,13 +114,13 @@ void Run(const Flags& flags) {
   const std::vector<std::string> set_parts = {"engine", "changed", "worst",
                                               "growth", "load",    "http"};
   std::vector<std::string> parts = set_parts;
-  parts.insert(parts.end(), {"keystrokes", "repeats", "size", "spread"});
-  run.chosen = flags.Choices("parts", parts, "keystrokes,repeats,size");
+  parts.insert(parts.end(), {"keystrokes", "languages", "repeats", "size", "spread"});
+  run.chosen = flags.Choices("parts", parts, "keystrokes,languages,repeats,size");
   const bool uses_sets = std::ranges::any_of(set_parts, std::bind_front(&ItemRun::Has, &run));
   run.chosen.merge(flags.Choices(
-      "sets", {"packages", "cities", "mixed", "names", "titles", "addresses", "places"},
+      "sets", {"packages", "cities", "mixed", "names", "titles", "addresses", "places", "zh", "de"},
       "packages,cities,mixed"));
-  if (uses_sets || run.Has("keystrokes")) {
+  if (uses_sets || run.Has("keystrokes") || run.Has("languages")) {
     run.chosen.merge(flags.Choices("peers", {"meilisearch", "lucene", "sqlite", "none"}, "all"));
   }
   run.searches = flags.Number("searches", quick ? 800 : 16'000);
@@ -121,6 +135,7 @@ void Run(const Flags& flags) {
   if (run.meilisearch.empty()) run.chosen.erase("meilisearch");
 
   if (run.Has("keystrokes")) MeasureKeystrokes(flags, count, &run);
+  if (run.Has("languages")) MeasureLanguages(flags, count_or(200'000), &run);
   if (run.Has("repeats")) {
     const size_t titles = count_or(200'000);
     MeasureItemRepeats(flags.Has("prose") ? ReadCatalog(flags.Text("prose", ""))

@@ -3,6 +3,8 @@
 #include <cmath>
 #include <cstdio>
 #include <filesystem>
+#include <functional>
+#include <optional>
 #include <set>
 
 #include "net/client/http_client.h"
@@ -31,11 +33,13 @@ constexpr char kUsage[] = R"(usage: bench_relevance [FLAGS]
                       Names are drawn uniformly for `_u`, otherwise by weight.
   --graded FILE       real queries for the catalog: lines of query, id and grade, with tabs.
                       The grade is the gain in nDCG; items without one gain nothing.
-  --sets NAMES        some of cities,packages, or none (both; none if there is a catalog)
+  --sets NAMES        some of cities,packages,languages, or none (all; none if there is a catalog)
+  --languages CODES   for `languages`, some of ar,de,ja,ko,ru,th,zh (all)
   --peers NAMES       meilisearch or none (meilisearch)
   --searches N        generated queries of each kind (200)
   --misses            list the queries that fail with ranking=relevance, and what came first
   --daemon FILE       the trifectad to measure (this build's)
+  --beside FILE       another trifectad, which gets its own columns with ranking=relevance
   --meilisearch FILE  the program (that in build/meilisearch, which ./dev installs)
   --packages FILE     lines of text, weight, id and tag, separated by tabs (`packages`)
   --cities FILE       the same (`cities`)
@@ -47,8 +51,18 @@ plus one keystroke.
 )";
 
 constexpr size_t kPageItems = 5, kGradedItems = 10;
+constexpr char kByRelevance[] = "&ranking=relevance";
 
-enum class Metric { kKeystrokes, kFirst, kShown, kNotShown, kPartial, kEmpty, kNdcg };
+enum class Metric {
+  kKeystrokes,
+  kFirst,
+  kShown,
+  kNotShown,
+  kPartial,
+  kEmpty,
+  kReciprocalRank,
+  kNdcg
+};
 using enum Metric;
 
 struct Row {
@@ -97,15 +111,21 @@ class Judge {
   std::vector<std::string> Column(const std::string& title, const JudgedQueries& queries) {
     std::vector<std::string> cells = {title};
     for (const Row& row : kRows) {
-      double sum = 0, count = 0;
-      for (const JudgedQuery& query : queries) {
-        if (query.kind != row.kind) continue;
-        sum += Score(row.metric, query);
-        ++count;
-      }
-      cells.push_back(count > 0 ? Figure(sum / count, row.decimals) : "");
+      const double mean = Mean(row.metric, row.kind, queries);
+      cells.push_back(mean >= 0 ? Figure(mean, row.decimals) : "");
     }
     return cells;
+  }
+
+  // Negative if there is no query of the kind.
+  double Mean(Metric metric, std::string_view kind, const JudgedQueries& queries) {
+    double sum = 0, count = 0;
+    for (const JudgedQuery& query : queries) {
+      if (query.kind != kind) continue;
+      sum += Score(metric, query);
+      ++count;
+    }
+    return count > 0 ? sum / count : -1;
   }
 
  private:
@@ -167,6 +187,14 @@ class Judge {
                                  [](const auto& item) { return !item["missing"].array().empty(); });
   }
 
+  double ReciprocalRank(const JudgedQuery& query) {
+    if (!Finds(query, kGradedItems)) return 0;
+    const auto& page = Search(query.text, kGradedItems);
+    const auto first =
+        std::ranges::find_if(page, [&](const auto& item) { return Grade(query, item) > 0; });
+    return 1 / static_cast<double>(first - page.begin() + 1);
+  }
+
   double Ndcg(const JudgedQuery& query) {
     if (!Finds(query, kGradedItems)) return 0;
     std::vector<double> found, ideal;
@@ -190,6 +218,8 @@ class Judge {
         return 100 * static_cast<double>(CountPartial(query.text)) / kPageItems;
       case kEmpty:
         return Search(query.text, kGradedItems).empty() ? 100 : 0;
+      case kReciprocalRank:
+        return 100 * ReciprocalRank(query);
       case kNdcg:
         break;
     }
@@ -219,15 +249,22 @@ void ResolveIds(const Items& items, JudgedQueries* queries) {
 
 using Columns = std::vector<std::vector<std::string>>;
 
-void AddMeilisearch(const Meilisearch& server, const Items& items, const JudgedQueries& queries,
-                    Columns* columns) {
+using Judging = std::function<void(const std::string& title, Judge&& judge)>;
+
+// Calls `judging` for each of two settings, or not at all if Meilisearch is left out.
+void JudgeMeilisearch(const Items& items, const Flags& flags, const WorkFolder& work,
+                      const Judging& judging) {
+  if (!flags.Choices("peers", {"meilisearch", "none"}, "all").contains("meilisearch")) return;
+  const std::string program = FindMeilisearch(flags);
+  if (program.empty()) return;
+  const Meilisearch server(program, work.Fresh("meilisearch"));
   Items numbered = items;  // it allows few characters in ids
   for (size_t i = 0; i < items.size(); ++i) numbered[i].id = StrCat(i);
   server.Configure(R"({"searchableAttributes":["text","aliases"]})");
   LoadItems(numbered, server);
   const auto add = [&](const std::string& title, std::string_view settings) {
     server.Configure(settings);
-    columns->push_back(Judge(server.port(), MeilisearchApi(""), &items).Column(title, queries));
+    judging(title, Judge(server.port(), MeilisearchApi(""), &items));
   };
   add(server.title(),
       R"({"rankingRules":["words","typo","proximity","attribute","exactness","weight:desc"]})");
@@ -254,8 +291,6 @@ void Compare(const std::string& name, const Items& items, JudgedQueries queries,
   if (queries.empty()) Die(name + ": no item has a name of 1 to 8 Latin words; use --queries");
   ResolveIds(items, &queries);
   const std::string daemon = ExistingProgram(flags.Text("daemon", test::DaemonProgram()));
-  const auto peers = flags.Choices("peers", {"meilisearch", "none"}, "all");
-  const std::string peer = peers.contains("meilisearch") ? FindMeilisearch(flags) : "";
   std::printf("%s: %zu items, %zu queries\n\n", name.c_str(), items.size(), queries.size());
 
   const WorkFolder work(flags.Text("dir", ""), "relevance");
@@ -267,17 +302,80 @@ void Compare(const std::string& name, const Items& items, JudgedQueries queries,
   };
   std::set<std::string> misses;
   Columns columns = {ours("ranking=weight", nullptr)};
-  if (!peer.empty()) AddMeilisearch({peer, work.Fresh("meilisearch")}, items, queries, &columns);
+  JudgeMeilisearch(items, flags, work, [&](const std::string& title, Judge&& judge) {
+    columns.push_back(judge.Column(title, queries));
+  });
+  if (flags.Has("beside")) {
+    LoadedCluster other({ExistingProgram(flags.Text("beside", "")), 1, "other"}, work);
+    LoadItems(items, &other);
+    columns.push_back(
+        Judge(other.ports()[0], TrifectaApi(kByRelevance)).Column("Other build", queries));
+  }
   columns.push_back(ours("ranking=relevance", flags.Has("misses") ? &misses : nullptr));
   PrintColumns("Relevance: " + name, columns);
   if (!misses.empty()) std::printf("%s\n\n", StrJoin(misses, "\n").c_str());
 }
 
+struct KeywordScore {
+  std::string server;
+  double reciprocal_rank, empty;
+};
+
+// Meilisearch gets the better of its settings.
+std::vector<KeywordScore> ScoreKeywords(const std::string& language, const AnnotatedNames& names,
+                                        const Flags& flags) {
+  const WorkFolder work(flags.Text("dir", ""), "relevance");
+  std::vector<KeywordScore> scores;
+  const auto add = [&](const std::string& title, Judge&& judge) {
+    scores.push_back({title, judge.Mean(kReciprocalRank, language, names.queries),
+                      judge.Mean(kEmpty, language, names.queries)});
+  };
+  const auto add_build = [&](const char* title, const char* flag, std::set<std::string>* misses) {
+    LoadedCluster node({ExistingProgram(flags.Text(flag, test::DaemonProgram())), 1, flag}, work);
+    LoadItems(names.items, &node);
+    SetLanguage(node, language);
+    add(title, Judge(node.ports()[0], TrifectaApi(kByRelevance), nullptr, misses));
+  };
+  std::set<std::string> misses;
+  add_build("Trifecta", "daemon", flags.Has("misses") ? &misses : nullptr);
+  if (!misses.empty()) std::printf("%s\n\n", StrJoin(misses, "\n").c_str());
+  if (flags.Has("beside")) add_build("Other build", "beside", nullptr);
+  const size_t peer = scores.size();
+  JudgeMeilisearch(names.items, flags, work, add);
+  for (; scores.size() > peer + 1; scores.pop_back()) {
+    scores.back().server = scores[peer].server;
+    scores[peer] =
+        std::ranges::max(scores[peer], scores.back(), {}, &KeywordScore::reciprocal_rank);
+  }
+  return scores;
+}
+
+void CompareLanguages(const Flags& flags, size_t queries_max) {
+  const auto chosen = flags.Choices("languages", {"ar", "de", "ja", "ko", "ru", "th", "zh"}, "all");
+  std::optional<Table> table;
+  for (auto& [language, names] : ReadAnnotations(DataSetFile("annotations"))) {
+    if (!chosen.contains(language)) continue;
+    names.queries.resize(std::min(names.queries.size(), queries_max));
+    ResolveIds(names.items, &names.queries);
+    std::vector<std::string> header = {"Language", "Names", "Keywords"};
+    std::vector<std::string> row = {language, Figure(static_cast<double>(names.items.size())),
+                                    Figure(static_cast<double>(names.queries.size()))};
+    for (const KeywordScore& score : ScoreKeywords(language, names, flags)) {
+      header.push_back(score.server);
+      row.push_back(StrCat(Figure(score.reciprocal_rank, 1), " (", Figure(score.empty), ")"));
+    }
+    if (!table) table.emplace(header);
+    table->Add(row);
+  }
+  std::puts("languages: 100 × MRR@10, and in parentheses the percentage of empty pages\n");
+  if (table) table->Print();
+}
+
 void Run(const Flags& flags) {
   const bool quick = flags.Has("quick"), has_catalog = flags.Has("catalog");
   const auto searches = Positive<size_t>(flags, "searches", quick ? "20" : "200");
-  const auto sets =
-      flags.Choices("sets", {"cities", "packages", "none"}, has_catalog ? "none" : "all");
+  const auto sets = flags.Choices("sets", {"cities", "packages", "languages", "none"},
+                                  has_catalog ? "none" : "all");
   const auto generate = [&](const Items& items) {
     return GenerateQueries(items, ReadMisspellings(DataSetFile("misspelt")), searches);
   };
@@ -298,6 +396,7 @@ void Run(const Flags& flags) {
     const Items items = ReadItems(DataSetFile(flags.Text(name, name)), quick ? 3'000 : SIZE_MAX);
     Compare(name, items, generate(items), flags);
   }
+  if (sets.contains("languages")) CompareLanguages(flags, quick ? searches : SIZE_MAX);
 }
 
 }  // namespace

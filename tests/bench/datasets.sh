@@ -21,8 +21,12 @@
 #   datasets.sh places [COUNT]     two random cities' names, with the population of the first
 #   datasets.sh addresses [COUNT]  house number, street, town and postal code, made from the cities
 #   datasets.sh prose [COUNT]      4 to 10 English words, drawn by frequency
+#   datasets.sh zh | de        200,000 Chinese or German clauses from manuals, without weights
 # These are 50,000 queries for such items, a line each:
 #   datasets.sh typed-cities | typed-titles | typed-addresses [COUNT of the addresses]
+#   datasets.sh typed-zh | typed-de [COUNT of the first items, which are looked for]
+# This has lines of a language, the name of an emoji or symbol, and its keywords, with TABs between:
+#   datasets.sh annotations    Unicode's CLDR in seven languages
 set -euo pipefail
 export LC_ALL=C  # the order of bytes
 cache=${XDG_CACHE_HOME:-$HOME/.cache}/trifecta-bench
@@ -98,20 +102,19 @@ codes() {
     print "$_\n" for keys %seen' "$1" | sort -S 1G -T "$cache"
 }
 
-# Prints the descriptions of all packages. apt keeps them where it is configured to: they are fetched
-# into a folder of our own, so that its configuration and its lists stay as they are.
+# Prints the descriptions of all packages in a language. They are fetched into a folder of our own,
+# so that apt's configuration and lists stay as they are.
 descriptions() {
-  local options=(-o "Dir::State::lists=$cache/apt-lists" -o "Dir::Cache=$cache/apt-cache"
-                 -o Acquire::Languages=en -o APT::Sandbox::User=root
+  local options=(-o "Dir::State::lists=$scratch/apt-lists" -o "Dir::Cache=$scratch/apt-cache"
+                 -o "Acquire::Languages=$1" -o APT::Sandbox::User=root
                  -o Acquire::IndexTargets::deb::Contents-deb::DefaultEnabled=false)
-  mkdir -p "$cache"/apt-{lists,cache}/partial
+  mkdir -p "$scratch"/apt-{lists,cache}/partial
   apt-get -qq "${options[@]}" update >&2 || die "apt-get could not fetch the descriptions"
   # shellcheck disable=SC2016 # for apt to expand
   mapfile -t files < <(apt-get "${options[@]}" indextargets --format '$(FILENAME)' \
     'Created-By: Translations')
   ((${#files[@]})) || die "apt knows no Translation files"
   /usr/lib/apt/apt-helper cat-file "${files[@]}"
-  rm -rf "$cache"/apt-{lists,cache}
 }
 
 # Prints each phrase as often as it is written, in lower case as people type it. A phrase ends where
@@ -139,7 +142,7 @@ phrases_as_written() {
 # every letter keeps its share.
 phrases() {
   local count=$1 counted=$cache/phrases-counted
-  descriptions | phrases_as_written | sort -S 512M -T "$cache" | uniq -c |
+  descriptions en | phrases_as_written | sort -S 512M -T "$cache" | uniq -c |
     sed -E 's/^ *([0-9]+) (.*)/\2\t\1/' >"$counted"
   awk -F '\t' -v count="$count" '
     FNR == NR { ++of[$2]; if ($2 > most) most = $2; next }
@@ -230,10 +233,68 @@ titles() {
   awk -F '\t' -v OFS='\t' '{ $2 = 0; print }' "$source"
 }
 
+languages() {
+  "$(dirname "$0")/languages.py" "$name" "$@"
+}
+
+# Prints those files of a package that match a pattern, decompressed. Nothing is installed.
+packaged() {
+  unpack "$@"
+  find "$scratch/$1" -type f -print0 | sort -z | xargs -0 zcat -f
+}
+
+# Puts the files of a package that match the other arguments into $scratch/PACKAGE.
+unpack() {
+  mkdir "$scratch/$1"
+  (cd "$scratch" && apt-get -qq -o APT::Sandbox::User=root download "$1" >&2) ||
+    die "apt-get could not fetch $1: run apt-get update"
+  dpkg-deb --fsys-tarfile "$scratch/$1"_*.deb | tar -x -C "$scratch/$1" --wildcards "${@:2}"
+}
+
+# The bars keep a field from running into the next line.
+translated() {
+  descriptions "$1" | sed -E 's/^(Package|Description-[^:]*):(.*)/|\2|/'
+}
+
+text_zh() {
+  translated zh_CN
+  packaged libreoffice-help-zh-cn '*.html'
+  packaged libreoffice-l10n-zh-cn '*.mo'
+  packaged manpages-zh '*/man/zh_CN/*'
+  packaged debian-reference-zh-cn '*.html'
+  packaged debian-handbook '*/zh-CN/*.html'
+  packaged fortunes-zh '*/fortunes/chinese'
+  packaged unicode-cldr-core '*/zh.xml'
+}
+
+text_de() {
+  translated de
+  packaged libreoffice-help-de '*.html'
+  packaged manpages-de '*/man/de/*'
+}
+
+typed_clauses() {
+  local source dictionary=()
+  source=$("$0" "${name#typed-}")
+  if [[ $name == typed-zh ]]; then
+    dictionary=("$scratch/dictionary")
+    packaged python3-jieba '*/jieba/dict.txt' | cut -d ' ' -f 1 >"${dictionary[0]}"
+  fi
+  head -n "$1" "$source" | languages 50000 "${dictionary[@]}"
+}
+
+annotations() {
+  local folder=./usr/share/unicode/cldr/common/annotations
+  unpack unicode-cldr-core "$folder"
+  languages "$scratch/unicode-cldr-core/$folder"/{de,ru,th,zh,ja,ko,ar}.xml
+}
+
 name=${1:-}
 case $name in
   words | hosts | counts | misspelt | packages | cities | titles | typed-cities | typed-titles) count=all ;;
   paths | urls | phrases | codes | names | places | addresses | prose | typed-addresses) count=${2:-3000000} ;;
+  zh | de | annotations) count=all ;;
+  typed-zh | typed-de) count=${2:-20000} ;;
   *) die "usage: datasets.sh NAME [COUNT]; the top of this script lists the names" ;;
 esac
 [[ $count == all || ($count =~ ^[0-9]+$ && $count -ge 1 && $count -le $count_max) ]] ||
@@ -241,8 +302,12 @@ esac
 mkdir -p "$cache"
 file=$cache/${name/#urls/host-urls}-$count.txt  # urls-* may remain from when all had one host
 if [[ ! -s $file ]]; then
+  scratch=$(mktemp -d)
+  trap 'rm -rf "$scratch"' EXIT
   case $name in
-    words | hosts | counts | misspelt | packages | cities | titles) "$name" ;;
+    words | hosts | counts | misspelt | packages | cities | titles | annotations) "$name" ;;
+    zh | de) "text_$name" | languages 200000 ;;
+    typed-zh | typed-de) typed_clauses "$count" ;;
     places | addresses) derive "$count" cities ;;
     prose) derive "$count" counts ;;
     typed-*) derive 50000 "${name#typed-}" "$count" ;;

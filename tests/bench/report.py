@@ -48,6 +48,7 @@ class Run:
 RUNS = {
     "relevance": Run("relevance"),
     "keystrokes": Run("items --parts keystrokes"),
+    "languages": Run("items --parts languages"),
     "repeats": Run("items --parts repeats"),
     "items": Run("items --parts http --sets cities,packages"),
     "words": Run("search-box --workloads box,few,add,hot,load,put "

@@ -12,7 +12,7 @@ NOT_MEASURED = "Not measured."
 RATE = ("Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs")
 RELEVANCE = "`ranking=relevance`"
 PEER = re.compile("Meilisearch|Lucene|SQLite|RocksDB|LevelDB|LMDB|marisa")
-MORE_IS_BETTER = re.compile("Per second|M/s|, in top 5|first,")
+MORE_IS_BETTER = re.compile("Per second|M/s|, in top 5|first,|MRR")
 
 
 class ReportError(Exception):
@@ -119,18 +119,27 @@ def relevance(data: str, outputs: Outputs) -> str:
             + peers_ahead(servers[0], servers, [title(row) for row in rows]))
 
 
+def languages(outputs: Outputs) -> str:
+    rows = select(read(outputs, "relevance", "Language"), {
+        "ar": "Arabic", "zh": "Chinese", "de": "German", "ja": "Japanese", "ko": "Korean",
+        "ru": "Russian", "th": "Thai"})
+    servers = [{"": server} | {f"{title(row)} MRR": row[server].split()[0] for row in rows}
+               for server in list(rows[0])[3:]]
+    return table("Language", rows) + peers_ahead(servers[0], servers, list(servers[0])[1:])
+
+
 def typos(outputs: Outputs) -> str:
     return table("Misspellings", read(outputs, "typos", "Misspellings"),
                  ("Searches", "Intended word first, %", "In the top 10, %"))
 
 
-def keystrokes(outputs: Outputs) -> str:
-    costs = read(outputs, "keystrokes", "CPU per search")
+def keystrokes(run: str, outputs: Outputs) -> str:
+    costs = read(outputs, run, "CPU per search")
     blocks = [comparison(f"{row['Items']} {title(row)}, {row['Relaxed, %']}% relaxed",
                          select(costs, {f"{title(row)}: (.*)": r"\1"}),
-                         ("Mean, µs", "Costliest 1%, µs"))
-              for row in read(outputs, "keystrokes", "Catalog")]
-    ratios = table("Ratio of CPU", read(outputs, "keystrokes", "Ratio"), ("Measured", "Range"))
+                         ("Mean, µs", "Costliest 1%, µs", "Empty pages, %"))
+              for row in read(outputs, run, "Catalog")]
+    ratios = table("Ratio of CPU", read(outputs, run, "Ratio"), ("Measured", "Range"))
     return "\n\n".join([*blocks, ratios])
 
 
@@ -250,8 +259,10 @@ def for_each_catalog(block: Callable[[str, Outputs], str]) -> Block:
 
 BLOCKS: dict[str, Block] = {
     "relevance": for_each_catalog(relevance),
+    "languages": languages,
     "typos": typos,
-    "keystrokes": keystrokes,
+    "keystrokes": partial(keystrokes, "keystrokes"),
+    "language-keystrokes": partial(keystrokes, "languages"),
     "repeats": repeats,
     "item-search": for_each_catalog(item_search),
     "word-search": word_search,

@@ -79,7 +79,8 @@ std::string DataSetFile(const std::string& name, size_t count) {
   constexpr std::string_view kMade[] = {
       "words",  "paths",     "hosts",    "urls",         "codes",        "phrases",
       "counts", "misspelt",  "packages", "cities",       "names",        "titles",
-      "places", "addresses", "prose",    "typed-cities", "typed-titles", "typed-addresses"};
+      "places", "addresses", "prose",    "typed-cities", "typed-titles", "typed-addresses",
+      "zh",     "de",        "typed-zh", "typed-de",     "annotations"};
   if (std::find(std::begin(kMade), std::end(kMade), name) == std::end(kMade)) return name;
   std::string command = TRIFECTA_SOURCE "/tests/bench/datasets.sh " + name;
   if (count != 0 && name != "words") command += " " + std::to_string(count);

@@ -112,6 +112,21 @@ double TimeLoad(const Items& items, const LoadedCluster& cluster, size_t collect
   return timer.Seconds();
 }
 
+void SetLanguage(const LoadedCluster& cluster, const std::string& language) {
+  const std::string settings = StrCat(R"({"language":)", JsonString(language), "}");
+  net::HttpCall call = cluster.NewCall(ItemsRoute(0));
+  call.method = "PATCH";
+  call.body = settings;
+  call.headers.emplace_back("Content-Type", "application/json");
+  const net::HttpReply reply = Must(cluster.Connect(0).Send(call));
+  if (reply.status == 400) {
+    std::fprintf(stderr, "bench: a node runs without language=%s: %s\n", language.c_str(),
+                 reply.body.c_str());
+  } else if (reply.status != 200) {
+    Die("cannot set the language: " + reply.body);
+  }
+}
+
 void AwaitBalance(const std::vector<const LoadedCluster*>& clusters) {
   constexpr double kQuietSeconds = 10;
   const Timer total;

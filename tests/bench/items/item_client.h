@@ -87,6 +87,9 @@ std::function<RoundResult(double)> ItemRounds(const Workload& workload, const It
                                               size_t collections = 1);
 std::function<RoundResult(double)> ItemRounds(const ItemSet& set, const Meilisearch& meilisearch);
 
+// Of the first collection. An older daemon may reject the setting, which only prints a notice.
+void SetLanguage(const LoadedCluster& cluster, const std::string& language);
+
 // After a load, partitions split and move in steps, with pauses between them.
 void AwaitBalance(const std::vector<const LoadedCluster*>& clusters);
 

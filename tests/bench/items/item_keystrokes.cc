@@ -1,5 +1,5 @@
 // The server CPU of a search by relevance at every keystroke: beside Meilisearch, beside a node
-// that gets clicks, and beside another build.
+// that gets clicks or has a tenth of the items, and beside another build.
 #include <algorithm>
 #include <deque>
 #include <filesystem>
@@ -161,8 +161,11 @@ std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, cons
 }
 
 struct CatalogNode {
-  CatalogNode(const Items& items, const std::string& program, const char* name, const ItemRun& run)
-      : cluster({program, 1, name}, run.work), load(LoadItems(items, &cluster)) {}
+  CatalogNode(const Items& items, const std::string& language, const std::string& program,
+              const char* name, const ItemRun& run)
+      : cluster({program, 1, name}, run.work), load(LoadItems(items, &cluster)) {
+    if (!language.empty()) SetLanguage(cluster, language);
+  }
 
   LoadedCluster cluster;
   const Footprint load;
@@ -193,33 +196,39 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   }
   const auto meilisearch = run->Has("meilisearch") ? LoadedMeilisearch(catalog, *run) : nullptr;
   run->Progress(prefix + "loading Trifecta");
-  CatalogNode clicked_node(catalog.items, run->daemon, "clicked", *run);
-  CatalogNode node(catalog.items, run->daemon, "plain", *run);
+  const bool has_clicks = catalog.language.empty();
+  const Items tenth(catalog.items.begin(), catalog.items.begin() + std::ssize(catalog.items) / 10);
+  CatalogNode variant_node(has_clicks ? catalog.items : tenth, catalog.language, run->daemon,
+                           "variant", *run);
+  CatalogNode node(catalog.items, catalog.language, run->daemon, "plain", *run);
   std::unique_ptr<CatalogNode> other_node;
-  std::vector<const LoadedCluster*> loaded = {&node.cluster, &clicked_node.cluster};
-  Searched ours("Trifecta", node.cluster), clicked("Trifecta with clicks", clicked_node.cluster);
+  std::vector<const LoadedCluster*> loaded = {&node.cluster, &variant_node.cluster};
+  Searched ours("Trifecta", node.cluster);
+  Searched variant(has_clicks ? "Trifecta with clicks" : "Trifecta with a tenth of the items",
+                   variant_node.cluster);
   std::unique_ptr<Searched> peer, other;
   if (meilisearch != nullptr) {
     peer = std::make_unique<Searched>(meilisearch->title(), meilisearch->port(), meilisearch->pid(),
                                       MeilisearchApi(StrCat("&limit=", kPageItems)));
   }
   if (!run->baseline.empty()) {
-    other_node = std::make_unique<CatalogNode>(catalog.items, run->baseline, "other", *run);
+    other_node = std::make_unique<CatalogNode>(catalog.items, catalog.language, run->baseline,
+                                               "other", *run);
     loaded.push_back(&other_node->cluster);
     other = std::make_unique<Searched>("other build", other_node->cluster);
   }
-  std::vector<Searched*> all = {&ours, &clicked, peer.get(), other.get()};
+  std::vector<Searched*> all = {&ours, &variant, peer.get(), other.get()};
   std::erase(all, nullptr);
 
   if (run->rounds > 1) AwaitBalance(loaded);
   run->Progress(prefix + "searching");
-  clicked.server.StartClicks(catalog.items, kClicksAtOnce, kClicksPerSecond);
+  if (has_clicks) variant.server.StartClicks(catalog.items, kClicksAtOnce, kClicksPerSecond);
   const std::vector<std::string> singles = SearchInTurns(keystrokes, all, run->rounds);
 
   run->catalogs.Add({catalog.name, Figure(static_cast<double>(catalog.items.size())),
                      Figure(static_cast<double>(keystrokes.size())),
                      RelaxedPercent(node.cluster, singles),
-                     Figure(clicked.server.ClicksPerSecond()),
+                     has_clicks ? Figure(variant.server.ClicksPerSecond()) : "",
                      singles[static_cast<size_t>(std::ranges::max_element(ours.singles) -
                                                  ours.singles.begin())]});
   for (const Searched* one : all) {
@@ -229,16 +238,21 @@ void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run) {
   const auto add = [&](const std::string& title, const std::vector<double>& values, Bound bound) {
     run->ratios.Add(prefix + title, 1, values, bound);
   };
-  const auto compare = [&](const std::string& title, const Searched& top, Bound mean, Bound tail) {
+  const auto compare = [&](const std::string& title, const Searched& top, const Searched& bottom,
+                           Bound mean, Bound tail) {
     std::vector<double> ratios(run->rounds);
-    std::ranges::transform(top.rounds, ours.rounds, ratios.begin(), std::divides());
+    std::ranges::transform(top.rounds, bottom.rounds, ratios.begin(), std::divides());
     add(title + ", mean", ratios, mean);
-    add(title + ", costliest 1%", {top.Tail() / ours.Tail()}, tail);
+    add(title + ", costliest 1%", {top.Tail() / bottom.Tail()}, tail);
   };
-  if (peer != nullptr) compare("Meilisearch / Trifecta", *peer, catalog.mean, catalog.tail);
-  compare("with / without clicks", clicked, {.max = 1.2}, {});
+  if (peer != nullptr) compare("Meilisearch / Trifecta", *peer, ours, catalog.mean, catalog.tail);
+  if (has_clicks) {
+    compare("with / without clicks", variant, ours, {.max = 1.2}, {});
+  } else {
+    compare("all items / a tenth", ours, variant, {.max = 3}, {});
+  }
   if (other == nullptr) return;
-  compare("other build / this", *other, {}, {});
+  compare("other build / this", *other, ours, {}, {});
   run->ratios.Add(StrCat(prefix, "pages that differ, of ", singles.size()), 1,
                   {CountDifferentPages(singles, ours, *other)}, {.max = 0}, 0);
   add("this build / other, data directory", {node.load.disk_bytes / other_node->load.disk_bytes},

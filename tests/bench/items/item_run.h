@@ -62,9 +62,11 @@ struct TypedCatalog {
   Items items;
   std::vector<std::string> queries;
   Bound mean = {}, tail = {};  // of Meilisearch's CPU divided by ours
+  std::string language = {};
 };
 
-// The parts `keystrokes` and `repeats`.
+// The parts `keystrokes`, `languages` and `repeats`. A catalog with a language is compared with its
+// first tenth instead of a node that gets clicks.
 void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run);
 void MeasureItemRepeats(const Items& titles, ItemRun* run);
 // The parts `engine`, `changed`, `worst` and `growth`, in the storage engine.

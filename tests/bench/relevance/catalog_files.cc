@@ -49,6 +49,27 @@ void ParseLines(const std::string& path, std::string_view expected,
 
 }  // namespace
 
+std::map<std::string, AnnotatedNames> ReadAnnotations(const std::string& path) {
+  std::map<std::string, AnnotatedNames> languages;
+  std::map<std::string, std::map<std::string, Grades>> keywords;
+  ParseLines(path, "a language, a name and keywords, with tabs", [&](const std::string& line) {
+    const auto fields = Fields(line);
+    if (fields.size() < 2) return false;
+    Items& items = languages[fields[0]].items;
+    WeightedItem& item = items.emplace_back();
+    item.id = StrCat(items.size());
+    item.text = fields[1];
+    for (size_t i = 2; i < fields.size(); ++i) keywords[fields[0]][fields[i]][item.id] = 1;
+    return true;
+  });
+  for (auto& [language, names] : languages) {
+    for (const WeightedItem& item : names.items) keywords[language].erase(item.text);
+    for (const auto& [text, grades] : keywords[language])
+      names.queries.push_back({language, text, grades});
+  }
+  return languages;
+}
+
 Items ReadCatalog(const std::string& path) {
   Items items;
   std::set<std::string> ids;

@@ -2,6 +2,7 @@
 // may be compressed. An invalid line ends the benchmark.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -9,6 +10,14 @@
 
 namespace trifecta::bench {
 
+// Names, and as queries their keywords that are no name. Any item with the keyword is acceptable.
+struct AnnotatedNames {
+  Items items;
+  JudgedQueries queries;
+};
+
+// By language, from the data set `annotations`.
+std::map<std::string, AnnotatedNames> ReadAnnotations(const std::string& path);
 Items ReadCatalog(const std::string& path);
 std::vector<std::string> ReadPlainQueries(const std::string& path);
 JudgedQueries ReadQueries(const std::string& path);
