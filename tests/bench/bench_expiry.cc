@@ -60,9 +60,7 @@ struct FindTimes {
   double found_ms, looked_up_ms;
 };
 
-FindTimes TimeFinding(uint64_t count, bool all_expire, const WorkFolder& work) {
-  const auto store = OpenStore(work.Fresh("store"));
-  Fill(store.get(), count, all_expire);
+FindTimes TimeFinding(const storage::Store* store) {
   storage::DueScan scan;
   storage::Page keys;
   std::vector<double> found, looked_up;
@@ -143,8 +141,11 @@ void Run(const Flags& flags) {
   TargetTable table("Expiry");
   for (const bool all_expire : {false, true}) {
     const char* const others = all_expire ? "others expire later" : "others never expire";
-    const FindTimes few = TimeFinding(count, all_expire, work);
-    const FindTimes many = TimeFinding(10 * count, all_expire, work);
+    // Both are filled first, so that they are timed under the same load of the machine.
+    const auto large = OpenStore(work.Fresh("large")), small = OpenStore(work.Fresh("small"));
+    Fill(large.get(), 10 * count, all_expire);
+    Fill(small.get(), count, all_expire);
+    const FindTimes few = TimeFinding(small.get()), many = TimeFinding(large.get());
     table.Add(StrCat("Finding 1,000 due entries, ", others, ", ms"), 0, {few.found_ms}, {}, 3);
     table.AtMost(StrCat("Time, ten times the entries, ", others), many.found_ms / few.found_ms, 2);
     table.Add(StrCat("With their lookups, ", others, ", ms"), 0, {few.looked_up_ms});
