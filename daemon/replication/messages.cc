@@ -45,22 +45,28 @@ std::vector<Entry> ReadEntries(FieldReader* from) {
   return entries;
 }
 
-storage::RelevanceOptions ReadRelevance(FieldReader* from) {
+storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsigned* tier_max) {
   storage::RelevanceOptions options;
   options.match_all = from->Bool();
   options.half_life_seconds =
       static_cast<uint32_t>(from->Number(UINT32_MAX, "the half-life is too long"));
   options.synonyms.resize(from->Count(storage::kQuerySynonymsMax, 3, "too many synonyms"));
-  for (auto& [first, end, text] : options.synonyms) {
+  for (auto& [first, end, text, cost] : options.synonyms) {
     first = from->Varint();
     end = from->Varint();
     text = from->Text(kWordBytesMax);
   }
+  *tier_max = static_cast<unsigned>(from->Number(storage::kQueryErrorsMax, "a tier is too high"));
+  if ((flags & storage::SearchPlan::kLanguage) == 0) return options;
+  options.language = storage::LanguageOf(from->Bytes(2, "a language code is too long"));
+  for (auto& synonym : options.synonyms)
+    synonym.cost = static_cast<unsigned>(from->Number(storage::kMissingCost, "a cost is too high"));
   return options;
 }
 
 std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, uint8_t flags,
-                                                        storage::Cursor* after) {
+                                                        storage::Cursor* after,
+                                                        unsigned* tier_max) {
   const std::string_view text = from->Text(kWordBytesMax);
   after->tier = static_cast<unsigned>(from->Number(storage::kQueryErrorsMax, "too many errors"));
   after->length = static_cast<uint32_t>(from->Number(kItemTextBytesMax, "a text is too long"));
@@ -72,7 +78,8 @@ std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, uint8
     for (std::string& tag : filter) tag = from->Bytes(kTagBytesMax, "a tag is too long");
   }
   const bool has_relevance = (flags & storage::SearchPlan::kRelevance) != 0;
-  auto relevance = has_relevance ? std::optional(ReadRelevance(from)) : std::nullopt;
+  auto relevance =
+      has_relevance ? std::optional(ReadRelevance(from, flags, tier_max)) : std::nullopt;
   if (!from->ok()) return nullptr;
   auto query = (flags & storage::SearchPlan::kListing) != 0
                    ? storage::ItemQuery::Listing(text, std::move(filters))
@@ -89,12 +96,14 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   plan.after.key = from->Bytes(kKeyBytesMax, "the cursor is too long");
   plan.limit = from->Number(kPageEntriesMax, "the limit is too high");
   if (plan.limit == 0) from->Fail("the limit is 0");
-  const uint8_t flags = from->Flags(Plan::kDescending | Plan::kRanked | Plan::kWithValues |
-                                    Plan::kItems | Plan::kRelevance | Plan::kListing);
+  const uint8_t flags =
+      from->Flags(Plan::kDescending | Plan::kRanked | Plan::kWithValues | Plan::kItems |
+                  Plan::kRelevance | Plan::kListing | Plan::kLanguage);
   const bool has_relevance = (flags & Plan::kRelevance) != 0;
   plan.values = (flags & Plan::kWithValues) != 0;
-  if (flags >= Plan::kItems && (flags & ~(has_relevance ? Plan::kRelevance : Plan::kListing)) !=
-                                   (Plan::kRanked | Plan::kWithValues | Plan::kItems)) {
+  if (flags >= Plan::kItems &&
+      (flags & ~(has_relevance ? Plan::kRelevance | Plan::kLanguage : Plan::kListing)) !=
+          (Plan::kRanked | Plan::kWithValues | Plan::kItems)) {
     from->Fail("a search of items is ranked and has values");
   }
   if ((flags & Plan::kRanked) == 0) {
@@ -108,11 +117,10 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   if (typos.allowed > storage::Pattern::kErrorsMax) from->Fail("the typo limit is too high");
   if ((flags & Plan::kItems) == 0) {
     plan.query = storage::PrefixQuery{fold, typos};
-  } else if (auto parsed = ReadItemQuery(from, flags, &plan.after)) {
-    storage::TermQuery query{std::move(parsed), typos};
-    if (has_relevance)
-      query.tier_max = static_cast<unsigned>(from->Number(query.tier_max, "a tier is too high"));
-    plan.query = std::move(query);
+  } else {
+    storage::TermQuery query{nullptr, typos};
+    query.parsed = ReadItemQuery(from, flags, &plan.after, &query.tier_max);
+    if (query.parsed != nullptr) plan.query = std::move(query);
   }
   return plan;
 }

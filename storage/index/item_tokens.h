@@ -2,9 +2,11 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "storage/base/item.h"
 #include "storage/index/segment_format.h"
@@ -18,6 +20,10 @@ namespace trifecta::storage {
 std::string IdentityToken(std::string_view identity);
 // The token, after kDetailsTokenMark, of a code with these letters.
 std::string CodeToken(std::string_view letters);
+// What follows kRepeatTokenMark for an item with so many parts that begin with these letters.
+std::string RepeatToken(size_t parts, std::string_view letters);
+// The token, after kSignTokenMark, of a number like .5.
+std::string PointToken(char digit);
 
 // One thread. Reuses its memory from item to item.
 class ItemTokens {
@@ -32,6 +38,9 @@ class ItemTokens {
 
  private:
   void VisitParts(std::string_view text, bool is_alias);
+  void VisitSpacedDigits();
+  void VisitGrams();
+  void VisitRepeats();
   void VisitDetails(std::string_view details);
   void VisitMarked(char mark, std::string_view text);
 
@@ -39,6 +48,7 @@ class ItemTokens {
   ItemTerms terms_;
   TextParts parts_;
   SketchWriter sketch_;
+  std::vector<uint64_t> beginnings_;  // the WordHead of each part of all texts
 };
 
 }  // namespace trifecta::storage

@@ -10,7 +10,7 @@ namespace trifecta::storage {
 
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
 // that a release can have stored. A node rebuilds an index of another version from its entries.
-inline constexpr uint32_t kIndexVersion = 3;
+inline constexpr uint32_t kIndexVersion = 4;
 inline constexpr std::string_view kSegmentMagic = "TRIFSEG\n";
 inline constexpr size_t kSegmentPageBytes = 4096;
 
@@ -18,12 +18,15 @@ inline constexpr uint32_t kRowsPerBlock = 8;
 inline constexpr size_t kBlockOffsetBytes = 5, kChildOffsetBytes = 3;
 
 // The first byte of the tokens that are not terms. No term begins with one of these.
-inline constexpr char kTagTokenMark = 1, kNumberTokenMark = 2, kIdentityTokenMark = 3;
+inline constexpr char kTagTokenMark = 1, kSignTokenMark = 2, kIdentityTokenMark = 3;
 inline constexpr char kEndTokenMark = 4, kAliasTokenMark = 5;
 inline constexpr char kStartTokenMark = 6, kPartTokenMark = 7, kDetailsTokenMark = 8;
-inline constexpr char kLastTokenMark = kDetailsTokenMark;
+inline constexpr char kRepeatTokenMark = 9, kDigitsTokenMark = 10, kGramTokenMark = 11;
+inline constexpr char kLastTokenMark = kGramTokenMark;
 // Whether tokens with this first byte are looked up by prefix.
-constexpr bool HasUnions(char first) { return static_cast<uint8_t>(first) >= kStartTokenMark; }
+constexpr bool HasUnions(char first) {
+  return static_cast<uint8_t>(first) >= kStartTokenMark && first != kGramTokenMark;
+}
 inline constexpr size_t kTokenBytesMax = 320;
 // A prefix whose terms would take more lists than this has one of its own, their union.
 inline constexpr uint32_t kListsPerPrefixMax = 16;

@@ -4,6 +4,7 @@
 
 #include "storage/base/word.h"
 #include "storage/match/letter_kinds.h"
+#include "storage/relevance/han_variants.h"
 
 namespace trifecta::storage {
 namespace {
@@ -13,10 +14,10 @@ constexpr unsigned kFirstLetters = 32, kSecondLetters = 8;
 // Takes the first letter off `letters`. The sum gives each vowel a value of its own.
 unsigned TakeHead(std::string_view* letters) {
   constexpr std::string_view kDigitsAs = "q{|}~_`jzy";  // which begin few words, or none
-  char32_t first = TakeCharacter(letters);
+  char32_t first = Simplified(TakeCharacter(letters));
   if (IsAsciiDigit(first)) first = static_cast<uint8_t>(kDigitsAs[first - '0']);
   std::string_view rest = *letters;
-  const char32_t second = rest.empty() ? 0 : TakeCharacter(&rest);
+  const char32_t second = rest.empty() ? 0 : Simplified(TakeCharacter(&rest));
   return first % kFirstLetters * kSecondLetters + (second + second / 8) % kSecondLetters;
 }
 
@@ -32,8 +33,8 @@ void SketchWriter::Add(const TextParts& text) {
   for (const TextPart& part : text.parts()) {
     if (heads_.size() > Sketch::kPartsMax) return;
     const Sketch::Places place = Sketch::Places{1} << heads_.size();
-    if (part.begins < TextPart::kChunk) inner_ |= place;
-    if (part.begins == TextPart::kText && place > 1) aliases_ |= place;
+    if (part.begins < TextPart::kChunk || text.ContinuesDigits(part)) inner_ |= place;
+    if (part.begins_name && place > 1) aliases_ |= place;
     if (std::exchange(ended_name, part.ends_name) && part.begins == TextPart::kChunk)
       subtitles_ |= place;
     std::string_view letters = text.Letters(part, part.chunk_end);

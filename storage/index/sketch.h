@@ -77,8 +77,8 @@ class Sketch {
     return next | (((next & inner_) + inner_) ^ inner_);
   }
 
-  Places inner_;      // parts that do not begin a chunk
-  Places aliases_;    // that begin an alias
+  Places inner_;      // parts that do not begin a chunk, or continue its digits
+  Places aliases_;    // that begin a further name
   Places subtitles_;  // that follow a name within its text
   std::string_view heads_;
 };

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "storage/match/letter_kinds.h"
+
 namespace trifecta::storage {
 
 const TokenTrie::Node& TokenTrie::Root(char mark) {
@@ -40,14 +42,19 @@ TokenTrie::Node TokenTrie::Child(const Node& parent, size_t i) {
   return {};
 }
 
+inline size_t TokenTrie::ChildToward(const Node& node, std::string_view* rest) {
+  if (!node.label.starts_with(rest->substr(0, node.label.size()))) return kNoWay;
+  if (rest->size() <= node.label.size()) return kArrived;
+  const char next = (*rest)[node.label.size()];
+  rest->remove_prefix(node.label.size() + 1);
+  return node.first_bytes.find(next);
+}
+
 std::optional<TokenTrie::Node> TokenTrie::Descend(MarkedToken prefix) {
-  std::string_view rest = prefix.text;
   for (Node node = Root(prefix.mark);;) {
-    if (!node.label.starts_with(rest.substr(0, node.label.size()))) return std::nullopt;
-    if (rest.size() <= node.label.size()) return node;
-    const size_t i = node.first_bytes.find(rest[node.label.size()]);
-    if (i == std::string_view::npos) return std::nullopt;
-    rest.remove_prefix(node.label.size() + 1);
+    const size_t i = ChildToward(node, &prefix.text);
+    if (i == kNoWay) return std::nullopt;
+    if (i == kArrived) return node;
     node = Child(node, i);
   }
 }
@@ -84,12 +91,28 @@ void TokenTrie::AppendBelow(const Node& node, PostingLists* lists) {
 
 void TokenTrie::AppendToken(MarkedToken token, PostingLists* lists) {
   const std::optional<Node> node = Descend(token);
-  if (node && node->depth == token.text.size() + (token.mark == kTermMark ? 0 : 1))
-    AppendOwn(*node, lists);
+  if (node && node->depth == token.size()) AppendOwn(*node, lists);
 }
 
 void TokenTrie::AppendPrefix(MarkedToken prefix, PostingLists* lists) {
   if (const std::optional<Node> node = Descend(prefix)) AppendBelow(*node, lists);
+}
+
+void TokenTrie::AppendRun(MarkedToken prefix, PostingLists* lists) {
+  const std::optional<Node> node = Descend(prefix);
+  if (!node) return;
+  const auto ends_run = [&](char next) {
+    return IsAsciiDigit(next) != IsAsciiDigit(prefix.text.back());
+  };
+  if (const size_t beyond = node->depth - prefix.size(); beyond > 0) {
+    if (beyond <= node->label.size() && ends_run(node->label[node->label.size() - beyond]))
+      AppendBelow(*node, lists);
+    return;
+  }
+  AppendOwn(*node, lists);
+  for (size_t i = 0; i < node->first_bytes.size(); ++i) {
+    if (ends_run(node->first_bytes[i])) AppendBelow(Child(*node, i), lists);
+  }
 }
 
 void TokenTrie::AppendEach(char mark, std::span<const std::string> texts, bool whole,
@@ -101,11 +124,10 @@ void TokenTrie::AppendEach(char mark, std::span<const std::string> texts, bool w
   };
   std::vector<Descent> descents;
   const auto advance = [&](const Node& node, std::string_view rest) {
-    if (!node.label.starts_with(rest.substr(0, node.label.size()))) return;
-    if (rest.size() > node.label.size()) {
-      const size_t i = node.first_bytes.find(rest[node.label.size()]);
-      if (i == std::string_view::npos) return;
-      descents.push_back({rest.substr(node.label.size() + 1), OffsetOf(node, i), node.depth + 1});
+    const size_t i = ChildToward(node, &rest);
+    if (i == kNoWay) return;
+    if (i != kArrived) {
+      descents.push_back({rest, OffsetOf(node, i), node.depth + 1});
       part_.segment->Prefetch(part_.nodes + descents.back().offset);
     } else if (!whole) {
       AppendBelow(node, lists);

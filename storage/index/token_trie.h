@@ -20,6 +20,8 @@ inline constexpr char kTermMark = 0;  // stands for no mark
 struct MarkedToken {
   char mark;
   std::string_view text;
+
+  size_t size() const { return text.size() + (mark == kTermMark ? 0 : 1); }
 };
 
 // One thread. The part outlives it.
@@ -41,6 +43,9 @@ class TokenTrie {
   void AppendPrefix(MarkedToken prefix, PostingLists* lists);
   void AppendMatches(char mark, TermAutomaton* automaton, PostingLists* lists,
                      Variants* variants = nullptr);
+  // As AppendPrefix, but only where its last run of digits, or of other letters, does not go on.
+  void AppendRun(MarkedToken prefix, PostingLists* lists);
+  bool HasPrefix(MarkedToken prefix) { return Descend(prefix).has_value(); }
   // As AppendToken or AppendPrefix for each text, but the lookups wait for memory together.
   void AppendEach(char mark, std::span<const std::string> texts, bool whole, PostingLists* lists);
   // As AppendMatches, but only in the branches where an earlier walk found its prefixes. Whatever
@@ -93,6 +98,10 @@ class TokenTrie {
   static uint64_t OffsetOf(const Node& parent, size_t child);
   Node Child(const Node& parent, size_t i);
   Node ReadNode(uint64_t offset, size_t depth);
+  // One step of a descent. Returns the child that leads on, and takes the way there off `rest`.
+  // kArrived if `rest` ends within the node's label, and kNoWay if no token has it.
+  static constexpr size_t kNoWay = std::string_view::npos, kArrived = kNoWay - 1;
+  static size_t ChildToward(const Node& node, std::string_view* rest);
   // The highest node whose path begins with `prefix`.
   std::optional<Node> Descend(MarkedToken prefix);
   // Reads a reference to a list, and appends the list unless `lists` is null. False: it is empty.

@@ -7,6 +7,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -71,6 +72,10 @@ inline constexpr auto kLetterRanges = [] {
 
 constexpr bool IsAsciiDigit(char32_t letter) { return letter >= '0' && letter <= '9'; }
 
+inline bool IsAscii(std::string_view text) {
+  return std::ranges::all_of(text, [](char byte) { return static_cast<uint8_t>(byte) < 0x80; });
+}
+
 inline constexpr auto kAsciiKinds = [] {
   using enum LetterKind;
   std::array<LetterKind, 0x80> kinds{};
@@ -126,6 +131,11 @@ inline size_t WriteLetter(char32_t letter, char* to) {
     *to++ = static_cast<char>(0x80 | (letter >> 6 * (i - 1) & 0x3f));
   }
   return following + 1;
+}
+
+inline void AppendLetter(char32_t letter, std::string* to) {
+  std::array<char, kLetterBytesMax> bytes{};
+  to->append(bytes.data(), WriteLetter(letter, bytes.data()));
 }
 
 // A + or # that does not follow a part is punctuation.

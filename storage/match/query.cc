@@ -4,13 +4,10 @@
 
 #include "storage/base/key.h"
 #include "storage/base/word.h"
+#include "storage/match/letter_kinds.h"
 
 namespace trifecta::storage {
 namespace {
-
-bool IsAscii(std::string_view text) {
-  return std::ranges::all_of(text, [](char byte) { return static_cast<uint8_t>(byte) < 0x80; });
-}
 
 bool IsKana(char32_t folded) {
   return (folded >= 0x3041 && folded <= 0x309a) || folded == 0x30fc;  // the long mark
@@ -27,25 +24,6 @@ bool IsWhiteSpace(char32_t character) {
       U"\t\n\v\f\r \x85\u00a0\u1680\u2028\u2029\u202f\u205f\u3000";
   return (character >= 0x2000 && character <= 0x200a) ||
          kOthers.find(character) != std::u32string_view::npos;
-}
-
-// An input method for Japanese leaves Latin consonants behind the kana until their vowel comes: かm
-// on the way to かめ. Without them the text is the beginning of what is meant.
-std::string_view WithoutOpenSyllable(std::string_view query) {
-  if (IsAscii(query)) return query;
-  size_t kana_end = 0;
-  bool is_open = false;
-  for (std::string_view rest = query; !rest.empty();) {
-    for (const char32_t letter : FoldTable::Full().Fold(TakeCharacter(&rest))) {
-      if (IsKana(letter)) {
-        is_open = true;
-        kana_end = query.size() - rest.size();
-      } else {
-        is_open = is_open && IsConsonant(letter);
-      }
-    }
-  }
-  return is_open ? query.substr(0, kana_end) : query;
 }
 
 // Folding leaves nothing of a lone accent or virama, and every word begins with nothing.
@@ -144,6 +122,23 @@ unsigned TyposWorthTrying(std::string_view query) {
   constexpr size_t kCharactersForOne = 3, kCharactersForTwo = 5;
   const size_t characters = CountCharacters(query);
   return (characters >= kCharactersForOne ? 1 : 0) + (characters >= kCharactersForTwo ? 1 : 0);
+}
+
+std::string_view WithoutOpenSyllable(std::string_view query) {
+  if (IsAscii(query)) return query;
+  size_t kana_end = 0;
+  bool is_open = false;
+  for (std::string_view rest = query; !rest.empty();) {
+    for (const char32_t letter : FoldTable::Full().Fold(TakeCharacter(&rest))) {
+      if (IsKana(letter)) {
+        is_open = true;
+        kana_end = query.size() - rest.size();
+      } else {
+        is_open = is_open && IsConsonant(letter);
+      }
+    }
+  }
+  return is_open ? query.substr(0, kana_end) : query;
 }
 
 std::string_view WithoutLeadingBlanks(std::string_view query) {

@@ -76,6 +76,10 @@ uint64_t SkeletonOfMatches(std::string_view query, unsigned typos);
 // from 5. In shorter queries nearly every word would be near enough.
 unsigned TyposWorthTrying(std::string_view query);
 
+// An input method for Japanese leaves Latin consonants behind the kana until their vowel comes: かm
+// on the way to かめ. Without them the text is the beginning of what is meant.
+std::string_view WithoutOpenSyllable(std::string_view query);
+
 // The suffix of `query`, which is valid UTF-8, that follows its leading Unicode white space.
 std::string_view WithoutLeadingBlanks(std::string_view query);
 

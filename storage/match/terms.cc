@@ -1,7 +1,6 @@
 #include "storage/match/terms.h"
 
 #include <algorithm>
-#include <array>
 
 #include "storage/base/word.h"
 #include "storage/match/letter_kinds.h"
@@ -85,9 +84,7 @@ std::vector<QueryTerm> TermsOfQuery(std::string_view query) {
       letters = 0;
     }
     if (kind != kLetter || IsAsciiDigit(letter)) terms.back().typos_max = 0;
-    std::array<char, kLetterBytesMax> bytes{};
-    if (letters++ < kTermLettersMax)
-      terms.back().text.append(bytes.data(), WriteLetter(letter, bytes.data()));
+    if (letters++ < kTermLettersMax) AppendLetter(letter, &terms.back().text);
   });
   for (QueryTerm& term : terms) {
     term.typos_max = std::min(term.typos_max, TyposWorthTrying(term.text));

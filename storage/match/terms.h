@@ -64,7 +64,4 @@ struct QueryTerm {
 // together, kUnspacedTermLettersMax at a time.
 std::vector<QueryTerm> TermsOfQuery(std::string_view query);
 
-// Release 0.2.0 refuses a query with more terms. An item may lack at most half as many.
-inline constexpr size_t kDrivingTermsMax = 8;
-
 }  // namespace trifecta::storage

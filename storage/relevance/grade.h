@@ -6,6 +6,7 @@
 #include <array>
 #include <bit>
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -16,11 +17,16 @@ namespace trifecta::storage {
 
 // Costs count in eighths.
 inline constexpr unsigned kCostUnit = 8;
-inline constexpr unsigned kDetailsCost = kCostUnit / 2, kMissingCost = 2 * kCostUnit,
-                          kCostMax = 15 * kCostUnit;
+inline constexpr unsigned kSpellingCost = 2;
+inline constexpr unsigned kDetailsCost = 4;
+inline constexpr unsigned kLooseCost = 5;  // see Reading::may_be_loose
+inline constexpr unsigned kPartialCostMin = kCostUnit + 1;
+inline constexpr unsigned kMissingCost = 2 * kCostUnit;
+inline constexpr unsigned kCostMax = 15 * kCostUnit;
+inline constexpr size_t kMissingTermsMax = 4;
 constexpr unsigned RoundedUp(unsigned eighths) { return (eighths + kCostUnit - 1) / kCostUnit; }
 
-// A level is a tier in eighths. Level 0 and tier 0 are for the items whose text is the query.
+// A level is a tier in eighths. Level 0 and tier 0 are for the items whose name is the query.
 constexpr unsigned LevelOf(unsigned cost) { return cost + kCostUnit; }
 // The greatest cost up to a level.
 constexpr unsigned CostMaxOf(unsigned level) {
@@ -28,7 +34,7 @@ constexpr unsigned CostMaxOf(unsigned level) {
 }
 constexpr unsigned TierOf(unsigned cost) { return RoundedUp(LevelOf(cost)); }
 // The last level of a search up to `tier`. It takes in the fractions that follow, so a search that
-// allows no correction still finds a term in the details.
+// allows no correction still finds other spellings, and terms in the details.
 constexpr unsigned LevelMaxOf(unsigned tier) {
   return std::min((tier + 1) * kCostUnit - 1, LevelOf(kCostMax));
 }
@@ -78,10 +84,9 @@ struct Grade {
   unsigned level = LevelOf(kCostMax) + 1;
   unsigned doublings = 0;
 
-  // `equal`: the item's text has the identity of the query.
+  // `equal`: the item's text or an alias has the identity of the query.
   static Grade Of(unsigned cost, Factors factors, bool equal) {
-    const bool is_query =
-        equal && cost == 0 && (factors & kStart) != 0 && (factors & (kExact | kExactLetter)) != 0;
+    const bool is_query = equal && cost == 0 && (factors & (kExact | kExactLetter)) != 0;
     return {is_query ? 0 : LevelOf(cost), DoublingsOf(factors)};
   }
   // The sort key of an item whose key by weight is `row`. The score sorts like (weight + 1) ×

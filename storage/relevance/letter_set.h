@@ -22,6 +22,7 @@ class LetterSet {
     bits_ |= uint64_t{1} << (code - (code >> 6) * 32) % 64;  // keeps ASCII letters from digits
   }
 
+  bool empty() const { return bits_ == 0; }
   // False only if this set lacks more than `typos` of the wanted letters, each of which takes one.
   bool MayHave(LetterSet wanted, unsigned typos = 0) const {
     uint64_t lacking = wanted.bits_ & ~bits_;

@@ -7,25 +7,25 @@ namespace trifecta::storage {
 
 SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
   Read(item.texts(), item.details());
-  const std::optional<Price> price = FindSteps(typos_, kCostMax, query_.missing_max());
+  const std::optional<Price> price = FindSteps({typos_}, kCostMax, query_.missing_max());
   if (!price || (price->missing > 0 && !HasSignificantMatch()))
     return {SortKey::kNoMatch, row.score, row.length, row.key};
   const auto [cost, missing, synonyms] = *price;
   const Factors phrase = PhraseFactors();
   factors_ = TermFactors() | (synonyms == 0 ? phrase | kNoSynonym : phrase & kPhrase);
-  grade_ = Grade::Of(cost, factors_,
-                     !query_.identity().empty() && text_.identity() == query_.identity());
-  if (has_read_details_ && cost > 0 && missing == 0 && HasCode()) {
+  grade_ =
+      Grade::Of(cost, factors_, !query_.identity().empty() && text_.HasIdentity(query_.identity()));
+  if (cost > 0 && missing == 0 && HasCode()) {
     factors_ = 0;
     grade_ = kCodeGrade;
   }
   return grade_.Apply(row, query_.decay());
 }
 
-bool RelevanceMatcher::MatchText(std::string_view text, unsigned typos) {
+bool RelevanceMatcher::MatchText(std::string_view text, Tolerance tolerance) {
   Read({&text, 1}, {});
   const auto terms = static_cast<unsigned>(query_.terms().size());
-  const std::optional<Price> price = FindSteps(typos, kMissingCost * terms, terms);
+  const std::optional<Price> price = FindSteps(tolerance, kMissingCost * terms, terms);
   return price && price->missing == 0;
 }
 
@@ -49,7 +49,7 @@ void RelevanceMatcher::Read(std::span<const std::string_view> texts, std::string
   }
 }
 
-std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(unsigned typos,
+std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tolerance,
                                                                    unsigned cost_max,
                                                                    size_t missing_max) {
   const size_t terms = query_.terms().size();
@@ -58,27 +58,29 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(unsigned typo
   };
   places_.clear();
   steps_.clear();
-  by_group_.clear();
-  by_group_.reserve(query_.groups().size());
+  by_group_.assign(query_.groups().size(), std::nullopt);
   cheapest_.assign(terms + 1, {{cost_max + 1}});
   cheapest_[0].price = {};
-  size_t reached = 0;  // no allowed way leads further
   for (const ReadingGroup& group : query_.groups()) {
     const std::span<const Reading> readings = query_.ReadingsIn(group);
     const size_t first = readings[0].first, end = readings[0].end;
-    if (first > reached) return std::nullopt;
-    Step step =
-        group.original < by_group_.size() ? by_group_[group.original] : StepOf(readings, typos);
-    by_group_.push_back(step);
-    work_ += 1 + step.places;
-    if (step.places == 0 && end > first + 1) continue;
-    const Price& before = cheapest_[first].price;
-    step.price = {before.cost + step.price.cost, before.missing + step.price.missing,
-                  before.synonyms + step.price.synonyms};
+    const Step& before = cheapest_[first];
+    ++work_;
+    if (!is_allowed(before.price) ||
+        before.price.cost + readings[0].cost > cheapest_[end].price.cost)
+      continue;
+    std::optional<Step>& found = by_group_[group.original];
+    if (!found) found = StepOf(readings, tolerance, before.is_retyped);
+    work_ += found->places;
+    if (found->places == 0 && end > first + 1) continue;
+    Step step = *found;
+    step.cost = step.price.cost;
+    step.price = {before.price.cost + step.price.cost, before.price.missing + step.price.missing,
+                  before.price.synonyms + step.price.synonyms};
     step.first = first;
     step.end = end;
-    if (step.price < cheapest_[end].price) cheapest_[end] = step;
-    if (is_allowed(step.price)) reached = std::max(reached, end);
+    step.is_retyped |= before.is_retyped;
+    if (step.price <= cheapest_[end].price) cheapest_[end] = step;
   }
   if (!is_allowed(cheapest_[terms].price)) return std::nullopt;
   steps_.reserve(terms);
@@ -87,52 +89,82 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(unsigned typo
   return cheapest_[terms].price;
 }
 
-RelevanceMatcher::Step RelevanceMatcher::StepOf(std::span<const Reading> readings, unsigned typos) {
-  Step step{.price = {kMissingCost, 1}, .first_place = places_.size()};
+RelevanceMatcher::Step RelevanceMatcher::StepOf(std::span<const Reading> readings,
+                                                Tolerance tolerance, bool is_retyped) {
+  Step step{.price = query_.IsOptional(readings[0].first) ? Price{kSpellingCost}
+                                                          : Price{kMissingCost, 1}};
   work_ += readings.size() / 4;
   for (const Reading& reading : readings) {
-    if (!initials_.MayHave(reading.initials) || !reading.IsWithin(typos) ||
-        !letters_.MayHave(reading.letters, reading.typo_count()))
+    if (reading.cost > step.price.cost && !IsInPieces(step)) break;
+    if (!initials_.MayHave(reading.initials) || !tolerance.Allows(reading) ||
+        !letters_.MayHave(reading.letters, reading.typo_count()) ||
+        (reading.kind == Reading::kLayout && reading.cost == 0 && !is_retyped))
       continue;
-    const Price price{reading.cost, 0, reading.kind == Reading::kSynonym ? 1U : 0U};
-    if (price > step.price) break;
-    FindPlaces(reading);
+    const size_t first = places_.size();
+    const Price price{FindPlaces(reading), 0, reading.kind == Reading::kSynonym ? 1U : 0U};
+    if (places_.size() == first) continue;
+    if (price < step.price || (reading.lends_places() && IsInPieces(step))) {
+      step.price = std::min(step.price, price);
+      step.first_place = first;
+      step.is_retyped = reading.kind == Reading::kLayout;
+    } else if (price > step.price || step.places == 0) {
+      places_.erase(places_.begin() + static_cast<ptrdiff_t>(first), places_.end());
+      continue;
+    }
     step.places = places_.size() - step.first_place;
-    if (step.places > 0) step.price = price;
   }
   if (!details_text_.empty() && step.price.cost > kDetailsCost) TryDetails(readings, &step);
   return step;
 }
 
-void RelevanceMatcher::FindPlaces(const Reading& reading) {
+unsigned RelevanceMatcher::FindPlaces(const Reading& reading) {
+  const std::span<const QueryWord> words = query_.WordsIn(reading);
   const std::span<const TextPart> parts = text_.parts();
-  const char initial = query_.WordsIn(reading)[0].letters[0];
+  if (reading.kind == Reading::kPartial) {
+    work_ += words.size() * (1 + text_.letters().size() / 16);
+    return MatchGrams(reading, words, text_, &places_);
+  }
+  const auto first = std::ssize(places_);
+  size_t strict = 0;
   work_ += parts.size() / 4;
   for (size_t i = 0; i < parts.size(); ++i) {
     const TextPart& part = parts[i];
-    if (reading.has_exact_initial() && text_.Letters(part, part.word_end)[0] != initial) continue;
+    if (!reading.initials.empty() && text_.letters()[part.begin] != words[0].letters[0]) continue;
     if (reading.typos && !part_letters_[i].MayHave(reading.letters, reading.typo_count())) continue;
     ++work_;
-    const auto place = reading.typos ? MatchTypos(reading, part) : Match(reading, text_, part);
-    if (place && !IsHalfOfSplit(*place)) places_.push_back(*place);
+    const auto place = reading.typos ? MatchTypos(reading, words[0], text_, part, &work_)
+                       : reading.kind == Reading::kSpelling
+                           ? MatchSpelling(reading, words[0], text_, part)
+                           : MatchWords(reading, words, text_, part);
+    if (!place || IsHalfOfSplit(*place)) continue;
+    places_.push_back(*place);
+    strict += place->strict ? 1 : 0;
   }
+  if (reading.may_be_loose && strict < reading.places_min) return kLooseCost;
+  places_.erase(std::remove_if(places_.begin() + first, places_.end(),
+                               [](const Place& place) { return !place.strict; }),
+                places_.end());
+  return reading.cost;
+}
+
+void RelevanceMatcher::ReadDetails() {
+  if (std::exchange(has_read_details_, true)) return;
+  details_.Assign({&details_text_, 1});
+  work_ += details_text_.size();
 }
 
 void RelevanceMatcher::TryDetails(std::span<const Reading> readings, Step* step) {
   const size_t first_place = places_.size();
   for (const Reading& reading : readings) {
     if (!reading.applies_to_details()) continue;
-    if (!std::exchange(has_read_details_, true)) {
-      details_.Assign({&details_text_, 1});
-      work_ += details_text_.size();
-    }
+    ReadDetails();
     work_ += details_.parts().size() / 4;
     const char initial = query_.WordsIn(reading)[0].letters[0];
     const bool needs_whole = query_.NeedsWholeDetails(reading);
     for (const TextPart& part : details_.parts()) {
       if (details_.Letters(part, part.word_end)[0] != initial) continue;
-      const auto place = Match(reading, details_, part);
-      if (place && (place->whole || !needs_whole)) places_.push_back(*place);
+      const auto place = MatchWords(reading, query_.WordsIn(reading), details_, part);
+      if (place && place->strict && (place->whole || !needs_whole)) places_.push_back(*place);
     }
   }
   if (places_.size() == first_place) return;
@@ -142,71 +174,29 @@ void RelevanceMatcher::TryDetails(std::span<const Reading> readings, Step* step)
            .in_details = true};
 }
 
-bool RelevanceMatcher::HasCode() const {
-  return query_.may_be_code() &&
-         std::ranges::any_of(details_.parts(), [this](const TextPart& part) {
-           return details_.Letters(part, part.chunk_end) == query_.identity() &&
-                  details_.BeginsCode(part);
-         });
-}
-
-std::optional<RelevanceMatcher::Place> RelevanceMatcher::Match(const Reading& reading,
-                                                               const TextParts& text,
-                                                               const TextPart& part) const {
-  Place place{&reading, &part, 0, false};
-  for (const QueryWord& word : query_.WordsIn(reading)) {
-    const TextPart* const first = place.end == 0 ? &part : text.Next(part, place.end);
-    if (first == nullptr) return std::nullopt;
-    const TextPart* const last =
-        reading.kind == Reading::kJoined ? text.Next(*first, first->chunk_end) : first;
-    place.end = first->begin + word.letters.size();
-    if (last == nullptr || place.end <= last->begin || place.end > last->chunk_end ||
-        text.Letters(*first, place.end) != word.letters)
-      return std::nullopt;
-    if (!word.spelling.empty() && reading.kind != Reading::kDigits &&
-        text.Spelling(*first, place.end) != word.spelling)
-      return std::nullopt;
-    place.whole = last->IsWholeUpTo(place.end);
-    if (reading.needs_whole_words() && !place.whole) return std::nullopt;
-  }
-  return place;
-}
-
-// Prefers a whole word, and otherwise as many letters as were typed.
-std::optional<RelevanceMatcher::Place> RelevanceMatcher::MatchTypos(const Reading& reading,
-                                                                    const TextPart& part) {
-  if (part.unspaced) return std::nullopt;
-  const size_t typed_end = part.begin + query_.WordsIn(reading)[0].letters.size();
-  std::optional<Place> place;
-  Pattern::State state = reading.typos->Start();
-  size_t end = part.begin;
-  for (const char byte : text_.Letters(part, part.chunk_end)) {
-    work_ += 2;
-    if (!reading.typos->Step(static_cast<uint8_t>(byte), &state)) break;
-    ++end;
-    if (!reading.typos->MayEnd(state)) continue;
-    const bool whole = part.IsWholeUpTo(end);
-    if (!place || whole || (!place->whole && end <= typed_end))
-      place = {&reading, &part, end, whole};
-  }
-  return place;
+bool RelevanceMatcher::HasCode() {
+  if (details_text_.empty() || !query_.may_be_code()) return false;
+  ReadDetails();
+  return std::ranges::any_of(details_.parts(), [this](const TextPart& part) {
+    return details_.Letters(part, part.chunk_end) == query_.identity() && details_.BeginsCode(part);
+  });
 }
 
 // In "fire fox", "fire" is not short for Firefox, even if "fox" begins another word of the item.
 bool RelevanceMatcher::IsHalfOfSplit(const Place& place) const {
-  const auto& [reading, part, end, whole] = place;
+  const auto& [reading, part, begin, end, whole, strict] = place;
   if (reading->kind != Reading::kPrefix || reading->end == query_.terms().size() ||
       end >= part->word_end)
     return false;
   const TextPart* const next = text_.Next(*part, end);
   return (next == nullptr || next->begin != end) &&
-         text_.Letters(*part, part->word_end).substr(end - part->begin) ==
+         text_.Letters(*part, part->word_end).substr(end - begin) ==
              query_.terms()[reading->end].letters;
 }
 
 bool RelevanceMatcher::HasSignificantMatch() const {
   return std::ranges::any_of(steps_, [this](const Step& step) {
-    return step.places > 0 && query_.IsSignificant(*PlacesOf(step)[0].reading);
+    return step.places > 0 && query_.IsSignificant(step.first, step.end);
   });
 }
 
@@ -214,7 +204,7 @@ Factors RelevanceMatcher::TermFactors() const {
   Factors factors = kWholeWords | kWholeLast;
   for (const Step& step : steps_) {
     if (step.places == 0) continue;
-    factors |= query_.FactorFor(*PlacesOf(step)[0].reading);
+    factors |= query_.FactorFor(step.first, step.end);
     if (std::ranges::none_of(PlacesOf(step), &Place::whole))
       factors &= &step == &steps_.back() ? ~kWholeLast : ~kWholeWords;
   }
@@ -226,12 +216,12 @@ Factors RelevanceMatcher::PhraseFactors() {
   const Factors exact = query_.exact_factor();
   phrases_.resize(parts.size());
   for (size_t i = 0; i < parts.size(); ++i) {
-    const Factors at_beginning = parts[i].text == 0 ? exact | kStart : exact;
-    phrases_[i] = kPhrase | (parts[i].begins == TextPart::kText ? at_beginning : 0);
+    phrases_[i] = kPhrase | (parts[i].begins_name ? exact : 0) |
+                  (i == 0 && parts[i].text == 0 ? Factors{kStart} : 0);
   }
   Factors best = kPhrase | kStart | exact;  // if there are no terms
   for (const Step& step : steps_) {
-    if (step.in_details) return 0;
+    if (step.in_details || IsInPieces(step)) return 0;
     if (step.places == 0) continue;
     best = 0;
     next_phrases_.assign(parts.size(), 0);
@@ -239,7 +229,9 @@ Factors RelevanceMatcher::PhraseFactors() {
       Factors factors = phrases_[place.part - parts.data()] & (place.whole ? ~0U : ~exact);
       if (factors == 0) continue;
       const TextPart* next = text_.Next(*place.part, place.end);
-      if (next != nullptr) {
+      if (place.end == place.begin) {
+        next_phrases_[place.part - parts.data()] |= factors;
+      } else if (next != nullptr) {
         // The next term begins where this one ends, as in "128 gb" for 128GB, or at the next word.
         const TextPart& last = next[-1];
         if (next->begin == place.end) next_phrases_[next - parts.data()] |= factors;
@@ -268,65 +260,64 @@ uint8_t RelevanceMatcher::TextWithMostTerms() const {
   return static_cast<uint8_t>(std::ranges::max_element(terms) - terms.begin());
 }
 
-void RelevanceMatcher::AppendMarks(MatchMark::Kind kind, size_t text,
-                                   std::vector<MatchMark>* marks) {
-  const bool in_details = kind == MatchMark::kDetails;
-  const TextParts& marked = in_details ? details_ : text_;
-  const std::span<const TextPart> parts = marked.parts();
-  marked_ends_.clear();
-  marked_ends_.resize(parts.size());
-  for (const Step& step : steps_) {
-    if (step.in_details != in_details) continue;
-    for (const Place& place : PlacesOf(step)) {
-      size_t& end = marked_ends_[place.part - parts.data()];
-      end = std::max(end, place.end);
-    }
-  }
-  for (size_t i = 0; i < parts.size(); ++i) {
-    if (marked_ends_[i] == 0 || parts[i].text != text) continue;
-    const auto [begin, end] = marked.Source(parts[i], marked_ends_[i]);
-    marks->push_back({kind, static_cast<uint16_t>(begin), static_cast<uint16_t>(end)});
-  }
+std::pair<size_t, size_t> RelevanceMatcher::SourceOf(const Step& step, const Place& place) const {
+  if (place.end == place.begin) return {place.part->ampersand_end - 1, place.part->ampersand_end};
+  return (step.in_details ? details_ : text_).Source(place.begin, place.end);
 }
 
 void RelevanceMatcher::Describe(Grading* grading, std::vector<MatchMark>* marks) {
   grading->is_phrase = (~factors_ & (kPhrase | kWholeWords)) == 0;
   grading->text = TextWithMostTerms();
-  AppendMarks(MatchMark::kText, grading->text, marks);
-  if (has_read_details_) AppendMarks(MatchMark::kDetails, 0, marks);
+  const auto add = [marks](MatchMark::Kind kind, size_t begin, size_t end) {
+    marks->push_back({kind, static_cast<uint16_t>(begin), static_cast<uint16_t>(end)});
+  };
+  // Places that begin together share a mark, so a long query does not multiply the marks.
+  mark_of_part_.assign(text_.parts().size() + (has_read_details_ ? details_.parts().size() : 0),
+                       SIZE_MAX);
   for (const Step& step : steps_) {
-    for (const Place& place : PlacesOf(step))
+    grading->is_partial |= IsInPieces(step);
+    if (step.places == 0 && !query_.IsOptional(step.first))
+      add(MatchMark::kMissing, step.first, step.end);
+    for (const Place& place : PlacesOf(step)) {
       grading->typos = std::max(grading->typos, static_cast<uint8_t>(place.reading->typo_count()));
-    if (step.places > 0) continue;
-    marks->push_back(
-        {MatchMark::kMissing, static_cast<uint16_t>(step.first), static_cast<uint16_t>(step.end)});
+      if (!step.in_details && place.part->text != grading->text) continue;
+      const auto [begin, end] = SourceOf(step, place);
+      size_t& mark = mark_of_part_[step.in_details ? std::ssize(text_.parts()) +
+                                                         (place.part - details_.parts().data())
+                                                   : place.part - text_.parts().data()];
+      if (mark != SIZE_MAX && (*marks)[mark].begin == begin) {
+        (*marks)[mark].end = std::max((*marks)[mark].end, static_cast<uint16_t>(end));
+      } else {
+        mark = marks->size();
+        add(step.in_details ? MatchMark::kDetails : MatchMark::kText, begin, end);
+      }
+    }
   }
 }
 
+Explanation::Term RelevanceMatcher::ExplainStep(const Step& step, const ItemView& item) const {
+  const std::string_view typed(query_.terms()[step.first].typed.begin(),
+                               query_.terms()[step.end - 1].typed.end());
+  if (step.places == 0)
+    return {typed, query_.IsOptional(step.first) ? "ignored" : "missing", {}, step.cost};
+  Place place = *std::ranges::max_element(PlacesOf(step), {}, &Place::whole);
+  for (const Place& piece : PlacesOf(step)) {
+    if (!IsInPieces(step) || piece.part->text != place.part->text) continue;
+    place.begin = std::min(place.begin, piece.begin);
+    place.end = std::max(place.end, piece.end);
+  }
+  const auto [begin, end] = SourceOf(step, place);
+  const std::string_view text = step.in_details ? item.details() : item.texts()[place.part->text];
+  return {typed, place.name(), text.substr(begin, end - begin), step.cost, step.in_details};
+}
+
 Explanation RelevanceMatcher::Explain(const ItemView& item) const {
-  constexpr std::string_view kNames[] = {"prefix", "plural", "synonym", "typo",
-                                         "joined", "split",  "sign",    "digits"};
   Explanation explanation{{},
                           cheapest_.back().price.cost,
                           steps_.empty() ? 0 : factors_,
                           grade_.level == 0,
                           grade_ == kCodeGrade};
-  for (const Step& step : steps_) {
-    const std::string_view typed(query_.terms()[step.first].typed.begin(),
-                                 query_.terms()[step.end - 1].typed.end());
-    if (step.places == 0) {
-      explanation.terms.push_back({typed, "missing", {}, kMissingCost});
-      continue;
-    }
-    const Place& place = *std::ranges::max_element(PlacesOf(step), {}, &Place::whole);
-    const Reading& reading = *place.reading;
-    const auto [begin, end] = (step.in_details ? details_ : text_).Source(*place.part, place.end);
-    const std::string_view text = step.in_details ? item.details() : item.texts()[place.part->text];
-    explanation.terms.push_back(
-        {typed, reading.kind == Reading::kPrefix && place.whole ? "word" : kNames[reading.kind],
-         text.substr(begin, end - begin), step.in_details ? kDetailsCost : reading.cost,
-         step.in_details});
-  }
+  for (const Step& step : steps_) explanation.terms.push_back(ExplainStep(step, item));
   return explanation;
 }
 

@@ -13,7 +13,7 @@
 #include "storage/base/item.h"
 #include "storage/match/sort_key.h"
 #include "storage/relevance/relevance_query.h"
-#include "storage/relevance/text_parts.h"
+#include "storage/relevance/word_match.h"
 
 namespace trifecta::storage {
 
@@ -34,32 +34,30 @@ struct Explanation {
 class RelevanceMatcher {
  public:
   // `query` outlives the matcher. `typos` are allowed per term.
-  RelevanceMatcher(const RelevanceQuery* query, unsigned typos) : query_(*query), typos_(typos) {}
+  RelevanceMatcher(const RelevanceQuery* query, unsigned typos)
+      : query_(*query),
+        typos_(typos),
+        text_(query->options().language.simplifies_han),
+        details_(text_) {}
 
   // `row` is the item's sort key by weight alone.
   SortKey KeyOf(const ItemView& item, const SortKey& row);
 
-  // Matches a text by itself with up to `typos` per term, however many terms it lacks. Returns
+  // Matches a text by itself, however many terms it lacks. Returns
   // whether it has all. Of the following, only Describe applies then.
-  bool MatchText(std::string_view text, unsigned typos);
+  bool MatchText(std::string_view text, Tolerance tolerance);
 
   // The work done since the last call, in the steps of Deadline.
   size_t TakeWork() { return std::exchange(work_, 0); }
 
   // The rest is about the item of the last KeyOf.
 
-  // Completes its grading, and appends its marks: at most one per part or missing term.
+  // Completes its grading, and appends its marks.
   void Describe(Grading* grading, std::vector<MatchMark>* marks);
   Explanation Explain(const ItemView& item) const;
 
  private:
-  // Where a reading matches: from `part` up to `end`.
-  struct Place {
-    const Reading* reading;
-    const TextPart* part;
-    size_t end;
-    bool whole;
-  };
+  using Place = MatchPlace;
   // Lower is better.
   struct Price {
     unsigned cost = 0, missing = 0, synonyms = 0;
@@ -69,7 +67,9 @@ class RelevanceMatcher {
   struct Step {
     Price price;  // in a way, including the steps before it
     size_t first = 0, end = 0, first_place = 0, places = 0;
+    unsigned cost = 0;  // its own
     bool in_details = false;
+    bool is_retyped = false;  // it or a step before it needs another layout
   };
 
   std::span<const Place> PlacesOf(const Step& step) const {
@@ -77,23 +77,25 @@ class RelevanceMatcher {
   }
   void Read(std::span<const std::string_view> texts, std::string_view details);
   // Sets `steps_` to the cheapest way through all terms. Nothing if that exceeds a limit.
-  std::optional<Price> FindSteps(unsigned typos, unsigned cost_max, size_t missing_max);
+  std::optional<Price> FindSteps(Tolerance tolerance, unsigned cost_max, size_t missing_max);
   // For readings of the same terms.
-  Step StepOf(std::span<const Reading> readings, unsigned typos);
-  // Appends to `places_`.
-  void FindPlaces(const Reading& reading);
+  Step StepOf(std::span<const Reading> readings, Tolerance tolerance, bool is_retyped);
+  // Appends the cheapest places to `places_`. Returns their cost, if there are any.
+  unsigned FindPlaces(const Reading& reading);
   // Replaces the step if the details match.
   void TryDetails(std::span<const Reading> readings, Step* step);
-  bool HasCode() const;
-  std::optional<Place> Match(const Reading& reading, const TextParts& text,
-                             const TextPart& part) const;
-  std::optional<Place> MatchTypos(const Reading& reading, const TextPart& part);
+  void ReadDetails();
+  bool HasCode();
+  bool IsInPieces(const Step& step) const {
+    return step.places > 0 && PlacesOf(step)[0].reading->kind == Reading::kPartial;
+  }
   bool IsHalfOfSplit(const Place& place) const;
   bool HasSignificantMatch() const;
   Factors TermFactors() const;
   Factors PhraseFactors();
   uint8_t TextWithMostTerms() const;
-  void AppendMarks(MatchMark::Kind kind, size_t text, std::vector<MatchMark>* marks);
+  std::pair<size_t, size_t> SourceOf(const Step& step, const Place& place) const;
+  Explanation::Term ExplainStep(const Step& step, const ItemView& item) const;
 
   const RelevanceQuery& query_;
   const unsigned typos_;
@@ -104,11 +106,11 @@ class RelevanceMatcher {
   TextParts details_;
   bool has_read_details_ = false;  // they are divided only once a term needs them
   std::vector<Place> places_;
-  std::vector<Step> by_group_;
+  std::vector<std::optional<Step>> by_group_;
   std::vector<Step> cheapest_;  // by the term before which they end
   std::vector<Step> steps_;
   std::vector<uint8_t> phrases_, next_phrases_;  // by part: the factors of those that it continues
-  std::vector<size_t> marked_ends_;              // by part
+  std::vector<size_t> mark_of_part_;             // the latest; the parts of the details come last
   size_t work_ = 0;
   Factors factors_ = 0;
   Grade grade_;

@@ -2,70 +2,14 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "storage/match/pattern.h"
-#include "storage/relevance/grade.h"
-#include "storage/relevance/letter_set.h"
+#include "storage/relevance/query_readings.h"
 
 namespace trifecta::storage {
-
-struct QueryWord {
-  std::string letters;       // folded
-  std::string spelling{};    // TextParts::Spelling, if it has digits
-  std::string_view typed{};  // in the text that it is from
-
-  const std::string& spelled() const { return spelling.empty() ? letters : spelling; }
-};
-std::vector<QueryWord> WordsOf(std::string_view text);
-
-inline constexpr size_t kQuerySynonymsMax = 64;
-
-// What the order depends on, besides the text of the query and the item.
-struct RelevanceOptions {
-  // The terms from `first` up to `end` also match `text`.
-  struct Synonym {
-    size_t first, end;
-    std::string text;
-  };
-
-  bool match_all = false;
-  uint32_t half_life_seconds = 0;
-  std::vector<Synonym> synonyms{};
-};
-
-// One way to match the terms from `first` up to `end`.
-struct Reading {
-  enum Kind : uint8_t {
-    kPrefix,   // the term begins a part
-    kPlural,   // its singular is a whole word
-    kSynonym,  // other whole words, in order
-    kTypo,     // with a typo for each kCostUnit of its cost
-    kJoined,   // it is the end of a chunk, and the beginning of the next
-    kSplit,    // two terms, as one, begin a part
-    kSign,     // without its + or #, it is a whole word
-    kDigits,   // it begins a part, but for the separators of numbers
-  };
-
-  Kind kind;
-  unsigned cost;
-  size_t first, end;
-  size_t first_word, words = 1;    // to look for: see RelevanceQuery::WordsIn
-  std::optional<Pattern> typos{};  // of kTypo, for whole words
-  // What an item needs: these letters but for the typos, and parts that begin with these bytes.
-  LetterSet letters{}, initials{};
-
-  unsigned typo_count() const { return kind == kTypo ? cost / kCostUnit : 0; }
-  bool has_exact_initial() const { return typo_count() != 1; }
-  bool needs_whole_words() const { return kind == kPlural || kind == kSynonym || kind == kSign; }
-  bool IsWithin(unsigned typos_allowed) const { return typo_count() <= typos_allowed; }
-  bool applies_to_details() const { return kind == kPrefix || kind == kPlural; }
-};
 
 // The readings of the same terms.
 struct ReadingGroup {
@@ -76,13 +20,13 @@ struct ReadingGroup {
 // Immutable and thread-safe.
 class RelevanceQuery {
  public:
-  // `text` outlives the query. Synonyms that do not fit it are ignored.
+  // `text` outlives the query.
   RelevanceQuery(std::string_view text, RelevanceOptions options);
 
   const RelevanceOptions& options() const { return options_; }
   const Decay& decay() const { return decay_; }
   std::span<const QueryWord> terms() const { return {words_.data(), terms_}; }
-  // Ordered by `first`, `end` and cost, with synonyms after typed forms.
+  // Ordered by `end`, number of terms and cost, with synonyms after typed forms.
   const std::vector<Reading>& readings() const { return readings_; }
   std::span<const QueryWord> WordsIn(const Reading& reading) const {
     return {&words_[reading.first_word], reading.words};
@@ -92,13 +36,21 @@ class RelevanceQuery {
     return {&readings_[group.first_reading], group.readings};
   }
 
+  // Whether it looks for the letters of its term, which was typed without separators.
+  bool IsAsTyped(const Reading& reading) const {
+    return WordsIn(reading)[0].letters == words_[reading.first].spelled();
+  }
+
   size_t missing_max() const;
-  // An item that lacks terms needs such a match: "the" or one letter says nothing about it.
-  bool IsSignificant(const Reading& reading) const;
-  // kLongTerm if the reading covers a term that is much longer than the others, which tends to be
+  // Whether the term is what an input method shows of an unfinished kana, as in かめr. It may also
+  // be a word, as in ノートpc, so an item without it pays kSpellingCost, but does not lack it.
+  bool IsOptional(size_t term) const { return ends_in_open_syllable_ && term + 1 == terms_; }
+  // An item that lacks terms must match some such terms: "the" or one letter says nothing about it.
+  bool IsSignificant(size_t first, size_t end) const;
+  // kLongTerm if one of these terms is much longer than the others, which tends to be
   // the rarest and to say the most.
-  Factors FactorFor(const Reading& reading) const {
-    return reading.first <= long_term_ && long_term_ < reading.end ? Factors{kLongTerm} : 0;
+  Factors FactorFor(size_t first, size_t end) const {
+    return first <= long_term_ && long_term_ < end ? Factors{kLongTerm} : 0;
   }
   // kExact or kExactLetter.
   Factor exact_factor() const { return exact_factor_; }
@@ -106,21 +58,21 @@ class RelevanceQuery {
   const std::string& identity() const { return identity_; }
   // Whether that identity may be a code (TextParts::BeginsCode).
   bool may_be_code() const {
-    return !identity_.empty() && (terms_ > 1 || (terms_ == 1 && !words_[0].spelling.empty()));
+    return !identity_.empty() && (terms_ > 1 || (terms_ == 1 && words_[0].has_digits()));
   }
   // Whether a reading matches only whole words of the details, where short prefixes abound.
   bool NeedsWholeDetails(const Reading& reading) const;
 
  private:
-  void AddReadings(size_t term);
-  void AddSynonyms();
+  void SetReadings(std::vector<Reading> readings);
+  void FindRepeatedReadings();
   void GroupReadings();
-  void FindRepeats();
 
   RelevanceOptions options_;
   Decay decay_;
   std::vector<QueryWord> words_;  // the terms, then the other words of readings
-  size_t terms_, long_term_;
+  size_t terms_ = 0, long_term_ = 0;
+  bool ends_in_open_syllable_;
   std::vector<Reading> readings_;
   std::vector<ReadingGroup> groups_;
   Factor exact_factor_ = kExact;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "storage/match/letter_kinds.h"
+#include "storage/relevance/han_variants.h"
 
 namespace trifecta::storage {
 namespace {
@@ -18,11 +19,37 @@ char NumberSeparator(char32_t letter) {
   return letter == '/' || letter == U'⁄' ? '/' : '-';
 }
 
+// Outside the text, that of a space.
+uint8_t ByteAt(std::string_view text, size_t at) { return at < text.size() ? text[at] : ' '; }
+bool IsLetterAt(std::string_view text, size_t at) {
+  return (ByteAt(text, at) | 0x20) >= 'a' && (ByteAt(text, at) | 0x20) <= 'z';
+}
+
 // Whether the + at `at` means "and", as in Black+Decker.
 bool JoinsWords(std::string_view text, size_t at) {
-  const auto is_letter = [](char byte) { return (byte | 0x20) >= 'a' && (byte | 0x20) <= 'z'; };
-  return text[at] == '+' && at >= 2 && at + 1 < text.size() && is_letter(text[at - 2]) &&
-         is_letter(text[at - 1]) && is_letter(text[at + 1]);
+  return text[at] == '+' && IsLetterAt(text, at - 2) && IsLetterAt(text, at - 1) &&
+         IsLetterAt(text, at + 1);
+}
+
+// Whether the mu from `begin` to `end` means "micro", as in 10µF, and is not part of a Greek word.
+bool IsMicro(std::string_view text, size_t begin, size_t end) {
+  return IsLetterAt(text, end) ||
+         (IsAsciiDigit(ByteAt(text, begin - 1)) && ByteAt(text, end) == ' ');
+}
+
+bool IsCapital(std::string_view character) {
+  if (character.size() == 1) return character[0] >= 'A' && character[0] <= 'Z';
+  const char32_t own = TakeCharacter(&character);
+  const Letters small = FoldTable::CaseAndMarks().Fold(own);
+  return own != U'ς' && own != U'µ' && !small.empty() && *small.begin() != own;
+}
+
+// Whether the capital that ends at `end` begins a word after other capitals, as in HTMLElement.
+bool PrecedesSmallLetters(std::string_view text, size_t end) {
+  const auto is_small = [text](size_t at) {
+    return ByteAt(text, at) >= 'a' && ByteAt(text, at) <= 'z';
+  };
+  return is_small(end) && is_small(end + 1);
 }
 
 size_t EndOfName(std::string_view text) {
@@ -39,6 +66,8 @@ class PartFinder {
                           : kind == kApostrophe ? TextPart::kPart
                                                 : TextPart::kWord);
   }
+
+  void Break(TextPart::Begins unit) { gap_ = std::max(gap_, unit); }
 
   TextPart Take(char32_t letter, LetterKind kind) {
     using enum LetterKind;
@@ -83,23 +112,50 @@ void TextParts::Append(std::string_view text, uint8_t index) {
   PartFinder finder;
   LetterKind previous = kSpace;
   size_t read = 0;
+  uint16_t ampersand_end = 0;
+  bool was_capital = false;
   VisitLetters(
       text, [&](char32_t letter, LetterKind kind, size_t begin,
                 size_t end) __attribute__((always_inline)) {
         if (kind == kNothing) return;
-        if (end - begin > 1) [[unlikely]] {
-          const std::string_view character = text.substr(begin, end - begin);
+        const std::string_view character(&text[begin], end - begin);
+        bool begins_character = true, is_times = false;
+        if (character.size() > 1) [[unlikely]] {
+          begins_character = std::exchange(read, end) != end;
+          is_times = letter == U'×';
           if (IsTrademark(character)) kind = kPunctuation;
-          if (std::exchange(read, end) != end && IsFraction(character)) finder.Skip(' ', kSpace);
+          if (begins_character && IsFraction(character)) finder.Skip(' ', kSpace);
+          if (letter == U'μ' && IsMicro(text, begin, end)) letter = 'u';
+          if (simplifies_han_) letter = Simplified(letter);
+          if (is_times) {
+            letter = 'x';
+            kind = kLetter;
+            if (!IsAsciiDigit(ByteAt(text, begin - 1))) finder.Break(TextPart::kWord);
+          }
         }
         if (kind == kSuffix && JoinsWords(text, begin)) kind = kPunctuation;
         previous = kind = KindAfter(previous, kind);
-        if (kind == kSpace || kind == kPunctuation || kind == kApostrophe)
+        if (kind == kSpace || kind == kPunctuation || kind == kApostrophe) {
+          if (character == "&") ampersand_end = static_cast<uint16_t>(end);
           return finder.Skip(letter, kind);
+        }
+        if (kind == kLetter && begins_character) {
+          const bool is_capital = IsCapital(character);
+          if (is_capital && (!was_capital || PrecedesSmallLetters(text, end)))
+            finder.Break(TextPart::kPart);
+          was_capital = is_capital;
+        }
         if (TextPart part = finder.Take(letter, kind); part.begins != TextPart::kNothing) {
           part.begin = size_;
           part.text = index;
+          part.ampersand_end = std::exchange(ampersand_end, 0);
+          part.follows_point = IsAsciiDigit(letter) && ByteAt(text, begin - 1) == '.' &&
+                               ByteAt(text, begin - 2) == ' ';
           parts_.push_back(part);
+        }
+        if (is_times && !IsAsciiDigit(ByteAt(text, end))) {
+          finder.Break(TextPart::kWord);
+          previous = kPunctuation;
         }
         if (size_ + kLetterBytesMax > letters_.size()) {
           letters_.resize(2 * (size_ + text.size()) + kLetterBytesMax);
@@ -110,6 +166,7 @@ void TextParts::Append(std::string_view text, uint8_t index) {
         sources_[at] = sources_[size_ - 1] = {begin, end};
       });
   SetEnds(first, text);
+  FindQualifiers(first, text);
 }
 
 void TextParts::SetEnds(size_t first, std::string_view text) {
@@ -117,6 +174,8 @@ void TextParts::SetEnds(size_t first, std::string_view text) {
   uint32_t word_end = size_, chunk_end = size_;
   for (size_t i = parts_.size(); i-- > first;) {
     TextPart& part = parts_[i];
+    part.is_grouping = part.separator != 0 && IsGrouping(i);
+    part.begins_name = i == first;
     part.word_end = word_end;
     part.chunk_end = chunk_end;
     part.ends_name = chunk_end == size_ || (sources_[part.begin].first < name_end &&
@@ -126,11 +185,47 @@ void TextParts::SetEnds(size_t first, std::string_view text) {
   }
 }
 
-std::string TextParts::Spelling(const TextPart& part, size_t end) const {
+// Shorter endings are mostly those of files and domains.
+void TextParts::FindQualifiers(size_t first, std::string_view text) {
+  constexpr size_t kNameBytesMin = 4;
+  for (size_t i = first + 1; i < parts_.size() && parts_[first].chunk_end == size_; ++i) {
+    TextPart& part = parts_[i];
+    const uint8_t before = ByteAt(text, sources_[part.begin].first - size_t{1});
+    part.begins_name = part.begins == TextPart::kWord && part.begin + kNameBytesMin <= size_ &&
+                       (before == '.' || before == '/' || before == ':' || before == '\\');
+  }
+}
+
+bool TextParts::IsGrouping(size_t part) const {
+  const TextPart& own = parts_[part];
+  const std::string_view before = Letters(parts_[part - 1], own.begin);
+  const auto after = std::ranges::count_if(
+      Letters(own, part + 1 < parts_.size() ? parts_[part + 1].begin : size_), IsAsciiDigit);
+  if (own.separator == '.') return after == 3 && before.size() <= 3 && before != "0";
+  return own.separator == '-' || before.size() > 2;  // the numerator of a fraction is short
+}
+
+bool TextParts::ContinuesDigits(const TextPart& part) const {
+  return part.begins == TextPart::kChunk && IsAsciiDigit(letters_[part.begin]) &&
+         IsAsciiDigit(letters_[part.begin - 1]);
+}
+
+bool TextParts::HasIdentity(std::string_view identity) const {
+  size_t end = size_;
+  for (auto part = parts_.rbegin(); part != parts_.rend() && part->text > 0; ++part) {
+    if (part->begins == TextPart::kText &&
+        Letters(*part, std::exchange(end, part->begin)) == identity)
+      return true;
+  }
+  return identity == identity_;
+}
+
+std::string TextParts::Spelling(const TextPart& part, size_t end, bool with_grouping) const {
   std::string spelling;
   for (const TextPart* at = &part; at != nullptr && at->begin < end;) {
     const TextPart* const next = Next(*at, 0);
-    if (at->separator != 0 && (at != &part || at->begins == TextPart::kPart))
+    if (at->separator != 0 &&
+        (at == &part ? at->begins == TextPart::kPart : with_grouping || !at->is_grouping))
       spelling += at->separator;
     spelling += Letters(*at, next == nullptr ? end : std::min<size_t>(end, next->begin));
     at = next;

@@ -2,7 +2,7 @@
 //
 // A match begins at a part, and may run on to the end of its chunk. "T-Shirt 1.5kg" has the chunks
 // "tshirt" and "15kg", the words "t", "shirt" and "15kg", and in the last word the parts "1", "5"
-// and "kg".
+// and "kg". A capital in camelCase begins a part too.
 //
 // Indexes hold tokens of these parts, and replicas must agree on them: a change needs a new
 // kIndexVersion and a new protocol version.
@@ -23,11 +23,15 @@ struct TextPart {
   enum Begins : uint8_t { kNothing, kPart, kWord, kChunk, kText };
 
   uint32_t begin = 0, word_end = 0, chunk_end = 0;  // in the letters
+  uint16_t ampersand_end = 0;                       // in its text, of an & right before it
   uint8_t text = 0;                                 // its index among the texts
   Begins begins = kNothing;
-  char separator = 0;      // between a digit and this one: '.' (also for a comma), '/', or else '-'
-  bool unspaced = false;   // it is a letter of a script without spaces
-  bool ends_name = false;  // its chunk ends the text, or precedes its first " - ", " (" or ": "
+  char separator = 0;  // between a digit and this one: '.' (also for a comma), '/', or else '-'
+  bool is_grouping = false;    // that separator does not change the number, as in 10,000 or 205/55
+  bool follows_point = false;  // it is a number like .5
+  bool unspaced = false;       // it is a letter of a script without spaces
+  bool begins_name = false;    // it begins its text, or follows a qualifier, as in jQuery.ajax
+  bool ends_name = false;      // its chunk ends the text, or precedes its first " - ", " (" or ": "
 
   bool IsWholeUpTo(size_t end) const { return end == word_end || end == chunk_end; }
 };
@@ -35,30 +39,40 @@ struct TextPart {
 // Reuses its memory from one Assign to the next.
 class TextParts {
  public:
+  explicit TextParts(bool simplifies_han = false) : simplifies_han_(simplifies_han) {}
+
   void Assign(std::span<const std::string_view> texts);
 
   std::span<const TextPart> parts() const { return parts_; }
+  std::string_view letters() const { return {letters_.data(), size_}; }
   // From the beginning of `part` up to `end`.
   std::string_view Letters(const TextPart& part, size_t end) const {
     return {letters_.data() + part.begin, end - part.begin};
   }
   // The same with the separators of numbers, by which 15 differs from 1.5, and 5 from its fraction.
-  std::string Spelling(const TextPart& part, size_t end) const;
-  // Where those letters are in their text.
-  std::pair<size_t, size_t> Source(const TextPart& part, size_t end) const {
-    return {sources_[part.begin].first, sources_[end - 1].second};
+  std::string Spelling(const TextPart& part, size_t end, bool with_grouping = true) const;
+  // Where some letters are in their text.
+  std::pair<size_t, size_t> Source(size_t begin, size_t end) const {
+    return {sources_[begin].first, sources_[end - 1].second};
   }
+  // Whether only a space parts it from a digit before it, as in 10 000.
+  bool ContinuesDigits(const TextPart& part) const;
   // The first part after `part` that begins at `at` or later, if its text has one.
   const TextPart* Next(const TextPart& part, size_t at) const;
   // Whether the part begins a code, such as a SKU: a chunk that has a digit or several words.
   bool BeginsCode(const TextPart& part) const;
   // What an equal query shares with the first text: its letters, or the text itself if it has none.
   std::string_view identity() const { return identity_; }
+  // Whether any text has this identity, which is not empty.
+  bool HasIdentity(std::string_view identity) const;
 
  private:
   void Append(std::string_view text, uint8_t index);
   void SetEnds(size_t first, std::string_view text);
+  void FindQualifiers(size_t first, std::string_view text);
+  bool IsGrouping(size_t part) const;
 
+  bool simplifies_han_;
   std::string letters_;  // then room for more
   uint32_t size_ = 0;
   std::vector<std::pair<uint16_t, uint16_t>> sources_;  // of a letter's first and last byte

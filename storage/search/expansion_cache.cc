@@ -32,8 +32,9 @@ ExpansionPtr ExpansionCache::Find(std::string_view key) {
 
 void ExpansionCache::Keep(std::string_view key, ExpansionPtr expansion) {
   constexpr size_t kNodeBytes = 224;  // of both containers, and what the allocator adds
-  if (expansion->bytes() > entry_bytes_max()) return;
-  const size_t bytes = kNodeBytes + key.size() + expansion->bytes();
+  size_t bytes = expansion->bytes();
+  if (bytes > entry_bytes_max()) return;
+  bytes += kNodeBytes + key.size();
   std::list<Cached> evicted;  // freed without the lock
   Shard& shard = ShardOf(key);
   const MutexLock lock(&shard.mutex);

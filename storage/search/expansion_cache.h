@@ -19,13 +19,26 @@ namespace trifecta::storage {
 
 struct Expansion {
   // What a feature says of an item.
-  enum Role : uint8_t { kMatches, kWhole, kBeginsText, kBeginsAlias, kEndsName, kRoles };
+  enum Role : uint8_t {
+    kMatches,
+    kMatchesLoosely,
+    kWhole,
+    kBeginsText,
+    kBeginsAlias,
+    kEndsName,
+    kRoles
+  };
 
-  // Most readings have one form, or none. A joined one has a form for each place of the space.
+  // Most readings have one form, or none. A spelling has a form for each place of a space.
   struct Form {
     std::array<FeaturePtr, kRoles> features{};
-    bool is_whole = false;  // every match is, so kWhole is not set
+    bool is_whole = false;         // every match is, so kWhole is not set
+    bool may_be_any_name = false;  // kBeginsAlias and kEndsName do not apply
     std::vector<Heads> words{};
+
+    bool has_rows() const {
+      return features[kMatches] != nullptr || features[kMatchesLoosely] != nullptr;
+    }
   };
 
   std::vector<Form> forms;

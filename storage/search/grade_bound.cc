@@ -1,8 +1,9 @@
 #include "storage/search/grade_bound.h"
 
 #include <algorithm>
-#include <bit>
 #include <utility>
+
+#include "storage/search/lane_counter.h"
 
 namespace trifecta::storage {
 namespace {
@@ -38,11 +39,13 @@ void GradeBound::FindCosts(const Lanes* has, std::span<const Edge> edges, unsign
   node->end_class = classes_.size();
 
   size_t kept = first_taken;
+  Lanes partial = 0;
   for (const Taken& one : std::span(taken_).subspan(first_taken)) {
-    Lanes shortest = 0;
+    Lanes shortest = one.edge->lends_places ? partial : 0;
     for (const CostClass& before : ClassesOf(nodes_[one.edge->first]))
       shortest |= before.lanes & by_cost_[before.cost + one.edge->cost];
     shortest &= one.lanes;
+    if (one.edge->kind == Edge::kPartial) partial |= shortest;
     taken_[kept] = {one.edge, shortest};
     kept += shortest != 0 ? 1 : 0;
   }
@@ -66,8 +69,15 @@ Lanes GradeBound::LackingFewTerms(const Lanes* has) {
   return nodes_.back().lacking[0] | (nodes_.back().lacking[most] & significant);
 }
 
-Lanes GradeBound::Reaching(const Lanes* has, unsigned level) {
+Lanes GradeBound::Reaching(Lanes* has, unsigned level) {
   const unsigned cost_max = CostMaxOf(level);
+  for (const auto& [grams, thresholds] : graph_.counters()) {
+    LaneCounter found;
+    for (const QueryGraph::FeatureId gram : grams) found.Add(has[gram]);
+    for (const auto& [least, cost, feature] : thresholds)
+      has[feature] = cost <= cost_max ? found.AtLeast(least) : 0;
+    steps_ += grams.size() / 4;
+  }
   Lanes passing = kAllLanes;
   for (const QueryGraph::FeatureId filter : graph_.filters()) passing &= has[filter];
   std::span<const Edge> edges = graph_.edges();
@@ -110,7 +120,7 @@ void GradeBound::Traits::Add(const Traits& other, Lanes lanes) {
 inline GradeBound::Traits GradeBound::TraitsAfter(const Edge& edge, const Lanes* has) const {
   using enum Expansion::Role;
   Traits traits = nodes_[edge.first].traits;
-  if (edge.kind == Edge::kMissing) return traits;
+  if (edge.kind == Edge::kMissing || edge.kind == Edge::kOptional) return traits;
   const auto with = [&](Expansion::Role role) { return has[edge.features[role]]; };
   const Lanes is_first = std::exchange(traits.all_missing, 0);
   traits.start |= is_first & with(kBeginsText);
@@ -120,7 +130,7 @@ inline GradeBound::Traits GradeBound::TraitsAfter(const Edge& edge, const Lanes*
   if (edge.has_long_term) traits.long_term = kAllLanes;
   if (edge.kind != Edge::kText) traits.start = traits.begins_name = 0;
   if (edge.kind == Edge::kSynonym) traits.no_synonym = 0;
-  if (edge.kind == Edge::kDetails) traits.phrase = 0;
+  if (!edge.may_be_in_phrase()) traits.phrase = 0;
   traits.exact = traits.begins_name & with(kEndsName);
   return traits;
 }
@@ -143,26 +153,15 @@ void GradeBound::FindFactors(const Lanes* has) {
   factors_[RuleOf(kWholeLast)] = last.whole_last;
   factors_[RuleOf(kNoSynonym)] = last.no_synonym;
   factors_[RuleOf(kLongTerm)] = last.long_term;
-  equal_ = has[graph_.equal()] & last.start & last.exact;
+  equal_ = has[graph_.equal()] & last.exact;
 }
 
-// Adds in binary, with a word for each digit, from a value that overflows at `least`.
 Lanes GradeBound::WithDoublings(unsigned least) const {
-  constexpr size_t kDigits = std::bit_width(kDoublingsMax) + 1;
-  const auto digit = [](unsigned number, size_t i) {
-    return (number >> i & 1) != 0 ? kAllLanes : 0;
-  };
-  std::array<Lanes, kDigits> sum{};
-  for (size_t i = 0; i < kDigits; ++i) sum[i] = digit((1U << (kDigits - 1)) - least, i);
-  for (size_t rule = 0; rule < factors_.size(); ++rule) {
-    Lanes carry = 0;
-    for (size_t i = 0; i < kDigits; ++i) {
-      const Lanes added = factors_[rule] & digit(kFactorRules[rule].doublings, i),
-                  odd = sum[i] ^ added;
-      sum[i] = odd ^ std::exchange(carry, (sum[i] & added) | (odd & carry));
-    }
-  }
-  return sum.back();
+  LaneCounter sum;
+#pragma GCC unroll 8
+  for (size_t rule = 0; rule < kFactorRules.size(); ++rule)
+    sum.Add(factors_[rule], kFactorRules[rule].doublings);
+  return sum.AtLeast(least);
 }
 
 Lanes GradeBound::AtLeast(Grade least) const {
@@ -184,7 +183,7 @@ Factors GradeBound::DeniedBy(const Sketch& sketch, unsigned lane) {
   for (Node& node : nodes_) node.phrases = {};
   nodes_[0].phrases = sketch.Start();
   for (const auto& [edge, lanes] : taken_) {
-    if ((lanes >> lane & 1) == 0 || edge->kind == Edge::kDetails) continue;
+    if ((lanes >> lane & 1) == 0 || !edge->may_be_in_phrase()) continue;
     nodes_[edge->end].phrases.Add(sketch.After(nodes_[edge->first].phrases, edge->words));
   }
   const Sketch::Phrases& whole = nodes_.back().phrases;

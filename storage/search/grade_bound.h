@@ -22,8 +22,9 @@ class GradeBound {
   GradeBound(const QueryGraph* graph, size_t* steps) : graph_(*graph), steps_(*steps) {}
 
   // `has` holds, for each feature, the items that have it. Returns the items that may reach a
-  // level, which depends only on the features of matches and filters.
-  Lanes Reaching(const Lanes* has, unsigned level);
+  // level, which depends only on the features of matches and filters. Fills in the derived
+  // features.
+  Lanes Reaching(Lanes* has, unsigned level);
   // Follows Reaching, and needs all features. The methods below then describe those items.
   void FindFactors(const Lanes* has);
 
@@ -34,7 +35,6 @@ class GradeBound {
 
  private:
   using Edge = QueryGraph::Edge;
-  static constexpr size_t kMissingMax = kDrivingTermsMax / 2;
 
   // The items whose shortest path to a node has this cost.
   struct CostClass {
@@ -52,7 +52,7 @@ class GradeBound {
   };
   struct Node {
     size_t first_class = 0, end_class = 0;  // by ascending cost
-    std::array<Lanes, kMissingMax + 1>
+    std::array<Lanes, kMissingTermsMax + 1>
         lacking{};  // with some path that lacks at most so many terms
     Traits traits;
     Sketch::Phrases phrases;  // of one item

@@ -10,7 +10,7 @@
 namespace trifecta::storage {
 
 ItemMatcher::ItemMatcher(const ItemQuery* query, unsigned typos)
-    : query_(query), marked_typos_(typos) {
+    : query_(query), marked_{typos, false} {
   if (query->relevance() != nullptr) relevance_.emplace(query->relevance(), typos);
   if (typos == 0) return;
   for (const QueryTerm& term : query->terms()) {
@@ -178,25 +178,25 @@ std::span<const std::string_view> ItemMatcher::Missing(std::span<const MatchMark
 
 void ItemMatcher::MarkLike(const ItemView& hit, const Grading* grading) {
   if (grading != nullptr && (relevance_ || grading->tier == 0)) {
-    marked_typos_ = grading->typos;
+    marked_ = {grading->typos, grading->is_partial};
   } else if (!patterns_.empty()) {
-    marked_typos_ = ErrorsOf(hit) ? std::ranges::max(least_) : 0;
+    marked_.typos = ErrorsOf(hit) ? std::ranges::max(least_) : 0;
   }
 }
 
 std::span<const std::string_view> ItemMatcher::Mark(std::string_view text) {
   if (!screen_) screen_.emplace(*query_);
   steps_ += screen_->StepsFor(text);
-  if (!screen_->Passes(text, marked_typos_)) {
+  if (!marked_.partial && !screen_->Passes(text, marked_.typos)) {
     extents_.clear();
     marked_all_terms_ = relevance_ ? query_->relevance()->terms().empty() : query_->terms().empty();
   } else if (relevance_) {
-    marked_all_terms_ = relevance_->MatchText(text, marked_typos_);
+    marked_all_terms_ = relevance_->MatchText(text, marked_);
     marks_.clear();
     Describe({}, &marks_);
     SetExtents(marks_, MatchMark::kText);
   } else {
-    FindMatches(text, marked_typos_, &extents_);
+    FindMatches(text, marked_.typos, &extents_);
   }
   return Cut(text);
 }

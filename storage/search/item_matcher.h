@@ -60,9 +60,9 @@ class ItemMatcher {
   std::span<const std::string_view> Mark(std::string_view text);
   // Whether the text of the last Mark has every term.
   bool marked_all_terms() const { return marked_all_terms_; }
-  // From now on Mark allows only as many typos as this result needs: a hit that has "cat" gets no
-  // mark on "car". Call it for each hit, since Mark is also far faster without typos. A word has no
-  // grading.
+  // From now on Mark allows only the corrections that this result needs: a hit that has "cat" gets
+  // no mark on "car". Call it for each hit, since Mark is also far faster without typos. A word has
+  // no grading.
   void MarkLike(const ItemView& hit, const Grading* grading);
 
  private:
@@ -83,7 +83,7 @@ class ItemMatcher {
   std::span<const std::string_view> Cut(std::string_view text);
 
   const ItemQuery* query_;
-  unsigned marked_typos_;
+  Tolerance marked_;
   bool marked_all_terms_ = false;
   std::optional<TextScreen> screen_;            // from the first Mark on
   std::vector<std::vector<Pattern>> patterns_;  // by term; empty without typos

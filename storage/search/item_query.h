@@ -20,8 +20,7 @@ namespace trifecta::storage {
 // Each tag is a list to read, so this bounds the work of a search.
 inline constexpr size_t kQueryTagsMax = 512;
 // The highest tier in either ranking.
-inline constexpr unsigned kQueryErrorsMax = kDrivingTermsMax * Pattern::kErrorsMax;
-static_assert(kQueryErrorsMax == TierOf(kCostMax));
+inline constexpr unsigned kQueryErrorsMax = TierOf(kCostMax);
 
 // An item passes if it has one of these tags.
 using TagFilter = std::vector<std::string>;

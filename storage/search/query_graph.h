@@ -23,7 +23,7 @@ class QueryGraph {
   using FeatureIds = std::array<FeatureId, Expansion::kRoles>;
 
   struct Edge {
-    enum Kind : uint8_t { kText, kSynonym, kDetails, kMissing };
+    enum Kind : uint8_t { kText, kSynonym, kDetails, kPartial, kMissing, kOptional };
 
     size_t first, end;  // its nodes
     unsigned cost;
@@ -31,13 +31,28 @@ class QueryGraph {
     FeatureIds features;
     bool is_significant = false, has_long_term = false;
     std::span<const Heads> words{};
+    bool lends_places = false;  // as in Reading
+
+    bool may_be_in_phrase() const { return kind != kDetails && kind != kPartial; }
+    bool MattersUpTo(unsigned cost_max) const {
+      return (lends_places ? kPartialCostMin : cost) <= cost_max;
+    }
+  };
+  // The grams of a term. Having at least so many of them is a derived feature, which has no lists.
+  struct GramCounter {
+    struct Threshold {
+      unsigned least, cost;
+      FeatureId feature;
+    };
+    std::vector<FeatureId> grams;
+    std::vector<Threshold> thresholds;
   };
 
   // The query has relevance. All outlive the graph, which adds its work to `steps`.
   QueryGraph(const ItemQuery* query, unsigned typos, ExpansionCache* cache, size_t* steps)
       : query_(*query),
         relevance_(*query->relevance()),
-        typos_(typos),
+        tolerance_{typos},
         cache_(cache),
         steps_(steps) {}
 
@@ -47,8 +62,10 @@ class QueryGraph {
   FeatureId Add(const Feature* feature);
 
   const RelevanceQuery& query() const { return relevance_; }
-  // Ordered by `end`.
+  // Ordered by `end`, and then by cost.
   std::span<const Edge> edges() const { return edges_; }
+  std::span<const GramCounter> counters() const { return counters_; }
+  // Null for the first two, and for derived ones.
   std::span<const Feature* const> features() const { return features_; }
   // A match has all of these.
   std::span<const FeatureId> filters() const { return filters_; }
@@ -61,26 +78,29 @@ class QueryGraph {
  private:
   // Equal readings, as of a repeated word, share their expansion and features.
   struct Expanded {
-    const Reading* reading;
-    bool in_details;
     ExpansionPtr expansion;
-    size_t first_form;  // in ids_
+    size_t first = SIZE_MAX;  // in `ids_`, or in `counters_`
   };
 
   void IgnoreCommonTerms(Expander* expander);
   bool IsIgnored(const Reading& reading) const;
-  const Expanded& Expand(const Reading& reading, bool in_details, Expander* expander);
-  void AddEdges(const Reading& reading, const Expanded& expanded, size_t missing_max);
+  void AddReadings(unsigned cost_max, bool has_details, Expander* expander);
+  // Returns whether the part has any match of the reading, whatever it costs.
+  bool AddEdges(const Reading& reading, bool in_details, unsigned cost_max, Expander* expander);
+  void AddPartialEdges(const Reading& reading, Expander* expander);
+  Edge& AddEdge(const Reading& reading, Edge::Kind kind, unsigned cost, const FeatureIds& features);
   FeatureId Own(FeaturePtr feature) { return Add(owned_.emplace_back(std::move(feature)).get()); }
 
   const ItemQuery& query_;
   const RelevanceQuery& relevance_;
-  const unsigned typos_;
+  const Tolerance tolerance_;
   ExpansionCache* const cache_;
   size_t* const steps_;
 
   std::vector<bool> is_ignored_;  // by term; empty if none is
-  std::vector<Expanded> expanded_;
+  size_t missing_max_ = 0;
+  std::vector<std::array<Expanded, 2>> expanded_;  // by reading: in the texts, and in the details
+  std::vector<GramCounter> counters_;
   std::vector<FeatureIds> ids_;  // by form; kNever until an edge needs the feature
   std::vector<FeaturePtr> owned_;
   std::vector<const Feature*> features_;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <bit>
-#include <numeric>
 
 namespace trifecta::storage {
 namespace {
@@ -24,15 +23,18 @@ bool RelevanceScan::Open(const SegmentPart& part, std::span<const Target> target
   readers_.clear();
   readers_.reserve(graph_.features().size());
   for (const Feature* feature : graph_.features()) readers_.emplace_back(feature, &part_, &steps_);
-  by_count_.resize(readers_.size() - QueryGraph::kFirstFeature);
-  std::iota(by_count_.begin(), by_count_.end(), QueryGraph::kFirstFeature);
+  by_count_.clear();
+  by_count_.reserve(readers_.size());
+  for (FeatureId id = 0; id < readers_.size(); ++id) {
+    if (graph_.features()[id] != nullptr) by_count_.push_back(id);
+  }
   next_ = 0;
   batches_ = {part.rows, kLaneCount};
   Plan(targets);
   return proposals_ > 0;
 }
 
-Lanes RelevanceScan::Reaching(const Lanes* has) {
+Lanes RelevanceScan::Reaching(Lanes* has) {
   const Lanes within = bound_.Reaching(has, level_);
   if (within == 0) return 0;
   bound_.FindFactors(has);
@@ -134,7 +136,6 @@ void RelevanceScan::Propose() {
   if (candidates_.empty()) return;
 
   BeginTable(candidates_.words());
-  is_probed_[QueryGraph::kNever] = is_probed_[QueryGraph::kAlways] = 1;
   lanes_.assign(candidates_.words(), kAllLanes);
   for (const FeatureId id : required_) SetColumn(id);
   if (proposing_.size() == 1) SetColumn(proposing_[0]);
@@ -151,7 +152,7 @@ void RelevanceScan::SetColumn(FeatureId feature) {
 }
 
 bool RelevanceScan::Probe(FeatureId feature) {
-  if (std::exchange(is_probed_[feature], 1) == 0) {
+  if (graph_.features()[feature] != nullptr && std::exchange(is_probed_[feature], 1) == 0) {
     readers_[feature].Probe(&candidates_, &lanes_);
     SetColumn(feature);
   }
@@ -217,13 +218,17 @@ std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const T
   for (const QueryGraph::Edge& edge : graph_.edges()) {
     if (edge.cost <= cost_max) Probe(edge.features[Expansion::kMatches]);
   }
+  for (const QueryGraph::GramCounter& counter : graph_.counters()) {
+    if (cost_max < kPartialCostMin) break;
+    for (const FeatureId gram : counter.grams) Probe(gram);
+  }
   DropCostly();
   if (candidates_.empty()) return {};
 
   Probe(graph_.equal());
   for (const FeatureId id : target_ids_) Probe(id);
   for (const QueryGraph::Edge& edge : graph_.edges()) {
-    if (edge.cost > cost_max || !Probe(edge.features[Expansion::kMatches])) continue;
+    if (!edge.MattersUpTo(cost_max) || !Probe(edge.features[Expansion::kMatches])) continue;
     for (const FeatureId id : edge.features) Probe(id);
   }
   for (size_t word = 0; word < candidates_.words(); ++word) AddMatches(word);

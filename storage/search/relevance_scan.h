@@ -68,7 +68,7 @@ class RelevanceScan {
   using FeatureId = QueryGraph::FeatureId;
 
   // The items with these features that may reach the grade of their target.
-  Lanes Reaching(const Lanes* has);
+  Lanes Reaching(Lanes* has);
   void Plan(std::span<const Target> targets);
   void FindRequired();
   void FindProposing();

@@ -28,10 +28,14 @@ RelevanceSearch::RelevanceSearch(const ItemLayers& layers, const SearchPlan& pla
 // Each further typo takes several times the work, so the cheaper matches get to fill the page
 // first.
 Status RelevanceSearch::Run() {
-  for (const unsigned cost : {0U, kCostUnit, kCostMax}) {
-    const unsigned tier = std::min(TierOf(cost), query_.tier_max), level = LevelMaxOf(tier);
-    const bool is_last = cost == kCostMax || tier == query_.tier_max;
-    if (level < LevelIn(plan_.after.view()) || (tier <= query_.tier_tried && !is_last)) continue;
+  // Several terms seldom fill it without their other spellings.
+  const unsigned first_cost = query_.parsed->relevance()->terms().size() > 1 ? kCostUnit - 1 : 0;
+  const unsigned level_max = LevelMaxOf(query_.tier_max);
+  for (const unsigned cost : {first_cost, kCostUnit, kCostMax}) {
+    const unsigned level = std::min(LevelOf(cost), level_max);
+    const bool is_last = level == level_max;
+    if (level < LevelIn(plan_.after.view()) || (level <= LevelMaxOf(query_.tier_tried) && !is_last))
+      continue;
     TRIFECTA_RETURN_IF_ERROR(SearchUpTo(level));
     if (is_last || LevelIn(results_.last()) <= level) break;
     graded_level_ = level + 1;

@@ -1,5 +1,6 @@
 #include "storage/search/search_plan.h"
 
+#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -41,9 +42,10 @@ bool SearchPlan::has_scattered_matches() const {
 }
 
 bool SearchPlan::has_relevance_or_many_terms() const {
+  constexpr size_t kTermsOfProtocol2 = 8;
   const auto* const terms = std::get_if<TermQuery>(&query);
   return terms != nullptr && (terms->parsed->relevance() != nullptr ||
-                              terms->parsed->terms().size() > kDrivingTermsMax);
+                              terms->parsed->terms().size() > kTermsOfProtocol2);
 }
 
 SearchPlan SearchPlan::After(Cursor cursor, size_t count) const {
@@ -56,7 +58,8 @@ SearchPlan SearchPlan::After(Cursor cursor, size_t count) const {
 bool SearchPlan::NeedsCostlierMatches(const Page& found) const {
   const auto* const terms = std::get_if<TermQuery>(&query);
   if (terms == nullptr || terms->tier_max == kQueryErrorsMax || !after.empty()) return false;
-  return found.empty() || !found.grading(0).is_phrase;
+  return found.empty() || !found.grading(0).is_phrase ||
+         (terms->tier_max == TierOf(0) && found.grading(0).tier > TierOf(0));
 }
 
 std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
@@ -64,8 +67,9 @@ std::optional<SearchPlan> SearchPlan::Relaxed(const Page& found) const {
     SearchPlan next = *this;
     auto& terms = std::get<TermQuery>(next.query);
     terms.tier_tried = terms.tier_max;
-    terms.tier_max =
-        found.empty() && terms.tier_tried == TierOf(0) ? TierOf(kCostUnit) : kQueryErrorsMax;
+    terms.tier_max = (found.empty() || found.grading(0).is_phrase) && terms.tier_tried == TierOf(0)
+                         ? TierOf(kCostUnit)
+                         : kQueryErrorsMax;
     return next;
   }
   if (!found.empty() || !after.empty() || !is_ranked()) return std::nullopt;
@@ -111,13 +115,18 @@ SearchPlan SearchPlan::ForMerge(const WordRange& range) const {
 void SearchPlan::Encode(std::string* to) const {
   const auto* const terms = std::get_if<TermQuery>(&query);
   const RelevanceQuery* const relevance = terms == nullptr ? nullptr : terms->parsed->relevance();
+  const bool has_language =
+      relevance != nullptr &&
+      (!relevance->options().language.code.empty() ||
+       std::ranges::any_of(relevance->options().synonyms,
+                           [](const auto& synonym) { return synonym.cost > 0; }));
   PutBytes(to, prefix);
   PutBytes(to, after.key);
   PutVarint(to, limit);
   PutFixed(to, static_cast<uint8_t>(
                    (order() == Order::kDescending ? kDescending : 0) | (is_ranked() ? kRanked : 0) |
                    (values ? kWithValues : 0) | (terms != nullptr ? kItems : 0) |
-                   (relevance != nullptr ? kRelevance : 0) |
+                   (relevance != nullptr ? kRelevance : 0) | (has_language ? kLanguage : 0) |
                    (terms != nullptr && terms->parsed->is_listing() ? kListing : 0)));
   if (!is_ranked()) return;
   PutVarint(to, after.score);
@@ -137,12 +146,15 @@ void SearchPlan::Encode(std::string* to) const {
   PutFixed(to, static_cast<uint8_t>(options.match_all));
   PutVarint(to, options.half_life_seconds);
   PutVarint(to, options.synonyms.size());
-  for (const auto& [first, end, text] : options.synonyms) {
+  for (const auto& [first, end, text, cost] : options.synonyms) {
     PutVarint(to, first);
     PutVarint(to, end);
     PutBytes(to, text);
   }
   PutVarint(to, terms->tier_max);
+  if (!has_language) return;
+  PutBytes(to, options.language.code);
+  for (const RelevanceOptions::Synonym& synonym : options.synonyms) PutVarint(to, synonym.cost);
 }
 
 }  // namespace trifecta::storage

@@ -68,7 +68,9 @@ struct SearchPlan {
     kWithValues = 4,
     kItems = 8,
     kRelevance = 16,
-    kListing = 32
+    kListing = 32,
+    kLanguage = 64,  // and the costs of synonyms
+
   };
 
   std::string prefix{};
@@ -90,8 +92,8 @@ struct SearchPlan {
   // The plan for the next `count` results.
   SearchPlan After(Cursor cursor, size_t count) const;
   // Whether the first page calls for costlier matches than a plan with relevance allows. It does
-  // not if the best item has the query as a phrase: the user is typing it. That item must be
-  // graded.
+  // not if the best item has the query as a phrase: the user is typing it. If that is only
+  // in another spelling, a typo is as likely. That item must be graded.
   bool NeedsCostlierMatches(const Page& found) const;
   // The plan to try instead if this one `found` nothing, or left room for such matches. Whatever
   // matches this one ranks first there, so only the last attempt needs to be confirmed by other

@@ -1,6 +1,7 @@
 #include "storage/search/synonyms.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "storage/base/text.h"
@@ -25,35 +26,126 @@ Result<std::shared_ptr<const Synonyms>> Synonyms::Compile(Groups groups) {
                                                     kSynonymBytesMax, " bytes; remove some"));
       }
       if (const Status valid = ValidateWord(member); !valid.ok()) return invalid(valid.message());
+      if (member == kAmpersand) continue;  // it is never a typed term
       const std::vector<QueryWord> terms = WordsOf(member);
       if (terms.empty() || terms.size() > kSynonymWordsMax)
         return invalid("expected 1 to ", kSynonymWordsMax, " words in '", member, "'");
-      std::string key;
-      for (const QueryWord& term : terms) StrAppend(&key, term.spelled(), " ");
-      synonyms->members_.emplace(std::move(key), std::pair(group, &member - groups[group].data()));
+      Member own{{}, {}, group, static_cast<size_t>(&member - groups[group].data())};
+      for (const QueryWord& term : terms) own.key += term.spelled();
+      own.letters.Add(own.key);
+      synonyms->members_.push_back(std::move(own));
     }
   }
+  std::ranges::stable_sort(synonyms->members_, {}, &Member::key);
   synonyms->groups_ = std::move(groups);
   return std::shared_ptr<const Synonyms>(std::move(synonyms));
 }
 
-std::vector<RelevanceOptions::Synonym> Synonyms::For(std::string_view query) const {
-  const std::vector<QueryWord> terms = WordsOf(query);
-  std::vector<RelevanceOptions::Synonym> found;
-  for (size_t first = 0; first < terms.size(); ++first) {
-    std::string key;
-    for (size_t end = first + 1; end <= std::min(terms.size(), first + kSynonymWordsMax); ++end) {
-      StrAppend(&key, terms[end - 1].spelled(), " ");
-      for (auto [at, stop] = members_.equal_range(key); at != stop; ++at) {
-        const auto [group, typed] = at->second;
-        for (size_t other = 0; other < groups_[group].size(); ++other) {
-          if (other != typed) found.push_back({first, end, groups_[group][other]});
-          if (found.size() == kQuerySynonymsMax) return found;
-        }
+std::span<const Synonyms::Member> Synonyms::Beginning(std::string_view prefix) const {
+  return std::ranges::equal_range(members_, prefix, {}, [&](const Member& member) {
+    return std::string_view(member.key).substr(0, prefix.size());
+  });
+}
+
+// Finds the members that some terms of a query stand for.
+class Synonyms::Lookup {
+ public:
+  Lookup(const Synonyms* synonyms, std::string_view query)
+      : synonyms_(*synonyms), terms_(WordsOf(query)) {}
+
+  std::vector<RelevanceOptions::Synonym> Find() && {
+    VisitPhrases(&Lookup::AddTyped);
+    VisitPhrases(&Lookup::AddInflected);
+    VisitPhrases(&Lookup::AddContained);
+    // Guesses are many, and each costs a search as much as a synonym that was meant.
+    limit_ = std::min(limit_, found_.size() + kSynonymMembersMax);
+    VisitPhrases(&Lookup::AddHalfTyped);
+    VisitPhrases(&Lookup::AddMistyped);
+    return std::move(found_);
+  }
+
+ private:
+  void VisitPhrases(void (Lookup::*add)()) {
+    for (first_ = 0; first_ < terms_.size() && found_.size() < limit_; ++first_) {
+      key_.clear();
+      for (end_ = first_ + 1; end_ <= std::min(terms_.size(), first_ + kSynonymWordsMax); ++end_) {
+        key_ += terms_[end_ - 1].spelled();
+        (this->*add)();
+        if (synonyms_.Beginning(key_).empty()) break;
       }
     }
   }
-  return found;
+
+  void AddOthers(const Member& member, unsigned cost, std::string_view before = {},
+                 std::string_view after = {}) {
+    const auto use = std::tuple(member.group, first_, end_, before.size());
+    if (found_.size() == limit_ || std::ranges::count(used_, use) > 0) return;
+    used_.push_back(use);
+    const std::vector<std::string>& group = synonyms_.groups_[member.group];
+    for (size_t other = 0; other < group.size() && found_.size() < limit_; ++other) {
+      if (other != member.place &&
+          before.size() + group[other].size() + after.size() <= kWordBytesMax)
+        found_.push_back({first_, end_, StrCat(before, group[other], after), cost});
+    }
+  }
+  void AddEqual(std::string_view key) {
+    for (const Member& member : synonyms_.Beginning(key)) {
+      if (member.key != key) return;
+      AddOthers(member, 0);
+    }
+  }
+
+  void AddTyped() { AddEqual(key_); }
+  void AddInflected() {
+    for (const QueryWord& other : AllInflectionsOf({key_})) {
+      if (other.letters.size() > 3 || other.letters.size() < key_.size()) AddEqual(other.letters);
+    }
+    if (key_.size() == 3 && key_.back() == 's') AddEqual(key_.substr(0, 2));  // as in TVs
+  }
+  // A term without spaces may have a member anywhere.
+  void AddContained() {
+    if (end_ > first_ + 1 || !terms_[first_].unspaced) return;
+    for (std::string_view rest = key_; !rest.empty(); TakeCharacter(&rest)) {
+      for (const Member& member : synonyms_.Beginning(ShardRoot(rest, 1))) {
+        if (rest.starts_with(member.key))
+          AddOthers(member, 0, {key_.data(), key_.size() - rest.size()},
+                    rest.substr(member.key.size()));
+      }
+    }
+  }
+  void AddHalfTyped() {
+    if (end_ < terms_.size() || CountCharacters(key_) < (terms_[first_].unspaced ? 2U : 3U)) return;
+    for (const Member& member : synonyms_.Beginning(key_)) AddOthers(member, kLooseCost);
+  }
+  // One typo, after the first letter.
+  void AddMistyped() {
+    constexpr size_t kCharactersMin = 5, kTermsMax = 12;
+    const QueryWord& last = terms_[end_ - 1];
+    if (end_ > kTermsMax || last.has_digits() || last.unspaced ||
+        CountCharacters(last.letters) < 3 || CountCharacters(key_) < kCharactersMin)
+      return;
+    const Pattern pattern(
+        key_, nullptr,
+        end_ == terms_.size() ? Pattern::Extent::kBeginning : Pattern::Extent::kWhole, 1);
+    LetterSet letters;
+    letters.Add(key_);
+    for (const Member& member : synonyms_.Beginning(ShardRoot(key_, 1))) {
+      if (member.letters.MayHave(letters, 1) && pattern.Matches(member.key))
+        AddOthers(member, kCostUnit);
+    }
+  }
+
+  const Synonyms& synonyms_;
+  const std::vector<QueryWord> terms_;
+  size_t first_ = 0, end_ = 0;  // the terms of `key_`
+  std::string key_;
+  size_t limit_ = kQuerySynonymsMax;
+  std::vector<std::tuple<size_t, size_t, size_t, size_t>> used_;
+  std::vector<RelevanceOptions::Synonym> found_;
+};
+
+std::vector<RelevanceOptions::Synonym> Synonyms::For(std::string_view query) const {
+  return Lookup(this, query).Find();
 }
 
 }  // namespace trifecta::storage

@@ -2,11 +2,10 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "storage/base/status.h"
@@ -27,13 +26,21 @@ class Synonyms {
 
   // As they were given.
   const Groups& groups() const { return groups_; }
-  // The first kQuerySynonymsMax that apply to a query.
+  // The first kQuerySynonymsMax that apply to a query, those without a cost first.
   std::vector<RelevanceOptions::Synonym> For(std::string_view query) const;
 
  private:
+  class Lookup;
+  struct Member {
+    std::string key;  // its words, run together
+    LetterSet letters;
+    size_t group, place;
+  };
+
+  std::span<const Member> Beginning(std::string_view prefix) const;
+
   Groups groups_;
-  // From a member's words, each followed by a space, to its group and its place there.
-  std::multimap<std::string, std::pair<size_t, size_t>> members_;
+  std::vector<Member> members_;  // by key
 };
 
 }  // namespace trifecta::storage

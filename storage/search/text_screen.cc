@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 #include "storage/match/letter_kinds.h"
 
@@ -25,12 +26,15 @@ constexpr auto kScreenedLetters = [] {
 TextScreen::TextScreen(const ItemQuery& query) {
   const auto add = [this](std::string_view word) {
     word = word.substr(0, word.find_first_of("+#"));
-    if (words_.empty() || !word.starts_with(words_.back())) words_.emplace_back(word);
+    const auto covers = [word](const std::string& other) { return word.starts_with(other); };
+    if (std::ranges::none_of(std::span(words_).last(std::min<size_t>(words_.size(), 8)), covers))
+      words_.emplace_back(word);
   };
   for (const QueryTerm& term : query.terms()) add(term.text);
   if (const RelevanceQuery* const relevance = query.relevance()) {
-    for (const Reading& reading : relevance->readings())
-      add(relevance->WordsIn(reading)[0].letters);
+    for (const Reading& reading : relevance->readings()) {
+      if (reading.kind != Reading::kPartial) add(relevance->WordsIn(reading)[0].letters);
+    }
   }
 }
 
@@ -51,6 +55,7 @@ bool TextScreen::Passes(std::string_view text, unsigned typos) {
     return (byte & 0xc0) != 0x80 && letters.find(byte) == std::string_view::npos;
   };
   return std::ranges::any_of(words_, [&](const std::string& word) {
+    if (word == kAmpersand) return text.find(word) != std::string_view::npos;
     return typos == 0 ? letters.find(word) != std::string_view::npos
                       : std::ranges::count_if(word, is_lacking) <= typos;
   });

@@ -45,10 +45,19 @@ inline std::string RandomItemText(test::Twister* random, size_t words_max) {
   static const std::vector<std::string> kParts = {
       "a", "a", "b",  "b",  "c", "c",   "d",   "E", "é",   "ß", "я",    "1", "-",
       "'", "+", "京", "か", "s", "ies", "1.2", "2", " - ", "™", "the ", "½"};
+  static const std::vector<std::vector<std::string>> kScripts = {
+      {"1", "1", "2", "0", "00", ",000", ".", "/", "-", " ", " ", "a", "×", "µ", "+"},
+      {"电", "電", "脑", "腦", "发", "發", "髮", "京", "カ", "が", "め", "r"},
+      {"ร", "อ", "ง", "เ", "ท้", "청", "소"},
+      {"\u0627\u0644", "\u0627", "\u0628", "ф", "и", "С", "б"},
+      {"Ab", "AB", "a", "by", "bies", "&", " and ", ".", ",", "abca"}};
+  const size_t script = test::Below(random, 2 * kScripts.size());
   std::string text;
   for (size_t words = 1 + test::Below(random, words_max); words > 0; --words) {
     for (size_t parts = 1 + test::Below(random, 7); parts > 0; --parts) {
-      text += kParts[test::Below(random, test::Below(random, 4) == 0 ? kParts.size() : 8)];
+      text += script < kScripts.size() && test::Below(random, 8) > 0
+                  ? kScripts[script][test::Below(random, kScripts[script].size())]
+                  : kParts[test::Below(random, test::Below(random, 4) == 0 ? kParts.size() : 8)];
     }
     if (words > 1) text += ' ';
   }
@@ -190,9 +199,12 @@ class ItemModel {
     RelevanceOptions options{test::Below(&random_, 5) == 0,
                              test::Below(&random_, 5) == 0 ? 1U : 0U};
     while (test::Below(&random_, 3) == 0) {
-      options.synonyms.push_back(
-          {test::Below(&random_, 2), 1 + test::Below(&random_, 2), RandomItemText(&random_, 2)});
+      options.synonyms.push_back({test::Below(&random_, 2), 1 + test::Below(&random_, 2),
+                                  RandomItemText(&random_, 2),
+                                  static_cast<unsigned>(test::Below(&random_, 3)) * kCostUnit / 2});
     }
+    if (test::Below(&random_, 2) == 0)
+      options.language = kLanguageRows[test::Below(&random_, kLanguageRows.size())];
     return options;
   }
 

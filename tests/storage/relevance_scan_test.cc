@@ -71,6 +71,34 @@ TEST_CASE("A scan bounds costs, phrases, beginnings and names without reading it
   CHECK_FALSE(bounds.contains(7));
 }
 
+TEST_CASE("In every script and spelling, no item has a better grade than its bound") {
+  test::Twister random(Catch::rngSeed());
+  std::vector<std::string> titles(1000);
+  for (std::string& title : titles) title = RandomItemText(&random, 3);
+  ScannedTexts texts(titles);
+  for (const std::string& title : titles) {
+    std::string typed;
+    for (const char byte : title) {
+      if (!isascii(byte) || test::Below(&random, std::isalnum(byte) != 0 ? 12 : 2) > 0)
+        typed += byte;
+      if (isascii(byte) && test::Below(&random, 8) == 0) typed += ' ';
+    }
+    const RelevanceOptions options{.language =
+                                       kLanguageRows[test::Below(&random, kLanguageRows.size())]};
+    const auto bounds = texts.Bounds(typed, options);
+    const RelevanceQuery query(typed, options);
+    RelevanceMatcher matcher(&query, 2);
+    for (uint32_t rank = 0; rank < titles.size(); ++rank) {
+      const Value body = EncodeItem({"id", titles[rank]});
+      const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
+      if (key.matches() &&
+          (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay()))))
+        FAIL_CHECK("'" << typed << "' for '" << titles[rank] << "' in " << options.language.code);
+    }
+    SUCCEED();
+  }
+}
+
 TEST_CASE("A joined word or a synonym admits only the rows that have its words in order") {
   std::string many_parts = "York";
   for (size_t i = 0; i < Sketch::kPartsMax; ++i) many_parts += " x";

@@ -1,0 +1,228 @@
+#include "storage/relevance/query_readings.h"
+
+#include <algorithm>
+#include <iterator>
+#include <span>
+#include <utility>
+
+#include "storage/base/word.h"
+#include "storage/match/letter_kinds.h"
+#include "storage/match/query.h"
+#include "storage/match/terms.h"
+#include "storage/relevance/grams.h"
+#include "storage/relevance/word_match.h"
+
+namespace trifecta::storage {
+namespace {
+
+// Rules that relate each term to several others apply to so many. The rest of a pasted text needs
+// none of them to find its item.
+constexpr size_t kRelatedTermsMax = 12;
+
+bool EndsWithDigit(const QueryWord& word) { return IsAsciiDigit(word.letters.back()); }
+size_t SignsOf(const QueryWord& word) {
+  return word.letters.size() - 1 - word.letters.find_last_not_of("+#");
+}
+
+// Whether two terms can be one part. Any others are found in "128GB" as they are.
+bool MayRunTogether(const QueryWord& left, const QueryWord& right) {
+  return !left.unspaced && !right.unspaced && !right.follows_point && SignsOf(left) == 0 &&
+         EndsWithDigit(left) == IsAsciiDigit(right.letters[0]);
+}
+
+class ReadingLister {
+ public:
+  ReadingLister(std::string_view text, const RelevanceOptions* options)
+      : text_(text), options_(*options) {
+    constexpr size_t kUsualReadings = 10;
+    TextParts parts(options_.language.simplifies_han);
+    parts.Assign({&text, 1});
+    terms_.reserve(parts.parts().size());
+    ungrouped_.reserve(parts.parts().size());
+    for (const TextPart& part : parts.parts()) {
+      if (part.begins < TextPart::kWord) continue;
+      terms_.push_back(WordAt(text, parts, part));
+      ungrouped_.push_back(WordAt(text, parts, part, false));
+    }
+    list_.terms = terms_.size();
+    list_.readings.reserve(kUsualReadings * terms_.size() + 2 * options_.synonyms.size());
+    list_.words.reserve(list_.readings.capacity());
+    list_.words.assign(terms_.begin(), terms_.end());
+  }
+
+  QueryReadings List() && {
+    for (first_ = 0; first_ < terms_.size(); ++first_) {
+      end_ = first_ + 1;
+      const bool has_rivals = AddPrefix().places_min > 1;
+      AddOtherForms(has_rivals ? kLooseCost : 0);
+      AddCorrections();
+      if (!options_.match_all) AddPartial();
+      if (!has_rivals) AddSpellings(ungrouped_[first_]);
+      AddSpellingsOfSeveral();
+    }
+    for (const RelevanceOptions::Synonym& synonym : options_.synonyms) AddSynonym(synonym);
+    if (!options_.language.layout.empty()) AddLayout();
+    return std::move(list_);
+  }
+
+ private:
+  using enum Reading::Kind;
+  using enum Reading::Ending;
+
+  const QueryWord& term() const { return terms_[first_]; }
+
+  Reading& Add(Reading::Kind kind, unsigned cost) {
+    return list_.readings.emplace_back(Reading{kind, cost, first_, end_, first_});
+  }
+  Reading& Add(Reading::Kind kind, unsigned cost, std::span<const QueryWord> words,
+               Reading::Ending ending) {
+    list_.words.insert(list_.words.end(), words.begin(), words.end());
+    return list_.readings.emplace_back(
+        Reading{kind, cost, first_, end_, list_.words.size() - words.size(), words.size(), ending});
+  }
+  Reading& Add(Reading::Kind kind, unsigned cost, const QueryWord& word, Reading::Ending ending) {
+    return Add(kind, cost, {&word, 1}, ending);
+  }
+
+  Reading& AddPrefix() {
+    Reading& prefix = Add(kPrefix, 0);
+    if (EndsWithDigit(term()) && (end_ < terms_.size() || text_.ends_with(' ')))
+      prefix.ending = kWithNumber;
+    // Each longer term that begins with this one takes a word, and so does each earlier equal one.
+    const size_t rivals = term().unspaced || first_ >= kRelatedTermsMax
+                              ? 0
+                              : std::min(terms_.size(), kRelatedTermsMax);
+    for (size_t other = 0; other < rivals && prefix.places_min < Reading::kPlacesMax; ++other) {
+      const std::string &own = term().spelled(), &rival = terms_[other].spelled();
+      if (rival == own ? other < first_ : prefix.ending == kAnywhere && rival.starts_with(own))
+        ++prefix.places_min;
+    }
+    prefix.may_be_loose = prefix.places_min > 1 || term().has_digits();
+    return prefix;
+  }
+
+  void AddOtherForms(unsigned cost) {
+    for (const QueryWord& word : InflectionsOf(term())) Add(kPlural, cost, word, kWithWord);
+    const std::string& letters = term().letters;
+    if (letters == "and" && first_ > 0)
+      Add(kSynonym, 0, QueryWord{std::string(kAmpersand)}, kWithWord);
+    const std::string_view article = options_.language.article;
+    if (article.empty() || term().has_digits() || term().unspaced || CountCharacters(letters) < 3)
+      return;
+    Add(kArticle, cost,
+        QueryWord{letters.starts_with(article) ? letters.substr(article.size())
+                                               : std::string(article) + letters},
+        kAnywhere);
+  }
+
+  void AddCorrections() {
+    const std::string& letters = term().letters;
+    const size_t length = CountCharacters(letters), signs = SignsOf(term());
+    if (signs > 0 && length - signs >= 2)
+      Add(kSign, kCostUnit, term().WithEnding(signs, ""), kWithWord);
+    if (term().has_digits()) Add(kDigits, kMissingCost);
+    // A word with typos must fit a token of the index.
+    if (term().has_digits() || signs > 0 || term().unspaced ||
+        length + Pattern::kErrorsMax >= kTermLettersMax)
+      return;
+    for (unsigned typos = 1; typos <= TyposWorthTrying(letters); ++typos) {
+      Add(kTypo, typos * kCostUnit)
+          .typos.emplace(letters, nullptr, Pattern::Extent::kWhole, typos, Pattern::Marks::kExact,
+                         typos == 1 && length >= 4 ? Pattern::FirstLetter::kFallible
+                                                   : Pattern::FirstLetter::kExact);
+    }
+  }
+
+  void AddPartial() {
+    if (grams_ > kGramsMax) return;
+    const size_t first_gram = list_.words.size();
+    AppendGrams(term(), &list_.words);
+    const size_t grams = list_.words.size() - first_gram;
+    grams_ += grams;
+    if (grams > 0 && grams_ <= kGramsMax)
+      list_.readings.push_back({kPartial, kPartialCostMin, first_, end_, first_gram, grams});
+  }
+
+  void AddSpellings(const QueryWord& word) {
+    const auto add = [this](const QueryWord& form) -> Reading& {
+      return Add(kSpelling, kSpellingCost, form, EndsWithDigit(form) ? kWithNumber : kWithWord);
+    };
+    // A short number may still lack leading zeros, and two letters may be one word.
+    if (IsTooShortForGaps(word) && word.has_digits() != (end_ == first_ + 1)) return;
+    add(word).may_be_loose = true;
+    for (const QueryWord& other : InflectionsOf(word)) add(other);
+    if (word.follows_point) {
+      add({"0" + word.letters, "0." + word.spelling});
+    } else if (word.spelling.starts_with("0.")) {
+      add({.letters = word.letters.substr(1),
+           .spelling = word.spelling.substr(2),
+           .follows_point = true});
+    } else if (const size_t zeros = LeadingZerosOf(word.spelling); zeros > 0) {
+      add({word.letters.substr(zeros), word.spelling.substr(zeros)});
+    }
+  }
+
+  void AddSpellingsOfSeveral() {
+    constexpr size_t kCharactersMax = 20;  // of more than two terms
+    QueryWord word = ungrouped_[first_];
+    while (end_ < terms_.size() && MayRunTogether(word, ungrouped_[end_])) {
+      const QueryWord& next = ungrouped_[end_++];
+      if (word.has_digits() || next.has_digits()) word.spelling = word.spelled() + next.spelled();
+      word.letters += next.letters;
+      if (end_ > first_ + 2 &&
+          (end_ > kRelatedTermsMax || CountCharacters(word.letters) > kCharactersMax))
+        return;
+      AddSpellings(word);
+    }
+  }
+
+  void AddSynonym(const RelevanceOptions::Synonym& synonym) {
+    first_ = synonym.first;
+    end_ = synonym.end;
+    std::vector<QueryWord> words = WordsOf(synonym.text, options_.language.simplifies_han);
+    if (synonym.text == kAmpersand && first_ > 0) words.push_back({synonym.text});
+    if (first_ >= end_ || end_ > terms_.size() || words.empty()) return;
+    Add(kSynonym, synonym.cost, words, kWithWord);
+    for (QueryWord& last : AllInflectionsOf(words.back())) {
+      words.back() = std::move(last);
+      Add(kSynonym, synonym.cost, words, kWithWord);
+    }
+  }
+
+  // Punctuation is on the keys of letters, so each run without spaces is retyped as a whole.
+  void AddLayout() {
+    if (!IsAscii(text_)) return;
+    bool is_first = true;
+    for (first_ = end_ = 0; first_ < std::min(terms_.size(), kRelatedTermsMax); first_ = end_) {
+      std::string_view keys =
+          text_.substr(text_.rfind(' ', term().typed.data() - text_.data()) + 1);
+      keys = keys.substr(0, keys.find(' '));
+      while (end_ < terms_.size() && terms_[end_].typed.data() < keys.data() + keys.size()) ++end_;
+      std::string retyped;
+      for (const char key : keys) {
+        const char32_t small = FoldTable::FoldAscii(static_cast<uint8_t>(key));
+        const size_t at = kLayoutKeys.find(static_cast<char>(small));
+        AppendLetter(at == std::string_view::npos ? small : options_.language.layout[at], &retyped);
+      }
+      if (IsAscii(retyped)) continue;
+      const std::vector<QueryWord> words = WordsOf(retyped);
+      Add(kLayout, kCostUnit, words, kAnywhere);
+      if (!std::exchange(is_first, false)) Add(kLayout, 0, words, kAnywhere);
+    }
+  }
+
+  const std::string_view text_;
+  const RelevanceOptions& options_;
+  std::vector<QueryWord> terms_, ungrouped_;
+  size_t first_ = 0, end_ = 0;  // the terms that are being read
+  size_t grams_ = 0;
+  QueryReadings list_;
+};
+
+}  // namespace
+
+QueryReadings ReadingsOf(std::string_view text, const RelevanceOptions& options) {
+  return ReadingLister(text, &options).List();
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,41 @@
+// Lists the ways to read a query. docs/relevance.md, "Costs", has an example of each.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/relevance/language.h"
+#include "storage/relevance/reading.h"
+
+namespace trifecta::storage {
+
+inline constexpr size_t kQuerySynonymsMax = 64;
+
+// What the order depends on, besides the text of the query and the item.
+struct RelevanceOptions {
+  // The terms from `first` up to `end` also match `text`.
+  struct Synonym {
+    size_t first, end;
+    std::string text;
+    unsigned cost = 0;  // up to kMissingCost, for a member that is half typed or mistyped
+  };
+
+  bool match_all = false;
+  uint32_t half_life_seconds = 0;
+  std::vector<Synonym> synonyms{};
+  Language language{};
+};
+
+struct QueryReadings {
+  size_t terms = 0;
+  std::vector<QueryWord> words;   // the terms, then the other words of readings
+  std::vector<Reading> readings;  // in no order
+};
+
+// Synonyms that do not fit the text are ignored.
+QueryReadings ReadingsOf(std::string_view text, const RelevanceOptions& options);
+
+}  // namespace trifecta::storage

@@ -1,0 +1,65 @@
+// One way to match the terms of a query from `first` up to `end`.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+#include "storage/match/pattern.h"
+#include "storage/relevance/grade.h"
+#include "storage/relevance/letter_set.h"
+#include "storage/relevance/query_word.h"
+
+namespace trifecta::storage {
+
+struct Reading {
+  enum Kind : uint8_t {
+    kPrefix,    // the term begins a part
+    kPlural,    // in the singular or the plural
+    kArticle,   // with its article removed or added
+    kSynonym,   // other words, in order
+    kSpelling,  // but for spaces, grouping marks and leading zeros: see MatchSpelling
+    kTypo,      // with a typo for each kCostUnit of its cost
+    kSign,      // without its + or #
+    kLayout,    // as typed on another keyboard layout; without a cost only after another such match
+    kPartial,   // in pieces: its words are grams, and its cost is the least (grams.h)
+    kDigits,    // but for any separators of numbers
+  };
+  // Where a strict match ends.
+  enum Ending : uint8_t { kAnywhere, kWithNumber, kWithWord };
+  static constexpr uint8_t kPlacesMax = 4;
+
+  Kind kind;
+  unsigned cost;
+  size_t first, end;
+  size_t first_word, words = 1;  // to look for: see RelevanceQuery::WordsIn
+  Ending ending = kAnywhere;
+  // The strict matches that it needs: in "john jo", "jo" needs a word besides that of "john".
+  uint8_t places_min = 1;
+  // Without them, any other match serves at kLooseCost.
+  bool may_be_loose = false;
+  std::optional<Pattern> typos{};  // of kTypo, for whole words
+  // What an item needs: these letters but for the typos, and parts that begin with these bytes.
+  LetterSet letters{}, initials{};
+  size_t original = 0;  // the index of an earlier reading that looks for the same, or else its own
+
+  // Where the match of one of its words ends. Text without spaces shows no ends of words.
+  Ending EndingOf(const QueryWord& word) const { return word.unspaced ? kAnywhere : ending; }
+  unsigned typo_count() const { return kind == kTypo || kind == kSynonym ? cost / kCostUnit : 0; }
+  bool is_of_one_term() const { return end == first + 1; }
+  bool applies_to_details() const { return kind == kPrefix || kind == kPlural || kind == kArticle; }
+  // Whether a partial match, which is cheaper, takes its places and factors from this one.
+  bool lends_places() const { return cost == kMissingCost && (kind == kTypo || kind == kDigits); }
+};
+
+// Which corrections a match may have.
+struct Tolerance {
+  unsigned typos;  // per term
+  bool partial = typos > 0;
+
+  bool Allows(const Reading& reading) const {
+    return reading.kind == Reading::kPartial ? partial : reading.typo_count() <= typos;
+  }
+};
+
+}  // namespace trifecta::storage
