@@ -134,13 +134,20 @@ class ReadingLister {
   }
 
   void AddPartial() {
+    for (const size_t index : partials_) {
+      const Reading& earlier = list_.readings[index];
+      if (terms_[earlier.first].letters != term().letters) continue;
+      return list_.readings.push_back(
+          {kPartial, kPartialCostMin, first_, end_, earlier.first_word, earlier.words});
+    }
     if (grams_ > kGramsMax) return;
     const size_t first_gram = list_.words.size();
     AppendGrams(term(), &list_.words);
     const size_t grams = list_.words.size() - first_gram;
     grams_ += grams;
-    if (grams > 0 && grams_ <= kGramsMax)
-      list_.readings.push_back({kPartial, kPartialCostMin, first_, end_, first_gram, grams});
+    if (grams == 0 || grams_ > kGramsMax) return;
+    partials_.push_back(list_.readings.size());
+    list_.readings.push_back({kPartial, kPartialCostMin, first_, end_, first_gram, grams});
   }
 
   void AddSpellings(const QueryWord& word) {
@@ -216,6 +223,7 @@ class ReadingLister {
   std::vector<QueryWord> terms_, ungrouped_;
   size_t first_ = 0, end_ = 0;  // the terms that are being read
   size_t grams_ = 0;
+  std::vector<size_t> partials_;  // the readings that have grams of their own
   QueryReadings list_;
 };
 

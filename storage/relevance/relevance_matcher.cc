@@ -65,13 +65,12 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
     const std::span<const Reading> readings = query_.ReadingsIn(group);
     const size_t first = readings[0].first, end = readings[0].end;
     const Step& before = cheapest_[first];
-    ++work_;
     if (!is_allowed(before.price) ||
         before.price.cost + readings[0].cost > cheapest_[end].price.cost)
       continue;
     std::optional<Step>& found = by_group_[group.original];
     if (!found) found = StepOf(readings, tolerance, before.is_retyped);
-    work_ += found->places;
+    work_ += 1 + found->places;
     if (found->places == 0 && end > first + 1) continue;
     Step step = *found;
     step.cost = step.price.cost;
@@ -80,7 +79,7 @@ std::optional<RelevanceMatcher::Price> RelevanceMatcher::FindSteps(Tolerance tol
     step.first = first;
     step.end = end;
     step.is_retyped |= before.is_retyped;
-    if (step.price <= cheapest_[end].price) cheapest_[end] = step;
+    if (step.price < cheapest_[end].price) cheapest_[end] = step;
   }
   if (!is_allowed(cheapest_[terms].price)) return std::nullopt;
   steps_.reserve(terms);

@@ -44,9 +44,12 @@ Lanes RelevanceScan::Reaching(Lanes* has) {
   return reaching & within;
 }
 
-void RelevanceScan::BeginTable(size_t words) {
-  has_.assign(words * readers_.size(), 0);
-  for (size_t word = 0; word < words; ++word) Row(word)[QueryGraph::kAlways] = kAllLanes;
+void RelevanceScan::BeginTable(size_t words, Lanes lanes) {
+  has_.assign(words * readers_.size(), lanes);
+  for (size_t word = 0; word < words; ++word) {
+    Row(word)[QueryGraph::kNever] = 0;
+    Row(word)[QueryGraph::kAlways] = kAllLanes;
+  }
   steps_ += has_.size() / 8;
 }
 
@@ -56,9 +59,9 @@ void RelevanceScan::Plan(std::span<const Target> targets) {
   level_ = LowestGradeOf(targets).level;
   required_.clear();
   proposing_.clear();
+  stages_.clear();
   constexpr Lanes kWithAll = 1, kWithNone = 2;
-  BeginTable(1);
-  for (const FeatureId id : by_count_) has_[id] = kWithAll;
+  BeginTable(1, kWithAll);
   const Lanes reaching = Reaching(has_.data());
   proposes_all_ = (reaching & kWithNone) != 0;
   proposals_ = proposes_all_ ? part_.rows : 0;
@@ -91,7 +94,7 @@ void RelevanceScan::FindRequired() {
 // others. Of the next features in turn, lane i has the first i + 1, and lane 32 + i only the last.
 void RelevanceScan::FindProposing() {
   constexpr size_t kTried = kLaneCount / 2;
-  BeginTable(1);
+  BeginTable(1, 0);
   for (undecided_ = by_count_; !undecided_.empty();) {
     const size_t count = std::min(kTried, undecided_.size());
     for (size_t i = 0; i < count; ++i)
@@ -106,6 +109,28 @@ void RelevanceScan::FindProposing() {
     }
     std::erase(undecided_, QueryGraph::kNever);
   }
+}
+
+void RelevanceScan::PlanStages() {
+  const unsigned cost_max = CostMaxOf(level_);
+  staged_.clear();
+  size_t end = 0;
+  for (const QueryGraph::Edge& edge : graph_.edges()) {
+    const FeatureId id = edge.features[Expansion::kMatches];
+    if (edge.cost > cost_max || graph_.features()[id] == nullptr) continue;
+    if (std::exchange(end, edge.end) != edge.end) stages_.push_back({1, staged_.size(), 0});
+    staged_.push_back(id);
+    stages_.back().order += readers_[id].count();
+    stages_.back().end = staged_.size();
+  }
+  for (const auto& [grams, thresholds] : graph_.counters()) {
+    if (cost_max < kPartialCostMin) break;
+    // Few of the rows that a gram proposes have enough of the others.
+    const bool proposes = std::ranges::find_first_of(grams, proposing_) != grams.end();
+    stages_.push_back({proposes ? 0 : UINT64_MAX, staged_.size(), staged_.size() + grams.size()});
+    staged_.insert(staged_.end(), grams.begin(), grams.end());
+  }
+  std::ranges::sort(stages_, {}, &Stage::order);
 }
 
 void RelevanceScan::Propose() {
@@ -135,12 +160,8 @@ void RelevanceScan::Propose() {
   }
   if (candidates_.empty()) return;
 
-  BeginTable(candidates_.words());
-  lanes_.assign(candidates_.words(), kAllLanes);
-  for (const FeatureId id : required_) SetColumn(id);
-  if (proposing_.size() == 1) SetColumn(proposing_[0]);
+  BeginTable(candidates_.words(), kAllLanes);
   for (size_t i = 0, first = 0; i < proposed_ends_.size(); first = proposed_ends_[i++]) {
-    if (first == proposed_ends_[i]) continue;
     lanes_.assign(candidates_.words(), 0);
     candidates_.Mark({proposed_.data() + first, proposed_ends_[i] - first}, lanes_.data());
     SetColumn(proposing_[i]);
@@ -172,13 +193,18 @@ void RelevanceScan::DropCostly() {
   if (2 * kept > candidates_.ranks().size()) return;  // moving them would cost more than it saves
   candidates_.Keep(lanes_);
   old_has_.swap(has_);
-  BeginTable(candidates_.words());
+  BeginTable(candidates_.words(), kAllLanes);
+  for (FeatureId id = QueryGraph::kFirstFeature; id < readers_.size(); ++id) {
+    for (size_t word = 0; is_probed_[id] != 0 && word < candidates_.words(); ++word)
+      Row(word)[id] = 0;
+  }
   std::array<uint32_t, kLaneCount> moved{};
   uint32_t next = 0;
   for (size_t word = 0; word < lanes_.size(); ++word) {
     if (lanes_[word] == 0) continue;
     VisitBits({&lanes_[word], 1}, [&](unsigned lane) { moved[lane] = next++; });
     for (FeatureId id = QueryGraph::kFirstFeature; id < readers_.size(); ++id) {
+      if (is_probed_[id] == 0) continue;
       const Lanes old = old_has_[word * readers_.size() + id] & lanes_[word];
       VisitBits({&old, 1}, [&](unsigned lane) {
         Row(moved[lane] / kLaneCount)[id] |= Lanes{1} << moved[lane] % kLaneCount;
@@ -215,15 +241,18 @@ std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const T
   if (candidates_.empty()) return {};
   const unsigned cost_max = CostMaxOf(level_);
   Probe(graph_.has_code());
-  for (const QueryGraph::Edge& edge : graph_.edges()) {
-    if (edge.cost <= cost_max) Probe(edge.features[Expansion::kMatches]);
+  if (stages_.empty()) PlanStages();
+  size_t steps_at_drop = steps_;
+  for (const Stage& stage : stages_) {
+    for (size_t i = stage.first; i < stage.end; ++i) Probe(staged_[i]);
+    // Dropping must not take more work than probing.
+    if (&stage != &stages_.back() &&
+        (stage.order == 0 || steps_ - steps_at_drop < candidates_.words() * graph_.edges().size()))
+      continue;
+    DropCostly();
+    if (candidates_.empty()) return {};
+    steps_at_drop = steps_;
   }
-  for (const QueryGraph::GramCounter& counter : graph_.counters()) {
-    if (cost_max < kPartialCostMin) break;
-    for (const FeatureId gram : counter.grams) Probe(gram);
-  }
-  DropCostly();
-  if (candidates_.empty()) return {};
 
   Probe(graph_.equal());
   for (const FeatureId id : target_ids_) Probe(id);

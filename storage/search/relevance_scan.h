@@ -14,7 +14,7 @@
 //
 // 1. No item reaches that grade without "york". So this rare feature proposes the candidates, and
 //    the common "new" is only probed for them. This is MaxScore (Turtle and Flood, 1995).
-// 2. The costs of 64 candidates are computed at once, and "York" is dropped.
+// 2. After each term, the costs of 64 candidates are computed at once, and "York" is dropped.
 // 3. The rest are probed for their factors. "New Hall, York" has every feature of "New York".
 // 4. Its sketch (storage/index/sketch.h) shows that the two words are no phrase, so it gets a
 //    lower bound.
@@ -66,16 +66,22 @@ class RelevanceScan {
 
  private:
   using FeatureId = QueryGraph::FeatureId;
+  // Features that are probed together: the matches that end with one term, or its grams.
+  struct Stage {
+    uint64_t order;
+    size_t first, end;  // in `staged_`
+  };
 
   // The items with these features that may reach the grade of their target.
   Lanes Reaching(Lanes* has);
   void Plan(std::span<const Target> targets);
   void FindRequired();
   void FindProposing();
+  void PlanStages();
   // Sets the candidates. They have all features that are required.
   void Propose();
-  // Clears the table of features.
-  void BeginTable(size_t words);
+  // Gives each feature to these lanes. A candidate has a feature until it is probed.
+  void BeginTable(size_t words, Lanes lanes);
   Lanes* Row(size_t word) { return &has_[word * readers_.size()]; }
   void SetColumn(FeatureId feature);
   // Fills in a feature, unless that has been done. Returns whether any candidate has it.
@@ -95,6 +101,8 @@ class RelevanceScan {
   std::vector<Target> targets_;  // of the plan
   unsigned level_ = 0;           // the worst that they admit
   std::vector<FeatureId> required_, proposing_, undecided_;
+  std::vector<Stage> stages_;  // those that drop the most candidates first
+  std::vector<FeatureId> staged_;
   uint64_t proposals_ = 0;  // at most
   bool proposes_all_ = false;
 

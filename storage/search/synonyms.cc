@@ -42,9 +42,11 @@ Result<std::shared_ptr<const Synonyms>> Synonyms::Compile(Groups groups) {
 }
 
 std::span<const Synonyms::Member> Synonyms::Beginning(std::string_view prefix) const {
-  return std::ranges::equal_range(members_, prefix, {}, [&](const Member& member) {
-    return std::string_view(member.key).substr(0, prefix.size());
-  });
+  const auto first = std::ranges::partition_point(
+      members_, [&](const Member& member) { return member.key < prefix; });
+  return {first, std::partition_point(first, members_.end(), [&](const Member& member) {
+            return member.key.starts_with(prefix);
+          })};
 }
 
 // Finds the members that some terms of a query stand for.

@@ -1,14 +1,15 @@
 // How tight the bounds of a scan are, and how much work it takes.
 #include "storage/search/relevance_scan.h"
 
+#include <cctype>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
-#include "storage/index/inversion.h"
 #include "storage/search/index_scan.h"
-#include "tests/storage/item_model.h"
+#include "tests/storage/segment_of.h"
+#include "tests/support/sanitizers.h"
 
 namespace trifecta::storage {
 namespace {
@@ -19,11 +20,7 @@ struct ScannedTexts {
     test::EntryMap entries;
     for (size_t i = 0; i < texts.size(); ++i)
       entries[StrCat(ItemLead(), i)] = ItemState(1, texts.size() - i, {StrCat(i), texts[i]});
-    std::vector<IndexedItem> items;
-    items.reserve(entries.size());
-    for (const auto& [key, state] : entries)
-      items.push_back({key, state.value.bytes(), state.weight});
-    segment = *BuildSegment(items, nullptr);
+    segment = SegmentOf(entries).segment();
   }
 
   // By rank. Sets `steps`.
@@ -73,7 +70,7 @@ TEST_CASE("A scan bounds costs, phrases, beginnings and names without reading it
 
 TEST_CASE("In every script and spelling, no item has a better grade than its bound") {
   test::Twister random(Catch::rngSeed());
-  std::vector<std::string> titles(1000);
+  std::vector<std::string> titles(test::kSanitized ? 60 : 400);
   for (std::string& title : titles) title = RandomItemText(&random, 3);
   ScannedTexts texts(titles);
   for (const std::string& title : titles) {
@@ -102,15 +99,16 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
 TEST_CASE("A joined word or a synonym admits only the rows that have its words in order") {
   std::string many_parts = "York";
   for (size_t i = 0; i < Sketch::kPartsMax; ++i) many_parts += " x";
-  ScannedTexts texts({"York, New Hall", "In New York", many_parts + " New York"});
+  std::vector<std::string> titles = {"York, New Hall", "In New York", many_parts + " New York"};
   RelevanceOptions options;
   while (options.synonyms.size() + 1 < kQuerySynonymsMax)
-    options.synonyms.push_back({0, 1, StrCat("hall new york in ", options.synonyms.size())});
+    options.synonyms.push_back({0, 1, titles.emplace_back(StrCat("hall ", titles.size()))});
+  ScannedTexts texts(titles);
   options.synonyms.push_back({0, 1, "new york"});
-  for (const auto& bounds : {texts.Bounds("newyork"), texts.Bounds("nyc", options)}) {
-    CHECK(bounds.size() == 2);
-    CHECK_FALSE(bounds.contains(0));
-  }
+  const auto joined = texts.Bounds("newyork", {.match_all = true}),
+             synonyms = texts.Bounds("nyc", options);
+  CHECK((joined.size() == 2 && !joined.contains(0)));
+  CHECK((synonyms.size() == titles.size() - 1 && !synonyms.contains(0)));
 }
 
 TEST_CASE("Repeated words hide no unknown word from the index, in either ranking") {

@@ -19,6 +19,11 @@ std::string Bracketed(std::span<const std::string_view> pieces) {
   return shown;
 }
 
+std::string WithoutBrackets(std::string text) {
+  std::erase_if(text, [](char byte) { return byte == '[' || byte == ']'; });
+  return text;
+}
+
 class RelevanceCatalog {
  public:
   struct Row {
@@ -98,10 +103,144 @@ TEST_CASE("relevance finds and highlights other spellings and spacings") {
       {"mens tshirt", "[Men's] [T-Shirt]"},
       {"京都", "東[京都]"},
       {"क", "[कि]ताब घर"},
+      {"无线耳机", "[无线]蓝牙[耳机]"},
+      {"耳机蓝牙", "无线[蓝牙耳机]"},
+      {"東京ホテル", "[東京]の[ホテル]"},
+      {"รองเท้าผู้ชาย", "[รองเท้า]วิ่ง[ผู้ชาย]"},
+      {"청소기", "진공[청소기]"},
+      {"u7100", "UN55N[U7100]FXZA"},
+      {"schuhe", "Lauf[schuhe]"},
+      {"lederjacke", "[Jacke] aus [Leder]"},
+      {"by id", "getElement[ById]"},
+      {"element", "HTML[Element]"},
+      {"かめｒ", "[カメ]ラ"},
+      {"ノートpc", "[ノートPC]"},
   }));
-  std::string text = shown;
-  std::erase_if(text, [](char byte) { return byte == '[' || byte == ']'; });
-  CHECK(RelevanceCatalog{{text}, {"zzz"}}.Find(typed) == shown);
+  CHECK(RelevanceCatalog{{WithoutBrackets(shown)}, {"zzz"}}.Find(typed) == shown);
+}
+
+TEST_CASE("another spelling of the same words is found without any correction") {
+  const auto [typed, shown] = GENERATE(table<std::string, std::string>({
+      {"wi-fi", "[WiFi] Router"},
+      {"iphone 15 128gb", "[iPhone] [15] [128 GB] Black"},
+      {"aa battery", "[AA] [Batteries]"},
+      {"t-shirts", "[Tshirt] Red"},
+      {"wi-fi arm ban", "[WiFi] [Armban]d"},
+      {"smartwatches", "[Smart Watch]"},
+      {"9v", "Battery [9 V]"},
+      {"140x200", "Mattress [140 x 200] cm"},
+      {"m6x20", "Screw [M6 x 20] mm"},
+      {"0451103316", "Filter [0 451 103 316]"},
+      {"0 451 103 316", "Filter [0451103316]"},
+      {"hp305xl", "Ink [HP 305 XL]"},
+      {"10000mah", "Power Bank [10,000 mAh]"},
+      {"10,000", "Power Bank [10000]mAh"},
+      {"20555r16", "Tyre [205/55 R16]"},
+      {"64314", "Part [0064314]"},
+      {"0311", "My product [311]"},
+      {"0.45", ".[45] ACP"},
+      {"2x4", "Tile [2×4]"},
+      {"h and m", "[H&M]"},
+      {"10uf", "Capacitor [10µF]"},
+  }));
+  RelevanceCatalog catalog{{WithoutBrackets(shown)}, {"zzz"}};
+  catalog.options = RelevanceOptions{.match_all = true};
+  catalog.typos = 0;
+  catalog.tier_max = TierOf(0);
+  CHECK(catalog.Find(typed) == shown);
+}
+
+TEST_CASE("an explanation names each match, and its cost in eighths") {
+  const auto [typed, text, explained] = GENERATE(table<std::string, std::string, std::string>({
+      {"无线耳机", "新无线蓝牙耳机", "partial 无线蓝牙耳机 10"},
+      {"schuhe", "Laufschuhe", "partial schuhe 10"},
+      {"kitaplarda", "Kitap", "partial Kitap 13"},
+      {"lordoftherings", "Lord of the Rings", "partial Lord of the Rings 12"},
+      {"2055516", "Tyre 205/55 R16", "partial 205/55 11"},
+      {"diverjant", "Divergent", "typo Divergent 12"},
+      {"newyork", "New York", "joined New York 2"},
+      {"newyo", "New York", "joined New Yo 5"},
+      {"fire fox", "Firefox", "split Firefox 2"},
+      {"10000", "10,000", "digits 10,000 2"},
+      {"15", "1.5", "digits 1.5 16"},
+      {"5 mg", "50 mg", "prefix 5 5"},
+  }));
+  const auto query = *ItemQuery::Parse(typed, {}, RelevanceOptions());
+  const Value body = EncodeItem({"id", text});
+  const auto term = ItemMatcher(query.get(), 2).Explain({"id", body.bytes()}).terms.at(0);
+  CHECK(StrCat(term.match, " ", term.found, " ", term.cost) == explained);
+}
+
+TEST_CASE("a partial match follows a typo, and needs typos and missing terms to be allowed") {
+  RelevanceCatalog catalog{{"Schuhe rot"}, {"Schule", 9}, {"Laufschuhe", kWeightMax}};
+  CHECK(catalog.Find("schuhe") == "[Schuhe] rot; [Schule]; Lauf[schuhe]");
+  SECTION("match=all") { catalog.options = RelevanceOptions{.match_all = true}; }
+  SECTION("typos=0") { catalog.typos = 0; }
+  CHECK(catalog.Find("schuhe").find("Lauf") == std::string::npos);
+}
+
+TEST_CASE("the typed number, and a word for each term, come first whatever the weights") {
+  const auto [typed, first, heavier] = GENERATE(table<std::string, std::string, std::string>({
+      {"warfarin 5 mg", "Warfarin 5 mg tablet", "Warfarin 50 mg tablet"},
+      {"warfarin 5 ", "Warfarin 5mg", "Warfarin 5.5mg"},
+      {"power bank 10000", "Power Bank 10,000 mAh", "Power Bank 5000 mAh"},
+      {"timber 4 x 4", "Timber 4 x 4 Oak", "Timber 2 x 4"},
+      {"4 x 4 oak", "Timber 4 x 4 Oak", "Timber 4 x 40 Oak"},
+      {"john jo", "John Johnson", "John Stark"},
+      {"cola .5", "Cola 0.5 L", "Cola 5 L"},
+  }));
+  CHECK(WithoutBrackets(RelevanceCatalog{{first}, {heavier, kWeightMax}}.Find(typed, 1)) == first);
+}
+
+TEST_CASE("an alias and the end of a qualified name are names too") {
+  CHECK(RelevanceCatalog{{"Nut", 0, {"AB-100"}}, {"Bolt", kWeightMax, {"AB-1000"}}}.Find(
+            "AB-100") == "[AB]-[100]; [AB]-[100]0");
+  CHECK(RelevanceCatalog{{"jQuery.ajax"}, {"ajaxSend"}}.Find("ajax") ==
+        "jQuery.[ajax]; [ajax]Send");
+  CHECK(RelevanceCatalog{{"example.com"}, {"comet.org"}}.Find("com", 1) == "[com]et.org");
+}
+
+TEST_CASE("a language adds its readings to the same index") {
+  const auto [code, typed, shown] = GENERATE(table<std::string, std::string, std::string>({
+      {"ar", "قاهرة", "[القاهرة]"},
+      {"ar", "الكتاب", "[كتاب]"},
+      {"he", "הספר", "[ספר]"},
+      {"zh", "電腦", "笔记本[电脑]"},
+      {"ja", "东京", "[東京]"},
+      {"ru", "yjen,er", "[Ноутбук]"},
+      {"ru", "[kt, ,tksq", "[Белый] [хлеб]"},
+  }));
+  RelevanceCatalog catalog{{WithoutBrackets(shown)}};
+  catalog.typos = 0;
+  catalog.tier_max = TierOf(code == "ru" ? kCostUnit : 0);
+  catalog.options = RelevanceOptions{.language = LanguageOf("de")};
+  CHECK(catalog.Find(typed).empty());
+  catalog.options = RelevanceOptions{.language = LanguageOf(code)};
+  CHECK(catalog.Find(typed) == shown);
+}
+
+TEST_CASE("a synonym matches in the plural, half typed, mistyped and without spaces") {
+  const auto synonyms = *Synonyms::Compile({{"sofa", "couch"},
+                                            {"tv", "television"},
+                                            {"trousers", "pants"},
+                                            {"手机", "电话"},
+                                            {"und", "&"},
+                                            {"by", "×"}});
+  RelevanceCatalog catalog{{"Garden Couches"}, {"4K TV"},          {"Cargo Pants"},
+                           {"苹果手机壳"},     {"Salz & Pfeffer"}, {"2 × 3"}};
+  const auto find = [&](std::string_view typed) {
+    catalog.options = RelevanceOptions{.match_all = true, .synonyms = synonyms->For(typed)};
+    return catalog.Find(typed);
+  };
+  for (const char* typed : {"sofa", "sofas"}) CHECK(find(typed) == "Garden [Couches]");
+  for (const char* typed : {"trouse", "trouser", "trouesrs"}) CHECK(find(typed) == "Cargo [Pants]");
+  CHECK(find("televisions") == "4K [TV]");
+  CHECK(find("电话") == "苹果[手机]壳");
+  CHECK(find("电话壳") == "苹果[手机壳]");
+  CHECK(find("salz und pfeffer") == "[Salz] [&] [Pfeffer]");
+  CHECK(find("2 by 3") == "[2] [×] [3]");
+  catalog.typos = 0;
+  CHECK(find("trouesrs").empty());
 }
 
 TEST_CASE("an item whose text is the query ranks first, from three characters") {
@@ -173,7 +312,7 @@ TEST_CASE("with a half-life, a factor of eight is worth three half-lives") {
   CHECK(catalog.Find("lam") == "oil [lam]p; [lam]p post; red [lam]p");
 }
 
-TEST_CASE("fully typed words match their synonyms, after the typed form at equal weight") {
+TEST_CASE("words match their synonyms, after the typed form at equal weight") {
   const auto synonyms = *Synonyms::Compile({{"sofa", "Couch"}, {"nyc", "new york"}});
   RelevanceCatalog catalog{
       {"Couch"}, {"Leather sofa"}, {"Couchette"}, {"New York map"}, {"NYC map"}};
@@ -182,7 +321,8 @@ TEST_CASE("fully typed words match their synonyms, after the typed form at equal
     return catalog.Find(typed);
   };
   CHECK(find("sofa") == "Leather [sofa]; [Couch]");
-  CHECK(find("sof") == "Leather [sof]a");
+  CHECK(find("sof") == "Leather [sof]a; [Couch]");
+  CHECK(find("so") == "Leather [so]fa");
   CHECK(find("nyc ma") == "[NYC] [ma]p; [New York] [ma]p");
   CHECK(find("new york") == "[New] [York] map; [NYC] map");
 }

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "storage/index/inversion.h"
+#include "storage/index/segment_set.h"
 #include "tests/storage/item_model.h"
 
 namespace trifecta::storage {
