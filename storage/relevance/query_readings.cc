@@ -62,6 +62,7 @@ class ReadingLister {
     }
     for (const RelevanceOptions::Synonym& synonym : options_.synonyms) AddSynonym(synonym);
     if (!options_.language.layout.empty()) AddLayout();
+    if (!options_.match_all) AddNames();
     return std::move(list_);
   }
 
@@ -155,7 +156,9 @@ class ReadingLister {
       return Add(kSpelling, kSpellingCost, form, EndsWithDigit(form) ? kWithNumber : kWithWord);
     };
     // A short number may still lack leading zeros, and two letters may be one word.
-    if (IsTooShortForGaps(word) && word.has_digits() != (end_ == first_ + 1)) return;
+    if (word.spelled() == word.letters && IsTooShortForGaps(word) &&
+        word.has_digits() != (end_ == first_ + 1))
+      return;
     add(word).may_be_loose = true;
     for (const QueryWord& other : InflectionsOf(word)) add(other);
     if (word.follows_point) {
@@ -172,14 +175,31 @@ class ReadingLister {
   void AddSpellingsOfSeveral() {
     constexpr size_t kCharactersMax = 20;  // of more than two terms
     QueryWord word = ungrouped_[first_];
+    std::string with_points = word.spelled();  // "php8 2" is also php8.2
     while (end_ < terms_.size() && MayRunTogether(word, ungrouped_[end_])) {
       const QueryWord& next = ungrouped_[end_++];
       if (word.has_digits() || next.has_digits()) word.spelling = word.spelled() + next.spelled();
+      with_points.append(EndsWithDigit(word) ? "." : "").append(next.spelled());
       word.letters += next.letters;
       if (end_ > first_ + 2 &&
           (end_ > kRelatedTermsMax || CountCharacters(word.letters) > kCharactersMax))
         return;
       AddSpellings(word);
+      if (with_points != word.spelled()) AddSpellings({word.letters, with_points});
+    }
+  }
+
+  // A short name is as likely the beginning of a mistyped one, as San is in "san fransisko".
+  void AddNames() {
+    constexpr size_t kCharactersMin = 5;
+    first_ = 0;
+    end_ = terms_.size();
+    if (end_ < 2 || end_ > kRelatedTermsMax) return;
+    for (const size_t first : {0, 1}) {
+      const std::span name = std::span(terms_).subspan(first, end_ - 1);
+      size_t characters = 0;
+      for (const QueryWord& word : name) characters += CountCharacters(word.letters);
+      if (characters >= kCharactersMin) Add(kName, kPartialCostMin, name, kWithWord);
     }
   }
 

@@ -24,6 +24,7 @@ struct Reading {
     kLayout,    // as typed on another keyboard layout; without a cost only after another such match
     kPartial,   // in pieces: its words are grams, and its cost is the least (grams.h)
     kDigits,    // but for any separators of numbers
+    kName,  // all terms but the first or last are a whole name, which no partial match displaces
   };
   // Where a strict match ends.
   enum Ending : uint8_t { kAnywhere, kWithNumber, kWithWord };
@@ -56,8 +57,10 @@ struct Reading {
 struct Tolerance {
   unsigned typos;  // per term
   bool partial = typos > 0;
+  bool extra_term = partial;
 
   bool Allows(const Reading& reading) const {
+    if (reading.kind == Reading::kName) return extra_term;
     return reading.kind == Reading::kPartial ? partial : reading.typo_count() <= typos;
   }
 };

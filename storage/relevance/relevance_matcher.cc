@@ -19,10 +19,14 @@ SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
     factors_ = 0;
     grade_ = kCodeGrade;
   }
+  if (steps_.size() == 1 && steps_[0].places > 0 &&
+      PlacesOf(steps_[0])[0].reading->kind == Reading::kName)
+    DivideName();
   return grade_.Apply(row, query_.decay());
 }
 
 bool RelevanceMatcher::MatchText(std::string_view text, Tolerance tolerance) {
+  tolerance.extra_term = false;
   Read({&text, 1}, {});
   const auto terms = static_cast<unsigned>(query_.terms().size());
   const std::optional<Price> price = FindSteps(tolerance, kMissingCost * terms, terms);
@@ -193,6 +197,26 @@ bool RelevanceMatcher::IsHalfOfSplit(const Place& place) const {
              query_.terms()[reading->end].letters;
 }
 
+void RelevanceMatcher::DivideName() {
+  const Place name = PlacesOf(steps_[0])[0];
+  const TextPart* part = name.part;
+  std::span<const QueryWord> words = query_.WordsIn(*name.reading);
+  steps_.clear();
+  for (const QueryWord& term : query_.terms()) {
+    Step step{{}, steps_.size(), steps_.size() + 1, places_.size()};
+    if (words.empty() || words[0].typed.data() != term.typed.data() ||
+        words[0].letters != term.letters) {
+      step.cost = name.reading->cost;
+    } else {
+      step.places = 1;
+      places_.push_back({name.reading, part, part->begin, part->begin + term.letters.size(), true});
+      part = text_.Next(*part, places_.back().end);
+      words = words.subspan(1);
+    }
+    steps_.push_back(step);
+  }
+}
+
 bool RelevanceMatcher::HasSignificantMatch() const {
   return std::ranges::any_of(steps_, [this](const Step& step) {
     return step.places > 0 && query_.IsSignificant(step.first, step.end);
@@ -275,6 +299,7 @@ void RelevanceMatcher::Describe(Grading* grading, std::vector<MatchMark>* marks)
                        SIZE_MAX);
   for (const Step& step : steps_) {
     grading->is_partial |= IsInPieces(step);
+    grading->is_phrase &= step.places > 0 || query_.IsOptional(step.first);
     if (step.places == 0 && !query_.IsOptional(step.first))
       add(MatchMark::kMissing, step.first, step.end);
     for (const Place& place : PlacesOf(step)) {

@@ -90,6 +90,8 @@ class RelevanceMatcher {
     return step.places > 0 && PlacesOf(step)[0].reading->kind == Reading::kPartial;
   }
   bool IsHalfOfSplit(const Place& place) const;
+  // Replaces a step of Reading::kName by a step for each term.
+  void DivideName();
   bool HasSignificantMatch() const;
   Factors TermFactors() const;
   Factors PhraseFactors();

@@ -44,8 +44,8 @@ void MergeOverlapping(std::vector<GramRun>* runs) {
 }  // namespace
 
 std::string_view MatchPlace::name() const {
-  constexpr std::string_view kNames[] = {"prefix", "plural", "article", "synonym", "digits",
-                                         "typo",   "sign",   "layout",  "partial", "digits"};
+  constexpr std::string_view kNames[] = {"prefix", "plural", "article", "synonym", "digits", "typo",
+                                         "sign",   "layout", "partial", "digits",  "word"};
   if (reading->kind == Reading::kPrefix && whole) return "word";
   if (reading->kind == Reading::kSpelling && !reading->is_of_one_term()) return "split";
   if (reading->kind == Reading::kSpelling && end > part->chunk_end) return "joined";
@@ -76,6 +76,9 @@ std::optional<MatchPlace> MatchWords(const Reading& reading, std::span<const Que
         text.Spelling(*first, place.end) != word.spelling)
       return std::nullopt;
     JudgeEnds(word, text, *first, *first, &place);
+    if (reading.kind == Reading::kName && &word == &words.back())
+      place.strict &= part.begins_name && first->begins >= TextPart::kWord && first->ends_name &&
+                      place.end == first->chunk_end;
   }
   return place;
 }

@@ -59,6 +59,11 @@ FeaturePtr FormFinder::WithSign(std::string_view token) {
   return TakeFeature();
 }
 
+void FormFinder::RequireSeparator(const QueryWord& word, std::vector<FeaturePtr>* all) {
+  const size_t at = word.spelling.find_first_of("./");
+  if (at != std::string::npos) all->push_back(WithSign(word.spelling.substr(at - 1, 3)));
+}
+
 void FormFinder::AddFactors(std::string_view first, std::string_view last, Form* form) {
   using enum Expansion::Role;
   auto& features = form->features;
@@ -78,14 +83,20 @@ Expansion::Form FormFinder::OfWords(const Reading& reading) {
   if (last.letters == kAmpersand) return {{WithSign(kAmpersand)}, true};
   Form form{.is_whole = reading.EndingOf(last) == Reading::kWithWord};
   std::vector<FeaturePtr> all;
+  if (reading.kind == Reading::kName) {
+    Append(kEndTokenMark, last.letters, Reading::kWithWord);
+    if (all.emplace_back(TakeFeature()) == nullptr) return {};
+    Append(kStartTokenMark, words[0].letters, Reading::kAnywhere);
+    Append(kAliasTokenMark, words[0].letters, reading.EndingOf(words[0]));
+    if (all.emplace_back(TakeFeature()) == nullptr) return {};
+    form.is_whole = true;
+  }
   for (const QueryWord& word : words) {
     all.push_back(
         WithWord(word.letters, reading.may_be_loose ? Reading::kAnywhere : reading.EndingOf(word)));
     if (all.back() == nullptr) return {};
     form.words.push_back(HeadsOf(word.letters));
-    const size_t separator = word.spelling.find_first_of("./");
-    if (separator != std::string::npos && reading.kind != Reading::kDigits)
-      all.push_back(WithSign(word.spelling.substr(separator - 1, 3)));
+    if (reading.kind != Reading::kDigits) RequireSeparator(word, &all);
   }
   if (!form.is_whole) {
     FeaturePtr whole = WithWord(last.letters, Reading::kWithWord);
@@ -108,7 +119,7 @@ Expansion::Form FormFinder::OfWords(const Reading& reading) {
   form.features[kMatches] = Feature::AllOf(std::move(all), form.words);
   if (reading.kind != Reading::kSynonym) AddFactors(words[0].letters, last.letters, &form);
   // Several words need not be whole, so the tokens of names do not apply.
-  if (words.size() > 1 && reading.kind == Reading::kLayout) form.may_be_any_name = true;
+  form.may_be_any_name = words.size() > 1;
   return form;
 }
 
@@ -151,6 +162,7 @@ Expansion::Form FormFinder::OfPieces(const Reading& reading, std::span<const Pie
   const Piece &first = pieces.front(), &last = pieces.back();
   const bool may_be_loose = reading.may_be_loose && last.ending != Reading::kAnywhere;
   std::vector<FeaturePtr> all;
+  RequireSeparator(word, &all);
   for (const Piece& piece : pieces) {
     FeaturePtr feature =
         WithPiece(piece, may_be_loose && &piece == &last ? Reading::kAnywhere : piece.ending);

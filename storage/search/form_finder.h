@@ -50,6 +50,8 @@ class FormFinder {
   Form OfPieces(const Reading& reading, std::span<const Piece> pieces);
   FeaturePtr WithPiece(const Piece& piece, Reading::Ending ending);
   FeaturePtr WithSign(std::string_view token);
+  // Appends what the first point or slash of a number requires.
+  void RequireSeparator(const QueryWord& word, std::vector<FeaturePtr>* all);
   void AddFactors(std::string_view first, std::string_view last, Form* form);
   // Those ways to write the letters, with or without traditional characters, that begin a token.
   std::vector<std::string> VariantsOf(char mark, std::string_view letters);

@@ -101,7 +101,7 @@ void QueryGraph::AddReadings(unsigned cost_max, bool has_details, Expander* expa
   for (const Reading& reading : relevance_.readings()) {
     if (reading.cost >= kCostUnit || !applies(reading)) continue;
     if (has_details && reading.applies_to_details()) AddEdges(reading, true, cost_max, expander);
-    const std::string& letters = relevance_.WordsIn(reading)[0].letters;
+    const std::string& letters = relevance_.WordsIn(reading)[0].spelled();
     const bool is_split = reading.kind == Reading::kSpelling && !reading.is_of_one_term();
     std::string_view& shorter = absent[reading.first];
     if (reading.cost > cost_max || (is_split && !shorter.empty() && letters.starts_with(shorter)))

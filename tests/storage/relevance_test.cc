@@ -139,6 +139,7 @@ TEST_CASE("another spelling of the same words is found without any correction") 
       {"64314", "Part [0064314]"},
       {"0311", "My product [311]"},
       {"0.45", ".[45] ACP"},
+      {"php8 2 curl", "[php8.2]-[curl]"},
       {"2x4", "Tile [2×4]"},
       {"h and m", "[H&M]"},
       {"10uf", "Capacitor [10µF]"},
@@ -177,6 +178,13 @@ TEST_CASE("a partial match follows a typo, and needs typos and missing terms to 
   SECTION("match=all") { catalog.options = RelevanceOptions{.match_all = true}; }
   SECTION("typos=0") { catalog.typos = 0; }
   CHECK(catalog.Find("schuhe").find("Lauf") == std::string::npos);
+}
+
+TEST_CASE("a whole name beside an extra term is not displaced by partial matches") {
+  RelevanceCatalog catalog{
+      {"Gare du Nord"}, {"Aerogare du Nord, Paris", 99}, {"San"}, {"San Francisco"}};
+  CHECK(catalog.Find("paris gare du nord", 1) == "[Gare] [du] [Nord] -paris");
+  CHECK(catalog.Find("san fransisko", 1) == "[San] [Francisco]");
 }
 
 TEST_CASE("the typed number, and a word for each term, come first whatever the weights") {
