@@ -3,6 +3,7 @@
 // The cost is that of the shortest path through the query graph, over the edges whose features the
 // item has. The factors are those of any such path. More features never give a worse bound. Each
 // value here is a word with a bit for each of 64 items, so that one pass bounds them all.
+// storage/search/relevance_scan.h has an example.
 #pragma once
 
 #include <array>

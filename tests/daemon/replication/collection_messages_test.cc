@@ -182,6 +182,15 @@ TEST_CASE("The bytes of a search by relevance are fixed") {
       "01 03 01 fd01 ac02 020173 00 0a 1e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 01");
 }
 
+TEST_CASE("The bytes of a language and of a synonym's cost are fixed") {
+  ScanRequest scan = ItemScanRequest();
+  const storage::RelevanceOptions options{true, 60, {{0, 1, "Hi", 5}}, storage::LanguageOf("ru")};
+  scan.plan.query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {}, options), {2}, 1};
+  CheckGolden(scan,
+              "01 03 01 fd01 ac02 020173 00 0a 5e 00 00 02 02596f 02 ac02 00 01 3c 01 00 01 024869 "
+              "01 027275 05");
+}
+
 TEST_CASE("The bytes of budgets are fixed") {
   ScanRequest scan{{kGoldenFence}, {.query = storage::PrefixQuery()}, 300};
   CheckGolden(scan, "01 03 01 fd01 ac02 00 00 0a 02 00 00 00 ac02", 2);
