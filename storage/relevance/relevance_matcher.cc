@@ -128,6 +128,15 @@ unsigned RelevanceMatcher::FindPlaces(const Reading& reading) {
     return MatchGrams(reading, words, text_, &places_);
   }
   const auto first = std::ssize(places_);
+  // The repeats of a term may differ in the words that they need, but not in their typos.
+  if (const Reading* const original = &query_.readings()[reading.original];
+      reading.typos && original != &reading) {
+    for (ptrdiff_t i = 0; i < first; ++i) {
+      if (places_[i].reading == original)
+        places_.emplace_back(Place(places_[i])).reading = &reading;
+    }
+    if (std::ssize(places_) > first) return reading.cost;
+  }
   size_t strict = 0;
   work_ += parts.size() / 4;
   for (size_t i = 0; i < parts.size(); ++i) {

@@ -40,6 +40,12 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
   words_ = std::move(list.words);
   long_term_ = LongTermOf(terms());
   ends_in_open_syllable_ &= terms_ > 1 && !terms().back().unspaced;
+  // The long term says too much to be an extra one.
+  std::erase_if(list.readings, [this](const Reading& reading) {
+    return reading.kind == Reading::kName && long_term_ < terms_ &&
+           std::ranges::count(WordsIn(reading), words_[long_term_].letters, &QueryWord::letters) ==
+               0;
+  });
   SetReadings(std::move(list.readings));
   FindRepeatedReadings();
   GroupReadings();

@@ -33,8 +33,8 @@ bool JoinsWords(std::string_view text, size_t at) {
 
 // Whether the mu from `begin` to `end` means "micro", as in 10µF, and is not part of a Greek word.
 bool IsMicro(std::string_view text, size_t begin, size_t end) {
-  return IsLetterAt(text, end) ||
-         (IsAsciiDigit(ByteAt(text, begin - 1)) && ByteAt(text, end) == ' ');
+  const bool precedes_greek = ByteAt(text, end) == 0xce || ByteAt(text, end) == 0xcf;
+  return IsLetterAt(text, end) || (IsAsciiDigit(ByteAt(text, begin - 1)) && !precedes_greek);
 }
 
 bool IsCapital(std::string_view character) {
