@@ -46,6 +46,11 @@ RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
            std::ranges::count(WordsIn(reading), words_[long_term_].letters, &QueryWord::letters) ==
                0;
   });
+  // An unfinished kana must not favor whichever Latin words begin with it.
+  for (Reading& reading : list.readings) {
+    if (reading.kind == Reading::kPrefix && IsOptional(reading.first))
+      reading.ending = Reading::kWithWord;
+  }
   SetReadings(std::move(list.readings));
   FindRepeatedReadings();
   GroupReadings();

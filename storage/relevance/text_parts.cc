@@ -136,7 +136,7 @@ void TextParts::Append(std::string_view text, uint8_t index) {
         if (kind == kSuffix && JoinsWords(text, begin)) kind = kPunctuation;
         previous = kind = KindAfter(previous, kind);
         if (kind == kSpace || kind == kPunctuation || kind == kApostrophe) {
-          if (character == "&") ampersand_end = static_cast<uint16_t>(end);
+          if (character == "&" || character == "+") ampersand_end = static_cast<uint16_t>(end);
           return finder.Skip(letter, kind);
         }
         if (kind == kLetter && begins_character) {

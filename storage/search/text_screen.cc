@@ -55,7 +55,7 @@ bool TextScreen::Passes(std::string_view text, unsigned typos) {
     return (byte & 0xc0) != 0x80 && letters.find(byte) == std::string_view::npos;
   };
   return std::ranges::any_of(words_, [&](const std::string& word) {
-    if (word == kAmpersand) return text.find(word) != std::string_view::npos;
+    if (word == kAmpersand) return text.find_first_of("&+") != std::string_view::npos;
     return typos == 0 ? letters.find(word) != std::string_view::npos
                       : std::ranges::count_if(word, is_lacking) <= typos;
   });

@@ -142,6 +142,7 @@ TEST_CASE("another spelling of the same words is found without any correction") 
       {"php8 2 curl", "[php8.2]-[curl]"},
       {"2x4", "Tile [2×4]"},
       {"h and m", "[H&M]"},
+      {"black and decker", "[BLACK+DECKER]"},
       {"10uf", "Capacitor [10µF]"},
   }));
   RelevanceCatalog catalog{{WithoutBrackets(shown)}, {"zzz"}};
@@ -195,6 +196,7 @@ TEST_CASE("the typed number, and a word for each term, come first whatever the w
       {"timber 4 x 4", "Timber 4 x 4 Oak", "Timber 2 x 4"},
       {"4 x 4 oak", "Timber 4 x 4 Oak", "Timber 4 x 40 Oak"},
       {"john jo", "John Johnson", "John Stark"},
+      {"ノートpc", "ノートPC", "ノート"},
       {"cola .5", "Cola 0.5 L", "Cola 5 L"},
   }));
   CHECK(WithoutBrackets(RelevanceCatalog{{first}, {heavier, kWeightMax}}.Find(typed, 1)) == first);
@@ -206,6 +208,11 @@ TEST_CASE("an alias and the end of a qualified name are names too") {
   CHECK(RelevanceCatalog{{"jQuery.ajax"}, {"ajaxSend"}}.Find("ajax") ==
         "jQuery.[ajax]; [ajax]Send");
   CHECK(RelevanceCatalog{{"example.com"}, {"comet.org"}}.Find("com", 1) == "[com]et.org");
+}
+
+TEST_CASE("an unfinished kana favors no Latin word that begins with it") {
+  CHECK(RelevanceCatalog{{"myspell ゲール語"}, {"ゲーム"}}.Find("げーm") ==
+        "[ゲー]ム; myspell [ゲー]ル語");
 }
 
 TEST_CASE("a language adds its readings to the same index") {
