@@ -100,9 +100,10 @@ bool WasRelaxed(const std::string& query, const net::JsonValue& explained) {
   if (items.empty()) return TypedTerms(query).size() > 1;
   const net::JsonValue& best = items.front()["explain"];
   if (best["terms"].array().size() < 2) return false;
-  if (items.back()["explain"]["cost"].number() > 0) return true;
+  if (items.back()["explain"]["exact_cost"].number() >= 1) return true;
   return items.size() < kPageItems &&
-         (best["factors"]["phrase"].is_null() || best["factors"]["whole_words"].is_null());
+         (best["cost"].number() > 0 || best["factors"]["phrase"].is_null() ||
+          best["factors"]["whole_words"].is_null());
 }
 
 std::string PercentOf(ptrdiff_t part, size_t whole) {
