@@ -84,8 +84,12 @@ class Synonyms::Lookup {
     if (found_.size() == limit_ || std::ranges::count(used_, use) > 0) return;
     used_.push_back(use);
     const std::vector<std::string>& group = synonyms_.groups_[member.group];
+    // Members that differ only in spaces have one key, so this may not be the one that was typed.
+    const Member* const next = &member + 1;
+    const bool has_twin = next != std::to_address(synonyms_.members_.end()) &&
+                          next->group == member.group && next->key == member.key;
     for (size_t other = 0; other < group.size() && found_.size() < limit_; ++other) {
-      if (other != member.place &&
+      if ((other != member.place || has_twin) &&
           before.size() + group[other].size() + after.size() <= kWordBytesMax)
         found_.push_back({first_, end_, StrCat(before, group[other], after), cost});
     }

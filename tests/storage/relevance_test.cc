@@ -342,6 +342,13 @@ TEST_CASE("words match their synonyms, after the typed form at equal weight") {
   CHECK(find("new york") == "[New] [York] map; [NYC] map");
 }
 
+TEST_CASE("synonyms that differ only in spaces stand for each other") {
+  const auto synonyms = *Synonyms::Compile({{"newyorkcity", "new york city"}});
+  const auto text = &RelevanceOptions::Synonym::text;
+  CHECK(std::ranges::count(synonyms->For("new york city"), "newyorkcity", text) == 1);
+  CHECK(std::ranges::count(synonyms->For("newyorkcity"), "new york city", text) == 1);
+}
+
 RelevanceCatalog::Row Detailed(const char* text, const char* details, uint64_t weight = 0) {
   return {.text = text, .weight = weight, .details = details};
 }
