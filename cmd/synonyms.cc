@@ -29,7 +29,7 @@ int FailAtSynonymLine(Context& context, std::string_view file, const std::vector
 int LoadSynonyms(Context& context, const std::string& name, const std::string& path) {
   Output& out = context.out();
   const auto input = Input::Open(path, context.process().in_fd, context.process().cancel_fd);
-  std::vector<size_t> lines;
+  SynonymSource lines;
   const auto groups = input.ok() ? ReadSynonymsFile(input->get(), &lines) : input.status();
   if (context.interrupted()) return out.Fail({kExitInterrupted, "interrupted", "interrupted", ""});
   if (!groups.ok()) {
@@ -37,7 +37,9 @@ int LoadSynonyms(Context& context, const std::string& name, const std::string& p
         {kExitUsage, "input", Escaped(groups.status().message()), "Nothing was changed."});
   }
   if (!context.client().ReplaceSynonyms(name, *groups).ok())
-    return FailAtSynonymLine(context, (*input)->name(), lines);
+    return FailAtSynonymLine(context, (*input)->name(), lines.numbers);
+  for (const std::string& doubt : lines.doubts)
+    out.Warn(Escaped(StrCat((*input)->name(), ": ", doubt)));
   if (out.json()) return PrintSynonyms(out, *groups);
   out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()),
                   groups->size() == 1 ? " group" : " groups", " of synonyms"));

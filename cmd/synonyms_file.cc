@@ -125,6 +125,8 @@ std::string_view ArrowIn(std::string_view member) {
   return {};
 }
 
+constexpr std::string_view kLabelMarks[] = {"=", ":", "："};
+
 // The mark by which an unquoted member seems to be several; empty if there is none.
 std::string_view DividingMark(std::string_view member, bool is_first, std::string_view separators) {
   for (const std::string_view mark : {",", "，", "、", " = "}) {
@@ -133,15 +135,17 @@ std::string_view DividingMark(std::string_view member, bool is_first, std::strin
   if (const size_t at = member.find_first_of(separators); at != std::string_view::npos)
     return member.substr(at, 1);
   if (!is_first || IsDividedBy(member, "::") || IsDividedBy(member, "://")) return {};
-  for (const std::string_view mark : {"=", ":", "："}) {
+  for (const std::string_view mark : kLabelMarks) {
     if (IsDividedBy(member, mark) && !member.starts_with(mark) && !member.ends_with(mark))
       return mark;
   }
   return {};
 }
 
-// Refuses what its author probably did not mean as these members.
-Status CheckSynonymNotation(const SynonymRow& row, std::string_view separators) {
+// Refuses what its author did not mean as these members. Names such as "Mission: Impossible" and
+// "Washington, DC" look like lists too, so those notations only set `doubt`.
+Status CheckSynonymNotation(const SynonymRow& row, std::string_view separators,
+                            std::string* doubt) {
   const char separator = separators[0];
   const std::string remedy =
       StrCat("separate all members by ", separator == ','    ? "commas"
@@ -158,17 +162,17 @@ Status CheckSynonymNotation(const SynonymRow& row, std::string_view separators) 
     if (row.Quotes(member)) continue;
     if (const std::string_view arrow = ArrowIn(member); !arrow.empty())
       return InvalidArgument(StrCat("one-way synonyms (", arrow, ") are not supported; ", remedy));
-    if (const std::string_view mark =
-            DividingMark(member, &member == row.members.data(), separators);
-        !mark.empty())
-      return InvalidArgument(StrCat("a member contains '", mark, "'; ", remedy, ", or quote it"));
+    const std::string_view mark = DividingMark(member, &member == row.members.data(), separators);
+    if (mark.empty()) continue;
+    *doubt = StrCat("a member contains '", mark, "'; ", remedy, ", or quote it");
+    if (std::ranges::count(kLabelMarks, mark) == 0) return InvalidArgument(*doubt);
   }
   if (row.members.size() == 1) return InvalidArgument("expected two or more members; " + remedy);
   // A spreadsheet with a term in one column, and its synonyms in the other.
   if (row.members.size() == 2 && IsDividedBy(row.members[1], ",") &&
       !IsDividedBy(row.members[0], ",") && row.Has(separator + QuotedMember(row.members[1]))) {
-    return InvalidArgument(StrCat("the quoted cell looks like a list; remove the quotes and ",
-                                  remedy, ", or put a space before them if it is one member"));
+    *doubt = StrCat("the quoted cell looks like a list; remove the quotes and ", remedy,
+                    ", or put a space before them if it is one member");
   }
   return Status::Ok();
 }
@@ -180,16 +184,16 @@ Status ValidateSynonyms(const std::vector<std::string>& group) {
 }
 
 Status AddSynonymLine(std::string_view line, std::string_view separators,
-                      net::SynonymGroups* groups) {
+                      net::SynonymGroups* groups, std::string* doubt) {
   Result<SynonymRow> row = SynonymRowOf(line, separators[0]);
   if (!row.ok() || row->members.empty()) return row.status();
   if (!IsValidUtf8(row->text)) return InvalidArgument("not valid UTF-8; save the file as UTF-8");
 
-  TRIFECTA_RETURN_IF_ERROR(CheckSynonymNotation(*row, separators));
+  TRIFECTA_RETURN_IF_ERROR(CheckSynonymNotation(*row, separators, doubt));
   return ValidateSynonyms(groups->emplace_back(std::move(row->members)));
 }
 
-Result<net::SynonymGroups> ParseSynonymTable(std::string_view text, std::vector<size_t>* numbers) {
+Result<net::SynonymGroups> ParseSynonymTable(std::string_view text, SynonymSource* read) {
   const std::vector<std::string_view> lines = SplitAtLineEnds(text);
   constexpr std::string_view kExcelHint = "sep=";
   const bool has_hint = text.starts_with(kExcelHint) && lines[0].size() == kExcelHint.size() + 1;
@@ -197,9 +201,12 @@ Result<net::SynonymGroups> ParseSynonymTable(std::string_view text, std::vector<
       has_hint ? std::string(1, lines[0].back()) : BestSynonymSeparators(lines);
   net::SynonymGroups groups;
   for (size_t i = has_hint ? 1 : 0; i < lines.size(); ++i) {
-    if (const Status added = AddSynonymLine(lines[i], separators, &groups); !added.ok())
+    std::string doubt;
+    if (const Status added = AddSynonymLine(lines[i], separators, &groups, &doubt); !added.ok())
       return added.WithContext(StrCat("line ", i + 1));
-    if (numbers != nullptr) numbers->resize(groups.size(), i + 1);
+    if (read == nullptr) continue;
+    read->numbers.resize(groups.size(), i + 1);
+    if (!doubt.empty()) read->doubts.push_back(StrCat("line ", i + 1, ": ", doubt));
   }
   return groups;
 }
@@ -227,7 +234,7 @@ Result<net::SynonymGroups> ParseSynonymJson(std::string_view text) {
 
 }  // namespace
 
-Result<net::SynonymGroups> ReadSynonymsFile(Input* input, std::vector<size_t>* lines) {
+Result<net::SynonymGroups> ReadSynonymsFile(Input* input, SynonymSource* lines) {
   Result<std::string> text = ReadSynonymsText(input);
   if (!text.ok()) return text.status();
   if (text->starts_with(kZipMagic))

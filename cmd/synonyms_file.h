@@ -9,9 +9,14 @@
 
 namespace trifecta::cmd {
 
-// The node checks the limits. A failure names the input and the line. `lines` gets the line of each
-// group, unless the text is JSON.
-Result<net::SynonymGroups> ReadSynonymsFile(Input* input, std::vector<size_t>* lines = nullptr);
+// What a table says beside its groups.
+struct SynonymSource {
+  std::vector<size_t> numbers;      // by group
+  std::vector<std::string> doubts;  // about members that may have been meant as several
+};
+
+// The node checks the limits. A failure names the input and the line.
+Result<net::SynonymGroups> ReadSynonymsFile(Input* input, SynonymSource* lines = nullptr);
 
 // The line that is read as `group`, without its end.
 std::string SynonymsLine(const std::vector<std::string>& group);

@@ -61,15 +61,27 @@ TEST_CASE("comments and marks within members keep their meaning, and printed syn
 TEST_CASE("an invalid or ambiguous line of synonyms is named") {
   for (const std::string line :
        {"a", "a;b", "a, b => c", "a,\"b", "\"a\"b,c", "a,\xe9", "sofa -> couch, settee",
-        "sofa → couch, settee", "sofa = couch, settee", "sofa=couch,settee", "sofa, couch = settee",
-        "sofa: couch, settee", "sofa\tcouch, settee", "sofa,\"couch, settee\"",
-        "hb pencil, pencil #2, graphite", "best, top, #1", "red, color #f00, crimson",
-        "手机，电话, phone"}) {
+        "sofa → couch, settee", "sofa = couch, settee", "sofa, couch = settee",
+        "sofa\tcouch, settee", "hb pencil, pencil #2, graphite", "best, top, #1",
+        "red, color #f00, crimson", "手机，电话, phone"}) {
     CAPTURE(line);
     CHECK(ReprintedSynonyms("é,y\r\n\r\n" + line).starts_with("text: line 3: "));
   }
   CHECK(ReprintedSynonyms("sofa;couch, settee").starts_with("text: line 1: "));
   CHECK(ReprintedSynonyms("a;b\nsofa;couch, settee").starts_with("text: line 2: "));
+}
+
+TEST_CASE("a synonym that may be a name or a list is stored as in 0.3.0, and its line is named") {
+  LiveNode node;
+  node.Ok({"collection", "create", "c", "--type", "items"});
+  for (const std::string line :
+       {"sofa=couch,settee", "sofa: couch, settee", "sofa,\"couch, settee\""}) {
+    const auto ran = node.Run({"-C", "c", "synonyms", "-"}, {.input = "a,b\n" + line});
+    CHECK(ran.status == 0);
+    CHECK(Mentions(ran.error, "standard input: line 2: "));
+  }
+  CHECK(ReprintedSynonyms("Mission: Impossible, mi") == "\"Mission: Impossible\", mi\n");
+  CHECK(ReprintedSynonyms("dc,\"Washington, DC\"") == "dc, \"Washington, DC\"\n");
 }
 
 TEST_CASE("a group of synonyms beyond a limit is named by its line") {
