@@ -49,6 +49,8 @@ inline constexpr ProtocolVersion kBudgetProtocol = 4;
 // The first version with the setting `language`, and whose nodes all have this release's rules of
 // relevance.
 inline constexpr ProtocolVersion kLanguageProtocol = 4;
+// The first version with clauses other than required tags, and with counts of tags.
+inline constexpr ProtocolVersion kContextProtocol = 4;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

@@ -46,8 +46,8 @@ Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope
       return Status(StatusCode::kWrongCollectionType,
                     "tag: this collection has words, and words have no tags");
     }
-    std::vector<storage::TagFilter> filters;
-    storage::AppendTagFilters(filter.tags, &filters);
+    std::vector<storage::Clause> filters;
+    storage::AppendTagClauses(filter.tags, &filters);
     auto listing = storage::ItemQuery::Listing(filter.prefix, std::move(filters));
     if (!listing.ok()) return listing.status();
     plan.prefix = scope.lead;

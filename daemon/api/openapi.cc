@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "daemon/api/authorization.h"
+#include "daemon/api/context_parameters.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/search_request.h"
 #include "net/collection_settings.h"
@@ -571,8 +572,9 @@ void WriteParameters(JsonWriter* json) {
   for (const Parameter& parameter : kParameters) {
     WriteParameter(&json->Key(parameter.name), parameter, false);
   }
-  for (const SearchParameter& parameter : SearchParameterTable()) {
-    WriteParameter(&json->Key(parameter.name), parameter, false);
+  for (const auto table : {SearchParameterTable(), ContextParameterTable()}) {
+    for (const SearchParameter& parameter : table)
+      WriteParameter(&json->Key(parameter.name), parameter, false);
   }
   json->EndObject();
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "daemon/api/collection_request.h"
+#include "daemon/api/context_parameters.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
@@ -99,6 +100,8 @@ std::vector<ApiRoute> SearchRoutes() {
   const ApiRoute count{"GET", "/api/v1/count", Count, {"q", "consistency"}};
   ApiRoute named = InCollection(for_pages, "/api/v1/collections/*/search");
   named.parameters.emplace_back("tag");
+  for (const SearchParameter& parameter : ContextParameterTable())
+    named.parameters.push_back(parameter.name);
   ApiRoute named_count = InCollection(count, "/api/v1/collections/*/count");
   named_count.parameters.emplace_back("tag");
   return {for_pages, {"GET", "/api/v1/search", Search, parameters}, count, named, named_count};

@@ -1,10 +1,12 @@
 #include "daemon/api/search_request.h"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <utility>
 
 #include "daemon/api/authorization.h"
+#include "daemon/api/context_parameters.h"
 #include "daemon/api/search_cursor.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -93,6 +95,15 @@ constexpr SearchParameter kSearchParameters[] = {
      }},
 };
 
+Status ParseSearchParameters(std::span<const SearchParameter> table, const net::Request& from,
+                             SearchRequest* to) {
+  for (const SearchParameter& parameter : table) {
+    if (from.Query(parameter.name))
+      TRIFECTA_RETURN_IF_ERROR(parameter.parse(from, parameter.name, to));
+  }
+  return Status::Ok();
+}
+
 Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) {
   if (!request.key_tags.empty())
     return {StatusCode::kPermissionDenied, std::string(kWordsHaveNoTags)};
@@ -100,6 +111,10 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
   }
+  if (!request.clauses.empty() || !request.facets.empty())
+    return InvalidArgument(
+        "near, within, boost, and_tag, not_tag, not_id and facet apply to items, and this "
+        "collection has words");
   TRIFECTA_RETURN_IF_ERROR(request.as_prefix);
   plan->prefix += request.text;
   plan->values = request.format.values;
@@ -113,8 +128,9 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
 
 std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& request,
                                                      const Scope& scope) {
-  // Both rankings list all items alike, and that by weight is cheaper.
-  if (request.ranking.value_or(scope.ranking) == storage::Ranking::kWeight || request.text.empty())
+  // Without a lift, both rankings list all items alike, and that by weight is cheaper.
+  if (request.ranking.value_or(scope.ranking) == storage::Ranking::kWeight ||
+      (request.text.empty() && std::ranges::none_of(request.clauses, &storage::Clause::lifts)))
     return std::nullopt;
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
   if (scope.synonyms != nullptr) options.synonyms = scope.synonyms->For(request.text);
@@ -128,11 +144,16 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
   if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
   // The key's filters are separate from the request's, which can therefore only narrow them.
-  std::vector<storage::TagFilter> filters;
-  storage::AppendTagFilters(request.key_tags, &filters);
-  storage::AppendTagFilters(request.tags, &filters);
-  auto query =
-      storage::ItemQuery::Parse(request.text, std::move(filters), RelevanceOf(request, scope));
+  std::vector<storage::Clause> clauses = request.clauses;
+  storage::AppendTagClauses(request.key_tags, &clauses);
+  storage::AppendTagClauses(request.tags, &clauses);
+  std::optional<storage::RelevanceOptions> relevance = RelevanceOf(request, scope);
+  // By weight, `near` is only the center of a radius.
+  if (!relevance &&
+      std::ranges::count(clauses, storage::Clause::kWithin, &storage::Clause::kind) > 0)
+    std::erase_if(clauses,
+                  [](const auto& clause) { return clause.kind == storage::Clause::kNear; });
+  auto query = storage::ItemQuery::Parse(request.text, std::move(clauses), std::move(relevance));
   if (!query.ok()) return query.status();
   storage::TermQuery terms{std::move(*query),
                            request.typos.value_or(storage::TypoLimit{.automatic = true})};
@@ -160,14 +181,12 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
     if (!named) return search.as_prefix;
     TRIFECTA_RETURN_IF_ERROR(ValidatePrefix(search.text).WithContext("q"));
   }
-  for (const SearchParameter& parameter : kSearchParameters) {
-    if (!request.Query(parameter.name)) continue;
-    TRIFECTA_RETURN_IF_ERROR(parameter.parse(request, parameter.name, &search));
-  }
+  TRIFECTA_RETURN_IF_ERROR(ParseSearchParameters(kSearchParameters, request, &search));
   if (!search.is_ranked() && !search.is_literal()) {
     return InvalidArgument("fold and typos require ranked order; omit order");
   }
   if (!named) return search;
+  TRIFECTA_RETURN_IF_ERROR(ParseSearchParameters(ContextParameterTable(), request, &search));
   for (const auto& [name, value] : request.query) {
     if (name == "tag") search.tags.push_back(value);
   }

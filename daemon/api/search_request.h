@@ -16,7 +16,7 @@
 
 namespace trifecta::daemon {
 
-inline constexpr size_t kTagParametersMax = 32;
+inline constexpr size_t kTagParametersMax = 32, kFacetParametersMax = 16;
 
 // What a response contains.
 struct SearchFormat {
@@ -37,6 +37,8 @@ struct SearchRequest {
   bool match_all = false;
   bool partial = false;
   std::vector<std::string> tags, key_tags;
+  std::vector<storage::Clause> clauses;           // beyond those
+  std::vector<std::string> facets;                // distinct names of tags
   std::shared_ptr<storage::WorkBudget> budget{};  // may be null
   SearchFormat format;
 

@@ -1,6 +1,8 @@
 #include "daemon/api/search_response.h"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -27,7 +29,17 @@ void WriteCost(unsigned eighths, net::JsonWriter* json) {
       .Raw(StrCat(eighths / storage::kCostUnit, kFractions[eighths % storage::kCostUnit]));
 }
 
-std::string ExplanationJson(const storage::Explanation& explanation) {
+void WriteFactor(std::string_view name, uint64_t log, net::JsonWriter* json) {
+  constexpr int kDigits = 7;
+  if (log == storage::LogOf(1)) return;
+  std::array<char, 32> text{};
+  const char* const end = std::to_chars(text.begin(), text.end(), storage::NumberOfLog(log),
+                                        std::chars_format::general, kDigits)
+                              .ptr;
+  json->Key(name).Raw(std::string_view(text.data(), end));
+}
+
+std::string ExplanationJson(const storage::Explanation& explanation, const storage::Lift& lift) {
   net::JsonWriter json;
   WriteCost(explanation.cost, &json.BeginObject());
   if (explanation.is_code) json.Key("exact_code").Bool(true);
@@ -44,6 +56,8 @@ std::string ExplanationJson(const storage::Explanation& explanation) {
     if ((explanation.factors & rule.factor) != 0)
       json.Key(rule.name).Number(uint64_t{1} << rule.doublings);
   }
+  WriteFactor("boost", lift.boost, &json);
+  WriteFactor("near", storage::LogOf(1) + lift.nearness, &json);
   return json.EndObject().EndObject().Take();
 }
 
@@ -53,6 +67,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
   const auto& terms = std::get<storage::TermQuery>(result.plan.query);
   storage::ItemMatcher matcher(terms.parsed.get(), terms.typos.allowed);
   storage::Deadline deadline(result.plan.deadline);
+  const storage::Clauses& clauses = terms.parsed->clauses();
   std::string items;
   items.reserve(body->capacity());
   for (size_t i = 0; i < count; ++i) {
@@ -64,6 +79,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     net::AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
     net::AppendItemMembers(&items, item, CurrentWeight(state, now));
+    if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
     const auto marks = result.page.marks(i);
     net::AppendJsonStrings(&items.append(R"(,"matched":)"),
                            matcher.Highlight(item, result.page.grading(i), marks));
@@ -72,7 +88,9 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     if (const auto missing = matcher.Missing(marks); !missing.empty())
       net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
     if (explain && terms.parsed->relevance() != nullptr)
-      StrAppend(&items, R"(,"explain":)", ExplanationJson(matcher.Explain(item)));
+      StrAppend(
+          &items, R"(,"explain":)",
+          ExplanationJson(matcher.Explain(item), clauses.Judge(item).value_or(storage::Lift())));
     items.push_back('}');
   }
   StrAppend(body, R"(],"items":[)", items);

@@ -39,8 +39,12 @@ Status CheckTagLengths(const CoordinatorParts& parts, const auto& tags) {
 Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan& plan) {
   const auto* const items = std::get_if<storage::TermQuery>(&plan.query);
   if (items == nullptr) return Status::Ok();
-  for (const storage::TagFilter& filter : items->parsed->filters())
-    TRIFECTA_RETURN_IF_ERROR(CheckTagLengths(parts, filter));
+  const storage::Clauses& clauses = items->parsed->clauses();
+  if (!clauses.only_require_tags())
+    return parts.gate->view()->CheckProtocol(net::kContextProtocol,
+                                             "exclusions, boosts and searches by location");
+  for (const storage::Clause& clause : clauses.list())
+    TRIFECTA_RETURN_IF_ERROR(CheckTagLengths(parts, clause.strings));
   if (items->parsed->is_listing())
     return parts.gate->view()->CheckProtocol(net::kListingProtocol, "counts and exports by tag");
   if (!plan.has_relevance_or_many_terms()) return Status::Ok();

@@ -64,26 +64,46 @@ storage::RelevanceOptions ReadRelevance(FieldReader* from, uint8_t flags, unsign
   return options;
 }
 
+std::vector<storage::Clause> ReadClauses(FieldReader* from, bool with_kinds) {
+  using storage::Clause;
+  std::vector<Clause> clauses(from->Count(storage::kQueryTagsMax, 1, "too many tags"),
+                              Clause::AnyTag({}));
+  size_t strings_left = storage::kQueryTagsMax;
+  for (Clause& clause : clauses) {
+    if (with_kinds)
+      clause.kind =
+          static_cast<Clause::Kind>(from->Number(Clause::kWithin, "unknown kind of clause"));
+    clause.strings.resize(from->Count(strings_left, 1, "too many tags"));
+    strings_left -= clause.strings.size();
+    for (std::string& string : clause.strings)
+      string = clause.kind == Clause::kNoId ? from->Text(kWordBytesMax)
+                                            : from->Bytes(kTagBytesMax, "a tag is too long");
+    if (clause.kind == Clause::kBoost) clause.factor = storage::NumberOfLog(from->Varint());
+    if (!clause.has_center()) continue;
+    const std::optional<Location> center = Location::Decode(from->Raw(Location::kBytes));
+    if (!center) from->Fail("invalid location");
+    clause.center = center.value_or(Location());
+    if (clause.kind == Clause::kWithin)
+      clause.meters = static_cast<uint32_t>(from->Number(UINT32_MAX, "the radius is too large"));
+  }
+  return clauses;
+}
+
 std::shared_ptr<const storage::ItemQuery> ReadItemQuery(FieldReader* from, uint8_t flags,
                                                         storage::Cursor* after,
                                                         unsigned* tier_max) {
   const std::string_view text = from->Text(kWordBytesMax);
   after->tier = static_cast<unsigned>(from->Number(storage::kQueryErrorsMax, "too many errors"));
   after->length = static_cast<uint32_t>(from->Number(kItemTextBytesMax, "a text is too long"));
-  std::vector<storage::TagFilter> filters(from->Count(storage::kQueryTagsMax, 1, "too many tags"));
-  size_t tags_left = storage::kQueryTagsMax;
-  for (storage::TagFilter& filter : filters) {
-    filter.resize(from->Count(tags_left, 1, "too many tags"));
-    tags_left -= filter.size();
-    for (std::string& tag : filter) tag = from->Bytes(kTagBytesMax, "a tag is too long");
-  }
+  std::vector<storage::Clause> clauses =
+      ReadClauses(from, (flags & storage::SearchPlan::kClauses) != 0);
   const bool has_relevance = (flags & storage::SearchPlan::kRelevance) != 0;
   auto relevance =
       has_relevance ? std::optional(ReadRelevance(from, flags, tier_max)) : std::nullopt;
   if (!from->ok()) return nullptr;
   auto query = (flags & storage::SearchPlan::kListing) != 0
-                   ? storage::ItemQuery::Listing(text, std::move(filters))
-                   : storage::ItemQuery::Parse(text, std::move(filters), std::move(relevance));
+                   ? storage::ItemQuery::Listing(text, std::move(clauses))
+                   : storage::ItemQuery::Parse(text, std::move(clauses), std::move(relevance));
   if (query.ok()) return std::move(*query);
   from->Fail("invalid item query");
   return nullptr;
@@ -98,11 +118,12 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   if (plan.limit == 0) from->Fail("the limit is 0");
   const uint8_t flags =
       from->Flags(Plan::kDescending | Plan::kRanked | Plan::kWithValues | Plan::kItems |
-                  Plan::kRelevance | Plan::kListing | Plan::kLanguage);
+                  Plan::kRelevance | Plan::kListing | Plan::kLanguage | Plan::kClauses);
   const bool has_relevance = (flags & Plan::kRelevance) != 0;
   plan.values = (flags & Plan::kWithValues) != 0;
   if (flags >= Plan::kItems &&
-      (flags & ~(has_relevance ? Plan::kRelevance | Plan::kLanguage : Plan::kListing)) !=
+      (flags & ~Plan::kClauses &
+       ~(has_relevance ? Plan::kRelevance | Plan::kLanguage : Plan::kListing)) !=
           (Plan::kRanked | Plan::kWithValues | Plan::kItems)) {
     from->Fail("a search of items is ranked and has values");
   }

@@ -15,9 +15,11 @@ namespace {
 // A block that remembers a body adds 9 bytes.
 constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
 // An item with all of today's members at their limits fits. It has the mark, the half-life, two
-// counts, a length of at most two bytes per string, five bytes before the details, and the expiry.
+// counts, a length of at most two bytes per string, five bytes before the details, the expiry and
+// the location.
 static_assert(8 + 2 * (1 + kItemAliasesMax) + kItemTextBytesMax + 2 * kItemTagsMax +
-                  kItemTagBytesMax + 5 + kDetailsMember.bytes_max + 8 + kItemValueBytesMax <=
+                  kItemTagBytesMax + 5 + kDetailsMember.bytes_max + 8 + 2 + Location::kBytes +
+                  kItemValueBytesMax <=
               kItemBodyBytesMax);
 
 // The limit of protocol 3 that the item exceeds, as a ProtocolNeed::feature; empty if there is
@@ -45,9 +47,10 @@ Status ValidateItemField(std::string_view name, std::string_view text, size_t by
                             "; replace tabs and line breaks with spaces"));
 }
 
-// JSON and times are validated where they are parsed.
+// JSON, times and locations are validated where they are parsed.
 Status ValidateMember(const Item& item, const ItemMember& member) {
-  if (member.type == ItemMember::kJson || member.type == ItemMember::kTime) return Status::Ok();
+  if (member.type != ItemMember::kString && member.type != ItemMember::kStrings)
+    return Status::Ok();
   const bool with_text = member == kAliasesMember;
   size_t count = 0, bytes = with_text ? std::max<size_t>(item.text.size(), 1) : 0;
   Status valid;
@@ -132,6 +135,10 @@ void Item::Set(const ItemMember& member, std::vector<std::string> strings) {
   std::string bytes;
   for (std::string& string : strings) {
     if (member.type == ItemMember::kTime) string = TimeField(ParseUtcTime(string).value_or(0));
+    if (member.type == ItemMember::kLocation) {
+      const Result<Location> location = Location::Parse(string);
+      string = location.ok() ? location->Encode() : "";
+    }
     member.type == ItemMember::kStrings ? PutBytes(&bytes, string) : bytes.swap(string);
   }
   if (member == kValueMember) return value.swap(bytes);

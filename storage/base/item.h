@@ -6,6 +6,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/item_members.h"
+#include "storage/base/location.h"
 #include "storage/base/status.h"
 #include "storage/base/utc_time.h"
 #include "storage/base/value.h"
@@ -37,6 +39,8 @@ inline void ForEachStringOf(const ItemMember& member, const auto& aliases, const
     while (!from.empty()) use(from.LengthPrefixed());
   } else if (member.type == ItemMember::kTime) {
     if (!from.empty()) use(FormatUtcTime(from.Varint()));
+  } else if (member.type == ItemMember::kLocation) {
+    if (const auto location = Location::Decode(from.rest())) use(location->ToString());
   } else if (!from.empty()) {
     use(from.rest());
   }
@@ -50,7 +54,8 @@ struct Item {
   std::string value{};   // JSON of at most kItemValueBytesMax, or empty
   std::string fields{};  // the tagged fields as a body has them, including unknown ones
 
-  // Calls `use` with each string of the member. That of a time is valid only during the call.
+  // Calls `use` with each string of the member. That of a time or location is valid only during the
+  // call.
   void ForEach(const ItemMember& member, const auto& use) const {
     ForEachStringOf(member, aliases, tags, value, fields, use);
   }
@@ -111,6 +116,10 @@ class ItemView {
   std::span<const std::string_view> tags() const { return {tags_.data(), tag_count_}; }
   std::string_view value() const { return value_; }
   uint64_t expiry() const { return ExpiryInFields(fields_); }
+  std::optional<Location> location() const {
+    return fields_.empty() ? std::nullopt
+                           : Location::Decode(TaggedField(fields_, kLocationMember.number));
+  }
   std::string_view details() const {
     return fields_.empty() ? fields_ : TaggedField(fields_, kDetailsMember.number);
   }

@@ -4,7 +4,7 @@
 //
 // A new row is all that bodies, JSON, patches, OpenAPI, the loader and the CLI need. For example:
 //
-//   {.number = 6, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
+//   {.number = 7, .name = "note", .type = ItemMember::kString, .one = "the note", .bytes_max = 100,
 //    .needs{4, "notes"}, .option{"--note", "TEXT", "note on the item"},
 //    .load_option{"--note-field", "COLUMN", "column or member with the note"}},
 #pragma once
@@ -33,8 +33,9 @@ struct ProtocolNeed {
 };
 
 struct ItemMember {
-  // The string of a time is a result of FormatUtcTime, and is stored as a number.
-  enum Type { kString, kStrings, kJson, kTime };
+  // The string of a time is a result of FormatUtcTime, and is stored as a number. Likewise for
+  // a location and Location::ToString.
+  enum Type { kString, kStrings, kJson, kTime, kLocation };
   struct Option {
     std::string_view flag, argument, help;
 
@@ -91,6 +92,11 @@ inline constexpr ItemMember kItemMembers[] = {
      .option{"--expires", "TIME", "delete the entry at this time, such as 2027-01-31T00:00:00Z"},
      .load_option{"--expires-field", "COLUMN",
                   "column or member with the time at which an entry is deleted"}},
+    {.number = 6, .name = "location", .type = ItemMember::kLocation, .one = "the location",
+     .bytes_max = 24, .needs{4, "locations of items"},
+     .option{"--location", "LAT,LON", "where the item is, in degrees, such as 48.14,11.58"},
+     .load_option{"--location-field", "COLUMN",
+                  "column or member with the location; twice for latitude and longitude"}},
 };
 // clang-format on
 
@@ -100,6 +106,7 @@ inline constexpr const ItemMember& kTagsMember = kItemMembers[1];
 inline constexpr const ItemMember& kValueMember = kItemMembers[2];
 inline constexpr const ItemMember& kDetailsMember = kItemMembers[3];
 inline constexpr const ItemMember& kExpiresMember = kItemMembers[4];
+inline constexpr const ItemMember& kLocationMember = kItemMembers[5];
 inline constexpr auto kTaggedMembers = std::span(kItemMembers).subspan<3>();
 
 constexpr bool IsMemberOfWords(const ItemMember& member) {

@@ -17,7 +17,11 @@
 namespace trifecta::storage {
 namespace {
 
-// Every row also counts as a posting of its sketch.
+// Every row also counts as a posting of this.
+uint64_t HashOfRecord(const ForwardRecord& record) {
+  return HashBytes(record.sketch) + HashBytes(record.position_bytes());
+}
+
 uint64_t HashOfPosting(uint64_t token_hash, uint32_t row) {
   const std::array<uint64_t, 2> both = {token_hash, row};
   return HashBytes({reinterpret_cast<const char*>(both.data()), sizeof both});
@@ -33,7 +37,7 @@ uint64_t SumOfPostings(const LiveSegment& segment) {
     RowReader rows(part, 0);
     for (uint32_t rank = 0; rank < part.rows; ++rank) {
       rows.Next();
-      add(HashBytes(rows.sketch()), part.first_row + rank);
+      add(HashOfRecord(rows.record()), part.first_row + rank);
     }
     for (TokenTrie trie(&part); trie.NextToken();) {
       const uint64_t hash = HashBytes(trie.token());
@@ -99,10 +103,10 @@ void IndexCheck::AddTablet(const Tablet& tablet, std::string_view end) {
                       StrCat("the index lacks the item '", DescribeKey(cursor.word()), "'"));
     }
     tokens.clear();
-    const std::string_view sketch = item_tokens.Visit({id, cursor.entry().value()});
+    const ForwardRecord record = item_tokens.Visit({id, cursor.entry().value()});
     std::ranges::sort(tokens);
     tokens.erase(std::unique(tokens.begin(), tokens.end()), tokens.end());
-    tokens.push_back(HashBytes(sketch));
+    tokens.push_back(HashOfRecord(record));
     for (const uint64_t token : tokens) sums_[place->segment] += HashOfPosting(token, place->row);
   }
 }

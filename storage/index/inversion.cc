@@ -98,6 +98,7 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
   TokenNumbers numbers;
   std::vector<Posting> postings;
   std::vector<uint32_t> last_rank;  // by token
+  positions.reserve(rows.size());
   uint32_t rank = 0;
   ItemTokens item_tokens([&](std::string_view text) {
     const uint32_t token = numbers.NumberOf(text);
@@ -111,8 +112,9 @@ Inversion::Inversion(std::span<const IndexedItem>* items) : lead(LeadOf(items->f
       __builtin_prefetch(rows[rank + kAhead].item->body.data());
     }
     const IndexedItem& item = *rows[rank].item;
-    const std::string_view sketch = item_tokens.Visit({item.key.substr(lead.size()), item.body});
+    const auto [sketch, position] = item_tokens.Visit({item.key.substr(lead.size()), item.body});
     sketches += sketch;
+    positions.push_back(position);
     rows[rank].sketch_bytes = static_cast<uint32_t>(sketch.size());
   }
   SortPostings(numbers, postings, this);
@@ -126,7 +128,7 @@ Result<SegmentPtr> BuildSegment(std::span<const IndexedItem> items, IndexDirecto
     Decoder sketches(part.sketches);
     for (const Inversion::Row& row : part.rows) {
       writer.AddRow({0, row.weight, row.length, row.item->key.substr(part.lead.size())},
-                    sketches.Bytes(row.sketch_bytes));
+                    {sketches.Bytes(row.sketch_bytes), part.positions[&row - part.rows.data()]});
       if (places != nullptr) places->push_back(static_cast<uint32_t>(row.item->place));
     }
     RankSet ranks(static_cast<uint32_t>(part.rows.size()));

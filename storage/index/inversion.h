@@ -47,8 +47,9 @@ struct Inversion {
     const IndexedItem* item;
   };
   std::string_view lead;
-  std::vector<Row> rows;  // by rank
-  std::string sketches;   // by rank
+  std::vector<Row> rows;            // by rank
+  std::string sketches;             // by rank
+  std::vector<Position> positions;  // by rank
   std::string token_bytes;
   std::vector<uint32_t> token_ends = {0}, rank_ends = {0}, ranks;
 };

@@ -7,6 +7,7 @@
 
 #include "storage/base/crc32c.h"
 #include "storage/base/word_head.h"
+#include "storage/index/cells.h"
 #include "storage/match/letter_kinds.h"
 #include "storage/relevance/grams.h"
 #include "storage/relevance/han_variants.h"
@@ -27,7 +28,7 @@ std::string RepeatToken(size_t parts, std::string_view letters) {
 
 std::string PointToken(char digit) { return {'.', digit}; }
 
-std::string_view ItemTokens::Visit(const ItemView& item) {
+ForwardRecord ItemTokens::Visit(const ItemView& item) {
   beginnings_.clear();
   for (const std::string_view& text : item.texts()) {
     terms_.Assign(text);
@@ -41,7 +42,9 @@ std::string_view ItemTokens::Visit(const ItemView& item) {
   for (const std::string_view tag : item.tags()) {
     if (tag.size() <= kTagBytesMax) VisitMarked(kTagTokenMark, tag);
   }
-  return sketch_.Finish();
+  const Position position = Position::Of(item.location());
+  if (position.is_set()) VisitMarked(kCellTokenMark, CellToken(position));
+  return {sketch_.Finish(), position};
 }
 
 void ItemTokens::VisitParts(std::string_view text, bool is_alias) {

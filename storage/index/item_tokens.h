@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/base/item.h"
+#include "storage/index/forward_record.h"
 #include "storage/index/segment_format.h"
 #include "storage/index/sketch.h"
 #include "storage/match/terms.h"
@@ -33,8 +34,8 @@ class ItemTokens {
 
   explicit ItemTokens(Visitor visitor) : visitor_(std::move(visitor)) {}
 
-  // Returns the bytes of the item's Sketch, which are valid until the next call.
-  std::string_view Visit(const ItemView& item);
+  // The result is valid until the next call.
+  ForwardRecord Visit(const ItemView& item);
 
  private:
   void VisitParts(std::string_view text, bool is_alias);

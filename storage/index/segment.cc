@@ -148,7 +148,7 @@ SegmentPart Segment::Part(uint32_t i) const {
   Decoder from = Descriptor(i);
   const SegmentPart part{
       this,          from.LengthPrefixed(), from.Fixed<uint32_t>(), from.Fixed<uint32_t>(),
-      from.Varint(), from.Varint(),         from.Varint()};
+      from.Varint(), from.Varint(),         from.Varint(),          from.Varint()};
   if (from.ok() && part.rows > 0 && uint64_t{part.first_row} + part.rows <= rows_ &&
       part.root < body_.size())
     return part;

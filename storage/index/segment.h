@@ -11,6 +11,7 @@
 #include <atomic>
 #include <bit>
 #include <cstdint>
+#include <cstring>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -18,6 +19,7 @@
 
 #include "storage/base/coding.h"
 #include "storage/base/word_range.h"
+#include "storage/index/forward_record.h"
 #include "storage/index/segment_format.h"
 #include "storage/index/sketch.h"
 #include "storage/index/spill_file.h"
@@ -34,12 +36,15 @@ struct SegmentPart {
   uint32_t rows = 0;       // 0 only if the segment is corrupt
   // Offsets in the segment; that of the root is relative to `nodes`.
   uint64_t blocks = 0, nodes = 0, root = 0;
+  uint64_t positions = 0;  // 0: no row has one
 
   // The key of a row is the item's id, and its tier is 0.
   SortKey Row(uint32_t rank) const;
   Sketch SketchOf(uint32_t rank) const;
+  Position PositionOf(uint32_t rank) const;
   // Starts to load a row into the CPU's cache, so that several rows wait for memory together.
   void Prefetch(uint32_t rank) const;
+  void PrefetchPosition(uint32_t rank) const;
   // How many rows do not come after `row`.
   uint32_t RowsThrough(const SortKey& row) const;
   std::optional<uint32_t> RankOf(const SortKey& row) const;
@@ -57,6 +62,7 @@ class RowReader {
   SortKey Next();
   // Of the row that Next returned.
   std::string_view sketch() const;
+  ForwardRecord record() const { return {sketch(), part_->PositionOf(rank_ - 1)}; }
 
  private:
   const SegmentPart* part_;
@@ -121,5 +127,18 @@ class Segment {
   mutable std::atomic<bool> corrupt_{false};
 };
 using SegmentPtr = std::shared_ptr<const Segment>;
+
+inline Position SegmentPart::PositionOf(uint32_t rank) const {
+  Position position;
+  if (positions == 0) return position;
+  const std::string_view bytes = segment->Read(positions + rank * sizeof position, sizeof position);
+  if (bytes.size() == sizeof position)
+    std::memcpy(position.axes.data(), bytes.data(), sizeof position);
+  return position;
+}
+
+inline void SegmentPart::PrefetchPosition(uint32_t rank) const {
+  segment->Prefetch(positions + rank * sizeof(Position));
+}
 
 }  // namespace trifecta::storage

@@ -10,7 +10,7 @@ namespace trifecta::storage {
 
 // Raise it with any change to the bytes of segments or their list, or to the tokens of an item
 // that a release can have stored. A node rebuilds an index of another version from its entries.
-inline constexpr uint32_t kIndexVersion = 4;
+inline constexpr uint32_t kIndexVersion = 5;
 inline constexpr std::string_view kSegmentMagic = "TRIFSEG\n";
 inline constexpr size_t kSegmentPageBytes = 4096;
 
@@ -22,7 +22,7 @@ inline constexpr char kTagTokenMark = 1, kSignTokenMark = 2, kIdentityTokenMark 
 inline constexpr char kEndTokenMark = 4, kAliasTokenMark = 5;
 inline constexpr char kStartTokenMark = 6, kPartTokenMark = 7, kDetailsTokenMark = 8;
 inline constexpr char kRepeatTokenMark = 9, kDigitsTokenMark = 10, kGramTokenMark = 11;
-inline constexpr char kLastTokenMark = kGramTokenMark;
+inline constexpr char kCellTokenMark = 12, kLastTokenMark = kCellTokenMark;
 // Whether tokens with this first byte are looked up by prefix.
 constexpr bool HasUnions(char first) {
   return static_cast<uint8_t>(first) >= kStartTokenMark && first != kGramTokenMark;

@@ -50,7 +50,7 @@ Status SegmentMerge::Run() {
   // Numbering the rows first lets one mapped file per input serve all collections.
   uint32_t rows = 0;
   TRIFECTA_RETURN_IF_ERROR(VisitCollections([&](std::span<const Source> sources) {
-    return VisitRows(sources, [&](const Input& input, const SortKey* row, std::string_view) {
+    return VisitRows(sources, [&](const Input& input, const SortKey* row, const ForwardRecord&) {
       const uint32_t number = row == nullptr ? kDropped : rows++;
       input.new_rows->Append({reinterpret_cast<const char*>(&number), sizeof number});
     });
@@ -65,9 +65,9 @@ Status SegmentMerge::Run() {
   const auto merge = [&](std::span<const Source> sources) -> Status {
     const uint32_t first_row = rows;
     TRIFECTA_RETURN_IF_ERROR(
-        VisitRows(sources, [&](const Input&, const SortKey* row, std::string_view sketch) {
+        VisitRows(sources, [&](const Input&, const SortKey* row, const ForwardRecord& record) {
           if (row == nullptr) return;
-          writer_.AddRow(*row, sketch);
+          writer_.AddRow(*row, record);
           ++rows;
         }));
     if (rows > first_row)
@@ -130,7 +130,7 @@ Status SegmentMerge::VisitRows(std::span<const Source> sources, const VisitRow& 
   while (!queue.empty() && !stopping_) {
     Head* const best = queue.back();
     queue.pop_back();
-    visit(*best->source->input, &best->row, best->reader.sketch());
+    visit(*best->source->input, &best->row, best->reader.record());
     advance(best);
   }
   return CheckInputs();

@@ -50,7 +50,7 @@ class SegmentMerge {
   };
   using VisitCollection = std::function<Status(std::span<const Source> sources)>;
   using VisitRow =
-      std::function<void(const Input& input, const SortKey* row, std::string_view sketch)>;
+      std::function<void(const Input& input, const SortKey* row, const ForwardRecord& record)>;
 
   static uint32_t NewRow(const Input& input, uint32_t row) {
     return LoadFixed<uint32_t>(input.new_rows->bytes().data() + row * sizeof(uint32_t));

@@ -11,7 +11,8 @@ SegmentWriter::SegmentWriter(IndexDirectory* directory)
     : directory_(directory),
       file_(std::make_unique<SpillFile>(directory)),
       block_offsets_(std::make_unique<SpillFile>(directory)),
-      nodes_(std::make_unique<SpillFile>(directory)) {
+      nodes_(std::make_unique<SpillFile>(directory)),
+      positions_(std::make_unique<SpillFile>(directory)) {
   std::string header(kSegmentMagic);
   PutFixed(&header, kIndexVersion);
   Put(header);
@@ -45,15 +46,20 @@ void SegmentWriter::PutBlock() {
   block_offsets_->Append({reinterpret_cast<const char*>(&offset), kBlockOffsetBytes});
 }
 
-void SegmentWriter::AddRow(const SortKey& row, std::string_view sketch) {
+void SegmentWriter::AddRow(const SortKey& row, const ForwardRecord& record) {
+  if (record.position.is_set() || positions_->size() > 0) {
+    for (uint64_t rank = positions_->size() / sizeof(Position); rank < part_rows_; ++rank)
+      positions_->Append(ForwardRecord().position_bytes());
+    positions_->Append(record.position_bytes());
+  }
   const bool begins_block = part_rows_++ % kRowsPerBlock == 0;
   if (begins_block) PutBlock();
   PutVarint(&block_, begins_block ? row.score : weight_ - row.score);
   weight_ = row.score;
   PutVarint(&block_, row.length);
   PutBytes(&block_, row.key);
-  PutFixed(&block_, static_cast<uint8_t>(sketch.size()));
-  sketches_.insert(0, sketch);
+  PutFixed(&block_, static_cast<uint8_t>(record.sketch.size()));
+  sketches_.insert(0, record.sketch);
 }
 
 void SegmentWriter::EndRows() {
@@ -143,6 +149,8 @@ Status SegmentWriter::EndPart(std::string_view lead) {
   PutVarint(&descriptor, nodes_->size());
   TRIFECTA_RETURN_IF_ERROR(PutAll(&nodes_));
   Put(root);
+  PutVarint(&descriptor, positions_->size() == 0 ? 0 : file_->size());
+  TRIFECTA_RETURN_IF_ERROR(PutAll(&positions_));
   PutFixed(&part_offsets_, file_->size());
   Put(descriptor);
 

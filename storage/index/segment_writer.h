@@ -22,7 +22,7 @@ class SegmentWriter {
   explicit SegmentWriter(IndexDirectory* directory);
 
   // Best first. The key is the item's id.
-  void AddRow(const SortKey& row, std::string_view sketch);
+  void AddRow(const SortKey& row, const ForwardRecord& record);
   // In ascending order. Empties `ranks`, whose universe is the number of rows of the part.
   void AddToken(std::string_view token, RankSet* ranks);
   // A part without rows is left out.
@@ -57,7 +57,7 @@ class SegmentWriter {
   uint32_t page_checksum_ = 0, rows_ = 0;
 
   // Of the current part.
-  std::unique_ptr<SpillFile> block_offsets_, nodes_;
+  std::unique_ptr<SpillFile> block_offsets_, nodes_, positions_;
   uint32_t part_rows_ = 0;
   uint64_t weight_ = 0;
   std::string block_, sketches_, token_, list_;

@@ -1,4 +1,4 @@
-// The forward record of a row: the parts of the item's text and aliases in order, a byte for each.
+// The sketch of a row: the parts of the item's text and aliases in order, a byte for each.
 //
 // Posting lists say which words an item has, but not where. That byte, the part's head, is a hash
 // of its first two letters. It is enough to tell that "york new" is no phrase of "New York City"

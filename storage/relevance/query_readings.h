@@ -27,6 +27,7 @@ struct RelevanceOptions {
   uint32_t half_life_seconds = 0;
   std::vector<Synonym> synonyms{};
   Language language{};
+  bool puts_names_first = true;  // those that are the query; it follows from the clauses
 };
 
 struct QueryReadings {

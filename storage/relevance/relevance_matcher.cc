@@ -13,8 +13,8 @@ SortKey RelevanceMatcher::KeyOf(const ItemView& item, const SortKey& row) {
   const auto [cost, missing, synonyms] = *price;
   const Factors phrase = PhraseFactors();
   factors_ = TermFactors() | (synonyms == 0 ? phrase | kNoSynonym : phrase & kPhrase);
-  grade_ =
-      Grade::Of(cost, factors_, !query_.identity().empty() && text_.HasIdentity(query_.identity()));
+  grade_ = Grade::Of(cost, factors_,
+                     query_.puts_identity_first() && text_.HasIdentity(query_.identity()));
   if (cost > 0 && missing == 0 && HasCode()) {
     factors_ = 0;
     grade_ = kCodeGrade;

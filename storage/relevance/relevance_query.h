@@ -56,6 +56,7 @@ class RelevanceQuery {
   Factor exact_factor() const { return exact_factor_; }
   // TextParts::identity of the items that rank first; empty if the query is too short for that.
   const std::string& identity() const { return identity_; }
+  bool puts_identity_first() const { return options_.puts_names_first && !identity_.empty(); }
   // Whether that identity may be a code (TextParts::BeginsCode).
   bool may_be_code() const {
     return !identity_.empty() && (terms_ > 1 || (terms_ == 1 && words_[0].has_digits()));

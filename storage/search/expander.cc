@@ -9,16 +9,13 @@
 namespace trifecta::storage {
 
 void Expander::BeginKey(Reading::Kind kind) {
-  key_.clear();
-  PutVarint(&key_, part_.segment->serial());
-  PutVarint(&key_, part_.first_row);
-  key_ += static_cast<char>(2 * kind + (query_.options().language.simplifies_han ? 1 : 0));
+  ExpansionCache::BeginKey(part_, 2 * kind + (query_.options().language.simplifies_han ? 1 : 0),
+                           &key_);
 }
 
 ExpansionPtr Expander::Find(const auto& fill) {
-  constexpr size_t kLookupSteps = 30, kVisitsWorthKeeping = 16;
-  steps_ += kLookupSteps;
-  if (ExpansionPtr cached = cache_.Find(key_)) return Improve(std::move(cached));
+  constexpr size_t kVisitsWorthKeeping = 16;
+  if (ExpansionPtr cached = cache_.Find(key_, part_, &steps_)) return cached;
   const size_t visits_before = finder_.visits();
   auto expansion = std::make_shared<Expansion>();
   if (Expansion::Form form = fill(expansion.get()); form.has_rows())
@@ -57,25 +54,6 @@ ExpansionPtr Expander::ExpandGram(const Reading& reading, size_t gram) {
   key_ += grams[gram].letters;
   return Find(
       [&](Expansion*) { return finder_.OfGram(grams[gram].letters, BeginsPart(grams, gram)); });
-}
-
-ExpansionPtr Expander::Improve(ExpansionPtr expansion) {
-  // No deadline is checked meanwhile, so a search leaves further merges to later ones.
-  constexpr size_t kStepsMax = 50'000;
-  if (steps_ > kStepsMax) return expansion;
-  for (size_t form = 0; form < expansion->forms.size(); ++form) {
-    for (size_t role = 0; role < Expansion::kRoles; ++role) {
-      const Feature* const feature = expansion->forms[form].features[role].get();
-      if (feature == nullptr || !feature->IsWorthMerging() ||
-          expansion->bytes() + feature->merged_bytes_max() > cache_.entry_bytes_max())
-        continue;
-      auto better = std::make_shared<Expansion>(*expansion);
-      better->forms[form].features[role] = feature->Merged(part_, &steps_);
-      cache_.Keep(key_, better);
-      return better;
-    }
-  }
-  return expansion;
 }
 
 ExpansionPtr Expander::FindEarlier(std::string_view letters) {

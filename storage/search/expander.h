@@ -29,8 +29,6 @@ class Expander {
   // The expansion of `key_`. If the cache lacks it, `fill(expansion)` adds its forms or returns
   // one.
   ExpansionPtr Find(const auto& fill);
-  // Merges the features that are worth it, for later searches too.
-  ExpansionPtr Improve(ExpansionPtr expansion);
 
   // The expansion of an earlier keystroke that had the same rules for typos, if one is cached.
   ExpansionPtr FindEarlier(std::string_view letters);

@@ -30,11 +30,40 @@ ExpansionPtr ExpansionCache::Find(std::string_view key) {
   return found->second->expansion;
 }
 
+ExpansionPtr ExpansionCache::Find(std::string_view key, const SegmentPart& part, size_t* steps) {
+  constexpr size_t kLookupSteps = 30;
+  *steps += kLookupSteps;
+  ExpansionPtr expansion = Find(key);
+  // No deadline is checked meanwhile, so a search leaves further merges to later ones.
+  constexpr size_t kStepsMax = 50'000;
+  if (expansion == nullptr || *steps > kStepsMax) return expansion;
+  for (size_t form = 0; form < expansion->forms.size(); ++form) {
+    for (size_t role = 0; role < Expansion::kRoles; ++role) {
+      const Feature* const feature = expansion->forms[form].features[role].get();
+      if (feature == nullptr || !feature->IsWorthMerging() ||
+          expansion->bytes() + feature->merged_bytes_max() > entry_bytes_max())
+        continue;
+      auto better = std::make_shared<Expansion>(*expansion);
+      better->forms[form].features[role] = feature->Merged(part, steps);
+      Keep(key, better);
+      return better;
+    }
+  }
+  return expansion;
+}
+
+void ExpansionCache::BeginKey(const SegmentPart& part, unsigned kind, std::string* key) {
+  key->clear();
+  PutVarint(key, part.segment->serial());
+  PutVarint(key, part.first_row);
+  PutFixed(key, static_cast<uint8_t>(kind));
+}
+
 void ExpansionCache::Keep(std::string_view key, ExpansionPtr expansion) {
   constexpr size_t kNodeBytes = 224;  // of both containers, and what the allocator adds
-  size_t bytes = expansion->bytes();
+  size_t bytes = expansion->bytes() + key.size();
   if (bytes > entry_bytes_max()) return;
-  bytes += kNodeBytes + key.size();
+  bytes += kNodeBytes;
   std::list<Cached> evicted;  // freed without the lock
   Shard& shard = ShardOf(key);
   const MutexLock lock(&shard.mutex);

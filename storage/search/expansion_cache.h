@@ -53,7 +53,13 @@ class ExpansionCache {
  public:
   explicit ExpansionCache(size_t bytes) : shard_bytes_(bytes / kShards) {}
 
+  // The kinds of readings are below this. Plus a mark, it is the kind of a union of tokens.
+  static constexpr unsigned kTokensKind = 128;
+  static void BeginKey(const SegmentPart& part, unsigned kind, std::string* key);
+
   ExpansionPtr Find(std::string_view key);
+  // Also merges a feature that is worth it, for later searches too. Adds its work to `steps`.
+  ExpansionPtr Find(std::string_view key, const SegmentPart& part, size_t* steps);
   // Replaces any other expansion of the key. A larger one than entry_bytes_max() is not kept.
   void Keep(std::string_view key, ExpansionPtr expansion);
   size_t entry_bytes_max() const { return shard_bytes_ / 2; }

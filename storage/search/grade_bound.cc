@@ -191,18 +191,28 @@ Factors GradeBound::DeniedBy(const Sketch& sketch, unsigned lane) {
          (sketch.IsName(whole) ? 0 : kExact | kExactLetter);
 }
 
-Grade GradeBound::Of(unsigned lane, const SegmentPart& part, uint32_t rank) {
+Factors GradeBound::FactorsOf(unsigned lane) const {
+  Factors factors = 0;
+#pragma GCC unroll 8
+  for (size_t rule = 0; rule < kFactorRules.size(); ++rule)
+    factors |= static_cast<Factors>(factors_[rule] >> lane & 1) * kFactorRules[rule].factor;
+  return factors;
+}
+
+Grade GradeBound::With(Factors factors, unsigned lane) const {
   const auto is_in = [lane](Lanes lanes) { return (lanes >> lane & 1) != 0; };
   if (is_in(codes_)) return kCodeGrade;
-  Factors factors = 0;
-  for (size_t rule = 0; rule < factors_.size(); ++rule)
-    factors |= static_cast<Factors>(factors_[rule] >> lane & 1) * kFactorRules[rule].factor;
+  const auto own = std::ranges::find_if(ClassesOf(nodes_.back()), is_in, &CostClass::lanes);
+  return Grade::Of(own->cost, factors, is_in(equal_));
+}
+
+Grade GradeBound::Of(unsigned lane, const SegmentPart& part, uint32_t rank) {
+  Factors factors = FactorsOf(lane);
   const size_t terms = nodes_.size() - 1;
   const Factors doubtful = terms > 1 ? Factors{kPhrase} : kExact | kExactLetter;
   if (terms > 0 && (factors & doubtful) != 0 && graph_.knows_all_words())
     factors &= ~DeniedBy(part.SketchOf(rank), lane);
-  const auto own = std::ranges::find_if(ClassesOf(nodes_.back()), is_in, &CostClass::lanes);
-  return Grade::Of(own->cost, factors, is_in(equal_));
+  return With(factors, lane);
 }
 
 }  // namespace trifecta::storage

@@ -30,8 +30,10 @@ class GradeBound {
   void FindFactors(const Lanes* has);
 
   Lanes AtLeast(Grade least) const;
-  // The bound of one item. Lists have no positions, so only
-  // the sketch of its row can deny that its terms form a phrase.
+  // The bound of one item.
+  Grade Of(unsigned lane) const { return With(FactorsOf(lane), lane); }
+  // A closer one. Lists have no positions, so only the sketch of its row can deny that its terms
+  // form a phrase.
   Grade Of(unsigned lane, const SegmentPart& part, uint32_t rank);
 
  private:
@@ -72,6 +74,8 @@ class GradeBound {
   Lanes LackingFewTerms(const Lanes* has);
   Traits TraitsAfter(const Edge& edge, const Lanes* has) const;
   Lanes WithDoublings(unsigned least) const;
+  Factors FactorsOf(unsigned lane) const;
+  Grade With(Factors factors, unsigned lane) const;
   Factors DeniedBy(const Sketch& sketch, unsigned lane);
 
   const QueryGraph& graph_;

@@ -30,10 +30,6 @@ bool IndexScan::FindConditions(TokenTrie* trie) {
     conditions_.push_back({Feature::AnyOf(&lists_), errors});
     return true;
   };
-  for (const TagFilter& filter : matcher_.query().filters()) {
-    for (const std::string& tag : filter) trie->AppendToken({kTagTokenMark, tag}, &lists_);
-    if (!add(kRequired)) return false;
-  }
   for (Term& term : terms_) {
     const std::string& text = matcher_.query().terms()[term.index].text;
     trie->AppendPrefix({kTermMark, text}, &lists_);
@@ -51,13 +47,15 @@ bool IndexScan::FindConditions(TokenTrie* trie) {
 bool IndexScan::Open(const SegmentPart& part, const Feature* only) {
   if (std::exchange(part_, part) != part) {
     TokenTrie trie(&part);
-    may_match_ = FindConditions(&trie);
+    may_match_ = cover_.Open(part) && FindConditions(&trie);
     steps_ += Deadline::kEntrySteps * trie.visits();
   }
   if (!may_match_) return false;
   required_.clear();
   required_.reserve(conditions_.size() + 1);
   optional_.clear();
+  cover_.Enter(cover_.whole());
+  for (const Feature* feature : cover_.required()) required_.emplace_back(feature, &part_, &steps_);
   if (only != nullptr) required_.emplace_back(only, &part_, &steps_);
   for (const auto& [feature, errors] : conditions_) {
     const FeatureReader reader(feature.get(), &part_, &steps_);
@@ -79,6 +77,14 @@ std::span<const IndexScan::Match> IndexScan::NextBatch() {
     next_ = required_[0].Read(next_, end, &candidates_);
   }
   for (size_t i = 1; i < required_.size(); ++i) required_[i].Filter(&candidates_, &lanes_);
+  if (!candidates_.empty() && !cover_.is_plain()) {
+    cover_.Probe(&candidates_);
+    lanes_.assign(candidates_.words(), 0);
+    for (size_t i = 0; i < candidates_.ranks().size(); ++i)
+      lanes_[i / kLaneCount] |= Lanes{cover_.LiftOf(i, candidates_.ranks()[i]).has_value()}
+                                << i % kLaneCount;
+    candidates_.Keep(lanes_);
+  }
   if (candidates_.empty()) return {};
   matches_.resize(candidates_.ranks().size());
   for (size_t lane = 0; lane < matches_.size(); ++lane)

@@ -13,6 +13,7 @@
 
 #include "storage/index/feature.h"
 #include "storage/index/token_trie.h"
+#include "storage/search/clause_cover.h"
 #include "storage/search/item_matcher.h"
 
 namespace trifecta::storage {
@@ -76,6 +77,7 @@ class IndexScan {
   std::vector<Lanes> lanes_;
   std::vector<Match> matches_;
   size_t steps_ = 0;
+  ClauseCover cover_{&matcher_.query().clauses(), nullptr, &steps_};
 };
 
 }  // namespace trifecta::storage

@@ -33,14 +33,8 @@ unsigned ItemMatcher::ErrorsIn(size_t term, std::string_view word) {
   return kNoMatch;
 }
 
-bool ItemMatcher::PassesFilters(const ItemView& item) const {
-  return std::ranges::all_of(query_->filters(), [&](const TagFilter& filter) {
-    return std::ranges::find_first_of(filter, item.tags()) != filter.end();
-  });
-}
-
 std::optional<unsigned> ItemMatcher::ErrorsOf(const ItemView& item) {
-  if (!PassesFilters(item)) return std::nullopt;
+  if (!query_->clauses().Judge(item)) return std::nullopt;
   const size_t count = query_->terms().size();
   least_.assign(count, kNoMatch);
   unsigned sum = static_cast<unsigned>(count) * kNoMatch;
@@ -66,13 +60,20 @@ SortKey ItemMatcher::KeyOf(std::string_view key, uint64_t weight, std::string_vi
   const std::string_view id = TextOf(key);
   if (query_->is_listing()) {
     const bool matches =
-        id.starts_with(query_->text()) && IsItemBody(value) && PassesFilters({id, value});
+        id.starts_with(query_->text()) && IsItemBody(value) && query_->clauses().Judge({id, value});
     return {matches ? 0 : SortKey::kNoMatch, 0, 0, key};
   }
   SortKey row{SortKey::kNoMatch, weight, TextLengthOf(id, value), key};
   if (!IsItemBody(value)) return row;
   const ItemView item(id, value);
-  if (relevance_) return PassesFilters(item) ? relevance_->KeyOf(item, row) : row;
+  if (relevance_) {
+    const std::optional<Lift> lift = query_->clauses().Judge(item);
+    if (!lift) return row;
+    row = relevance_->KeyOf(item, row);
+    return query_->clauses().lifts() && row.matches()
+               ? lift->Apply(row, query_->relevance()->decay())
+               : row;
+  }
   row.tier = ErrorsOf(item).value_or(SortKey::kNoMatch);
   return row;
 }

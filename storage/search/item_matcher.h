@@ -1,6 +1,6 @@
 // Whether an item matches a query, its sort key, and which parts of its text matched.
 //
-// An item matches if it passes every tag filter, and each term of the query begins one of the terms
+// An item matches if no clause rejects it, and each term of the query begins one of the terms
 // of its text or aliases. With relevance, RelevanceMatcher decides instead of the latter.
 #pragma once
 
@@ -69,7 +69,6 @@ class ItemMatcher {
   static constexpr unsigned kNoMatch = kQueryErrorsMax + 1;
   using Extent = std::pair<size_t, size_t>;
 
-  bool PassesFilters(const ItemView& item) const;
   void SetExtents(std::span<const MatchMark> marks, MatchMark::Kind kind);
   // Without relevance: sets `extents_`, and returns the text that they are in.
   std::string_view Locate(const ItemView& item);

@@ -5,27 +5,10 @@
 
 #include "storage/base/hash.h"
 #include "storage/base/repeats.h"
-#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::storage {
 namespace {
-
-Status CheckTagFilters(std::span<const TagFilter> filters) {
-  size_t tags = 0;
-  for (const TagFilter& filter : filters) {
-    tags += filter.size();
-    for (const std::string& tag : filter) {
-      if (const Status valid = ValidateTag(tag); !valid.ok())
-        return InvalidArgument(valid.message());
-    }
-  }
-  if (tags > kQueryTagsMax) {
-    return InvalidArgument(
-        StrCat("the query has ", tags, " tags, and the limit is ", kQueryTagsMax));
-  }
-  return Status::Ok();
-}
 
 std::vector<size_t> OriginalsOf(std::span<const QueryTerm> terms) {
   std::vector<size_t> originals(terms.size());
@@ -40,39 +23,37 @@ std::vector<size_t> OriginalsOf(std::span<const QueryTerm> terms) {
 
 }  // namespace
 
-void AppendTagFilters(std::span<const std::string> tags, std::vector<TagFilter>* filters) {
-  const auto first = std::ssize(*filters);
-  for (const std::string& tag : tags) {
-    const auto filter = std::find_if(
-        filters->begin() + first, filters->end(),
-        [&](const TagFilter& other) { return NameOfTag(other.front()) == NameOfTag(tag); });
-    (filter == filters->end() ? filters->emplace_back() : *filter).push_back(tag);
-  }
+Status ItemQuery::SetClauses(std::vector<Clause> list, bool has_relevance) {
+  Result<Clauses> clauses = Clauses::Of(std::move(list));
+  if (!clauses.ok()) return clauses.status();
+  clauses_ = std::move(*clauses);
+  if (has_relevance || !clauses_.lifts()) return Status::Ok();
+  return InvalidArgument(
+      StrCat(clauses_.boosts().empty() ? "near" : "boost",
+             " needs relevance; add ranking=relevance, or set it for the collection"));
 }
 
 Result<std::shared_ptr<const ItemQuery>> ItemQuery::Parse(
-    std::string_view text, std::vector<TagFilter> filters,
-    std::optional<RelevanceOptions> relevance) {
-  TRIFECTA_RETURN_IF_ERROR(CheckTagFilters(filters));
+    std::string_view text, std::vector<Clause> clauses, std::optional<RelevanceOptions> relevance) {
   auto query = std::make_shared<ItemQuery>();
+  TRIFECTA_RETURN_IF_ERROR(query->SetClauses(std::move(clauses), relevance.has_value()));
   query->text_ = text;
   if (relevance) {
+    relevance->puts_names_first = !query->clauses_.is_near();
     query->relevance_.emplace(query->text_, std::move(*relevance));
   } else {
     query->terms_ = TermsOfQuery(text);
     query->originals_ = OriginalsOf(query->terms_);
   }
-  query->filters_ = std::move(filters);
   return std::shared_ptr<const ItemQuery>(std::move(query));
 }
 
 Result<std::shared_ptr<const ItemQuery>> ItemQuery::Listing(std::string_view prefix,
-                                                            std::vector<TagFilter> filters) {
-  TRIFECTA_RETURN_IF_ERROR(CheckTagFilters(filters));
+                                                            std::vector<Clause> clauses) {
   auto query = std::make_shared<ItemQuery>();
+  TRIFECTA_RETURN_IF_ERROR(query->SetClauses(std::move(clauses), false));
   query->is_listing_ = true;
   query->text_ = prefix;
-  query->filters_ = std::move(filters);
   return std::shared_ptr<const ItemQuery>(std::move(query));
 }
 

@@ -60,6 +60,7 @@ bool ItemResults::IsSuperseded(const Candidate& row) {
 }
 
 void ItemResults::Offer(const Candidate& row) {
+  if (query_.parsed->clauses().Excludes(row.bound.key)) return;
   Hit hit = HitOf(row);
   hit.grading = row.bound.ToGrading();
   const std::string_view key = KeyOf(row.bound.key);

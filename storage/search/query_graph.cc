@@ -10,7 +10,7 @@
 
 namespace trifecta::storage {
 
-bool QueryGraph::Open(const SegmentPart& part, unsigned cost_max) {
+void QueryGraph::Open(const SegmentPart& part, unsigned cost_max) {
   constexpr FeatureIds kAnyItem = {kAlways, kNever, kAlways, kAlways, kAlways, kAlways};
   const size_t terms = relevance_.terms().size(), readings = relevance_.readings().size();
   expanded_.clear();
@@ -27,9 +27,6 @@ bool QueryGraph::Open(const SegmentPart& part, unsigned cost_max) {
 
   Expander expander(&relevance_, &part, cache_, steps_);
   FormFinder& finder = expander.finder();
-  for (const TagFilter& filter : query_.filters()) {
-    if (filters_.emplace_back(Own(finder.WithAny(kTagTokenMark, filter))) == kNever) return false;
-  }
   IgnoreCommonTerms(&expander);
   const bool has_details = cost_max > 0 && finder.HasDetails();
   missing_max_ = std::min<size_t>(relevance_.missing_max(), cost_max / kMissingCost);
@@ -51,11 +48,11 @@ bool QueryGraph::Open(const SegmentPart& part, unsigned cost_max) {
       terms == 0 || std::ranges::any_of(edges_, [&](const Edge& edge) {
         return edge.end == terms && edge.cost == 0 && edge.features[Expansion::kEndsName] != kNever;
       });
-  equal_ = identity.empty() || !may_be_name
+  equal_ = !relevance_.puts_identity_first() || !may_be_name
                ? kNever
                : Own(finder.WithAny(kIdentityTokenMark, std::array{IdentityToken(identity)}));
   has_code_ = has_details && relevance_.may_be_code() ? Own(finder.WithCode(identity)) : kNever;
-  return true;
+  own_features_ = features_.size();
 }
 
 // A match lacks at most four terms, so a dozen rare ones leave few candidates. The other terms of

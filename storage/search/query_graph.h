@@ -50,16 +50,17 @@ class QueryGraph {
 
   // The query has relevance. All outlive the graph, which adds its work to `steps`.
   QueryGraph(const ItemQuery* query, unsigned typos, ExpansionCache* cache, size_t* steps)
-      : query_(*query),
-        relevance_(*query->relevance()),
-        tolerance_{typos},
-        cache_(cache),
-        steps_(steps) {}
+      : relevance_(*query->relevance()), tolerance_{typos}, cache_(cache), steps_(steps) {}
 
-  // Finds the edges of the matches up to a cost. Returns false if it is clear that there are none.
-  bool Open(const SegmentPart& part, unsigned cost_max);
-  // The feature outlives its use.
+  // Finds the edges of the matches up to a cost.
+  void Open(const SegmentPart& part, unsigned cost_max);
+  // These features outlive their use, which ends with Reset.
   FeatureId Add(const Feature* feature);
+  void Require(const Feature* feature) { filters_.push_back(Add(feature)); }
+  void Reset() {
+    features_.resize(own_features_);
+    filters_.clear();
+  }
 
   const RelevanceQuery& query() const { return relevance_; }
   // Ordered by `end`, and then by cost.
@@ -91,7 +92,6 @@ class QueryGraph {
   Edge& AddEdge(const Reading& reading, Edge::Kind kind, unsigned cost, const FeatureIds& features);
   FeatureId Own(FeaturePtr feature) { return Add(owned_.emplace_back(std::move(feature)).get()); }
 
-  const ItemQuery& query_;
   const RelevanceQuery& relevance_;
   const Tolerance tolerance_;
   ExpansionCache* const cache_;
@@ -104,6 +104,7 @@ class QueryGraph {
   std::vector<FeatureIds> ids_;  // by form; kNever until an edge needs the feature
   std::vector<FeaturePtr> owned_;
   std::vector<const Feature*> features_;
+  size_t own_features_ = 0;  // which Open has found
   std::vector<Edge> edges_;
   std::vector<FeatureId> filters_;
   FeatureId equal_ = kNever, has_code_ = kNever;

@@ -16,7 +16,18 @@ Grade LowestGradeOf(std::span<const RelevanceScan::Target> targets) {
 bool RelevanceScan::Open(const SegmentPart& part, std::span<const Target> targets) {
   part_ = part;
   const Grade least = LowestGradeOf(targets);
-  if (least == kUnreachable || !graph_.Open(part_, CostMaxOf(least.level))) return false;
+  if (least == kUnreachable || !cover_.Open(part)) return false;
+  graph_.Open(part_, CostMaxOf(least.level));
+  return Enter(cover_.whole(), targets);
+}
+
+bool RelevanceScan::Enter(const ClauseCover::Zone& zone, std::span<const Target> targets) {
+  cover_.Enter(zone);
+  graph_.Reset();
+  for (const Feature* feature : cover_.required()) graph_.Require(feature);
+  for (const Feature* ring : zone.rings) {
+    if (ring != nullptr) graph_.Require(ring);
+  }
   target_ids_.clear();
   for (const Target& target : targets)
     target_ids_.push_back(target.rows == nullptr ? QueryGraph::kAlways : graph_.Add(target.rows));
@@ -29,7 +40,7 @@ bool RelevanceScan::Open(const SegmentPart& part, std::span<const Target> target
     if (graph_.features()[id] != nullptr) by_count_.push_back(id);
   }
   next_ = 0;
-  batches_ = {part.rows, kLaneCount};
+  batches_ = {part_.rows, kLaneCount};
   Plan(targets);
   return proposals_ > 0;
 }
@@ -213,10 +224,20 @@ void RelevanceScan::DropCostly() {
   }
 }
 
-void RelevanceScan::AddMatches(size_t word) {
-  const Lanes reaching = Reaching(Row(word)) & candidates_.InWord(word);
+void RelevanceScan::AddMatches(size_t word, const Screen& screen) {
+  Lanes reaching = Reaching(Row(word)) & candidates_.InWord(word);
   const uint32_t* const ranks = &candidates_.ranks()[word * kLaneCount];
-  VisitBits({&reaching, 1}, [&](unsigned lane) { part_.Prefetch(ranks[lane]); });
+  VisitBits({&reaching, 1}, [&](unsigned lane) {
+    if (!cover_.is_plain()) {
+      const std::optional<Lift> lift = cover_.LiftOf(word * kLaneCount + lane, ranks[lane]);
+      if (!lift || (screen && !screen(bound_.Of(lane), *lift))) {
+        reaching ^= Lanes{1} << lane;
+        return;
+      }
+      lifts_[lane] = *lift;
+    }
+    part_.Prefetch(ranks[lane]);
+  });
   VisitBits({&reaching, 1}, [&](unsigned lane) {
     const Grade bound = bound_.Of(lane, part_, ranks[lane]);
     bool has_target = false;
@@ -224,12 +245,13 @@ void RelevanceScan::AddMatches(size_t word) {
       if (targets_[i].rows == nullptr ? has_target : (Row(word)[target_ids_[i]] >> lane & 1) == 0)
         continue;
       has_target = true;
-      if (bound >= targets_[i].least) matches_.push_back({ranks[lane], i, bound});
+      if (bound >= targets_[i].least) matches_.push_back({ranks[lane], i, bound, lifts_[lane]});
     }
   });
 }
 
-std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const Target> targets) {
+std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const Target> targets,
+                                                               const Screen& screen) {
   matches_.clear();
   matches_.reserve(kLaneCount);
   if (!std::ranges::equal(targets, targets_)) Plan(targets);
@@ -254,13 +276,14 @@ std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const T
     steps_at_drop = steps_;
   }
 
+  if (!cover_.is_plain()) cover_.Probe(&candidates_);
   Probe(graph_.equal());
   for (const FeatureId id : target_ids_) Probe(id);
   for (const QueryGraph::Edge& edge : graph_.edges()) {
     if (!edge.MattersUpTo(cost_max) || !Probe(edge.features[Expansion::kMatches])) continue;
     for (const FeatureId id : edge.features) Probe(id);
   }
-  for (size_t word = 0; word < candidates_.words(); ++word) AddMatches(word);
+  for (size_t word = 0; word < candidates_.words(); ++word) AddMatches(word, screen);
   steps_ += 2 * matches_.size();
   return matches_;
 }

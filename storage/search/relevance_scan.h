@@ -23,12 +23,15 @@
 // that begin with a term, and at last the exact names.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <utility>
 #include <vector>
 
+#include "storage/search/clause_cover.h"
 #include "storage/search/grade_bound.h"
 
 namespace trifecta::storage {
@@ -48,18 +51,28 @@ class RelevanceScan {
   struct Match {
     uint32_t rank, target;
     Grade bound;  // does not depend on the grades that were asked for
+    Lift lift;
   };
+  // Whether a row of the batch would be of use with this grade and lift. It saves reading the row.
+  using Screen = std::function<bool(Grade grade, const Lift& lift)>;
 
   // The query has relevance. It and the cache outlive the scan.
   RelevanceScan(const ItemQuery* query, unsigned typos, ExpansionCache* cache)
-      : graph_(query, typos, cache, &steps_), bound_(&graph_, &steps_) {}
+      : graph_(query, typos, cache, &steps_),
+        bound_(&graph_, &steps_),
+        cover_(&query->clauses(), cache, &steps_) {}
 
   // Returns false if no row can reach the grade of its target.
   bool Open(const SegmentPart& part, std::span<const Target> targets);
+  // Starts over, and keeps to a zone of cover(). Otherwise as NextBatch and Open.
+  bool Enter(const ClauseCover::Zone& zone, std::span<const Target> targets);
+  ClauseCover& cover() { return cover_; }
+  // There are no more matches than this.
+  uint64_t candidates() const { return proposals_; }
   // No further match has a lower rank. At the end, it is not below the number of rows.
   uint32_t next_rank() const { return next_; }
   // By rank; perhaps none. The targets are those of Open, but their grades may have risen.
-  std::span<const Match> NextBatch(std::span<const Target> targets);
+  std::span<const Match> NextBatch(std::span<const Target> targets, const Screen& screen = {});
 
   // The work done since the last call, in the steps of Deadline.
   size_t TakeSteps() { return std::exchange(steps_, 0); }
@@ -87,11 +100,12 @@ class RelevanceScan {
   // Fills in a feature, unless that has been done. Returns whether any candidate has it.
   bool Probe(FeatureId feature);
   void DropCostly();
-  void AddMatches(size_t word);
+  void AddMatches(size_t word, const Screen& screen);
 
   size_t steps_ = 0;
   QueryGraph graph_;
   GradeBound bound_;
+  ClauseCover cover_;
   SegmentPart part_;
   std::vector<FeatureReader> readers_;  // by feature
   std::vector<FeatureId> by_count_;     // the commonest first
@@ -114,6 +128,7 @@ class RelevanceScan {
   std::vector<Lanes> has_, old_has_;
   std::vector<uint8_t> is_probed_;  // by feature
   std::vector<Lanes> lanes_;
+  std::array<Lift, kLaneCount> lifts_;  // of one word
   std::vector<Match> matches_;
 };
 

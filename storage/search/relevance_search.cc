@@ -18,6 +18,7 @@ RelevanceSearch::RelevanceSearch(const ItemLayers& layers, const SearchPlan& pla
       plan_(plan),
       query_(std::get<TermQuery>(plan.query)),
       decay_(query_.parsed->relevance()->decay()),
+      lifts_(query_.parsed->clauses().lifts()),
       deadline_(*deadline),
       results_(*results),
       scan_(query_.parsed.get(), query_.typos.allowed, cache),
@@ -46,12 +47,13 @@ Status RelevanceSearch::Run() {
 
 Status RelevanceSearch::SearchUpTo(unsigned level) {
   constexpr size_t kGrowth = 16, kCapacityMax = 32'768;
-  for (;; capacity_ = std::min(kGrowth * capacity_, kCapacityMax)) {
+  for (level_max_ = level;; capacity_ = std::min(kGrowth * capacity_, kCapacityMax)) {
     shortlist_.clear();
     limit_ = results_.last();
     for (std::span rest = layers_.indexes(); !rest.empty(); rest = rest.subspan(targets_.size())) {
       targets_.resize(std::ranges::count(rest, rest[0].part, &IndexSource::part));
-      TRIFECTA_RETURN_IF_ERROR(Scan(rest.first(targets_.size()), level));
+      sources_ = rest.first(targets_.size());
+      TRIFECTA_RETURN_IF_ERROR(ScanPart());
     }
     TRIFECTA_RETURN_IF_ERROR(GradeShortlist());
     if (shortlist_.size() < capacity_ || !results_.WouldEnter(limit_)) return Status::Ok();
@@ -59,41 +61,101 @@ Status RelevanceSearch::SearchUpTo(unsigned level) {
   }
 }
 
-Grade RelevanceSearch::GradeNeeded(const SortKey& row, unsigned level_max) const {
+SortKey RelevanceSearch::BoundFrom(SortKey row) const {
+  if (lifts_ && row.score >= Lift::kDistinctWeightsEnd && decay_.doubling() == 0) row.length = 0;
+  return row;
+}
+
+Grade RelevanceSearch::GradeNeeded(const SortKey& row, const Lift& lift) const {
   const unsigned level = LevelIn(limit_);
-  if (level > level_max) return Grade{level_max};
-  for (Grade grade{level}; grade.doublings <= kDoublingsMax; ++grade.doublings) {
-    if (ComesFirst(grade.Apply(row, decay_), limit_)) return grade;
+  if (level > level_max_) return Grade{level_max_};
+  unsigned first = 0;
+  for (unsigned end = kDoublingsMax + 1; first < end;) {
+    const unsigned middle = (first + end) / 2;
+    if (ComesFirst(KeyOf(row, {level, middle}, lift), limit_)) {
+      end = middle;
+    } else {
+      first = middle + 1;
+    }
   }
+  if (first <= kDoublingsMax) return {level, first};
   return level == 0 ? RelevanceScan::kUnreachable : Grade{level - 1};
 }
 
-Status RelevanceSearch::Scan(std::span<const IndexSource> sources, unsigned level_max) {
+bool RelevanceSearch::Aim(uint32_t rank, const Lift& most) {
+  if (rank >= sources_[0].part.rows) return false;
+  for (size_t i = 0; i < sources_.size(); ++i) {
+    const SortKey best = BoundFrom(sources_[i].BestFrom(rank));
+    targets_[i] = {sources_[i].rows(), GradeNeeded(best, most)};
+    if (i == 0 || ComesFirst(best, best_)) best_ = best;
+  }
+  return true;
+}
+
+Status RelevanceSearch::ScanPart() {
+  if (Aim(0, query_.parsed->clauses().GreatestLift()) && scan_.Open(sources_[0].part, targets_))
+    TRIFECTA_RETURN_IF_ERROR(ScanRings(scan_.cover().whole(), 0));
+  return deadline_.Spend(scan_.TakeSteps()) ? Status::Ok() : Deadline::Exceeded();
+}
+
+Status RelevanceSearch::ScanRings(Zone zone, unsigned axis) {
+  // Another zone costs about as much as so many candidates.
+  constexpr double kFewCandidates = 200;
+  if (axis == ClauseCover::kAxes) return ScanZone(zone);
+  ClauseCover& cover = scan_.cover();
+  const auto own = static_cast<ClauseCover::Axis>(axis);
+  const double rows = sources_[0].part.rows;
+  double share = 1;  // of the rows, at most so many are expected to match
+  for (size_t rings = cover.rings(own); rings > 0;) {
+    share = std::min(share, static_cast<double>(scan_.candidates()) / rows);
+    if (share * rows <= kFewCandidates) break;
+    // The widest ring with few candidates, or else the narrowest that is left.
+    ClauseCover::Ring ring{};
+    double count = 0;
+    for (size_t i = 0, end = rings; i < end && (i == 0 || share * count > kFewCandidates);
+         rings = i++) {
+      ring = cover.RingAt(own, i);
+      count = ring.rows == nullptr ? 0 : static_cast<double>(ring.rows->count());
+    }
+    Zone inner = zone;
+    inner.rings[axis] = ring.rows;
+    inner.least.*ClauseCover::kMemberOf[axis] = ring.outside + 1;
+    const uint64_t matches_before = matches_;
+    if (ring.rows != nullptr && Enter(inner)) TRIFECTA_RETURN_IF_ERROR(ScanRings(inner, axis + 1));
+    if (!limit_.matches())
+      share = std::min(share, static_cast<double>(matches_ - matches_before + 1) / (count + 1));
+    zone.most.*ClauseCover::kMemberOf[axis] = ring.outside;
+    if (!Enter(zone)) return Status::Ok();
+  }
+  return ScanRings(zone, axis + 1);
+}
+
+Status RelevanceSearch::ScanZone(const Zone& zone) {
   constexpr size_t kRowSteps = 16;
-  const auto aim = [&](size_t i, const SortKey& best) {
-    targets_[i] = {sources[i].rows(), GradeNeeded(best, level_max)};
-  };
-  const auto aim_from = [&](uint32_t rank) {
-    if (rank >= sources[0].part.rows) return false;
-    for (size_t i = 0; i < sources.size(); ++i) aim(i, sources[i].BestFrom(rank));
-    return true;
-  };
-  for (bool has_more = aim_from(0) && scan_.Open(sources[0].part, targets_);
-       deadline_.Spend(scan_.TakeSteps()); has_more = aim_from(scan_.next_rank())) {
-    if (!has_more) return Status::Ok();
-    for (const auto& [rank, i, bound] : scan_.NextBatch(targets_)) {
-      const IndexSource& source = sources[i];
-      if (bound < targets_[i].least || bound.level < graded_level_ || source.IsDead(rank)) continue;
+  RelevanceScan::Screen screen;
+  if (lifts_)
+    screen = [this](Grade grade, const Lift& lift) {
+      return ComesFirst(KeyOf(best_, grade, lift), limit_);
+    };
+  do {
+    if (!deadline_.Spend(scan_.TakeSteps())) return Deadline::Exceeded();
+    for (const auto& [rank, i, bound, lift] : scan_.NextBatch(targets_, screen)) {
+      const IndexSource& source = sources_[i];
+      ++matches_;
+      if (bound < targets_[i].least || bound.level < graded_level_ || source.IsDead(rank) ||
+          (lifts_ && !screen(bound, lift)))
+        continue;
       if (!deadline_.Spend(kRowSteps)) return Deadline::Exceeded();
-      const SortKey row = source.Row(rank), key = bound.Apply(row, decay_);
+      const SortKey row = source.Row(rank), key = KeyOf(row, bound, lift);
       if (ComesFirst(key, limit_)) {
         AddToShortlist({key, &source, rank});
       } else if (source.is_sorted()) {
-        aim(i, row);
+        targets_[i].least = GradeNeeded(BoundFrom(row), zone.most);
+        if (sources_.size() == 1) best_ = BoundFrom(row);
       }
     }
-  }
-  return Deadline::Exceeded();
+  } while (Aim(scan_.next_rank(), zone.most));
+  return Status::Ok();
 }
 
 void RelevanceSearch::AddToShortlist(const Candidate& row) {

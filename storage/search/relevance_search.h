@@ -4,6 +4,9 @@
 // search first collects a shortlist: the rows with the best bounds, a few more than a page. It then
 // grades them, best first, until a bound cannot enter the page. If the shortlist runs out before
 // that, a longer one continues where it ended.
+//
+// If clauses lift scores, a part is scanned zone by zone, from its innermost ring outward
+// (storage/search/clause_cover.h).
 #pragma once
 
 #include <cstddef>
@@ -27,25 +30,42 @@ class RelevanceSearch {
 
  private:
   using Candidate = ItemResults::Candidate;
+  using Zone = ClauseCover::Zone;
 
   // Adds the results up to a level.
   Status SearchUpTo(unsigned level);
-  // The sources have the same part.
-  Status Scan(std::span<const IndexSource> sources, unsigned level_max);
+  // These scan `sources_`. For the last two, the scan has entered the zone.
+  Status ScanPart();
+  // Divides the zone by the rings of this axis and the later ones.
+  Status ScanRings(Zone zone, unsigned axis);
+  Status ScanZone(const Zone& zone);
+  bool Enter(const Zone& zone) { return Aim(0, zone.most) && scan_.Enter(zone, targets_); }
+  // Sets the targets for the rows from this rank on. Returns whether there are any.
+  bool Aim(uint32_t rank, const Lift& most);
+  SortKey KeyOf(const SortKey& row, Grade grade, const Lift& lift) const {
+    return lifts_ ? lift.Apply(grade.Apply(row, decay_), decay_) : grade.Apply(row, decay_);
+  }
+  // A row whose keys are no worse than those of any row from this one on.
+  SortKey BoundFrom(SortKey row) const;
   void AddToShortlist(const Candidate& row);
   Status GradeShortlist();
   // The least grade with which a row would be better than `limit_`.
-  Grade GradeNeeded(const SortKey& row, unsigned level_max) const;
+  Grade GradeNeeded(const SortKey& row, const Lift& lift) const;
   unsigned LevelIn(const SortKey& key) const { return Grade::LevelIn(key, decay_); }
 
   const ItemLayers& layers_;
   const SearchPlan& plan_;
   const TermQuery& query_;
   const Decay& decay_;
+  const bool lifts_;
   Deadline& deadline_;
   ItemResults& results_;
   RelevanceScan scan_;
+  unsigned level_max_ = 0;
+  std::span<const IndexSource> sources_;        // of one part
   std::vector<RelevanceScan::Target> targets_;  // by source
+  SortKey best_;                                // of the rows that they are for
+  uint64_t matches_ = 0;                        // of all scans
 
   size_t capacity_;
   std::vector<Candidate> shortlist_;  // once it is full, a heap with the worst on top

@@ -29,6 +29,18 @@ bool Folds(const SearchPlan& plan) {
   return words != nullptr && words->fold;
 }
 
+void PutClauses(std::span<const Clause> clauses, bool with_kinds, std::string* to) {
+  PutVarint(to, clauses.size());
+  for (const Clause& clause : clauses) {
+    if (with_kinds) PutVarint(to, clause.kind);
+    PutVarint(to, clause.strings.size());
+    for (const std::string& string : clause.strings) PutBytes(to, string);
+    if (clause.kind == Clause::kBoost) PutVarint(to, LogOf(clause.factor));
+    if (clause.has_center()) to->append(clause.center.Encode());
+    if (clause.kind == Clause::kWithin) PutVarint(to, clause.meters);
+  }
+}
+
 }  // namespace
 
 Order SearchPlan::order() const {
@@ -120,6 +132,7 @@ void SearchPlan::Encode(std::string* to) const {
       (!relevance->options().language.code.empty() ||
        std::ranges::any_of(relevance->options().synonyms,
                            [](const auto& synonym) { return synonym.cost > 0; }));
+  const bool has_kinds = terms != nullptr && !terms->parsed->clauses().only_require_tags();
   PutBytes(to, prefix);
   PutBytes(to, after.key);
   PutVarint(to, limit);
@@ -127,6 +140,7 @@ void SearchPlan::Encode(std::string* to) const {
                    (order() == Order::kDescending ? kDescending : 0) | (is_ranked() ? kRanked : 0) |
                    (values ? kWithValues : 0) | (terms != nullptr ? kItems : 0) |
                    (relevance != nullptr ? kRelevance : 0) | (has_language ? kLanguage : 0) |
+                   (has_kinds ? kClauses : 0) |
                    (terms != nullptr && terms->parsed->is_listing() ? kListing : 0)));
   if (!is_ranked()) return;
   PutVarint(to, after.score);
@@ -136,11 +150,7 @@ void SearchPlan::Encode(std::string* to) const {
   PutBytes(to, terms->parsed->text());
   PutVarint(to, after.tier);
   PutVarint(to, after.length);
-  PutVarint(to, terms->parsed->filters().size());
-  for (const TagFilter& filter : terms->parsed->filters()) {
-    PutVarint(to, filter.size());
-    for (const std::string& tag : filter) PutBytes(to, tag);
-  }
+  PutClauses(terms->parsed->clauses().list(), has_kinds, to);
   if (relevance == nullptr) return;
   const RelevanceOptions& options = relevance->options();
   PutFixed(to, static_cast<uint8_t>(options.match_all));

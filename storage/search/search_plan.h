@@ -70,7 +70,7 @@ struct SearchPlan {
     kRelevance = 16,
     kListing = 32,
     kLanguage = 64,  // and the costs of synonyms
-
+    kClauses = 128,  // of other kinds than Clause::kAnyTag
   };
 
   std::string prefix{};

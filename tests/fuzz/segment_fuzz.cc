@@ -25,10 +25,11 @@ SegmentPtr SampleSegment() {
   std::deque<std::string> bytes;
   std::vector<IndexedItem> items;
   for (uint64_t i = 100; i < 900; ++i) {
-    const Item item{StrCat(i),
-                    StrCat("item ", 100 + i % 30, i % 11 == 0 ? " lamp" : ""),
-                    {},
-                    {StrCat("t=", i % 99)}};
+    Item item{StrCat(i),
+              StrCat("item ", 100 + i % 30, i % 11 == 0 ? " lamp" : ""),
+              {},
+              {StrCat("t=", i % 99)}};
+    if (i >= 500) item.Set(kLocationMember, {StrCat(i % 5, ",", i % 7)});
     items.push_back({bytes.emplace_back(LeadOfWords(i < 890 ? "a" : "b", 0) + item.id),
                      bytes.emplace_back(EncodeItem(item).bytes()), i % 7});
   }
@@ -36,7 +37,8 @@ SegmentPtr SampleSegment() {
 }
 
 void ScanByRelevance(const SegmentPart& part, const ItemQuery& by_weight) {
-  const auto query = *ItemQuery::Parse(by_weight.text(), by_weight.filters(), RelevanceOptions());
+  const auto query =
+      *ItemQuery::Parse(by_weight.text(), by_weight.clauses().list(), RelevanceOptions());
   ExpansionCache cache(1 << 20);
   RelevanceScan scan(query.get(), 2, &cache);
   const RelevanceScan::Target all[] = {{nullptr, {LevelOf(kCostMax)}}};
@@ -55,8 +57,10 @@ void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
   TRIFECTA_CHECK(file->Finish().ok());
   const Result<SegmentPtr> segment = Segment::Open(std::move(file));
   if (!segment.ok()) return;
-  for (const auto& query : {*ItemQuery::Parse("itme 1"), *ItemQuery::Parse("item11"),
-                            *ItemQuery::Parse("lamp 10", {{"t=0", "t=1"}})}) {
+  for (const auto& query :
+       {*ItemQuery::Parse("itme 1"), *ItemQuery::Parse("item11"),
+        *ItemQuery::Parse("lamp 10", {Clause::AnyTag({"t=0", "t=1"})}),
+        *ItemQuery::Parse("lamp", {Clause::NoTag({"t=0"}), Clause::Within({}, 300'000)})}) {
     const ItemMatcher matcher(query.get(), 2);
     IndexScan scan(&matcher);
     const std::optional<SegmentPart> part = (*segment)->Find(LeadOfWords("a", 0));

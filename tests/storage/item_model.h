@@ -31,8 +31,8 @@ inline WordState ItemState(uint64_t time, uint64_t weight, const Item& item) {
 
 inline SearchOptions ItemOptions(std::string_view lead, std::string_view text, unsigned typos = 0,
                                  const std::vector<std::string>& tags = {}) {
-  std::vector<TagFilter> filters;
-  AppendTagFilters(tags, &filters);
+  std::vector<Clause> filters;
+  AppendTagClauses(tags, &filters);
   return {.prefix = lead,
           .after = {},
           .order = Order::kRanked,
@@ -69,6 +69,18 @@ inline std::vector<std::string> RandomItemTags(test::Twister* random) {
   for (std::string& tag : tags)
     tag = StrCat("t", test::Below(random, 2), "=", test::Below(random, 4));
   return tags;
+}
+
+// At any distance from a pole, the date line or a corner of all cells.
+inline Location RandomLocation(test::Twister* random) {
+  constexpr int64_t kQuarter = int64_t{90} * Location::kDegree;
+  constexpr int64_t kHubs[][2] = {{1, 0}, {-1, 1}, {0, 2}, {0, 2}, {0, 0}};
+  const auto [lat, lon] = kHubs[test::Below(random, std::size(kHubs))];
+  const auto offset = [&, reach = kQuarter >> test::Below(random, 18)] {
+    return static_cast<int64_t>(test::Below(random, 2 * reach)) - reach;
+  };
+  return {static_cast<int32_t>(std::clamp(lat * kQuarter + offset(), -kQuarter, kQuarter)),
+          static_cast<int32_t>(((lon + 2) * kQuarter + offset()) % (4 * kQuarter) - 2 * kQuarter)};
 }
 
 inline std::string IndexedStoreFaults(const std::string& directory) {
@@ -137,6 +149,7 @@ class ItemModel {
         if (test::Below(&random_, 4) == 0) item.aliases.push_back(RandomItemText(&random_, 2));
         if (test::Below(&random_, 3) == 0) item.Set(kDetailsMember, {RandomItemText(&random_, 3)});
         item.tags = RandomItemTags(&random_);
+        if (kind > 9) item.Set(kLocationMember, {RandomLocation(&random_).ToString()});
         batch[key] = ItemState(++time_, test::Below(&random_, weights_), item);
       }
     }
@@ -208,13 +221,32 @@ class ItemModel {
     return options;
   }
 
+  void AddRandomContext(bool relevance, std::vector<Clause>* clauses) {
+    constexpr double kFactors[] = {kBoostMin, 0.7, 1, 1.1, 3, 3, 100, kBoostMax};
+    const auto one_in = [this](size_t count) { return test::Below(&random_, count) == 0; };
+    const Location center = RandomLocation(&random_);
+    if (one_in(4)) clauses->push_back(Clause::NoTag(RandomItemTags(&random_)));
+    while (one_in(2)) clauses->push_back(Clause::NoId({StrCat(test::Below(&random_, ids_))}));
+    if (one_in(4))
+      clauses->push_back(Clause::Within(center, 30'000'000 >> test::Below(&random_, 18)));
+    if (!relevance) return;
+    if (!one_in(3)) clauses->push_back(Clause::Near(center));
+    for (size_t rounds = one_in(2) ? 0 : 1 + test::Below(&random_, 6); rounds > 0; --rounds) {
+      for (const std::string& tag : RandomItemTags(&random_))
+        clauses->push_back(
+            Clause::Boost(tag, kFactors[test::Below(&random_, std::size(kFactors))]));
+    }
+  }
+
   void CheckQuery(std::string_view text, bool relevance) {
     const std::string lead = ItemLead(test::Below(&random_, 6) == 0 ? 1 : 0);
     SearchOptions options = ItemOptions(
         lead, text, test::Below(&random_, 3),
         test::Below(&random_, 3) == 0 ? RandomItemTags(&random_) : std::vector<std::string>());
-    if (relevance)
-      options.items = *ItemQuery::Parse(text, options.items->filters(), RandomRelevance());
+    std::vector<Clause> clauses = options.items->clauses().list();
+    if (test::Below(&random_, 2) == 0) AddRandomContext(relevance, &clauses);
+    options.items = *ItemQuery::Parse(text, clauses,
+                                      relevance ? std::optional(RandomRelevance()) : std::nullopt);
     options.limit = test::Below(&random_, 4) == 0 ? 300 : 1 + test::Below(&random_, 12);
     INFO("query '" << text << "', typos " << options.typos << ", limit " << options.limit
                    << ", relevance " << relevance);
@@ -238,7 +270,7 @@ class ItemModel {
         test::Below(&random_, 3) == 0 ? StrCat(test::Below(&random_, 20)) : "";
     const std::vector<std::string> tags = RandomItemTags(&random_);
     SearchPlan plan{.prefix = ItemLead(),
-                    .query = TermQuery{*ItemQuery::Listing(prefix, {tags})},
+                    .query = TermQuery{*ItemQuery::Listing(prefix, {Clause::AnyTag(tags)})},
                     .limit = 1 + test::Below(&random_, ids_ / 10),
                     .values = true};
     INFO("prefix '" << prefix << "', tags " << StrJoin(tags, " ") << ", limit " << plan.limit);

@@ -68,7 +68,7 @@ class RelevanceCatalog {
   }
 
   std::optional<RelevanceOptions> options = RelevanceOptions();
-  std::vector<TagFilter> filters;
+  std::vector<Clause> filters;
   unsigned typos = 2, tier_max = kQueryErrorsMax;
   Deadline::Limits deadline;
 
@@ -303,7 +303,7 @@ TEST_CASE("an item may lack half of the terms, but never a tag") {
     CHECK(catalog.Find("kordless").empty());
   }
   SECTION("filters hold") {
-    catalog.filters = {{"book"}};
+    catalog.filters = {Clause::AnyTag({"book"})};
     CHECK(catalog.Find("cordless drill").empty());
   }
 }

@@ -163,7 +163,8 @@ TEST_CASE("Values, blocks and keys that break a rule are refused") {
 ScanRequest ItemScanRequest() {
   return {{kGoldenFence},
           {.prefix = "\x01s",
-           .query = storage::TermQuery{*storage::ItemQuery::Parse("Yo", {{"a", "b"}, {"c"}})},
+           .query = storage::TermQuery{*storage::ItemQuery::Parse(
+               "Yo", {storage::Clause::AnyTag({"a", "b"}), storage::Clause::AnyTag({"c"})})},
            .after = {.tier = 2, .length = 300},
            .values = true}};
 }

@@ -31,7 +31,7 @@ struct ItemSearch {
   std::string typed;
   size_t limit = 10;  // per page
   unsigned typos = 0;
-  std::vector<storage::TagFilter> filters{};
+  std::vector<storage::Clause> filters{};
   NodeNumber coordinator = 1;
   bool lists = false;
 
@@ -92,7 +92,8 @@ TEST_CASE_METHOD(StaleItems,
   Change("3", ItemState(5, 3, "got"), ItemState(6, 3, "got", {"t"}));
   Change("4", ItemState(5, 4, "gone", {"t"}), WordState({6, 1}, true));
   const size_t limit = GENERATE(1, 10);
-  const ItemSearch listing{.typed = "", .limit = limit, .filters = {{"t"}}, .lists = true};
+  const ItemSearch listing{
+      .typed = "", .limit = limit, .filters = {storage::Clause::AnyTag({"t"})}, .lists = true};
   CHECK(listing.On(&cluster) == "1:kept:1 3:got:3 ");
 }
 
@@ -173,8 +174,9 @@ TEST_CASE_METHOD(StaleItems, "An item that lost its tag, or was deleted or block
   Change("3", tagged, WordState::Blocked({6, 1}));
   Change("4", ItemState(5, 1, "York"), ItemState(6, 1, "York", {"team=red"}));
   const size_t limit = GENERATE(1, 10);
-  CHECK(ItemSearch{.typed = "york", .limit = limit, .filters = {{"team=red"}}}.On(&cluster) ==
-        "4:York:1 ");
+  CHECK(ItemSearch{
+            .typed = "york", .limit = limit, .filters = {storage::Clause::AnyTag({"team=red"})}}
+            .On(&cluster) == "4:York:1 ");
 }
 
 TEST_CASE_METHOD(StaleItems, "A match is found behind more stale matches than a reply can hold") {
@@ -219,7 +221,7 @@ class ScatteredItems {
   void CheckSearch() {
     ItemSearch search{.typed = Pick(kTyped), .limit = 1 + random_.Below(6)};
     search.typos = static_cast<unsigned>(random_.Below(3));
-    if (random_.Below(3) == 0) search.filters = {{Pick(kTags)}};
+    if (random_.Below(3) == 0) search.filters = {storage::Clause::AnyTag({Pick(kTags)})};
     search.coordinator = static_cast<NodeNumber>(1 + random_.Below(cluster_.size()));
     test::MiniNode& down =
         cluster_.node(static_cast<NodeNumber>(1 + random_.Below(cluster_.size())));

@@ -16,7 +16,7 @@ namespace {
 std::string SetKey(std::string_view id) { return StrCat(LeadOfWords("towns", 0), id); }
 
 storage::SearchPlan SetPlan(std::string_view typed, size_t limit = 2, unsigned typos = 0,
-                            std::vector<storage::TagFilter> filters = {}) {
+                            std::vector<storage::Clause> filters = {}) {
   const storage::TermQuery query{*storage::ItemQuery::Parse(typed, std::move(filters)), {typos}};
   return {SetKey(""), query, {}, limit, true};
 }
@@ -297,7 +297,7 @@ class ChangingSets : ReplicaSets {
     const size_t limit = 1 + random_.Below(6);
     if (random_.Below(4) == 0)
       return {SetKey(Any({"", "b"})), storage::PrefixQuery{true}, {}, limit};
-    std::vector<storage::TagFilter> filters(random_.Below(2), storage::TagFilter(1, "a=1"));
+    std::vector<storage::Clause> filters(random_.Below(2), storage::Clause::AnyTag({"a=1"}));
     const auto typos = static_cast<unsigned>(random_.Below(2));
     return SetPlan(Any({"", "y", "york", "leeds"}), limit, typos, std::move(filters));
   }

@@ -71,7 +71,8 @@ std::string Describe(const CollectionRequest& request) {
   if (request.items) {
     StrAppend(&text, "'", request.items->text(), "' after '", request.after.key, "' ",
               request.after.score, " ");
-    for (const auto& filter : request.items->filters()) StrAppend(&text, StrJoin(filter, "|"), " ");
+    for (const auto& clause : request.items->clauses().list())
+      StrAppend(&text, StrJoin(clause.strings, "|"), " ");
   }
   if (request.verb == Verb::kSearch) {
     text += StrCat("order ", static_cast<int>(request.order), " limit ", request.limit, " typos ",

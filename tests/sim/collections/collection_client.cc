@@ -113,8 +113,8 @@ void CollectionClient::DrawItemSearch(CollectionRequest* request) {
   if (random_.Below(3) == 0) StrAppend(&typed, " ", kTyped[random_.Below(std::size(kTyped))]);
   std::vector<std::string> tags;
   while (random_.Below(4) == 0) tags.emplace_back(kTags[random_.Below(std::size(kTags))]);
-  std::vector<storage::TagFilter> filters;
-  storage::AppendTagFilters(tags, &filters);
+  std::vector<storage::Clause> filters;
+  storage::AppendTagClauses(tags, &filters);
   request->words = {""};
   std::optional<storage::RelevanceOptions> relevance;
   if (random_.Below(2) == 0) relevance.emplace().match_all = random_.Below(4) == 0;

@@ -14,8 +14,8 @@ namespace {
 
 std::optional<unsigned> ItemErrors(std::string_view typed, const Item& item, unsigned typos = 0,
                                    const std::vector<std::string>& tags = {}) {
-  std::vector<TagFilter> filters;
-  AppendTagFilters(tags, &filters);
+  std::vector<Clause> filters;
+  AppendTagClauses(tags, &filters);
   const auto query = ItemQuery::Parse(typed, filters);
   REQUIRE(query.ok());
   const Value body = EncodeItem(item);

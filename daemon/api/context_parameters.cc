@@ -1,0 +1,102 @@
+#include "daemon/api/context_parameters.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <cstdint>
+
+#include "storage/base/text.h"
+
+namespace trifecta::daemon {
+namespace {
+
+using storage::Clause;
+
+// Calls `kAdd(value, to)` for each occurrence of the parameter, and names it in errors.
+template <auto kAdd, size_t kMost = kTagParametersMax>
+Status ParseEachValue(const net::Request& from, std::string_view name, SearchRequest* to) {
+  size_t count = 0;
+  for (const auto& [other, value] : from.query) {
+    if (other != name) continue;
+    if (++count > kMost)
+      return InvalidArgument(StrCat(name, " is given more than ", kMost, " times"));
+    if (const Status added = kAdd(value, to); !added.ok())
+      return InvalidArgument(StrCat(name, "=", Shown(value), ": ", added.message()));
+  }
+  return Status::Ok();
+}
+
+// Negative unless it is a finite number.
+double AmountIn(std::string_view text) {
+  double number = -1;
+  const char* const end = text.data() + text.size();
+  return std::from_chars(text.data(), end, number).ptr == end && std::isfinite(number) ? number
+                                                                                       : -1;
+}
+
+Status AddNear(const std::string& value, SearchRequest* to) {
+  const Result<Location> center = Location::Parse(value);
+  if (center.ok()) to->clauses.push_back(Clause::Near(*center));
+  return center.status();
+}
+
+Status AddWithin(const std::string& value, SearchRequest* to) {
+  const auto near = std::ranges::find(to->clauses, Clause::kNear, &Clause::kind);
+  if (near == to->clauses.end()) return InvalidArgument("a radius needs near=LAT,LON");
+  const double meters = AmountIn(value);
+  if (meters < 0) return InvalidArgument("expected a number of meters, from 0");
+  to->clauses.push_back(
+      Clause::Within(near->center, static_cast<uint32_t>(std::min<double>(meters, UINT32_MAX))));
+  return Status::Ok();
+}
+
+Status AddBoost(const std::string& value, SearchRequest* to) {
+  const size_t colon = value.rfind(':');
+  const double factor = colon == std::string::npos ? -1 : AmountIn(value.substr(colon + 1));
+  if (factor < storage::kBoostMin || factor > storage::kBoostMax)
+    return InvalidArgument("expected TAG:FACTOR, with a factor from 0.001 to 1000000");
+  return ValidateTag(
+      to->clauses.emplace_back(Clause::Boost(value.substr(0, colon), factor)).strings[0]);
+}
+
+template <Clause::Kind kKind>
+Status AddClause(const std::string& value, SearchRequest* to) {
+  to->clauses.push_back({kKind, {value}});
+  return kKind == Clause::kNoId ? ValidateItemId(value) : ValidateTag(value);
+}
+
+Status AddFacet(const std::string& value, SearchRequest* to) {
+  if (value.empty() || value.find('=') != std::string::npos)
+    return InvalidArgument("expected the name of a tag, such as brand");
+  if (std::ranges::count(to->facets, value) == 0) to->facets.push_back(value);
+  return ValidateTag(value);
+}
+
+constexpr std::string_view kRepeatedString =
+    R"({"type":"array","maxItems":32,"items":{"type":"string"}})";
+
+constexpr SearchParameter kContextParameters[] = {
+    {{"near", R"({"type":"string","example":"48.14,11.58"})",
+      "With relevance: favor the items near this latitude and longitude."},
+     ParseEachValue<AddNear>},
+    {{"within", R"({"type":"number","minimum":0})", "Only items within so many meters of near."},
+     ParseEachValue<AddWithin>},
+    {{"boost", kRepeatedString,
+      "With relevance: TAG:FACTOR multiplies the score of items with that tag."},
+     ParseEachValue<AddBoost, storage::kBoostsMax>},
+    {{"and_tag", kRepeatedString, "Only items with this tag, even beside another of its name."},
+     ParseEachValue<AddClause<Clause::kAnyTag>>},
+    {{"not_tag", kRepeatedString, "Leave out the items with this tag."},
+     ParseEachValue<AddClause<Clause::kNoTag>>},
+    {{"not_id", kRepeatedString, "Leave out the item with this id."},
+     ParseEachValue<AddClause<Clause::kNoId>>},
+    {{"facet", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
+      "Count the matches by the values of the tags with this name."},
+     ParseEachValue<AddFacet, kFacetParametersMax>},
+};
+
+}  // namespace
+
+std::span<const SearchParameter> ContextParameterTable() { return kContextParameters; }
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,19 @@
+// What a segment keeps of an item beside its row, so that a scan can judge it without its body.
+#pragma once
+
+#include <string_view>
+
+#include "storage/base/position.h"
+
+namespace trifecta::storage {
+
+struct ForwardRecord {
+  std::string_view sketch{};  // the bytes of a Sketch
+  Position position{};
+
+  std::string_view position_bytes() const {
+    return {reinterpret_cast<const char*>(&position), sizeof position};
+  }
+};
+
+}  // namespace trifecta::storage

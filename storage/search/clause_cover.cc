@@ -1,0 +1,119 @@
+#include "storage/search/clause_cover.h"
+
+#include <algorithm>
+#include <memory>
+
+#include "storage/index/token_trie.h"
+#include "storage/match/deadline.h"
+
+namespace trifecta::storage {
+
+const Feature* ClauseCover::Find(char mark, std::span<const std::string> tokens) {
+  ExpansionCache::BeginKey(part_, ExpansionCache::kTokensKind + mark, &key_);
+  for (const std::string& token : tokens) PutBytes(&key_, token);
+  ExpansionPtr expansion = cache_ == nullptr ? nullptr : cache_->Find(key_, part_, steps_);
+  if (expansion != nullptr)
+    return owned_.emplace_back(expansion->forms[0].features[Expansion::kMatches]).get();
+  TokenTrie trie(&part_);
+  PostingLists lists;
+  trie.AppendEach(mark, tokens, !HasUnions(mark), &lists);
+  *steps_ += Deadline::kEntrySteps * trie.visits();
+  const FeaturePtr& feature = owned_.emplace_back(Feature::AnyOf(&lists));
+  if (cache_ != nullptr)
+    cache_->Keep(key_, std::make_shared<Expansion>(Expansion{{{.features = {feature}}}, {}}));
+  return feature.get();
+}
+
+bool ClauseCover::Open(const SegmentPart& part) {
+  part_ = part;
+  owned_.clear();
+  required_.clear();
+  excluded_.clear();
+  cell_rings_ = {};
+  for (const Clause& clause : clauses_.list()) {
+    if (clause.kind == Clause::kNoTag) excluded_.push_back(Find(kTagTokenMark, clause.strings));
+    if (clause.kind == Clause::kAnyTag &&
+        required_.emplace_back(Find(kTagTokenMark, clause.strings)) == nullptr)
+      return false;
+  }
+  std::erase(excluded_, nullptr);
+  if (const std::optional<uint64_t> radius = clauses_.radius()) {
+    size_t depth = kCellDepthMax;
+    while (depth > 0 && SquaredChordBeyondCells(clauses_.center(), depth) <= *radius) --depth;
+    if (required_.emplace_back(CellsAt(depth)) == nullptr) return false;
+  }
+  FindBoosts();
+  whole_.most.nearness = clauses_.is_near() && part.positions != 0 ? NearnessOf(0) : 0;
+  return true;
+}
+
+void ClauseCover::FindBoosts() {
+  constexpr size_t kRingsMax = 4;
+  const std::span<const Clauses::Boost> boosts = clauses_.boosts();
+  boosted_.clear();
+  boost_rings_.clear();
+  uint32_t raising = 0;
+  for (size_t i = 0; i < boosts.size(); ++i) {
+    if (boosted_.emplace_back(Find(kTagTokenMark, {&boosts[i].tag, 1})) != nullptr &&
+        boosts[i].factor > 1)
+      raising |= 1U << i;
+  }
+  uint64_t bound = whole_.most.boost = clauses_.BoostOf(raising);
+  for (std::vector<std::string> tags; raising != 0;) {
+    tags.push_back(boosts[std::countr_zero(raising)].tag);
+    raising &= raising - 1;
+    const uint64_t outside = clauses_.BoostOf(raising);
+    if (raising == 0 || (outside < bound && boost_rings_.size() + 1 < kRingsMax))
+      boost_rings_.insert(boost_rings_.begin(), {Find(kTagTokenMark, tags), bound = outside});
+  }
+}
+
+const Feature* ClauseCover::CellsAt(size_t depth) {
+  std::optional<const Feature*>& rows = cell_rings_[depth];
+  if (part_.positions == 0) return nullptr;
+  if (!rows)
+    rows = Find(kCellTokenMark,
+                depth == 0 ? std::vector<std::string>(1) : CellsAround(clauses_.center(), depth));
+  return *rows;
+}
+
+ClauseCover::Ring ClauseCover::RingAt(Axis axis, size_t i) {
+  if (axis == kBoost) return boost_rings_[i];
+  return {CellsAt(i), i == 0 ? 0 : NearnessOf(SquaredChordBeyondCells(clauses_.center(), i))};
+}
+
+void ClauseCover::Enter(const Zone& zone) {
+  zone_ = zone;
+  readers_.clear();
+  for (const Feature* feature : excluded_)
+    readers_.emplace_back(FeatureReader(feature, &part_, steps_), kExcluded);
+  for (size_t i = 0; i < boosted_.size(); ++i) {
+    if (boosted_[i] != nullptr)
+      readers_.emplace_back(FeatureReader(boosted_[i], &part_, steps_), uint64_t{1} << i);
+  }
+}
+
+void ClauseCover::Probe(Candidates* candidates) {
+  if (clauses_.center().is_set() && part_.positions != 0) {
+    for (const uint32_t rank : candidates->ranks()) part_.PrefetchPosition(rank);
+  }
+  bits_.assign(candidates->ranks().size(), 0);
+  *steps_ += bits_.size();
+  for (auto& reader : readers_) {
+    reader.first.Probe(candidates, &lanes_);
+    VisitBits(lanes_, [&](uint32_t index) { bits_[index] |= reader.second; });
+  }
+}
+
+std::optional<Lift> ClauseCover::LiftOf(size_t index, uint32_t rank) const {
+  if (bits_[index] >= kExcluded) return std::nullopt;
+  const uint64_t boost = clauses_.BoostOf(static_cast<uint32_t>(bits_[index]));
+  if (boost < zone_.least.boost || boost > zone_.most.boost) return std::nullopt;
+  const std::optional<uint64_t> nearness =
+      clauses_.center().is_set() ? clauses_.NearnessAt(part_.PositionOf(rank)) : 0;
+  if (!nearness || *nearness < zone_.least.nearness || *nearness > zone_.most.nearness)
+    return std::nullopt;
+  return Lift{boost, *nearness};
+}
+
+}  // namespace trifecta::storage

@@ -1,0 +1,93 @@
+// The clauses of a query as one segment part sees them. It judges rows exactly as Clauses::Judge
+// judges their items, except that it does not read ids.
+//
+// Ranks follow weights, so a scan could not stop early while any later row might get a great lift.
+// A ring is a feature that has all rows above some lift: those in the cells around the center, or
+// those with the strongest boosts. Once a ring has been scanned, the other rows have a lower bound.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "storage/index/cells.h"
+#include "storage/search/clause.h"
+#include "storage/search/expansion_cache.h"
+
+namespace trifecta::storage {
+
+// One thread. Keeps its memory from part to part.
+class ClauseCover {
+ public:
+  // The members of Lift. Each has rings of its own.
+  enum Axis : uint8_t { kBoost, kNearness, kAxes };
+  static constexpr std::array<uint64_t Lift::*, kAxes> kMemberOf = {&Lift::boost, &Lift::nearness};
+
+  struct Ring {
+    const Feature* rows;  // null: none
+    uint64_t outside;     // no other row has more on its axis
+  };
+  // The rows whose lifts are within these bounds.
+  struct Zone {
+    Lift least{0, 0}, most;
+    std::array<const Feature*, kAxes> rings{};  // which have those rows; null: any may be in it
+  };
+
+  // All outlive it. The cache may be null. Its work is added to `steps`.
+  ClauseCover(const Clauses* clauses, ExpansionCache* cache, size_t* steps)
+      : clauses_(*clauses), cache_(cache), steps_(steps) {}
+
+  // Returns false if it is clear that no row passes.
+  bool Open(const SegmentPart& part);
+  // A row that passes has all of these. The scan sees to that.
+  std::span<const Feature* const> required() const { return required_; }
+  // Of all rows.
+  const Zone& whole() const { return whole_; }
+  // Ring 0 is the widest, and each holds the next.
+  size_t rings(Axis axis) const {
+    return axis == kBoost              ? boost_rings_.size()
+           : whole_.most.nearness == 0 ? 0
+                                       : cell_rings_.size();
+  }
+  Ring RingAt(Axis axis, size_t i);
+
+  // Begins a scan in the order of ranks.
+  void Enter(const Zone& zone);
+  // Whether required() says it all, so that the scan may skip the following.
+  bool is_plain() const { return !clauses_.lifts() && !clauses_.radius() && excluded_.empty(); }
+  // Prepares LiftOf for the next batch, which is not empty.
+  void Probe(Candidates* candidates);
+  // Of the candidate at this index. Nothing if it is rejected, or outside the zone.
+  std::optional<Lift> LiftOf(size_t index, uint32_t rank) const;
+
+ private:
+  // The rows with any of these tags or cells.
+  const Feature* Find(char mark, std::span<const std::string> tokens);
+  void FindBoosts();
+  const Feature* CellsAt(size_t depth);
+
+  const Clauses& clauses_;
+  ExpansionCache* const cache_;
+  size_t* const steps_;
+
+  SegmentPart part_;
+  std::string key_;
+  std::vector<FeaturePtr> owned_;
+  std::vector<const Feature*> required_, excluded_, boosted_;  // the last by boost
+  std::vector<Ring> boost_rings_;
+  std::array<std::optional<const Feature*>, kCellDepthMax + 1> cell_rings_;  // by depth, once found
+  Zone whole_, zone_;
+
+  // A candidate gets the bit of each reader whose feature it has: that of a boost, or this.
+  static constexpr uint64_t kExcluded = uint64_t{1} << kBoostsMax;
+  std::vector<std::pair<FeatureReader, uint64_t>> readers_;
+  std::vector<uint64_t> bits_;  // by candidate
+  std::vector<Lanes> lanes_;
+};
+
+}  // namespace trifecta::storage
