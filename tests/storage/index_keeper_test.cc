@@ -1,6 +1,6 @@
 // The item index of a store through upgrades, crashes, corruption and merges.
 //
-// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-4, until
+// `TRIFECTA_WRITE_GOLDEN=1 storage_tests "[write-golden-index]"` writes tests/golden/index-5, until
 // it is released.
 #include <algorithm>
 #include <chrono>
@@ -272,10 +272,10 @@ TEST_CASE_METHOD(IndexedStore, "Segments merge in the background beside checkpoi
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-constexpr const char* kIndex4Directory = TRIFECTA_SOURCE "/tests/golden/index-4";
+constexpr const char* kIndex5Directory = TRIFECTA_SOURCE "/tests/golden/index-5";
 
-// Two segments and collections; dead rows; inline lists, skips, bitmaps and unions.
-test::FolderImage WriteIndex4() {
+// Two segments and collections; dead rows; inline lists, skips, bitmaps, unions and positions.
+test::FolderImage WriteIndex5() {
   IndexedStore made;
   test::EntryMap entries = NumberedItems(1'200);
   entries[ItemLead(1) + "x"] =
@@ -284,6 +284,9 @@ test::FolderImage WriteIndex4() {
                  "Men’s T-Shirt, C++ 東京タワー",
                  {"München: 1.5kg", "jQuery.ajaxSend", "H&M .5 10 000 2×4µF"},
                  {"size=L"}});
+  Item located{"y", "Sydney"};
+  located.Set(kLocationMember, {"-33.87,151.21"});
+  entries[ItemLead(1) + "y"] = ItemState(1, 0, located);
   made.Put(entries);
   made.Put(RenamedItem("1199", "lamp"));
   return made.Close();
@@ -291,9 +294,9 @@ test::FolderImage WriteIndex4() {
 
 TEST_CASE_METHOD(
     IndexedStore,
-    "The files of index version 4 are written byte for byte, and searched as they are") {
-  const test::FolderImage golden = test::ReadFolder(kIndex4Directory);
-  CHECK((WriteIndex4() == golden));
+    "The files of index version 5 are written byte for byte, and searched as they are") {
+  const test::FolderImage golden = test::ReadFolder(kIndex5Directory);
+  CHECK((WriteIndex5() == golden));
   test::WriteFolder(dir.path(), golden);
   CHECK(IndexedStoreFaults(dir.path()).empty());
   Open();
@@ -301,8 +304,8 @@ TEST_CASE_METHOD(
   CHECK(stats().indexed_tablets == 0);
 }
 
-TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 3 is rebuilt from its base file") {
-  const char* const name = GENERATE("format-5", "index-2", "index-3");
+TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 4 is rebuilt from its base file") {
+  const char* const name = GENERATE("format-5", "index-2", "index-3", "index-4");
   test::WriteFolder(dir.path(), test::ReadFolder(StrCat(TRIFECTA_SOURCE "/tests/golden/", name)));
   Open();
   CHECK(FoundIds(*store, "1 ite") == "1198 1197 1196");
@@ -311,10 +314,10 @@ TEST_CASE_METHOD(IndexedStore, "An index of version 1 to 3 is rebuilt from its b
   CHECK(IndexedStoreFaults(dir.path()).empty());
 }
 
-TEST_CASE("Writes the golden files of index version 4", "[.][write-golden-index]") {
+TEST_CASE("Writes the golden files of index version 5", "[.][write-golden-index]") {
   if (std::getenv("TRIFECTA_WRITE_GOLDEN") == nullptr) return;
-  REQUIRE(PosixFileSystem()->CreateFolder(kIndex4Directory).ok());
-  test::WriteFolder(kIndex4Directory, WriteIndex4());
+  REQUIRE(PosixFileSystem()->CreateFolder(kIndex5Directory).ok());
+  test::WriteFolder(kIndex5Directory, WriteIndex5());
 }
 
 TEST_CASE_METHOD(IndexedStore, "A store has indexed the items of its log when it opens",
