@@ -40,10 +40,13 @@ bool ClauseCover::Open(const SegmentPart& part) {
   if (const std::optional<uint64_t> radius = clauses_.radius()) {
     size_t depth = kCellDepthMax;
     while (depth > 0 && SquaredChordBeyondCells(clauses_.center(), depth) <= *radius) --depth;
-    if (required_.emplace_back(CellsAt(depth)) == nullptr) return false;
+    if (required_.emplace_back(CellsAt(depth).rows) == nullptr) return false;
   }
   FindBoosts();
-  whole_.most.nearness = clauses_.is_near() && part.positions != 0 ? NearnessOf(0) : 0;
+  whole_.boost.end = boost_rings_.size();
+  const bool is_near = clauses_.is_near() && part.positions != 0;
+  whole_.most.nearness = is_near ? NearnessOf(0) : 0;
+  whole_.nearness.end = is_near ? cell_rings_.size() : 0;
   return true;
 }
 
@@ -68,18 +71,28 @@ void ClauseCover::FindBoosts() {
   }
 }
 
-const Feature* ClauseCover::CellsAt(size_t depth) {
+ClauseCover::Ring ClauseCover::CellsAt(size_t depth) {
   std::optional<const Feature*>& rows = cell_rings_[depth];
-  if (part_.positions == 0) return nullptr;
+  if (part_.positions == 0) return {};
   if (!rows)
     rows = Find(kCellTokenMark,
                 depth == 0 ? std::vector<std::string>(1) : CellsAround(clauses_.center(), depth));
-  return *rows;
+  return {*rows, depth == 0 ? 0 : NearnessOf(SquaredChordBeyondCells(clauses_.center(), depth))};
 }
 
-ClauseCover::Ring ClauseCover::RingAt(Axis axis, size_t i) {
-  if (axis == kBoost) return boost_rings_[i];
-  return {CellsAt(i), i == 0 ? 0 : NearnessOf(SquaredChordBeyondCells(clauses_.center(), i))};
+std::optional<ClauseCover::Zone> ClauseCover::TakeRing(uint64_t rows, Zone* zone) {
+  const bool by_boost = zone->boost.first < zone->boost.end;
+  Zone inner = *zone;
+  Zone::Axis& axis = by_boost ? inner.boost : inner.nearness;
+  Ring ring{};
+  do {
+    ring = by_boost ? boost_rings_[axis.first] : CellsAt(axis.first);
+  } while (++axis.first < axis.end && ring.rows != nullptr && ring.rows->count() > rows);
+  axis.ring = ring.rows;
+  (by_boost ? inner.least.boost : inner.least.nearness) = ring.outside + 1;
+  (by_boost ? zone->most.boost : zone->most.nearness) = ring.outside;
+  (by_boost ? zone->boost : zone->nearness).end = axis.first - 1;
+  return ring.rows == nullptr ? std::nullopt : std::optional(inner);
 }
 
 void ClauseCover::Enter(const Zone& zone) {

@@ -24,18 +24,18 @@ namespace trifecta::storage {
 // One thread. Keeps its memory from part to part.
 class ClauseCover {
  public:
-  // The members of Lift. Each has rings of its own.
-  enum Axis : uint8_t { kBoost, kNearness, kAxes };
-  static constexpr std::array<uint64_t Lift::*, kAxes> kMemberOf = {&Lift::boost, &Lift::nearness};
-
-  struct Ring {
-    const Feature* rows;  // null: none
-    uint64_t outside;     // no other row has more on its axis
-  };
   // The rows whose lifts are within these bounds.
   struct Zone {
+    // The rings of one member of Lift. Ring 0 is the widest, and each holds the next.
+    struct Axis {
+      const Feature* ring = nullptr;  // which has all rows of the zone; null: none is known
+      size_t first = 0, end = 0;      // those that can divide the zone
+    };
+
     Lift least{0, 0}, most;
-    std::array<const Feature*, kAxes> rings{};  // which have those rows; null: any may be in it
+    Axis boost, nearness;
+
+    bool is_divisible() const { return boost.first < boost.end || nearness.first < nearness.end; }
   };
 
   // All outlive it. The cache may be null. Its work is added to `steps`.
@@ -48,13 +48,9 @@ class ClauseCover {
   std::span<const Feature* const> required() const { return required_; }
   // Of all rows.
   const Zone& whole() const { return whole_; }
-  // Ring 0 is the widest, and each holds the next.
-  size_t rings(Axis axis) const {
-    return axis == kBoost              ? boost_rings_.size()
-           : whole_.most.nearness == 0 ? 0
-                                       : cell_rings_.size();
-  }
-  Ring RingAt(Axis axis, size_t i);
+  // Takes a ring out of a divisible zone: the widest of at most `rows` rows, or else the narrowest.
+  // Returns the zone that it took, unless the ring is empty.
+  std::optional<Zone> TakeRing(uint64_t rows, Zone* zone);
 
   // Begins a scan in the order of ranks.
   void Enter(const Zone& zone);
@@ -66,10 +62,16 @@ class ClauseCover {
   std::optional<Lift> LiftOf(size_t index, uint32_t rank) const;
 
  private:
+  struct Ring {
+    const Feature* rows;  // null: none
+    uint64_t outside;     // no other row has a greater boost, or nearness
+  };
+
   // The rows with any of these tags or cells.
   const Feature* Find(char mark, std::span<const std::string> tokens);
   void FindBoosts();
-  const Feature* CellsAt(size_t depth);
+  // Depth 0 has all rows with a location.
+  Ring CellsAt(size_t depth);
 
   const Clauses& clauses_;
   ExpansionCache* const cache_;

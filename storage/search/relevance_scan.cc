@@ -18,14 +18,15 @@ bool RelevanceScan::Open(const SegmentPart& part, std::span<const Target> target
   const Grade least = LowestGradeOf(targets);
   if (least == kUnreachable || !cover_.Open(part)) return false;
   graph_.Open(part_, CostMaxOf(least.level));
-  return Enter(cover_.whole(), targets);
+  return Enter(cover_.whole(), 0, targets);
 }
 
-bool RelevanceScan::Enter(const ClauseCover::Zone& zone, std::span<const Target> targets) {
+bool RelevanceScan::Enter(const ClauseCover::Zone& zone, uint32_t rank,
+                          std::span<const Target> targets) {
   cover_.Enter(zone);
   graph_.Reset();
   for (const Feature* feature : cover_.required()) graph_.Require(feature);
-  for (const Feature* ring : zone.rings) {
+  for (const Feature* ring : {zone.boost.ring, zone.nearness.ring}) {
     if (ring != nullptr) graph_.Require(ring);
   }
   target_ids_.clear();
@@ -39,7 +40,7 @@ bool RelevanceScan::Enter(const ClauseCover::Zone& zone, std::span<const Target>
   for (FeatureId id = 0; id < readers_.size(); ++id) {
     if (graph_.features()[id] != nullptr) by_count_.push_back(id);
   }
-  next_ = 0;
+  next_ = rank;
   batches_ = {part_.rows, kLaneCount};
   Plan(targets);
   return proposals_ > 0;

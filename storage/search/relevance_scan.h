@@ -64,8 +64,8 @@ class RelevanceScan {
 
   // Returns false if no row can reach the grade of its target.
   bool Open(const SegmentPart& part, std::span<const Target> targets);
-  // Starts over, and keeps to a zone of cover(). Otherwise as NextBatch and Open.
-  bool Enter(const ClauseCover::Zone& zone, std::span<const Target> targets);
+  // Starts over at a rank, and keeps to a zone of cover(). Otherwise as NextBatch and Open.
+  bool Enter(const ClauseCover::Zone& zone, uint32_t rank, std::span<const Target> targets);
   ClauseCover& cover() { return cover_; }
   // There are no more matches than this.
   uint64_t candidates() const { return proposals_; }

@@ -94,68 +94,52 @@ bool RelevanceSearch::Aim(uint32_t rank, const Lift& most) {
 
 Status RelevanceSearch::ScanPart() {
   if (Aim(0, query_.parsed->clauses().GreatestLift()) && scan_.Open(sources_[0].part, targets_))
-    TRIFECTA_RETURN_IF_ERROR(ScanRings(scan_.cover().whole(), 0));
+    TRIFECTA_RETURN_IF_ERROR(ScanZone(scan_.cover().whole()));
   return deadline_.Spend(scan_.TakeSteps()) ? Status::Ok() : Deadline::Exceeded();
 }
 
-Status RelevanceSearch::ScanRings(Zone zone, unsigned axis) {
-  // Another zone costs about as much as so many candidates.
-  constexpr double kFewCandidates = 200;
-  if (axis == ClauseCover::kAxes) return ScanZone(zone);
-  ClauseCover& cover = scan_.cover();
-  const auto own = static_cast<ClauseCover::Axis>(axis);
-  const double rows = sources_[0].part.rows;
-  double share = 1;  // of the rows, at most so many are expected to match
-  for (size_t rings = cover.rings(own); rings > 0;) {
-    share = std::min(share, static_cast<double>(scan_.candidates()) / rows);
-    if (share * rows <= kFewCandidates) break;
-    // The widest ring with few candidates, or else the narrowest that is left.
-    ClauseCover::Ring ring{};
-    double count = 0;
-    for (size_t i = 0, end = rings; i < end && (i == 0 || share * count > kFewCandidates);
-         rings = i++) {
-      ring = cover.RingAt(own, i);
-      count = ring.rows == nullptr ? 0 : static_cast<double>(ring.rows->count());
-    }
-    Zone inner = zone;
-    inner.rings[axis] = ring.rows;
-    inner.least.*ClauseCover::kMemberOf[axis] = ring.outside + 1;
-    const uint64_t matches_before = matches_;
-    if (ring.rows != nullptr && Enter(inner)) TRIFECTA_RETURN_IF_ERROR(ScanRings(inner, axis + 1));
-    if (!limit_.matches())
-      share = std::min(share, static_cast<double>(matches_ - matches_before + 1) / (count + 1));
-    zone.most.*ClauseCover::kMemberOf[axis] = ring.outside;
-    if (!Enter(zone)) return Status::Ok();
+Status RelevanceSearch::ScanZone(Zone zone) {
+  // Another zone costs about as much as so many rows that have their grade.
+  constexpr uint64_t kFewRows = 200, kSampleMin = 32;
+  for (uint32_t from = scan_.next_rank(); deadline_.Spend(scan_.TakeSteps());) {
+    const unsigned level = std::min(LevelIn(limit_), level_max_);
+    const size_t rivals = ScanBatch(zone.most);
+    const uint64_t span = std::max(1U, scan_.next_rank() - from);
+    from = scan_.next_rank();
+    if (!Aim(from, zone.most)) return Status::Ok();
+    if (rivals < kSampleMin || !zone.is_divisible() || LevelIn(limit_) != level) continue;
+    const uint64_t expected =
+        std::min(scan_.candidates(), rivals * (sources_[0].part.rows - from) / span);
+    if (expected <= kFewRows) continue;
+    const std::optional<Zone> inner = scan_.cover().TakeRing(kFewRows * span / rivals, &zone);
+    if (inner && Enter(*inner, from)) TRIFECTA_RETURN_IF_ERROR(ScanZone(*inner));
+    if (!Enter(zone, from)) return Status::Ok();
   }
-  return ScanRings(zone, axis + 1);
+  return Deadline::Exceeded();
 }
 
-Status RelevanceSearch::ScanZone(const Zone& zone) {
+size_t RelevanceSearch::ScanBatch(const Lift& most) {
   constexpr size_t kRowSteps = 16;
-  RelevanceScan::Screen screen;
-  if (lifts_)
-    screen = [this](Grade grade, const Lift& lift) {
-      return ComesFirst(KeyOf(best_, grade, lift), limit_);
-    };
-  do {
-    if (!deadline_.Spend(scan_.TakeSteps())) return Deadline::Exceeded();
-    for (const auto& [rank, i, bound, lift] : scan_.NextBatch(targets_, screen)) {
-      const IndexSource& source = sources_[i];
-      ++matches_;
-      if (bound < targets_[i].least || bound.level < graded_level_ || source.IsDead(rank) ||
-          (lifts_ && !screen(bound, lift)))
-        continue;
-      if (!deadline_.Spend(kRowSteps)) return Deadline::Exceeded();
-      const SortKey row = source.Row(rank), key = KeyOf(row, bound, lift);
-      if (ComesFirst(key, limit_)) {
-        AddToShortlist({key, &source, rank});
-      } else if (source.is_sorted()) {
-        targets_[i].least = GradeNeeded(BoundFrom(row), zone.most);
-        if (sources_.size() == 1) best_ = BoundFrom(row);
-      }
+  size_t rivals = 0;
+  const auto screen = [this, &rivals](Grade grade, const Lift& lift) {
+    ++rivals;
+    return ComesFirst(KeyOf(best_, grade, lift), limit_);
+  };
+  for (const auto& [rank, i, bound, lift] :
+       scan_.NextBatch(targets_, lifts_ ? screen : RelevanceScan::Screen())) {
+    const IndexSource& source = sources_[i];
+    if (bound < targets_[i].least || bound.level < graded_level_ || source.IsDead(rank)) continue;
+    if (lifts_ && !ComesFirst(KeyOf(best_, bound, lift), limit_)) continue;
+    if (!deadline_.Spend(kRowSteps)) break;
+    const SortKey row = source.Row(rank), key = KeyOf(row, bound, lift);
+    if (ComesFirst(key, limit_)) {
+      AddToShortlist({key, &source, rank});
+    } else if (source.is_sorted()) {
+      targets_[i].least = GradeNeeded(BoundFrom(row), most);
+      if (sources_.size() == 1) best_ = BoundFrom(row);
     }
-  } while (Aim(scan_.next_rank(), zone.most));
-  return Status::Ok();
+  }
+  return rivals;
 }
 
 void RelevanceSearch::AddToShortlist(const Candidate& row) {

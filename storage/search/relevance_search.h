@@ -5,8 +5,8 @@
 // grades them, best first, until a bound cannot enter the page. If the shortlist runs out before
 // that, a longer one continues where it ended.
 //
-// If clauses lift scores, a part is scanned zone by zone, from its innermost ring outward
-// (storage/search/clause_cover.h).
+// If clauses lift scores, any row might still enter. Once a scan meets many such rows, it first
+// finishes an inner ring (storage/search/clause_cover.h), which lowers the bound of the others.
 #pragma once
 
 #include <cstddef>
@@ -36,10 +36,12 @@ class RelevanceSearch {
   Status SearchUpTo(unsigned level);
   // These scan `sources_`. For the last two, the scan has entered the zone.
   Status ScanPart();
-  // Divides the zone by the rings of this axis and the later ones.
-  Status ScanRings(Zone zone, unsigned axis);
-  Status ScanZone(const Zone& zone);
-  bool Enter(const Zone& zone) { return Aim(0, zone.most) && scan_.Enter(zone, targets_); }
+  Status ScanZone(Zone zone);
+  // Returns how many rows had the grade of their target. Counts only with lifts.
+  size_t ScanBatch(const Lift& most);
+  bool Enter(const Zone& zone, uint32_t rank) {
+    return Aim(rank, zone.most) && scan_.Enter(zone, rank, targets_);
+  }
   // Sets the targets for the rows from this rank on. Returns whether there are any.
   bool Aim(uint32_t rank, const Lift& most);
   SortKey KeyOf(const SortKey& row, Grade grade, const Lift& lift) const {
@@ -65,7 +67,6 @@ class RelevanceSearch {
   std::span<const IndexSource> sources_;        // of one part
   std::vector<RelevanceScan::Target> targets_;  // by source
   SortKey best_;                                // of the rows that they are for
-  uint64_t matches_ = 0;                        // of all scans
 
   size_t capacity_;
   std::vector<Candidate> shortlist_;  // once it is full, a heap with the worst on top
