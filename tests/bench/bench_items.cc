@@ -20,6 +20,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         languages  Chinese and German: beside Meilisearch, and a tenth of the items
                         repeats    queries with repeated words or synonyms, and without
                         size       one node with all items, and with a tenth, in both rankings
+                        context    nearness, boosts, exclusions, counts and Algolia's route
                         spread     six nodes and three, with the items in 12 collections
                         engine     the top 10 in the storage engine, Lucene and SQLite
                         changed    the same with changed items in the memtables
@@ -29,13 +30,17 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         http       load, then keystroke traffic
   --sets NAMES        for `keystrokes`, some of cities,titles,addresses (all, or only the catalog);
                       for `languages`, some of zh,de (both);
+                      for `context`, some of cities,addresses (both);
                       for `size` and `spread`, places or names (places);
                       from `engine` on, some of packages,cities,mixed,names (the first three)
+  --variants NAMES    what `context` compares with a plain search (all): some of
+                      near,within,boost,not_tag,not_id,facet,tags,algolia,towns, or plain
   --catalog FILE      your items for `keystrokes`: JSON lines with id, text, weight and aliases
   --queries FILE      their queries, one per line; each is typed at most once, in this order
-  --searches N        keystrokes per catalog at most, of which a quarter warms up (16k)
+  --searches N        keystrokes per catalog at most, of which a quarter warms up (16k);
+                      `context` takes half as many
   --prose FILE        the items of `repeats`, in the format of a catalog (`prose`)
-  --keep DIR          keep Meilisearch's databases of `keystrokes` and `languages` there for reuse
+  --keep DIR          keep Meilisearch's databases of `keystrokes`, `languages` and `context` there
   --peers NAMES       some of meilisearch,lucene,sqlite, or none (all)
   --count N           items of each set at most (1m; `size` and `spread`: 3m;
                       `languages` and `repeats`: 200k)
@@ -45,7 +50,8 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
   --rounds N          report the median of N rounds; the contenders alternate (5)
   --seconds S         duration of an HTTP round; three times as long for Meilisearch (0.5)
   --daemon FILE       the trifectad to measure (this build's)
-  --beside FILE       another trifectad, whose CPU, pages, disk and loads `keystrokes` compares
+  --beside FILE       another trifectad, whose CPU, pages, disk and loads `keystrokes` compares;
+                      in `context`, it gets no locations and only plain searches
   --meilisearch FILE  the program (that in build/meilisearch, which ./dev installs)
   --packages FILE     lines of text, weight, id and tag, separated by tabs (`packages`)
   --cities FILE       the same (`cities`)
@@ -86,6 +92,21 @@ void MeasureLanguages(const Flags& flags, size_t count, ItemRun* run) {
   }
 }
 
+void MeasureContext(const Flags& flags, size_t count, ItemRun* run) {
+  run->chosen.merge(flags.Choices("variants",
+                                  {"plain", "near", "within", "boost", "not_tag", "not_id", "facet",
+                                   "tags", "algolia", "towns"},
+                                  "all"));
+  if (run->Has("towns")) run->chosen.insert("near");
+  const Items cities = ReadItems(DataSetFile("located-cities"), count);
+  for (const std::string name : {"cities", "addresses"}) {
+    if (flags.Has("sets") && !run->Has(name)) continue;
+    MeasureItemContext({name, ReadItems(DataSetFile("located-" + name, count), count),
+                        ReadPlainQueries(DataSetFile("typed-" + name, count))},
+                       cities, run);
+  }
+}
+
 void MeasureSets(const Flags& flags, size_t count, ItemRun* run) {
   const Items packages = ReadItems(DataSetFile(flags.Text("packages", "packages")), count);
   const Items cities = ReadItems(DataSetFile(flags.Text("cities", "cities")), count);
@@ -114,13 +135,13 @@ void Run(const Flags& flags) {
   const std::vector<std::string> set_parts = {"engine", "changed", "worst",
                                               "growth", "load",    "http"};
   std::vector<std::string> parts = set_parts;
-  parts.insert(parts.end(), {"keystrokes", "languages", "repeats", "size", "spread"});
+  parts.insert(parts.end(), {"keystrokes", "languages", "repeats", "size", "context", "spread"});
   run.chosen = flags.Choices("parts", parts, "keystrokes,languages,repeats,size");
   const bool uses_sets = std::ranges::any_of(set_parts, std::bind_front(&ItemRun::Has, &run));
   run.chosen.merge(flags.Choices(
       "sets", {"packages", "cities", "mixed", "names", "titles", "addresses", "places", "zh", "de"},
       "packages,cities,mixed"));
-  if (uses_sets || run.Has("keystrokes") || run.Has("languages")) {
+  if (uses_sets || run.Has("keystrokes") || run.Has("languages") || run.Has("context")) {
     run.chosen.merge(flags.Choices("peers", {"meilisearch", "lucene", "sqlite", "none"}, "all"));
   }
   run.searches = flags.Number("searches", quick ? 800 : 16'000);
@@ -136,6 +157,7 @@ void Run(const Flags& flags) {
 
   if (run.Has("keystrokes")) MeasureKeystrokes(flags, count, &run);
   if (run.Has("languages")) MeasureLanguages(flags, count_or(200'000), &run);
+  if (run.Has("context")) MeasureContext(flags, count, &run);
   if (run.Has("repeats")) {
     const size_t titles = count_or(200'000);
     MeasureItemRepeats(flags.Has("prose") ? ReadCatalog(flags.Text("prose", ""))
@@ -150,6 +172,8 @@ void Run(const Flags& flags) {
   std::puts("");
   run.catalogs.Print();
   run.costs.Print();
+  run.contexts.Print();
+  run.towns.Print();
   run.repeats.Print();
   run.times.Print();
   run.worst.Print();

@@ -26,6 +26,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PAGES = (ROOT / "docs/benchmarks.md", ROOT / "README.md")
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "trifecta-bench"
 RUN_TIMEOUT_SECONDS = 600
+# The programs to which each of these flags is passed on.
+FORWARDED = {"meilisearch": ("items", "relevance"), "keep": ("items",)}
 PEER_PACKAGES = {
     "Lucene": "liblucene4.10-java",
     "SQLite": "libsqlite3-dev",
@@ -50,6 +52,7 @@ RUNS = {
     "keystrokes": Run("items --parts keystrokes"),
     "languages": Run("items --parts languages"),
     "repeats": Run("items --parts repeats"),
+    "context": Run("items --parts context"),
     "items": Run("items --parts http --sets cities,packages"),
     "words": Run("search-box --workloads box,few,add,hot,load,put "
                  "--phrases {phrases 1000000}", "--seconds 0.5 --loads 1"),
@@ -158,14 +161,17 @@ def execute(command: list[str]) -> str:
     return output
 
 
-def measure(name: str, programs: Path, quick: bool) -> tuple[str, Row]:
+def measure(name: str, arguments: argparse.Namespace) -> tuple[str, Row]:
     """Returns the output of a run, and its row in the table of runs."""
     run = RUNS[name]
-    line = f"{run.common} {run.quick if quick else run.full}".strip()
+    line = f"{run.common} {run.quick if arguments.quick else run.full}".strip()
     program, *flags = (str(data_file(data_set)) if data_set else word
                        for data_set, word in re.findall(r"\{(.*?)\}|(\S+)", line))
+    for flag, takers in FORWARDED.items():
+        if program in takers and (path := getattr(arguments, flag)):
+            flags += [f"--{flag}", str(path)]
     begin, stolen = time.monotonic(), stolen_seconds()
-    output = execute([str(programs / f"bench_{program.replace('-', '_')}"), *flags])
+    output = execute([str(arguments.programs / f"bench_{program.replace('-', '_')}"), *flags])
     seconds = time.monotonic() - begin
     shown = line.replace("{", "$(tests/bench/datasets.sh ").replace("}", ")")
     return output, {"Run": name, "Command": f"`./dev bench {shown}`", "Time": f"{seconds:.0f} s",
@@ -219,6 +225,10 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("programs", type=Path,
                         help="the directory of the bench_* programs; output is saved beside it, "
                              "in report/ or report-quick/")
+    parser.add_argument("--meilisearch", type=Path, metavar="FILE",
+                        help="the program, if not that in build/meilisearch")
+    parser.add_argument("--keep", type=Path, metavar="DIR",
+                        help="reuse Meilisearch's databases there, unless their load is measured")
     runs = parser.add_mutually_exclusive_group()
     runs.add_argument("--only", action="append", choices=RUNS, metavar="RUN",
                       help=f"measure only this (repeatable): {', '.join(RUNS)}")
@@ -242,7 +252,7 @@ def report(arguments: argparse.Namespace) -> list[str]:
     setup, failures = describe_setup(arguments.programs), []
     for name in chosen:
         try:
-            output, run = measure(name, arguments.programs, arguments.quick)
+            output, run = measure(name, arguments)
         except ReportError as error:
             print(f"report: {error}", file=sys.stderr)
             failures.append(f"the run '{name}' failed; repeat it with --only {name}")

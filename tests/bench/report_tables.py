@@ -149,6 +149,25 @@ def repeats(outputs: Outputs) -> str:
                  ("With, ms", "Without, ms", "Factor"))
 
 
+def context(outputs: Outputs) -> str:
+    costs = read(outputs, "context", "Search in context")
+    blocks = []
+    for data in ("cities", "addresses"):
+        rows = select(costs, {f"{data}: (.*)": r"\1"})
+        ahead = (peers_ahead(find(rows, ours), select(rows, {theirs: r"\g<0>"}), ["CPU, µs"])
+                 for ours, theirs in (("`near`", "Meilisearch.*sort"),
+                                      ("`facet`", "Meilisearch.*`facets`")))
+        blocks.append(table(items_of(outputs, "context", data), rows) + "".join(ahead))
+    ratios = table("Ratio", read(outputs, "context", "Ratio"), ("Measured", "Range"))
+    return "\n\n".join([*blocks, ratios])
+
+
+def towns(outputs: Outputs) -> str:
+    heading = "Keystrokes to the top 5"
+    rows = read(outputs, "context", heading)
+    return table(heading, rows) + peers_ahead(find(rows, "`near`"), rows, list(rows[0])[1:])
+
+
 def item_rates(data: str, outputs: Outputs) -> list[Row]:
     return select(read(outputs, "items", "Workload"), {
         f"{data}: items, relevance": RELEVANCE, f"{data}: items": "`ranking=weight`",
@@ -264,6 +283,8 @@ BLOCKS: dict[str, Block] = {
     "keystrokes": partial(keystrokes, "keystrokes"),
     "language-keystrokes": partial(keystrokes, "languages"),
     "repeats": repeats,
+    "context": context,
+    "towns": towns,
     "item-search": for_each_catalog(item_search),
     "word-search": word_search,
     "writes": writes,

@@ -91,6 +91,17 @@ class Runs(unittest.TestCase):
         self.program.write_text("#!/bin/sh\nexit 1\n")
         self.assertNotIn("1,234", self.report("--only typos", 1).stdout)
 
+    def test_a_flag_is_passed_only_to_the_programs_that_take_it(self):
+        for name in ("items", "relevance", "typos"):
+            program = self.program.with_name(f"bench_{name}")
+            program.write_text(f'#!/bin/sh\necho {name} "$@" >&2\n')
+            program.chmod(0o755)
+        calls = self.report("--only context --only relevance --only typos "
+                            "--meilisearch m --keep k", 1).stderr
+        self.assertIn("items --parts context --meilisearch m --keep k --dir", calls)
+        self.assertIn("relevance --meilisearch m --dir", calls)
+        self.assertIn("typos --dir", calls)
+
     def test_a_smoke_test_never_becomes_a_measurement(self):
         self.report("--only typos --quick")
         self.assertIn("has no output", self.report("--render", 1).stderr)

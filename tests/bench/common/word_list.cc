@@ -76,11 +76,31 @@ bool WordList::Contains(std::string_view word) const {
 }
 
 std::string DataSetFile(const std::string& name, size_t count) {
-  constexpr std::string_view kMade[] = {
-      "words",  "paths",     "hosts",    "urls",         "codes",        "phrases",
-      "counts", "misspelt",  "packages", "cities",       "names",        "titles",
-      "places", "addresses", "prose",    "typed-cities", "typed-titles", "typed-addresses",
-      "zh",     "de",        "typed-zh", "typed-de",     "annotations"};
+  constexpr std::string_view kMade[] = {"words",
+                                        "paths",
+                                        "hosts",
+                                        "urls",
+                                        "codes",
+                                        "phrases",
+                                        "counts",
+                                        "misspelt",
+                                        "packages",
+                                        "cities",
+                                        "names",
+                                        "titles",
+                                        "places",
+                                        "addresses",
+                                        "prose",
+                                        "typed-cities",
+                                        "typed-titles",
+                                        "typed-addresses",
+                                        "zh",
+                                        "de",
+                                        "typed-zh",
+                                        "typed-de",
+                                        "annotations",
+                                        "located-cities",
+                                        "located-addresses"};
   if (std::find(std::begin(kMade), std::end(kMade), name) == std::end(kMade)) return name;
   std::string command = TRIFECTA_SOURCE "/tests/bench/datasets.sh " + name;
   if (count != 0 && name != "words") command += " " + std::to_string(count);

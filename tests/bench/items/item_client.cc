@@ -38,6 +38,13 @@ std::string ItemJson(const std::string& id, const WeightedItem& item, ItemShape 
     json += R"(,"aliases":)";
     net::AppendJsonStrings(&json, item.aliases);
   }
+  if (!item.location.empty() && shape.location != LocationForm::kNone) {
+    const bool is_ours = shape.location == LocationForm::kTrifecta;
+    const size_t comma = item.location.find(',');
+    StrAppend(&json, is_ours ? R"(,"location":)" : R"(,"_geo":)", R"({"lat":)",
+              item.location.substr(0, comma), is_ours ? R"(,"lon":)" : R"(,"lng":)",
+              item.location.substr(comma + 1), "}");
+  }
   return json + "}";
 }
 
@@ -79,6 +86,14 @@ SearchApi TrifectaApi(const std::string& parameters, size_t collection) {
 
 SearchApi MeilisearchApi(const std::string& parameters) {
   return {std::string(Meilisearch::kSearchRoute), parameters, "hits"};
+}
+
+void AppendAlgoliaSearch(std::string_view query, std::string_view key, std::string* text) {
+  AppendPost(StrCat(kAlgoliaRoute, "?x-algolia-application-id=app",
+                    key.empty() ? "" : "&x-algolia-api-key=", key),
+             StrCat(R"({"requests":[{"indexName":"items0","hitsPerPage":10,"query":)",
+                    JsonString(query), "}]}"),
+             text);
 }
 
 void Secure(Workload::Access access, const std::string& directory, ClusterOptions* options) {
@@ -166,7 +181,9 @@ Footprint LoadItems(const Items& items, LoadedCluster* cluster, size_t collectio
 }
 
 Footprint LoadItems(const Items& items, const Meilisearch& meilisearch) {
-  const std::string ndjson = StrJoin(NdjsonBatches(items), "");  // one task is its fastest way
+  // One task is its fastest way.
+  const std::string ndjson =
+      StrJoin(NdjsonBatches(items, {.location = LocationForm::kMeilisearch}), "");
   const Timer timer;
   meilisearch.Load(ndjson, items.size());
   const Footprint footprint{timer.Seconds(), meilisearch.DiskBytes()};
@@ -203,13 +220,7 @@ void ItemTraffic::AppendSearch(const Workload& workload, std::string* text) {
   static const std::string kKey =
       net::SearchKeys({&kSecret, 1}).Sign(std::nullopt, {{"items0"}, {}});
   const std::string_view query = keystrokes_.Next();
-  if (access == kAlgolia) {
-    return AppendPost(
-        StrCat(kAlgoliaRoute, "?x-algolia-application-id=app&x-algolia-api-key=", kKey),
-        StrCat(R"({"requests":[{"indexName":"items0","hitsPerPage":10,"query":)", JsonString(query),
-               "}]}"),
-        text);
-  }
+  if (access == kAlgolia) return AppendAlgoliaSearch(query, kKey, text);
   std::string target = apis_[sent_ % apis_.size()].Target(query);
   target += workload.parameters;
   if (access == kSearchKey) StrAppend(&target, "&key=", kKey);

@@ -30,14 +30,19 @@ std::string ClickJson(const WeightedItem& item);
 
 SearchApi TrifectaApi(const std::string& parameters, size_t collection = 0);
 SearchApi MeilisearchApi(const std::string& parameters);
+// Appends a request for the top 10 of the first collection. `key` may be empty.
+void AppendAlgoliaSearch(std::string_view query, std::string_view key, std::string* text);
 
 // Adds to `options` what the nodes need for this access. Writes their secrets to `directory`.
 void Secure(Workload::Access access, const std::string& directory, ClusterOptions* options);
+
+enum class LocationForm { kNone, kTrifecta, kMeilisearch };
 
 // What a written item has besides its ID, text, tag and aliases.
 struct ItemShape {
   bool has_weight = true;
   bool has_value = false;  // a stock and a price
+  LocationForm location = LocationForm::kTrifecta;
 };
 
 struct Footprint {

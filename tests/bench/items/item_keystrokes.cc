@@ -1,8 +1,6 @@
 // The server CPU of a search by relevance at every keystroke: beside Meilisearch, beside a node
 // that gets clicks or has a tenth of the items, and beside another build.
 #include <algorithm>
-#include <deque>
-#include <filesystem>
 #include <memory>
 #include <numeric>
 
@@ -13,28 +11,11 @@
 namespace trifecta::bench {
 namespace {
 
-constexpr size_t kSlicesPerRound = 4, kTypists = 32, kPageItems = 10;
+constexpr size_t kSlicesPerRound = 4, kPageItems = 10;
 constexpr size_t kClicksAtOnce = 6'000, kClicksPerSecond = 100;
 constexpr char kByRelevance[] = "&ranking=relevance";
 
 using Texts = std::span<const std::string>;
-
-// Up to `count` keystrokes. Each query is typed once, by one of several users who take turns.
-std::vector<std::string> TypeQueries(Texts queries, size_t count) {
-  std::vector<std::string> searches;
-  std::deque<std::pair<std::string_view, size_t>> typists;  // a query, and its typed bytes
-  for (auto next = queries.begin(); searches.size() < count;) {
-    while (typists.size() < kTypists && next != queries.end()) typists.emplace_back(*next++, 0);
-    if (typists.empty()) break;
-    auto [query, typed] = typists.front();
-    typists.pop_front();
-    ++typed;
-    while (IsWithinCharacter(query, typed)) ++typed;
-    searches.emplace_back(query.substr(0, typed));
-    if (typed < query.size()) typists.emplace_back(query, typed);
-  }
-  return searches;
-}
 
 double MeanOf(const std::vector<double>& values) {
   return std::reduce(values.begin(), values.end()) / static_cast<double>(values.size());
@@ -134,31 +115,6 @@ double CountDifferentPages(Texts queries, const Searched& ours, const Searched& 
                  queries[i].c_str(), ours.pages[i].c_str(), other.pages[i].c_str());
   }
   return static_cast<double>(count);
-}
-
-// A kept database is named after its content, so that a changed catalog is loaded again.
-std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, const ItemRun& run) {
-  Items items = catalog.items;
-  size_t number = 0, hash = 0;
-  bool has_aliases = false;
-  for (WeightedItem& item : items) {
-    item.id = StrCat(number++);  // it allows few characters in an id
-    has_aliases = has_aliases || !item.aliases.empty();
-    hash = std::hash<std::string>()(
-        StrCat(hash, item.text, item.weight, item.tag, StrJoin(item.aliases, "\n")));
-  }
-  const std::string directory = run.kept.empty() ? run.work.Fresh("meilisearch")
-                                                 : StrCat(run.kept, "/", catalog.name, "-", hash);
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (error) Die(StrCat("cannot create ", directory, ": ", error.message()));
-  auto server = std::make_unique<Meilisearch>(run.meilisearch, directory);
-  if (server->Count() != items.size()) {
-    run.Progress(catalog.name + ": loading Meilisearch");
-    if (has_aliases) server->Configure(R"({"searchableAttributes":["text","aliases"]})");
-    LoadItems(items, *server);
-  }
-  return server;
 }
 
 struct CatalogNode {

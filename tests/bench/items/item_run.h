@@ -4,7 +4,9 @@
 #include <cstddef>
 #include <cstdio>
 #include <functional>
+#include <memory>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -12,6 +14,7 @@
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/table.h"
 #include "tests/bench/common/work_folder.h"
+#include "tests/bench/engines/meilisearch.h"
 #include "tests/bench/items/item_set.h"
 #include "tests/bench/round_tables.h"
 
@@ -20,7 +23,7 @@ namespace trifecta::bench {
 struct ItemRun {
   explicit ItemRun(const std::string& directory) : work(directory, "items") {}
 
-  // Whether a part or peer was chosen.
+  // Whether a part, variant or peer was chosen.
   bool Has(const std::string& name) const { return chosen.contains(name); }
 
   void Progress(const std::string& step) const {
@@ -45,6 +48,8 @@ struct ItemRun {
       {"CPU per search", "Mean, µs", "One by one, µs", "Costliest 1%, µs", "Empty pages, %"}};
   Table repeats{{"Repeats or synonyms", "First time, ms", "With, ms", "Without, ms", "Factor",
                  "Target", "Met"}};
+  Table contexts{{"Search in context", "CPU, µs", "Range", "Results per page"}};
+  Table towns{{"Keystrokes to the top 5", "Nearby town", "Far city"}};
   TargetTable targets{"Comparison"};
   RateTable rates;
   TargetTable ratios;
@@ -65,6 +70,15 @@ struct TypedCatalog {
   std::string language = {};
 };
 
+// Up to `count` keystrokes. Each query is typed once, by one of several users who take turns.
+// `sources` gets the index of each keystroke's query.
+std::vector<std::string> TypeQueries(std::span<const std::string> queries, size_t count,
+                                     std::vector<size_t>* sources = nullptr);
+// Its ids are the indexes of the items.
+std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, const ItemRun& run);
+
+// The part `context`. The users live in `cities`. All items have a location and a country.
+void MeasureItemContext(const TypedCatalog& catalog, const Items& cities, ItemRun* run);
 // The parts `keystrokes`, `languages` and `repeats`. A catalog with a language is compared with its
 // first tenth instead of a node that gets clicks.
 void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run);

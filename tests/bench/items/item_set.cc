@@ -40,6 +40,9 @@ Items ReadItems(const std::string& path, size_t count) {
   std::ifstream file(path);
   for (WeightedItem item; std::getline(file, item.text, '\t') && file >> item.weight >> item.id &&
                           std::getline(file >> std::ws, item.tag);) {
+    const size_t tab = item.tag.find('\t');
+    item.location = tab == std::string::npos ? "" : item.tag.substr(tab + 1);
+    item.tag = item.tag.substr(0, tab);
     all.push_back(item);
   }
   if (all.empty() || !file.eof()) Die(path + ": expected lines of text, weight, id and tag");

@@ -17,6 +17,7 @@ struct WeightedItem {
   std::string id;
   std::string tag;  // may be empty
   std::vector<std::string> aliases = {};
+  std::string location = {};  // "LAT,LON", or empty
 };
 using Items = std::vector<WeightedItem>;
 

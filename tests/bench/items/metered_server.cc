@@ -72,14 +72,26 @@ std::vector<MeteredSearch> MeteredServer::SearchOneByOne(std::span<const std::st
 }
 
 double MeteredServer::SearchConcurrently(std::span<const std::string> queries) {
+  std::vector<std::string> targets;
+  for (const std::string& query : queries) targets.push_back(api_.Target(query));
+  return GetConcurrently(targets);
+}
+
+net::JsonValue MeteredServer::Get(const std::string& target) {
+  const net::HttpReply reply = Exchange(clients_[0], target);
+  CheckReply(reply, target);
+  return Must(net::ParseJson(reply.body));
+}
+
+double MeteredServer::GetConcurrently(std::span<const std::string> targets) {
   const double before = ProcessorSeconds(pid_);
   const Timer slice;
-  OnAllConnections(queries.size(), [&](Client& client, size_t i) {
+  OnAllConnections(targets.size(), [&](Client& client, size_t i) {
     ClickIfDue(client, slice);
-    CheckReply(Exchange(client, api_.Target(queries[i])), queries[i]);
+    CheckReply(Exchange(client, targets[i]), targets[i]);
   });
   searching_seconds_ += slice.Seconds();
-  return (CpuSecondsWhenIdle() - before) * 1e6 / static_cast<double>(queries.size());
+  return (CpuSecondsWhenIdle() - before) * 1e6 / static_cast<double>(targets.size());
 }
 
 void MeteredServer::StartClicks(const Items& items, size_t at_once, double per_second) {

@@ -33,6 +33,10 @@ class MeteredServer {
   std::vector<MeteredSearch> SearchOneByOne(std::span<const std::string> queries);
   // Returns the mean CPU time in microseconds, including clicks and background work.
   double SearchConcurrently(std::span<const std::string> queries);
+  // The same for whole request targets.
+  double GetConcurrently(std::span<const std::string> targets);
+  // Measures nothing. Exits if the request fails.
+  net::JsonValue Get(const std::string& target);
 
   // Increments `at_once` random items, and from then on `per_second` for each second that is spent
   // on searches. `items` must outlive the object.
