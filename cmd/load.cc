@@ -28,7 +28,8 @@ net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
   fields.joined = arguments.Values("join-field");
   fields.whole_record = arguments.Has("whole-record");
   fields.items = of_items || arguments.Has("items") || fields.patches || fields.whole_record ||
-                 !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key());
+                 !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key()) ||
+                 arguments.Has(kLocationMember.load_option.key());
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());
@@ -131,6 +132,9 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
                         "join-field", "whole-record"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
+  if (arguments.Values(kLocationMember.load_option.key()).size() > 2)
+    return InvalidArgument(
+        "--location-field takes one column, or two: the latitude and the longitude");
   if (Status read = ReadNumbers(arguments, &options); !read.ok()) return read;
   const bool lines = options.format == LoadFormat::kLines || options.format == LoadFormat::kCounts;
   if (options.null && !lines && options.format != LoadFormat::kAuto) {

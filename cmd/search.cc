@@ -1,16 +1,46 @@
 #include <algorithm>
+#include <iomanip>
 #include <sstream>
 
 #include "cmd/cli/command.h"
 #include "cmd/tag_option.h"
 #include "cmd/word_hints.h"
 #include "net/json.h"
+#include "net/json_source.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
 
 namespace trifecta::cmd {
 namespace {
+
+// Each is passed on as the parameter of its name.
+constexpr std::string_view kContextOptions[] = {"near",    "within", "boost", "and-tag",
+                                                "not-tag", "not-id", "facet"};
+
+void AddContextOptions(Context& context, net::SearchRequest* request) {
+  for (const std::string_view option : kContextOptions) {
+    std::string name(option);
+    std::ranges::replace(name, '-', '_');
+    std::vector<std::string> values = context.arguments().Values(option);
+    if (values.size() > 1 && (name == "near" || name == "within")) values = {values.back()};
+    for (std::string& value : values) {
+      if (name == "boost" || name.ends_with("tag")) {
+        const size_t end = name == "boost" ? value.rfind(':') : value.size();
+        value.replace(0, end, TagsAsStored(context, {value.substr(0, end)}, false)[0]);
+      }
+      request->context.emplace_back(name, std::move(value));
+    }
+  }
+}
+
+// "850 m", "3.2 km" or "504 km".
+std::string ReadableDistance(uint64_t meters) {
+  if (meters < 1000) return StrCat(meters, " m");
+  const uint64_t tenths = (meters + 50) / 100;
+  return tenths < 100 ? StrCat(tenths / 10, '.', tenths % 10, " km")
+                      : Thousands((meters + 500) / 1000) + " km";
+}
 
 // The word of a ranked cursor, WEIGHT:WORD; nothing for other text.
 std::optional<std::string_view> WordOfRankedCursor(std::string_view cursor) {
@@ -37,7 +67,7 @@ std::string Highlighted(const Output& out, const std::string& text, const net::F
 std::string ExplainedValue(const net::JsonValue& value) {
   if (!value.string().empty()) return Escaped(value.string());
   if (std::holds_alternative<bool>(value.value_)) return value.boolean() ? "true" : "false";
-  return (std::ostringstream() << value.real()).str();
+  return (std::ostringstream() << std::setprecision(9) << value.real()).str();
 }
 
 // Release 0.3.0 reports only whole costs.
@@ -108,11 +138,15 @@ class Search {
       }
     }
     request_.tags = TagsAsStored(context_);
+    AddContextOptions(context_, &request_);
     while (more_ && left_ > 0) {
       request_.limit = std::min(left_, net::kSearchLimitMax);
       auto page = context_.client().Search(request_);
       if (!page.ok()) return context_.FailCall();
       if (!Print(*page)) return kExitPipeClosed;
+      // The counts cover all pages.
+      if (std::erase_if(request_.context, [](const auto& one) { return one.first == "facet"; }) > 0)
+        counted_ = std::move(*page);
     }
     Finish();
     if (!complete_) {
@@ -161,11 +195,18 @@ class Search {
 
   bool PrintLine(const net::SearchPage& page, size_t index, uint64_t weight) {
     const std::string& word = page.words[index];
-    const char end = request_.values ? '\t' : terminator_;
+    const bool has_distance = page.items && context_.arguments().Has("near");
+    const char last = request_.values ? '\t' : terminator_;
     if (ids_) out_.Word(page.items ? (*page.items)[index].id : word, '\t');
     const bool highlights = page.items && out_.out_is_terminal();
     if (highlights) out_.Data(Highlighted(out_, word, (*page.items)[index]));
-    if (!out_.Word(highlights ? std::string_view() : word, end, weight)) return false;
+    if (!out_.Word(highlights ? std::string_view() : word, has_distance ? '\t' : last, weight))
+      return false;
+    if (has_distance) {
+      if (const std::optional<uint64_t> meters = (*page.items)[index].meters)
+        out_.Data(highlights ? ReadableDistance(*meters) : StrCat(*meters));
+      out_.Data({&last, 1});
+    }
     if (request_.values && !out_.Json(StrCat(page.values[index], terminator_))) return false;
     if (!page.items || (*page.items)[index].explain.is_null()) {
       if (std::exchange(request_.explain, false))
@@ -175,12 +216,30 @@ class Search {
     return out_.Data(Explanation((*page.items)[index].explain) + terminator_);
   }
 
+  // After an empty line, each tag with its count.
+  void PrintFacets() {
+    if (any_) out_.Data({&terminator_, 1});
+    for (const net::MemberText& facet : net::MembersOf(counted_.facets)) {
+      for (const net::MemberText& value : net::MembersOf(facet.value))
+        out_.Word(StrCat(facet.name, '=', value.name), terminator_,
+                  ParseDecimal<uint64_t>(value.value).value_or(0));
+    }
+    out_.Flush();
+    out_.Note(StrCat(counted_.exhaustive ? "" : "at least ", Thousands(counted_.total),
+                     counted_.total == 1 ? " match" : " matches",
+                     counted_.exhaustive ? "" : "; the counts are lower bounds"));
+  }
+
   void Finish() {
+    if (!out_.json() && !counted_.facets.empty()) PrintFacets();
     if (out_.json()) {
       std::string end = "]";
       if (of_items_) end += StrCat(",\"items\":[", items_, "]");
       if (request_.weights) end += StrCat(",\"weights\":[", weights_, "]");
       if (request_.values) end += StrCat(",\"values\":[", values_, "]");
+      if (!counted_.facets.empty())
+        StrAppend(&end, ",\"facets\":", counted_.facets, ",\"total\":", counted_.total,
+                  ",\"exhaustive\":", counted_.exhaustive ? "true" : "false");
       end += ",\"next\":";
       if (more_) {
         net::AppendJsonString(&end, request_.after);
@@ -199,6 +258,7 @@ class Search {
   Context& context_;
   Output& out_;
   net::SearchRequest request_;
+  net::SearchPage counted_;  // the first page, if it has facets
   uint64_t left_;
   char terminator_ = '\n';
   bool order_implied_ = false;  // by --after
@@ -216,11 +276,19 @@ int RunSearch(Context& context) {
           InvalidArgument(StrCat("'search': unexpected argument '", terms[1], "'")));
     }
     if (const Status valid = CheckTagFilter(context); !valid.ok()) return context.FailUsage(valid);
-    for (const std::string_view option : {"ranking", "match", "explain"}) {
+    std::vector<std::string_view> of_items = {"ranking", "match", "explain"};
+    of_items.insert(of_items.end(), std::begin(kContextOptions), std::end(kContextOptions));
+    for (const std::string_view option : of_items) {
       if (!context.arguments().Has(option)) continue;
       return context.FailUsage(InvalidArgument(StrCat(
           "--", option, " applies to items, but the default collection holds words; add -C NAME")));
     }
+  }
+  if (context.arguments().Has("near")) {
+    const Result<Location> center = Location::Parse(context.arguments().Value("near"));
+    if (!center.ok()) return context.FailUsage(center.status().WithContext("option --near"));
+  } else if (context.arguments().Has("within")) {
+    return context.FailUsage(InvalidArgument("--within needs --near LAT,LON"));
   }
   auto limit = context.arguments().Number("limit", 10, 1, UINT64_MAX);
   if (!limit.ok()) return context.FailUsage(limit.status());

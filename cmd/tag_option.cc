@@ -8,7 +8,11 @@
 namespace trifecta::cmd {
 
 std::vector<std::string> TagsAsStored(Context& context, bool exact) {
-  const std::vector<std::string> given = context.arguments().Values("tag");
+  return TagsAsStored(context, context.arguments().Values("tag"), exact);
+}
+
+std::vector<std::string> TagsAsStored(Context& context, const std::vector<std::string>& given,
+                                      bool exact) {
   std::vector<std::string> tags = given;
   for (std::string& tag : tags) {
     const std::string composed = InNfc(tag);

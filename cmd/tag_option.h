@@ -14,6 +14,9 @@ namespace trifecta::cmd {
 // does not, so a decomposed tag that no item has is replaced by its composed form. Each decomposed
 // tag costs one search; with `exact`, that search is never stale.
 std::vector<std::string> TagsAsStored(Context& context, bool exact = false);
+// The same for other tags.
+std::vector<std::string> TagsAsStored(Context& context, const std::vector<std::string>& given,
+                                      bool exact);
 
 // Report a failure of the following functions as a usage error.
 

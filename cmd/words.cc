@@ -258,6 +258,10 @@ Status ReadMemberOption(const Arguments& arguments, const ItemMember& member, It
     if (!json.ok()) return json.status().WithContext(StrCat("option ", member.option.flag));
     strings = {*json};
   }
+  if (member.type == ItemMember::kLocation && !strings[0].empty()) {
+    const Result<Location> location = Location::Parse(strings[0]);
+    if (!location.ok()) return location.status().WithContext(StrCat("option ", member.option.flag));
+  }
   item->Set(member, std::move(strings));
   return Status::Ok();
 }

@@ -49,6 +49,12 @@ Status ReadEntry(std::string_view text, bool is_item, ItemObject* record) {
   return WithDocument(text, std::cref(read));  // a reference needs no allocation
 }
 
+void AppendLocation(std::string* to, std::string_view lat_comma_lon) {
+  const size_t comma = lat_comma_lon.find(',');
+  StrAppend(to, R"({"lat":)", lat_comma_lon.substr(0, comma), R"(,"lon":)",
+            lat_comma_lon.substr(comma + 1), '}');
+}
+
 // `item` is an Item or an ItemView. Each member follows a comma.
 void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> weight) {
   if (weight) StrAppend(to, R"(,"weight":)", *weight);
@@ -59,6 +65,7 @@ void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> 
     item.ForEach(member, [&](std::string_view string) {
       to->push_back(',');
       if (count++ == 0) StrAppend(to, '"', member.name, is_list ? "\":[" : "\":");
+      if (member.type == ItemMember::kLocation) return AppendLocation(to, string);
       member.type == ItemMember::kJson ? StrAppend(to, string) : AppendJsonString(to, string);
     });
     if (is_list && count > 0) to->push_back(']');

@@ -54,6 +54,22 @@ Status ReadLifetime(const EntryMember& given, ItemObject* record) {
   return Status::Ok();
 }
 
+Status ReadLocation(const EntryMember& given, std::string* text) {
+  std::string_view lat, lon;
+  const std::vector<MemberText> members = MembersOf(given.source());
+  for (const MemberText& member : members) {
+    if (member.name == "lat") lat = member.value;
+    if (member.name == "lon") lon = member.value;
+  }
+  if (members.size() != 2 || lat.empty() || lon.empty())
+    return WrongItemType(given.name, R"(an object such as {"lat":48.14,"lon":11.58})");
+  const Result<Location> location = Location::Parse(lat, lon);
+  if (!location.ok())
+    return {StatusCode::kInvalidItem, StrCat('"', given.name, "\": ", location.status().message())};
+  *text = location->ToString();
+  return Status::Ok();
+}
+
 Status ReadItemMember(const EntryMember& given, const ItemMember& member, Item* item) {
   std::vector<std::string> strings;
   switch (member.type) {
@@ -64,6 +80,9 @@ Status ReadItemMember(const EntryMember& given, const ItemMember& member, Item* 
       break;
     case ItemMember::kStrings:
       TRIFECTA_RETURN_IF_ERROR(given.ReadStrings(&strings));
+      break;
+    case ItemMember::kLocation:
+      TRIFECTA_RETURN_IF_ERROR(ReadLocation(given, &strings.emplace_back()));
       break;
     case ItemMember::kJson:
       strings.push_back(CompactJson(given.source()));

@@ -23,6 +23,9 @@ Status CheckFieldsSetting(std::string_view json) {
     const bool takes_list = role == "text" || FindItemMember(role) != nullptr;
     const bool is_list = std::holds_alternative<JsonValue::Array>(names.value_) &&
                          std::ranges::all_of(names.array(), is_name);
+    if (role == kLocationMember.name && names.array().size() > 2)
+      return InvalidArgument(
+          R"("location" takes one name, or two: the latitude and the longitude)");
     if (is_name(names) || (takes_list && is_list)) continue;
     return InvalidArgument(StrCat('"', role, "\" must be a string that is not empty",
                                   takes_list ? ", or a list of such strings" : ""));

@@ -105,6 +105,7 @@ int RunCollectionList(Context& context);
 int RunCollectionCreate(Context& context);
 int RunCollectionSet(Context& context);
 int RunSynonyms(Context& context);
+int RunTags(Context& context);
 int RunCollectionShow(Context& context);
 int RunCollectionDrop(Context& context);
 int RunClusterDecommission(Context& context);

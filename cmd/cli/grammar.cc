@@ -86,6 +86,11 @@ constexpr OptionSpec kDelOptions[] = {
 
 constexpr OptionSpec kCountOptions[] = {kTagFilterOption};
 
+constexpr OptionSpec kTagsOptions[] = {
+    {"-n,--limit", "N", "print at most N values (default: 10)", ""},
+    kTagFilterOption,
+};
+
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
@@ -105,6 +110,13 @@ constexpr OptionSpec kSearchOptions[] = {
      "for items)",
      "auto|0|1|2"},
     kTagFilterOption,
+    {"--and-tag", "TAG", "only items with this tag, even beside another of its name", ""},
+    {"--not-tag", "TAG", "leave out the items with this tag; may be repeated", ""},
+    {"--not-id", "ID", "leave out the item with this id; may be repeated", ""},
+    {"--near", "LAT,LON", "favor the items near this place, and print their distance", ""},
+    {"--within", "METERS", "only items this close to --near", ""},
+    {"--boost", "TAG:FACTOR", "multiply the score of items with this tag; may be repeated", ""},
+    {"--facet", "NAME", "count the matches by the values of this tag; may be repeated", ""},
     {"--ranking", "RANKING",
      "rank items by weight or relevance (default: the collection's setting)", "weight|relevance"},
     {"--match", "TERMS", "under relevance, items need all terms, or most (default)", "all|most"},
@@ -299,11 +311,19 @@ constexpr CommandSpec kCommands[] = {
      "trifecta search tria\n"
      "trifecta search zuri --fold --typos auto\n"
      "trifecta search '' --all --order desc\n"
-     "trifecta -C cities search york new --tag country=US",
+     "trifecta -C cities search york new --tag country=US\n"
+     "trifecta -C cities search spring --near 42.36,-71.06 --facet country",
      1, kManyArguments, ArgumentKind::kWord, kSearchOptions, RunSearch},
     {"count", "[PREFIX]", "count the words that start with a prefix",
      "For items, PREFIX applies to their ids.", "trifecta count tri", 0, 1, ArgumentKind::kWord,
      kCountOptions, RunCount},
+    {"tags", "NAME [TEXT]", "complete the values of a tag, commonest first",
+     "It needs -C and a collection of items. TEXT matches any word of a value, whatever its case "
+     "and accents. Each line has a value, a tab and the number of its items. The exit status is 1 "
+     "if nothing matches.",
+     "trifecta -C shop tags brand sams\n"
+     "trifecta -C shop tags brand --tag category=Phones",
+     1, 2, ArgumentKind::kNone, kTagsOptions, RunTags},
     {"load", "[FILE...|-]", "add or delete words or items in bulk",
      "Input is a table (CSV, TSV or xlsx), JSON, or one word per line, optionally followed by a "
      "tab "
@@ -646,8 +666,9 @@ std::span<const CommandSpec> Commands() { return kCommands; }
 
 bool TakesCollection(const CommandSpec& command) {
   constexpr std::string_view kNames[] = {
-      "add",  "increment", "del",     "get", "block", "unblock",  "search", "count",         "load",
-      "dump", "backup",    "restore", "key", "check", "synonyms", "update", "cluster owners"};
+      "add",    "increment", "del",      "get",    "block",  "unblock",
+      "search", "count",     "load",     "dump",   "backup", "restore",
+      "key",    "check",     "synonyms", "update", "tags",   "cluster owners"};
   return std::ranges::find(kNames, command.name) != std::end(kNames);
 }
 

@@ -94,7 +94,7 @@ constexpr std::string_view kEnvironment =
 std::string ProgramHelp(bool whole) {
   std::string text = "Usage: trifecta [OPTIONS] COMMAND ...";
   if (!whole) {
-    text += "\n\n";
+    text += "\n";
     // A group of commands takes one row, so that the list fits a screen.
     for (const std::string_view name : CommandNames("")) {
       const CommandSpec* const command = FindCommand(name);

@@ -56,6 +56,8 @@ std::string FlagsOf(const net::Fields& fields) {
   add("--field", fields.word);
   for (const std::string& field : fields.joined) add("--join-field", field);
   add("--weight-field", fields.weight);
+  for (const std::string& field : fields.members[kLocationMember])
+    add(kLocationMember.load_option.flag, field);
   return flags;
 }
 
@@ -64,6 +66,11 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
   for (const std::string& note : choice.notes) kind->AddNote(Escaped(note));
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
   kind->setting = net::SettingOfFields(choice.fields);
+  if (!choice.unread_location.empty()) {
+    net::Fields located;
+    located.members[kLocationMember] = choice.unread_location;
+    kind->AddNote("to search by distance, add" + FlagsOf(located));
+  }
   if (leaves_columns_out)
     kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
   const net::LoadHistory& history = options.target.history;

@@ -114,7 +114,10 @@ void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
 // Adds a doubt if a member that must be there is not, or most weights are invalid.
 void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::Fields& given,
                  net::FieldChoice* choice) {
-  for (const std::string& path : given.Names()) {
+  net::Fields named = given;
+  if (!given.members[kLocationMember].empty())
+    named.members[kLocationMember] = choice->fields.members[kLocationMember];
+  for (const std::string& path : named.Names()) {
     if (const auto* column = sample.Find(path); column != nullptr && column->filled > 0) continue;
     if (path != given.id && path != given.weight && path != given.word) {
       choice->notes.push_back(StrCat("the first objects have no member \"", path, '"'));

@@ -77,6 +77,8 @@ constexpr Operation kOperations[] = {
      "Replace the synonyms of a collection of items", "Synonyms", "Synonyms"},
     {"GET", "/api/v1/collections/{name}/synonyms", "getSynonyms",
      "Get the synonyms of a collection of items", "", "Synonyms"},
+    {"GET", "/api/v1/collections/{name}/tags", "completeTag",
+     "Complete the values of a tag, commonest first", "", "Tags", "name"},
     {"POST", "/api/v1/collections/{name}/generations", "createGeneration",
      "Start a hidden replacement for the contents of a collection", "", "Generation"},
     {"POST", "/api/v1/collections/{name}/publish", "publishGeneration",
@@ -142,7 +144,12 @@ constexpr std::string_view kStringOrInteger = R"({"oneOf":[{"type":"integer"},{"
 constexpr std::string_view kWeight =
     R"({"type":"integer","format":"int64","minimum":0,"maximum":9007199254740991})";
 
+constexpr std::string_view kFacetCounts =
+    R"({"type":"object","additionalProperties":)"
+    R"({"type":"object","additionalProperties":{"type":"integer"}}})";
+
 constexpr Parameter kParameters[] = {
+    {"name", kString, "The name of a tag, such as brand."},
     {"word", kString, "The word. DELETE also accepts it in the body."},
     {"id", kString, "The ID of the item."},
     {"weight", kWeight, "The weight that ranks the word, such as how often it is searched for."},
@@ -203,9 +210,11 @@ std::vector<Property> ItemProperties(std::vector<Property> properties,
                                      const std::vector<Property>& after = {},
                                      bool nullable = false) {
   for (const ItemMember& member : kItemMembers) {
-    const std::string type =
+    std::string type =
         StrCat(member.type == ItemMember::kStrings ? "string[]" : "string", nullable ? "?" : "");
-    properties.push_back({member.name, member.type == ItemMember::kJson ? "Value" : type, false});
+    if (member.type == ItemMember::kJson) type = "Value";
+    if (member.type == ItemMember::kLocation) type = "Location";
+    properties.push_back({member.name, type, false});
   }
   properties.insert(properties.end(), after.begin(), after.end());
   return properties;
@@ -240,6 +249,7 @@ std::vector<Property> RequestedSettings(bool is_new) {
 std::vector<ObjectSchema> Schemas() {
   const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
   std::vector<Property> matched_item = item;
+  matched_item.push_back({"distance", "integer", false});
   matched_item.push_back({"matched", "string[]"});
   matched_item.push_back({"matched_details", "string[]", false});
   matched_item.push_back({"missing", "string[]", false});
@@ -260,7 +270,11 @@ std::vector<ObjectSchema> Schemas() {
     {"Results", {{"results", "string[]"}, {"items", "MatchedItem[]", false},
                  {"weights", "integer[]", false}, {"tiers", "integer[]", false},
                  {"values", "Value[]", false}, {"next", "string?", false},
-                 {"complete", "boolean", false}, {"missing", "string[]", false}}},
+                 {"complete", "boolean", false}, {"missing", "string[]", false},
+                 {"facets", kFacetCounts, false}, {"total", "integer", false},
+                 {"exhaustive", "boolean", false}}},
+    {"Tags", {{"tags", "TagCount[]"}, {"exhaustive", "boolean", false}}},
+    {"TagCount", {{"value", "string"}, {"count", "integer"}}},
     {"Count", {{"prefix", "string"}, {"count", "integer"}}},
     {"Counters", {{"lines", "integer"}, {"added", "integer", false}, {"existing", "integer", false},
                   {"deleted", "integer", false}, {"missing", "integer", false},
@@ -280,13 +294,16 @@ std::vector<ObjectSchema> Schemas() {
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
                      {"blocked", "boolean", false}, {"ranking", "string", false}}},
     {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
+    {"Location", {{"lat", R"({"type":"number","format":"double","minimum":-90,"maximum":90})"},
+                  {"lon", R"({"type":"number","format":"double","minimum":-180,"maximum":180})"}},
+     true},
     {"Item", item},
     {"MatchedItem", matched_item},
     {"Explanation", {{"cost", "integer"}, {"exact_cost", "number", false},
                      {"exact_name", "boolean"}, {"exact_code", "boolean", false},
                      {"terms", "TermMatch[]"},
                      {"factors",
-                      R"({"type":"object","additionalProperties":{"type":"integer"}})"}}},
+                      R"({"type":"object","additionalProperties":{"type":"number"}})"}}},
     {"TermMatch", {{"term", "string"}, {"match", "string"}, {"text", "string", false},
                    {"in", "string", false},
                    {"cost", "integer"}, {"exact_cost", "number", false}}},

@@ -133,6 +133,8 @@ struct SearchRequest {
   bool explain = false;
   // Asks for a quorum unless the options name a level, so that no `max_staleness` applies.
   bool exact = false;
+  // Parameters that came with protocol 4, such as near and facet, with their values.
+  std::vector<std::pair<std::string, std::string>> context{};
 };
 inline constexpr uint64_t kSearchLimitMax = 1000;
 
@@ -142,6 +144,7 @@ struct FoundItem {
   std::string json;                  // as the node sent it
   std::vector<std::string> missing{};  // typed terms that it lacks
   JsonValue explain{};                 // null unless requested
+  std::optional<uint64_t> meters{};    // from `near`
 };
 
 struct SearchPage {
@@ -151,6 +154,10 @@ struct SearchPage {
   std::vector<std::string> values;              // likewise; JSON, "null" for a word without one
   std::string next;                             // where the next page begins; empty: there is none
   bool complete = true;                         // false: parts of the cluster did not answer
+  // If facets were requested: their JSON, the number of matches, and whether the counts are exact.
+  std::string facets{};
+  uint64_t total = 0;
+  bool exhaustive = true;
 };
 
 enum class BulkOp { kAdd, kDelete, kUpdate, kIncrement, kIncrementExisting };
@@ -215,6 +222,9 @@ class Client {
                                             bool* blocked = nullptr, Lifetime lifetime = {});
 
   Result<SearchPage> Search(const SearchRequest& request);
+  // The values of a tag that match `text` in the items with the scope's tags, as the node sent
+  // them.
+  Result<std::string> CompleteTag(std::string_view name, std::string_view text, uint64_t limit);
   Result<uint64_t> Count(std::string_view prefix);
 
   // One bulk request of a word a line, or of NDJSON. `stop`: nothing after the first bad line is
@@ -324,6 +334,9 @@ class Client {
   Result<bool> WasCreated(const Result<HttpReply>& reply, bool if_absent);
   // Records a successful response that cannot be understood as the problem.
   Status InvalidResponse(const Status& cause);
+  Status CheckContextIsObeyed();
+  // Records that the node's release lacks a feature.
+  Status Unsupported(std::string_view lack);
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   bool TryNode(HttpCall* call, const Attempts& attempts, HttpReply* reply);
   Status Reach(bool once);
@@ -355,6 +368,7 @@ class Client {
   bool unsure_ = false;    // of a write: an attempt of this call may have taken effect
   Problem problem_;
   std::string exported_generation_;
+  std::string node_with_context_;  // has passed CheckContextIsObeyed
 };
 
 }  // namespace trifecta::net

@@ -76,6 +76,8 @@ Result<std::vector<FoundItem>> ParseFoundItems(std::string_view array) {
     if (!json.ok()) return json.status();
     items.push_back({std::string((*json)["id"].string()), Strings((*json)["matched"]),
                      std::string(item), Strings((*json)["missing"]), (*json)["explain"]});
+    if (const JsonValue& meters = (*json)["distance"]; !meters.is_null())
+      items.back().meters = meters.number();
   }
   return items;
 }
@@ -279,8 +281,10 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   if (request.exact && options_.consistency.empty()) call.target += "&consistency=quorum";
   if (request.explain) call.target += "&explain=true";
   for (const std::string& tag : request.tags) AddParameter(&call, "tag", tag);
+  for (const auto& [name, value] : request.context) AddParameter(&call, name, value);
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
+  if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckContextIsObeyed());
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
   const std::string rest = WithNullFor(reply->body, values);
   const std::string_view items = JsonMember(rest, "items");
@@ -305,7 +309,47 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   }
   page.next = (*json)["next"].string();
   page.complete = (*json)["complete"].is_null() || (*json)["complete"].boolean();
+  page.facets = JsonMember(rest, "facets");
+  page.total = (*json)["total"].number();
+  page.exhaustive = page.facets.empty() || (*json)["exhaustive"].boolean();
   return page;
+}
+
+// The search route ignores unknown parameters, so only a refusal shows that a node knows one.
+Status Client::CheckContextIsObeyed() {
+  const std::string searched = node();
+  if (searched == node_with_context_) return Status::Ok();
+  const auto probe =
+      Call(MakeScopedCall("GET", "search", {{"q", ""}, {"limit", "1"}, {"near", "probe"}}), {});
+  if (probe.ok())
+    return Unsupported("which ignores places, boosts, exclusions, required tags and facets");
+  if (problem_.http_status != 400) return probe.status();
+  if (node() != searched)
+    return InvalidResponse(
+        InvalidArgument(StrCat(searched, " stopped responding during the search; retry")));
+  node_with_context_ = searched;
+  return Status::Ok();
+}
+
+Status Client::Unsupported(std::string_view lack) {
+  problem_.http_status = 400;
+  problem_.node = node();
+  problem_.code = "unsupported";
+  problem_.detail = StrCat("it runs an older release, ", lack);
+  return Fail();
+}
+
+Result<std::string> Client::CompleteTag(std::string_view name, std::string_view text,
+                                        uint64_t limit) {
+  HttpCall call =
+      MakeScopedCall("GET", "tags", {{"name", name}, {"q", text}, {"limit", StrCat(limit)}});
+  for (const std::string& tag : options_.scope.tags) AddParameter(&call, "tag", tag);
+  const auto reply = Call(std::move(call), {});
+  if (!reply.ok())
+    return problem_.code == "unsupported" ? Unsupported("which cannot complete tags")
+                                          : reply.status();
+  if (const auto json = ParseJson(reply->body); !json.ok()) return InvalidResponse(json.status());
+  return std::string(WithoutJsonSpace(reply->body));
 }
 
 Result<uint64_t> Client::Count(std::string_view prefix) {

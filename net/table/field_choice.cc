@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "net/http_text.h"
+#include "net/table/cell_list.h"
 #include "net/table/column_names.h"
 #include "storage/base/text.h"
 
@@ -39,12 +40,17 @@ class FieldChooser {
   FieldChoice Choose() {
     fields_.items = fields_.is_chosen = true;
     choice_.is_recalled = follows_;
+    SplitLocationField();
     NameNumberedColumns();
+    CheckLocationFields();
     FindSource();
     if (stored_ != nullptr) Recall();
     // Other programs write whole records too, and only by the stored fields.
     if (!follows_ || !fields_.whole_record) Guess();
     if (given_.patches) CompletePatch();
+    fields_.skips_bad_locations = given_.members[kLocationMember].empty() &&
+                                  location_.size() == 1 &&
+                                  MatchLocationName(location_[0]) == LocationName::kReserved;
     return std::move(choice_);
   }
 
@@ -115,6 +121,26 @@ class FieldChooser {
     for (auto& list : fields_.members) std::ranges::for_each(list, name);
   }
 
+  // "lat,lon" names two columns, unless one has that name.
+  void SplitLocationField() {
+    if (location_.size() != 1 || sample_.Find(location_[0]) != nullptr) return;
+    if (auto names = SplitCell(location_[0], ","); names.size() == 2) location_ = std::move(names);
+  }
+
+  void CheckLocationFields() {
+    if (location_.empty()) return;
+    const LocationName first = MatchLocationName(location_[0]);
+    if (location_.size() == 2) {
+      if (first == LocationName::kLongitude &&
+          MatchLocationName(location_[1]) == LocationName::kLatitude)
+        location_[0].swap(location_[1]);
+    } else if (first == LocationName::kLatitude || first == LocationName::kLongitude) {
+      // With a decimal comma, it would pass for both.
+      choice_.doubt = StrCat('\'', location_[0],
+                             "' is one coordinate; name the other with a second --location-field");
+    }
+  }
+
   void FindSource() {
     const auto has = [this](std::string_view name) {
       return name.empty() || sample_.Find(name) != nullptr;
@@ -173,17 +199,22 @@ class FieldChooser {
       if (is_there || MayComeLater()) list.push_back(field);
       if (is_there) continue;
       lacking = FieldPath(member, field);
-      if (adds())
-        NoteLack(lacking, StrCat("it is removed from the ", member.name, " of these items"));
+      if (!adds()) continue;
+      NoteLack(lacking, member == kLocationMember
+                            ? "the locations of these items are removed"
+                            : StrCat("it is removed from the ", member.name, " of these items"));
     }
     if (member == kValueMember) {
       fields_.is_object_value = stored_->values().size() > 1 || (given_.patches && list.empty());
     } else if (given_.patches && !lacking.empty() && !list.empty()) {
       // A patch replaces the whole member.
       if (list != std::vector{fields_.id})
-        NoteLack(lacking, StrCat("the ", member.name, " are not updated"));
+        NoteLack(lacking, StrCat("the ", member.name, member == kLocationMember ? " is" : " are",
+                                 " not updated"));
       list.clear();
       fields_.only_named[member] = true;
+    } else if (member == kLocationMember && list.size() < stored_->members[member].size()) {
+      list.clear();
     }
   }
 
@@ -211,6 +242,7 @@ class FieldChooser {
       if (!history_.keeps_ids) CheckId(*text);
     }
     GuessDetails();
+    if (location_.empty() && !fields_.only_named[kLocationMember]) GuessLocation();
   }
 
   void GuessMembers() {
@@ -242,6 +274,31 @@ class FieldChooser {
     if (history_.is_first ||
         (stored_ != nullptr && !FindName(stored_->members[kDetailsMember], sku->field).empty()))
       details.insert(details.begin(), sku->field);
+  }
+
+  void GuessLocation() {
+    const SampledColumns whole = Select([](const Column& one) { return one.has_locations; });
+    for (const Column* one : whole) {
+      const bool is_reserved = one->location_name == LocationName::kReserved &&
+                               (sample_.is_json() || one->field != "geometry");
+      const std::vector<std::string> field = {one->field};
+      if (is_reserved && (history_.is_first ||
+                          (stored_ != nullptr && stored_->members[kLocationMember] == field))) {
+        location_ = field;
+        return;
+      }
+    }
+    const auto named = [this](LocationName name) {
+      return Select(
+          [name](const Column& one) { return one.location_name == name && one.figures > 0; });
+    };
+    const SampledColumns lat = named(LocationName::kLatitude),
+                         lon = named(LocationName::kLongitude);
+    if (!whole.empty()) {
+      choice_.unread_location = {whole[0]->field};
+    } else if (!lat.empty() && !lon.empty()) {
+      choice_.unread_location = {lat[0]->field, lon[0]->field};
+    }
   }
 
   void GuessId() {
@@ -578,6 +635,7 @@ class FieldChooser {
   const Column* own_key_ = nullptr;  // KnownExport::id
   FieldChoice choice_;
   Fields& fields_ = choice_.fields;
+  std::vector<std::string>& location_ = fields_.members[kLocationMember];
 };
 
 }  // namespace

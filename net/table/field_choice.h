@@ -31,6 +31,7 @@ struct FieldChoice {
   Fields suggested{};        // with a doubt: the flags that settle it, if there are any
   bool is_recalled = false;  // see FollowsStoredFields
   bool lacks_text = false;   // the doubt is that no column has a usual name for it
+  std::vector<std::string> unread_location{};  // one field or two that seem to have locations
 };
 
 // Whether no field is named, and the sample has the stored id and, unless it patches, the text.

@@ -28,6 +28,7 @@ struct Fields {
   bool whole_record = false;          // is the value
   bool is_object_value = false;       // even one field of the value is a member of an object
   bool is_chosen = false;             // a role without a field has none, whatever the usual names
+  bool skips_bad_locations = false;   // the user did not ask for them, so they reject no record
 
   const std::vector<std::string>& values() const { return members[kValueMember]; }
   bool has_weight() const { return !weight.empty() && weight != kNoWeightField; }

@@ -102,7 +102,10 @@ Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
           found.name.find('.') != std::string_view::npos) {
         const auto all = FindMembers(members, found.name);
         if (!all.ok()) return all.status();
-        for (const std::string_view one : *all) parts.push_back({found.name, one, found.tag_name});
+        for (const std::string_view one : *all) {
+          parts.push_back({found.name, one, found.tag_name});
+          if (member.type == ItemMember::kLocation) break;
+        }
         if (!all->empty()) continue;
       }
       parts.push_back(found);

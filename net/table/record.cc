@@ -5,6 +5,7 @@
 
 #include "net/json_source.h"
 #include "net/table/cell_list.h"
+#include "net/table/location_cell.h"
 #include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -57,8 +58,9 @@ class RecordConverter {
     if (item_.text.empty() && !fields_.patches) return Status::Ok();
     for (const ItemMember& member : kItemMembers) {
       if (record_.members[member].empty() || member == kExpiresMember) continue;
-      TRIFECTA_RETURN_IF_ERROR(member.type == ItemMember::kJson ? SetJson(member)
-                                                                : SetStrings(member));
+      TRIFECTA_RETURN_IF_ERROR(member.type == ItemMember::kJson       ? SetJson(member)
+                               : member.type == ItemMember::kLocation ? SetLocation(member)
+                                                                      : SetStrings(member));
     }
     return Status::Ok();
   }
@@ -155,6 +157,21 @@ class RecordConverter {
       return time;
     }
     return std::nullopt;
+  }
+
+  Status SetLocation(const ItemMember& member) {
+    const std::vector<RecordField>& parts = record_.members[member];
+    const auto read = LocationOfFields(parts, record_.is_json, fields_.patches, note_);
+    if (read.ok()) {
+      if (const std::optional<Location> location = *read) item_.Set(member, {location->ToString()});
+      return Status::Ok();
+    }
+    std::string problem = StrCat(member.one, " in \"", parts[0].name, '"');
+    if (parts.size() > 1) StrAppend(&problem, " and \"", parts[1].name, '"');
+    StrAppend(&problem, " is invalid: ", read.status().message());
+    if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
+    note_(problem + "; such locations are skipped");
+    return Status::Ok();
   }
 
   Status SetStrings(const ItemMember& member) {

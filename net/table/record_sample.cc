@@ -131,6 +131,11 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
     column.hashes.resize(size_);
     column.hashes.push_back(HashOfCell(cell));
   }
+  if (column.location_name >= LocationName::kUsual && !column.has_locations) {
+    const RecordField field{column.field, cell};
+    const auto location = LocationOfFields({&field, 1}, false, false, [](std::string_view) {});
+    column.has_locations = location.ok() && location->has_value();
+  }
   if (column.judged == kJudgedCells) return;
   ++column.judged;
   column.bytes += cell.size();

@@ -52,6 +52,16 @@ std::vector<std::string> UnmappedTags(const Item& item, const Fields& fields) {
   return tags;
 }
 
+// One coordinate may come without the other, which the stored record has.
+Result<ItemObject> ReadGivenMembers(std::string_view object, const Fields& fields) {
+  if (fields.members[kLocationMember].empty()) return ReadWholeRecord(object, fields, false);
+  Fields rest = fields,
+         located{.word = fields.word, .id = fields.id, .items = true, .patches = true};
+  located.members[kLocationMember].swap(rest.members[kLocationMember]);
+  const Result<ItemObject> checked = ReadWholeRecord(object, located, false);
+  return checked.ok() ? ReadWholeRecord(object, rest, false) : checked.status();
+}
+
 }  // namespace
 
 Result<ItemObject> ReadWholeRecord(std::string_view object, const Fields& fields, bool needs_text,
@@ -69,7 +79,7 @@ Result<ItemObject> ReadWholeRecord(std::string_view object, const Fields& fields
 }
 
 Result<ItemObject> ReadPartialRecord(std::string_view object, const Fields& fields) {
-  Result<ItemObject> record = ReadWholeRecord(object, fields, false);
+  Result<ItemObject> record = ReadGivenMembers(object, fields);
   if (!record.ok()) return record;
   Result<std::string> members = ParseValue(object, kValueMember);
   if (!members.ok()) return members.status();

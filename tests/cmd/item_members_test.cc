@@ -74,8 +74,8 @@ TEST_CASE("every item member is loaded and synced from a dump, and by its flag")
     for (const char* mode : {"--items", "--sync"}) {
       CAPTURE(mode);
       CHECK(c.After({"load", mode}, c.Line("b")) == c.Line("b"));
-      CHECK(c.After({"load", mode, c.ColumnX()}, StrCat("id,text,x\n1,lamp,", c.Text("c"), '\n')) ==
-            c.Line("c"));
+      CHECK(c.After({"load", mode, c.ColumnX()},
+                    StrCat("id,text,x\n1,lamp,\"", c.Text("c"), "\"\n")) == c.Line("c"));
       CHECK(c.After({"load", mode, c.ColumnX()},
                     StrCat(R"({"id":1,"name":"lamp","x":")", c.Text("d"), "\"}")) == c.Line("d"));
     }

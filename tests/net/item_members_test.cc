@@ -6,6 +6,7 @@
 
 #include "net/item_patch.h"
 #include "net/protocol_version.h"
+#include "net/table/record_writes.h"
 #include "storage/base/remembered.h"
 #include "tests/support/catch.h"
 #include "tests/support/member_samples.h"
@@ -62,6 +63,7 @@ TEST_CASE("Every item member needs a text, and is refused by name if it is too l
     CAPTURE(member.name);
     if (member == kExpiresMember) continue;  // an increment may have it alone
     CHECK_FALSE(ParseItemObject(StrCat(R"({"id":7,)", test::MemberJson(member, "b"), "}")).ok());
+    if (member == kLocationMember) continue;  // has a fixed size
     const std::string text(member.string_bytes_max + 1, 'b');
     const std::string json = StrCat(R"({"id":7,"text":"a",)", test::MemberJson(member, text), "}");
     CHECK(ParseItemObject(json).status().message().starts_with(member.one));
@@ -107,6 +109,66 @@ TEST_CASE("A body with tagged fields has the golden bytes, and they are read") {
   CHECK(item.Get(UnlistedMember(102, ItemMember::kString)).empty());
   CHECK(HalfLifeOf(golden) == 60);
   CHECK(TextLengthOf("7", golden) == 4);
+}
+
+TEST_CASE("A body with a location has the golden bytes, and they are read") {
+  std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-location", std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  const auto object = ParseItemObject(
+      R"({"id":7,"text":"Sydney","location": { "lon": 1.5120732e2 , "lat": -33.86785 } })");
+  REQUIRE(object.ok());
+  CHECK(EncodeItem(object->item).bytes() == golden);
+  CHECK(ItemView("7", golden).location() == Location{-338'678'500, 1'512'073'200});
+}
+
+TEST_CASE("An item or patch with an invalid location is refused by name") {
+  for (const char* location :
+       {"{}", "[1,2]", R"("1,2")", "5", R"({"lat":1})", R"({"lat":1,"lng":2})",
+        R"({"lat":1,"lat":2})", R"({"lat":1,"lon":2,"alt":3})", R"({"lat":"1","lon":2})",
+        R"({"lat":null,"lon":2})", R"({"lat":90.1,"lon":2})", R"({"lat":1,"lon":-181})"}) {
+    const std::string json = StrCat(R"({"id":7,"text":"a","location":)", location, "}");
+    CAPTURE(json);
+    CHECK(ParseItemObject(json).status().message().starts_with(R"("location")"));
+    CHECK(ParseItemPatch(json).status().code() == StatusCode::kInvalidItem);
+  }
+}
+
+TEST_CASE("The location of a record is read in the forms that other programs write") {
+  const Fields fields = FieldsOfSetting(R"({"text":"name","location":"at"})");
+  const auto read = [&](const char* json) {
+    const auto record = ReadWholeRecord(StrCat(R"({"name":"a","at":)", json, "}"), fields, true);
+    return record.ok() ? StrJoin(record->item.Get(kLocationMember), "") : "invalid";
+  };
+  for (const char* json :
+       {R"("-33.5,70.25")", R"(" -33.5 , 70.25")", R"("-33,5;70,25")", R"("-33,5, 70,25")",
+        R"("\u221233,5 70,25")", R"("33.5° S, 70.25° E")", "\"(-33.5, 70.25)\"",
+        "\"SRID=4326;POINT (70.25 -33.5)\"", "[-33.5, 70.25]",
+        R"({"Latitude":"-33.5","Longitude":{"$numberDouble":"70.25"}})",
+        R"([ {"lat":-33.5,"lng":70.25}, {"lat":1,"lng":2}])",
+        R"({"type": "Point", "coordinates": [ 70.25, -33.5, 9 ]})"}) {
+    CAPTURE(json);
+    CHECK(read(json) == "-33.5,70.25");
+  }
+  for (const char* json : {"null", R"("")", R"("NULL")", "{}", "[ ]", R"({"lat":null,"lng":null})",
+                           R"({"type":"LineString","coordinates":[[1,2],[3,4]]})"}) {
+    CAPTURE(json);
+    CHECK(read(json).empty());
+  }
+  for (const char* json : {"48.1", "true", R"("New York")", R"("1,2,3")", R"("91,0")", R"("inf,0")",
+                           R"("70 E, 33 S")", "[1]", "[[1],[2]]", R"({"lat":1})", R"({"x":1})"}) {
+    CAPTURE(json);
+    CHECK(read(json) == "invalid");
+  }
+}
+
+TEST_CASE("A partial record may move one coordinate, which is checked before the merge") {
+  const Fields fields =
+      FieldsOfSetting(R"({"id":"id","text":"name","location":["y","x"],"value":"*"})");
+  const Item stored = ReadWholeRecord(R"({"id":1,"name":"a","y":1,"x":2})", fields, true)->item;
+  CHECK(ReadPartialRecord(R"({"id":1,"name":"b","y":3})", fields).ok());
+  CHECK_FALSE(ReadPartialRecord(R"({"id":1,"y":91})", fields).ok());
+  CHECK(MergeRecord(stored, R"({"y":3})", fields)->Get(kLocationMember).at(0) == "3,2");
+  CHECK(MergeRecord(stored, R"({"y":null,"x":null})", fields)->fields.empty());
 }
 
 TEST_CASE("Patches and blocks keep the unknown fields of a body") {

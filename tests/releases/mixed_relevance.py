@@ -46,6 +46,7 @@ def check_spellings(node: Node) -> None:
 def require_language_refused(node: Node) -> None:
     """Before the switch, no node may store what the old release cannot obey."""
     for method, path, body in (("PATCH", PATH, '{"language":"de"}'),
+                               ("PATCH", f"{PATH}/items/0", '{"location":{"lat":1,"lon":2}}'),
                                ("PUT", f"{PATH}/synonyms", '{"synonyms":[["&","and"]]}')):
         status = node.request(method, path, body, JSON).status
         require(status in (400, 422, 503), f"{body} on {node.name} returned {status}")
