@@ -30,20 +30,28 @@ bool MayRunTogether(const QueryWord& left, const QueryWord& right) {
          EndsWithDigit(left) == IsAsciiDigit(right.letters[0]);
 }
 
+// Of three or more terms, the one that is half as long again as any other; else their number.
+size_t LongTermOf(std::span<const QueryWord> terms) {
+  if (terms.size() < 3) return terms.size();
+  const auto length = [](const QueryWord& term) { return CountCharacters(term.letters); };
+  const auto longest = std::ranges::max_element(terms, {}, length);
+  const auto is_close = [most = length(*longest)](size_t other) { return 3 * other > 2 * most; };
+  return std::ranges::count_if(terms, is_close, length) == 1 ? longest - terms.begin()
+                                                             : terms.size();
+}
+
 class ReadingLister {
  public:
   ReadingLister(std::string_view text, const RelevanceOptions* options)
-      : text_(text), options_(*options) {
+      : text_(text), options_(*options), terms_(WordsOf(text, options->language.simplifies_han)) {
     constexpr size_t kUsualReadings = 10;
-    TextParts parts(options_.language.simplifies_han);
-    parts.Assign({&text, 1});
-    terms_.reserve(parts.parts().size());
-    ungrouped_.reserve(parts.parts().size());
-    for (const TextPart& part : parts.parts()) {
-      if (part.begins < TextPart::kWord) continue;
-      terms_.push_back(WordAt(text, parts, part));
-      ungrouped_.push_back(WordAt(text, parts, part, false));
-    }
+    if (std::ranges::any_of(terms_,
+                            [](const QueryWord& word) { return word.spelled() != word.letters; }))
+      ungrouped_ = WordsOf(text, options_.language.simplifies_han, false);
+    if (terms_.size() > 1 && !terms_.back().unspaced && IsValidUtf8(text) &&
+        WithoutOpenSyllable(text) != text)
+      list_.optional_term = terms_.size() - 1;
+    list_.long_term = LongTermOf(terms_);
     list_.terms = terms_.size();
     list_.readings.reserve(kUsualReadings * terms_.size() + 2 * options_.synonyms.size());
     list_.words.reserve(list_.readings.capacity());
@@ -57,7 +65,7 @@ class ReadingLister {
       AddOtherForms(has_rivals ? kLooseCost : 0);
       AddCorrections();
       if (!options_.match_all) AddPartial();
-      if (!has_rivals) AddSpellings(ungrouped_[first_]);
+      if (!has_rivals) AddSpellings(Ungrouped(first_));
       AddSpellingsOfSeveral();
     }
     for (const RelevanceOptions::Synonym& synonym : options_.synonyms) AddSynonym(synonym);
@@ -71,6 +79,9 @@ class ReadingLister {
   using enum Reading::Ending;
 
   const QueryWord& term() const { return terms_[first_]; }
+  const QueryWord& Ungrouped(size_t i) const {
+    return ungrouped_.empty() ? terms_[i] : ungrouped_[i];
+  }
 
   Reading& Add(Reading::Kind kind, unsigned cost) {
     return list_.readings.emplace_back(Reading{kind, cost, first_, end_, first_});
@@ -99,6 +110,8 @@ class ReadingLister {
         ++prefix.places_min;
     }
     prefix.may_be_loose = prefix.places_min > 1 || term().has_digits();
+    // An unfinished kana must not favor whichever Latin words begin with it.
+    if (first_ == list_.optional_term) prefix.ending = kWithWord;
     return prefix;
   }
 
@@ -174,10 +187,10 @@ class ReadingLister {
 
   void AddSpellingsOfSeveral() {
     constexpr size_t kCharactersMax = 20;  // of more than two terms
-    QueryWord word = ungrouped_[first_];
+    QueryWord word = Ungrouped(first_);
     std::string with_points = word.spelled();  // "php8 2" is also php8.2
-    while (end_ < terms_.size() && MayRunTogether(word, ungrouped_[end_])) {
-      const QueryWord& next = ungrouped_[end_++];
+    while (end_ < terms_.size() && MayRunTogether(word, Ungrouped(end_))) {
+      const QueryWord& next = Ungrouped(end_++);
       if (word.has_digits() || next.has_digits()) word.spelling = word.spelled() + next.spelled();
       with_points.append(EndsWithDigit(word) ? "." : "").append(next.spelled());
       word.letters += next.letters;
@@ -196,6 +209,8 @@ class ReadingLister {
     end_ = terms_.size();
     if (end_ < 2 || end_ > kRelatedTermsMax) return;
     for (const size_t first : {0, 1}) {
+      // The long term says too much to be an extra one.
+      if (list_.long_term == (first == 0 ? end_ - 1 : 0)) continue;
       const std::span name = std::span(terms_).subspan(first, end_ - 1);
       size_t characters = 0;
       for (const QueryWord& word : name) characters += CountCharacters(word.letters);

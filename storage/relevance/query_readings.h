@@ -32,6 +32,8 @@ struct RelevanceOptions {
 
 struct QueryReadings {
   size_t terms = 0;
+  // See RelevanceQuery::FactorFor and IsOptional. Past the terms if there is none.
+  size_t long_term = 0, optional_term = SIZE_MAX;
   std::vector<QueryWord> words;   // the terms, then the other words of readings
   std::vector<Reading> readings;  // in no order
 };

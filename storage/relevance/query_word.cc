@@ -17,15 +17,6 @@ constexpr Inflection kInflections[] = {
     {"lf", "lves", 4}, {"ives", "ife", 5}, {"ife", "ives", 4}, {"rves", "rf", 7}, {"rf", "rves", 5},
 };
 
-}  // namespace
-
-QueryWord QueryWord::WithEnding(size_t cut, std::string_view ending) const {
-  QueryWord other = *this;
-  other.letters.replace(letters.size() - cut, cut, ending);
-  if (has_digits()) other.spelling.replace(spelling.size() - cut, cut, ending);
-  return other;
-}
-
 QueryWord WordAt(std::string_view text, const TextParts& parts, const TextPart& part,
                  bool with_grouping) {
   const std::string_view letters = parts.Letters(part, part.word_end);
@@ -38,13 +29,22 @@ QueryWord WordAt(std::string_view text, const TextParts& parts, const TextPart& 
           text.substr(begin, end - begin), part.unspaced, part.follows_point};
 }
 
-std::vector<QueryWord> WordsOf(std::string_view text, bool simplifies_han) {
+}  // namespace
+
+QueryWord QueryWord::WithEnding(size_t cut, std::string_view ending) const {
+  QueryWord other = *this;
+  other.letters.replace(letters.size() - cut, cut, ending);
+  if (has_digits()) other.spelling.replace(spelling.size() - cut, cut, ending);
+  return other;
+}
+
+std::vector<QueryWord> WordsOf(std::string_view text, bool simplifies_han, bool with_grouping) {
   TextParts parts(simplifies_han);
   parts.Assign({&text, 1});
   std::vector<QueryWord> words;
   words.reserve(parts.parts().size());
   for (const TextPart& part : parts.parts()) {
-    if (part.begins >= TextPart::kWord) words.push_back(WordAt(text, parts, part));
+    if (part.begins >= TextPart::kWord) words.push_back(WordAt(text, parts, part, with_grouping));
   }
   return words;
 }

@@ -25,10 +25,8 @@ struct QueryWord {
   QueryWord WithEnding(size_t cut, std::string_view ending) const;
 };
 
-// `parts` has the text, and `part` begins a word.
-QueryWord WordAt(std::string_view text, const TextParts& parts, const TextPart& part,
-                 bool with_grouping = true);
-std::vector<QueryWord> WordsOf(std::string_view text, bool simplifies_han = false);
+std::vector<QueryWord> WordsOf(std::string_view text, bool simplifies_han = false,
+                               bool with_grouping = true);
 
 // By the rules of English: its singulars, and those plurals that do not begin with it.
 std::vector<QueryWord> InflectionsOf(const QueryWord& word);

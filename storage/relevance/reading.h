@@ -47,6 +47,10 @@ struct Reading {
   // Where the match of one of its words ends. Text without spaces shows no ends of words.
   Ending EndingOf(const QueryWord& word) const { return word.unspaced ? kAnywhere : ending; }
   unsigned typo_count() const { return kind == kTypo || kind == kSynonym ? cost / kCostUnit : 0; }
+  // What decides its matches besides its kind and words, as one number.
+  unsigned rules() const {
+    return ((typo_count() * 4 + ending) * kPlacesMax + places_min - 1) * 2 + (may_be_loose ? 1 : 0);
+  }
   bool is_of_one_term() const { return end == first + 1; }
   bool applies_to_details() const { return kind == kPrefix || kind == kPlural || kind == kArticle; }
   // Whether a partial match, which is cheaper, takes its places and factors from this one.

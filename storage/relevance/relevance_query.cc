@@ -18,39 +18,16 @@ bool IsOneLetter(std::string_view letters) {
   return CountCharacters(letters) == 1 && !BeginsUnspaced(letters);
 }
 
-// Of three or more terms, the one that is half as long again as any other; else their number.
-size_t LongTermOf(std::span<const QueryWord> terms) {
-  if (terms.size() < 3) return terms.size();
-  const auto length = [](const QueryWord& term) { return CountCharacters(term.letters); };
-  const auto longest = std::ranges::max_element(terms, {}, length);
-  const auto is_close = [most = length(*longest)](size_t other) { return 3 * other > 2 * most; };
-  return std::ranges::count_if(terms, is_close, length) == 1 ? longest - terms.begin()
-                                                             : terms.size();
-}
-
 }  // namespace
 
 RelevanceQuery::RelevanceQuery(std::string_view text, RelevanceOptions options)
-    : options_(std::move(options)),
-      decay_(options_.half_life_seconds),
-      ends_in_open_syllable_(IsValidUtf8(text) && WithoutOpenSyllable(text) != text) {
+    : options_(std::move(options)), decay_(options_.half_life_seconds) {
   constexpr size_t kEqualCharactersMin = 3;
   QueryReadings list = ReadingsOf(text, options_);
   terms_ = list.terms;
   words_ = std::move(list.words);
-  long_term_ = LongTermOf(terms());
-  ends_in_open_syllable_ &= terms_ > 1 && !terms().back().unspaced;
-  // The long term says too much to be an extra one.
-  std::erase_if(list.readings, [this](const Reading& reading) {
-    return reading.kind == Reading::kName && long_term_ < terms_ &&
-           std::ranges::count(WordsIn(reading), words_[long_term_].letters, &QueryWord::letters) ==
-               0;
-  });
-  // An unfinished kana must not favor whichever Latin words begin with it.
-  for (Reading& reading : list.readings) {
-    if (reading.kind == Reading::kPrefix && IsOptional(reading.first))
-      reading.ending = Reading::kWithWord;
-  }
+  long_term_ = list.long_term;
+  optional_term_ = list.optional_term;
   SetReadings(std::move(list.readings));
   FindRepeatedReadings();
   GroupReadings();
@@ -89,8 +66,7 @@ void RelevanceQuery::SetReadings(std::vector<Reading> readings) {
 
 void RelevanceQuery::FindRepeatedReadings() {
   const auto rules_of = [](const Reading& reading) {
-    return std::tuple(reading.kind, reading.cost, reading.ending, reading.places_min,
-                      reading.may_be_loose, reading.end - reading.first);
+    return std::tuple(reading.kind, reading.cost, reading.rules(), reading.end - reading.first);
   };
   const auto text_of = [](const QueryWord& word) {
     return std::tie(word.spelled(), word.follows_point);

@@ -44,7 +44,7 @@ class RelevanceQuery {
   size_t missing_max() const;
   // Whether the term is what an input method shows of an unfinished kana, as in かめr. It may also
   // be a word, as in ノートpc, so an item without it pays kSpellingCost, but does not lack it.
-  bool IsOptional(size_t term) const { return ends_in_open_syllable_ && term + 1 == terms_; }
+  bool IsOptional(size_t term) const { return term == optional_term_; }
   // An item that lacks terms must match some such terms: "the" or one letter says nothing about it.
   bool IsSignificant(size_t first, size_t end) const;
   // kLongTerm if one of these terms is much longer than the others, which tends to be
@@ -72,8 +72,7 @@ class RelevanceQuery {
   RelevanceOptions options_;
   Decay decay_;
   std::vector<QueryWord> words_;  // the terms, then the other words of readings
-  size_t terms_ = 0, long_term_ = 0;
-  bool ends_in_open_syllable_;
+  size_t terms_ = 0, long_term_ = 0, optional_term_ = 0;
   std::vector<Reading> readings_;
   std::vector<ReadingGroup> groups_;
   Factor exact_factor_ = kExact;

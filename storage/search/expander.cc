@@ -28,10 +28,9 @@ ExpansionPtr Expander::Find(const auto& fill) {
 
 ExpansionPtr Expander::Expand(const Reading& reading, bool in_details) {
   BeginKey(reading.kind);
-  unsigned rules =
-      (reading.typo_count() * 4 + reading.ending) * Reading::kPlacesMax + reading.places_min - 1;
-  for (const bool rule : {in_details, reading.may_be_loose, reading.is_of_one_term(),
-                          query_.IsAsTyped(reading), reading.initials.empty()})
+  unsigned rules = reading.rules();
+  for (const bool rule :
+       {in_details, reading.is_of_one_term(), query_.IsAsTyped(reading), reading.initials.empty()})
     rules = 2 * rules + (rule ? 1 : 0);
   PutVarint(&key_, rules);
   // The letters come last, so that the key of an earlier keystroke is a prefix of this one.

@@ -69,7 +69,7 @@ void FormFinder::AddFactors(std::string_view first, std::string_view last, Form*
   auto& features = form->features;
   Append(kStartTokenMark, first, Reading::kAnywhere);
   features[kBeginsText] = TakeFeature();
-  if (!form->is_whole && features[kWhole] == nullptr) return;
+  if (form->may_be_any_name || (!form->is_whole && features[kWhole] == nullptr)) return;
   Append(kAliasTokenMark, first, Reading::kWithWord);
   features[kBeginsAlias] = TakeFeature();
   Append(kEndTokenMark, last, Reading::kWithWord);
@@ -117,9 +117,9 @@ Expansion::Form FormFinder::OfWords(const Reading& reading) {
     }
   }
   form.features[kMatches] = Feature::AllOf(std::move(all), form.words);
-  if (reading.kind != Reading::kSynonym) AddFactors(words[0].letters, last.letters, &form);
   // Several words need not be whole, so the tokens of names do not apply.
   form.may_be_any_name = words.size() > 1;
+  if (reading.kind != Reading::kSynonym) AddFactors(words[0].letters, last.letters, &form);
   return form;
 }
 
