@@ -1,7 +1,10 @@
 #include "daemon/algolia/filters.h"
 
 #include <algorithm>
+#include <cmath>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -10,23 +13,35 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_request.h"
 #include "storage/base/item.h"
-#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
 
-constexpr std::string_view kTagsAttribute = "_tags";
-
-Status NegationError() { return InvalidArgument("negation is not supported"); }
-
-Status AddTag(std::string_view attribute, std::string_view value, Clause* clause) {
+Status AddFilter(std::string_view attribute, std::string_view value, bool is_negated,
+                 Clauses* clauses) {
+  using enum storage::Clause::Kind;
+  if (attribute == "objectID") {
+    if (!is_negated) return InvalidArgument("objectID can only be excluded; filter by tags");
+    clauses->push_back({kNoId, {std::string(value)}});
+    return Status::Ok();
+  }
   if (attribute.empty() || value.empty()) return InvalidArgument("expected name:value");
-  if (attribute == "objectID") return InvalidArgument("only tags can be filtered, not objectID");
-  std::string tag =
+  const std::string tag =
       attribute == kTagsAttribute ? std::string(value) : StrCat(attribute, "=", value);
   if (const Status valid = ValidateTag(tag); !valid.ok()) return InvalidArgument(valid.message());
-  clause->insert(std::move(tag));
+  clauses->push_back({is_negated ? kNoTag : kAnyTag, {tag}});
+  return Status::Ok();
+}
+
+Status AddAlternatives(Clauses alternatives, Clauses* clauses) {
+  if (alternatives.empty()) return Status::Ok();
+  Clause& any = clauses->emplace_back(Clause{alternatives[0].kind});
+  for (Clause& one : alternatives) {
+    any.strings.merge(one.strings);
+    if (one.kind != any.kind || (any.kind != storage::Clause::kAnyTag && any.strings.size() > 1))
+      return InvalidArgument("a negation cannot be joined by OR; join it by AND");
+  }
   return Status::Ok();
 }
 
@@ -75,8 +90,7 @@ class ExpressionParser {
     if (ors == 0) {
       std::ranges::move(own, std::back_inserter(*clauses));
     } else if (ors + 1 == operands && own.size() == operands) {
-      Clause& any = clauses->emplace_back();
-      for (Clause& one : own) any.merge(one);
+      return AddAlternatives(std::move(own), clauses);
     } else {
       return InvalidArgument("AND and OR can be combined only as in (a:1 OR a:2) AND b:3");
     }
@@ -84,8 +98,10 @@ class ExpressionParser {
   }
 
   Status Operand(unsigned depth, Clauses* clauses) {
-    if (Take("NOT") || Take('-')) return NegationError();
+    const bool is_negated = Take("NOT");
+    if (rest_.starts_with('-')) return Expected("quotes, or NOT for a negation,");
     if (Take('(')) {
+      if (is_negated) return InvalidArgument("NOT applies to one filter, not to parentheses");
       if (depth == kDepthMax) return InvalidArgument("parentheses are nested too deeply");
       TRIFECTA_RETURN_IF_ERROR(Expression(depth + 1, clauses));
       return Take(')') ? Status::Ok() : Expected("AND, OR or ')'");
@@ -93,14 +109,14 @@ class ExpressionParser {
     std::string attribute(kTagsAttribute), value;
     TRIFECTA_RETURN_IF_ERROR(Text(&value));
     if (Take(':')) {
-      if (rest_.starts_with('-')) return Expected("quotes, since negation is not supported,");
+      if (rest_.starts_with('-')) return Expected("quotes, or NOT for a negation,");
       attribute = std::exchange(value, {});
       TRIFECTA_RETURN_IF_ERROR(Text(&value));
     }
     if (Take("TO") || Take('<') || Take('>') || Take('=') || Take('!')) {
       return InvalidArgument("numeric comparisons and scores are not supported; use name:value");
     }
-    return AddTag(attribute, value, &clauses->emplace_back());
+    return AddFilter(attribute, value, is_negated, clauses);
   }
 
   Status Text(std::string* text) {
@@ -124,27 +140,46 @@ class ExpressionParser {
   std::string_view rest_;
 };
 
-Status AddListed(const net::JsonValue& filter, FilterList kind, Clause* clause) {
-  std::string_view attribute = kTagsAttribute, value = filter.string();
+Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
+  std::string_view attribute = kTagsAttribute, value = filter;
   if (value.empty()) return InvalidArgument("expected a list of strings, or of lists of strings");
   if (kind == FilterList::kFacets) {
     attribute = value.substr(0, value.find(':'));
     value.remove_prefix(std::min(value.size(), attribute.size() + 1));
   }
-  if (attribute.starts_with('-') || value.starts_with('-')) return NegationError();
+  std::string_view& signed_part = attribute.starts_with('-') ? attribute : value;
+  const bool is_negated = signed_part.starts_with('-');
+  if (is_negated) signed_part.remove_prefix(1);
   if (value.starts_with("\\-")) value.remove_prefix(1);
-  return AddTag(attribute, value, clause);
+  return AddFilter(attribute, value, is_negated, clauses);
 }
 
 Status AddListedClause(const net::JsonValue& any, FilterList kind, Clauses* clauses) {
-  Clause clause;
+  Clauses alternatives;
   if (!std::holds_alternative<net::JsonValue::Array>(any.value_)) {
-    TRIFECTA_RETURN_IF_ERROR(AddListed(any, kind, &clause));
+    TRIFECTA_RETURN_IF_ERROR(AddListed(any.string(), kind, &alternatives));
   }
   for (const net::JsonValue& one : any.array())
-    TRIFECTA_RETURN_IF_ERROR(AddListed(one, kind, &clause));
-  if (!clause.empty()) clauses->push_back(std::move(clause));
-  return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(AddListed(one.string(), kind, &alternatives));
+  return AddAlternatives(std::move(alternatives), clauses);
+}
+
+// Tags by falling score, which is -1 for a negation.
+using ScoredTags = std::multimap<int64_t, std::string, std::greater<>>;
+
+void AddScoredTag(std::string_view filter, ScoredTags* tags) {
+  constexpr std::string_view kScore = "<score=";
+  int64_t score = 1;
+  if (const size_t at = filter.rfind(kScore); at != filter.npos && filter.ends_with('>')) {
+    filter.remove_suffix(1);
+    score = ParseDecimal<int64_t>(filter.substr(at + kScore.size())).value_or(0);
+    filter = filter.substr(0, at);
+  }
+  Clauses parsed;
+  if (score <= 0 || !AddListed(filter, FilterList::kFacets, &parsed).ok()) return;
+  const auto& [kind, strings] = parsed[0];
+  if (kind != storage::Clause::kNoId)
+    tags->emplace(kind == storage::Clause::kNoTag ? -1 : score, *strings.begin());
 }
 
 }  // namespace
@@ -170,28 +205,54 @@ Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* cla
   return Status::Ok();
 }
 
-Result<std::vector<std::string>> TagsOfClauses(Clauses clauses) {
-  std::ranges::sort(clauses, {}, [](const Clause& clause) { return clause.size(); });
-  std::map<std::string_view, const Clause*> narrowest;
-  std::vector<std::string> tags;
+Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {
+  std::ranges::stable_sort(clauses, {}, [](const Clause& clause) { return clause.strings.size(); });
+  std::vector<storage::Clause> kept;
+  std::map<storage::Clause::Kind, size_t> strings;
   for (const Clause& clause : clauses) {
-    const std::string_view name = NameOfTag(*clause.begin());
-    for (const std::string& tag : clause) {
-      if (NameOfTag(tag) == name) continue;
-      return InvalidArgument(StrCat("OR between different names is not supported: ", Shown(name),
-                                    " and ", Shown(NameOfTag(tag))));
-    }
-    const auto [other, is_first] = narrowest.emplace(name, &clause);
-    if (is_first) {
-      tags.insert(tags.end(), clause.begin(), clause.end());
-    } else if (!std::ranges::includes(clause, *other->second)) {  // else the other one implies it
-      return InvalidArgument(
-          StrCat("AND between values of one name is not supported: ", Shown(name)));
+    const auto implies_it = [&](const storage::Clause& other) {
+      return other.kind == clause.kind && std::ranges::includes(clause.strings, other.strings);
+    };
+    // A visitor's recent search may be a text that no entry can have as its id.
+    if ((clause.kind == storage::Clause::kNoId && !ValidateItemId(*clause.strings.begin()).ok()) ||
+        std::ranges::any_of(kept, implies_it))
+      continue;
+    kept.push_back({clause.kind, {clause.strings.begin(), clause.strings.end()}});
+    strings[clause.kind] += clause.strings.size();
+    if (strings[clause.kind] > kTagParametersMax) {
+      return InvalidArgument(StrCat("the filters ",
+                                    clause.kind == storage::Clause::kAnyTag ? "select" : "exclude",
+                                    " more than ", kTagParametersMax, " values"));
     }
   }
-  if (tags.size() <= kTagParametersMax) return tags;
-  return InvalidArgument(
-      StrCat("the filters have ", tags.size(), " values, and the limit is ", kTagParametersMax));
+  return kept;
+}
+
+// Algolia sorts by the score before the weight, so the factors are as far apart as they can be.
+std::vector<storage::Clause> BoostsOf(const net::JsonValue& list) {
+  if (list.string().starts_with('[')) {
+    const Result<net::JsonValue> parsed = net::ParseJson(list.string());
+    return parsed.ok() ? BoostsOf(*parsed) : std::vector<storage::Clause>();
+  }
+  ScoredTags tags;
+  AddScoredTag(list.string(), &tags);
+  for (const net::JsonValue& any : list.array()) {
+    AddScoredTag(any.string(), &tags);
+    for (const net::JsonValue& one : any.array()) AddScoredTag(one.string(), &tags);
+  }
+  while (tags.size() > storage::kBoostsMax) tags.erase(std::prev(tags.end()));
+  std::set<int64_t> scores;
+  for (const auto& [score, tag] : tags) scores.insert(score);
+  scores.erase(-1);
+  std::vector<storage::Clause> boosts;
+  boosts.reserve(tags.size());
+  for (const auto& [score, tag] : tags) {
+    const auto rank = static_cast<double>(std::distance(scores.begin(), scores.upper_bound(score)));
+    boosts.push_back(storage::Clause::Boost(
+        tag, score < 0 ? storage::kBoostMin
+                       : std::pow(storage::kBoostMax, rank / static_cast<double>(scores.size()))));
+  }
+  return boosts;
 }
 
 }  // namespace trifecta::daemon::algolia

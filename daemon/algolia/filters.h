@@ -1,5 +1,5 @@
-// From Algolia's three forms of filter to the `tag` parameters of a search, which mean OR within a
-// name and AND between names. Every other filter is kInvalidArgument.
+// From Algolia's forms of filter to the clauses of a search. A filter that they cannot express is
+// kInvalidArgument.
 #pragma once
 
 #include <set>
@@ -9,20 +9,31 @@
 
 #include "net/json.h"
 #include "storage/base/status.h"
+#include "storage/search/clause.h"
 
 namespace trifecta::daemon::algolia {
 
-// An item must have a tag of each clause.
-using Clause = std::set<std::string>;
+// The attribute that stands for the tags without a name.
+inline constexpr std::string_view kTagsAttribute = "_tags";
+
+// An item must have one of the tags, or else must lack one tag or id.
+struct Clause {
+  storage::Clause::Kind kind = storage::Clause::kAnyTag;
+  std::set<std::string> strings{};
+};
 using Clauses = std::vector<Clause>;
 
-// `filters`: an expression such as (vendor:acme OR vendor:"Big Co") AND sale.
+// `filters`: an expression such as (vendor:acme OR vendor:"Big Co") AND NOT sale.
 Status ParseFilterExpression(std::string_view text, Clauses* clauses);
 
 enum class FilterList { kFacets, kTags };
 // `facetFilters` or `tagFilters`: a list whose inner lists mean OR, its JSON text, or one filter.
 Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* clauses);
 
-Result<std::vector<std::string>> TagsOfClauses(Clauses clauses);
+// Omits the clauses that others imply, and checks the limits.
+Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);
+
+// `optionalFilters`. These rule nothing out, so whatever is not a tag is skipped.
+std::vector<storage::Clause> BoostsOf(const net::JsonValue& list);
 
 }  // namespace trifecta::daemon::algolia

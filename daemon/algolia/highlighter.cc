@@ -63,6 +63,12 @@ void Highlighter::Append(std::string_view text, size_t words, std::string* json)
   json->push_back('}');
 }
 
+std::string_view Highlighter::Mark(std::string_view text) {
+  marked_.clear();
+  AppendMarked(matcher_.Mark(text), text);
+  return marked_;
+}
+
 std::string_view Highlighter::SnippetOf(std::string_view text, Pieces pieces, size_t words) {
   SplitSnippetWords(text, &words_);
   if (words_.size() <= words) return text;

@@ -28,6 +28,8 @@ class Highlighter {
 
   // Appends {"value":...}: a highlight for Attributes::kWhole, and otherwise a snippet.
   void Append(std::string_view text, size_t words, std::string* json);
+  // Only the value of a highlight. Valid until the next call.
+  std::string_view Mark(std::string_view text);
 
  private:
   using Pieces = std::span<const std::string_view>;  // of a text; every second one matched

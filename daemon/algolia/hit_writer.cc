@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <optional>
 
 #include "daemon/algolia/json_cursor.h"
 #include "net/json.h"
@@ -12,10 +13,18 @@ namespace {
 
 constexpr std::string_view kQuotedObjectId = R"("objectID")";
 
+// Without the closing brace.
+std::string OpenGeoloc(const Location& location) {
+  return StrCat(R"({"lat":)", FormatDegrees(location.lat), R"(,"lng":)",
+                FormatDegrees(location.lon));
+}
+
 }  // namespace
 
 HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, std::string* json)
     : has_whole_records_(query.has_whole_records),
+      has_ranking_info_(query.has_ranking_info),
+      clauses_(terms.parsed->clauses()),
       json_(*json),
       highlighter_(query, terms),
       retrieved_(&query.retrieved, nullptr, json),
@@ -35,7 +44,16 @@ void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Gra
   highlighter_.BeginEntry(item, grading);
   AppendMarkedMembers(R"("_highlightResult")", &highlighted_);
   AppendMarkedMembers(R"("_snippetResult")", &snippeted_);
+  if (has_ranking_info_) AppendRankingInfo(item);
   json_.back() = '}';
+}
+
+void HitWriter::AppendRankingInfo(const ItemView& item) {
+  const std::optional<Location> location = item.location();
+  const std::optional<uint64_t> meters = clauses_.MetersTo(item);
+  if (!location || !meters) return;
+  StrAppend(&json_, R"("_rankingInfo":{"geoDistance":)", *meters, R"(,"matchedGeoLocation":)",
+            OpenGeoloc(*location), R"(,"distance":)", *meters, "}},");
 }
 
 void HitWriter::ListMembers(const ItemView& item, uint64_t weight) {
@@ -49,11 +67,13 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight) {
                                 {R"("weight")", weight_},
                                 {R"("_tags")", tags_, false}}};
   members_.clear();
+  std::optional<Location> location = item.location();
   for (JsonCursor from(item.value().starts_with('{') ? item.value() : ""); from.NextPart();) {
     const Member member{from.TakeName(), from.TakeValue()};
     const std::string_view name = UnquoteJson(member.quoted_name, &unquoted_);
     // Widgets treat these as HTML, so a value must not supply them.
     if (name == "_highlightResult" || name == "_snippetResult") continue;
+    if (name == "_geoloc") location.reset();
     const auto same = std::ranges::find(own, name, [](const Member& one) {
       return one.quoted_name.substr(1, one.quoted_name.size() - 2);
     });
@@ -64,6 +84,10 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight) {
     }
   }
   members_.insert(members_.end(), own.begin(), own.end());
+  if (location) {
+    location_ = OpenGeoloc(*location) + '}';
+    members_.push_back({R"("_geoloc")", location_, false});
+  }
   // Algolia's plugin for query suggestions reads this name.
   if (item.value().empty()) members_.push_back({R"("query")", text_});
 }

@@ -33,14 +33,16 @@ class HitWriter {
 
   // Sets `members_`.
   void ListMembers(const ItemView& item, uint64_t weight);
+  void AppendRankingInfo(const ItemView& item);
   void AppendMarkedMembers(std::string_view quoted_name, Projection* projection);
 
-  const bool has_whole_records_;
+  const bool has_whole_records_, has_ranking_info_;
+  const storage::Clauses& clauses_;
   std::string& json_;
   Highlighter highlighter_;
   Projection retrieved_, highlighted_, snippeted_;
   std::vector<Member> members_;
-  std::string id_, text_, weight_, tags_;  // of the entry, as JSON
+  std::string id_, text_, weight_, tags_, location_;  // of the entry, as JSON
   std::string unquoted_;
 };
 

@@ -23,8 +23,7 @@ using net::JsonValue;
 constexpr size_t kHighlightTagBytesMax = 128;  // a response repeats the tags for every match
 
 // Ignoring one of these would return what the client has ruled out.
-constexpr std::string_view kUnsupportedFilters[] = {"numericFilters",    "aroundLatLng",
-                                                    "aroundLatLngViaIP", "aroundRadius",
+constexpr std::string_view kUnsupportedFilters[] = {"numericFilters", "aroundLatLngViaIP",
                                                     "insideBoundingBox", "insidePolygon"};
 
 // Widgets send such values for filters that are not in use.
@@ -97,6 +96,46 @@ bool UsesOperator(const Query& query) {
   return false;
 }
 
+Status ReadCenter(const JsonValue& value, Query* query) {
+  if (IsUnset(value)) return Status::Ok();
+  TRIFECTA_RETURN_IF_ERROR(CheckIsString(value));
+  const Result<Location> center = Location::Parse(value.string());
+  if (center.ok()) query->center = *center;
+  return center.status();
+}
+
+Status ReadRadius(const JsonValue& value, Query* query) {
+  query->radius.reset();
+  if (IsUnset(value) || value.string() == "all") return Status::Ok();
+  size_t meters = 0;
+  if (!ReadCount(value, &meters).ok())
+    return InvalidArgument(R"(expected a whole number of meters, or "all")");
+  query->radius = static_cast<uint32_t>(meters);
+  return Status::Ok();
+}
+
+bool IsFacetName(std::string_view name) {
+  return ValidateTag(name).ok() && name.find('=') == name.npos;
+}
+
+// These rule out no hit, so a search succeeds whatever their values.
+void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
+  if (name == "advancedSyntax") query->advanced_syntax = !IsUnset(value);
+  if (name == "getRankingInfo") query->has_ranking_info = !IsUnset(value);
+  if (name == "optionalFilters") query->boosts = BoostsOf(value);
+  if (name == "maxValuesPerFacet") (void)ReadCount(value, &query->facet_values_max);
+  if (name == "maxFacetHits") (void)ReadCount(value, &query->facet_hits_max);
+  if (name == "type") query->is_facet_search = value.string() == "facet";
+  if (name == "facet" || name == "facetName") query->facet = value.string();
+  if (name == "facetQuery") query->facet_query = WithPlainSpaces(value.string());
+  if (name != "facets") return;
+  Result<std::vector<std::string>> names = ParseNameList(value);
+  if (!names.ok()) return;
+  std::erase_if(*names, [](const std::string& one) { return !IsFacetName(one); });
+  std::ranges::sort(*names);
+  query->facets.assign(names->begin(), std::unique(names->begin(), names->end()));
+}
+
 Status ReadParameter(std::string_view name, const JsonValue& value, Query* query,
                      Clauses* clauses) {
   using enum Attributes::Kind;
@@ -120,11 +159,12 @@ Status ReadParameter(std::string_view name, const JsonValue& value, Query* query
     return ParseFilterExpression(value.string(), clauses);
   }
   if (name == "advancedSyntaxFeatures") return ReadSyntaxFeatures(value, query);
-  if (name == "advancedSyntax") query->advanced_syntax = !IsUnset(value);
-  if (name == "type" && value.string() == "facet")
-    return InvalidArgument("searching for facet values is not supported");
+  if (name == "aroundLatLng") return ReadCenter(value, query);
+  if (name == "aroundRadius") return ReadRadius(value, query);
+  ReadOption(name, value, query);
   if (std::ranges::count(kUnsupportedFilters, name) > 0 && !IsUnset(value)) {
-    return InvalidArgument("numeric and geographic filters are not supported; filter by tags");
+    return InvalidArgument(
+        "numeric filters, areas and IP locations are not supported; use tags or aroundLatLng");
   }
   return Status::Ok();
 }
@@ -156,12 +196,29 @@ Status ReadParameters(const JsonValue& object, Query* query, Clauses* clauses) {
   return Status::Ok();
 }
 
-Status ReadQuery(std::string_view index, const JsonValue& object, Query* query) {
+Status SearchFacetValues(Query* query) {
+  if (!IsFacetName(query->facet))
+    return InvalidArgument("facet: expected the name of a tag, such as brand");
+  std::string text;
+  TRIFECTA_RETURN_IF_ERROR(ReadText({query->facet_query}, &text).WithContext("facetQuery"));
+  CompleteTags(PrefixOfFacet(query->facet), std::move(text),
+               std::min<size_t>(query->facet_hits_max, kKeyResultsMax), &query->search);
+  return Status::Ok();
+}
+
+Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue& object,
+                 Query* query) {
   Clauses clauses;
   TRIFECTA_RETURN_IF_ERROR(ReadParameters(object, query, &clauses));
   if (index.empty()) return InvalidArgument("indexName: expected the name of a collection");
-  Result<std::vector<std::string>> tags = TagsOfClauses(std::move(clauses));
-  if (!tags.ok()) return tags.status();
+  Result<std::vector<storage::Clause>> filters = SimplifyClauses(std::move(clauses));
+  if (!filters.ok()) return filters.status();
+  if (query->radius && !query->center)
+    return InvalidArgument("aroundRadius: a radius needs aroundLatLng");
+  if (!facet.empty()) {
+    query->is_facet_search = true;
+    query->facet = facet;
+  }
   if (UsesOperator(*query)) {
     return InvalidArgument(
         "advancedSyntax: excluded words and quoted phrases are not supported; turn it off");
@@ -170,7 +227,11 @@ Status ReadQuery(std::string_view index, const JsonValue& object, Query* query) 
   query->collection = net::LowerCase(index);
   query->hits_per_page = std::min<size_t>(query->hits_per_page, kKeyResultsMax);
   SearchRequest& search = query->search;
-  search.tags = std::move(*tags);
+  search.clauses = std::move(*filters);
+  if (query->center && !query->is_facet_search)
+    search.clauses.push_back(storage::Clause::Near(*query->center));
+  if (query->center && query->radius)
+    search.clauses.push_back(storage::Clause::Within(*query->center, *query->radius));
   // Words then match as leniently as items do by default.
   search.fold = true;
   search.typos = storage::TypoLimit{.automatic = true};
@@ -178,7 +239,7 @@ Status ReadQuery(std::string_view index, const JsonValue& object, Query* query) 
       .limit = std::min<size_t>(query->first_hit() + query->hit_count(), kKeyResultsMax),
       .values = true,
       .paged = true};
-  return Status::Ok();
+  return query->is_facet_search ? SearchFacetValues(query) : Status::Ok();
 }
 
 }  // namespace
@@ -194,18 +255,23 @@ Result<std::vector<Query>> ParseBatch(std::string_view body) {
   std::vector<Query> queries(requests->size());
   for (size_t i = 0; i < queries.size(); ++i) {
     const JsonValue& request = (*requests)[i];
-    const Status status = ReadQuery(request["indexName"].string(), request, &queries[i]);
+    const Status status = ReadQuery(request["indexName"].string(), {}, request, &queries[i]);
     if (!status.ok()) return status.WithContext(StrCat("requests[", i, "]"));
   }
   return queries;
 }
 
-Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body) {
+Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body,
+                                       std::string_view facet) {
   const Result<JsonValue> json = net::ParseJson(body.empty() ? "{}" : body);
   if (!json.ok()) return json.status().WithContext("request body");
   std::vector<Query> queries(1);
-  TRIFECTA_RETURN_IF_ERROR(ReadQuery(index, *json, &queries.front()));
+  TRIFECTA_RETURN_IF_ERROR(ReadQuery(index, facet, *json, &queries.front()));
   return queries;
+}
+
+std::string PrefixOfFacet(std::string_view facet) {
+  return facet == kTagsAttribute ? "" : StrCat(facet, '=');
 }
 
 }  // namespace trifecta::daemon::algolia

@@ -26,7 +26,21 @@ struct Query {
   Attributes snippeted{Attributes::kNone};
   std::string pre_tag = "<em>", post_tag = "</em>", ellipsis = "…";
   bool advanced_syntax = false, exact_phrases = true, excluded_words = true;
-  bool has_whole_records = false;  // of the collection, once that is resolved
+  std::optional<Location> center;
+  std::optional<uint32_t> radius;
+  bool has_ranking_info = false;
+  // These apply only if the collection and the cluster allow them.
+  std::vector<storage::Clause> boosts;
+  std::vector<std::string> facets;  // distinct
+  size_t facet_values_max = 100;
+  // A search for the values of one facet has these instead of hits.
+  bool is_facet_search = false;
+  std::string facet, facet_query;
+  size_t facet_hits_max = 10;
+
+  // CompileQuery sets these.
+  bool has_whole_records = false;
+  std::vector<std::string> hidden_words;  // which the search finds, but the result omits
 
   bool is_range() const { return offset || length; }
   size_t first_hit() const { return is_range() ? offset.value_or(0) : page * hits_per_page; }
@@ -35,7 +49,11 @@ struct Query {
 
 // {"requests":[{"indexName":"products","query":"dril"}]}
 Result<std::vector<Query>> ParseBatch(std::string_view body);
-// {"query":"dril"}, as a batch of one.
-Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body);
+// {"query":"dril"}, as a batch of one. With `facet`, it searches the values of that.
+Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body,
+                                       std::string_view facet = {});
+
+// The storage::PrefixOfTag of a facet's tags.
+std::string PrefixOfFacet(std::string_view facet);
 
 }  // namespace trifecta::daemon::algolia

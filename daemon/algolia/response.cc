@@ -2,15 +2,19 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <span>
 #include <variant>
 
+#include "daemon/algolia/filters.h"
 #include "daemon/algolia/hit_writer.h"
 #include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/current_weight.h"
+#include "daemon/api/search_response.h"
 #include "net/json.h"
 #include "net/url.h"
 #include "storage/base/key.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/match/deadline.h"
 
@@ -25,13 +29,85 @@ Result<storage::TermQuery> TermsToHighlight(const storage::SearchPlan& plan) {
   return storage::TermQuery{*parsed, std::get<storage::PrefixQuery>(plan.query).typos};
 }
 
+storage::Page WithoutHiddenWords(const Query& query, const storage::Page& found) {
+  storage::Page page;
+  for (size_t i = 0; i < found.size(); ++i) {
+    if (std::ranges::count(query.hidden_words, TextOf(found.word(i))) == 0) page.AddFrom(found, i);
+  }
+  return page;
+}
+
+void AppendFacetsExhaustive(const storage::TagCounts& counts, std::string* body) {
+  StrAppend(body, R"(,"exhaustiveFacetsCount":)", counts.exhaustive ? "true" : "false");
+}
+
+// As with Algolia, a facet without values is absent.
+void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std::string* body) {
+  const auto names = [&](std::string_view facet) {
+    return std::ranges::binary_search(query.facets, facet);
+  };
+  body->append(R"(,"facets":{)");
+  for (size_t next = 0; next < counts.tags.size();) {
+    const size_t first = next;
+    const std::string_view prefix = counts.tags[first].prefix();
+    while (next < counts.tags.size() && counts.tags[next].prefix() == prefix) ++next;
+    const std::string_view facet = prefix.empty() ? kTagsAttribute : NameOfTag(prefix);
+    if (PrefixOfFacet(facet) != prefix || !(names(facet) || (names("*") && !prefix.empty())))
+      continue;
+    if (body->back() != '{') body->push_back(',');
+    net::AppendJsonString(body, facet);
+    AppendValueCounts(std::span(counts.tags).subspan(first, next - first), &body->append(":"));
+  }
+  AppendFacetsExhaustive(counts, &body->append("}"));
+}
+
+void AppendTotals(const Query& query, const storage::SearchPlan& plan, const storage::Page& page,
+                  std::string* body) {
+  // The search has looked one result ahead, which makes room for a next page.
+  uint64_t total = std::min<size_t>(page.size(), kKeyResultsMax);
+  bool is_exact =
+      page.size() <= (query.hidden_words.empty() ? query.search.format.limit : kKeyResultsMax);
+  const storage::TagCounts* const counts = plan.count == nullptr ? nullptr : page.counts();
+  const bool has_facets = counts != nullptr && !plan.count->prefixes.empty();
+  // The page may have more: matches with corrections follow those that are counted.
+  if (counts != nullptr && counts->total >= page.size()) {
+    total = has_facets ? counts->total : std::min<uint64_t>(counts->total, kKeyResultsMax);
+    is_exact = counts->exhaustive && total == counts->total;
+  }
+  const size_t per_page = query.hits_per_page, reachable = std::min<size_t>(total, kKeyResultsMax);
+  StrAppend(body, R"(,"nbHits":)", total, R"(,"nbPages":)",
+            per_page == 0 ? 0 : (reachable + per_page - 1) / per_page, R"(,"page":)", query.page,
+            R"(,"hitsPerPage":)", per_page, R"(,"exhaustiveNbHits":)", is_exact ? "true" : "false");
+  if (has_facets) AppendFacetCounts(query, *counts, body);
+}
+
+Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
+                       std::chrono::milliseconds took, std::string* body) {
+  const auto parsed = storage::ItemQuery::Parse(query.facet_query);
+  if (!parsed.ok()) return parsed.status();
+  const storage::TermQuery terms{*parsed};
+  Highlighter highlighter(query, terms);
+  body->append(R"({"facetHits":[)");
+  for (const storage::TagCount& tag : counts.WithPrefix(PrefixOfFacet(query.facet))) {
+    if (body->back() != '[') body->push_back(',');
+    net::AppendJsonString(&body->append(R"({"value":)"), tag.value());
+    net::AppendJsonString(&body->append(R"(,"highlighted":)"), highlighter.Mark(tag.value()));
+    StrAppend(body, R"(,"count":)", tag.count, '}');
+  }
+  AppendFacetsExhaustive(counts, &body->append("]"));
+  StrAppend(body, R"(,"processingTimeMS":)", took.count(), '}');
+  return Status::Ok();
+}
+
 }  // namespace
 
 Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
                     std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
                     std::string* body) {
-  const storage::Page& page = result.page;
-  const size_t per_page = query.hits_per_page;
+  if (query.is_facet_search) return AppendFacetHits(query, *result.page.counts(), took, body);
+  storage::Page shown;
+  if (!query.hidden_words.empty()) shown = WithoutHiddenWords(query, result.page);
+  const storage::Page& page = query.hidden_words.empty() ? result.page : shown;
   const size_t begin = query.first_hit(), end = std::min(query.search.format.limit, page.size());
   constexpr size_t kFramingBytes = 256;  // usually enough for a hit, and for the rest of the result
   constexpr size_t kCopies = 3;          // a value, and its highlights with their framing
@@ -59,13 +135,9 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
                  " MiB; lower hitsPerPage, or name fewer attributesToHighlight"));
     }
   }
-  // The search has looked one result ahead, which makes room for a next page.
-  const size_t known = std::min<size_t>(page.size(), kKeyResultsMax);
-  StrAppend(body, R"(],"nbHits":)", known, R"(,"nbPages":)",
-            per_page == 0 ? 0 : (known + per_page - 1) / per_page, R"(,"page":)", query.page,
-            R"(,"hitsPerPage":)", per_page, R"(,"exhaustiveNbHits":)",
-            end == page.size() ? "true" : "false", R"(,"processingTimeMS":)", took.count(),
-            R"(,"params":"query=)", net::PercentEncode(query.text), R"(","index":)");
+  AppendTotals(query, result.plan, page, &body->append("]"));
+  StrAppend(body, R"(,"processingTimeMS":)", took.count(), R"(,"params":"query=)",
+            net::PercentEncode(query.text), R"(","index":)");
   net::AppendJsonString(body, query.index);
   net::AppendJsonString(&body->append(R"(,"query":)"), query.text);
   if (query.is_range()) StrAppend(body, R"(,"offset":)", begin, R"(,"length":)", query.hit_count());

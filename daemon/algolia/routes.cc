@@ -1,4 +1,4 @@
-// Algolia's two search routes: authorizes the searches of a request, and runs them concurrently.
+// Algolia's search routes: authorizes the searches of a request, and runs them concurrently.
 #include "daemon/api/routes.h"
 
 #include <atomic>
@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/algolia/plan.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
 #include "daemon/api/authorization.h"
@@ -18,7 +19,6 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_budget.h"
 #include "daemon/api/visitor_limits.h"
-#include "net/json_source.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
@@ -30,13 +30,8 @@ namespace {
 net::Response SearchProblem(const ApiContext& context, const Query& query, const Status& status) {
   if (status.code() != StatusCode::kWrongCollectionType)
     return FailedSearchResponse(context, *query.search.budget, status);
-  return net::ResponseFor(InvalidArgument(
-      StrCat("collection ", Shown(query.collection), " has words, which cannot be filtered")));
-}
-
-// Settings are stored without white space, so a search need not parse them.
-bool ValuesAreRecords(const Scope& scope) {
-  return net::JsonMember(scope.record.Get(net::SettingNamed("fields")), "value") == R"("*")";
+  return net::ResponseFor(InvalidArgument(StrCat("collection ", Shown(query.collection),
+                                                 " has words, which have no tags or locations")));
 }
 
 // Each search fills in its own outcome, and the last one to finish responds.
@@ -60,11 +55,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
       if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
       context_.coordinator->collections().Search(
           {queries_[i].collection},
-          [this, i](const Scope& scope) {
-            queries_[i].has_whole_records = ValuesAreRecords(scope);
-            return CompileSearch(queries_[i].search, scope);
-          },
-          options,
+          [this, i](const Scope& scope) { return CompileQuery(&queries_[i], scope); }, options,
           [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
             self->Finish(i, status, result);
           });
@@ -118,7 +109,10 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
   std::string room;
   const std::optional<std::string_view> body = SmallBodyOf(request, &room, &response);
   if (!body) return;
-  Result<std::vector<Query>> queries = is_list ? ParseBatch(*body) : ParseSingle(index, *body);
+  const std::string_view facet =
+      request.segments.size() > 1 ? request.segments[1] : std::string_view();
+  Result<std::vector<Query>> queries =
+      is_list ? ParseBatch(*body) : ParseSingle(index, *body, facet);
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, queries.status(), options.status())) return;
   if (queries->empty()) {
@@ -149,7 +143,11 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
 std::vector<ApiRoute> AlgoliaRoutes() {
   std::vector<ApiRoute> routes = {
       {"POST", "/1/indexes/*/queries", algolia::Search<true>, {kAlgoliaKeyName, "consistency"}},
-      {"POST", "/1/indexes/*/query", algolia::Search<false>, {kAlgoliaKeyName, "consistency"}}};
+      {"POST", "/1/indexes/*/query", algolia::Search<false>, {kAlgoliaKeyName, "consistency"}},
+      {"POST",
+       "/1/indexes/*/facets/*/query",
+       algolia::Search<false>,
+       {kAlgoliaKeyName, "consistency"}}};
   for (ApiRoute& route : routes) {
     route.resource = Resource::kCollections;
     route.any_parameters = true;

@@ -199,7 +199,8 @@ bool Admits(Refusal&& refusal, net::Response* response) {
 // The methods by which a page of any origin may use the path with a key; empty if there are none.
 std::string_view MethodsForKeys(std::string_view path) {
   const auto [collection, rest] = SplitCollectionPath(path);
-  if (rest == "/search" || path == "/api/v1/search") return "GET, HEAD";
+  if (rest == "/search" || path == "/api/v1/search" || (!collection.empty() && rest == "/tags"))
+    return "GET, HEAD";
   return path.starts_with(kAlgoliaPath) || (!collection.empty() && rest == "/click") ? "POST" : "";
 }
 

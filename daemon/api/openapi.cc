@@ -101,6 +101,8 @@ constexpr Operation kOperations[] = {
      "AlgoliaBatch", "AlgoliaResults"},
     {"POST", "/1/indexes/{name}/query", "algoliaSearchIndex", "Run one search in Algolia's format",
      "AlgoliaQuery", "AlgoliaResult"},
+    {"POST", "/1/indexes/{name}/facets/{facet}/query", "algoliaSearchFacet",
+     "Complete the values of a tag in Algolia's format", "AlgoliaQuery", "AlgoliaFacetHits"},
     {"POST", "/1/indexes/{name}/batch", "algoliaWrite", "Write records in Algolia's format",
      "AlgoliaWrites", "AlgoliaWritten"},
     {"GET", "/1/indexes/{name}/task/{id}", "algoliaTask", "Confirm that a write is searchable", "",
@@ -144,6 +146,9 @@ constexpr std::string_view kStringOrInteger = R"({"oneOf":[{"type":"integer"},{"
 constexpr std::string_view kWeight =
     R"({"type":"integer","format":"int64","minimum":0,"maximum":9007199254740991})";
 
+constexpr std::string_view kAlgoliaResults =
+    R"({"type":"array","items":{"oneOf":[{"$ref":"#/components/schemas/AlgoliaResult"},)"
+    R"({"$ref":"#/components/schemas/AlgoliaFacetHits"}]}})";
 constexpr std::string_view kFacetCounts =
     R"({"type":"object","additionalProperties":)"
     R"({"type":"object","additionalProperties":{"type":"integer"}}})";
@@ -313,6 +318,10 @@ std::vector<ObjectSchema> Schemas() {
     {"AlgoliaQuery", {{"indexName", "string", false}, {"query", "string", false},
                       {"hitsPerPage", "integer", false}, {"page", "integer", false},
                       {"filters", "string", false}, {"facetFilters", "string[][]", false},
+                      {"facets", "string[]", false}, {"maxValuesPerFacet", "integer", false},
+                      {"facetQuery", "string", false}, {"maxFacetHits", "integer", false},
+                      {"aroundLatLng", "string", false}, {"aroundRadius", "integer", false},
+                      {"optionalFilters", "string[]", false}, {"getRankingInfo", "boolean", false},
                       {"tagFilters", "string[][]", false}, {"highlightPreTag", "string", false},
                       {"offset", "integer", false}, {"length", "integer", false},
                       {"attributesToRetrieve", "string[]", false},
@@ -320,12 +329,16 @@ std::vector<ObjectSchema> Schemas() {
                       {"attributesToSnippet", "string[]", false},
                       {"snippetEllipsisText", "string", false},
                       {"highlightPostTag", "string", false}, {"params", "string", false}}},
-    {"AlgoliaResults", {{"results", "AlgoliaResult[]"}}},
+    {"AlgoliaResults", {{"results", kAlgoliaResults}}},
     {"AlgoliaResult", {{"hits", "Object[]"}, {"nbHits", "integer"}, {"nbPages", "integer"},
                        {"page", "integer"}, {"hitsPerPage", "integer"},
                        {"offset", "integer", false}, {"length", "integer", false},
+                       {"facets", kFacetCounts, false}, {"exhaustiveFacetsCount", "boolean", false},
                        {"exhaustiveNbHits", "boolean"}, {"processingTimeMS", "integer"},
                        {"index", "string"}, {"query", "string"}, {"params", "string"}}},
+    {"AlgoliaFacetHits", {{"facetHits", "AlgoliaFacetHit[]"}, {"exhaustiveFacetsCount", "boolean"},
+                          {"processingTimeMS", "integer"}}},
+    {"AlgoliaFacetHit", {{"value", "string"}, {"highlighted", "string"}, {"count", "integer"}}},
     {"AlgoliaError", {{"message", "string"}, {"status", "integer"}}},
     {"AlgoliaWrites", {{"requests", "AlgoliaWrite[]"}}},
     {"AlgoliaWrite", {{"action", "string"}, {"body", "Object"}}},

@@ -1,4 +1,5 @@
-// Search of words by prefix and of items by terms, a page at a time, and exact counts.
+// Search of words by prefix and of items by terms, a page at a time; completion of tags; exact
+// counts.
 #include <functional>
 #include <utility>
 
@@ -48,9 +49,9 @@ Response SearchResponse(const ApiContext& context, const SearchFormat& format,
   return FailedSearchResponse(context, budget, status);
 }
 
-void Search(const ApiContext& context, const Request& request, Response& response) {
+void StartSearch(const ApiContext& context, const Request& request, Result<SearchRequest> search,
+                 Response& response) {
   Result<CollectionRef> collection = CollectionOf(request);
-  Result<SearchRequest> search = ParseSearch(request, collection.ok() && !collection->name.empty());
   Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), search.status(), options.status())) return;
   options = ForClientRead(request, *options);
@@ -67,6 +68,15 @@ void Search(const ApiContext& context, const Request& request, Response& respons
                                               std::bind_front(CompileSearch, std::move(search)),
                                               options, std::move(done));
   };
+}
+
+void Search(const ApiContext& context, const Request& request, Response& response) {
+  StartSearch(context, request, ParseSearch(request, request.path.starts_with(kCollectionsPath)),
+              response);
+}
+
+void SearchTags(const ApiContext& context, const Request& request, Response& response) {
+  StartSearch(context, request, ParseTagCompletion(request), response);
 }
 
 void Count(const ApiContext& context, const Request& request, Response& response) {
@@ -104,7 +114,11 @@ std::vector<ApiRoute> SearchRoutes() {
     named.parameters.push_back(parameter.name);
   ApiRoute named_count = InCollection(count, "/api/v1/collections/*/count");
   named_count.parameters.emplace_back("tag");
-  return {for_pages, {"GET", "/api/v1/search", Search, parameters}, count, named, named_count};
+  const ApiRoute tags =
+      InCollection({"GET", {}, SearchTags, {"name", "q", "tag", "limit", "consistency", "key"}},
+                   "/api/v1/collections/*/tags");
+  return {for_pages, {"GET", "/api/v1/search", Search, parameters}, count, named, named_count,
+          tags};
 }
 
 }  // namespace trifecta::daemon

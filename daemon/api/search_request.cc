@@ -107,7 +107,7 @@ Status ParseSearchParameters(std::span<const SearchParameter> table, const net::
 Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) {
   if (!request.key_tags.empty())
     return {StatusCode::kPermissionDenied, std::string(kWordsHaveNoTags)};
-  if (!request.tags.empty()) {
+  if (!request.tags.empty() || (request.count != nullptr && request.count->value_text)) {
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
   }
@@ -135,7 +135,7 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
   if (scope.synonyms != nullptr) options.synonyms = scope.synonyms->For(request.text);
   options.language = storage::LanguageOf(scope.language);
-  if (!scope.has_language_protocol)
+  if (scope.protocol < net::kLanguageProtocol)
     std::erase_if(options.synonyms, [](const auto& synonym) { return synonym.cost > 0; });
   return options;
 }
@@ -157,11 +157,10 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (!query.ok()) return query.status();
   storage::TermQuery terms{std::move(*query),
                            request.typos.value_or(storage::TypoLimit{.automatic = true})};
-  if (const auto* const relevance = terms.parsed->relevance();
-      relevance != nullptr && terms.typos.automatic) {
+  if (terms.parsed->relevance() != nullptr && terms.typos.automatic) {
     terms.typos = {storage::Pattern::kErrorsMax};
     // One word often begins some item although another was meant.
-    if (relevance->terms().size() > 1) terms.tier_max = storage::TierOf(0);
+    if (terms.parsed->relevance()->terms().size() > 1) terms.tier_max = storage::TierOf(0);
   }
   TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(request.after, &terms, &plan->after));
   plan->query = std::move(terms);
@@ -195,6 +194,31 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
                                   kTagParametersMax));
   }
   search.key_tags = request.grant->tags;
+  if (search.facets.empty()) return search;
+  auto count = std::make_shared<storage::CountRequest>();
+  for (const std::string& name : search.facets) count->prefixes.push_back(name + '=');
+  search.count = std::move(count);
+  return search;
+}
+
+void CompleteTags(std::string prefix, std::string text, size_t limit, SearchRequest* search) {
+  using storage::CountRequest;
+  // Without a text to match, the index alone decides, at a few nanoseconds for each item.
+  const size_t matches =
+      search->text.empty() ? CountRequest::kMatchesMax : CountRequest::kUsualMatches;
+  search->count = std::make_shared<CountRequest>(
+      CountRequest{{std::move(prefix)}, matches, limit, std::move(text)});
+  search->format = {.limit = 1};
+}
+
+Result<SearchRequest> ParseTagCompletion(const net::Request& request) {
+  const std::string_view name = request.Query("name").value_or("");
+  if (!ValidateTag(name).ok() || name.find('=') != std::string_view::npos)
+    return InvalidArgument("name: expected the name of a tag, such as brand");
+  Result<SearchRequest> search = ParseSearch(request, true);
+  if (search.ok())
+    CompleteTags(StrCat(name, '='), std::exchange(search->text, {}), search->format.limit,
+                 &*search);
   return search;
 }
 
@@ -203,6 +227,7 @@ Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Sc
   storage::SearchPlan plan{.prefix = scope.lead,
                            .limit = request.format.limit + (request.format.paged ? 1 : 0)};
   plan.deadline.budget = request.budget;
+  plan.count = request.count;
   const bool has_items = scope.settings.type == CollectionType::kItems;
   TRIFECTA_RETURN_IF_ERROR(has_items ? CompileForItems(request, scope, &plan)
                                      : CompileForWords(request, &plan));

@@ -37,9 +37,10 @@ struct SearchRequest {
   bool match_all = false;
   bool partial = false;
   std::vector<std::string> tags, key_tags;
-  std::vector<storage::Clause> clauses;           // beyond those
-  std::vector<std::string> facets;                // distinct names of tags
-  std::shared_ptr<storage::WorkBudget> budget{};  // may be null
+  std::vector<storage::Clause> clauses;                  // beyond those
+  std::vector<std::string> facets;                       // distinct names of tags
+  std::shared_ptr<const storage::CountRequest> count{};  // may be null
+  std::shared_ptr<storage::WorkBudget> budget{};         // may be null
   SearchFormat format;
 
   bool is_ranked() const {
@@ -57,6 +58,12 @@ std::span<const SearchParameter> SearchParameterTable();
 
 // `named`: the collection is not the default one, and so may have tags.
 Result<SearchRequest> ParseSearch(const net::Request& request, bool named);
+
+// Makes `search`, which has its text, count the tags with this prefix whose values `text`
+// completes.
+void CompleteTags(std::string prefix, std::string text, size_t limit, SearchRequest* search);
+// The same for the parameters of the route that does so.
+Result<SearchRequest> ParseTagCompletion(const net::Request& request);
 
 // kPermissionDenied: the request's search key does not allow it.
 Result<storage::SearchPlan> CompileSearch(const SearchRequest& request, const Scope& scope);

@@ -14,6 +14,7 @@
 #include "net/json.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/search/item_matcher.h"
 #include "storage/search/ranker.h"
@@ -117,11 +118,48 @@ void AppendTiers(const SearchResult& result, size_t count, std::string* body) {
   body->push_back(']');
 }
 
+void AppendFacets(const storage::CountRequest& request, const storage::TagCounts& counts,
+                  std::string* body) {
+  body->append(R"(,"facets":{)");
+  for (const std::string& prefix : request.prefixes) {
+    if (body->back() != '{') body->push_back(',');
+    net::AppendJsonString(body, NameOfTag(prefix));
+    AppendValueCounts(counts.WithPrefix(prefix), &body->append(":"));
+  }
+  StrAppend(body, R"(},"total":)", counts.total, R"(,"exhaustive":)",
+            counts.exhaustive ? "true" : "false");
+}
+
+std::string CompletedTagsJson(const storage::TagCounts& counts) {
+  net::JsonWriter json;
+  json.BeginObject().Key("tags").BeginArray();
+  for (const storage::TagCount& tag : counts.tags)
+    json.BeginObject().Key("value").String(tag.value()).Key("count").Number(tag.count).EndObject();
+  json.EndArray();
+  if (!counts.exhaustive) json.Key("exhaustive").Bool(false);
+  return json.EndObject().Take();
+}
+
 }  // namespace
+
+void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* body) {
+  body->push_back('{');
+  for (const storage::TagCount& tag : tags) {
+    if (&tag != tags.data()) body->push_back(',');
+    net::AppendJsonString(body, tag.value());
+    StrAppend(body, ':', tag.count);
+  }
+  body->push_back('}');
+}
 
 Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
                          trifecta::Clock* clock, std::string* body) {
   const storage::Page& page = result.page;
+  const storage::CountRequest* const count = result.plan.count.get();
+  if (count != nullptr && count->value_text) {
+    *body = CompletedTagsJson(*page.counts());
+    return Status::Ok();
+  }
   const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
   for (size_t i = 0; i < shown; ++i) bytes += page.word(i).size() + page.state(i).value.size() + 4;
@@ -159,6 +197,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
   } else if (format.paged) {
     body->append(R"(,"next":null)");
   }
+  if (count != nullptr) AppendFacets(*count, *page.counts(), body);
   if (!result.missing.empty()) {
     body->append(R"(,"complete":false,"missing":)");
     net::AppendJsonStrings(

@@ -160,7 +160,7 @@ void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
 }
 
 void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope scope) try {
-  scope.has_language_protocol = runtime_->view()->ring->protocol >= net::kLanguageProtocol;
+  scope.protocol = runtime_->view()->ring->protocol;
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
   coordinator_->Search(std::move(*plan), scope.ForRead(search->options),

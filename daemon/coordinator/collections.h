@@ -15,6 +15,7 @@
 #include "daemon/coordinator/catalog_client.h"
 #include "daemon/coordinator/key_space.h"
 #include "daemon/coordinator/synonym_store.h"
+#include "net/protocol_version.h"
 #include "storage/search/ranking.h"
 
 namespace trifecta::daemon {
@@ -58,8 +59,8 @@ struct Scope {
   // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
   replication::Millis learned_at = 0;
   std::string language{};  // empty: none
-  // Whether the cluster has net::kLanguageProtocol. Only Collections::Search sets it.
-  bool has_language_protocol = true;
+  // That of the cluster. Only Collections::Search sets it.
+  net::ProtocolVersion protocol = net::kProtocolVersion;
 
   CallOptions ForRead(CallOptions options) const {
     options.learned_at = learned_at;

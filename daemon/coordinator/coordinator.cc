@@ -37,6 +37,8 @@ Status CheckTagLengths(const CoordinatorParts& parts, const auto& tags) {
 }
 
 Status CheckPeersAccept(const CoordinatorParts& parts, const storage::SearchPlan& plan) {
+  if (plan.count != nullptr)
+    return parts.gate->view()->CheckProtocol(net::kContextProtocol, "counts of tags");
   const auto* const items = std::get_if<storage::TermQuery>(&plan.query);
   if (items == nullptr) return Status::Ok();
   const storage::Clauses& clauses = items->parsed->clauses();

@@ -15,6 +15,7 @@
 #include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/match/deadline.h"
+#include "storage/search/item_count.h"
 #include "storage/search/ranker.h"
 
 namespace trifecta::daemon {
@@ -219,7 +220,9 @@ void SearchRouter::OnSetsSearched(const PendingPtr& search) {
   const Status status = search->round.ok() ? OutcomeOf(sets) : std::exchange(search->round, {});
   if (!status.ok()) return OnSilence(search, status);
   if (!sets.is_covered()) return Resume(search, &SearchRouter::Merge);
-  sets.own_share().empty() ? ConcludeSets(search) : Resume(search, &SearchRouter::ConcludeSets);
+  const auto& count = search->plan.count;
+  const bool is_quick = sets.own_share().empty() && (count == nullptr || count->prefixes.empty());
+  is_quick ? ConcludeSets(search) : Resume(search, &SearchRouter::ConcludeSets);
 }
 
 void SearchRouter::ConcludeSets(const PendingPtr& search) {
@@ -249,6 +252,55 @@ void SearchRouter::Merge(const PendingPtr& search) {
     search->Relax() ? Resume(search, &SearchRouter::Merge) : OnSettled(search);
   };
   parts_.start(merge, merged, options.trace);
+}
+
+// Counts -----------------------------------------------------------------------------------------
+
+void SearchRouter::Count(const PendingPtr& search) {
+  SearchResult& result = search->result;
+  // What the page shows remains as a lower bound if the replicas tell no more.
+  const bool is_first = result.plan.after.empty();
+  const auto known = std::make_shared<storage::TagCounts>(
+      is_first ? storage::CountPage(result.plan, result.page) : storage::TagCounts());
+  known->exhaustive &= is_first && result.missing.empty();
+  result.page.set_counts(known);
+  if (known->exhaustive || !result.missing.empty()) return Finish(search);
+
+  storage::SearchPlan plan = result.plan.After({}, result.plan.limit);
+  auto count = std::make_shared<storage::CountRequest>(*plan.count);
+  if (known->cost != storage::TagCounts::kNoMatch) count->cost = known->cost;
+  plan.count = std::move(count);
+  search->view = parts_.view();
+  search->sets = nullptr;
+  search->freshness = {};
+  std::vector<replication::SearchShare> shares = searchers_.Cover(
+      search->view, partition_cache_.Of(search->view->ring, plan), catch_up_.Now());
+  if (shares.empty()) return ConcludeCount(search);
+  search->sets = std::make_shared<replication::SetSearch>(
+      search->view, std::move(plan), std::move(shares),
+      replication::SetSearch::Options{
+          {}, PatienceOf(*search), search->options.DeadlineMillis(), &searchers_});
+  if (!SearchOwnShare(search.get())) search->sets = nullptr;
+  if (search->sets == nullptr || search->sets->is_covered()) return ConcludeCount(search);
+  parts_.start(
+      search->sets, [this, search] { Resume(search, &SearchRouter::ConcludeCount); },
+      search->options.trace);
+}
+
+void SearchRouter::ConcludeCount(const PendingPtr& search) {
+  if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
+  storage::Page& page = search->result.page;
+  auto counts = search->sets == nullptr ? nullptr : search->sets->TakeCounts();
+  // A completion has no other result than its counts.
+  const bool is_completion = search->plan.count->value_text.has_value();
+  if (counts == nullptr && is_completion) {
+    return Fail(search, {StatusCode::kUnavailable,
+                         "cannot count tags: a replica is unavailable or being rebuilt; retry "
+                         "later, or on another node"});
+  }
+  if (counts != nullptr && (is_completion || counts->total >= page.counts()->total))
+    page.set_counts(std::move(counts));
+  Finish(search);
 }
 
 // All routes -------------------------------------------------------------------------------------
@@ -286,6 +338,8 @@ void SearchRouter::Finish(const PendingPtr& search) {
   if (const Status graded = storage::GradePage(search->result.plan, page.size(), &page);
       !graded.ok())
     return Fail(search, graded);
+  if (search->plan.count != nullptr && page.counts() == nullptr)
+    return Resume(search, &SearchRouter::Count);
   counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));
 }

@@ -6,7 +6,8 @@
 //   3. A quorum of each partition is read, and the entries are merged by version.
 //
 // The last is for Consistency::kAll, and for partitions that are behind. A late peer is no reason
-// to take it.
+// to take it. The first two also bring the counts of a plan. After the last, one replica of each
+// partition counts what it has.
 #pragma once
 
 #include <array>
@@ -65,6 +66,10 @@ class SearchRouter {
   void ConcludeSets(const PendingPtr& search);
 
   void Merge(const PendingPtr& search);
+
+  // For a final page that has come without its counts.
+  void Count(const PendingPtr& search);
+  void ConcludeCount(const PendingPtr& search);
 
   // When the search stops waiting for a round or a searcher.
   replication::Millis PatienceOf(const Pending& search) const;

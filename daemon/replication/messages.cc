@@ -14,7 +14,7 @@ namespace {
 // A word's length and a byte of it.
 constexpr size_t kEntryBytesMin = 2;
 
-constexpr uint8_t kSearchMerged = 2;
+constexpr uint8_t kSearchMerged = 2, kSearchCounted = 4;
 
 void PutEntries(std::string* to, std::span<const Entry> entries) {
   PutVarint(to, entries.size());
@@ -146,6 +146,20 @@ storage::SearchPlan ReadPlan(FieldReader* from) {
   return plan;
 }
 
+std::shared_ptr<const storage::CountRequest> ReadCountRequest(FieldReader* from) {
+  using storage::CountRequest;
+  auto count = std::make_shared<CountRequest>();
+  count->prefixes.resize(from->Count(CountRequest::kPrefixesMax, 1, "too many names of tags"));
+  for (std::string& prefix : count->prefixes)
+    prefix = from->Bytes(kTagBytesMax + 1, "the name of a tag is too long");
+  count->matches_max = from->Number(CountRequest::kMatchesMax, "too many matches to count");
+  count->values_max = from->Number(CountRequest::kValuesMax, "too many values to count");
+  if (const uint64_t cost = from->Number(storage::kCostMax + 1, "a cost is too high"); cost > 0)
+    count->cost = static_cast<unsigned>(cost - 1);
+  if (from->Bool()) count->value_text = from->Text(kWordBytesMax);
+  return count;
+}
+
 }  // namespace
 
 Result<RequestKind> KindOf(std::string_view request) {
@@ -199,9 +213,11 @@ std::string Encode(const SearchRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kSearch);
   PutVarint(&bytes, 1);
   PutFences(&bytes, request.fences);
-  PutFixed(&bytes, request.merged ? kSearchMerged : uint8_t{0});
+  PutFixed(&bytes, static_cast<uint8_t>((request.merged ? kSearchMerged : 0) |
+                                        (request.plan.count != nullptr ? kSearchCounted : 0)));
   PutBound(&bytes, request.bound);
   request.plan.Encode(&bytes);
+  if (request.plan.count != nullptr) request.plan.count->Encode(&bytes);
   if (request.budget != 0) PutVarint(&bytes, request.budget);
   return bytes;
 }
@@ -276,9 +292,15 @@ Status Decode(std::string_view bytes, SearchRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kSearch, bytes);
   if (from.Varint() != 1) from.Fail("expected exactly one list of fences");
   request->fences = from.Fences();
-  request->merged = from.Flags(kSearchMerged) != 0;
+  const uint8_t flags = from.Flags(kSearchMerged | kSearchCounted);
+  request->merged = (flags & kSearchMerged) != 0;
   request->bound = from.Bound();
   request->plan = ReadPlan(&from);
+  if ((flags & kSearchCounted) != 0) {
+    const auto* const terms = std::get_if<storage::TermQuery>(&request->plan.query);
+    if (terms != nullptr && terms->parsed->is_listing()) from.Fail("a listing has no counts");
+    request->plan.count = ReadCountRequest(&from);
+  }
   request->budget = from.TrailingSteps();
   if (!request->plan.is_ranked()) from.Fail("the search is not ranked");
   return from.End();

@@ -1,6 +1,7 @@
 // The replies of messages.h.
 
 #include <algorithm>
+#include <memory>
 
 #include "daemon/replication/message_fields.h"
 #include "daemon/replication/messages.h"
@@ -65,6 +66,35 @@ EntryOutcome ReadOutcome(FieldReader* from, OutcomeContext* context) {
   if ((flags & kHadBefore) != 0) outcome.before = context->before;
   if ((flags & kBeforeStamped) != 0) outcome.before_stamp = {from->Varint()};
   return outcome;
+}
+
+void PutTagCounts(std::string* to, const storage::TagCounts* counts) {
+  PutFixed(to, static_cast<uint8_t>(counts != nullptr));
+  if (counts == nullptr) return;
+  PutFixed(to, static_cast<uint8_t>(counts->cost));
+  PutVarint(to, counts->total);
+  PutFixed(to, static_cast<uint8_t>(counts->exhaustive));
+  PutVarint(to, counts->tags.size());
+  for (const auto& [tag, count] : counts->tags) {
+    PutBytes(to, tag);
+    PutVarint(to, count);
+  }
+}
+
+std::shared_ptr<const storage::TagCounts> ReadTagCounts(FieldReader* from) {
+  using storage::CountRequest;
+  if (!from->Bool()) return nullptr;
+  auto counts = std::make_shared<storage::TagCounts>();
+  counts->cost = from->Byte();
+  counts->total = from->Number(CountRequest::kMatchesMax, "a total is too high");
+  counts->exhaustive = from->Bool();
+  counts->tags.resize(from->Count(CountRequest::kValuesMax, 3, "too many tags"));
+  for (auto& [tag, count] : counts->tags) {
+    tag = from->Bytes(kTagBytesMax, "a tag is too long");
+    if (!ValidateTag(tag).ok()) from->Fail("invalid tag");
+    count = from->Number(counts->total, "a count exceeds the total");
+  }
+  return counts;
 }
 
 }  // namespace
@@ -154,7 +184,7 @@ std::string Encode(const ReplyHead& head, const ScanReply& reply) {
 
 std::string Encode(const ReplyHead& head, const SearchReply& reply) {
   std::string bytes = BeginReply(head);
-  PutVarint(&bytes, 0);
+  PutTagCounts(&bytes, reply.page.counts());
   PutBound(&bytes, reply.bound);
   PutVarint(&bytes, reply.ranks.size());
   for (const storage::SortKey& rank : reply.ranks) PutRank(&bytes, rank);
@@ -251,11 +281,12 @@ Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply) {
 
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    if (from->Varint() != 0) from->Fail("unexpected sums");
+    auto counts = ReadTagCounts(from);
     reply->bound = from->Bound();
     reply->ranks.resize(from->Count(kPageEntriesMax, 3, "too many ranks"));
     for (storage::SortKey& rank : reply->ranks) rank = from->Rank();
     ReadPage(from, &reply->page);
+    reply->page.set_counts(std::move(counts));
     reply->spent = from->TrailingSteps();
   });
 }

@@ -147,6 +147,14 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
   size_t known = 0;
   for (const uint32_t partition : partitions) known += covered_[partition];
   open_ -= partitions.size() - known;
+  // Counts cannot be divided, so those of a late searcher and its stand-ins may leave a gap.
+  if (const storage::TagCounts* counts = reply.page.counts(); counts != nullptr && is_whole_) {
+    counts_ = *counts;
+    counted_ = partitions_;
+  } else if (counts != nullptr && known == 0) {
+    counts_.Add(*counts);
+    counted_ += partitions.size();
+  }
   candidates_.reserve(2 * reply.ranks.size());
   for (size_t i = 0; i < reply.ranks.size(); ++i) {
     reply.ranks[i].key = reply.page.word(i);
@@ -164,6 +172,12 @@ bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
   return true;
 }
 
+std::shared_ptr<const storage::TagCounts> SetSearch::TakeCounts() {
+  if (request_.plan.count == nullptr || counted_ < partitions_) return nullptr;
+  counts_.Trim(request_.plan.count->values_max);
+  return std::make_shared<storage::TagCounts>(std::move(counts_));
+}
+
 bool SetSearch::TakePage(storage::Page* page) {
   if (open_ > 0) return false;
   if (is_whole_) {
@@ -172,6 +186,7 @@ bool SetSearch::TakePage(storage::Page* page) {
   }
   const storage::Cursor& bound = request_.bound;
   page->Clear();
+  page->set_counts(TakeCounts());
   for (const Candidate& one : candidates_) {
     if (page->size() == request_.plan.limit || (!bound.empty() && bound.Precedes(one.rank))) break;
     page->AddFrom(pages_[one.page], one.index);

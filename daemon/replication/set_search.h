@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -26,7 +27,7 @@ class SetSearch : public Operation {
     Millis deadline = 0;
     SearcherRecord* record = nullptr;  // outlives the search
   };
-  // `shares` is a cover by `view` with at least one other node.
+  // `shares` is a cover by `view`. Without another node, the search must not be started.
   SetSearch(ViewPtr view, storage::SearchPlan plan, std::vector<SearchShare> shares,
             const Options& options);
 
@@ -55,6 +56,8 @@ class SetSearch : public Operation {
   bool is_covered() const { return open_ == own_share_.size(); }
   // Merges the results by sort key. False if the search must take another route.
   bool TakePage(storage::Page* page);
+  // Null unless each partition has been counted exactly once. TakePage takes them too.
+  std::shared_ptr<const storage::TagCounts> TakeCounts();
 
  private:
   struct Asked {
@@ -84,6 +87,8 @@ class SetSearch : public Operation {
   std::vector<storage::Page> pages_;
   std::vector<Candidate> candidates_;  // in order
   bool is_whole_ = false;              // the last page is of all partitions
+  storage::TagCounts counts_;
+  size_t counted_ = 0;  // partitions
   Status failure_;
   bool answered_ = false;
 };

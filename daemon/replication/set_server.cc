@@ -44,6 +44,18 @@ Status SelectForMerge(const net::Ring& ring, const SearchRequest& request,
   return Status::Ok();
 }
 
+// Counts only the requested partitions, and keeps all values: one that is rare here may be among
+// the commonest of all partitions.
+storage::SearchPlan CountingShare(const net::Ring& ring, const SearchRequest& request) {
+  auto count = std::make_shared<storage::CountRequest>(*request.plan.count);
+  count->values_max = storage::CountRequest::kValuesMax;
+  for (const PartitionFence& fence : request.fences)
+    AddRange(&count->ranges, ring.RangeOf(fence.partition));
+  storage::SearchPlan plan = request.plan;
+  plan.count = std::move(count);
+  return plan;
+}
+
 // Requests of one batch that have the same fences, and so wait together.
 struct WrappedSearches {
   struct Wrapped {
@@ -118,7 +130,9 @@ Status SearchPartitions(const net::Ring& ring, const storage::Store& store,
                         const SearchRequest& request, SearchReply* reply,
                         std::span<const storage::SortKey> rivals) {
   ReserveFor(request.plan, &reply->page);
-  TRIFECTA_RETURN_IF_ERROR(store.Search(request.plan, &reply->page));
+  TRIFECTA_RETURN_IF_ERROR(request.merged && request.plan.count != nullptr
+                               ? store.Search(CountingShare(ring, request), &reply->page)
+                               : store.Search(request.plan, &reply->page));
   return request.merged ? SelectForMerge(ring, request, rivals, reply) : Status::Ok();
 }
 

@@ -9,6 +9,7 @@ Page& Page::operator=(const Page& other) {
   for (size_t i = 0; i < other.size_; ++i) Add(other.entry(i));
   graded_ = other.graded_;
   marks_ = other.marks_;
+  counts_ = other.counts_;
   return *this;
 }
 
@@ -18,6 +19,7 @@ Page& Page::operator=(Page&& other) noexcept {
   items_ = std::exchange(other.items_, {});
   graded_ = std::exchange(other.graded_, {});
   marks_ = std::exchange(other.marks_, {});
+  counts_ = std::move(other.counts_);
   room_ = std::exchange(other.room_, 0);
   used_ = std::exchange(other.used_, 0);
   size_ = std::exchange(other.size_, 0);

@@ -16,6 +16,8 @@
 
 namespace trifecta::storage {
 
+struct TagCounts;
+
 // Words are valid until the page is changed. A page that was moved from is empty. Less than 4 GiB.
 class Page {
  public:
@@ -49,7 +51,12 @@ class Page {
     return graded_.size() * sizeof(Graded) + marks_.size() * sizeof(MatchMark);
   }
 
+  // Of all matches, if the search was asked for them; otherwise null.
+  const TagCounts* counts() const { return counts_.get(); }
+  void set_counts(std::shared_ptr<const TagCounts> counts) { counts_ = std::move(counts); }
+
   void Clear() {
+    counts_.reset();
     size_ = used_ = 0;
     graded_.clear();
     marks_.clear();
@@ -128,6 +135,7 @@ class Page {
   size_t size_ = 0;             // of items_
   std::vector<Graded> graded_;  // by entry, up to the last graded one
   std::vector<MatchMark> marks_;
+  std::shared_ptr<const TagCounts> counts_;
 };
 
 }  // namespace trifecta::storage

@@ -221,6 +221,27 @@ void TokenTrie::Walk(TermAutomaton* automaton, PostingLists* lists, Variants* va
   queue_.clear();
 }
 
+bool TokenTrie::VisitTokens(MarkedToken prefix, const TokenVisitor& visit) {
+  const std::optional<Node> node = Descend(prefix);
+  if (!node || node->depth < prefix.size()) return true;
+  const size_t beyond = std::min(node->depth - prefix.size(), node->label.size());
+  token_.assign(prefix.text).append(node->label.substr(node->label.size() - beyond));
+  return VisitTokensBelow(*node, visit);
+}
+
+bool TokenTrie::VisitTokensBelow(const Node& node, const TokenVisitor& visit) {
+  list_.clear();
+  AppendOwn(node, &list_);
+  if (!list_.empty() && !visit(token_, list_.front())) return false;
+  for (size_t i = 0, size = token_.size(); i < node.first_bytes.size(); ++i) {
+    const Node child = Child(node, i);
+    token_.erase(size).push_back(node.first_bytes[i]);
+    token_.append(child.label);
+    if (!VisitTokensBelow(child, visit)) return false;
+  }
+  return true;
+}
+
 bool TokenTrie::NextToken() {
   if (visits_ == 0) path_.push_back({Root(kTermMark)});
   list_.clear();

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -56,6 +57,10 @@ class TokenTrie {
   bool HasMark(char mark) {
     return Root(kTermMark).first_bytes.find(mark) != std::string_view::npos;
   }
+  // Visits the tokens that begin with `prefix` in byte order, without their mark. The list is not
+  // started. Returns false as soon as the visitor does.
+  using TokenVisitor = std::function<bool(std::string_view token, PostingCursor list)>;
+  bool VisitTokens(MarkedToken prefix, const TokenVisitor& visit);
   // How many nodes have been read.
   size_t visits() const { return visits_; }
 
@@ -108,6 +113,8 @@ class TokenTrie {
   bool ReadList(Decoder* from, PostingLists* lists) const;
   bool AppendOwn(const Node& node, PostingLists* lists) const;
   void AppendBelow(const Node& node, PostingLists* lists);
+  // `token_` is the path of the node.
+  bool VisitTokensBelow(const Node& node, const TokenVisitor& visit);
   // Visits the nodes of `queue_` and those below. It goes breadth first, so that a node is
   // prefetched long before it is read.
   void Walk(TermAutomaton* automaton, PostingLists* lists, Variants* variants);

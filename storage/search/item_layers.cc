@@ -53,17 +53,30 @@ Status ItemLayers::Check() const {
           "this persists"};
 }
 
-std::vector<const RecentItems*> ItemLayers::Memtables() const {
-  std::vector<const RecentItems*> all;
-  const auto add = [&all](const Memtable* memtable) {
-    if (memtable != nullptr && memtable->items() != nullptr) all.push_back(memtable->items());
-  };
+void ItemLayers::VisitMemtables(const auto& visit) const {
   const MemtableSet& active = view_.active;
   const size_t first = active.IndexFor(lead_);
   for (size_t i = first; i < active.size() && (i == first || active[i].low.starts_with(lead_)); ++i)
-    add(active[i].memtable);
-  if (!view_.frozen_indexed) add(view_.frozen);
+    visit(active[i].memtable);
+  if (!view_.frozen_indexed && view_.frozen != nullptr) visit(view_.frozen);
+}
+
+std::vector<const RecentItems*> ItemLayers::Memtables() const {
+  std::vector<const RecentItems*> all;
+  VisitMemtables([&all](const Memtable* memtable) {
+    if (memtable->items() != nullptr) all.push_back(memtable->items());
+  });
   return all;
+}
+
+bool ItemLayers::HasRecords() const {
+  bool has_any = false;
+  VisitMemtables([&](const Memtable* memtable) {
+    MemtableCursor cursor(memtable);
+    cursor.Seek(lead_);
+    has_any |= cursor.valid() && cursor.word().starts_with(lead_);
+  });
+  return has_any;
 }
 
 }  // namespace trifecta::storage

@@ -70,6 +70,8 @@ class ItemLayers {
     return deadline->Spend(0) ? Status::Ok() : Deadline::Exceeded();
   }
 
+  // Whether a memtable has any entry of the collection, and so may supersede a row.
+  bool HasRecords() const;
   // kUnavailable: the index of the collection is incomplete, or has been found to be corrupt.
   Status Check() const;
   // The work on large runs and overlays that a checkpoint would save, in the steps of Deadline.
@@ -78,7 +80,8 @@ class ItemLayers {
  private:
   using ReadSnapshot = std::pair<const RecentItems*, const RecentItems::Snapshot*>;
 
-  // The memtables that may hold items of the collection that the segments lack.
+  // The memtables that may hold entries of the collection that the segments lack.
+  void VisitMemtables(const auto& visit) const;
   std::vector<const RecentItems*> Memtables() const;
   void Add(const RecentItems::Snapshot& snapshot);
 

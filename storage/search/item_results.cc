@@ -8,10 +8,8 @@
 #include "storage/view/older_lookup.h"
 
 namespace trifecta::storage {
-namespace {
 
-// The states of rows of segments.
-Result<std::vector<Lookup>> ReadStates(const View& view, const Page& keys) {
+Result<std::vector<Lookup>> ReadRowStates(const View& view, const Page& keys) {
   std::vector<Entry> entries;
   entries.reserve(keys.size());
   for (size_t i = 0; i < keys.size(); ++i) entries.push_back(keys.entry(i));
@@ -19,8 +17,6 @@ Result<std::vector<Lookup>> ReadStates(const View& view, const Page& keys) {
   if (!keys.empty()) TRIFECTA_RETURN_IF_ERROR(OlderLookup(view).Find(entries, states));
   return states;
 }
-
-}  // namespace
 
 ItemResults::ItemResults(const View& view, const SearchPlan& plan, size_t limit, Deadline* deadline)
     : view_(view),
@@ -47,8 +43,7 @@ std::string_view ItemResults::KeyOf(std::string_view id) {
 }
 
 bool ItemResults::IsNewest(const Hit& hit, std::string_view key, uint64_t hash) {
-  const MemtableRecord* const newest =
-      view_.frozen_indexed ? view_.active.For(key)->Find(key, hash) : view_.FindRecord(key, hash);
+  const MemtableRecord* const newest = UnindexedRecord(view_, key, hash);
   superseded_ += newest == hit.record ? 0 : 1;
   return newest == hit.record;
 }
@@ -74,7 +69,7 @@ Status ItemResults::Verify(std::span<const Candidate> candidates) {
   for (const Candidate& row : candidates) {
     if (row.source->segment != nullptr) unread_.Add({KeyOf(row.bound.key), WordState()});
   }
-  Result<std::vector<Lookup>> states = ReadStates(view_, unread_);
+  Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
   if (!states.ok()) return states.status();
   size_t next = 0;
   for (const Candidate& row : candidates) {
@@ -116,7 +111,7 @@ Status ItemResults::Fetch(Page* page) {
   for (size_t i = 0; i < top_.size(); ++i) {
     if (top_.payload(i).segment != nullptr) unread_.Add({KeyOf(top_.key(i).key), WordState()});
   }
-  const Result<std::vector<Lookup>> states = ReadStates(view_, unread_);
+  const Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
   if (!states.ok()) return states.status();
   auto next = states->begin();
   for (size_t i = 0; i < top_.size(); ++i) {

@@ -17,6 +17,15 @@
 
 namespace trifecta::storage {
 
+// The states of rows of segments.
+Result<std::vector<Lookup>> ReadRowStates(const View& view, const Page& keys);
+
+// The newest record of a key, unless the segments reflect it already.
+inline const MemtableRecord* UnindexedRecord(const View& view, std::string_view key,
+                                             uint64_t hash) {
+  return view.frozen_indexed ? view.active.For(key)->Find(key, hash) : view.FindRecord(key, hash);
+}
+
 // One search, inside a guard of the epoch. Once the deadline has passed it ignores items, and the
 // caller's next check fails.
 class ItemResults {

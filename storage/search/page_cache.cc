@@ -5,11 +5,14 @@
 #include <utility>
 
 #include "storage/base/hash.h"
+#include "storage/search/tag_counts.h"
 
 namespace trifecta::storage {
 
-PageCache::PageCache(size_t bytes)
-    : slot_count_(std::bit_floor(std::clamp(bytes, kPageBytesMax, kBytesMax) / kPageBytesMax)) {}
+PageCache::PageCache(size_t bytes, size_t page_bytes_max)
+    : page_bytes_max_(page_bytes_max),
+      slot_count_(std::bit_floor(std::clamp(bytes, page_bytes_max_, kBytesMax) / page_bytes_max_)) {
+}
 
 PageCache::Slot& PageCache::SlotOf(uint64_t hash) {
   std::call_once(allocated_, [this] { slots_ = std::vector<Slot>(slot_count_); });
@@ -32,10 +35,11 @@ void PageCache::Keep(std::string key, uint64_t changes, const Page& page) {
   std::atomic<uint16_t>& seen = slot.seen[(hash >> 32) % slot.seen.size()];
   if (seen.exchange(tag, std::memory_order_relaxed) != tag) return;
   size_t bytes = key.size() + page.grading_bytes();
+  if (page.counts() != nullptr) bytes += page.counts()->bytes();
   for (size_t i = 0; i < page.size(); ++i) {
     bytes += sizeof(WordState) + page.word(i).size() + page.state(i).value.size();
   }
-  if (bytes > kPageBytesMax) return;
+  if (bytes > page_bytes_max_) return;
   auto cached = std::make_shared<const Cached>(Cached{std::move(key), changes, page});
   if (const std::unique_lock lock(slot.mutex, std::try_to_lock); lock) slot.cached.swap(cached);
 }

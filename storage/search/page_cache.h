@@ -21,14 +21,14 @@ namespace trifecta::storage {
 // Any thread. A thread that finds a slot in use does not wait for it.
 class PageCache {
  public:
-  explicit PageCache(size_t bytes);
+  explicit PageCache(size_t bytes, size_t page_bytes_max = 4096);
 
   bool Find(const std::string& key, uint64_t changes, Page* page);
   // `changes` was read before the search began.
   void Keep(std::string key, uint64_t changes, const Page& page);
 
  private:
-  static constexpr size_t kPageBytesMax = 4096, kBytesMax = 32u << 20;
+  static constexpr size_t kBytesMax = 32u << 20;
 
   struct Cached {
     std::string key;
@@ -43,6 +43,7 @@ class PageCache {
 
   Slot& SlotOf(uint64_t hash);
 
+  const size_t page_bytes_max_;
   const size_t slot_count_;  // a power of two
   std::once_flag allocated_;
   std::vector<Slot> slots_;

@@ -152,7 +152,8 @@ QueryGraph::Edge& QueryGraph::AddEdge(const Reading& reading, Edge::Kind kind, u
                                   relevance_.IsSignificant(reading.first, reading.end),
                                   relevance_.FactorFor(reading.first, reading.end) != 0,
                                   {},
-                                  reading.lends_places()});
+                                  reading.lends_places(),
+                                  &reading});
 }
 
 bool QueryGraph::AddEdges(const Reading& reading, bool in_details, unsigned cost_max,

@@ -31,7 +31,8 @@ class QueryGraph {
     FeatureIds features;
     bool is_significant = false, has_long_term = false;
     std::span<const Heads> words{};
-    bool lends_places = false;  // as in Reading
+    bool lends_places = false;         // as in Reading
+    const Reading* reading = nullptr;  // null if any item has the edge
 
     bool may_be_in_phrase() const { return kind != kDetails && kind != kPartial; }
     bool MattersUpTo(unsigned cost_max) const {

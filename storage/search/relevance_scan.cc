@@ -4,6 +4,8 @@
 #include <array>
 #include <bit>
 
+#include "storage/search/certainty.h"
+
 namespace trifecta::storage {
 namespace {
 
@@ -25,6 +27,7 @@ bool RelevanceScan::Enter(const ClauseCover::Zone& zone, uint32_t rank,
                           std::span<const Target> targets) {
   cover_.Enter(zone);
   graph_.Reset();
+  doubts_.reset();
   for (const Feature* feature : cover_.required()) graph_.Require(feature);
   for (const Feature* ring : {zone.boost.ring, zone.nearness.ring}) {
     if (ring != nullptr) graph_.Require(ring);
@@ -251,18 +254,13 @@ void RelevanceScan::AddMatches(size_t word, const Screen& screen) {
   });
 }
 
-std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const Target> targets,
-                                                               const Screen& screen) {
-  matches_.clear();
-  matches_.reserve(kLaneCount);
-  if (!std::ranges::equal(targets, targets_)) Plan(targets);
+bool RelevanceScan::NextCandidates() {
   if (proposals_ == 0) {
     next_ = PostingCursor::kEnd;
-    return {};
+    return false;
   }
   Propose();
-  if (candidates_.empty()) return {};
-  const unsigned cost_max = CostMaxOf(level_);
+  if (candidates_.empty()) return false;
   Probe(graph_.has_code());
   if (stages_.empty()) PlanStages();
   size_t steps_at_drop = steps_;
@@ -273,11 +271,20 @@ std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const T
         (stage.order == 0 || steps_ - steps_at_drop < candidates_.words() * graph_.edges().size()))
       continue;
     DropCostly();
-    if (candidates_.empty()) return {};
+    if (candidates_.empty()) return false;
     steps_at_drop = steps_;
   }
-
   if (!cover_.is_plain()) cover_.Probe(&candidates_);
+  return true;
+}
+
+std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const Target> targets,
+                                                               const Screen& screen) {
+  matches_.clear();
+  matches_.reserve(kLaneCount);
+  if (!std::ranges::equal(targets, targets_)) Plan(targets);
+  if (!NextCandidates()) return {};
+  const unsigned cost_max = CostMaxOf(level_);
   Probe(graph_.equal());
   for (const FeatureId id : target_ids_) Probe(id);
   for (const QueryGraph::Edge& edge : graph_.edges()) {
@@ -287,6 +294,40 @@ std::span<const RelevanceScan::Match> RelevanceScan::NextBatch(std::span<const T
   for (size_t word = 0; word < candidates_.words(); ++word) AddMatches(word, screen);
   steps_ += 2 * matches_.size();
   return matches_;
+}
+
+RelevanceScan::Doubts& RelevanceScan::FindDoubts() {
+  if (doubts_) return *doubts_;
+  const FeaturePtr rows = DoubtfulRows(graph_, part_, &steps_);
+  Doubts& doubts = doubts_.emplace(Doubts{rows, {rows.get(), &part_, &steps_}, {}});
+  if (graph_.has_code() != QueryGraph::kNever) doubts.features.push_back(graph_.has_code());
+  for (const QueryGraph::Edge& edge : graph_.edges()) {
+    if (!IsCertain(graph_.query(), edge))
+      doubts.features.push_back(edge.features[Expansion::kMatches]);
+  }
+  return doubts;
+}
+
+void RelevanceScan::NextUngraded(std::vector<uint32_t>* certain, std::vector<uint32_t>* doubtful) {
+  if (!NextCandidates()) return;
+  Doubts& doubts = FindDoubts();
+  lanes_.assign(candidates_.words(), 0);
+  if (doubts.rows != nullptr) doubts.reader.Probe(&candidates_, &lanes_);
+  for (size_t word = 0; word < candidates_.words(); ++word) {
+    Lanes* const has = Row(word);
+    const Lanes reaching = bound_.Reaching(has, level_) & candidates_.InWord(word);
+    Lanes unproven = 0;
+    for (const FeatureId id : doubts.features) unproven |= std::exchange(has[id], 0);
+    if ((unproven & reaching) != 0) unproven = ~bound_.Reaching(has, level_);
+    unproven |= lanes_[word];
+    VisitBits({&reaching, 1}, [&](unsigned lane) {
+      const size_t index = word * kLaneCount + lane;
+      const uint32_t rank = candidates_.ranks()[index];
+      if (cover_.is_plain() || cover_.LiftOf(index, rank))
+        ((unproven >> lane & 1) == 0 ? certain : doubtful)->push_back(rank);
+    });
+  }
+  steps_ += candidates_.ranks().size() / 2;
 }
 
 }  // namespace trifecta::storage

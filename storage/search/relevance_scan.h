@@ -27,6 +27,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -73,6 +74,9 @@ class RelevanceScan {
   uint32_t next_rank() const { return next_; }
   // By rank; perhaps none. The targets are those of Open, but their grades may have risen.
   std::span<const Match> NextBatch(std::span<const Target> targets, const Screen& screen = {});
+  // Instead of NextBatch, for one target that any grade of its level reaches. Appends the rows that
+  // do so, and those that may (storage/search/certainty.h).
+  void NextUngraded(std::vector<uint32_t>* certain, std::vector<uint32_t>* doubtful);
 
   // The work done since the last call, in the steps of Deadline.
   size_t TakeSteps() { return std::exchange(steps_, 0); }
@@ -100,6 +104,8 @@ class RelevanceScan {
   // Fills in a feature, unless that has been done. Returns whether any candidate has it.
   bool Probe(FeatureId feature);
   void DropCostly();
+  // Proposes a batch, and probes what its costs depend on. Returns whether any candidate is left.
+  bool NextCandidates();
   void AddMatches(size_t word, const Screen& screen);
 
   size_t steps_ = 0;
@@ -130,6 +136,15 @@ class RelevanceScan {
   std::vector<Lanes> lanes_;
   std::array<Lift, kLaneCount> lifts_;  // of one word
   std::vector<Match> matches_;
+
+  // Of the part, once NextUngraded has needed them.
+  struct Doubts {
+    FeaturePtr rows;
+    FeatureReader reader;
+    std::vector<FeatureId> features;
+  };
+  Doubts& FindDoubts();
+  std::optional<Doubts> doubts_;
 };
 
 }  // namespace trifecta::storage

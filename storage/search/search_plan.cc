@@ -60,10 +60,10 @@ bool SearchPlan::has_relevance_or_many_terms() const {
                               terms->parsed->terms().size() > kTermsOfProtocol2);
 }
 
-SearchPlan SearchPlan::After(Cursor cursor, size_t count) const {
+SearchPlan SearchPlan::After(Cursor cursor, size_t results) const {
   SearchPlan next = *this;
   next.after = std::move(cursor);
-  next.limit = count;
+  next.limit = results;
   return next;
 }
 

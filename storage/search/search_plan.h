@@ -16,6 +16,7 @@
 #include "storage/match/deadline.h"
 #include "storage/match/sort_key.h"
 #include "storage/search/item_query.h"
+#include "storage/search/tag_counts.h"
 
 namespace trifecta::storage {
 
@@ -81,6 +82,8 @@ struct SearchPlan {
   // the values.
   bool values = false;
   Deadline::Limits deadline{};  // beyond them the search fails with kTimeout
+  // For Page::counts; may be null. The plan is ranked, has `values`, and is no listing.
+  std::shared_ptr<const CountRequest> count{};
 
   Order order() const;
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
@@ -89,8 +92,8 @@ struct SearchPlan {
   // Whether a node of release 0.2.0 refuses it.
   bool has_relevance_or_many_terms() const;
 
-  // The plan for the next `count` results.
-  SearchPlan After(Cursor cursor, size_t count) const;
+  // The plan for so many further results.
+  SearchPlan After(Cursor cursor, size_t results) const;
   // Whether the first page calls for costlier matches than a plan with relevance allows. It does
   // not if the best item has the query as a phrase: the user is typing it. If that is only
   // in another spelling, a typo is as likely. That item must be graded.
@@ -108,7 +111,7 @@ struct SearchPlan {
   SearchPlan ForMerge(const WordRange& range) const;
 
   // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
-  // They omit the deadline and what ForMerge sets.
+  // They omit the deadline, the count and what ForMerge sets.
   void Encode(std::string* to) const;
 };
 

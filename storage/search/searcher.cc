@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 
 #include "storage/base/coding.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
+#include "storage/search/item_count.h"
 #include "storage/search/item_search.h"
 #include "storage/search/range_search.h"
 #include "storage/search/ranked_search.h"
@@ -24,9 +26,12 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
   if (limit == 0 || !IsCompleteLead(LeadOf(plan.prefix))) return Status::Ok();
   const auto* const words = std::get_if<PrefixQuery>(&plan.query);
   if (words != nullptr && RankedSearch::IsByBytes(view, plan)) {
-    return SearchRange(view, counts_hold, plan, {}, limit, page);
+    TRIFECTA_RETURN_IF_ERROR(SearchRange(view, counts_hold, plan, {}, limit, page));
+    return plan.count == nullptr ? Status::Ok() : Count(view, counts_hold, plan, page);
   }
 
+  PageCache& cache =
+      plan.count == nullptr || plan.count->prefixes.empty() ? pages_ : faceted_pages_;
   std::optional<uint64_t> changes;
   std::string key;
   if (plan.values) {
@@ -35,7 +40,14 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     key.reserve(kUsualKeyBytes);
     PutVarint(&key, view.freezes);
     plan.Encode(&key);
-    const bool is_hit = changes && pages_.Find(key, *changes, page);
+    if (plan.count != nullptr) {
+      plan.count->Encode(&key);
+      for (const auto& [low, end] : plan.count->ranges) {
+        PutBytes(&key, low);
+        PutBytes(&key, end);
+      }
+    }
+    const bool is_hit = changes && cache.Find(key, *changes, page);
     (is_hit ? hits_ : misses_).fetch_add(1, std::memory_order_relaxed);
     if (is_hit) return Status::Ok();
   }
@@ -49,8 +61,30 @@ Status Searcher::Search(const View& view, bool counts_hold, const SearchPlan& pl
     if (search.wasted_steps() > 0) upkeep_.suggest_checkpoint(view, search.wasted_steps());
     if (status.code() == StatusCode::kUnavailable) upkeep_.repair_index();
   }
-  if (changes && status.ok()) pages_.Keep(std::move(key), *changes, *page);
+  if (status.ok() && plan.count != nullptr) status = Count(view, counts_hold, plan, page);
+  if (changes && status.ok()) cache.Keep(std::move(key), *changes, *page);
   return status;
+}
+
+Status Searcher::Count(const View& view, bool counts_hold, const SearchPlan& plan, Page* page) {
+  const bool has_items = std::holds_alternative<TermQuery>(plan.query);
+  Result<TagCounts> counts = CountPage(plan, *page);
+  // Only the first page tells the lowest cost. Words are counted by finding them.
+  if (!plan.after.empty() || (!has_items && !counts->exhaustive)) {
+    SearchPlan first = plan.After(
+        {}, has_items ? plan.limit : std::min(plan.count->matches_max + 1, kPageEntriesMax));
+    first.values = has_items;
+    first.count = nullptr;
+    Page best;
+    TRIFECTA_RETURN_IF_ERROR(Search(view, counts_hold, first, &best));
+    first.count = plan.count;
+    counts = CountPage(first, best);
+  }
+  if (has_items && !counts->exhaustive)
+    counts = ItemCount(view, plan, counts->cost, &expansions_).Run();
+  if (counts.ok()) page->set_counts(std::make_shared<TagCounts>(std::move(*counts)));
+  if (counts.status().code() == StatusCode::kUnavailable) upkeep_.repair_index();
+  return counts.status();
 }
 
 }  // namespace trifecta::storage

@@ -28,6 +28,7 @@ class Searcher {
   Searcher(ResultCache* results, size_t cache_bytes, Upkeep upkeep)
       : results_(results),
         pages_(cache_bytes),
+        faceted_pages_(cache_bytes / 2, kFacetedPageBytesMax),
         expansions_(cache_bytes),
         upkeep_(std::move(upkeep)) {}
 
@@ -38,8 +39,13 @@ class Searcher {
   uint64_t cache_misses() const { return misses_; }
 
  private:
+  static constexpr size_t kFacetedPageBytesMax = 16 << 10;
+
+  // Sets the counts of the plan's page.
+  Status Count(const View& view, bool counts_hold, const SearchPlan& plan, Page* page);
+
   ResultCache* const results_;
-  PageCache pages_;
+  PageCache pages_, faceted_pages_;
   ExpansionCache expansions_;
   const Upkeep upkeep_;
   std::atomic<uint64_t> hits_ = 0, misses_ = 0;

@@ -19,6 +19,9 @@ const products = [
   { id: 'markup', text: markup },
   ...bolts.map(text => ({ text })),
 ];
+const catalog = [['Galaxy', 'Samsung', 'Phones', 'Android'], ['Pixel', 'Google', 'Phones', 'Android'],
+  ['iPhone', 'Apple', 'Phones', 'iOS'], ['Frame', 'Samsung', 'TV', 'QLED'], ['Spinner', 'Samsonite', 'Travel', 'Cases'],
+].map(([text, brand, top, sub], n) => ({ text, weight: 9 - n, tags: [`brand=${brand}`, `path.0=${top}`, `path.1=${top} > ${sub}`] }));
 const clients = {
   4: { script: 'algoliasearch-4/dist/algoliasearch.umd.js', create: 'algoliasearch', package: 'algoliasearch-4',
        searchOne: '(name, { query, ...rest }) => client.initIndex(name).search(query, rest)' },
@@ -46,6 +49,34 @@ const widgets = {
       ]);
       search.start();`,
   },
+};
+const recentSearches = {
+  script: ['js', 'plugin-recent-searches', 'plugin-query-suggestions']
+    .map(name => `@algolia/autocomplete-${name}/dist/umd/index.production.js`).join('&script='),
+  code: `const part = name => window['@algolia/autocomplete-' + name];
+    const recent = part('plugin-recent-searches').createLocalStorageRecentSearchesPlugin({ key: 'test' });
+    const suggestions = part('plugin-query-suggestions').createQuerySuggestionsPlugin({
+      searchClient: client, indexName: 'suggestions', getSearchParams: () => recent.data.getAlgoliaSearchParams() });
+    part('js').autocomplete({ container: '#box', detachedMediaQuery: 'none', plugins: [recent, suggestions] });`,
+};
+const brandBox = {
+  script: widgets.Autocomplete.script,
+  code: `const { autocomplete, getAlgoliaFacets } = window['@algolia/autocomplete-js'];
+    autocomplete({ container: '#box', detachedMediaQuery: 'none', getSources: ({ query }) => [{
+      sourceId: 'brands',
+      getItems: () => getAlgoliaFacets({ searchClient: client,
+        queries: [{ indexName: 'catalog', facet: 'brand', params: { facetQuery: query, maxFacetHits: 5 } }] }),
+      templates: { item: ({ item, components }) => [components.Highlight({ hit: item, attribute: 'label' }), ' ' + item.count] },
+    }] });`,
+};
+const facetedPage = {
+  script: widgets.InstantSearch.script,
+  code: `const { hierarchicalMenu, hits, refinementList } = instantsearch.widgets;
+    instantsearch({ indexName: 'catalog', searchClient: client }).addWidgets([
+      refinementList({ container: '#box', attribute: 'brand', searchable: true }),
+      hierarchicalMenu({ container: '#more', attributes: ['path.0', 'path.1'] }),
+      hits({ container: '#products', templates: { item: (hit, { components }) => components.Highlight({ hit, attribute: 'text' }) } }),
+    ]).start();`,
 };
 const nodes = [];
 let browser, key;
@@ -78,8 +109,10 @@ before(async () => {
   trifecta(['-C', 'words', '--consistency', 'all', 'load'], `drill bits\t5\n${markup}\t1\n`);
   trifecta(['-C', 'records', '--consistency', 'all', 'load', '--items', '--whole-record'],
     JSON.stringify([{ objectID: 'r1', name: markup, notes: [null, { long: 'one two three <i> zebra four five' }] }]));
+  trifecta(['-C', 'catalog', '--consistency', 'all', 'load', '--items'], catalog.map(one => JSON.stringify(one)).join('\n'));
+  trifecta(['-C', 'suggestions', '--consistency', 'all', 'load'], 'samsung\t5\nsamsung tv\t1\n');
   trifecta(['-C', 'private', 'add', 'plan']);
-  key = trifecta(['-C', 'products,words,records', 'key', '--key-file', directory + '/secret']);
+  key = trifecta(['-C', 'products,words,records,catalog,suggestions', 'key', '--key-file', directory + '/secret']);
   await new Promise(listening => site.listen(0, '127.0.0.1', listening));
   browser = await Browser.open();
 });
@@ -143,7 +176,7 @@ for (const version of Object.keys(clients)) {
       [key, 'private', {}, /^ApiError 403: .*key/],
       [key + 'x', 'products', {}, /^ApiError 40[13]: .*key/],
       [key, 'products', { numericFilters: ['price<5'] }, /^ApiError 400: .*numeric/],
-      [key, 'products', { filters: 'NOT vendor:acme' }, /^ApiError 400: .*filters/],
+      [key, 'products', { filters: 'sale OR NOT vendor:acme' }, /^ApiError 400: .*filters/],
     ]) {
       await open(version, null, apiKey);
       assert.match((await search(index, { query: 'p', ...parameters })).failure, expected);
@@ -194,7 +227,45 @@ for (const version of Object.keys(clients)) {
     await browser.shows('#more li > *', [markup, '…<i> zebra four…']);
   });
 
-  test(`InstantSearch on algoliasearch ${version} pages to the last hit, beside a facet widget that stays empty`, async () => {
+  test(`Autocomplete on algoliasearch ${version} shows a returning visitor's recent search once`, async () => {
+    const titlesOf = plugin => `[data-autocomplete-source-id=${plugin}Plugin] .aa-ItemContentTitle`;
+    await open(version, recentSearches);
+    await browser.run('localStorage.clear()');
+    await browser.type('input', 'samsung');
+    await browser.shows(titlesOf('querySuggestions'), ['samsung', 'samsung tv']);
+    await browser.run('document.forms[0].requestSubmit()');
+    await open(version, recentSearches);
+    await browser.type('input', 'sams');
+    await browser.shows(titlesOf('recentSearches'), ['samsung']);
+    await browser.shows(titlesOf('querySuggestions'), ['samsung tv']);
+    assert.deepEqual(await browser.complaints(), []);
+  });
+
+  test(`getAlgoliaFacets on algoliasearch ${version} completes the values of a tag`, async () => {
+    await open(version, brandBox);
+    await browser.type('input', 'sams');
+    await browser.shows('mark', ['Sams', 'Sams']);
+    await browser.shows('.aa-Item', ['Samsung 2', 'Samsonite 1']);
+    assert.deepEqual(await browser.complaints(), []);
+  });
+
+  test(`refinementList and hierarchicalMenu on algoliasearch ${version} count, refine and search values`, async () => {
+    const brands = '.ais-RefinementList-label > span', paths = '.ais-HierarchicalMenu-link > span';
+    await open(version, facetedPage);
+    await browser.shows(brands, 'Samsung 2 Apple 1 Google 1 Samsonite 1'.split(' '));
+    await browser.click('.ais-HierarchicalMenu-link');
+    await browser.shows(brands, 'Apple 1 Google 1 Samsung 1'.split(' '));
+    await browser.shows(paths, 'Phones 3 Android 2 iOS 1 TV 1 Travel 1'.split(' '));
+    await browser.type('input[type=search]', 'sams');
+    await browser.shows('mark', ['Sams']);
+    await browser.click('input[value=Samsung]');
+    await browser.shows('#products li', ['Galaxy']);
+    await browser.shows(brands, 'Samsung 1 Apple 1 Google 1'.split(' '));
+    await browser.shows(paths, 'Phones 1 Android 1 TV 1'.split(' '));
+    assert.deepEqual(await browser.complaints(), []);
+  });
+
+  test(`InstantSearch on algoliasearch ${version} pages to the last hit, beside a facet that the hits lack`, async () => {
     await open(version, widgets.InstantSearch);
     await browser.run("search.addWidgets([instantsearch.widgets.refinementList({ container: '#more', attribute: 'vendor' })])");
     await browser.type('input', 'bolt');

@@ -3,10 +3,12 @@
 #include <atomic>
 #include <cstdint>
 #include <cstdlib>
+#include <memory>
 #include <string>
 #include <string_view>
 
 #include "daemon/algolia/json_cursor.h"
+#include "daemon/algolia/plan.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
 #include "daemon/api/authorization.h"
@@ -15,23 +17,29 @@
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
+#include "storage/search/item_count.h"
+#include "storage/search/ranker.h"
 
 namespace trifecta {
 namespace {
 
-void CheckHit(const daemon::algolia::Query& query, std::string_view value,
-              storage::Ranking ranking) {
+void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ranking ranking) {
   daemon::Scope scope;
   scope.settings.type = daemon::CollectionType::kItems;
   scope.ranking = ranking;
-  const auto plan = daemon::CompileSearch(query.search, scope);
+  const auto plan = daemon::algolia::CompileQuery(&query, scope);
+  query.has_whole_records = ranking == storage::Ranking::kRelevance;
   if (!plan.ok()) return;
   if (plan->limit > daemon::kKeyResultsMax + 1) std::abort();
   const bool is_json = !value.starts_with(kByteOrderMark) && net::CheckJson(value).ok();
-  Item item{"1", "<Drill> & bit"};
+  Item item{"1", "<Drill> & bit", {}, {"vendor=<Big> \"Co\"", "vendor=", "sale"}};
+  item.Set(kLocationMember, {"-0.5,180"});
   item.value = is_json ? net::CompactJson(value) : std::string(value);
   daemon::SearchResult result{{}, *plan, {}};
   result.page.Add({item.id, WordState::Added({}, 1, EncodeItem(item))});
+  storage::Page graded = result.page;
+  if (!storage::GradePage(*plan, 1, &graded).ok()) std::abort();
+  result.page.set_counts(std::make_shared<storage::TagCounts>(storage::CountPage(*plan, graded)));
   std::string json;
   std::atomic<size_t> bytes = 0;
   if (!daemon::algolia::AppendResult(query, result, 0, {}, &bytes, &json).ok()) std::abort();
@@ -58,13 +66,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view value =
       text.substr(body == text ? 0 : body.size() + 2, kItemValueBytesMax);
   CheckUnquoting(value);
-  for (auto queries :
-       {daemon::algolia::ParseBatch(body), daemon::algolia::ParseSingle("a", body)}) {
+  for (auto queries : {daemon::algolia::ParseBatch(body), daemon::algolia::ParseSingle("a", body),
+                       daemon::algolia::ParseSingle("a", body, "vendor")}) {
     if (!queries.ok()) continue;
     if (queries->size() > daemon::algolia::kBatchQueriesMax) std::abort();
-    for (daemon::algolia::Query& query : *queries) {
+    for (const daemon::algolia::Query& query : *queries) {
       CheckHit(query, value, storage::Ranking::kWeight);
-      query.has_whole_records = true;
       CheckHit(query, value, storage::Ranking::kRelevance);
     }
   }

@@ -15,6 +15,7 @@
 #include "storage/index/segment_merge.h"
 #include "storage/search/index_scan.h"
 #include "storage/search/relevance_scan.h"
+#include "storage/search/tag_tally.h"
 
 namespace {
 
@@ -51,6 +52,14 @@ void ScanByRelevance(const SegmentPart& part, const ItemQuery& by_weight) {
   }
 }
 
+void TallyTags(const SegmentPart& part) {
+  const CountRequest request{.prefixes = {"t="}, .value_text = "1"};
+  Deadline deadline;
+  TagTally tally(&request, &deadline);
+  if (tally.TaggedRows(part) != nullptr) tally.AddRows(part, std::vector{part.rows / 2}, SIZE_MAX);
+  TRIFECTA_CHECK(tally.Take().tags.size() <= request.values_max);
+}
+
 void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
   auto file = std::make_unique<SpillFile>(nullptr);
   file->Append(bytes);
@@ -72,6 +81,7 @@ void UseSegment(std::string_view bytes, const SegmentPtr& sample) {
     }
     (void)part->RankOf(part->Row(part->rows / 2));
   }
+  if (const auto part = (*segment)->Find(LeadOfWords("a", 0))) TallyTags(*part);
   SegmentSet set{{LiveSegment(*segment), LiveSegment(sample)}, {}};
   set.KillWithin(std::vector{RangeOfPrefix(LeadOfWords("a", 0) + "2")});
   const std::atomic<bool> stopping = false;

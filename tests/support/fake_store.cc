@@ -9,6 +9,7 @@
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
+#include "storage/search/item_count.h"
 #include "storage/search/ranker.h"
 
 namespace trifecta::test {
@@ -144,6 +145,17 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
     std::ranges::sort(found, storage::ComesFirst);
     found.resize(std::min(found.size(), plan.limit));
     for (const storage::SortKey& one : found) page->Add({one.key, words_.find(one.key)->second});
+    if (plan.count == nullptr) return Status::Ok();
+    Page all;
+    for (const auto& [word, state] : words_) {
+      if (!state.tombstone && ranker.KeyOf(word, state).matches()) all.Add({word, state});
+    }
+    all.Sort([&](const Entry& a, const Entry& b) {
+      return storage::ComesFirst(ranker.KeyOf(a.word, a), ranker.KeyOf(b.word, b));
+    });
+    TRIFECTA_RETURN_IF_ERROR(storage::GradePage(plan, all.size(), &all));
+    page->set_counts(std::make_shared<storage::TagCounts>(
+        storage::CountPage(plan.After({}, all.size() + 1), all)));
     return Status::Ok();
   }
   const auto& bytes = std::get<storage::ByteRange>(plan.query);

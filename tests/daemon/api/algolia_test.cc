@@ -277,7 +277,7 @@ TEST_CASE("A page of any origin can read that its pasted text is too long") {
   }
 }
 
-TEST_CASE("Algolia pages join up within 100 results, and the count is exact on the last") {
+TEST_CASE("Algolia pages join up within 100 results, and nbHits counts up to there") {
   AlgoliaApi api;
   const auto page = [&](int number, int size) {
     const auto result = Json(api.Query(StrCat(R"("page":)", number, R"(,"hitsPerPage":)", size)));
@@ -286,21 +286,28 @@ TEST_CASE("Algolia pages join up within 100 results, and the count is exact on t
                   result["nbPages"].number());
   };
   CHECK(api.Ids(R"("hitsPerPage":2)") + api.Ids(R"("hitsPerPage":2,"page":1)") == "123");
-  CHECK(page(0, 1) == "1 of 2+ in 2");
+  CHECK(page(0, 1) == "1 of 3 in 3");
   CHECK(page(2, 1) == "1 of 3 in 3");
   CHECK(page(9, 2) == "0 of 3 in 2");
-  CHECK(page(0, 0) == "0 of 1+ in 0");
+  CHECK(page(0, 0) == "0 of 3 in 0");
   for (int i = 0; i < 100; ++i) api.AddProduct(StrCat(R"({"text":"Nail )", i, R"("})"));
   CHECK(page(0, 1000) == "100 of 100+ in 1");
+  CHECK(page(0, 4) == "4 of 100+ in 25");
+  CHECK(Json(api.Query(R"("facets":"vendor")"))["nbHits"].number() == 103);
   CHECK(page(3, 30) == "10 of 100+ in 4");
   CHECK(page(2'147'483'647, 30) == "0 of 100+ in 4");
 }
 
-TEST_CASE("Algolia filters of every form become tags") {
+TEST_CASE("Algolia filters of every form select or exclude tags and ids") {
   AlgoliaApi api;
   for (const auto& [params, ids] :
        {std::pair{R"("facetFilters":["vendor:acme"])", "13"},
         {R"("facetFilters":"vendor:Big Co")", "2"},
+        {R"("facetFilters":[["objectID:-1"],["objectID:-"],"size:--1"])", "3"},
+        {R"("facetFilters":["vendor:acme","vendor:Big Co"])", ""},
+        {R"("tagFilters":["-sale"])", "23"},
+        {R"("filters":"NOT vendor:'Big Co' AND (NOT objectID:3) ")", "1"},
+        {R"("filters":"sale OR size:'-1'")", "12"},
         {R"("facetFilters":[["vendor:acme","vendor:Big Co"],"size:\\-1"])", "2"},
         {R"("tagFilters":["sale","vendor=acme"])", "1"},
         {R"("filters":"(vendor:acme OR vendor:'Big Co') AND _tags:sale")", "1"},
@@ -316,22 +323,41 @@ TEST_CASE("Algolia filters of every form become tags") {
 
 TEST_CASE("An Algolia filter that tags cannot express is refused, as is a malformed parameter") {
   AlgoliaApi api;
-  for (const char* filter :
-       {"NOT a:b", "a:-b", "price > 5", "price=5", "price:1 TO 5", "a:b<score=2>", "a:1 OR b:2",
-        "a:1 AND a:2", "a:1 OR a:2 AND b:3", "(a:1 AND a:2) OR a:3", "objectID:1", "a:", "a:b c",
-        "a:b AND", "(a:b", "a:b)", "()", "a:'b"}) {
+  for (const char* filter : {"NOT (a:b)",
+                             "NOT",
+                             "-a:b",
+                             "a:-b",
+                             "price > 5",
+                             "price=5",
+                             "price:1 TO 5",
+                             "a:b<score=2>",
+                             "a:1 OR NOT b:2",
+                             "NOT a:1 OR NOT a:2",
+                             "a:1 OR a:2 AND b:3",
+                             "(a:1 AND a:2) OR a:3",
+                             "objectID:1",
+                             "a:",
+                             "a:b c",
+                             "a:b AND",
+                             "(a:b",
+                             "a:b)",
+                             "()",
+                             "a:'b"}) {
     INFO(filter);
     CHECK(api.Query(StrCat(R"("filters":")", filter, '"')).status == 400);
   }
-  for (const char* params : {R"("facetFilters":["a:-b"])",
+  for (const char* params : {R"("facetFilters":[["a:-b","a:c"]])",
                              R"("facetFilters":["a"])",
                              R"("facetFilters":[[["a:b"]]])",
                              R"("facetFilters":{})",
-                             R"("tagFilters":["-a"])",
+                             R"("tagFilters":["-"])",
                              R"("tagFilters":"a,b")",
                              R"("filters":["a:b"])",
                              R"("numericFilters":["a>1"])",
                              R"("aroundLatLng":"1,2")",
+                             R"("aroundRadius":5)",
+                             R"("aroundLatLng":"91,2","aroundRadius":5)",
+                             R"("aroundLatLng":"1,2","aroundRadius":-1)",
                              R"("params":"aroundLatLngViaIP=true")",
                              R"("insideBoundingBox":[[1,2,3,4]])",
                              R"("type":"facet")",
@@ -350,6 +376,93 @@ TEST_CASE("An Algolia filter that tags cannot express is refused, as is a malfor
         "400 filters: parentheses are nested too deeply");
   CHECK(api.Query(R"("filters":"a:b")", "queries").status == 400);
   CHECK(api.Batch({""}).status == 400);
+}
+
+TEST_CASE("Algolia's routes count words, and exclude them by objectID") {
+  AlgoliaApi api;
+  for (const char* word : {"drill", "drum", "dry"})
+    api.Admin("PUT", StrCat("queries/words/", word));
+  CHECK(Json(api.Query(R"("hitsPerPage":1,"facets":["*"],"optionalFilters":"a:b")",
+                       "queries"))["nbHits"]
+            .number() == 4);
+  const std::string params =
+      R"("query":"dr","hitsPerPage":1,"facetFilters":[["objectID:-drill press"],["objectID:-dry"]])";
+  CHECK(net::JsonMember(api.Hit(params, "queries"), "objectID") == R"("drill")");
+  CHECK(Json(api.Query(params, "queries"))["nbHits"].number() == 2);
+}
+
+TEST_CASE("Algolia's facets are counted by name or all together, within the key's tags") {
+  AlgoliaApi api;
+  const auto facets = [&](std::string_view params) {
+    return std::string(
+        net::JsonMember(api.Query(StrCat(R"("hitsPerPage":0,"facets":)", params)).body, "facets"));
+  };
+  CHECK(facets(R"("vendor")") == R"({"vendor":{"acme":2,"Big Co":1}})");
+  CHECK(facets(R"(["*"],"maxValuesPerFacet":1)") == R"({"size":{"-1":1},"vendor":{"acme":2}})");
+  CHECK(facets(R"(["_tags","size","size","absent",""])") ==
+        R"({"_tags":{"sale":1},"size":{"-1":1}})");
+  CHECK(facets(R"("a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,size")") == R"({"size":{"-1":1}})");
+  CHECK(api.Ids(R"("facets":7,"maxValuesPerFacet":"x")") == "123");
+  api.key = api.acme_key;
+  CHECK(facets(R"("*")") == R"({"vendor":{"acme":2}})");
+}
+
+TEST_CASE("Algolia's facet searches complete and highlight the values of the matching items") {
+  AlgoliaApi api;
+  api.AddProduct(R"({"id":"4","text":"Nail","tags":["vendor=<A> & B"]})");
+  const auto hits = [&](std::string_view body) {
+    return std::string(
+        net::JsonMember(api.Post("shop/facets/vendor/query", body).body, "facetHits"));
+  };
+  CHECK(hits(R"({"params":"facetQuery=a&query=nai"})") ==
+        R"([{"value":"<A> & B","highlighted":"&lt;<em>A</em>&gt; &amp; B","count":1}])");
+  CHECK(hits(R"({"maxFacetHits":1})") == R"([{"value":"acme","highlighted":"acme","count":2}])");
+  CHECK(hits(R"({"facetQuery":"ac","filters":"NOT vendor:acme"})") == "[]");
+  CHECK(
+      api.Post("*/queries", R"({"requests":[{"indexName":"shop","type":"facet","facet":"size"}]})")
+          .body.starts_with(R"({"results":[{"facetHits":[{"value":"-1",)"));
+  CHECK(api.Post("queries/facets/vendor/query", "{}").status == 400);
+  CHECK(api.Post("other/facets/vendor/query", "{}").status == 403);
+  api.key = api.acme_key;
+  CHECK(hits(R"({"facetQuery":"b"})") == "[]");
+}
+
+TEST_CASE("Algolia's optional filters reorder by their scores, and are ignored by weight") {
+  AlgoliaApi api;
+  CHECK(api.Ids(R"("optionalFilters":["vendor:Big Co"])") == "123");
+  api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
+  for (const auto& [filters, ids] :
+       {std::pair{R"("vendor:Big Co")", "213"},
+        {R"(["_tags:-sale"])", "231"},
+        {R"([["vendor:acme<score=500>","vendor:Big Co<score=499>"]])", "132"},
+        {R"(["vendor:Big Co<score=0>","objectID:3","x",7])", "123"}})
+    CHECK(api.Ids(StrCat(R"("optionalFilters":)", filters)) == ids);
+}
+
+TEST_CASE("Algolia's aroundLatLng favors near items, whose hits have a place and a distance") {
+  AlgoliaApi api;
+  api.AddProduct(
+      R"({"id":"4","text":"Store","location":{"lat":50,"lon":8},"value":{"_geoloc":1}})");
+  api.AddProduct(R"({"id":"5","text":"Store","location":{"lat":48.01,"lon":-11}})");
+  const std::string near = R"("query":"sto","attributesToHighlight":[],"aroundLatLng":"48, -11",)";
+  CHECK(api.Ids(near + R"("aroundRadius":2000)") == "5");
+  api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
+  CHECK(api.Ids(near + R"("aroundRadius":"all")") == "54");
+  CHECK(api.Hit(near + R"("getRankingInfo":true,"attributesToRetrieve":["_geoloc"])") ==
+        R"({"objectID":"5","_geoloc":{"lat":48.01,"lng":-11},"_rankingInfo":{"geoDistance":1112,)"
+        R"("matchedGeoLocation":{"lat":48.01,"lng":-11,"distance":1112}}})");
+  CHECK_THAT(api.Hit(R"("query":"sto")"), !Catch::Contains("lng"));
+}
+
+TEST_CASE(
+    "Before protocol 4, Algolia's facets and optional filters are ignored, but no filter is") {
+  AlgoliaApi api;
+  api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
+  api.UseProtocol(net::kContextProtocol - 1);
+  CHECK(api.Ids(R"("hitsPerPage":1,"facets":["*"],"optionalFilters":["vendor:Big Co"])") == "1");
+  for (const char* params :
+       {R"("filters":"NOT sale")", R"("aroundLatLng":"1,2")", R"("type":"facet","facet":"a")"})
+    CHECK(api.Query(params).status == 503);
 }
 
 TEST_CASE("Each request of an Algolia batch is authorized and counted by itself") {

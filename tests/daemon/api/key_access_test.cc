@@ -49,7 +49,9 @@ TEST_CASE("A search key is refused on every other route that needs a token") {
   for (const daemon::ApiRoute& route : daemon::PeerRoutes()) routes.push_back(route);
   for (const daemon::ApiRoute& route : routes) {
     if (!route.gated || route.pattern == "/search" || route.pattern == "/api/v1/search") continue;
-    if (route.pattern == "/1/indexes/*/queries" || route.pattern == "/1/indexes/*/query") continue;
+    if (route.pattern == "/1/indexes/*/queries" || route.pattern == "/1/indexes/*/query" ||
+        route.pattern == "/1/indexes/*/facets/*/query")
+      continue;
     INFO(route.method << " " << route.pattern);
     const Headers bearer = {{"authorization", "Bearer " + key}};
     if (route.pattern.starts_with(daemon::kAlgoliaPath)) {  // its errors have another form

@@ -18,7 +18,8 @@ constexpr std::string_view kOutOfScope = "403 token_out_of_scope";
 TEST_CASE("A scoped token may use exactly the routes of its collections") {
   // A route that is not under a collection must be listed here, and tested, to be open.
   const std::set<std::string_view> checked_by_handler = {
-      "/api/v1/collections", "/1/indexes/*/queries", "/1/indexes/*/query"};
+      "/api/v1/collections", "/1/indexes/*/queries", "/1/indexes/*/query",
+      "/1/indexes/*/facets/*/query"};
   ShopApi api;
   std::vector<daemon::ApiRoute> routes = daemon::PublicRoutes();
   for (const daemon::ApiRoute& route : daemon::PeerRoutes()) routes.push_back(route);
@@ -103,7 +104,7 @@ TEST_CASE("A key for several collections searches those and no other") {
   for (const daemon::ApiRoute& route : daemon::PublicRoutes()) {
     std::string path(route.pattern);
     if (!path.starts_with(daemon::kCollectionsPath) || path.ends_with("/search") ||
-        path.ends_with("/click"))
+        path.ends_with("/click") || path.ends_with("/tags"))
       continue;
     path.replace(path.find('*'), 1, "shop");
     CHECK(ProblemOf(api.Call(route.method, path, "", AsBearer(api.key))) ==

@@ -57,6 +57,18 @@ struct ReplicaSets {
     return ids;
   }
 
+  // The total and the commonest tag.
+  std::string Counts(NodeNumber coordinator = 1, Consistency consistency = Consistency::kQuorum) {
+    storage::SearchPlan plan = SetPlan("york", 2, 1);
+    plan.count = std::make_shared<storage::CountRequest>(storage::CountRequest{{"a="}, 100, 1});
+    const RoutedCluster::Outcome found = routed.Search(coordinator, plan, {consistency});
+    REQUIRE(found.status.ok());
+    const storage::TagCounts& counts = *found.page.counts();
+    REQUIRE(counts.tags.size() == 1);
+    return StrCat(counts.total, counts.exhaustive ? " " : "+ ", counts.tags[0].tag, ":",
+                  counts.tags[0].count);
+  }
+
   using Calls = RoutedCluster::Calls;
   static constexpr RequestKind kSearch = RequestKind::kSearch, kRound = RequestKind::kRound,
                                kFreshSearch = RequestKind::kFreshSearch;
@@ -218,6 +230,75 @@ TEST_CASE_METHOD(ReplicaSets, "Other replicas stand in for an unreachable or sil
   CHECK(routed.took <= kSearcherPatience);
   CHECK(Ids() == "ba");
   CHECK(routed.took == 0);
+}
+
+// The commonest value of all is the rarest in each partition.
+struct CountedSets : ReplicaSets {
+  CountedSets() {
+    ring.protocol = net::kContextProtocol;
+    Place({{2, 3, 4}, {4, 5, 6}, {1, 2, 6}});
+    for (int i = 0; i < 3; ++i) {
+      Put({2, 3, 4}, StrCat("a", i), Item(i, "York", "a=first"));
+      Put({4, 5, 6}, StrCat("b", i), Item(i, "York", "a=second"));
+      Put({1, 2, 6}, StrCat("c", i), Item(i, "Yolk"));
+    }
+    for (const char* id : {"a3", "a4", "b3", "b4"}) Add(id, 3);
+  }
+};
+
+TEST_CASE_METHOD(CountedSets, "Each partition is counted once, through any node and on any route") {
+  for (NodeNumber node = 1; node <= cluster.size(); ++node) {
+    for (const Consistency level : {Consistency::kOne, Consistency::kQuorum, Consistency::kAll})
+      CHECK(Counts(node, level) == "10 a=1:4");
+  }
+  CHECK(Counts(1, Consistency::kOne) == "10 a=1:4");
+  CHECK(calls == Calls{{kSearch, 4}});
+}
+
+TEST_CASE_METHOD(CountedSets, "What a former replica has kept is not counted") {
+  for (const char* id : {"c7", "c8", "c9"}) {
+    Put({4}, id, Item(9));
+    CHECK(Counts() == "10 a=1:4");
+  }
+}
+
+TEST_CASE_METHOD(CountedSets, "A late searcher and its stand-ins count each partition once") {
+  const Millis delay = GENERATE(0, 500);
+  routed.delays = {{4, 100}, {5, delay}, {6, delay}};
+  CHECK(Counts(1, Consistency::kOne) == "10 a=1:4");
+}
+
+TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") {
+  using namespace std::string_literals;
+  using storage::Clause;
+  const Location center{1, -2};
+  const auto query = storage::ItemQuery::Parse(
+      "q",
+      {Clause::AnyTag({"t"}), Clause::NoTag({"u"}), Clause::NoId({"i"}), Clause::Boost("v", 2),
+       Clause::Near(center), Clause::Within(center, 300)},
+      storage::RelevanceOptions());
+  SearchRequest request{{{0, 1}}, {"", storage::TermQuery{*query}, {}, 3, true}, true};
+  request.plan.count =
+      std::make_shared<storage::CountRequest>(storage::CountRequest{{"n="}, 100, 5, "x", 8});
+  const std::string place = "\x01\0\0\0\xfe\xff\xff\xff"s;
+  const std::string bytes = StrCat("\x01\x0e\x01\x01\0\x01\x06\0"s,  // up to the stop
+                                   "\0\0\x03\x9e\0\0\0\x01q\0\0"s,   // up to the clauses
+                                   "\x06\0\x01\x01t\x01\x01\x01u\x02\x01\x01i"s,
+                                   "\x03\x01\x01v\x80\x80\x80\x80\x80\x80\x80\x80\x40", "\x04\0"s,
+                                   place, "\x05\0"s, place, "\xac\x02",
+                                   "\0\0\0\x10"s,  // relevance
+                                   "\x01\x02n=\x64\x05\x09\x01\x01x");
+  CHECK(Encode(request) == bytes);
+  SearchRequest decoded;
+  REQUIRE(Decode(bytes, &decoded).ok());
+  CHECK(Encode(decoded) == bytes);
+  for (size_t size = 0; size < bytes.size(); ++size)
+    CHECK(!Decode(bytes.substr(0, size), &decoded).ok());
+
+  SearchReply reply;
+  reply.page.set_counts(
+      std::make_shared<storage::TagCounts>(storage::TagCounts{8, 3, true, {{"n=x", 2}}}));
+  CHECK(Encode(ReplyHead(), reply).ends_with("\x01\x08\x03\x01\x01\x03n=x\x02\0\0\0"s));
 }
 
 TEST_CASE_METHOD(ReplicaSets, "A late searcher and its stand-in give each result once") {

@@ -1,0 +1,71 @@
+// What a search counts besides finding its page, and the result (docs/facets.md).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "storage/base/word_range.h"
+
+namespace trifecta::storage {
+
+// "brand=" for brand=Acme, and nothing for a tag without a value.
+inline std::string_view PrefixOfTag(std::string_view tag) {
+  return tag.substr(0, tag.find('=') + 1);
+}
+
+struct CountRequest {
+  static constexpr size_t kPrefixesMax = 16, kValuesMax = 100'000, kMatchesMax = 2'000'000;
+  static constexpr size_t kUsualMatches = 10'000;
+
+  // Of the tags to count: distinct results of PrefixOfTag, or only the empty one for all tags.
+  std::vector<std::string> prefixes{};
+  size_t matches_max = kUsualMatches;  // for each store
+  size_t values_max = 100;             // for each name
+  // Only the values that this text completes. Matches without one may be missing from the total.
+  std::optional<std::string> value_text{};
+  // See TagCounts::cost. By default, that of the best match.
+  std::optional<unsigned> cost{};
+  // A list of ranges to which the count keeps; empty for all keys. Not encoded.
+  std::vector<WordRange> ranges{};
+
+  bool Covers(std::string_view key) const { return ranges.empty() || AnyContains(ranges, key); }
+  void Encode(std::string* to) const;
+};
+
+struct TagCount {
+  std::string tag;
+  uint64_t count;
+
+  std::string_view prefix() const { return PrefixOfTag(tag); }
+  std::string_view value() const { return std::string_view(tag).substr(prefix().size()); }
+  bool operator==(const TagCount&) const = default;
+};
+
+struct TagCounts {
+  static constexpr unsigned kNoMatch = 255;
+  // Of the tags after Trim, so that they fit a message beside a page.
+  static constexpr size_t kBytesMax = size_t{2} << 20;
+
+  // Of the counted matches. By weight it is their typos. With relevance it is in eighths, but 0 for
+  // all that need no correction.
+  unsigned cost = kNoMatch;
+  uint64_t total = 0;
+  bool exhaustive = true;  // otherwise all numbers are lower bounds
+  std::vector<TagCount> tags{};
+
+  // Adds the counts of other items. Only those of the lower cost remain.
+  void Add(const TagCounts& other);
+  // Sums up equal tags, and keeps the commonest values of each name. Orders the tags by prefix,
+  // falling count and value.
+  void Trim(size_t values_max);
+  // Follows Trim.
+  std::span<const TagCount> WithPrefix(std::string_view prefix) const;
+  size_t bytes() const;
+};
+
+}  // namespace trifecta::storage

@@ -1,0 +1,231 @@
+// The counts of a store against those of a full scan.
+#include <algorithm>
+#include <array>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "storage/search/item_matcher.h"
+#include "tests/storage/item_model.h"
+#include "tests/support/sanitizers.h"
+
+namespace trifecta::storage {
+namespace {
+
+std::string ShownCounts(const TagCounts& counts, bool with_total = true) {
+  std::string shown = StrCat(with_total ? counts.total : 0, counts.exhaustive ? "" : "+");
+  for (const auto& [tag, count] : counts.tags) StrAppend(&shown, " ", tag, ":", count);
+  return shown;
+}
+
+// A page of one result leaves all counting to the index.
+SearchPlan CountingPlan(std::string_view text, CountRequest count,
+                        std::optional<RelevanceOptions> relevance = RelevanceOptions(),
+                        std::vector<Clause> clauses = {}) {
+  return {
+      .prefix = ItemLead(),
+      .query = TermQuery{*ItemQuery::Parse(text, std::move(clauses), std::move(relevance)), {2}},
+      .limit = 1,
+      .values = true,
+      .count = std::make_shared<CountRequest>(std::move(count))};
+}
+
+std::string CountsIn(const Store& store, const SearchPlan& plan) {
+  Page page;
+  const Status status = store.Search(plan, &page);
+  if (!status.ok()) return std::string(StatusCodeName(status.code()));
+  return ShownCounts(*page.counts(), !plan.count->value_text);
+}
+
+Page EntriesToCount(const Store& store) {
+  Page all;
+  REQUIRE(
+      store.Search({.prefix = ItemLead(), .limit = kPageEntriesMax, .values = true}, &all).ok());
+  return all;
+}
+
+std::string CountsByScan(const Page& all, const SearchPlan& plan) {
+  const ItemQuery& query = *std::get<TermQuery>(plan.query).parsed;
+  const CountRequest& request = *plan.count;
+  ItemMatcher matcher(&query, 2);
+  std::map<unsigned, TagCounts> by_cost;
+  for (size_t i = 0; i < all.size(); ++i) {
+    const std::string_view body = all.state(i).value.bytes();
+    const SortKey key = matcher.KeyOf(all.word(i), 0, body);
+    if (!key.matches()) continue;
+    TagCounts& counts = by_cost[query.relevance() == nullptr
+                                    ? key.tier
+                                    : std::max(LevelOf(kCostUnit - 1),
+                                               Grade::LevelIn(key, query.relevance()->decay()))];
+    if (!request.Covers(all.word(i))) continue;
+    ++counts.total;
+    const ItemView item({}, body);
+    for (const std::string_view tag : std::set(item.tags().begin(), item.tags().end())) {
+      if (tag.starts_with(request.prefixes[0]) && tag.ends_with(request.value_text.value_or("")))
+        counts.tags.push_back({std::string(tag), 1});
+    }
+  }
+  TagCounts best = by_cost.empty() ? TagCounts() : by_cost.begin()->second;
+  best.Trim(request.values_max);
+  return ShownCounts(best, !request.value_text);
+}
+
+// Pieces of the terms of an item, which the index finds whether or not relevance accepts them.
+std::string RandomCountedText(test::Twister* random, const Page& all) {
+  const ItemView item("a", all.state(test::Below(random, all.size())).value.bytes());
+  ItemTerms terms;
+  terms.Assign(
+      StrCat(item.texts().back(), " ", item.details(), " ", RandomItemText(random, 1), " a"));
+  std::string text = test::Below(random, 6) == 0 ? RandomItemText(random, 1) + " " : "";
+  for (size_t left = (test::Below(random, 8) + 2) / 3; left > 0; --left) {
+    const std::string_view term = terms[test::Below(random, terms.size())];
+    const std::string_view start = ShardRoot(term, 1 + test::Below(random, 5));
+    StrAppend(&text, start.empty() ? term : start, left > 1 ? " " : "");
+    if (test::Below(random, 6) == 0) StrAppend(&text, term.substr(start.size()), " ");
+  }
+  return text;
+}
+
+void CheckRandomCount(test::Twister* random, const Store& store, const Page& all) {
+  const auto one_in = [random](size_t count) { return test::Below(random, count) == 0; };
+  std::optional<RelevanceOptions> relevance;
+  std::vector<Clause> clauses;
+  if (!one_in(4)) {
+    relevance = RelevanceOptions{one_in(5), one_in(5) ? 1U : 0U};
+    if (one_in(2)) relevance->language = kLanguageRows[test::Below(random, kLanguageRows.size())];
+    if (one_in(4)) relevance->synonyms.push_back({0, 1, RandomCountedText(random, all), 0});
+    if (one_in(6)) clauses.push_back(Clause::Boost("t0=1", one_in(2) ? 9 : 0.1));
+  }
+  const Location center = RandomLocation(random);
+  if (relevance && one_in(6)) clauses.push_back(Clause::Near(center));
+  if (one_in(8)) clauses.push_back(Clause::Within(center, 9'000'000));
+  if (one_in(6)) AppendTagClauses(RandomItemTags(random), &clauses);
+  if (one_in(6)) clauses.push_back(Clause::NoTag(RandomItemTags(random)));
+  if (one_in(6)) clauses.push_back(Clause::NoId({"1", "2", "3", "4", "5"}));
+  CountRequest count{.prefixes = {one_in(2) ? "" : "t1="}, .values_max = one_in(4) ? 2U : 100U};
+  if (one_in(6)) count.value_text = "2";
+  if (one_in(6)) count.ranges = {{ItemLead() + "15", ItemLead() + "3"}, {ItemLead() + "7", ""}};
+  const std::string text = RandomCountedText(random, all);
+  SearchPlan plan = CountingPlan(text, count, relevance, clauses);
+  if (count.ranges.empty() && one_in(5)) plan.limit = 10;
+  if (one_in(8)) plan.after = Cursor::At({2, 0, 0, all.word(0)});
+  CAPTURE(text, relevance.has_value(), clauses.size());
+  REQUIRE(CountsIn(store, plan) == CountsByScan(all, plan));
+}
+
+TEST_CASE("counts equal those of a scan, through edits, clicks, deletions and checkpoints") {
+  for (uint64_t seed = 1; seed <= test::Seeds(4); ++seed) {
+    ItemModel model(seed, 250, 8 << 10);
+    test::Twister random(seed);
+    for (int round = 0; round < 6; ++round) {
+      CAPTURE(seed, round);
+      model.Write(round == 0 ? 500 : 45);
+      model.Click(70);
+      model.Write(8);
+      if (round % 3 == 0) REQUIRE(model.store().Checkpoint().ok());
+      const Page all = EntriesToCount(model.store());
+      for (int i = 0; i < 25; ++i) CheckRandomCount(&random, model.store(), all);
+    }
+  }
+}
+
+TEST_CASE("a count leaves out what has the tokens of the query, but does not match it") {
+  const std::vector<std::array<std::string, 2>> rows = {
+      {"coret", "Core™"},
+      {"t", "Oak ™"},
+      {"oaksmith", "Oak℠ith"},
+      {"elm", "e×lm"},
+      {"15", "1.5 l"},
+      {"77", "3.77"},
+      {"412", "4½"},
+      {"μf", "µF"},
+      {"zg+", "zg+decker"},
+      {"newyork", "new yoga near york"},
+      {"京都京都京都京都か", "京都京都京都京都め"},
+      {"fi re wa ll ho le pu mp", "fire wall hole pump red llama led mp3"},
+      {std::string(33, 'q'), std::string(32, 'q') + "u"}};
+  ItemModel model(1, 1, 1 << 20);
+  test::EntryMap entries;
+  for (const auto& row : rows) {
+    for (const std::string& text : row) entries[ItemLead() + text] = ItemState(1, 0, {text, text});
+  }
+  REQUIRE(test::WriteAll(&model.store(), entries).ok());
+  REQUIRE(model.store().Checkpoint().ok());
+  const Page all = EntriesToCount(model.store());
+  for (const auto& row : rows) {
+    const SearchPlan plan = CountingPlan(row[0], {{""}});
+    INFO(row[1]);
+    CHECK(CountsIn(model.store(), plan) == CountsByScan(all, plan));
+  }
+}
+
+struct CountedBrands {
+  CountedBrands() {
+    test::EntryMap entries;
+    for (size_t i = 0; i < 1'000; ++i) {
+      const char* const brand = i == 0       ? "brand=Le Sámsonite"
+                                : i % 2 == 0 ? "brand=LG"
+                                             : "brand=Samsung";
+      entries[StrCat(ItemLead(), i)] =
+          ItemState(1, i, {StrCat(i), "mobile phone 15", {}, {brand, "brandy=1"}});
+    }
+    REQUIRE(test::WriteAll(&store, entries).ok());
+    REQUIRE(store.Checkpoint().ok());
+  }
+
+  ItemModel model{1, 1'000, 1 << 20};
+  Store& store = model.store();
+};
+
+TEST_CASE_METHOD(CountedBrands, "counts are exact up to their limit, and lower bounds beyond it") {
+  CHECK(CountsIn(store, CountingPlan("ph", {{"brand="}, 1'000, 2})) ==
+        "1000 brand=Samsung:500 brand=LG:499");
+  CHECK(CountsIn(store, CountingPlan("ph", {{"brand="}, 999})) ==
+        "999+ brand=Samsung:500 brand=LG:499");
+  CHECK(CountsIn(store, CountingPlan("mobileph", {{}, 10})) == "10+");
+  CHECK(CountsIn(store, CountingPlan("ph", {{"brand="}, 10, 10, "SAMSO l"})) ==
+        "0 brand=Le Sámsonite:1");
+}
+
+TEST_CASE_METHOD(CountedBrands, "a deleted or blocked item leaves the counts at once") {
+  WordState blocked({2, 1}, true);
+  blocked.blocked = true;
+  const SearchPlan plan = CountingPlan("ph", {{"brand="}});
+  for (int i = 0; i < 3; ++i) CHECK(CountsIn(store, plan).starts_with("1000 "));
+  REQUIRE(test::WriteAll(&store,
+                         {{ItemLead() + "0", blocked}, {ItemLead() + "1", WordState({2, 1}, true)}})
+              .ok());
+  CHECK(CountsIn(store, plan) == "998 brand=LG:499 brand=Samsung:499");
+}
+
+TEST_CASE_METHOD(CountedBrands,
+                 "a count keeps to its budget, and reads no item that the index proves") {
+  const auto count = [this](std::string_view text) {
+    SearchPlan plan = CountingPlan(text, {{"brand="}, 1'000, 1});
+    plan.deadline.budget = std::make_shared<WorkBudget>(40'000);
+    return CountsIn(store, plan);
+  };
+  for (const char* text : {"p", "phones mob", "1 phone", "phnoe", "mobile phone case"})
+    CHECK(count(text) == "1000 brand=Samsung:500");
+  CHECK(count("mobileph") == StatusCodeName(StatusCode::kTimeout));
+}
+
+TEST_CASE("counts of the lowest cost add up, and keep the commonest values that fit a message") {
+  TagCounts sum{8, 9, false, {{"a=1", 9}}};
+  sum.Add({0, 5, true, {{"a=1", 3}, {"a=2", 2}, {"z", 1}}});
+  sum.Add({});
+  sum.Add({0, 5, true, {{"a=3", 3}, {"a=2", 2}, {"a.b=x=y", 1}}});
+  sum.Trim(2);
+  CHECK(ShownCounts(sum) == "10 z:1 a.b=x=y:1 a=2:4 a=1:3");
+  for (int i = 0; i < 9'000; ++i) sum.tags.push_back({StrCat("0=", i, std::string(250, 'x')), 1});
+  sum.Trim(CountRequest::kValuesMax);
+  CHECK(sum.tags.size() < TagCounts::kBytesMax / 250);
+  CHECK(sum.WithPrefix("a=").size() == 2);
+  CHECK(!sum.exhaustive);
+}
+
+}  // namespace
+}  // namespace trifecta::storage
