@@ -15,7 +15,7 @@ inline constexpr size_t kHeadersMax = 100;
 // The request target: room for two encoded words and the rest of a query.
 inline constexpr size_t kTargetBytesMax = size_t{8} * 1024;
 // Parameters of one query: no route knows more than a dozen; comparing each with each stays cheap.
-inline constexpr size_t kQueryParametersMax = 64;
+inline constexpr size_t kQueryParametersMax = 256;  // fits all clauses of a search
 // A body of an ordinary request, buffered by the event loop before a worker is taken.
 inline constexpr size_t kBufferedBodyBytes = size_t{64} * 1024;
 

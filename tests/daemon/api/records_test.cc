@@ -66,6 +66,19 @@ TEST_CASE_METHOD(RecordsApi, "fields are shown, changed and removed like any set
   CHECK(Send("POST", "r/bulk?records=true", "[]").status == 400);
 }
 
+TEST_CASE_METHOD(RecordsApi, "a batch stores, keeps, checks and removes the location of a record") {
+  CHECK(Send("PATCH", "r", R"({"fields":{"text":"a","location":["x","y","z"]}})").status == 422);
+  Send("PATCH", "r",
+       R"({"fields":{"id":"objectID","text":"name","location":"_geoloc","value":"*"}})");
+  Write({Add(R"({"objectID":"1","name":"a","_geoloc":{"lat":1.5,"lng":-2}})"),
+         Merge(R"({"objectID":"1","name":"b"})")});
+  CHECK(Get("1").body.ends_with(R"("location":{"lat":1.5,"lon":-2}})"));
+  CHECK(Batch({Add(kDrill), Merge(R"({"objectID":"1","_geoloc":{"lat":1}})")}).status == 400);
+  CHECK(Json(Get("1"))["text"].string() == "b");
+  Write({Merge(R"({"objectID":"1","_geoloc":null})")});
+  CHECK(Json(Get("1"))["location"].is_null());
+}
+
 TEST_CASE_METHOD(RecordsApi, "records create no collection, and await protocol 4") {
   CHECK(Send("POST", "absent/bulk?records=true", StrCat('[', kDrill, ']')).status == 404);
   CHECK(Batch({Add(kDrill)}, "absent").status == 404);
