@@ -108,6 +108,23 @@ TEST_CASE("search takes a place, boosts and exclusions, and prints distances") {
   CHECK(node.Places() == "shop a=-33,-70 shop b= shop c= ");
 }
 
+TEST_CASE("search --facet and tags print counts, commonest first") {
+  PlacesNode node;
+  node.In({"load", "--items", "--tag-field=brand", "--tag-field=size"},
+          "id,name,brand,size\n1,tv a,Sony,s\n2,tv b,Sony,m\n3,tv c,Big Acme,m\n");
+  const ToolResult counted = node.In({"search", "tv", "-n1", "--facet=brand"});
+  CHECK(counted.output == "tv a\n\nbrand=Sony\t2\nbrand=Big Acme\t1\n");
+  CHECK(Mentions(counted.error, "3 matches"));
+  CHECK(Mentions(node.In({"search", "tv", "--facet=size", "--json"}).output,
+                 R"(,"facets":{"size":{"m":2,"s":1}},"total":3,"exhaustive":true,)"));
+  CHECK(node.In({"tags", "brand", "-n1"}).output == "Sony\t2\n");
+  CHECK(node.In({"tags", "brand", "--tag=size=s"}).output == "Sony\t1\n");
+  CHECK(node.In({"tags", "brand", "acm", "--json"}).output ==
+        StrCat(R"({"tags":[{"value":"Big Acme","count":1}]})", '\n'));
+  CHECK(node.In({"tags", "brand", "x"}).status == 1);
+  CHECK(node.Run({"tags", "brand"}).status == 2);
+}
+
 TEST_CASE("search prints nothing from a node that ignores its filter") {
   test::CannedServer node(
       [](const test::CannedRequest&) { return test::Answer(200, R"({"results":["a"]})"); });
