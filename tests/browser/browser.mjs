@@ -118,6 +118,11 @@ export class Browser {
   }
   // A command of the DevTools protocol.
   command(cmd, params) { return this.call('POST', '/goog/cdp/execute', { cmd, params }); }
+  // With null, the visitor declines to tell the place.
+  async moveTo(place) {
+    await this.command('Emulation.setGeolocationOverride', place ? { ...place, accuracy: 10 } : {});
+    await this.command('Browser.setPermission', { permission: { name: 'geolocation' }, setting: place ? 'granted' : 'denied' });
+  }
   // From the next page on: a window of that width and a system in that colour scheme.
   async pretend({ width, scheme }) {
     await this.command('Emulation.setDeviceMetricsOverride',

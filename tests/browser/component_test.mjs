@@ -70,6 +70,11 @@ before(async () => {
   await load('collections/cities/bulk', cities);
   await call('PUT', 'collections/tools', { type: 'items', ranking: 'relevance', clicks: true });
   await load('collections/tools/bulk', tools);
+  await call('PUT', 'collections/stores', { type: 'items', ranking: 'relevance' });
+  await load('collections/stores/bulk', [
+    { text: 'Shop North', weight: 2, tags: ['kind=Big Box'], location: { lat: -33, lon: -70 } },
+    { text: 'Shop South', weight: 1, tags: ['kind=kiosk'], location: { lat: -33.05, lon: -70 } },
+    { text: 'Shop Online', weight: 3 }]);
   await load('bulk', [{ word: 'Zürich', weight: 5, value: { canton: 'ZH' } }, { word: 'Zug' }]);
   await new Promise(listening => site.listen(0, '127.0.0.1', listening));
   origin = 'http://localhost:' + site.address().port;
@@ -126,6 +131,37 @@ test('it loads as a classic script, as a module and twice, and searches without 
     assert.equal(await evaluate(`performance.getEntriesByType('resource').at(-1).name.includes('key=${key}')`), true);
     assert.deepEqual(await browser.complaints(), []);
   }
+});
+
+const openStores = attributes => open({ url: node + '/api/v1/collections/stores', key: keyFor('-C', 'stores'), ...attributes });
+const setOnBox = attributes => browser.run('for (const pair of Object.entries(arguments[0])) box.setAttribute(...pair)', attributes);
+
+test('near and boost reorder an open list, which shows distances in the language of the page', async () => {
+  await openStores({ near: '-33.05,-70' });
+  await find('sh');
+  await browser.shows('[role=option]', ['Shop South | 0 m', 'Shop North | 5.6 km', 'Shop Online']);
+  await setOnBox({ lang: 'de', detail: '{distance} ({tags.kind})', near: '-33.01,-70', within: 2000 });
+  await browser.shows('[role=option]', ['Shop North | 1,1 km (Big Box)']);
+  await setOnBox({ lang: 'en_US', detail: '{tags.kind}', miles: '' });
+  await browser.shows('[role=option]', ['Shop North | Big Box · 0.7 mi']);
+  await setOnBox({ near: '', boost: 'kind=kiosk:10 absent:2' });
+  await lists('Shop South', 'Shop Online', 'Shop North');
+  await setOnBox({ boost: '["kind=Big Box:10"]' });
+  await lists('Shop North', 'Shop Online', 'Shop South');
+  await setOnBox({ boost: '[' });
+  await says(/the boost attribute/);
+});
+
+test('near="auto" sends the rounded place of a visitor who agrees, and works for one who declines', async () => {
+  await browser.moveTo({ latitude: -33.05012, longitude: -70.00034 });
+  await openStores({ near: 'auto', within: 2000 });
+  await find('s');
+  await browser.shows('[role=option]', ['Shop South | 0 m']);
+  await browser.moveTo(null);
+  await openStores({ near: 'auto', within: 2000 });
+  await find('sh');
+  await lists('Shop Online', 'Shop North', 'Shop South');
+  assert.deepEqual(await browser.complaints(), []);
 });
 
 test('it works and is styled under a strict Content-Security-Policy', async () => {
@@ -597,7 +633,7 @@ test('the served declarations make tsc accept correct uses and reject mistakes',
     box.source = async query => ({ items: [{ id: query, text: query }] });
     box.addEventListener('trifecta-select', event => event.detail.missing?.join());
     document.addEventListener('trifecta-error', event => event.detail.status?.toFixed());
-    <trifecta-search url="/" limit={5} clicks className="wide" ref={one => one?.close()} />;
+    <trifecta-search url="/" limit={5} near="auto" within={9} boost="a:2" miles clicks className="wide" ref={one => one?.close()} />;
     // @ts-expect-error
     box.item = null;
     // @ts-expect-error

@@ -8,10 +8,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { Browser, DOWN, ENTER, TAB, stopAll } from './browser.mjs';
 
 const site = 'http://127.0.0.1:8080/';
-// By tenant: [{ id, text, aliases, value }]
+// By tenant: [{ id, text, aliases, tags, value }]
 const users = JSON.parse(execFileSync('python3',
   ['-c', 'import json, users; print(json.dumps({t: users.users_of(t) for t in users.TENANTS}))']));
 const tenants = Object.keys(users);
+// Amir is in the team too, but needs a correction.
+const ali = ['Alice Barker | @abarker', 'Alicia Chen | @achen', 'Amir Costa | @acosta'];
 let browser;
 
 before(async () => { browser = await Browser.open(); });
@@ -26,21 +28,21 @@ async function shows(tenant, typed, expected) {
   await browser.shows('[role=option]', expected);
 }
 
-test('typing @ and the start of a first name, surname or handle lists the users of the tenant', async () => {
-  await shows('tenant-1', 'hello @ali', ['Alicia Chen | @achen', 'Alice Barker | @abarker']);
+test('typing @ and the start of a first name, surname or handle lists the users of the tenant, the team first', async () => {
+  await shows('tenant-1', 'hello @ali', ali);
   assert.deepEqual(await browser.accessibilityFaults(), []);
   await browser.screenshot('mentions');
   await shows('tenant-10', 'hello @pa', ['Alice Parker | @aparker', 'Alicia Patel | @apatel']);
-  await shows('tenant-10', '@apat', ['Alicia Patel (apatel) | @apatel']);
-  await shows('tenant-1000', '@CHLOE', ['Chloé Costa | @ccosta']);
+  await shows('tenant-10', '@apat', ['Alicia Patel (apatel) | @apatel', 'Alice Parker (aparker) | @aparker']);
+  await shows('tenant-1000', '@CHLOE', ['Chloé Costa | @ccosta', 'Bruno Chen | @bchen']);
 });
 
 test('Enter, Tab or a click inserts the handle, and typing continues after it', async () => {
-  for (const [choose, handle] of [[() => browser.type('#message', ENTER), 'achen'],
-                                  [() => browser.type('#message', DOWN + TAB), 'abarker'],
-                                  [() => browser.click('[role=option]:nth-child(2)'), 'abarker']]) {
-    await shows('tenant-1', 'ask @ali', ['Alicia Chen | @achen', 'Alice Barker | @abarker']);
-    await browser.shows('mark', ['Ali', 'Ali']);
+  for (const [choose, handle] of [[() => browser.type('#message', ENTER), 'abarker'],
+                                  [() => browser.type('#message', DOWN + TAB), 'achen'],
+                                  [() => browser.click('[role=option]:nth-child(2)'), 'achen']]) {
+    await shows('tenant-1', 'ask @ali', ali);
+    await browser.shows('mark', ['Ali', 'Ali', 'Ami']);
     await choose();
     await browser.type(':focus', 'today');
     await browser.becomes('message.value', `ask @${handle} today`);
@@ -48,7 +50,7 @@ test('Enter, Tab or a click inserts the handle, and typing continues after it', 
 });
 
 test("another tenant's user is corrected to one of the tenant's own", async () => {
-  await shows('tenant-13', '@baker', ['Alice Baker | @abaker']);
+  await shows('tenant-13', '@baker', ['Alice Baker | @abaker', 'Alicia Barker | @abarker']);
   await shows('tenant-1', '@baker', ['Alice Barker | @abarker']);
 });
 
@@ -72,7 +74,7 @@ test("each of 1,000 keys finds only its tenant's users, typos included, and is r
       }))`, cases);
     for (const [i, { responses, elsewhere }] of outcomes.entries()) {
       const own = users[cases[i].tenant];
-      const found = responses.map(({ items }) => items.map(({ id, text, aliases, value }) => ({ id, text, aliases, value }))
+      const found = responses.map(({ items }) => items.map(({ id, text, aliases, tags, value }) => ({ id, text, aliases, tags, value }))
         .sort((a, b) => a.value.user - b.value.user));
       const [all, mistyped, , daniels] = found;
       assert.deepEqual(all, own);

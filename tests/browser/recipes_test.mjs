@@ -36,7 +36,7 @@ async function looksRight(name) {
   await browser.screenshot(name);
 }
 
-// Types "run" into the drop-down of three collections, and expects one request for the focus and for each key.
+// Types "run" into the drop-down of three sections, and expects one request for the focus and for each key.
 async function searchAll(width, products) {
   await browser.pretend({ width, scheme: 'light' });
   await browser.visit(site + 'all.html');
@@ -47,11 +47,12 @@ async function searchAll(width, products) {
   await browser.shows('mark', ['run', 'run', 'Run', 'Run', 'Run', 'Run']);
   await browser.becomes(`performance.getEntriesByType('resource').map(entry => new URL(entry.name))
     .filter(url => url.origin !== origin).map(url => url.pathname)`, Array(4).fill('/1/indexes/*/queries'));
-  await looksRight(`three collections, ${width}`);
+  await looksRight(`three sections, ${width}`);
 }
 
 const recipes = {
   async 'docs/recipes/city-picker.md'() {
+    await browser.moveTo(null);  // or Chromium would ask a location service
     await browser.visit(`file://${process.cwd()}/index.html`);
     await browser.type('[name=from] input', 'spring');
     await lists('Springfield | Missouri', 'Springfield | Illinois');
@@ -65,6 +66,11 @@ const recipes = {
     await lists('New York City | New York');
     await browser.type('[name=to] input', 'paris texas');
     await lists('Paris | Texas, US', 'Paris | Île-de-France, FR | Missing: texas');
+    await browser.moveTo({ latitude: 41.88, longitude: -87.63 });
+    await browser.visit(`file://${process.cwd()}/index.html`);
+    await browser.type('[name=from] input', 'spring');
+    await lists('Springfield | Illinois · 286 km', 'Springfield | Missouri · 710 km');
+    await browser.screenshot('city picker');
     assert.deepEqual(await browser.accessibilityFaults(), []);
     assert.deepEqual(await browser.complaints(), []);
   },

@@ -19,7 +19,7 @@ class CityPicker(unittest.TestCase):
     def test_two_springfields_have_their_own_ids_and_regions(self):
         for typed in ("spring", "SPRINGFIELD", "sprnigfeild"):
             self.assertEqual(
-                [(item["id"], item["value"]["region"]) for item in search(ANYWHERE, typed)],
+                [(item["id"], item["value"]) for item in search(ANYWHERE, typed)],
                 [("us-sgf", "Missouri"), ("us-spi", "Illinois")])
 
     def test_an_alias_finds_the_city_once_and_is_what_matched(self):

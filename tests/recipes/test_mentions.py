@@ -29,13 +29,17 @@ class Mentions(unittest.TestCase):
     def search(self, node, tenant, **query):
         status, body = request(node, f"collections/{tenant}/search", tenant, **query)
         self.assertEqual(status, 200, body)
-        return [{name: item[name] for name in ("id", "text", "aliases", "value")}
+        return [{name: item[name] for name in ("id", "text", "aliases", "tags", "value")}
                 for item in body["items"]]
 
     def test_a_user_is_found_by_first_name_surname_or_handle(self):
         for typed in ("alicia", "chen", "achen"):
-            self.assertEqual([user["id"] for user in self.search(0, "tenant-1", q=typed)],
-                             ["achen"])
+            self.assertEqual(self.search(0, "tenant-1", q=typed)[0]["id"], "achen")
+
+    def test_the_boosted_team_comes_first_and_the_other_follows(self):
+        for team, handles in ("design", ["abarker", "achen"]), ("sales", ["achen", "abarker"]):
+            found = self.search(0, "tenant-1", q="ali", boost=f"team={team}:10", limit=2)
+            self.assertEqual([user["id"] for user in found], handles)
 
     def test_each_tenant_finds_exactly_its_own_users(self):
         self.assertEqual(len(TENANTS), 1000)

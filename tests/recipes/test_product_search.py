@@ -56,7 +56,7 @@ class ProductSearch(unittest.TestCase):
     def test_clicks_survive_a_sync_of_the_catalog(self):
         click("SH-400")
         trifecta("load", "--items", "--sync", "--tag-field", "stock", "--value-field", "price",
-                 "--value-field", "image", "products.csv")
+                 "--value-field", "image", "--tag-field", "category", "products.csv")
         [item] = search(BOX, "leather")
         self.assertEqual((item["weight"], item["value"]["price"]), (1, "$139"))
 

@@ -161,7 +161,7 @@ function relevanceReasons({ cost, exact_cost = cost, exact_name, exact_code, ter
   const matches = terms.map(({ term, match, text, in: member, cost, exact_cost = cost }) =>
     `${quoted(term)}${text ? ' \u2192 ' + text : ''} (${match}${member ? ' in ' + member : ''}${cost ? ' +' + exact_cost : ''})`);
   const product = Object.values(factors).reduce((a, b) => a * b, 1);
-  const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${factor}\u00a0${name}`).join('');
+  const named = Object.entries(factors).map(([name, factor]) => ` \u00d7\u00a0${+factor.toFixed(3)}\u00a0${name}`).join('');
   // A decayed weight is reported rounded, so its product would not be what the node compares.
   const score = halfLife ? `Score: decayed weight of about ${number(weight)}`
     : `Score ${number((weight + 1) * product)}: (weight ${number(weight)} + 1)`;
@@ -191,8 +191,9 @@ function aimSearchBox() {
 }
 
 // Lists what the chosen word or item has besides its text.
-function showChosen({ tags = [], aliases = [], details, value } = {}) {
+function showChosen({ tags = [], aliases = [], details, location, value } = {}) {
   const rows = Object.entries({ Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
+                                Location: location && `${location.lat}, ${location.lon}`,
                                 Value: JSON.stringify(value, null, 2) }).filter(([, text]) => text);
   $('chosen').replaceChildren(...rows.flatMap(([name, text]) => [make('dt', {}, name), make('dd', {}, text)]));
   $('chosen').hidden = !rows.length;

@@ -9,6 +9,9 @@ export interface Item {
   tags?: string[];
   value?: unknown;
   details?: string;
+  location?: { lat: number; lon: number };
+  /** From `near`, in meters. */
+  distance?: number;
   /** The text or an alias in pieces; those at odd indexes matched. */
   matched?: string[];
   /** The details in such pieces, if a typed term was found there. */
@@ -71,10 +74,10 @@ export interface TrifectaSearchElement extends HTMLElement {
 /** The attributes, properties and event handlers, as JSX sets them. */
 export type TrifectaSearchProps = Partial<
   Record<'url' | 'search-key' | 'tags' | 'label' | 'placeholder' | 'name' | 'trigger', string> &
-  Record<'detail' | 'image' | 'href', string> &
+  Record<'detail' | 'image' | 'href' | 'near' | 'boost', string> &
   Record<`${'no-results' | 'error' | 'count' | 'missing' | 'required'}-text`, string> &
-  Record<'limit' | 'min-length', number | `${number}`> &
-  Record<'clicks' | 'submit' | 'required' | 'disabled', boolean> &
+  Record<'limit' | 'min-length' | 'within', number | `${number}`> &
+  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles', boolean> &
   Pick<TrifectaSearchElement, 'headers' | 'source' | 'describe'> &
   { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void }
 >;

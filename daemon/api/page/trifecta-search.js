@@ -9,6 +9,9 @@
   /** @import { Item, Results, SearchError, TrifectaSearchElement } from './trifecta-search.d.ts' */
 
   const TIMEOUT_MS = 10_000;
+  // The visitor's place is sent to about 100 m, and may be this old.
+  const PLACE_DECIMALS = 3, PLACE_AGE_MS = 300_000;
+  const METERS_PER_MILE = 1609.344;
   // An alias or details of more characters are cut to this many matches, and the words around them.
   const UNCUT_LENGTH = 60, EXCERPT_MATCHES = 4;
   const FIRST_WORDS = /^.{0,24}(?=\s|$)|^.{0,12}\p{M}*/u;
@@ -75,7 +78,7 @@
 
   /**
    * The values of the tags NAME=VALUE with this name.
-   * @param {Item} item
+   * @param {Pick<Item, 'tags'>} item
    * @param {string} name
    */
   function tagValues({ tags = [] }, name) {
@@ -85,7 +88,7 @@
   /**
    * Replaces {id}, {text}, {weight}, {details}, {tags.NAME}, {value} and {value.MEMBER}; missing ones become empty.
    * @param {string} template
-   * @param {Item} item
+   * @param {Omit<Item, 'distance'> & { distance?: number | string }} item
    * @param {(text: string) => string} encode
    */
   function fill(template, item, encode = text => text) {
@@ -195,23 +198,43 @@
   }
 
   /**
-   * Reads the tags attribute: tags separated by spaces, or a JSON array.
-   * @param {string} text
+   * Reads an attribute that has strings separated by spaces, or a JSON array.
+   * @param {Element} box
+   * @param {string} name
    * @returns {string[]}
    */
-  function parseTags(text) {
+  function listIn(box, name) {
+    const text = box.getAttribute(name) ?? '';
     try {
       return text.trim().startsWith('[') ? JSON.parse(text) : text.match(/\S+/g) ?? [];
     } catch {
-      throw new Error('the tags attribute is not a valid JSON array');
+      throw new Error(`the ${name} attribute is not a valid JSON array`);
+    }
+  }
+
+  /**
+   * Such as "850 m" or "3.2 km", in the box's language and units.
+   * @param {Element} box
+   * @param {number | undefined} meters
+   */
+  function distanceText(box, meters) {
+    if (meters === undefined) return '';
+    const [unit, size] = box.hasAttribute('miles') ? ['mile', METERS_PER_MILE]
+      : meters < 1000 ? ['meter', 1] : ['kilometer', 1000];
+    const format = (/** @type {string | undefined} */ language) => (meters / size)
+      .toLocaleString(language, { style: 'unit', unit, maximumFractionDigits: meters < 10 * size ? 1 : 0 });
+    try {
+      return format(box.closest('[lang]')?.getAttribute('lang') || undefined);
+    } catch {
+      return format(undefined);  // the page has a malformed language tag, such as en_US
     }
   }
 
   /** @implements {TrifectaSearchElement} */
   class TrifectaSearch extends HTMLElement {
     static formAssociated = true;
-    static observedAttributes =
-      ['url', 'key', 'search-key', 'tags', 'limit', 'label', 'placeholder', 'id', 'required', 'required-text'];
+    static observedAttributes = ['url', 'key', 'search-key', 'tags', 'near', 'within', 'boost', 'miles', 'limit',
+      'label', 'placeholder', 'id', 'required', 'required-text'];
 
     /** @type {TrifectaSearchElement['headers']} */
     headers = {};
@@ -219,8 +242,10 @@
     source = (query, signal) => this.#fetch(query, signal);
     /** @type {TrifectaSearchElement['describe']} */
     describe = (item, items) => {
-      const template = this.getAttribute('detail');
-      return template === null ? distinction(item, items) : fill(template, item);
+      const template = this.getAttribute('detail'), distance = distanceText(this, item.distance);
+      const detail = template === null ? distinction(item, items) : fill(template, { ...item, distance });
+      return template?.includes('{distance}') || template === '' ? detail
+        : [detail, distance].filter(Boolean).join(' \u00b7 ');
     };
 
     #internals = this.attachInternals();
@@ -248,6 +273,8 @@
     #chosen = null;
     /** @type {AbortController | null} The only request whose response may be shown. */
     #request = null;
+    #place = '';  // of the visitor, as LAT,LON
+    #placeAskedAt = -Infinity;
 
     get item() { return this.#chosen; }
     get disabled() { return this.hasAttribute('disabled'); }
@@ -315,6 +342,7 @@
       const request = this.#request = new AbortController();
       const timer = setTimeout(() => request.abort(), TIMEOUT_MS);
       this.#wanted = true;
+      this.#locate();
       try {
         const { items, message } = [...query].length < Number(this.getAttribute('min-length') ?? 1)
           ? { items: [], message: '' } : await this.source(query, request.signal);
@@ -372,6 +400,16 @@
         { status: response.status, code: body?.code });
     }
 
+    /** No search waits for the place, since the visitor may never answer the browser's question. */
+    #locate() {
+      if (this.getAttribute('near') !== 'auto' || Date.now() - this.#placeAskedAt < PLACE_AGE_MS) return;
+      this.#placeAskedAt = Date.now();
+      navigator.geolocation?.getCurrentPosition(({ coords }) => {
+        this.#place = [coords.latitude, coords.longitude].map(degrees => degrees.toFixed(PLACE_DECIMALS)).join();
+        if (this.#wanted) this.search();
+      }, () => { this.#place = ''; }, { maximumAge: PLACE_AGE_MS });
+    }
+
     /** @param {string} route Under the collection. */
     #endpoint(route) {
       const collection = this.getAttribute('url');
@@ -391,7 +429,12 @@
         if (!parameters.has(name)) parameters.set(name, value);
       }
       if (limit) parameters.set('limit', limit);
-      for (const tag of parseTags(this.getAttribute('tags') ?? '')) parameters.append('tag', tag);
+      for (const tag of listIn(this, 'tags')) parameters.append('tag', tag);
+      for (const boost of listIn(this, 'boost')) parameters.append('boost', boost);
+      const near = this.getAttribute('near'), within = this.getAttribute('within');
+      const place = near === 'auto' ? this.#place : near;
+      if (place) parameters.set('near', place);
+      if (within && parameters.has('near')) parameters.set('within', within);
       parameters.set('q', query);
       return url;
     }
