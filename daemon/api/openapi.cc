@@ -327,6 +327,7 @@ std::vector<ObjectSchema> Schemas() {
                       {"attributesToRetrieve", "string[]", false},
                       {"attributesToHighlight", "string[]", false},
                       {"attributesToSnippet", "string[]", false},
+                      {"type", "string", false}, {"facet", "string", false},
                       {"snippetEllipsisText", "string", false},
                       {"highlightPostTag", "string", false}, {"params", "string", false}}},
     {"AlgoliaResults", {{"results", kAlgoliaResults}}},
