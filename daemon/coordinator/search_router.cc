@@ -59,7 +59,8 @@ struct SearchRouter::Pending {
   // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
   replication::Millis hurried_at = replication::kNever;
   bool may_be_local = true;
-  Status failure;  // of the other routes, if a mirror is the last resort
+  int recounts_left = 6;  // enough for the rings of a partition's move
+  Status failure;         // of the other routes, if a mirror is the last resort
 
   // Of the current attempt.
   replication::ViewPtr view;
@@ -291,6 +292,10 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
   if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
   storage::Page& page = search->result.page;
   auto counts = search->sets == nullptr ? nullptr : search->sets->TakeCounts();
+  // Mostly the ring has just changed. A merge follows such changes, and so prepares another count.
+  if (counts == nullptr && !search->plan.count->prefixes.empty() &&
+      (search->sets == nullptr || search->sets->status().ok()) && search->recounts_left-- > 0)
+    return Merge(search);
   // A completion has no other result than its counts.
   const bool is_completion = search->plan.count->value_text.has_value();
   if (counts == nullptr && is_completion) {

@@ -9,6 +9,7 @@
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/routed_cluster.h"
 #include "tests/net/ring/ring_samples.h"
+#include "tests/support/fake_store.h"
 
 namespace trifecta::replication {
 namespace {
@@ -265,6 +266,14 @@ TEST_CASE_METHOD(CountedSets, "What a former replica has kept is not counted") {
 TEST_CASE_METHOD(CountedSets, "A late searcher and its stand-ins count each partition once") {
   const Millis delay = GENERATE(0, 500);
   routed.delays = {{4, 100}, {5, delay}, {6, delay}};
+  CHECK(Counts(1, Consistency::kOne) == "10 a=1:4");
+}
+
+TEST_CASE_METHOD(CountedSets, "A count that a replica refuses is repeated") {
+  const NodeNumber second = GENERATE(5, 6);
+  for (const NodeNumber node : NodeSet{4, second})
+    dynamic_cast<test::FakeStore&>(*cluster.node(node).store)
+        .FailReads({StatusCode::kUnavailable, "busy"});
   CHECK(Counts(1, Consistency::kOne) == "10 a=1:4");
 }
 
