@@ -97,12 +97,22 @@ std::optional<ClauseCover::Zone> ClauseCover::TakeRing(uint64_t rows, Zone* zone
 
 void ClauseCover::Enter(const Zone& zone) {
   zone_ = zone;
-  readers_.clear();
-  for (const Feature* feature : excluded_)
-    readers_.emplace_back(FeatureReader(feature, &part_, steps_), kExcluded);
+  excluding_.clear();
+  boosting_.clear();
+  for (const Feature* feature : excluded_) excluding_.emplace_back(feature, &part_, steps_);
   for (size_t i = 0; i < boosted_.size(); ++i) {
     if (boosted_[i] != nullptr)
-      readers_.emplace_back(FeatureReader(boosted_[i], &part_, steps_), uint64_t{1} << i);
+      boosting_.emplace_back(FeatureReader(boosted_[i], &part_, steps_), 1U << i);
+  }
+}
+
+void ClauseCover::Exclude(Candidates* candidates) {
+  for (FeatureReader& reader : excluding_) {
+    if (candidates->empty()) return;
+    reader.Probe(candidates, &lanes_);
+    if (std::ranges::max(lanes_) == 0) continue;
+    for (size_t word = 0; word < lanes_.size(); ++word) lanes_[word] ^= candidates->InWord(word);
+    candidates->Keep(lanes_);
   }
 }
 
@@ -112,15 +122,14 @@ void ClauseCover::Probe(Candidates* candidates) {
   }
   bits_.assign(candidates->ranks().size(), 0);
   *steps_ += bits_.size();
-  for (auto& reader : readers_) {
+  for (auto& reader : boosting_) {
     reader.first.Probe(candidates, &lanes_);
     VisitBits(lanes_, [&](uint32_t index) { bits_[index] |= reader.second; });
   }
 }
 
 std::optional<Lift> ClauseCover::LiftOf(size_t index, uint32_t rank) const {
-  if (bits_[index] >= kExcluded) return std::nullopt;
-  const uint64_t boost = clauses_.BoostOf(static_cast<uint32_t>(bits_[index]));
+  const uint64_t boost = clauses_.BoostOf(bits_[index]);
   if (boost < zone_.least.boost || boost > zone_.most.boost) return std::nullopt;
   const std::optional<uint64_t> nearness =
       clauses_.center().is_set() ? clauses_.NearnessAt(part_.PositionOf(rank)) : 0;

@@ -54,9 +54,11 @@ class ClauseCover {
 
   // Begins a scan in the order of ranks.
   void Enter(const Zone& zone);
-  // Whether required() says it all, so that the scan may skip the following.
-  bool is_plain() const { return !clauses_.lifts() && !clauses_.radius() && excluded_.empty(); }
-  // Prepares LiftOf for the next batch, which is not empty.
+  // Removes the candidates of the next batch that have an excluded tag.
+  void Exclude(Candidates* candidates);
+  // Whether that and required() say it all, so that the scan may skip the following.
+  bool is_plain() const { return !clauses_.lifts() && !clauses_.radius(); }
+  // Prepares LiftOf for what is left of the batch, which is not empty.
   void Probe(Candidates* candidates);
   // Of the candidate at this index. Nothing if it is rejected, or outside the zone.
   std::optional<Lift> LiftOf(size_t index, uint32_t rank) const;
@@ -85,10 +87,9 @@ class ClauseCover {
   std::array<std::optional<const Feature*>, kCellDepthMax + 1> cell_rings_;  // by depth, once found
   Zone whole_, zone_;
 
-  // A candidate gets the bit of each reader whose feature it has: that of a boost, or this.
-  static constexpr uint64_t kExcluded = uint64_t{1} << kBoostsMax;
-  std::vector<std::pair<FeatureReader, uint64_t>> readers_;
-  std::vector<uint64_t> bits_;  // by candidate
+  std::vector<FeatureReader> excluding_;
+  std::vector<std::pair<FeatureReader, uint32_t>> boosting_;  // with the bit of the boost
+  std::vector<uint32_t> bits_;                                // by candidate
   std::vector<Lanes> lanes_;
 };
 

@@ -77,6 +77,7 @@ std::span<const IndexScan::Match> IndexScan::NextBatch() {
     next_ = required_[0].Read(next_, end, &candidates_);
   }
   for (size_t i = 1; i < required_.size(); ++i) required_[i].Filter(&candidates_, &lanes_);
+  cover_.Exclude(&candidates_);
   if (!candidates_.empty() && !cover_.is_plain()) {
     cover_.Probe(&candidates_);
     lanes_.assign(candidates_.words(), 0);

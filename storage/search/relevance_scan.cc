@@ -173,6 +173,7 @@ void RelevanceScan::Propose() {
   for (const FeatureId id : required_) {
     if (std::exchange(is_probed_[id], 1) == 0) readers_[id].Filter(&candidates_, &lanes_);
   }
+  cover_.Exclude(&candidates_);
   if (candidates_.empty()) return;
 
   BeginTable(candidates_.words(), kAllLanes);
