@@ -39,6 +39,7 @@ if [[ ${1-} != --inside ]]; then
     docs/recipes/city-picker.md=tests/recipes/test_city_picker.py \
     docs/recipes/product-search.md=tests/recipes/test_product_search.py \
     docs/recipes/trending-queries.md=tests/recipes/test_trending_queries.py \
+    docs/{context,facets}.md \
     docs/recipes/mentions.md=tests/recipes/test_mentions.py \
     docs/recipes/url-shortener.md=tests/recipes/test_url_shortener.py
   scratch=$(mktemp -d)

@@ -121,6 +121,8 @@ void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::
     if (const auto* column = sample.Find(path); column != nullptr && column->filled > 0) continue;
     if (path != given.id && path != given.weight && path != given.word) {
       choice->notes.push_back(StrCat("the first objects have no member \"", path, '"'));
+      if (const auto* inner = sample.Find("properties." + path))
+        StrAppend(&choice->notes.back(), " (did you mean \"", inner->field, "\"?)");
       continue;
     }
     choice->doubt = StrCat("they have no member \"", path, '"');

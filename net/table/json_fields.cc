@@ -29,10 +29,14 @@ Result<std::string_view> FindMember(const std::vector<MemberText>& members, std:
     }
     return found == members.end() || found->value == "null" ? "" : found->value;
   };
-  const std::string_view member = find(path);
-  const size_t dot = path.find('.');
-  if (!member.empty() || dot == std::string_view::npos) return member;
-  return FindMember(find(path.substr(0, dot)), path.substr(dot + 1), parent);
+  if (const std::string_view member = find(path); !member.empty()) return member;
+  // Names may have dots too.
+  for (size_t dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.', dot + 1)) {
+    if (const std::string_view outer = find(path.substr(0, dot)); !outer.empty())
+      return FindMember(outer, path.substr(dot + 1), parent);
+  }
+  if (parent != nullptr && path.find('.') != std::string_view::npos) *parent = {};
+  return std::string_view();
 }
 
 Result<std::vector<std::string_view>> FindMembers(const std::vector<MemberText>& members,
@@ -41,9 +45,10 @@ Result<std::vector<std::string_view>> FindMembers(const std::vector<MemberText>&
   if (!one.ok()) return one.status();
   if (!one->empty()) return std::vector{*one};
   std::vector<std::string_view> all;
-  const size_t dot = path.find('.');
-  if (dot == std::string_view::npos) return all;
-  const Result<std::string_view> outer = FindMember(members, path.substr(0, dot));
+  Result<std::string_view> outer = std::string_view();
+  size_t dot = 0;
+  while (outer.ok() && outer->empty() && (dot = path.find('.', dot + 1)) != std::string_view::npos)
+    outer = FindMember(members, path.substr(0, dot));
   if (!outer.ok() || outer->empty()) return all;
   for (const std::string_view part :
        outer->starts_with('[') ? JsonParts(*outer) : std::vector{*outer}) {

@@ -57,6 +57,15 @@ TEST_CASE("two columns become a location only by the flag, which later loads rem
   CHECK(node.Places() == "1= 2=0,0 3=5,6 ");
 }
 
+TEST_CASE("a path finds members whose names have dots, and a note names the path of a property") {
+  PlacesNode node;
+  const ToolResult loaded = node.In(
+      {"load", "--items", "--tag-field=t=a.b.c.value", "--tag-field=t=d.e.f", "--tag-field=net"},
+      R"([{"name":"x","a":{"b.c":[{"value":"v"}]},"d.e":{"f":"w"},"properties":{"net":"ak"}}])");
+  CHECK(Mentions(loaded.error, R"(did you mean "properties.net"?)"));
+  CHECK(node.In({"tags", "t"}).output == "v\t1\nw\t1\n");
+}
+
 TEST_CASE("only a new collection takes GeoJSON points, _geoloc and _geo, and loses no record") {
   PlacesNode node;
   for (const char* input : {
