@@ -77,6 +77,7 @@ class Backup {
     client.LearnNodes();
     head_.cluster = cluster->name;
     words_in_all_ = is_whole ? cluster->words.value_or(0) : 0;
+    protocol_ = cluster->protocol_version;
     has_features_ = cluster->protocol_version >= net::kCollectionsProtocol;
     has_synonyms_ = cluster->protocol_version >= net::kRelevanceProtocol;
     has_expiry_ = cluster->protocol_version >= net::kExpiryProtocol;
@@ -129,7 +130,7 @@ class Backup {
 
   // As with values, only reading all entries shows whether one has a member of a later format.
   Status RaiseFormatFor(const net::CollectionInfo& listed) {
-    const Result<BackupCollection> collection = WithSynonyms(listed);
+    const Result<BackupCollection> collection = WithRules(listed);
     if (!collection.ok()) return collection.status();
     needed_format_ = std::max(needed_format_, collection->format());
     uint64_t highest = has_expiry_ ? kExpiryBackupFormat : 2;
@@ -150,18 +151,26 @@ class Backup {
     return taken_ = {StatusCode::kUnavailable,
                      StrCat(format == kExpiryBackupFormat ? "the first expiry was written"
                             : head_.format == 1           ? "the first value or block was written"
-                                                          : "items, settings or synonyms changed",
+                                                : "items, settings, synonyms or pins changed",
                             " during the backup; run it again")};
   }
   bool outgrown() const { return needed_format_ > head_.format; }
 
-  Result<BackupCollection> WithSynonyms(const net::CollectionInfo& info) {
-    Result<net::SynonymGroups> synonyms = net::SynonymGroups();
-    if (has_synonyms_ && info.has_items()) synonyms = context_.client().Synonyms(info.name);
-    if (!synonyms.ok()) return synonyms.status();
+  Result<BackupCollection> WithRules(const net::CollectionInfo& info) {
+    net::PerRuleList<net::RuleGroups> rules;
+    for (const net::RuleList& list : net::kRuleLists) {
+      if (!info.has_items() || !has_synonyms_ || list.protocol > protocol_.value_or(list.protocol))
+        continue;
+      Result<net::RuleGroups> groups = context_.client().Rules(info.name, list);
+      if (groups.ok()) {
+        rules[list.index] = std::move(*groups);
+      } else if (protocol_ || !context_.client().problem().NeedsUpgrade()) {
+        return groups.status();
+      }
+    }
     // Until the cluster has switched protocols, 0.2.0 must be able to restore its backups.
     const bool is_raw = has_synonyms_ && net::HalfLifeSeconds(info.settings) != 0;
-    return BackupCollection{info.name, info.settings, std::move(*synonyms),
+    return BackupCollection{info.name, info.settings, std::move(rules),
                             is_raw ? SystemClock()->WallMilliseconds() : 0};
   }
 
@@ -268,7 +277,7 @@ class Backup {
   }
 
   Status StreamCollection(BackupWriter* writer, const net::CollectionInfo& info) {
-    const Result<BackupCollection> collection = WithSynonyms(info);
+    const Result<BackupCollection> collection = WithRules(info);
     if (!collection.ok()) return collection.status();
     TRIFECTA_RETURN_IF_ERROR(Require(collection->format()));
     bool begun = false;
@@ -363,8 +372,9 @@ class Backup {
   const steady_clock::time_point start_ = steady_clock::now();
   BackupHead head_;
   uint64_t words_in_all_ = 0;
-  bool has_features_ = false;  // the cluster supports collections, values and blocks
-  bool has_synonyms_ = false;  // and also synonyms, and settings that can change
+  std::optional<uint64_t> protocol_;  // of the cluster, if the token may read it
+  bool has_features_ = false;         // the cluster supports collections, values and blocks
+  bool has_synonyms_ = false;         // and also synonyms, and settings that can change
   bool has_expiry_ = false;
   uint64_t needed_format_ = 1;       // the lowest that holds all that was read
   std::unique_ptr<WholeFile> file_;  // null: standard output

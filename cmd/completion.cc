@@ -125,6 +125,7 @@ std::optional<std::vector<std::string>> MatchingSettings(const std::vector<std::
   const auto& given = typed.positional;
   if (typed.command == nullptr || typed.command->name != "collection set" || given.size() < 2)
     return {};
+  if (given.size() == 3 && given[1] == net::kQueryLogSetting.name) return {};  // a collection
   std::vector<std::string> words;
   for (const net::Setting& setting : net::kSettings) {
     if (!setting.can_change()) continue;

@@ -59,6 +59,7 @@ std::string Highlighted(const Output& out, const std::string& text, const net::F
   }
   if (plain != text)
     shown = plain.empty() ? Escaped(text) : StrCat(Escaped(text), " (", shown, ")");
+  if (item.is_pinned) shown += out.Colour("  [pinned]", "2");
   if (item.missing.empty()) return shown;
   return shown + out.Colour(StrCat("  [missing: ", Escaped(StrJoin(item.missing, " ")), "]"), "2");
 }
@@ -108,6 +109,8 @@ class Search {
     request_.ranking = arguments.Value("ranking");
     request_.match = arguments.Value("match");
     request_.explain = arguments.Has("explain");
+    request_.is_logged = !arguments.Has("no-log");
+    request_.visitor = arguments.Value("visitor");
     request_.weights = arguments.Has("weights");
     request_.values = arguments.Has("values");
     terminator_ = arguments.Has("null") ? '\0' : '\n';
@@ -208,6 +211,8 @@ class Search {
       out_.Data({&last, 1});
     }
     if (request_.values && !out_.Json(StrCat(page.values[index], terminator_))) return false;
+    if (request_.explain && page.items && (*page.items)[index].is_pinned)
+      return out_.Data(StrCat("  pinned", terminator_));
     if (!page.items || (*page.items)[index].explain.is_null()) {
       if (std::exchange(request_.explain, false))
         out_.Note("nothing to explain: --explain needs items, a query and --ranking relevance");

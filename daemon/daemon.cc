@@ -77,6 +77,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   visitors_.Configure(config_.search_key_rate, config_.search_key_budget,
                       *net::ParseIpNetworks(config_.trusted_proxies));
   context_.visitors = &visitors_;
+  context_.query_log = &query_log_;
   context_.bulk_window = &bulk_window_;
   context_.readiness = &readiness_;
   context_.metrics = &metrics_;
@@ -101,7 +102,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   for (const std::string& origin : config_.allow_origins) context_.site.AllowOrigin(origin);
 }
 
-Daemon::~Daemon() = default;
+Daemon::~Daemon() { query_log_.Stop(); }
 
 ExitStatus Daemon::Listen() {
   if (!credentials_.Read(config_)) return kExitConfiguration;
@@ -249,6 +250,7 @@ void Daemon::BecomeReady() {
   context_.admin = member->change();
   context_.repair = member->repair();
   context_.node_id = node_->id();
+  query_log_.Start();
   readiness_.Set(Phase::kReady, "");
   log_->Info(cluster_->Summary());
   log_->Info(Summary());
@@ -349,6 +351,7 @@ ExitStatus Daemon::Stop() {
   }
   const auto deadline = steady_clock::now() + parts_.times.drain + parts_.times.hang_up;
   AwaitRequests();
+  query_log_.Stop();
   if (cluster_ != nullptr) cluster_->Leave();
   // A request that was not at its handler yet has what is left of the time.
   server_->Stop(std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now()));
@@ -380,6 +383,7 @@ ExitStatus Daemon::GiveWay() {
   readiness_.Set(Phase::kDraining, activity);
   parts_.notifier->ShowStatus(activity);
   AwaitRequests();
+  query_log_.Stop();
   server_->Stop(parts_.times.hang_up);
   cluster_->Stop();
   drain_->Finish();

@@ -27,6 +27,7 @@
 #include "daemon/api/bulk_window.h"
 #include "daemon/api/in_flight.h"
 #include "daemon/api/metrics.h"
+#include "daemon/api/query_log.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/slow_log.h"
 #include "daemon/api/visitor_limits.h"
@@ -147,6 +148,7 @@ class Daemon {
   BulkWindow bulk_window_{config_.budget.window_words};
   replication::ClusterTime time_{SystemClock()};
   ApiContext context_;
+  QueryLog query_log_{&context_, SystemClock()};  // stopped before the cluster
   std::unique_ptr<net::HttpServer> server_;
   Endpoint bound_;  // config_.listen with the real port
   std::unique_ptr<LocalNode> node_;

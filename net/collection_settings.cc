@@ -108,7 +108,7 @@ std::string Setting::Expected() const {
   if (type == kBoolean) return "true or false";
   if (type == kDuration) return R"(a duration from 1s to 3650d, such as "12h" or "7d")";
   if (!choices.empty()) return StrCat('"', StrJoin(Choices(), R"(" or ")"), '"');
-  if (suggest != nullptr) return StrCat("a string such as ", Json(example));
+  if (type == kString && check != nullptr) return StrCat("a string such as ", Json(example));
   return StrCat(type == kObject ? StrCat("an object of up to ", kSettingDepthMax, " levels and ")
                                 : "a string of up to ",
                 kSettingBytesMax, " bytes, such as ", Json(example));

@@ -17,6 +17,7 @@
 #include "net/json.h"
 #include "net/language_setting.h"
 #include "net/protocol_version.h"
+#include "storage/base/key.h"
 
 namespace trifecta::net {
 
@@ -81,6 +82,8 @@ inline constexpr Setting kSettings[] = {
      "with --type items: how a record becomes an item", R"({"text":"name"})", CheckFieldsSetting},
     {"language", 'l', Setting::kString, "", Setting::kItems, kLanguageProtocol, "--language CODE",
      "with --type items: an ISO 639-1 code, such as de", "de", CheckLanguageSetting, LanguageCodes},
+    {"query_log", 'q', Setting::kString, "", Setting::kAll, kCurationProtocol, "--query-log NAME",
+     "the collection that counts what visitors search for", "searches", ValidateCollectionName},
 };
 
 // An unknown name does not compile.
@@ -93,6 +96,8 @@ consteval const Setting& SettingNamed(std::string_view name) {
 // These two decide what the entries of a collection mean.
 inline constexpr const Setting& kTypeSetting = SettingNamed("type");
 inline constexpr const Setting& kHalfLifeSetting = SettingNamed("half_life");
+// This one writes to another collection.
+inline constexpr const Setting& kQueryLogSetting = SettingNamed("query_log");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.

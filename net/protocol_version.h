@@ -51,6 +51,8 @@ inline constexpr ProtocolVersion kBudgetProtocol = 4;
 inline constexpr ProtocolVersion kLanguageProtocol = 4;
 // The first version with clauses other than required tags, and with counts of tags.
 inline constexpr ProtocolVersion kContextProtocol = 4;
+// The first version with pins and query logs.
+inline constexpr ProtocolVersion kCurationProtocol = 4;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

@@ -22,26 +22,29 @@ std::string Seal(std::string_view line, uint32_t crc) {
   return StrCat(ToHex(Crc32c(line, crc), 8), kBehindCrc);
 }
 
-std::string SettingsObject(const BackupCollection& collection, uint64_t members) {
+std::string SettingsObject(const BackupCollection& collection, const RuleMemberCounts& members) {
   net::JsonWriter json;
   json.BeginObject().Key("collection").String(collection.name);
   net::WriteSettings(net::ShownSettings(collection.settings), json);
-  if (members > 0) json.Key("synonyms").Number(members);
+  for (const net::RuleList& list : net::kRuleLists) {
+    if (members[list.index] > 0) json.Key(list.name).Number(members[list.index]);
+  }
   if (collection.raw_weights_at != 0) json.Key("raw_weights_at").Number(collection.raw_weights_at);
   return json.EndObject().Take();
 }
 
-std::string SynonymObject(std::string_view member, uint64_t group) {
+std::string RuleMemberObject(const net::RuleList& list, std::string_view member, uint64_t group) {
   net::JsonWriter json;
-  json.BeginObject().Key("synonym").String(member).Key("group").Number(group);
+  json.BeginObject().Key(list.singular).String(member).Key("group").Number(group);
   return json.EndObject().Take();
 }
 
 }  // namespace
 
 uint64_t BackupCollection::format() const {
-  uint64_t format = synonyms.empty() ? 2 : 3;
+  uint64_t format = rules[net::kSynonymList.index].empty() ? 2 : 3;
   if (raw_weights_at != 0) format = 4;
+  if (!rules[net::kPinList.index].empty()) format = kPinsBackupFormat;
   for (const net::Setting& setting : net::kSettings) {
     if (settings.contains(setting.name))
       format = std::max(format, BackupFormatOf(setting.protocol));
@@ -65,16 +68,21 @@ std::string HeadLine(const BackupHead& head) {
 }
 
 std::string CollectionLine(const BackupCollection& collection) {
-  uint64_t members = 0;
-  for (const auto& group : collection.synonyms) members += group.size();
+  RuleMemberCounts members{};
+  for (const net::RuleList& list : net::kRuleLists) {
+    for (const auto& group : collection.rules[list.index]) members[list.index] += group.size();
+  }
   return SettingsObject(collection, members) + "\n";
 }
 
-std::string SynonymLines(const net::SynonymGroups& groups) {
+std::string RuleMemberLines(const BackupCollection& collection) {
   std::string lines;
-  for (size_t i = 0; i < groups.size(); ++i) {
-    for (const std::string& member : groups[i])
-      StrAppend(&lines, SynonymObject(member, i + 1), '\n');
+  for (const net::RuleList& list : net::kRuleLists) {
+    const net::RuleGroups& groups = collection.rules[list.index];
+    for (size_t i = 0; i < groups.size(); ++i) {
+      for (const std::string& member : groups[i])
+        StrAppend(&lines, RuleMemberObject(list, member, i + 1), '\n');
+    }
   }
   return lines;
 }
@@ -104,7 +112,7 @@ Result<BackupHead> ParseHeadLine(std::string_view line) {
                     std::string((*json)["started"].string()), version};
 }
 
-Result<BackupCollection> ParseCollectionLine(std::string_view line, uint64_t* members) {
+Result<BackupCollection> ParseCollectionLine(std::string_view line, RuleMemberCounts* members) {
   const Status corrupt(StatusCode::kDataDamaged, "invalid collection");
   const auto json = net::ParseJson(line);
   if (!json.ok()) return corrupt;
@@ -113,21 +121,24 @@ Result<BackupCollection> ParseCollectionLine(std::string_view line, uint64_t* me
   BackupCollection collection{std::string((*json)["collection"].string()), *settings};
   collection.raw_weights_at = (*json)["raw_weights_at"].number();
   if (collection.raw_weights_at != 0 && net::HalfLifeSeconds(*settings) == 0) return corrupt;
-  *members = (*json)["synonyms"].number();
+  for (const net::RuleList& list : net::kRuleLists)
+    (*members)[list.index] = (*json)[list.name].number();
   // An unknown member would be a setting that a restore loses.
-  if (!ValidateCollectionName(collection.name).ok() || (*members > 0 && !collection.has_items()) ||
+  if (!ValidateCollectionName(collection.name).ok() ||
+      (*members != RuleMemberCounts() && !collection.has_items()) ||
       SettingsObject(collection, *members) != line) {
     return corrupt;
   }
   return collection;
 }
 
-bool ParseSynonymLine(std::string_view line, net::SynonymGroups* groups) {
+bool ParseRuleMemberLine(const net::RuleList& list, std::string_view line,
+                         net::RuleGroups* groups) {
   const auto json = net::ParseJson(line);
   if (!json.ok()) return false;
   if (groups->empty() || (*json)["group"].number() > groups->size()) groups->emplace_back();
-  const std::string& member = groups->back().emplace_back((*json)["synonym"].string());
-  return !member.empty() && SynonymObject(member, groups->size()) == line;
+  const std::string& member = groups->back().emplace_back((*json)[list.singular].string());
+  return !member.empty() && RuleMemberObject(list, member, groups->size()) == line;
 }
 
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc) {

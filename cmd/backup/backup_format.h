@@ -14,12 +14,13 @@ namespace trifecta::cmd {
 
 // The first format with words that expire.
 inline constexpr uint64_t kExpiryBackupFormat = 6;
-inline constexpr uint64_t kBackupFormatMax = kExpiryBackupFormat;
+inline constexpr uint64_t kPinsBackupFormat = 7;
+inline constexpr uint64_t kBackupFormatMax = kPinsBackupFormat;
 
 // The first format that holds the settings and item members that came with `protocol`.
 constexpr uint64_t BackupFormatOf(net::ProtocolVersion protocol) {
-  // Protocols 3 and 4 each brought two formats.
-  return uint64_t{protocol} + (protocol > 3 ? 1 : 0) + (protocol > 4 ? 1 : 0);
+  // Protocol 3 brought two formats, and protocol 4 three.
+  return uint64_t{protocol} + (protocol > 3 ? 1 : 0) + (protocol > 4 ? 2 : 0);
 }
 
 struct BackupHead {
@@ -32,7 +33,7 @@ struct BackupHead {
 struct BackupCollection {
   std::string name{};             // empty: the default collection
   net::SettingValues settings{};  // without defaults, except for the type
-  net::SynonymGroups synonyms{};
+  net::PerRuleList<net::RuleGroups> rules{};
   // If not 0, the weights are those of Decay, and were read at this time, in milliseconds since
   // 1970.
   uint64_t raw_weights_at = 0;
@@ -52,6 +53,8 @@ inline constexpr std::string_view kBlocksLine = R"({"blocked":true})";
 // How the line begins that precedes the entries of a named collection.
 inline constexpr std::string_view kCollectionLineBegin = R"({"collection":)";
 
+using RuleMemberCounts = net::PerRuleList<uint64_t>;
+
 struct BackupEnd {
   uint64_t words = 0;
   std::string finished;                  // UTC, as UtcText gives it
@@ -62,16 +65,16 @@ struct BackupEnd {
 std::string HeadLine(const BackupHead& head);
 std::string CollectionLine(const BackupCollection& collection);
 // What follows that line: one per member, because a group can exceed the length of a line.
-std::string SynonymLines(const net::SynonymGroups& groups);
+std::string RuleMemberLines(const BackupCollection& collection);
 std::string EndLine(const BackupEnd& end, uint32_t crc, uint64_t format = 1);
 
 // Without their newline. kInvalidArgument when `line` does not begin a backup, or is of an unknown
 // version.
 Result<BackupHead> ParseHeadLine(std::string_view line);
-// kDataDamaged unless the name and the settings are valid. `members` lines of synonyms follow.
-Result<BackupCollection> ParseCollectionLine(std::string_view line, uint64_t* members);
+// kDataDamaged unless the name and the settings are valid. `members` lines of rules follow.
+Result<BackupCollection> ParseCollectionLine(std::string_view line, RuleMemberCounts* members);
 // Appends the member. False if the line is not one that may come next.
-bool ParseSynonymLine(std::string_view line, net::SynonymGroups* groups);
+bool ParseRuleMemberLine(const net::RuleList& list, std::string_view line, net::RuleGroups* groups);
 // kDataDamaged when `line`, or anything before it, is not as it was written.
 Result<BackupEnd> ParseEndLine(std::string_view line, uint32_t crc);
 

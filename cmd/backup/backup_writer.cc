@@ -62,7 +62,7 @@ Status BackupWriter::BeginCollection(const BackupCollection& collection) {
   }
   // A backup must not be written if it cannot be restored.
   const std::string line = CollectionLine(collection);
-  if (uint64_t members = 0;
+  if (RuleMemberCounts members{};
       !ParseCollectionLine(std::string_view(line).substr(0, line.size() - 1), &members).ok()) {
     return {StatusCode::kInternal, StrCat("collection '", collection.name,
                                           "' has unknown settings; use a newer trifecta")};
@@ -72,7 +72,7 @@ Status BackupWriter::BeginCollection(const BackupCollection& collection) {
   in_blocks_ = false;
   in_items_ = collection.has_items();
   ++collections_;
-  text_ += line + SynonymLines(collection.synonyms);
+  text_ += line + RuleMemberLines(collection);
   return text_.size() < kFlushBytes ? Status::Ok() : Flush(false);
 }
 

@@ -105,6 +105,8 @@ int RunCollectionList(Context& context);
 int RunCollectionCreate(Context& context);
 int RunCollectionSet(Context& context);
 int RunSynonyms(Context& context);
+int RunPins(Context& context);
+int RunMisses(Context& context);
 int RunTags(Context& context);
 int RunCollectionShow(Context& context);
 int RunCollectionDrop(Context& context);

@@ -91,6 +91,10 @@ constexpr OptionSpec kTagsOptions[] = {
     kTagFilterOption,
 };
 
+constexpr OptionSpec kMissesOptions[] = {
+    {"-n,--limit", "N", "print at most N queries (default: 20)", ""},
+};
+
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
@@ -121,6 +125,8 @@ constexpr OptionSpec kSearchOptions[] = {
      "rank items by weight or relevance (default: the collection's setting)", "weight|relevance"},
     {"--match", "TERMS", "under relevance, items need all terms, or most (default)", "all|most"},
     {"--explain", "", "with relevance, show how each item matched", ""},
+    {"--no-log", "", "keep this search out of the collection's query log", ""},
+    {"--visitor", "NAME", "who is searching, for the query log (default: this address)", ""},
     {"--ids", "", "print the item's id and a tab before each text", ""},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--values", "", "print a tab and the value, as JSON, at the end of each line", ""},
@@ -360,6 +366,25 @@ constexpr CommandSpec kCommands[] = {
      ArgumentKind::kFile,
      {},
      RunSynonyms},
+    {"pins",
+     "[FILE|-]",
+     "print or replace the pins of a collection",
+     "It needs -C and a collection of items. Each line of FILE has a query and the ids of up to 10 "
+     "items, separated by commas. Under relevance, those items lead the results of the query. An "
+     "empty file removes all pins.",
+     "echo 'iphone case, 42, 7' | trifecta -C shop pins -\n"
+     "trifecta -C shop pins",
+     0,
+     1,
+     ArgumentKind::kFile,
+     {},
+     RunPins},
+    {"misses", "", "list the commonest queries without a full match",
+     "It needs -C and a collection with the setting query_log. Each line has a query, the number "
+     "of its visitors and its latest result (none, partial or corrected), separated by tabs.",
+     "trifecta collection set shop query_log shop-queries\n"
+     "trifecta -C shop misses",
+     0, 0, ArgumentKind::kNone, kMissesOptions, RunMisses},
     {"backup", "FILE | -", "write all collections to a file",
      "The backup holds words, items, weights, values, blocks and the settings of collections; with "
      "-C, "
@@ -397,10 +422,10 @@ constexpr CommandSpec kCommands[] = {
      RunCollectionCreate},
     {"collection set",
      "NAME KEY VALUE",
-     "change a setting of a collection of items",
-     "The settings are ranking (weight or relevance), clicks (true or false), fields (JSON) and "
-     "language (an ISO 639-1 code, such as de). An empty VALUE removes the last two. No "
-     "reload is needed, and every node obeys once the command succeeds.",
+     "change a setting of a collection",
+     "The settings are ranking (weight or relevance), clicks (true or false), fields (JSON), "
+     "language (an ISO 639-1 code, such as de) and query_log (a collection). An empty VALUE "
+     "removes the last three. No reload is needed, and every node obeys once the command succeeds.",
      "trifecta collection set shop ranking relevance",
      3,
      3,
@@ -666,9 +691,9 @@ std::span<const CommandSpec> Commands() { return kCommands; }
 
 bool TakesCollection(const CommandSpec& command) {
   constexpr std::string_view kNames[] = {
-      "add",    "increment", "del",      "get",    "block",  "unblock",
-      "search", "count",     "load",     "dump",   "backup", "restore",
-      "key",    "check",     "synonyms", "update", "tags",   "cluster owners"};
+      "add",      "increment", "del",    "get",    "block",   "unblock",       "search",
+      "count",    "load",      "dump",   "backup", "restore", "key",           "check",
+      "synonyms", "pins",      "misses", "update", "tags",    "cluster owners"};
   return std::ranges::find(kNames, command.name) != std::end(kNames);
 }
 

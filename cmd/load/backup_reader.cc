@@ -99,18 +99,21 @@ Status BackupReader::ReadEntry(BackupItem* item) {
 }
 
 Status BackupReader::ReadCollection(BackupItem* item) {
-  uint64_t members = 0;
+  RuleMemberCounts members{};
   Result<BackupCollection> collection = ParseCollectionLine(item->line.text, &members);
   if (!collection.ok() || collection->name <= collection_.name) return Corrupt(item->line);
-  for (size_t bytes = 0; members > 0; --members) {
-    if (!lines_.Next(&item->line)) {
-      return lines_.status().ok() ? Damaged("the backup is truncated within synonyms")
-                                  : lines_.status();
+  for (const net::RuleList& list : net::kRuleLists) {
+    net::RuleGroups& groups = collection->rules[list.index];
+    for (uint64_t bytes = 0, left = members[list.index]; left > 0; --left) {
+      if (!lines_.Next(&item->line)) {
+        return lines_.status().ok() ? Damaged(StrCat("the backup is truncated within ", list.name))
+                                    : lines_.status();
+      }
+      crc_ = Crc32c("\n", Crc32c(item->line.text, crc_));
+      if (!ParseRuleMemberLine(list, item->line.text, &groups)) return Corrupt(item->line);
+      bytes += groups.back().back().size();
+      if (bytes > net::kRulesJsonBytesMax) return Corrupt(item->line);
     }
-    crc_ = Crc32c("\n", Crc32c(item->line.text, crc_));
-    if (!ParseSynonymLine(item->line.text, &collection->synonyms)) return Corrupt(item->line);
-    bytes += collection->synonyms.back().back().size();
-    if (bytes > net::kSynonymsJsonBytesMax) return Corrupt(item->line);
   }
   if (collection->format() > head_.format) return Corrupt(item->line);
   item->kind = BackupItem::Kind::kCollection;

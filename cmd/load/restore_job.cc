@@ -230,9 +230,14 @@ class RestoreJob {
     if (!collection.name.empty()) ++collections_;
     client_.Use(scope_);
     const bool exists = collection.name.empty() || existing_.contains(collection.name);
-    BackupCollection rest{.name = collection.name, .synonyms = collection.synonyms};
-    if (exists && !merge_) rest.settings = net::ChangeableSettings(collection.settings);
-    if (!rest.settings.empty() || !rest.synonyms.empty()) configured_.push_back(std::move(rest));
+    // A query log is named last, since that creates it, and the backup may have it too.
+    const auto log = collection_.settings.extract(std::string(net::kQueryLogSetting.name));
+    if (log && (!exists || !merge_))
+      logged_.push_back({collection.name, {{log.key(), log.mapped()}}});
+    BackupCollection rest{.name = collection.name, .rules = collection.rules};
+    if (exists && !merge_) rest.settings = net::ChangeableSettings(collection_.settings);
+    if (!rest.settings.empty() || rest.rules != BackupCollection().rules)
+      configured_.push_back(std::move(rest));
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
     return true;
   }
@@ -311,23 +316,27 @@ class RestoreJob {
       return client.Publish({collection.name, generation}, context_.switch_patience()).ok();
     };
     problem_ = ClientPool(&context_, kPublishersMax).ForEach(pending_.size(), finish);
-    if (problem_) return;
-    problem_ = ClientPool(&context_, kPublishersMax)
-                   .ForEach(configured_.size(), [this](net::Client& client, size_t index) {
-                     return Configure(&client, configured_[index]);
-                   });
+    for (const std::vector<BackupCollection>* changes : {&configured_, &logged_}) {
+      if (problem_) return;
+      problem_ = ClientPool(&context_, kPublishersMax)
+                     .ForEach(changes->size(), [&](net::Client& client, size_t index) {
+                       return Configure(&client, (*changes)[index]);
+                     });
+    }
   }
 
   bool Configure(net::Client* client, const BackupCollection& collection) const {
     if (!collection.settings.empty() &&
         !client->ChangeCollection(collection.name, collection.settings).ok())
       return false;
-    if (collection.synonyms.empty()) return true;
-    if (merge_) {
-      const Result<net::SynonymGroups> stored = client->Synonyms(collection.name);
-      if (!stored.ok() || !stored->empty()) return stored.ok();
-    }
-    return client->ReplaceSynonyms(collection.name, collection.synonyms).ok();
+    return std::ranges::all_of(net::kRuleLists, [&](const net::RuleList& list) {
+      if (collection.rules[list.index].empty()) return true;
+      if (merge_) {
+        const Result<net::RuleGroups> stored = client->Rules(collection.name, list);
+        if (!stored.ok() || !stored->empty()) return stored.ok();
+      }
+      return client->ReplaceRules(collection.name, list, collection.rules[list.index]).ok();
+    });
   }
 
   int Report() {
@@ -364,9 +373,9 @@ class RestoreJob {
   bool checked_ = false;            // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;
-  // What to set at the end. A creation has set all but the synonyms, and --merge changes no
-  // setting.
-  std::vector<BackupCollection> configured_;
+  // What to set at the end. A creation has set all but the rules and the log, and --merge changes
+  // no setting.
+  std::vector<BackupCollection> configured_, logged_;
   uint64_t collections_ = 0;
 
   // The collection that is being read.

@@ -31,8 +31,9 @@ HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, std::s
       highlighted_(&query.highlighted, &highlighter_, json),
       snippeted_(&query.snippeted, &highlighter_, json) {}
 
-void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Grading* grading) {
-  ListMembers(item, weight);
+void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Grading* grading,
+                       bool is_pinned) {
+  ListMembers(item, weight, is_pinned);
   json_.push_back('{');
   for (const Member& member : members_) {
     if (member.quoted_name == kQuotedObjectId) {
@@ -41,22 +42,28 @@ void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Gra
       retrieved_.Append(member.quoted_name, member.value);
     }
   }
+  if (is_pinned) json_.append(R"("pinned":true,)");
   highlighter_.BeginEntry(item, grading);
   AppendMarkedMembers(R"("_highlightResult")", &highlighted_);
   AppendMarkedMembers(R"("_snippetResult")", &snippeted_);
-  if (has_ranking_info_) AppendRankingInfo(item);
+  if (has_ranking_info_) AppendRankingInfo(item, is_pinned);
   json_.back() = '}';
 }
 
-void HitWriter::AppendRankingInfo(const ItemView& item) {
+void HitWriter::AppendRankingInfo(const ItemView& item, bool is_pinned) {
   const std::optional<Location> location = item.location();
   const std::optional<uint64_t> meters = clauses_.MetersTo(item);
-  if (!location || !meters) return;
-  StrAppend(&json_, R"("_rankingInfo":{"geoDistance":)", *meters, R"(,"matchedGeoLocation":)",
-            OpenGeoloc(*location), R"(,"distance":)", *meters, "}},");
+  if (!meters && !is_pinned) return;
+  StrAppend(&json_, R"("_rankingInfo":{)", is_pinned ? R"("promoted":true,)" : "");
+  if (location && meters) {
+    StrAppend(&json_, R"("geoDistance":)", *meters, R"(,"matchedGeoLocation":)",
+              OpenGeoloc(*location), R"(,"distance":)", *meters, "},");
+  }
+  json_.back() = '}';
+  json_.push_back(',');
 }
 
-void HitWriter::ListMembers(const ItemView& item, uint64_t weight) {
+void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinned) {
   for (std::string* const json : {&id_, &text_, &weight_, &tags_}) json->clear();
   net::AppendJsonString(&id_, item.id());
   net::AppendJsonString(&text_, item.text());
@@ -73,6 +80,7 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight) {
     const std::string_view name = UnquoteJson(member.quoted_name, &unquoted_);
     // Widgets treat these as HTML, so a value must not supply them.
     if (name == "_highlightResult" || name == "_snippetResult") continue;
+    if (is_pinned && name == "pinned") continue;
     if (name == "_geoloc") location.reset();
     const auto same = std::ranges::find(own, name, [](const Member& one) {
       return one.quoted_name.substr(1, one.quoted_name.size() - 2);

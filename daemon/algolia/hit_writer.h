@@ -21,7 +21,8 @@ class HitWriter {
   HitWriter& operator=(const HitWriter&) = delete;
 
   // A word has no grading.
-  void Append(const ItemView& item, uint64_t weight, const storage::Grading* grading);
+  void Append(const ItemView& item, uint64_t weight, const storage::Grading* grading,
+              bool is_pinned);
   // The work of highlighting since the last call, in the steps of Deadline.
   size_t TakeSteps() { return highlighter_.TakeSteps(); }
 
@@ -32,8 +33,8 @@ class HitWriter {
   };
 
   // Sets `members_`.
-  void ListMembers(const ItemView& item, uint64_t weight);
-  void AppendRankingInfo(const ItemView& item);
+  void ListMembers(const ItemView& item, uint64_t weight, bool is_pinned);
+  void AppendRankingInfo(const ItemView& item, bool is_pinned);
   void AppendMarkedMembers(std::string_view quoted_name, Projection* projection);
 
   const bool has_whole_records_, has_ranking_info_;

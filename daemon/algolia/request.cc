@@ -122,6 +122,9 @@ bool IsFacetName(std::string_view name) {
 void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
   if (name == "advancedSyntax") query->advanced_syntax = !IsUnset(value);
   if (name == "getRankingInfo") query->has_ranking_info = !IsUnset(value);
+  if ((name == "analytics" || name == "log") && IsUnset(value)) query->search.may_be_logged = false;
+  if (name == "visitor" || (name == "userToken" && query->search.visitor.empty()))
+    query->search.visitor = value.string();
   if (name == "optionalFilters") query->boosts = BoostsOf(value);
   if (name == "maxValuesPerFacet") (void)ReadCount(value, &query->facet_values_max);
   if (name == "maxFacetHits") (void)ReadCount(value, &query->facet_hits_max);

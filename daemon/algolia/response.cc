@@ -126,7 +126,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
     if (i > begin) body->push_back(',');
     const size_t before = body->size();
     hits.Append({TextOf(page.word(i)), state.value.bytes()}, CurrentWeight(state, now),
-                page.is_graded(i) ? &page.grading(i) : nullptr);
+                page.is_graded(i) ? &page.grading(i) : nullptr, i < result.pinned());
     if (!deadline.Spend(hits.TakeSteps() + state.value.size()))
       return storage::Deadline::Exceeded();
     if ((*hit_bytes += body->size() - before) > kHitBytesMax) {

@@ -1,11 +1,13 @@
 // Algolia's search routes: authorizes the searches of a request, and runs them concurrently.
 #include "daemon/api/routes.h"
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,6 +19,7 @@
 #include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/query_log.h"
 #include "daemon/api/search_budget.h"
 #include "daemon/api/visitor_limits.h"
 #include "storage/base/clock.h"
@@ -34,13 +37,33 @@ net::Response SearchProblem(const ApiContext& context, const Query& query, const
                                                  " has words, which have no tags or locations")));
 }
 
+// Widgets repeat a query without some filters, to count facets. Only its first search is the
+// visitor's.
+std::vector<QueryNote> NotesOf(const ApiContext& context, const net::Request& request,
+                               std::span<const Query> queries) {
+  std::vector<QueryNote> notes(queries.size());
+  for (size_t i = 0; i < queries.size(); ++i) {
+    const Query& query = queries[i];
+    const auto is_original = [&query](const Query& earlier) {
+      return !earlier.is_facet_search && earlier.collection == query.collection &&
+             earlier.text == query.text && earlier.search.visitor == query.search.visitor &&
+             (earlier.search.may_be_logged || !query.search.may_be_logged);
+    };
+    if (!query.is_facet_search && query.first_hit() == 0 &&
+        std::ranges::none_of(queries.first(i), is_original))
+      notes[i] = QueryNote::Of(context, request, query.search);
+  }
+  return notes;
+}
+
 // Each search fills in its own outcome, and the last one to finish responds.
 class Batch : public std::enable_shared_from_this<Batch> {
  public:
   // There is at least one query. `is_list`: the results are wrapped in an object.
-  Batch(std::vector<Query> queries, bool is_list, const CallOptions& options,
-        const ApiContext& context)
+  Batch(std::vector<Query> queries, bool is_list, const net::Request& request,
+        const CallOptions& options, const ApiContext& context)
       : queries_(std::move(queries)),
+        notes_(NotesOf(context, request, queries_)),
         is_list_(is_list),
         options_(options),
         context_(context),
@@ -55,7 +78,11 @@ class Batch : public std::enable_shared_from_this<Batch> {
       if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
       context_.coordinator->collections().Search(
           {queries_[i].collection},
-          [this, i](const Scope& scope) { return CompileQuery(&queries_[i], scope); }, options,
+          [this, i](const Scope& scope) {
+            notes_[i].SetScope(queries_[i].search, scope);
+            return CompileQuery(&queries_[i], scope);
+          },
+          options,
           [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
             self->Finish(i, status, result);
           });
@@ -75,6 +102,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
         status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,
                                    &hit_bytes_, &outcomes_[i].json)
                     : status;
+    if (status.ok()) context_.query_log->Observe(std::move(notes_[i]), result);
     if (--left_ == 0) respond_(Join());
   }
 
@@ -91,6 +119,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
   }
 
   std::vector<Query> queries_;
+  std::vector<QueryNote> notes_;
   const bool is_list_;
   const CallOptions options_;
   const ApiContext& context_;
@@ -128,9 +157,11 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
     }
     query.search.key_tags = request.grant->tags;
     query.search.budget = budget;
+    if (request.Query("log") == "false") query.search.may_be_logged = false;
+    if (const auto visitor = request.Query("visitor")) query.search.visitor = *visitor;
   }
   if (!context.visitors->AdmitSearches(request, queries->size(), &response)) return;
-  auto batch = std::make_shared<Batch>(std::move(*queries), is_list,
+  auto batch = std::make_shared<Batch>(std::move(*queries), is_list, request,
                                        ForClientRead(request, *options), context);
   response.later = [batch = std::move(batch)](const net::ResponseCallback& respond) {
     batch->Start(respond);

@@ -30,6 +30,7 @@ class ClusterSource;
 class Coordinator;
 class Metrics;
 class PeerHandler;
+class QueryLog;
 class Readiness;
 class RepairControl;
 class SlowLog;
@@ -44,6 +45,7 @@ struct ApiContext {
   const Readiness* readiness = nullptr;
   Metrics* metrics = nullptr;
   VisitorLimits* visitors = nullptr;
+  QueryLog* query_log = nullptr;
   BulkWindow* bulk_window = nullptr;
   const SlowLog* slow_log = nullptr;   // may be null
   const AccessToken* token = nullptr;  // may be null: no token

@@ -9,7 +9,7 @@
 #include "daemon/api/parameters.h"
 #include "net/collection_settings.h"
 #include "net/json.h"
-#include "net/synonyms_json.h"
+#include "net/rule_list.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -64,6 +64,16 @@ std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_n
   if (!body) return std::nullopt;
   Result<net::SettingValues> values = net::ParseSettings(*body, is_new);
   if (Refuses(response, values.status())) return std::nullopt;
+  if (const std::string_view log = net::kQueryLogSetting.In(*values);
+      !log.empty() && request.grant->For(log) < net::Permission::kWrite) {
+    *response = net::ProblemResponse(403,
+                                     request.grant->For(log) == net::Permission::kRead
+                                         ? "read_only_token"
+                                         : "token_out_of_scope",
+                                     StrCat("query_log: this token cannot write to the collection ",
+                                            Shown(log), "; see scoped_token_file"));
+    return std::nullopt;
+  }
   return std::move(*values);
 }
 
@@ -109,29 +119,30 @@ void ChangeCollection(const ApiContext& context, const Request& request,
                      response);
 }
 
-void ReplaceSynonyms(const ApiContext& context, const Request& request,
-                     const CollectionRef& collection, const CallOptions& options,
-                     Response& response) {
+template <const net::RuleList& list>
+void ReplaceRules(const ApiContext& context, const Request& request,
+                  const CollectionRef& collection, const CallOptions& options, Response& response) {
   const std::optional<JsonValue> body =
-      ReadObject(request, {"synonyms"}, &response, net::kSynonymsJsonBytesMax);
+      ReadObject(request, {list.name}, &response, net::kRulesJsonBytesMax);
   if (!body) return;
-  const Result<net::SynonymGroups> groups = net::SynonymsOfJson(*body);
-  const auto synonyms = groups.ok() ? storage::Synonyms::Compile(*groups) : groups.status();
-  if (Refuses(&response, synonyms.status(), CheckTakesWords(context))) return;
+  const Result<net::RuleGroups> groups = list.Parse(*body);
+  const auto rules = groups.ok() ? replication::CompileRules(list, *groups) : groups.status();
+  if (Refuses(&response, rules.status(), CheckTakesWords(context))) return;
   const Status replaced =
-      context.coordinator->collections().ReplaceSynonyms(collection.name, **synonyms, options);
+      context.coordinator->collections().ReplaceRules(collection.name, list, **rules, options);
   if (!replaced.ok()) {
     response = WriteProblem(replaced, false);
     return;
   }
-  RespondAfterLeases(context, net::SynonymsJson(*groups), response);
+  RespondAfterLeases(context, list.Json(*groups), response);
 }
 
-void ShowSynonyms(const ApiContext& context, const Request& /*request*/,
-                  const CollectionRef& collection, const CallOptions& options, Response& response) {
-  const auto synonyms = context.coordinator->collections().ReadSynonyms(collection.name, options);
-  if (Refuses(&response, synonyms.status())) return;
-  response.body = net::SynonymsJson(*synonyms ? (*synonyms)->groups() : net::SynonymGroups());
+template <const net::RuleList& list>
+void ShowRules(const ApiContext& context, const Request& /*request*/,
+               const CollectionRef& collection, const CallOptions& options, Response& response) {
+  const auto rules = context.coordinator->collections().ReadRules(collection.name, list, options);
+  if (Refuses(&response, rules.status())) return;
+  response.body = list.Json(*rules ? (*rules)->groups() : net::RuleGroups());
 }
 
 void ShowCollection(const ApiContext& context, const Request& /*request*/,
@@ -257,8 +268,11 @@ std::vector<ApiRoute> CollectionRoutes() {
   ApiRoute generations{
       "POST", "/api/v1/collections/*/generations", ForCollection<BeginGeneration>, {}};
   generations.needs_no_body = true;
-  ApiRoute synonyms{"PUT", "/api/v1/collections/*/synonyms", ForCollection<ReplaceSynonyms>, {}};
-  synonyms.body_bytes_max = net::kSynonymsJsonBytesMax;
+  ApiRoute synonyms{
+      "PUT", "/api/v1/collections/*/synonyms", ForCollection<ReplaceRules<net::kSynonymList>>, {}};
+  ApiRoute pins{
+      "PUT", "/api/v1/collections/*/pins", ForCollection<ReplaceRules<net::kPinList>>, {}};
+  synonyms.body_bytes_max = pins.body_bytes_max = net::kRulesJsonBytesMax;
   ApiRoute list{
       "GET", "/api/v1/collections", ListCollections, {"q", "limit", "after", "consistency"}};
   list.resource = Resource::kCollections;
@@ -268,7 +282,9 @@ std::vector<ApiRoute> CollectionRoutes() {
        {"DELETE", kOne, ForCollection<DropCollection>, {}},
        {"PATCH", kOne, ForCollection<ChangeCollection>, {}},
        synonyms,
-       {"GET", synonyms.pattern, ForCollection<ShowSynonyms>, {"consistency"}},
+       {"GET", synonyms.pattern, ForCollection<ShowRules<net::kSynonymList>>, {"consistency"}},
+       pins,
+       {"GET", pins.pattern, ForCollection<ShowRules<net::kPinList>>, {"consistency"}},
        generations,
        {"POST", "/api/v1/collections/*/publish", ForCollection<PublishGeneration>, {}}});
   routes.push_back(list);

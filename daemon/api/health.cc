@@ -8,6 +8,7 @@
 
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/metrics.h"
+#include "daemon/api/query_log.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/visitor_limits.h"
@@ -89,6 +90,7 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
     node.expiry_backlog = expiry.backlog;
     node.expiry_lag_ms = expiry.lag_ms;
   }
+  if (context.query_log != nullptr) node.queries = context.query_log->stats();
   if (context.visitors != nullptr) {
     node.repeated_clicks = context.visitors->repeated_clicks();
     node.limited_clicks = context.visitors->limited_clicks();

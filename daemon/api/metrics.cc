@@ -121,6 +121,22 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
   for (size_t route = 0; route < stats.searches.size(); ++route) {
     Add(searches, "route", kSearchRouteNames[route], Number(stats.searches[route]));
   }
+  MetricFamily* const results =
+      AppendFamily(to, "trifecta_search_results_total",
+                   "First pages of searches with a query, by how well the best result matches.",
+                   MetricType::Counter);
+  for (size_t kind = 0; kind < net::kResultTags.size(); ++kind) {
+    Add(results, "result", std::string(net::kResultTags[kind].substr(net::kResultTagPrefix.size())),
+        Number(stats.queries.results[kind]));
+  }
+  AppendCounter(to, "trifecta_query_log_written_total",
+                "Queries that this node wrote to query logs.", Number(stats.queries.written));
+  MetricFamily* const drops =
+      AppendFamily(to, "trifecta_query_log_dropped_total", "Queries that this node could not log.",
+                   MetricType::Counter);
+  for (size_t drop = 0; drop < kQueryDropNames.size(); ++drop) {
+    Add(drops, "reason", std::string(kQueryDropNames[drop]), Number(stats.queries.drops[drop]));
+  }
   MetricFamily* const clicks = AppendFamily(
       to, "trifecta_clicks_dropped_total",
       "Clicks that the limits per client address kept from counting.", MetricType::Counter);

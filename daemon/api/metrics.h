@@ -11,6 +11,7 @@
 
 #include "daemon/admin/cluster_stats.h"
 #include "daemon/api/costly_page.h"
+#include "daemon/api/query_stats.h"
 #include "daemon/api/slow_log.h"
 #include "daemon/coordinator/search_route.h"
 #include "net/http/http_server.h"
@@ -25,6 +26,7 @@ struct NodeStats {
   SlowLog::Counts slow;
   std::optional<uint64_t> free_bytes;  // on the disk of the data folder; nothing: not known
   SearchCounts searches{};
+  QueryStats queries;
   uint64_t cached_collections = 0;
   uint64_t repeated_clicks = 0, limited_clicks = 0, costly_requests = 0;
   uint64_t expiry_swept = 0, expiry_backlog = 0, expiry_lag_ms = 0;

@@ -71,12 +71,16 @@ constexpr Operation kOperations[] = {
     {"GET", kCollectionPath, "getCollection", "Get the settings and size of a collection", "",
      "Collection"},
     {"DELETE", kCollectionPath, "dropCollection", "Drop a collection", "", "CollectionDropped"},
-    {"PATCH", kCollectionPath, "changeCollection", "Change settings of a collection of items",
+    {"PATCH", kCollectionPath, "changeCollection", "Change settings of a collection",
      "CollectionChange", "CollectionSummary"},
     {"PUT", "/api/v1/collections/{name}/synonyms", "replaceSynonyms",
      "Replace the synonyms of a collection of items", "Synonyms", "Synonyms"},
     {"GET", "/api/v1/collections/{name}/synonyms", "getSynonyms",
      "Get the synonyms of a collection of items", "", "Synonyms"},
+    {"PUT", "/api/v1/collections/{name}/pins", "replacePins",
+     "Replace the pins of a collection of items", "Pins", "Pins"},
+    {"GET", "/api/v1/collections/{name}/pins", "getPins", "Get the pins of a collection of items",
+     "", "Pins"},
     {"GET", "/api/v1/collections/{name}/tags", "completeTag",
      "Complete the values of a tag, commonest first", "", "Tags", "name"},
     {"POST", "/api/v1/collections/{name}/generations", "createGeneration",
@@ -255,6 +259,7 @@ std::vector<ObjectSchema> Schemas() {
   const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
   std::vector<Property> matched_item = item;
   matched_item.push_back({"distance", "integer", false});
+  matched_item.push_back({"pinned", "boolean", false});
   matched_item.push_back({"matched", "string[]"});
   matched_item.push_back({"matched_details", "string[]", false});
   matched_item.push_back({"missing", "string[]", false});
@@ -322,6 +327,8 @@ std::vector<ObjectSchema> Schemas() {
                       {"facetQuery", "string", false}, {"maxFacetHits", "integer", false},
                       {"aroundLatLng", "string", false}, {"aroundRadius", "integer", false},
                       {"optionalFilters", "string[]", false}, {"getRankingInfo", "boolean", false},
+                      {"analytics", "boolean", false}, {"userToken", "string", false},
+                      {"visitor", "string", false},
                       {"tagFilters", "string[][]", false}, {"highlightPreTag", "string", false},
                       {"offset", "integer", false}, {"length", "integer", false},
                       {"attributesToRetrieve", "string[]", false},
@@ -351,6 +358,8 @@ std::vector<ObjectSchema> Schemas() {
     {"CollectionSettings", RequestedSettings(true)},
     {"CollectionChange", RequestedSettings(false)},
     {"Synonyms", {{"synonyms", "string[][]"}}},
+    {"Pin", {{"query", "string"}, {"ids", "string[]"}}},
+    {"Pins", {{"pins", "Pin[]"}}},
     {"CollectionCreated", WithSettings({{"name", "string"}, {"created", "boolean"}})},
     {"Collection", WithSettings({{"name", "string"}, {"count", "integer"}})},
     {"CollectionDropped", {{"name", "string"}, {"existed", "boolean"}}},

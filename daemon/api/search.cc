@@ -1,12 +1,13 @@
 // Search of words by prefix and of items by terms, a page at a time; completion of tags; exact
 // counts.
-#include <functional>
+#include <memory>
 #include <utility>
 
 #include "daemon/api/collection_request.h"
 #include "daemon/api/context_parameters.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
+#include "daemon/api/query_log.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/search_budget.h"
 #include "daemon/api/search_cursor.h"
@@ -49,6 +50,11 @@ Response SearchResponse(const ApiContext& context, const SearchFormat& format,
   return FailedSearchResponse(context, budget, status);
 }
 
+struct RunningSearch {
+  SearchRequest request;
+  QueryNote note;
+};
+
 void StartSearch(const ApiContext& context, const Request& request, Result<SearchRequest> search,
                  Response& response) {
   Result<CollectionRef> collection = CollectionOf(request);
@@ -58,16 +64,27 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   options->partial = search->partial;
   search->after_is_word = IsPlainWord(context, *collection, *search, *options);
   search->budget = NewSearchBudget(context, request, 1);
-  response.later = [&context, collection = std::move(*collection), search = std::move(*search),
-                    options = *options](const net::ResponseCallback& respond) mutable {
-    OnFound done = [&context, format = search.format, budget = search.budget, respond](
-                       const Status& status, SearchResult&& result) {
-      respond(SearchResponse(context, format, *budget, status, result));
-    };
-    context.coordinator->collections().Search(std::move(collection),
-                                              std::bind_front(CompileSearch, std::move(search)),
-                                              options, std::move(done));
-  };
+  if (collection->name.empty() || collection->generation) search->may_be_logged = false;
+  const bool is_query =
+      search->after.empty() && (search->count == nullptr || !search->count->value_text);
+  QueryNote note = is_query ? QueryNote::Of(context, request, *search) : QueryNote();
+  response.later =
+      [&context, collection = std::move(*collection), options = *options,
+       running = std::make_shared<RunningSearch>(RunningSearch{
+           std::move(*search), std::move(note)})](const net::ResponseCallback& respond) mutable {
+        // `done` keeps the search alive.
+        const auto plan_for = [own = running.get()](const Scope& scope) {
+          own->note.SetScope(own->request, scope);
+          return CompileSearch(own->request, scope);
+        };
+        OnFound done = [&context, running, respond](const Status& status, SearchResult&& result) {
+          if (status.ok()) context.query_log->Observe(std::move(running->note), result);
+          respond(SearchResponse(context, running->request.format, *running->request.budget, status,
+                                 result));
+        };
+        context.coordinator->collections().Search(std::move(collection), plan_for, options,
+                                                  std::move(done));
+      };
 }
 
 void Search(const ApiContext& context, const Request& request, Response& response) {

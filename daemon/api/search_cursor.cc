@@ -9,11 +9,15 @@
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
+#include "storage/search/pins.h"
 
 namespace trifecta::daemon {
 
-std::optional<std::string> FormatCursor(const storage::SearchPlan& plan, const storage::Page& page,
-                                        size_t shown) {
+std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown) {
+  if (result.pinning && shown <= result.pinned())
+    return StrCat('p', result.pinning->places[shown - 1] + 1);
+  const storage::SearchPlan& plan = result.plan;
+  const storage::Page& page = result.page;
   const Entry last = page.entry(shown - 1);
   const std::string_view name = TextOf(last.word);
   if (!plan.is_ranked()) return std::string(name);
@@ -24,9 +28,11 @@ std::optional<std::string> FormatCursor(const storage::SearchPlan& plan, const s
   const auto& terms = std::get<storage::TermQuery>(plan.query);
   const auto key = storage::SortKey::Of(page.grading(shown - 1), last.word);
   const bool by_weight = terms.parsed->relevance() == nullptr;
-  const unsigned attempt = by_weight                         ? terms.typos.allowed
-                           : plan.NeedsCostlierMatches(page) ? storage::kQueryErrorsMax
-                                                             : terms.tier_max;
+  const bool needs_costlier =
+      result.pinning ? result.pinning->needs_costlier_matches : plan.NeedsCostlierMatches(page);
+  const unsigned attempt = by_weight        ? terms.typos.allowed
+                           : needs_costlier ? storage::kQueryErrorsMax
+                                            : terms.tier_max;
   return StrCat(by_weight ? "" : "r", attempt, ":", key.tier, ":", key.score, ":", key.length, ":",
                 name);
 }
@@ -69,6 +75,12 @@ Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage
   *cursor = storage::Cursor::At(
       {static_cast<unsigned>(numbers[1]), numbers[2], static_cast<uint32_t>(numbers[3]), rest});
   return Status::Ok();
+}
+
+std::optional<size_t> ParsePinCursor(std::string_view text) {
+  const size_t passed =
+      text.starts_with('p') ? ParseDecimal<size_t>(text.substr(1)).value_or(0) : 0;
+  return passed >= 1 && passed <= storage::kPinIdsMax ? std::optional(passed) : std::nullopt;
 }
 
 }  // namespace trifecta::daemon

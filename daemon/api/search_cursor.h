@@ -10,16 +10,19 @@
 #include <string>
 #include <string_view>
 
+#include "daemon/coordinator/requests.h"
 #include "storage/search/search_plan.h"
 
 namespace trifecta::daemon {
 
 // The cursor after the first `shown` results. Nothing if the search has only one page.
-std::optional<std::string> FormatCursor(const storage::SearchPlan& plan, const storage::Page& page,
-                                        size_t shown);
+std::optional<std::string> FormatCursor(const SearchResult& result, size_t shown);
 
 // Empty text is the start.
 Status ParseWordCursor(std::string_view text, bool ranked, storage::Cursor* cursor);
 Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage::Cursor* cursor);
+
+// For the cursor of a page that ends with a pinned item, such as "p2": storage::PinRequest::passed.
+std::optional<size_t> ParsePinCursor(std::string_view text);
 
 }  // namespace trifecta::daemon

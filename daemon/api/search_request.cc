@@ -93,6 +93,19 @@ constexpr SearchParameter kSearchParameters[] = {
        to->format.explain = from.Query(name) == "true";
        return Status::Ok();
      }},
+    {{"log", R"({"type":"boolean","default":true})",
+      "Whether the collection's query log may count this search."},
+     [](auto& from, auto name, auto* to) {
+       // The default collection has no log, and its route has always ignored this name.
+       return from.path == "/search" ? Status::Ok()
+                                     : ParseSearchFlag(from, name, &to->may_be_logged);
+     }},
+    {{"visitor", kString,
+      "With a token: who is searching, for the query log. The default is the client address."},
+     [](auto& from, auto name, auto* to) {
+       to->visitor = from.Query(name).value_or("");
+       return Status::Ok();
+     }},
 };
 
 Status ParseSearchParameters(std::span<const SearchParameter> table, const net::Request& from,
@@ -133,11 +146,24 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
       (request.text.empty() && std::ranges::none_of(request.clauses, &storage::Clause::lifts)))
     return std::nullopt;
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
-  if (scope.synonyms != nullptr) options.synonyms = scope.synonyms->For(request.text);
+  if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.language);
   if (scope.protocol < net::kLanguageProtocol)
     std::erase_if(options.synonyms, [](const auto& synonym) { return synonym.cost > 0; });
   return options;
+}
+
+void AddPins(std::span<const std::string> ids, size_t passed, storage::SearchPlan* plan) {
+  if (ids.empty()) return;
+  auto pins = std::make_shared<storage::PinRequest>();
+  pins->keys.reserve(ids.size());
+  for (const std::string& id : ids) {
+    if (std::string key = StrCat(plan->prefix, id); std::ranges::count(pins->keys, key) == 0)
+      pins->keys.push_back(std::move(key));
+  }
+  pins->passed = plan->after.empty() ? passed : pins->keys.size();
+  plan->limit += pins->passed;
+  plan->pins = std::move(pins);
 }
 
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
@@ -162,7 +188,11 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
     // One word often begins some item although another was meant.
     if (terms.parsed->relevance()->terms().size() > 1) terms.tier_max = storage::TierOf(0);
   }
-  TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(request.after, &terms, &plan->after));
+  const bool has_relevance = terms.parsed->relevance() != nullptr;
+  const std::optional<size_t> passed = has_relevance ? ParsePinCursor(request.after) : std::nullopt;
+  if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(request.after, &terms, &plan->after));
+  if (has_relevance && scope.pins() != nullptr)
+    AddPins(scope.pins()->For(request.text), passed.value_or(0), plan);
   plan->query = std::move(terms);
   plan->values = true;
   return Status::Ok();

@@ -36,6 +36,8 @@ struct SearchRequest {
   std::optional<storage::Ranking> ranking;
   bool match_all = false;
   bool partial = false;
+  bool may_be_logged = true;
+  std::string visitor;
   std::vector<std::string> tags, key_tags;
   std::vector<storage::Clause> clauses;                  // beyond those
   std::vector<std::string> facets;                       // distinct names of tags

@@ -81,6 +81,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     items.append(i > 0 ? ",{" : "{");
     net::AppendItemMembers(&items, item, CurrentWeight(state, now));
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
+    if (i < result.pinned()) items.append(R"(,"pinned":true)");
     const auto marks = result.page.marks(i);
     net::AppendJsonStrings(&items.append(R"(,"matched":)"),
                            matcher.Highlight(item, result.page.grading(i), marks));
@@ -88,7 +89,8 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
       net::AppendJsonStrings(&items.append(R"(,"matched_details":)"), pieces);
     if (const auto missing = matcher.Missing(marks); !missing.empty())
       net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
-    if (explain && terms.parsed->relevance() != nullptr)
+    if (explain && terms.parsed->relevance() != nullptr &&
+        result.page.grading(i).tier != storage::SortKey::kNoMatch)
       StrAppend(
           &items, R"(,"explain":)",
           ExplanationJson(matcher.Explain(item), clauses.Judge(item).value_or(storage::Lift())));
@@ -191,8 +193,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
     }
     body->push_back(']');
   }
-  if (const auto next =
-          shown < page.size() ? FormatCursor(result.plan, page, shown) : std::nullopt) {
+  if (const auto next = shown < page.size() ? FormatCursor(result, shown) : std::nullopt) {
     net::AppendJsonString(&body->append(R"(,"next":)"), *next);
   } else if (format.paged) {
     body->append(R"(,"next":null)");

@@ -50,6 +50,13 @@ net::ClientId VisitorLimits::ClientOf(const net::Request& request) {
   return net::IdentifyClient(request.remote, forwarded_for, trusted_proxies_);
 }
 
+net::ClientId VisitorLimits::AddressOf(const net::Request& request) {
+  const std::string forwarded_for = net::HeaderList(request.headers, "x-forwarded-for");
+  if (forwarded_for.empty()) return net::IdentifyClient(request.remote, {}, {});
+  const MutexLock lock(&mutex_);
+  return net::IdentifyClient(request.remote, forwarded_for, trusted_proxies_);
+}
+
 bool VisitorLimits::AdmitSearches(const net::Request& request, size_t count,
                                   net::Response* response) {
   const unsigned rate = search_key_rate_;

@@ -41,6 +41,9 @@ class VisitorLimits {
   bool AdmitSearches(const net::Request& request, size_t count, net::Response* response);
   bool AdmitClickRequest(const net::Request& request, net::Response* response);
 
+  // Who sent the request, as far as trusted proxies tell.
+  net::ClientId AddressOf(const net::Request& request);
+
   // Identifies the clicks of the request's client on one item.
   uint64_t ClickOf(const net::Request& request, std::string_view collection, std::string_view id);
   // Whether the click is to be added. A repeat gets 204.

@@ -126,20 +126,27 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
     if (!current->Takes(setting) || current->Get(replication::OptionOf(setting)).revision != 0)
       values.erase(std::string(setting.name));
   }
-  if (!values.empty()) TRIFECTA_RETURN_IF_ERROR(collections.Change(name, values, {}).status());
-  if (!current->has_items() || former->Get(Option::kSynonyms).value == 0 ||
-      current->Get(Option::kSynonyms).revision != 0)
-    return Status::Ok();
-  std::vector<Lookup> chunks;
-  for (const std::string& key : ChunkKeys(name, former->Get(Option::kSynonyms))) {
-    const Result<Lookup> chunk = store.Get(key);
-    if (!chunk.ok()) return chunk.status();
-    chunks.push_back(*chunk);
+  const auto warn = [&](std::string_view what, const Status& status) {
+    parts_.logger->Warning(
+        StrCat("cannot import the ", what, " of collection '", name, "': ", status.message()));
+  };
+  for (const auto& value : values) {
+    const Status changed = collections.Change(name, {value}, {}).status();
+    if (changed.code() != StatusCode::kConflict) TRIFECTA_RETURN_IF_ERROR(changed);
+    if (!changed.ok()) warn(value.first, changed);
   }
-  const Result<SynonymsPtr> synonyms = replication::DecodeChunks(chunks);
-  if (synonyms.ok()) return collections.ReplaceSynonyms(name, **synonyms, {});
-  parts_.logger->Warning(StrCat("cannot import the synonyms of collection '", name,
-                                "': ", synonyms.status().message()));
+  for (const net::RuleList& list : net::kRuleLists) {
+    const Option option = replication::OptionOf(list);
+    if (!current->has_items() || former->Get(option).value == 0 ||
+        current->Get(option).revision != 0)
+      continue;
+    const Result<RulesPtr> rules = StoredRules(store, name, list, former->Get(option));
+    if (rules.ok()) {
+      TRIFECTA_RETURN_IF_ERROR(collections.ReplaceRules(name, list, **rules, {}));
+    } else {
+      warn(list.name, rules.status());
+    }
+  }
   return Status::Ok();
 }
 

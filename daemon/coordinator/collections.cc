@@ -6,6 +6,7 @@
 
 #include "daemon/coordinator/block_list.h"
 #include "daemon/coordinator/publish_intent.h"
+#include "net/result_kind.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -15,6 +16,7 @@ namespace trifecta::daemon {
 namespace {
 
 using replication::kOptionSettings;
+using replication::OptionOf;
 
 Status StaleGeneration(std::string_view name) {
   return {
@@ -47,7 +49,7 @@ Result<Scope> ScopeOf(const CollectionRef& collection, Access access, const Leas
                record.exists,
                static_cast<storage::Ranking>(record.Get(kRanking).value),
                record,
-               nullptr,
+               {},
                collection.generation ? replication::kNever : leased.learned_at,
                std::string(record.Get(net::SettingNamed("language")))};
 }
@@ -59,6 +61,18 @@ bool HasOnlySigns(std::string member) {
       member.replace(at, sign.size(), " ");
   }
   return storage::WordsOf(member).empty();
+}
+
+// A log that was restored or copied has lost its mark. Its owner may have edited some items.
+bool IsEmptyOrMostlyQueries(const storage::Page& sample) {
+  size_t queries = 0;
+  for (size_t i = 0; i < sample.size(); ++i) {
+    const ItemView item(TextOf(sample.word(i)), sample.state(i).value.bytes());
+    if (item.id() == item.text() &&
+        std::ranges::find_first_of(item.tags(), net::kResultTags) != item.tags().end())
+      ++queries;
+  }
+  return sample.empty() || 2 * queries > sample.size();
 }
 
 Generation GenerationAfter(const CatalogRecord& record, CatalogRuntime* runtime) {
@@ -142,24 +156,34 @@ void Collections::Search(CollectionRef collection, PlanFor plan_for, const CallO
 }
 
 void Collections::ResolveSearch(const std::shared_ptr<PendingSearch>& search) {
-  Resolve(
-      search->collection, Access::kInspect, search->options, [this, search](Result<Scope> scope) {
-        if (!scope.ok()) return search->done(scope.status(), {});
-        if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
-          return search->done(Status::Ok(), std::move(search->unconfirmed->second));
-        }
-        const OptionState& revision = scope->record.Get(Option::kSynonyms);
-        if (revision.value == 0) return SearchScope(search, std::move(*scope));
-        synonyms_.Get(scope->name, revision, search->options.DeadlineMillis(),
-                      [this, search, whole = *scope](const Result<SynonymsPtr>& synonyms) mutable {
-                        if (!synonyms.ok()) return search->done(synonyms.status(), {});
-                        whole.synonyms = *synonyms;
-                        SearchScope(search, std::move(whole));
-                      });
-      });
+  Resolve(search->collection, Access::kInspect, search->options,
+          [this, search](Result<Scope> scope) {
+            if (!scope.ok()) return search->done(scope.status(), {});
+            if (search->unconfirmed && search->unconfirmed->first == scope->generation) {
+              return search->done(Status::Ok(), std::move(search->unconfirmed->second));
+            }
+            LoadRules(search, std::move(*scope), 0);
+          });
 }
 
-void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope scope) try {
+void Collections::LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope,
+                            size_t first) {
+  for (size_t i = first; i < rules_.size(); ++i) {
+    const OptionState& revision = scope.record.Get(OptionOf(net::kRuleLists[i]));
+    if (revision.value == 0) continue;
+    scope.rules[i] = rules_[i].Find(scope.name, revision);
+    if (scope.rules[i] != nullptr) continue;
+    return rules_[i].Get(scope.name, revision, search->options.DeadlineMillis(),
+                         [this, search, scope, i](const Result<RulesPtr>& rules) mutable {
+                           if (!rules.ok()) return search->done(rules.status(), {});
+                           scope.rules[i] = *rules;
+                           LoadRules(search, std::move(scope), i + 1);
+                         });
+  }
+  SearchScope(search, std::move(scope));
+}
+
+void Collections::SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope) try {
   scope.protocol = runtime_->view()->ring->protocol;
   Result<storage::SearchPlan> plan = search->plan_for(scope);
   if (!plan.ok()) return search->done(plan.status(), {});
@@ -191,6 +215,38 @@ Status Collections::CheckCanStore(const net::Setting& setting) const {
   return CheckProtocol(setting.protocol, StrCat("settings such as ", setting.name));
 }
 
+Status Collections::PrepareLog(const std::string& name, const CatalogRecord& record,
+                               const net::SettingValues& values, const CallOptions& options) {
+  const std::string log(net::kQueryLogSetting.In(values));
+  if (log.empty()) return Status::Ok();
+  const auto conflict = [](std::string_view collection, std::string_view cause) {
+    return Status(StatusCode::kConflict,
+                  StrCat("query_log: collection '", collection, "' ", cause));
+  };
+  if (record.is_log()) return conflict(name, "is a query log, and a log cannot have one");
+  if (log == name) return conflict(log, "cannot be its own log; use a new name");
+  Result<CatalogRecord> target = ReadRecord(log, options);
+  if (!target.ok()) return target.status();
+  if (!target->Get(net::kQueryLogSetting).empty())
+    return conflict(log, "has a query log itself; use a new name");
+  if (target->is_log()) return Status::Ok();
+  if (target->exists) {
+    if (!target->has_items()) return conflict(log, "is of type words; use a new name");
+    constexpr size_t kSampleItems = 100;
+    const Result<SearchResult> sample = coordinator_->SearchAndWait(
+        {.prefix = LeadOfWords(log, target->generation), .limit = kSampleItems, .values = true},
+        options);
+    if (!sample.ok()) return sample.status().WithNothingDone();
+    if (!IsEmptyOrMostlyQueries(sample->page))
+      return conflict(log, "has items and is not a query log; use a new name");
+  } else {
+    target->exists = true;
+    target->settings = {CollectionType::kItems};
+  }
+  Set(&*target, Option::kIsLog, uint8_t{1});
+  return catalog_.Write({log, *target}, options);
+}
+
 Result<Collections::Creation> Collections::Create(const std::string& name,
                                                   const CollectionSettings& settings,
                                                   const net::SettingValues& values,
@@ -209,6 +265,7 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
       TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting));
       Set(&*record, setting, setting.In(values));
     }
+    TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
     TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
     record = catalog_.Read(name, options);  // a concurrent creation may have won
     if (!record.ok()) return AfterPartStored(record.status());
@@ -228,13 +285,13 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
                   StrCat("collection '", name, "' exists with another value of ", setting.name,
                          "; change it with PATCH (trifecta: collection set)"));
   }
+  if (!created) TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
   return Creation{created, *record};
 }
 
 Result<CatalogRecord> Collections::ReadForChange(const std::string& name, bool needs_items,
                                                  const CallOptions& options) {
-  TRIFECTA_RETURN_IF_ERROR(
-      CheckProtocol(net::kRelevanceProtocol, "synonyms and changes of settings"));
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kRelevanceProtocol, "changes of settings"));
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record;
   const CollectionType type = needs_items ? CollectionType::kItems : record->settings.type;
@@ -253,6 +310,7 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const net::Se
   }
   Result<CatalogRecord> record = ReadForChange(name, needs_items, options);
   if (!record.ok()) return record;
+  TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
   for (const net::Setting& setting : kOptionSettings) {
     if (values.contains(setting.name)) Set(&*record, setting, setting.In(values));
   }
@@ -260,36 +318,38 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const net::Se
   return record;
 }
 
-Status Collections::ReplaceSynonyms(const std::string& name, const storage::Synonyms& synonyms,
-                                    const CallOptions& options) {
+Status Collections::ReplaceRules(const std::string& name, const net::RuleList& list,
+                                 const storage::Rules& rules, const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(list.protocol, list.name));
   Result<CatalogRecord> record = ReadForChange(name, true, options);
   if (!record.ok()) return record.status();
-  for (const std::vector<std::string>& group : synonyms.groups()) {
-    if (std::ranges::any_of(group, HasOnlySigns))
+  for (const std::vector<std::string>& group : rules.groups()) {
+    if (list == net::kSynonymList && std::ranges::any_of(group, HasOnlySigns))
       TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kLanguageProtocol, "signs as synonyms"));
   }
-  const std::vector<Value> chunks = replication::EncodeChunks(synonyms);
-  Set(&*record, Option::kSynonyms, static_cast<uint8_t>(chunks.size()));
-  const OptionState revision = record->Get(Option::kSynonyms);
-  TRIFECTA_RETURN_IF_ERROR(synonyms_.Write(name, revision, chunks, options));
+  const std::vector<Value> chunks = replication::EncodeChunks(rules);
+  Set(&*record, OptionOf(list), static_cast<uint8_t>(chunks.size()));
+  const OptionState revision = record->Get(OptionOf(list));
+  TRIFECTA_RETURN_IF_ERROR(rules_[list.index].Write(name, revision, chunks, options));
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
-  synonyms_.DeleteBefore(name, revision, options);
+  rules_[list.index].DeleteBefore(name, revision, options);
   return Status::Ok();
 }
 
-Result<SynonymsPtr> Collections::ReadSynonyms(const std::string& name, const CallOptions& options) {
+Result<RulesPtr> Collections::ReadRules(const std::string& name, const net::RuleList& list,
+                                        const CallOptions& options) {
   const Result<Scope> scope =
       ResolveAndWait({name, {}, CollectionType::kItems}, Access::kReadWords, options);
   if (!scope.ok()) return scope.status();
-  Result<SynonymsPtr> synonyms = SynonymsPtr();
+  Result<RulesPtr> rules = RulesPtr();
   runtime_->Wait([&](CatalogRuntime::Task wake) {
-    synonyms_.Get(name, scope->record.Get(Option::kSynonyms), options.DeadlineMillis(),
-                  [&synonyms, wake = std::move(wake)](const Result<SynonymsPtr>& read) {
-                    synonyms = read;
-                    wake();
-                  });
+    rules_[list.index].Get(name, scope->record.Get(OptionOf(list)), options.DeadlineMillis(),
+                           [&rules, wake = std::move(wake)](const Result<RulesPtr>& read) {
+                             rules = read;
+                             wake();
+                           });
   });
-  return synonyms;
+  return rules;
 }
 
 Status Collections::ReadOptions(std::span<replication::NamedRecord> records,
@@ -349,13 +409,14 @@ Result<bool> Collections::Drop(const std::string& name, const CallOptions& optio
   CatalogRecord dropped{GenerationAfter(*record, runtime_)};
   if (record->origin != 0 || runtime_->view()->HasRelevance()) dropped.origin = dropped.generation;
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, dropped}, options));
-  if (record->stored(Option::kSynonyms).revision != 0) {
+  for (const net::RuleList& list : net::kRuleLists) {
+    if (record->stored(OptionOf(list)).revision == 0) continue;
     // Chunks may go only once they have a successor, because a concurrent publish can undo the
     // drop.
     CatalogRecord emptied = *record;
-    Set(&emptied, Option::kSynonyms, 0);
+    Set(&emptied, OptionOf(list), 0);
     if (catalog_.Write({name, emptied}, options).ok()) {
-      synonyms_.DeleteBefore(name, emptied.stored(Option::kSynonyms), options);
+      rules_[list.index].DeleteBefore(name, emptied.stored(OptionOf(list)), options);
     }
   }
   return record->exists;

@@ -14,9 +14,11 @@
 
 #include "daemon/coordinator/catalog_client.h"
 #include "daemon/coordinator/key_space.h"
-#include "daemon/coordinator/synonym_store.h"
+#include "daemon/coordinator/rule_store.h"
 #include "net/protocol_version.h"
+#include "storage/search/pins.h"
 #include "storage/search/ranking.h"
+#include "storage/search/synonyms.h"
 
 namespace trifecta::daemon {
 
@@ -54,13 +56,21 @@ struct Scope {
   replication::Millis safe_until = replication::kNever;
   bool exists = true;  // false for a hidden generation of a new name, whose type is still open
   storage::Ranking ranking = storage::Ranking::kWeight;
-  CatalogRecord record{};  // has every setting: record.Get(net::SettingNamed("clicks"))
-  SynonymsPtr synonyms{};  // only in the scope that Collections::Search passes; null: none
+  CatalogRecord record{};              // has every setting: record.Get(net::SettingNamed("clicks"))
+  net::PerRuleList<RulesPtr> rules{};  // only in the scope that Collections::Search passes
   // See LeasedRecord. Never, for a generation that the request names: its load may not have ended.
   replication::Millis learned_at = 0;
   std::string language{};  // empty: none
   // That of the cluster. Only Collections::Search sets it.
   net::ProtocolVersion protocol = net::kProtocolVersion;
+
+  // Null if there are none.
+  const storage::Synonyms* synonyms() const {
+    return static_cast<const storage::Synonyms*>(rules[net::kSynonymList.index].get());
+  }
+  const storage::Pins* pins() const {
+    return static_cast<const storage::Pins*>(rules[net::kPinList.index].get());
+  }
 
   CallOptions ForRead(CallOptions options) const {
     options.learned_at = learned_at;
@@ -78,7 +88,8 @@ class Collections {
       : runtime_(runtime),
         coordinator_(coordinator),
         catalog_(runtime),
-        synonyms_(runtime, coordinator, &catalog_) {}
+        rules_{RuleStore(net::kSynonymList, runtime, coordinator, &catalog_),
+               RuleStore(net::kPinList, runtime, coordinator, &catalog_)} {}
 
   // See ClusterView::CheckProtocol.
   Status CheckProtocol(net::ProtocolVersion needed, std::string_view features) const {
@@ -137,9 +148,10 @@ class Collections {
   // write.
   Result<CatalogRecord> Change(const std::string& name, const net::SettingValues& values,
                                const CallOptions& options);
-  Status ReplaceSynonyms(const std::string& name, const storage::Synonyms& synonyms,
-                         const CallOptions& options);
-  Result<SynonymsPtr> ReadSynonyms(const std::string& name, const CallOptions& options);
+  Status ReplaceRules(const std::string& name, const net::RuleList& list,
+                      const storage::Rules& rules, const CallOptions& options);
+  Result<RulesPtr> ReadRules(const std::string& name, const net::RuleList& list,
+                             const CallOptions& options);
   // Bypasses the lease.
   Result<CatalogRecord> ReadRecord(const std::string& name, const CallOptions& options);
   // Up to `limit` collections whose names begin with `prefix` and sort after `after`.
@@ -164,7 +176,9 @@ class Collections {
 
  private:
   struct PendingSearch;
-  void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope scope);
+  void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
+  // Gives the scope its lists from this index on, and searches it.
+  void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);
   void ResolveSearch(const std::shared_ptr<PendingSearch>& search);
   Result<PublishIntent> ReadIntent(const std::string& name, const CallOptions& options);
   Status CheckCount(const std::string& lead, const std::string& current_lead, uint64_t expected,
@@ -175,6 +189,10 @@ class Collections {
                                     const CallOptions& options);
   Result<CatalogRecord> CompletePublish(const std::string& name, const PublishIntent& intent,
                                         const CallOptions& options);
+  // Creates or marks the query log that `values` name for this collection, if any. kConflict: it
+  // cannot be one.
+  Status PrepareLog(const std::string& name, const CatalogRecord& record,
+                    const net::SettingValues& values, const CallOptions& options);
   Status CheckCanStore(const net::Setting& setting) const;
   Result<CatalogRecord> ReadForChange(const std::string& name, bool needs_items,
                                       const CallOptions& options);
@@ -186,7 +204,7 @@ class Collections {
   CatalogRuntime* const runtime_;
   KeySpace* const coordinator_;
   CatalogClient catalog_;
-  SynonymStore synonyms_;
+  net::PerRuleList<RuleStore> rules_;
 };
 
 }  // namespace trifecta::daemon

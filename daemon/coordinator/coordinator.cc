@@ -86,7 +86,8 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
                    const auto alone = parts_.EnterIfAlone();
                    if (!alone) return std::nullopt;
                    return parts_.local->Search(result->plan, options.partial, options, result);
-                 }}),
+                 },
+                 .cluster_time = parts.clock}),
       updater_({.view = [this] { return parts_.gate->view(); },
                 .now = NowMillis,
                 .clock = parts.clock,

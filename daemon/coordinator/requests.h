@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -16,6 +17,7 @@
 #include "net/client_link.h"
 #include "net/request_trace.h"
 #include "storage/base/status.h"
+#include "storage/search/pinned_page.h"
 #include "storage/store.h"
 
 namespace trifecta::daemon {
@@ -112,6 +114,10 @@ struct SearchResult {
   // The lower bounds of what a partial search skipped: partitions or, on a single node, key
   // prefixes. They have no lead.
   std::vector<std::string> missing;
+  std::optional<storage::Pinning> pinning{};  // if the plan has pins
+
+  // How many pinned items lead the page.
+  size_t pinned() const { return pinning ? pinning->places.size() : 0; }
 };
 
 // Receives the outcome of a search. Must not block or throw.

@@ -12,10 +12,12 @@
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/set_search.h"
 #include "daemon/replication/set_server.h"
+#include "daemon/replication/states_operation.h"
 #include "net/send_burst.h"
 #include "storage/base/key.h"
 #include "storage/match/deadline.h"
 #include "storage/search/item_count.h"
+#include "storage/search/pins.h"
 #include "storage/search/ranker.h"
 
 namespace trifecta::daemon {
@@ -59,8 +61,9 @@ struct SearchRouter::Pending {
   // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
   replication::Millis hurried_at = replication::kNever;
   bool may_be_local = true;
-  int recounts_left = 6;  // enough for the rings of a partition's move
-  Status failure;         // of the other routes, if a mirror is the last resort
+  int recounts_left = 6;       // enough for the rings of a partition's move
+  Status failure;              // of the other routes, if a mirror is the last resort
+  std::vector<Lookup> pinned;  // empty, or one for each key of the plan's pins
 
   // Of the current attempt.
   replication::ViewPtr view;
@@ -108,6 +111,7 @@ bool SearchRouter::Route(const PendingPtr& search) {
   const std::optional<Status> alone =
       parts_.search_alone ? parts_.search_alone(options, &search->result) : std::nullopt;
   const Status status = alone ? *alone : options.CheckTime(catch_up_.clock().Monotonic());
+  if (alone && status.ok()) ReadPinned(search.get());
   if (!status.ok()) Fail(search, status);
   if (alone || !status.ok()) return status.ok();
   if (options.consistency == Consistency::kAll) {
@@ -141,7 +145,11 @@ bool SearchRouter::SearchLocally(Pending* search, const replication::CatchUp::St
                             ? catch_up_.store().Search(plan, &page)
                             : catch_up_.store().Search(replication::InOwnKeySpace(plan), &page);
   if (status.code() == StatusCode::kTimeout) search->failure = status;
-  if (!status.ok() || !catch_up_.StillHolds(standing)) return false;
+  ReadPinned(search);
+  if (!status.ok() || !catch_up_.StillHolds(standing)) {
+    search->pinned.clear();
+    return false;
+  }
   replication::DropOtherKeySpaces(plan.prefix, &page);
   return !search->has_more_partitions ||
          (page.size() == plan.limit &&
@@ -308,6 +316,39 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
   Finish(search);
 }
 
+// Pins -------------------------------------------------------------------------------------------
+
+void SearchRouter::ReadPinned(Pending* search) const {
+  if (search->plan.pins == nullptr || !search->pinned.empty()) return;
+  const storage::Page& page = search->result.page;
+  search->pinned.reserve(search->plan.pins->keys.size());
+  for (const std::string& key : search->plan.pins->keys) {
+    const size_t place = storage::PlaceInPage(page, key);
+    Result<Lookup> state =
+        place < page.size() ? Lookup(page.state(place)) : catch_up_.store().Get(key);
+    if (!state.ok()) return search->pinned.clear();
+    search->pinned.push_back(std::move(*state));
+  }
+}
+
+void SearchRouter::FetchPinned(const PendingPtr& search) {
+  static_assert(storage::kPinIdsMax * kEntryValueBytesMax <= replication::kStatesValueBytesMax);
+  const std::vector<std::string>& keys = search->plan.pins->keys;
+  const auto read = std::make_shared<replication::StatesOperation>(
+      std::vector<std::string_view>(keys.begin(), keys.end()),
+      search->result.missing.empty() ? search->options.DeadlineMillis() : PatienceOf(*search),
+      search->options.consistency);
+  // The runner keeps the operation alive until it has called this.
+  const auto fetched = [this, search, read = read.get()] {
+    const Status status = OutcomeOf(*read);
+    if (!status.ok() && search->result.missing.empty()) return Fail(search, status);
+    if (status.ok()) search->pinned = read->states();
+    search->pinned.resize(search->plan.pins->keys.size());
+    Resume(search, &SearchRouter::Finish);
+  };
+  parts_.start(read, fetched, search->options.trace);
+}
+
 // All routes -------------------------------------------------------------------------------------
 
 // Only a merge can skip partitions, so a partial search leaves it most of the time.
@@ -345,6 +386,13 @@ void SearchRouter::Finish(const PendingPtr& search) {
     return Fail(search, graded);
   if (search->plan.count != nullptr && page.counts() == nullptr)
     return Resume(search, &SearchRouter::Count);
+  if (const auto& pins = search->plan.pins) {
+    if (search->pinned.empty()) return FetchPinned(search);
+    const uint64_t now = parts_.cluster_time->WallMilliseconds();
+    for (size_t i = 0; i < pins->keys.size(); ++i)
+      ExpireIfDue(pins->keys[i], now, &search->pinned[i]);
+    search->result.pinning = storage::ApplyPins(search->result.plan, search->pinned, &page);
+  }
   counts_[static_cast<size_t>(search->route)].fetch_add(1, std::memory_order_relaxed);
   search->done(Status::Ok(), std::move(search->result));
 }

@@ -7,7 +7,8 @@
 //
 // The last is for Consistency::kAll, and for partitions that are behind. A late peer is no reason
 // to take it. The first two also bring the counts of a plan. After the last, one replica of each
-// partition counts what it has.
+// partition counts what it has. The first also reads the pinned items, which take a lookup after
+// the others.
 #pragma once
 
 #include <array>
@@ -39,6 +40,7 @@ class SearchRouter {
     SearchGroups* groups = nullptr;                   // null: each search starts at once
     // Runs the result's plan if this node is the only replica of everything. May be empty.
     std::function<std::optional<Status>(const CallOptions&, SearchResult*)> search_alone{};
+    Clock* cluster_time = SystemClock();  // by which pinned items expire
   };
   explicit SearchRouter(Parts parts) : parts_(std::move(parts)), catch_up_(*parts_.catch_up) {}
 
@@ -70,6 +72,10 @@ class SearchRouter {
   // For a final page that has come without its counts.
   void Count(const PendingPtr& search);
   void ConcludeCount(const PendingPtr& search);
+
+  // For a store that is fresh enough. A failure leaves them to FetchPinned.
+  void ReadPinned(Pending* search) const;
+  void FetchPinned(const PendingPtr& search);
 
   // When the search stops waiting for a round or a searcher.
   replication::Millis PatienceOf(const Pending& search) const;

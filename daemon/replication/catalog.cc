@@ -19,7 +19,7 @@ constexpr Version kRecordVersion{1, 0};
 constexpr size_t kHalfLifeDigits = 8;
 constexpr char kOriginMark = '+';  // sorts before the digits of a half-life
 
-constexpr char kSynonymsLetter = 's';                          // DO NOT CHANGE: it is stored
+constexpr char kIsLogLetter = 'g';                             // DO NOT CHANGE: it is stored
 constexpr size_t kOptionHeadBytes = 2 * kGenerationBytes + 2;  // what precedes the text
 static_assert(kOptionHeadBytes + net::kSettingBytesMax <= kEntryValueBytesMax);
 static_assert(std::ranges::all_of(kOptionSettings, &net::Setting::can_change));
@@ -56,8 +56,7 @@ bool DecodeOption(const Lookup& state, OptionState* option) {
 }
 
 bool IsInRange(size_t option, const OptionState& state) {
-  if (option == kOptionSettings.size())
-    return state.value <= kSynonymChunksMax && state.text.empty();
+  if (option >= kOptionSettings.size()) return state.value <= kRuleChunksMax && state.text.empty();
   const net::Setting& setting = kOptionSettings[option];
   return setting.choices.empty() ? state.value == 0 && state.text.size() <= net::kSettingBytesMax
                                  : !setting.Choice(state.value).empty() && state.text.empty();
@@ -121,7 +120,7 @@ CollectionSettings FixedSettings(const net::SettingValues& values) {
 
 const OptionState& CatalogRecord::Get(Option option) const {
   static const OptionState kNeverSet;
-  const bool applies = option == Option::kSynonyms
+  const bool applies = static_cast<size_t>(option) >= kOptionSettings.size()
                            ? has_items()
                            : Takes(kOptionSettings[static_cast<size_t>(option)]);
   return applies && stored(option).origin >= origin ? stored(option) : kNeverSet;
@@ -199,7 +198,9 @@ void AppendCatalogKeys(std::string_view name, bool with_options, std::vector<std
   if (!with_options) return;
   for (const net::Setting& setting : kOptionSettings)
     keys->push_back(StrCat(kOptionsPrefix, name, '/', setting.letter));
-  keys->push_back(StrCat(kOptionsPrefix, name, '/', kSynonymsLetter));
+  for (const net::RuleList& list : net::kRuleLists)
+    keys->push_back(StrCat(kOptionsPrefix, name, '/', list.letter));
+  keys->push_back(StrCat(kOptionsPrefix, name, '/', kIsLogLetter));
 }
 
 Result<CatalogRecord> DecodeRecord(std::span<const Lookup> states) {

@@ -24,6 +24,7 @@
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
 #include "net/collection_settings.h"
+#include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
 #include "storage/store.h"
@@ -44,20 +45,24 @@ struct CollectionSettings {
 };
 CollectionSettings FixedSettings(const net::SettingValues& values);
 
-// The options are the other rows of net::kSettings, in their order, and then the synonyms.
+// The options are the other rows of net::kSettings, in their order, then net::kRuleLists, and last
+// the mark of a query log, which only a drop removes.
 inline constexpr auto kOptionSettings = std::span(net::kSettings).subspan<2>();
-enum class Option : uint8_t { kSynonyms = kOptionSettings.size() };
-inline constexpr size_t kOptionCount = kOptionSettings.size() + 1;
+enum class Option : uint8_t { kIsLog = kOptionSettings.size() + net::kRuleLists.size() };
+inline constexpr size_t kOptionCount = static_cast<size_t>(Option::kIsLog) + 1;
 constexpr Option OptionOf(const net::Setting& setting) {
   return static_cast<Option>(&setting - kOptionSettings.data());
 }
-inline constexpr uint8_t kSynonymChunksMax = 32;
+constexpr Option OptionOf(const net::RuleList& list) {
+  return static_cast<Option>(kOptionSettings.size() + list.index);
+}
+inline constexpr uint8_t kRuleChunksMax = 32;
 
 // Merges to the greater one.
 struct OptionState {
   Generation origin = 0;    // it is void if the record's is later
   Generation revision = 0;  // 0: never set
-  uint8_t value = 0;        // the index of a setting's choice, or the number of chunks of synonyms
+  uint8_t value = 0;        // the index of a setting's choice, or the number of chunks of rules
   Value text{};             // of a setting without choices
 
   bool operator==(const OptionState&) const = default;
@@ -79,6 +84,7 @@ struct CatalogRecord {
   bool on_quorum = true;
 
   bool has_items() const { return exists && settings.type == CollectionType::kItems; }
+  bool is_log() const { return Get(Option::kIsLog).value != 0; }
   const OptionState& stored(Option option) const { return options[static_cast<size_t>(option)]; }
   // Whether the collection exists, with a type that has this setting.
   bool Takes(const net::Setting& setting) const {

@@ -267,6 +267,10 @@ void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
   if (LacksRelevance(call, problem_)) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which has no ranking, clicks or synonyms";
+  } else if (problem_.code == "not_found" &&
+             call.target.substr(0, call.target.find('?')).ends_with("/pins")) {
+    problem_.code = "unsupported";
+    problem_.detail = "it runs an older release, which has no pins";
   } else if (problem_.detail.starts_with("request body: unknown member") &&
              problem_.detail.find("type or half_life") != std::string::npos) {
     problem_.code = "unsupported";

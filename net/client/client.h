@@ -29,7 +29,7 @@
 #include "net/endpoint.h"
 #include "net/entry_json.h"
 #include "net/json.h"
-#include "net/synonyms_json.h"
+#include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/item.h"
 #include "storage/base/status.h"
@@ -135,6 +135,8 @@ struct SearchRequest {
   bool exact = false;
   // Parameters that came with protocol 4, such as near and facet, with their values.
   std::vector<std::pair<std::string, std::string>> context{};
+  bool is_logged = false;  // a person has typed it
+  std::string visitor{};
 };
 inline constexpr uint64_t kSearchLimitMax = 1000;
 
@@ -145,6 +147,7 @@ struct FoundItem {
   std::vector<std::string> missing{};  // typed terms that it lacks
   JsonValue explain{};                 // null unless requested
   std::optional<uint64_t> meters{};    // from `near`
+  bool is_pinned = false;
 };
 
 struct SearchPage {
@@ -261,8 +264,8 @@ class Client {
   Result<bool> CreateCollection(const CollectionInfo& collection);
   // Changes the settings that are given. The result has no count.
   Result<CollectionInfo> ChangeCollection(std::string_view name, const SettingValues& values);
-  Result<SynonymGroups> Synonyms(std::string_view name);
-  Status ReplaceSynonyms(std::string_view name, const SynonymGroups& groups);
+  Result<RuleGroups> Rules(std::string_view name, const RuleList& list);
+  Status ReplaceRules(std::string_view name, const RuleList& list, const RuleGroups& groups);
   // False if it did not exist. Repeated for `patience` until it is acknowledged, as is Publish.
   // `on_retry` is called before the first repetition, while problem() says why.
   Result<bool> DropCollection(std::string_view name, std::chrono::milliseconds patience,

@@ -78,6 +78,7 @@ Result<std::vector<FoundItem>> ParseFoundItems(std::string_view array) {
                      std::string(item), Strings((*json)["missing"]), (*json)["explain"]});
     if (const JsonValue& meters = (*json)["distance"]; !meters.is_null())
       items.back().meters = meters.number();
+    items.back().is_pinned = (*json)["pinned"].boolean();
   }
   return items;
 }
@@ -282,6 +283,10 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   if (request.explain) call.target += "&explain=true";
   for (const std::string& tag : request.tags) AddParameter(&call, "tag", tag);
   for (const auto& [name, value] : request.context) AddParameter(&call, name, value);
+  if (!options_.scope.collection.empty() && !request.prefix.empty()) {
+    if (!request.is_logged) call.target += "&log=false";
+    if (!request.visitor.empty()) AddParameter(&call, "visitor", request.visitor);
+  }
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
   if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckContextIsObeyed());

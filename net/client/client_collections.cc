@@ -67,18 +67,18 @@ Result<CollectionInfo> Client::ChangeCollection(std::string_view name,
   return CollectionOfJson(*json);
 }
 
-Result<SynonymGroups> Client::Synonyms(std::string_view name) {
+Result<RuleGroups> Client::Rules(std::string_view name, const RuleList& list) {
   const Result<JsonValue> json =
-      CallForJson(MakeCall("GET", CollectionPath(name) + "/synonyms", {}), {});
+      CallForJson(MakeCall("GET", StrCat(CollectionPath(name), '/', list.name), {}), {});
   if (!json.ok()) return json.status();
-  Result<SynonymGroups> groups = SynonymsOfJson(*json);
+  Result<RuleGroups> groups = list.Parse(*json);
   if (!groups.ok()) return InvalidResponse(groups.status());
   return groups;
 }
 
-Status Client::ReplaceSynonyms(std::string_view name, const SynonymGroups& groups) {
-  const std::string body = SynonymsJson(groups);
-  HttpCall call = MakeCall("PUT", CollectionPath(name) + "/synonyms", {});
+Status Client::ReplaceRules(std::string_view name, const RuleList& list, const RuleGroups& groups) {
+  const std::string body = list.Json(groups);
+  HttpCall call = MakeCall("PUT", StrCat(CollectionPath(name), '/', list.name), {});
   call.timeout += kLeaseAllowance;
   return Call(WithJson(std::move(call), body), {}).status();
 }

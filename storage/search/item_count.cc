@@ -11,9 +11,7 @@
 #include "storage/search/relevance_scan.h"
 
 namespace trifecta::storage {
-namespace {
 
-// As TagCounts::cost.
 unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
   if (!key.matches()) return TagCounts::kNoMatch;
   const RelevanceQuery* const relevance = query.parsed->relevance();
@@ -21,8 +19,6 @@ unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
   const unsigned cost = CostMaxOf(Grade::LevelIn(key, relevance->decay()));
   return cost < kCostUnit ? 0 : cost;
 }
-
-}  // namespace
 
 TagCounts CountPage(const SearchPlan& plan, const Page& page) {
   const auto* const terms = std::get_if<TermQuery>(&plan.query);

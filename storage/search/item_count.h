@@ -20,6 +20,9 @@
 
 namespace trifecta::storage {
 
+// As TagCounts::cost.
+unsigned CountedCostOf(const TermQuery& query, const SortKey& key);
+
 // What a page of a plan with a `count` shows by itself. Its items are graded; words have no cost.
 TagCounts CountPage(const SearchPlan& plan, const Page& page);
 

@@ -61,6 +61,8 @@ struct TermQuery {
   }
 };
 
+struct PinRequest;
+
 struct SearchPlan {
   // In the encoding. DO NOT CHANGE.
   enum Flags : uint8_t {
@@ -84,6 +86,9 @@ struct SearchPlan {
   Deadline::Limits deadline{};  // beyond them the search fails with kTimeout
   // For Page::counts; may be null. The plan is ranked, has `values`, and is no listing.
   std::shared_ptr<const CountRequest> count{};
+  // For the coordinator alone; may be null. The plan has relevance. See
+  // storage/search/pinned_page.h.
+  std::shared_ptr<const PinRequest> pins{};
 
   Order order() const;
   bool is_ranked() const { return !std::holds_alternative<ByteRange>(query); }
@@ -111,7 +116,7 @@ struct SearchPlan {
   SearchPlan ForMerge(const WordRange& range) const;
 
   // Appends the bytes by which peers and caches know the plan (docs/internals/wire-protocol.md).
-  // They omit the deadline, the count and what ForMerge sets.
+  // They omit the deadline, the count, the pins and what ForMerge sets.
   void Encode(std::string* to) const;
 };
 

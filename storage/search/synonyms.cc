@@ -21,9 +21,9 @@ Result<std::shared_ptr<const Synonyms>> Synonyms::Compile(Groups groups) {
       return invalid("expected 2 to ", kSynonymMembersMax, " members, but found ", size);
     for (const std::string& member : groups[group]) {
       bytes += member.size();
-      if (bytes > kSynonymBytesMax) {
+      if (bytes > kRuleBytesMax) {
         return Status(StatusCode::kTooLarge, StrCat("the synonyms exceed the limit of ",
-                                                    kSynonymBytesMax, " bytes; remove some"));
+                                                    kRuleBytesMax, " bytes; remove some"));
       }
       if (const Status valid = ValidateWord(member); !valid.ok()) return invalid(valid.message());
       if (member == kAmpersand) continue;  // it is never a typed term

@@ -10,22 +10,18 @@
 
 #include "storage/base/status.h"
 #include "storage/relevance/relevance_query.h"
+#include "storage/search/rules.h"
 
 namespace trifecta::storage {
 
-inline constexpr size_t kSynonymBytesMax = 64 << 10;  // of all members
 inline constexpr size_t kSynonymMembersMax = 16, kSynonymWordsMax = 4;
 
 // Immutable and thread-safe.
-class Synonyms {
+class Synonyms : public Rules {
  public:
-  using Groups = std::vector<std::vector<std::string>>;
-
-  // kTooLarge beyond kSynonymBytesMax, and kInvalidCollection for any other fault.
+  // kTooLarge beyond kRuleBytesMax, and kInvalidCollection for any other fault.
   static Result<std::shared_ptr<const Synonyms>> Compile(Groups groups);
 
-  // As they were given.
-  const Groups& groups() const { return groups_; }
   // The first kQuerySynonymsMax that apply to a query, those without a cost first.
   std::vector<RelevanceOptions::Synonym> For(std::string_view query) const;
 
@@ -39,7 +35,6 @@ class Synonyms {
 
   std::span<const Member> Beginning(std::string_view prefix) const;
 
-  Groups groups_;
   std::vector<Member> members_;  // by key
 };
 

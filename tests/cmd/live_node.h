@@ -71,7 +71,7 @@ class LiveNode {
         const uint64_t weight = std::stoull(line.substr(tab + 1), &digits);
         line.replace(tab + 1, digits, std::to_string(decay.CountOf(weight, read_at)));
       } else if (line.starts_with(kCollectionLineBegin)) {
-        uint64_t members = 0;
+        RuleMemberCounts members{};
         const BackupCollection collection = *ParseCollectionLine(line, &members);
         read_at = collection.raw_weights_at;
         decay = Decay(read_at == 0 ? 0 : net::HalfLifeSeconds(collection.settings));

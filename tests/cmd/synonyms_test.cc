@@ -1,7 +1,7 @@
 // Settings, synonyms and the options of a search by relevance.
 #include <fstream>
 
-#include "cmd/synonyms_file.h"
+#include "cmd/rules_file.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/member_samples.h"
@@ -12,10 +12,10 @@ namespace {
 
 std::string ReprintedSynonyms(std::string_view text) {
   TextInput input(text, 3);
-  const auto groups = ReadSynonymsFile(&input);
+  const auto groups = ReadRulesFile(net::kSynonymList, &input);
   if (!groups.ok()) return groups.status().message();
   std::string lines;
-  for (const auto& group : *groups) lines += SynonymsLine(group) + "\n";
+  for (const auto& group : *groups) lines += RuleLine(group) + "\n";
   return lines;
 }
 
@@ -47,11 +47,11 @@ TEST_CASE("comments and marks within members keep their meaning, and printed syn
   CHECK(ReprintedSynonyms("16:9, std::map, Re:Zero") == "16:9, std::map, Re:Zero\n");
   for (const std::string member : {"a, b", "a -> b", "a → b", "a: b", "a=b", "a;b", "a|b", "a #2",
                                    "\"a\" #", " a ", "[", "a，b", "sep="}) {
-    for (const net::SynonymGroups& groups :
-         {net::SynonymGroups{{member, "x"}}, net::SynonymGroups{{"x", member}}}) {
-      const std::string line = SynonymsLine(groups[0]);
+    for (const net::RuleGroups& groups :
+         {net::RuleGroups{{member, "x"}}, net::RuleGroups{{"x", member}}}) {
+      const std::string line = RuleLine(groups[0]);
       TextInput input(line);
-      const auto read = ReadSynonymsFile(&input);
+      const auto read = ReadRulesFile(net::kSynonymList, &input);
       CAPTURE(line);
       CHECK((read.ok() && *read == groups));
     }

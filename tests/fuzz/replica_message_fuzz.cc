@@ -10,7 +10,7 @@
 #include "daemon/replication/messages.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/round_messages.h"
-#include "daemon/replication/synonym_chunks.h"
+#include "daemon/replication/rule_chunks.h"
 #include "daemon/update/update_messages.h"
 
 using namespace trifecta::replication;  // NOLINT: the target is about nothing else
@@ -55,9 +55,11 @@ void DecodeCatalog(std::string_view bytes) {
   }
   (void)trifecta::daemon::PublishIntent::Decode(state);
   (void)DecodeRecord(std::vector{trifecta::Lookup(), state});
-  if (const auto synonyms = DecodeChunks({&state, 1}); synonyms.ok()) {
+  for (const auto& list : trifecta::net::kRuleLists) {
+    const auto rules = DecodeChunks(list, {&state, 1});
+    if (!rules.ok()) continue;
     std::string again;
-    for (const trifecta::Value& chunk : EncodeChunks(**synonyms)) again += chunk.bytes();
+    for (const trifecta::Value& chunk : EncodeChunks(**rules)) again += chunk.bytes();
     Expect(again == bytes);
   }
   if (const auto generation = ParseGenerationToken("shop", bytes); generation.ok()) {

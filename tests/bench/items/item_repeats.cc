@@ -43,7 +43,7 @@ std::string WithoutRepeats(const std::string& query) {
 }
 
 // Synonyms are the first words of titles, so they occur, and have common words.
-std::string SynonymGroups(const QueryPair& pair, const Items& titles) {
+std::string RuleGroups(const QueryPair& pair, const Items& titles) {
   const std::vector<std::string> terms = TypedTerms(pair.query);
   std::set<std::string> used(terms.begin(), terms.end());
   std::vector<std::string> groups;
@@ -98,7 +98,7 @@ void MeasureItemRepeats(const Items& titles, ItemRun* run) {
     const double hits = node.ReadMetrics().cache_hits;
     const QueryCost without =
         CostOfQuery(server, WithoutRepeats(pair.query), run->rounds, &searches);
-    if (pair.synonyms > 0) put_synonyms(SynonymGroups(pair, titles));
+    if (pair.synonyms > 0) put_synonyms(RuleGroups(pair, titles));
     const QueryCost with = CostOfQuery(server, pair.query, run->rounds, &searches);
     if (pair.synonyms > 0) put_synonyms("");
     const bool was_cached = node.ReadMetrics().cache_hits != hits;

@@ -94,8 +94,8 @@ TEST_CASE("a backup of format 3 is the golden file, and no cut or changed byte o
   const BackupCollection shop{
       "shop",
       {{"type", "items"}, {"half_life", "7d"}, {"ranking", "relevance"}, {"clicks", "true"}},
-      {{"sofa", "couch"}, {"5\"", "fünf Zoll"}}};
-  std::string text = HeadLine(head) + CollectionLine(shop) + SynonymLines(shop.synonyms);
+      {net::RuleGroups{{"sofa", "couch"}, {"5\"", "fünf Zoll"}}}};
+  std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
   text += EndLine({0, "", 0, 1}, Crc32c(text), 3);
   CheckGoldenBackup("backup-3", text);
   for (size_t i = 0; i + 1 < text.size(); ++i) {
@@ -141,6 +141,21 @@ TEST_CASE("a backup of format 6 is the golden file, and only it has the expiries
   CheckGoldenBackup("backup-6", SealedBackup(lines, 6));
   CHECK_FALSE(ReadPlainBackup(SealedBackup(lines, 5)).status.ok());
   CHECK_FALSE(ReadPlainBackup(SealedBackup("a\t1\t\texpires=soon\n", 6)).status.ok());
+}
+
+TEST_CASE("a backup of format 7 is the golden file, and only it has pins") {
+  const BackupCollection shop{"shop",
+                              {{"type", "items"}, {"query_log", "searches"}},
+                              {net::RuleGroups{{"sofa", "couch"}, {"tv", "telly"}},
+                               net::RuleGroups{{"iphone case", "42", "7"}, {"tv", "1"}}}};
+  const auto text_of = [&](uint64_t format) {
+    BackupHead head = kSomeHead;
+    head.format = format;
+    const std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
+    return text + EndLine({0, "", 0, 1}, Crc32c(text), format);
+  };
+  CheckGoldenBackup("backup-7", text_of(7));
+  CHECK_FALSE(ReadPlainBackup(text_of(6)).status.ok());
 }
 
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
@@ -228,8 +243,8 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":7}\n").status.message() ==
-        "text: the backup has format 7, but this version supports only formats 1 to 6; restore it "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":8}\n").status.message() ==
+        "text: the backup has format 8, but this version supports only formats 1 to 7; restore it "
         "with a "
         "newer trifecta");
 }

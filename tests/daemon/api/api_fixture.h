@@ -14,6 +14,7 @@
 #include "daemon/api/api.h"
 #include "daemon/api/bulk_window.h"
 #include "daemon/api/metrics.h"
+#include "daemon/api/query_log.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/visitor_limits.h"
 #include "daemon/cluster/own_status.h"
@@ -190,6 +191,7 @@ class Api {
     context.metrics = &metrics;
     context.token = &token;
     context.visitors = &visitors;
+    context.query_log = &query_log;
     context.bulk_window = &bulk_window;
     context.cluster = "words";
     context.address = "127.0.0.1:8000";
@@ -280,6 +282,7 @@ class Api {
   std::string remote = "192.0.2.1:40000";
   net::ClientLink* client_link = nullptr;
   daemon::ApiContext context;
+  daemon::QueryLog query_log{&context, &wall};
   LoneNode members{&context, &store};
   std::unique_ptr<net::Router> router;
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();

@@ -1,7 +1,7 @@
 // Named collections on a single node. tests/daemon/cluster has the same on real clusters.
 #include <string>
 
-#include "net/synonyms_json.h"
+#include "net/rule_list.h"
 #include "tests/daemon/api/api_fixture.h"
 #include "tests/support/signed_key.h"
 
@@ -145,7 +145,7 @@ TEST_CASE("Synonyms are replaced whole up to their limit, and leave no chunks be
     return std::ranges::count(api.Words(kSynonymsLead), kSynonymsLead[0]);
   };
   REQUIRE(api.In("PUT", "/c", R"({"type":"items"})").status == 200);
-  net::SynonymGroups groups(storage::kSynonymBytesMax / 2, {"a", "b"});
+  net::RuleGroups groups(storage::kRuleBytesMax / 2, {"a", "b"});
   const std::string most = net::SynonymsJson(groups);
   REQUIRE(api.In("PUT", "/c/synonyms", most).status == 200);
   groups[0][0] = "aa";

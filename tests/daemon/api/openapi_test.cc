@@ -111,7 +111,8 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
   }
   for (const auto& [path, operations] : paths.object()) {
     INFO(path);
-    const bool needs_body = path.find("/items") != std::string::npos || path.ends_with("/synonyms");
+    const bool needs_body = path.find("/items") != std::string::npos ||
+                            path.ends_with("/synonyms") || path.ends_with("/pins");
     CHECK(operations["put"]["requestBody"]["required"].boolean() == needs_body);
     if (operations["post"].is_null() || path.ends_with("/generations")) continue;
     CHECK(operations["post"]["requestBody"]["required"].boolean());

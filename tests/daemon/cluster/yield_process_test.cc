@@ -94,11 +94,14 @@ TEST_CASE("A node that was alone merges its collections by name, and its drops c
   send(*tried, "PUT", "empty",
        WriteSettings(all, net::JsonWriter().BeginObject()).EndObject().Take());
   send(*tried, "PUT", "empty/synonyms", R"({"synonyms":[["a","b"]]})");
+  const std::string pins = R"({"pins":[{"query":"a","ids":["1"]}]})";
+  send(*tried, "PUT", "empty/pins", pins);
   const auto joined = JoinLater(tried.get(), cluster->address());
   CHECK(Get(*cluster, "/api/v1/collections/shop/search?values=true") ==
         R"({"results":["desk","lamp"],"values":[7,null]})");
   CHECK(Get(*cluster, "/api/v1/collections/shop/export?blocked=true") == "rude\n");
   CHECK(SettingsOfJson(*net::ParseJson(Get(*cluster, "/api/v1/collections/empty"))) == all);
+  CHECK(Get(*cluster, "/api/v1/collections/empty/pins") == pins);
   CHECK(Get(*cluster, "/api/v1/collections/empty/synonyms") == R"({"synonyms":[["a","b"]]})");
   CHECK(joined->Stop().status == 0);
 }

@@ -99,6 +99,25 @@ TEST_CASE_METHOD(ReplicaSets, "Each replica set is searched once, after one roun
   CHECK(Ids(1, Consistency::kAll) == "merge dc");
 }
 
+TEST_CASE_METHOD(ReplicaSets, "Pinned items are as fresh as the page, and cost a replica no call") {
+  Place({{1, 2, 3}});
+  Add("a", 1);
+  Put({1, 2, 3}, "gone", Item(1, "Leeds"));
+  Put({2, 3}, "gone", WordState({++time, 1}, true));
+  Put({2, 3}, "p", Item(1, "Leeds"));
+  storage::SearchPlan plan = SetPlan("york");
+  plan.pins =
+      std::make_shared<storage::PinRequest>(storage::PinRequest{{SetKey("gone"), SetKey("p")}});
+  const auto check = [&](NodeNumber coordinator, Consistency consistency) {
+    const storage::Page page = routed.Search(coordinator, plan, {consistency}).page;
+    REQUIRE(page.size() == 2);
+    CHECK(StrCat(TextOf(page.word(0)), TextOf(page.word(1))) == "pa");
+  };
+  check(GENERATE(NodeNumber{1}, NodeNumber{4}), GENERATE(Consistency::kQuorum, Consistency::kAll));
+  for (int i = 0; i < 2; ++i) check(1, Consistency::kQuorum);
+  CHECK(calls == Calls{{kRound, 2}});
+}
+
 TEST_CASE_METHOD(ReplicaSets, "Other nodes work within the request's budget, from protocol 4 on") {
   const Consistency consistency =
       GENERATE(Consistency::kOne, Consistency::kQuorum, Consistency::kAll);

@@ -36,7 +36,8 @@ class SearchedCollection {
   }
   Change Replace(const std::string& member) const {
     return [this, member](Collections& node) {
-      return node.ReplaceSynonyms("c", **storage::Synonyms::Compile(GroupsOf(member)), options());
+      return node.ReplaceRules("c", net::kSynonymList,
+                               **storage::Synonyms::Compile(GroupsOf(member)), options());
     };
   }
 
@@ -84,8 +85,8 @@ class SearchedCollection {
   void Search(NodeIndex node) {
     const auto compile = [this, node, seen = seen_](const daemon::Scope& scope) {
       if (seen) seen->emplace(node, scope);
-      if (scope.synonyms)
-        torn_ |= scope.synonyms->groups() != GroupsOf(scope.synonyms->groups()[0][0]);
+      if (scope.synonyms())
+        torn_ |= scope.synonyms()->groups() != GroupsOf(scope.synonyms()->groups()[0][0]);
       return Status(StatusCode::kCancelled, "only the scope matters");
     };
     const auto search = [this, compile](Collections& collections) {
@@ -128,15 +129,15 @@ TEST_CASE("concurrent settings, synonyms and a publish all hold on every node, u
   for (const auto& [node, scope] : scopes) {
     CHECK((scope.ranking == storage::Ranking::kRelevance &&
            scope.record.Get(net::SettingNamed("clicks")) == "true" && scope.generation > 0));
-    REQUIRE(scope.synonyms != nullptr);
-    CHECK(scope.synonyms->groups()[0][0].starts_with("new"));
-    CHECK(scope.synonyms->groups() == scopes.at(0).synonyms->groups());
+    REQUIRE(scope.synonyms() != nullptr);
+    CHECK(scope.synonyms()->groups()[0][0].starts_with("new"));
+    CHECK(scope.synonyms()->groups() == scopes.at(0).synonyms()->groups());
   }
 
   // Over a publish and new leases, only the restarted node compiles the synonyms again.
   shop.Race({publish});
   CHECK(std::ranges::count_if(shop.Scopes(), [&](const auto& one) {
-          return one.second.synonyms != scopes.at(one.first).synonyms;
+          return one.second.synonyms() != scopes.at(one.first).synonyms();
         }) == 1);
 
   const auto late_change = [&](Collections& node) {
@@ -148,7 +149,7 @@ TEST_CASE("concurrent settings, synonyms and a publish all hold on every node, u
   shop.Create();
   for (const auto& [node, scope] : shop.Scopes()) {
     CHECK((scope.ranking == storage::Ranking::kWeight &&
-           scope.record.Get(net::SettingNamed("clicks")) == "false" && !scope.synonyms));
+           scope.record.Get(net::SettingNamed("clicks")) == "false" && !scope.synonyms()));
   }
 }
 

@@ -1,5 +1,5 @@
-// Reads and writes the chunks of synonyms (daemon/replication/synonym_chunks.h). A revision is read
-// and compiled when it is first needed, and then cached.
+// Reads and writes the chunks of one list of rules (daemon/replication/rule_chunks.h). A revision
+// is read and compiled when it is first needed, and then cached.
 #pragma once
 
 #include <functional>
@@ -11,24 +11,27 @@
 
 #include "daemon/coordinator/catalog_client.h"
 #include "daemon/coordinator/key_space.h"
-#include "daemon/replication/synonym_chunks.h"
+#include "daemon/replication/rule_chunks.h"
 
 namespace trifecta::daemon {
 
 using replication::OptionState;
-using replication::SynonymsPtr;
+using replication::RulesPtr;
 
 // Thread-safe. Must not be destroyed while a request is in progress.
-class SynonymStore {
+class RuleStore {
  public:
-  using OnSynonyms = std::function<void(const Result<SynonymsPtr>& synonyms)>;
+  using OnRules = std::function<void(const Result<RulesPtr>& rules)>;
 
-  SynonymStore(CatalogRuntime* runtime, KeySpace* keys, CatalogClient* catalog)
-      : runtime_(runtime), keys_(keys), catalog_(catalog) {}
+  RuleStore(const net::RuleList& list, CatalogRuntime* runtime, KeySpace* keys,
+            CatalogClient* catalog)
+      : list_(list), runtime_(runtime), keys_(keys), catalog_(catalog) {}
 
+  // `revision` or a later one if that is cached, and otherwise null.
+  RulesPtr Find(const std::string& name, const OptionState& revision);
   // Calls `done` once with `revision` or a later one: before returning if that is cached.
   void Get(const std::string& name, const OptionState& revision, replication::Millis deadline,
-           OnSynonyms done);
+           OnRules done);
 
   // The following methods block.
 
@@ -42,7 +45,7 @@ class SynonymStore {
  private:
   struct Cached {
     OptionState revision;
-    SynonymsPtr synonyms;
+    RulesPtr rules;
     replication::Millis used_at = 0;
   };
   struct Load {
@@ -54,12 +57,15 @@ class SynonymStore {
   };
   struct Waiter {
     replication::Millis deadline = 0;
-    OnSynonyms done;
+    OnRules done;
   };
 
+  RulesPtr FindLocked(const std::string& name, const OptionState& revision)
+      TRIFECTA_REQUIRES(mutex_);
   void Run(const Load& load);
   Result<Cached> Read(const Load& load);
 
+  const net::RuleList list_;
   CatalogRuntime* const runtime_;
   KeySpace* const keys_;
   CatalogClient* const catalog_;

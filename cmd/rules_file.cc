@@ -1,6 +1,8 @@
-#include "cmd/synonyms_file.h"
+#include "cmd/rules_file.h"
 
 #include <algorithm>
+#include <map>
+#include <set>
 #include <span>
 #include <utility>
 
@@ -15,15 +17,15 @@
 namespace trifecta::cmd {
 namespace {
 
-Result<std::string> ReadSynonymsText(Input* input) {
+Result<std::string> ReadRulesText(const net::RuleList& list, Input* input) {
   std::string text;
-  while (text.size() <= net::kSynonymsJsonBytesMax) {
+  while (text.size() <= net::kRulesJsonBytesMax) {
     const Result<std::string_view> piece = input->Read();
     if (!piece.ok()) return piece.status();
     if (piece->empty()) return text;
     text += *piece;
   }
-  return InvalidArgument(StrCat(input->name(), ": too large for synonyms; remove some"));
+  return InvalidArgument(StrCat(input->name(), ": too large for ", list.name, "; remove some"));
 }
 
 std::vector<std::string_view> SplitAtLineEnds(std::string_view text) {
@@ -37,7 +39,7 @@ std::vector<std::string_view> SplitAtLineEnds(std::string_view text) {
 }
 
 // Empty if the text is to be read as UTF-8.
-std::string_view EncodingOfSynonyms(std::string_view text) {
+std::string_view EncodingOfRules(std::string_view text) {
   if (!EncodingOfMark(text).empty() || IsValidUtf8(text)) return EncodingOfMark(text);
   const bool has_utf8 = std::ranges::any_of(SplitAtLineEnds(text), [](std::string_view line) {
     return IsValidUtf8(line) && CountCharacters(line) < line.size();
@@ -67,48 +69,50 @@ bool IsDividedBy(std::string_view member, std::string_view mark) {
   return false;
 }
 
-struct SynonymRow {
+struct RuleRow {
   std::string_view text, comment;
   std::vector<std::string> members;
+  bool begins_empty = false;  // its first cell
 
   bool Has(std::string_view part) const { return text.find(part) != std::string_view::npos; }
   bool Quotes(std::string_view member) const { return Has(QuotedMember(member)); }
 };
 
 // The line, if its comment begins at `end`.
-Result<SynonymRow> SynonymRowUpTo(std::string_view line, size_t end, char separator) {
-  SynonymRow row{line.substr(0, end), line.substr(end), {}};
+Result<RuleRow> RuleRowUpTo(std::string_view line, size_t end, char separator) {
+  RuleRow row{line.substr(0, end), line.substr(end), {}};
   net::CsvReader reader(net::SourceOf(row.text), separator);
   if (!reader.Next()) return row;
   TRIFECTA_RETURN_IF_ERROR(reader.row().problem);
   for (const std::string_view cell : reader.row().cells) {
     if (cell.starts_with('"') && !row.Quotes(cell)) return InvalidArgument("a quote is not closed");
+    row.begins_empty |= cell.empty() && row.members.empty();
     if (!cell.empty()) row.members.emplace_back(cell);  // spreadsheets pad short rows
   }
   return row;
 }
 
 // A '#' within quotes or within a word, as in "c#", begins no comment.
-Result<SynonymRow> SynonymRowOf(std::string_view line, char separator) {
+Result<RuleRow> RuleRowOf(std::string_view line, char separator) {
   if (line.starts_with(kByteOrderMark)) line.remove_prefix(kByteOrderMark.size());
   for (size_t at = line.find('#'); at != std::string_view::npos; at = line.find('#', at + 1)) {
     const char before = at == 0 ? ' ' : line[at - 1];
     if (before != ' ' && before != '\t' && before != separator && before != '"') continue;
-    Result<SynonymRow> row = SynonymRowUpTo(line, at, separator);
+    Result<RuleRow> row = RuleRowUpTo(line, at, separator);
     if (row.ok() && (before != '"' || row->members.empty() || row->Quotes(row->members.back())))
       return row;
   }
-  return SynonymRowUpTo(line, line.size(), separator);
+  return RuleRowUpTo(line, line.size(), separator);
 }
 
 // The separators that make groups of the most lines. The first one is used.
-std::string BestSynonymSeparators(std::span<const std::string_view> lines) {
+std::string BestRuleSeparators(std::span<const std::string_view> lines) {
   std::string best;
   ptrdiff_t most = 0;
   for (const char separator : {',', '\t', ';', '|'}) {
     const ptrdiff_t groups = std::ranges::count_if(lines, [separator](std::string_view line) {
       if (line.find(separator) == std::string_view::npos) return false;
-      const Result<SynonymRow> row = SynonymRowOf(line, separator);
+      const Result<RuleRow> row = RuleRowOf(line, separator);
       return row.ok() && row->members.size() > 1;
     });
     if (groups > most) best.clear();
@@ -142,15 +146,7 @@ std::string_view DividingMark(std::string_view member, bool is_first, std::strin
   return {};
 }
 
-// Refuses what its author did not mean as these members. Names such as "Mission: Impossible" and
-// "Washington, DC" look like lists too, so those notations only set `doubt`.
-Status CheckSynonymNotation(const SynonymRow& row, std::string_view separators,
-                            std::string* doubt) {
-  const char separator = separators[0];
-  const std::string remedy =
-      StrCat("separate all members by ", separator == ','    ? "commas"
-                                         : separator == '\t' ? "tabs"
-                                                             : StrCat("'", separator, "'"));
+Status CheckRuleComment(const RuleRow& row, char separator) {
   const bool continues_list = row.comment.find_first_of("# \t", 1) != 1 &&
                               row.comment.find(separator) != std::string_view::npos &&
                               !net::Trim(row.text).ends_with(separator);
@@ -158,6 +154,17 @@ Status CheckSynonymNotation(const SynonymRow& row, std::string_view separators,
     return InvalidArgument(
         "'#' may belong to a member; quote that member, or begin the comment with '# '");
   }
+  return Status::Ok();
+}
+
+// Refuses what its author did not mean as these members. Names such as "Mission: Impossible" and
+// "Washington, DC" look like lists too, so those notations only set `doubt`.
+Status CheckSynonymNotation(const RuleRow& row, std::string_view separators, std::string* doubt) {
+  const char separator = separators[0];
+  const std::string remedy =
+      StrCat("separate all members by ", separator == ','    ? "commas"
+                                         : separator == '\t' ? "tabs"
+                                                             : StrCat("'", separator, "'"));
   for (const std::string& member : row.members) {
     if (row.Quotes(member)) continue;
     if (const std::string_view arrow = ArrowIn(member); !arrow.empty())
@@ -183,76 +190,153 @@ Status ValidateSynonyms(const std::vector<std::string>& group) {
   return Status::Ok();
 }
 
-Status AddSynonymLine(std::string_view line, std::string_view separators,
-                      net::SynonymGroups* groups, std::string* doubt) {
-  Result<SynonymRow> row = SynonymRowOf(line, separators[0]);
-  if (!row.ok() || row->members.empty()) return row.status();
-  if (!IsValidUtf8(row->text)) return InvalidArgument("not valid UTF-8; save the file as UTF-8");
-
-  TRIFECTA_RETURN_IF_ERROR(CheckSynonymNotation(*row, separators, doubt));
-  return ValidateSynonyms(groups->emplace_back(std::move(row->members)));
+// "Product ID 2" becomes "productid".
+std::string LettersOfHeader(std::string_view cell) {
+  std::string letters = net::LowerCase(cell);
+  std::erase_if(letters, [](char c) { return c < 'a' || c > 'z'; });
+  return letters;
 }
 
-Result<net::SynonymGroups> ParseSynonymTable(std::string_view text, SynonymSource* read) {
+bool IsQueryHeader(std::string_view cell) {
+  constexpr std::string_view kNames[] = {"query",       "queries", "q",      "keyword",
+                                         "keywords",    "term",    "search", "searchterm",
+                                         "searchquery", "phrase"};
+  return std::ranges::count(kNames, LettersOfHeader(cell)) > 0;
+}
+
+bool IsIdHeader(std::string_view cell) {
+  constexpr std::string_view kNames[] = {"id",        "sku",      "item", "itemid", "product",
+                                         "productid", "objectid", "pin",  "pinned", "pinnedid"};
+  std::string letters = LettersOfHeader(cell);
+  if (letters.ends_with('s')) letters.pop_back();
+  return std::ranges::count(kNames, letters) > 0;
+}
+
+bool IsPinHeader(std::span<const std::string> cells) {
+  return std::ranges::any_of(cells, IsQueryHeader) && std::ranges::any_of(cells, IsIdHeader);
+}
+
+Status ValidatePinRow(const std::vector<std::string>& group) {
+  if (group.size() < 2)
+    return InvalidArgument("expected a query and its ids, as in: iphone case, 42, 7");
+  for (const std::string& member : group) TRIFECTA_RETURN_IF_ERROR(ValidateWord(member));
+  return Status::Ok();
+}
+
+// Turns lines into groups.
+class RuleTable {
+ public:
+  RuleTable(const net::RuleList& list, std::string separators)
+      : has_pins_(list == net::kPinList), separators_(std::move(separators)) {}
+
+  Status Add(std::string_view line, std::string* doubt) {
+    Result<RuleRow> row = RuleRowOf(line, separators_[0]);
+    if (!row.ok() || row->members.empty()) return row.status();
+    if (!IsValidUtf8(row->text)) return InvalidArgument("not valid UTF-8; save the file as UTF-8");
+    TRIFECTA_RETURN_IF_ERROR(CheckRuleComment(*row, separators_[0]));
+    if (has_pins_) return AddPin(*row, doubt);
+    TRIFECTA_RETURN_IF_ERROR(CheckSynonymNotation(*row, separators_, doubt));
+    return ValidateSynonyms(groups_.emplace_back(std::move(row->members)));
+  }
+
+  net::RuleGroups& groups() { return groups_; }
+
+ private:
+  // The rows of one query make one pin.
+  Status AddPin(const RuleRow& row, std::string* doubt) {
+    const std::string& query = row.members[0];
+    const auto ids = std::span(row.members).subspan(1);
+    if (std::exchange(is_first_, false) && IsPinHeader(row.members)) {
+      if (std::ranges::all_of(ids, IsIdHeader)) return Status::Ok();
+      return InvalidArgument("expected the query in the first column, and only ids in the others");
+    }
+    if (row.begins_empty) return InvalidArgument("the query is missing; repeat it in each row");
+    TRIFECTA_RETURN_IF_ERROR(ValidatePinRow(row.members));
+    for (const std::string& cell : row.members) {
+      if (!row.Quotes(cell) &&
+          (!ArrowIn(cell).empty() || cell.find_first_of(separators_) != cell.npos))
+        return InvalidArgument("separate the query and all ids in the same way, or quote them");
+      if (&cell != &query && cell.find_first_of(",;|") != cell.npos &&
+          !row.Has(" " + QuotedMember(cell)))
+        *doubt =
+            StrCat('\'', cell, "' is taken as one id; give each id a cell or a row of its own");
+    }
+    const auto [place, is_new] = places_.emplace(query, groups_.size());
+    if (is_new) groups_.push_back({query});
+    std::vector<std::string>& group = groups_[place->second];
+    group.insert(group.end(), ids.begin(), ids.end());
+    return Status::Ok();
+  }
+
+  const bool has_pins_;
+  const std::string separators_;
+  net::RuleGroups groups_;
+  bool is_first_ = true;
+  std::map<std::string, size_t> places_;  // of the pins in `groups_`
+};
+
+Result<net::RuleGroups> ParseRuleTable(const net::RuleList& list, std::string_view text,
+                                       RuleSource* read) {
   const std::vector<std::string_view> lines = SplitAtLineEnds(text);
   constexpr std::string_view kExcelHint = "sep=";
   const bool has_hint = text.starts_with(kExcelHint) && lines[0].size() == kExcelHint.size() + 1;
-  const std::string separators =
-      has_hint ? std::string(1, lines[0].back()) : BestSynonymSeparators(lines);
-  net::SynonymGroups groups;
+  RuleTable table(list, has_hint ? std::string(1, lines[0].back()) : BestRuleSeparators(lines));
   for (size_t i = has_hint ? 1 : 0; i < lines.size(); ++i) {
     std::string doubt;
-    if (const Status added = AddSynonymLine(lines[i], separators, &groups, &doubt); !added.ok())
+    if (const Status added = table.Add(lines[i], &doubt); !added.ok())
       return added.WithContext(StrCat("line ", i + 1));
     if (read == nullptr) continue;
-    read->numbers.resize(groups.size(), i + 1);
+    read->numbers.resize(table.groups().size(), i + 1);
     if (!doubt.empty()) read->doubts.push_back(StrCat("line ", i + 1, ": ", doubt));
   }
-  return groups;
+  return std::move(table.groups());
 }
 
 // Brackets and then a string, or nothing but brackets.
-bool AreSynonymsInJson(std::string_view text) {
+bool AreRulesInJson(std::string_view text) {
   const size_t content = text.find_first_not_of("[]{} \t\r\n");
   return text.find_first_of("[{") < content &&
          (content == std::string_view::npos || text[content] == '"');
 }
 
-Result<net::SynonymGroups> ParseSynonymJson(std::string_view text) {
-  const auto json = net::ParseJson(
-      text.find('[') < text.find('{') ? StrCat(R"({"synonyms":)", text, '}') : std::string(text));
-  Result<net::SynonymGroups> groups = json.ok() ? net::SynonymsOfJson(*json) : json.status();
+Result<net::RuleGroups> ParseRuleJson(const net::RuleList& list, std::string_view text) {
+  const auto json =
+      net::ParseJson(text.find('[') < text.find('{') ? StrCat("{\"", list.name, "\":", text, '}')
+                                                     : std::string(text));
+  Result<net::RuleGroups> groups = json.ok() ? list.Parse(*json) : json.status();
   if (!groups.ok())
     return InvalidArgument(
-        R"(looks like JSON, but is not of the form {"synonyms":[["sofa","couch"]]})");
+        StrCat("looks like JSON, but is not of the form {\"", list.name, "\":", list.example, '}'));
   for (size_t i = 0; i < groups->size(); ++i) {
-    if (const Status valid = ValidateSynonyms((*groups)[i]); !valid.ok())
-      return valid.WithContext(StrCat("group ", i + 1));
+    const bool is_pin = list == net::kPinList;
+    if (const Status valid = (is_pin ? ValidatePinRow : ValidateSynonyms)((*groups)[i]);
+        !valid.ok())
+      return valid.WithContext(StrCat(is_pin ? "pin " : "group ", i + 1));
   }
   return groups;
 }
 
 }  // namespace
 
-Result<net::SynonymGroups> ReadSynonymsFile(Input* input, SynonymSource* lines) {
-  Result<std::string> text = ReadSynonymsText(input);
+Result<net::RuleGroups> ReadRulesFile(const net::RuleList& list, Input* input, RuleSource* lines) {
+  Result<std::string> text = ReadRulesText(list, input);
   if (!text.ok()) return text.status();
   if (text->starts_with(kZipMagic))
     return InvalidArgument(
         StrCat(input->name(), ": a workbook or zip archive; save the table as CSV"));
-  if (const std::string encoding(EncodingOfSynonyms(*text)); !encoding.empty()) {
+  if (const std::string encoding(EncodingOfRules(*text)); !encoding.empty()) {
     const auto decoded = Decode(input, *text, encoding);
-    text = decoded.ok() ? ReadSynonymsText(decoded->get()) : decoded.status();
+    text = decoded.ok() ? ReadRulesText(list, decoded->get()) : decoded.status();
     if (!text.ok()) return text.status();
   }
   if (text->starts_with(kByteOrderMark)) text->erase(0, kByteOrderMark.size());
-  Result<net::SynonymGroups> groups =
-      AreSynonymsInJson(*text) ? ParseSynonymJson(*text) : ParseSynonymTable(*text, lines);
+  Result<net::RuleGroups> groups =
+      AreRulesInJson(*text) ? ParseRuleJson(list, *text) : ParseRuleTable(list, *text, lines);
   if (!groups.ok()) return groups.status().WithContext(input->name());
   return groups;
 }
 
-std::string SynonymsLine(const std::vector<std::string>& group) {
+std::string RuleLine(const std::vector<std::string>& group) {
   std::string line;
   for (const std::string& member : group) {
     const bool is_plain = DividingMark(member, line.empty(), ",;|\"#>[{").empty() &&
@@ -261,6 +345,16 @@ std::string SynonymsLine(const std::vector<std::string>& group) {
     StrAppend(&line, line.empty() ? "" : ", ", is_plain ? member : QuotedMember(member));
   }
   return line;
+}
+
+std::vector<std::string> RuleLines(const net::RuleList& list, const net::RuleGroups& groups) {
+  const bool has_pins = list == net::kPinList;
+  std::vector<std::string> lines;
+  if (has_pins && !groups.empty() && IsPinHeader(groups[0])) lines.emplace_back("query, ids");
+  std::set<std::string_view> queries;
+  for (const auto& group : groups)
+    lines.push_back((has_pins && !queries.insert(group[0]).second ? "# " : "") + RuleLine(group));
+  return lines;
 }
 
 }  // namespace trifecta::cmd

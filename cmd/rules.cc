@@ -1,0 +1,76 @@
+// `trifecta synonyms` and `trifecta pins`.
+#include "cmd/cli/command.h"
+#include "cmd/rules_file.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+int PrintRules(Output& out, const net::RuleList& list, const net::RuleGroups& groups) {
+  if (out.json()) return out.Json(list.Json(groups) + "\n") ? kExitDone : kExitPipeClosed;
+  for (const std::string& line : RuleLines(list, groups)) {
+    if (!out.Word(line, '\n')) return kExitPipeClosed;
+  }
+  return kExitDone;
+}
+
+// The node counts groups, but the user sees lines.
+int FailAtRuleLine(Context& context, const net::RuleList& list, std::string_view file,
+                   const std::vector<size_t>& lines) {
+  net::Problem problem = context.client().problem();
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const std::string group = StrCat(list.group_noun, ' ', i + 1, ':');
+    if (!problem.detail.starts_with(group)) continue;
+    problem.detail.replace(0, group.size(), StrCat(file, ": line ", lines[i], ':'));
+    return context.out().Fail(ExplainProblem(problem, context.settings().nodes_named));
+  }
+  return context.FailCall();
+}
+
+int LoadRules(Context& context, const net::RuleList& list, const std::string& name,
+              const std::string& path) {
+  Output& out = context.out();
+  const auto input = Input::Open(path, context.process().in_fd, context.process().cancel_fd);
+  RuleSource lines;
+  const auto groups = input.ok() ? ReadRulesFile(list, input->get(), &lines) : input.status();
+  if (context.interrupted()) return out.Fail({kExitInterrupted, "interrupted", "interrupted", ""});
+  if (!groups.ok()) {
+    return out.Fail(
+        {kExitUsage, "input", Escaped(groups.status().message()), "Nothing was changed."});
+  }
+  if (!context.client().ReplaceRules(name, list, *groups).ok())
+    return FailAtRuleLine(context, list, (*input)->name(), lines.numbers);
+  for (const std::string& doubt : lines.doubts)
+    out.Warn(Escaped(StrCat((*input)->name(), ": ", doubt)));
+  if (out.json()) return PrintRules(out, list, *groups);
+  const bool has_pins = list == net::kPinList;
+  out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()),
+                  has_pins ? " pin" : " group", groups->size() == 1 ? "" : "s",
+                  has_pins ? "" : " of synonyms"));
+  const auto found = context.client().FindCollection(name);
+  if (!groups->empty() && found.ok() &&
+      !found->value_or(net::CollectionInfo()).settings.contains("ranking")) {
+    out.Note(StrCat("note: they apply only under relevance; run 'trifecta collection set ", name,
+                    " ranking relevance'"));
+  }
+  return kExitDone;
+}
+
+int RunRules(Context& context, const net::RuleList& list) {
+  const std::string& name = context.settings().collection;
+  if (name.empty()) {
+    return context.FailUsage(
+        InvalidArgument(StrCat(list.name, " belong to a collection of items; add -C NAME")));
+  }
+  const auto& given = context.arguments().positional;
+  if (!given.empty()) return LoadRules(context, list, name, given[0]);
+  const Result<net::RuleGroups> groups = context.client().Rules(name, list);
+  return groups.ok() ? PrintRules(context.out(), list, *groups) : context.FailCall();
+}
+
+}  // namespace
+
+int RunSynonyms(Context& context) { return RunRules(context, net::kSynonymList); }
+int RunPins(Context& context) { return RunRules(context, net::kPinList); }
+
+}  // namespace trifecta::cmd

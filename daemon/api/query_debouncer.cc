@@ -1,0 +1,101 @@
+#include "daemon/api/query_debouncer.h"
+
+#include <utf8proc.h>
+
+#include <functional>
+#include <utility>
+
+#include "storage/base/item.h"
+#include "storage/base/text.h"
+#include "storage/match/fold_table.h"
+
+namespace trifecta::daemon {
+namespace {
+
+bool IsSpaceCharacter(char32_t character) {
+  return utf8proc_category(static_cast<utf8proc_int32_t>(character)) == UTF8PROC_CATEGORY_ZS;
+}
+
+}  // namespace
+
+bool IsBlankQuery(std::string_view text) {
+  while (!text.empty()) {
+    if (!IsSpaceCharacter(storage::TakeCharacter(&text))) return false;
+  }
+  return true;
+}
+
+std::string LoggedFormOf(std::string_view text) {
+  std::string lower;
+  lower.reserve(text.size());
+  size_t end = 0;
+  while (!text.empty()) {
+    const char32_t character = storage::TakeCharacter(&text);
+    const bool is_space = IsSpaceCharacter(character);
+    if (is_space && lower.empty()) continue;
+    std::array<utf8proc_uint8_t, 4> bytes{};
+    const auto size = utf8proc_encode_char(
+        utf8proc_tolower(static_cast<utf8proc_int32_t>(character)), bytes.data());
+    lower.append(bytes.data(), bytes.data() + size);
+    if (!is_space) end = lower.size();
+  }
+  return lower.substr(0, end);
+}
+
+void QueryDebouncer::Note(VisitorQuery query, TimePoint now) {
+  SettleDue(now);
+  const std::pair key(query.visitor, query.collection);
+  const auto place = places_.find(key);
+  if (place == places_.end()) {
+    if (IsBlankQuery(query.text)) return;
+    if (waiting_.size() == queries_max_) {
+      ++drops_[static_cast<size_t>(QueryDrop::kNodeRate)];
+      return;
+    }
+    places_.emplace(key, waiting_.insert(waiting_.end(), {std::move(query), now + kPause}));
+    return;
+  }
+  Waiting& last = *place->second;
+  if (query.arrived < last.query.arrived) return;
+  if (!IsBlankQuery(query.text)) {
+    const bool is_shorter =
+        last.query.text != query.text && last.query.text.starts_with(query.text);
+    last = {std::move(query), now + kPause, is_shorter};
+    waiting_.splice(waiting_.end(), waiting_, place->second);
+  } else if (last.is_being_erased) {
+    // A box that is cleared at once, as after a choice, keeps its query.
+    waiting_.erase(place->second);
+    places_.erase(place);
+  }
+}
+
+std::vector<SettledQuery> QueryDebouncer::Take(TimePoint now) {
+  SettleDue(now);
+  return std::exchange(settled_, {});
+}
+
+void QueryDebouncer::SettleDue(TimePoint now) {
+  for (; !waiting_.empty() && waiting_.front().due <= now; waiting_.pop_front()) {
+    const Waiting& first = waiting_.front();
+    places_.erase({first.query.visitor, first.query.collection});
+    if (const auto drop = Settle(first.query, first.due)) ++drops_[static_cast<size_t>(*drop)];
+  }
+}
+
+std::optional<QueryDrop> QueryDebouncer::Settle(const VisitorQuery& query, TimePoint now) {
+  while (!last_minute_.empty() && last_minute_.front() + kMinute <= now) last_minute_.pop_front();
+  if (last_minute_.size() == queries_max_) return QueryDrop::kNodeRate;
+  if (settled_.size() == queries_max_) return QueryDrop::kFailed;
+  std::string text = LoggedFormOf(query.text);
+  if (!ValidateItemId(text).ok()) return QueryDrop::kFailed;  // lower case can be longer
+  // Each window began with one of `last_minute_`, so both tables have room.
+  if (query.is_limited && ++addresses_.Find(query.visitor, now)->count > kQueriesPerAddress)
+    return QueryDrop::kAddressRate;
+  const uint64_t visit = std::hash<std::string>()(StrCat(query.visitor, '/', query.log, '/', text));
+  const bool is_repeat = ++counted_.Find(visit, now)->count > 1;
+  last_minute_.push_back(now);
+  settled_.push_back({query.log, std::move(text), query.result, is_repeat});
+  return std::nullopt;
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,60 @@
+#include "net/rule_list.h"
+
+#include <span>
+
+#include "storage/base/text.h"
+
+namespace trifecta::net {
+namespace {
+
+bool AppendRuleMember(const JsonValue& json, std::vector<std::string>* group) {
+  group->emplace_back(json.string());
+  return std::holds_alternative<std::string>(json.value_);
+}
+
+bool AppendRuleMembers(const JsonValue& json, std::vector<std::string>* group) {
+  for (const JsonValue& member : json.array()) {
+    if (!AppendRuleMember(member, group)) return false;
+  }
+  return std::holds_alternative<JsonValue::Array>(json.value_);
+}
+
+}  // namespace
+
+std::string RuleList::Json(const RuleGroups& groups) const {
+  std::string json = StrCat("{\"", name, "\":[");
+  for (const auto& group : groups) {
+    if (json.back() != '[') json += ',';
+    if (*this == kPinList) {
+      AppendJsonString(&json.append(R"({"query":)"), group.front());
+      AppendJsonStrings(&json.append(R"(,"ids":)"), std::span(group).subspan(1));
+      json += '}';
+    } else {
+      AppendJsonStrings(&json, group);
+    }
+  }
+  return json + "]}";
+}
+
+Result<RuleGroups> RuleList::Parse(const JsonValue& object) const {
+  const bool has_pins = *this == kPinList;
+  const Status invalid(
+      StatusCode::kInvalidCollection,
+      StrCat(name, " must be an array of ",
+             has_pins ? "objects with only a query and ids, all strings" : "arrays of strings",
+             ", such as ", example));
+  if (!std::holds_alternative<JsonValue::Array>(object[name].value_)) return invalid;
+  RuleGroups groups;
+  for (const JsonValue& rule : object[name].array()) {
+    std::vector<std::string>* const group = &groups.emplace_back();
+    if (!has_pins) {
+      if (!AppendRuleMembers(rule, group)) return invalid;
+    } else if (rule.object().size() != 2 || !AppendRuleMember(rule["query"], group) ||
+               !AppendRuleMembers(rule["ids"], group)) {
+      return invalid.WithContext(StrCat(group_noun, ' ', groups.size()));
+    }
+  }
+  return groups;
+}
+
+}  // namespace trifecta::net

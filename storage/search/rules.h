@@ -1,0 +1,24 @@
+// What the synonyms and the pins of a collection have in common: both are compiled from groups of
+// strings.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace trifecta::storage {
+
+inline constexpr size_t kRuleBytesMax = 64 << 10;  // of all strings of a list
+
+class Rules {
+ public:
+  using Groups = std::vector<std::vector<std::string>>;
+
+  // As they were given.
+  const Groups& groups() const { return groups_; }
+
+ protected:
+  Groups groups_;
+};
+
+}  // namespace trifecta::storage

@@ -1,0 +1,83 @@
+#include "daemon/api/query_debouncer.h"
+
+#include "storage/base/text.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::daemon {
+namespace {
+
+struct Typing {
+  void Type(std::string text, uint64_t visitor = 1) {
+    debouncer.Note({visitor, true, now, 0, "log", std::move(text)}, now);
+  }
+  // A repeat is followed by "*".
+  std::string After(int milliseconds) {
+    std::string texts;
+    for (const SettledQuery& query : debouncer.Take(now += std::chrono::milliseconds(milliseconds)))
+      StrAppend(&texts, query.text, query.is_repeat ? "*" : ";");
+    return texts;
+  }
+
+  QueryDebouncer::TimePoint now{std::chrono::hours(1)};
+  QueryDebouncer debouncer;
+};
+
+TEST_CASE_METHOD(Typing, "Only a visitor's last query before a pause counts, once a minute") {
+  Type("Ä");
+  Type("tv", 2);
+  CHECK(After(2'999).empty());
+  Type(" ÄPFEL Süß\u3000");
+  debouncer.Note({1, true, {}, 0, "log", "a slow search"}, now);
+  CHECK(After(1) == "tv;");
+  CHECK(After(2'999) == "äpfel süß;");
+  Type("tv");
+  Type("TV", 2);
+  CHECK(After(60'000) == "tv;tv*");
+  Type("tv", 2);
+  now += QueryDebouncer::kPause;
+  Type("radio", 2);
+  CHECK(After(3'000) == "tv;radio;");
+}
+
+TEST_CASE_METHOD(Typing, "A cleared box keeps its query, but an erased one leaves no letter") {
+  for (const char* text : {"", "tv", " "}) Type(text);
+  for (const char* text : {"tv", "t", ""}) Type(text, 2);
+  CHECK(After(3'000) == "tv;");
+}
+
+TEST_CASE_METHOD(Typing, "An address without a token logs 60 queries a minute") {
+  const bool is_limited = GENERATE(false, true);
+  for (uint64_t collection = 0; collection < 70; ++collection)
+    debouncer.Note({1, is_limited, now, collection, "log", "a"}, now);
+  CHECK(After(3'000).size() / 2 == (is_limited ? 60 : 70));
+  CHECK(debouncer.drops() == QueryDrops{0, is_limited ? 10U : 0U});
+}
+
+TEST_CASE_METHOD(
+    Typing, "Of a million visitors and queries, at most 20,000 are held and the rest is counted") {
+  size_t most = 0;
+  // Over 100 s, in which nothing is written.
+  for (uint64_t visitor = 0; visitor < 1'000'000; ++visitor) {
+    now += std::chrono::microseconds(100);
+    Type(std::to_string(visitor), visitor);
+    most = std::max(most, debouncer.size());
+  }
+  CHECK(most == 20'000);
+  CHECK(debouncer.Take(now += QueryDebouncer::kPause).size() == 10'000);
+  CHECK(debouncer.drops().front() + debouncer.drops().back() == 990'000);
+  Type("tv");
+  CHECK(After(3'000) == "tv;");
+}
+
+TEST_CASE("A node's limit holds for any 60 seconds") {
+  Typing typing{.debouncer = QueryDebouncer(2)};
+  std::string texts;
+  for (const char* text : {"a", "b", "c", "d", "e", "f"}) {
+    typing.Type(text);
+    texts += typing.After(20'000);
+  }
+  CHECK(texts == "a;b;d;e;");
+}
+
+}  // namespace
+}  // namespace trifecta::daemon
