@@ -26,7 +26,7 @@ struct NodeStats {
   SlowLog::Counts slow;
   std::optional<uint64_t> free_bytes;  // on the disk of the data folder; nothing: not known
   SearchCounts searches{};
-  QueryStats queries;
+  QueryStats queries{};
   uint64_t cached_collections = 0;
   uint64_t repeated_clicks = 0, limited_clicks = 0, costly_requests = 0;
   uint64_t expiry_swept = 0, expiry_backlog = 0, expiry_lag_ms = 0;

@@ -21,6 +21,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
                         repeats    queries with repeated words or synonyms, and without
                         size       one node with all items, and with a tenth, in both rankings
                         context    nearness, boosts, exclusions, counts and Algolia's route
+                        log        a query log and 1,000 pins; memory after a million visitors
                         spread     six nodes and three, with the items in 12 collections
                         engine     the top 10 in the storage engine, Lucene and SQLite
                         changed    the same with changed items in the memtables
@@ -43,7 +44,7 @@ constexpr char kUsage[] = R"(usage: bench_items [FLAGS]
   --keep DIR          keep Meilisearch's databases of `keystrokes`, `languages` and `context` there
   --peers NAMES       some of meilisearch,lucene,sqlite, or none (all)
   --count N           items of each set at most (1m; `size` and `spread`: 3m;
-                      `languages` and `repeats`: 200k)
+                      `languages` and `repeats`: 200k; `log`: 100k)
   --grown N           items of the part `growth` (10 times the count)
   --changes N         changed items of the part `changed` (100k)
   --nodes COUNTS      cluster sizes (1,3)
@@ -135,7 +136,8 @@ void Run(const Flags& flags) {
   const std::vector<std::string> set_parts = {"engine", "changed", "worst",
                                               "growth", "load",    "http"};
   std::vector<std::string> parts = set_parts;
-  parts.insert(parts.end(), {"keystrokes", "languages", "repeats", "size", "context", "spread"});
+  parts.insert(parts.end(),
+               {"keystrokes", "languages", "repeats", "size", "context", "log", "spread"});
   run.chosen = flags.Choices("parts", parts, "keystrokes,languages,repeats,size");
   const bool uses_sets = std::ranges::any_of(set_parts, std::bind_front(&ItemRun::Has, &run));
   run.chosen.merge(flags.Choices(
@@ -158,6 +160,12 @@ void Run(const Flags& flags) {
   if (run.Has("keystrokes")) MeasureKeystrokes(flags, count, &run);
   if (run.Has("languages")) MeasureLanguages(flags, count_or(200'000), &run);
   if (run.Has("context")) MeasureContext(flags, count, &run);
+  if (run.Has("log")) {
+    const size_t cities = count_or(100'000);
+    MeasureItemCuration({"cities", ReadItems(DataSetFile("cities", cities), cities),
+                         ReadPlainQueries(DataSetFile("typed-cities", cities))},
+                        quick ? 5'000 : 1'000'000, &run);
+  }
   if (run.Has("repeats")) {
     const size_t titles = count_or(200'000);
     MeasureItemRepeats(flags.Has("prose") ? ReadCatalog(flags.Text("prose", ""))
@@ -174,6 +182,7 @@ void Run(const Flags& flags) {
   run.costs.Print();
   run.contexts.Print();
   run.towns.Print();
+  run.floods.Print();
   run.repeats.Print();
   run.times.Print();
   run.worst.Print();

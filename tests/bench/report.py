@@ -53,6 +53,7 @@ RUNS = {
     "languages": Run("items --parts languages"),
     "repeats": Run("items --parts repeats"),
     "context": Run("items --parts context"),
+    "log": Run("items --parts log"),
     "items": Run("items --parts http --sets cities,packages"),
     "words": Run("search-box --workloads box,few,add,hot,load,put "
                  "--phrases {phrases 1000000}", "--seconds 0.5 --loads 1"),

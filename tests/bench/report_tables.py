@@ -162,6 +162,12 @@ def context(outputs: Outputs) -> str:
     return "\n\n".join([*blocks, ratios])
 
 
+def query_log(outputs: Outputs) -> str:
+    heading = "Distinct visitors and queries"
+    ratios = table("Rate", read(outputs, "log", "Ratio"), ("Measured", "Range"))
+    return ratios + "\n\n" + table(heading, read(outputs, "log", heading))
+
+
 def towns(outputs: Outputs) -> str:
     heading = "Keystrokes to the top 5"
     rows = read(outputs, "context", heading)
@@ -284,6 +290,7 @@ BLOCKS: dict[str, Block] = {
     "language-keystrokes": partial(keystrokes, "languages"),
     "repeats": repeats,
     "context": context,
+    "query-log": query_log,
     "towns": towns,
     "item-search": for_each_catalog(item_search),
     "word-search": word_search,

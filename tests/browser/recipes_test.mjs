@@ -122,11 +122,9 @@ const recipes = {
       await arrivesAt('/results?q=' + query.replace(' ', '+'));
     }
     await typeOnSite('');
-    await lists('cheap flights', 'aurora');
-    await browser.click('[role=option]:nth-child(2)');
-    await arrivesAt('/results?q=aurora');
-    await typeOnSite('');
-    await lists('aurora', 'cheap flights');  // two searches each, and aurora's are newer
+    await lists('cheap flights');  // nothing is suggested before the timer has copied it
+    await browser.click('[role=option]');
+    await arrivesAt('/results?q=cheap+flights');
   },
 };
 

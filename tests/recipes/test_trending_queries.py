@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Checks docs/recipes/trending-queries.md. manual_test.sh runs this after the page's examples."""
 
+import subprocess
 import time
 import unittest
 import urllib.parse
 
-from recipe import Page, as_backend, fetch, ids, search
+from recipe import COLLECTIONS, Page, as_backend, fetch, ids
 
 [BOX] = Page().boxes
 
@@ -15,24 +16,24 @@ def submit(typed):
 
 
 class TrendingQueries(unittest.TestCase):
-    def test_spellings_of_a_query_count_together_and_lead_the_empty_box(self):
-        for typed in ("World Cup", "world  cup", " WORLD CUP", "world cup"):
-            self.assertEqual(submit(typed), (200, "Results for world cup\n"))
-        for typed in ("", "cup"):
-            first = search(BOX, typed)[0]
-            self.assertEqual((first["text"], first["weight"]), ("world cup", 4))
+    def test_a_query_is_suggested_from_its_second_visitor_on_unless_it_is_blocked(self):
+        self.assertEqual(ids(BOX, "aur"), [])
+        self.assertEqual(submit(" AURORA"), (200, "Solar eclipse and aurora"))
+        deadline = time.monotonic() + 60
+        while "aurora" not in ids(BOX, "aur"):
+            self.assertLess(time.monotonic(), deadline)
+            subprocess.run(["python3", "publish.py"], check=True)
+        self.assertCountEqual(ids(BOX, ""), ["aurora", "cheap flights"])
+        self.assertIn("expires", as_backend("queries/items/aurora")[1])
 
-    def test_a_blocked_query_gets_results_but_is_never_suggested(self):
-        for typed in ("Free Money", "cheap pills", "solar eclipse"):
-            self.assertEqual(submit(typed)[0], 200)
-            self.assertNotIn(typed.lower(), ids(BOX, typed))
+    def test_the_key_of_the_page_cannot_read_the_log(self):
+        self.assertEqual(fetch(f"{COLLECTIONS}searches/search?key={BOX['key']}")[0], 403)
 
-    def test_a_query_that_cannot_be_stored_still_gets_results(self):
+    def test_a_very_long_query_still_gets_results(self):
         self.assertEqual(submit("x" * 3000)[0], 200)
-        self.assertEqual(ids(BOX, "xxx"), [])
 
     def test_one_new_search_outranks_several_old_ones(self):
-        self.assertEqual(as_backend("queries")[1]["half_life"], "1d")
+        self.assertEqual(as_backend("searches")[1]["half_life"], "1d")
         # The same requests, with a half-life that a test can wait for.
         settings = {"type": "items", "half_life": "1s"}
         self.assertEqual(as_backend("brief", settings, "PUT")[0], 200)

@@ -47,6 +47,9 @@ def require_language_refused(node: Node) -> None:
     """Before the switch, no node may store what the old release cannot obey."""
     for method, path, body in (("PATCH", PATH, '{"language":"de"}'),
                                ("PATCH", f"{PATH}/items/0", '{"location":{"lat":1,"lon":2}}'),
+                               ("PATCH", PATH, '{"query_log":"searches"}'),
                                ("PUT", f"{PATH}/synonyms", '{"synonyms":[["&","and"]]}')):
         status = node.request(method, path, body, JSON).status
         require(status in (400, 422, 503), f"{body} on {node.name} returned {status}")
+    status = node.request("PUT", f"{PATH}/pins", '{"pins":[]}', JSON).status
+    require(status in (404, 503), f"pins on {node.name} returned {status}")

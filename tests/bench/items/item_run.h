@@ -50,6 +50,8 @@ struct ItemRun {
                  "Target", "Met"}};
   Table contexts{{"Search in context", "CPU, µs", "Range", "Results per page"}};
   Table towns{{"Keystrokes to the top 5", "Nearby town", "Far city"}};
+  Table floods{
+      {"Distinct visitors and queries", "Memory before, MiB", "After, MiB", "Queries in the log"}};
   TargetTable targets{"Comparison"};
   RateTable rates;
   TargetTable ratios;
@@ -79,6 +81,8 @@ std::unique_ptr<Meilisearch> LoadedMeilisearch(const TypedCatalog& catalog, cons
 
 // The part `context`. The users live in `cities`. All items have a location and a country.
 void MeasureItemContext(const TypedCatalog& catalog, const Items& cities, ItemRun* run);
+// The part `log`.
+void MeasureItemCuration(const TypedCatalog& catalog, size_t visitors, ItemRun* run);
 // The parts `keystrokes`, `languages` and `repeats`. A catalog with a language is compared with its
 // first tenth instead of a node that gets clicks.
 void MeasureItemKeystrokes(const TypedCatalog& catalog, ItemRun* run);

@@ -146,10 +146,10 @@ TEST_CASE("Synonyms are replaced whole up to their limit, and leave no chunks be
   };
   REQUIRE(api.In("PUT", "/c", R"({"type":"items"})").status == 200);
   net::RuleGroups groups(storage::kRuleBytesMax / 2, {"a", "b"});
-  const std::string most = net::SynonymsJson(groups);
+  const std::string most = net::kSynonymList.Json(groups);
   REQUIRE(api.In("PUT", "/c/synonyms", most).status == 200);
   groups[0][0] = "aa";
-  CHECK(api.In("PUT", "/c/synonyms", net::SynonymsJson(groups)).status == 413);
+  CHECK(api.In("PUT", "/c/synonyms", net::kSynonymList.Json(groups)).status == 413);
   for (const char* bad :
        {"{}", R"({"synonyms":["a"]})", R"({"synonyms":[["a",1]]})", R"({"synonyms":[["a"]]})"}) {
     CHECK(ProblemOf(api.In("PUT", "/c/synonyms", bad)) == "422 invalid_collection");
