@@ -94,14 +94,14 @@ constexpr std::string_view kEnvironment =
 std::string ProgramHelp(bool whole) {
   std::string text = "Usage: trifecta [OPTIONS] COMMAND ...";
   if (!whole) {
-    text += "\n";
+    text += "  (--node, -C, --json; see --help for all)\n";
     // A group of commands takes one row, so that the list fits a screen.
     for (const std::string_view name : CommandNames("")) {
       const CommandSpec* const command = FindCommand(name);
       text += command != nullptr ? CommandRow(*command)
                                  : Row(StrCat(name, " COMMAND"), StrJoin(CommandNames(name), ", "));
     }
-    return text + "\nOptions: --node HOST[:PORT], -C COLLECTION, --json; see --help for all.\n";
+    return text;
   }
   text += "\nStore and search words and items in a Trifecta cluster, and manage its nodes:\n\n";
   for (const CommandSpec& command : Commands()) text += CommandRow(command);

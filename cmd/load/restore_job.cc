@@ -132,6 +132,15 @@ class RestoreJob {
                     "Drop it first, or restore other collections with -C."};
         return false;
       }
+      // It may have been turned off, or an earlier restore may have ended before its last step.
+      if (const std::string_view log = net::kQueryLogSetting.In(collection.settings);
+          merge_ && !log.empty() && net::kQueryLogSetting.In(shown->settings).empty() &&
+          !out_.json()) {
+        out_.Warn(
+            StrCat("--merge changes no setting; to log queries as in the backup, run 'trifecta "
+                   "collection set ",
+                   name, " query_log ", log, "'"));
+      }
       words = shown->count;
     } else if (name.empty() && !merge_) {
       client_.Use({});

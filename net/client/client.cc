@@ -125,6 +125,14 @@ bool LacksRelevance(const HttpCall& call, const Problem& problem) {
   return problem.code == "bad_request" && problem.detail.ends_with("expected type or half_life");
 }
 
+// Release 0.3.0 does not tell a scoped token which routes are unknown.
+bool LacksPins(const HttpCall& call, const Problem& problem) {
+  return call.target.substr(0, call.target.find('?')).ends_with("/pins") &&
+         std::ranges::count(call.target, '/') == std::ranges::count(kCollectionsPath, '/') + 2 &&
+         (problem.code == "not_found" ||
+          problem.detail.starts_with("this token is limited to named"));
+}
+
 // Whether this is how release 0.1.0 refuses collections, values and blocks.
 bool IsUnsupported(const HttpCall& call, const Problem& problem) {
   if (problem.code == "not_found") return call.target.starts_with(kCollectionsPath);
@@ -267,8 +275,7 @@ void Client::RecordAnswer(const HttpCall& call, const HttpReply& reply) {
   if (LacksRelevance(call, problem_)) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which has no ranking, clicks or synonyms";
-  } else if (problem_.code == "not_found" &&
-             call.target.substr(0, call.target.find('?')).ends_with("/pins")) {
+  } else if (LacksPins(call, problem_)) {
     problem_.code = "unsupported";
     problem_.detail = "it runs an older release, which has no pins";
   } else if (problem_.detail.starts_with("request body: unknown member") &&

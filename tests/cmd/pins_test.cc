@@ -1,7 +1,9 @@
 // `trifecta pins`, `trifecta misses`, and both features in backups.
 #include "cmd/rules_file.h"
+#include "storage/base/text.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/await.h"
+#include "tests/support/canned_server.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -40,7 +42,7 @@ TEST_CASE("a miss is listed as text, and pins and the log survive a replacement 
   node.Ok({"completion", "words", "--", "-C", "c", "search", "probe"});
   node.Run({"-C", "c", "search", "secret", "--no-log", "--visitor", "a"});
   node.Run({"-C", "c", "search", "X\u009b2J", "--visitor", "b"});
-  REQUIRE(test::Await([&] { return !node.Ok({"-C", "c", "misses"}).empty(); }));
+  REQUIRE(test::Await([&] { return !node.Ok({"-C", "c", "misses"}).empty(); }, test::kPatience));
   CHECK(node.OnTerminal({"-C", "c", "misses"}).output == "x\\xc2\\x9b2j\t1\tnone\r\n");
 
   const std::string backup = node.Ok({"backup", "-"}), contents = node.Contents();
@@ -52,6 +54,17 @@ TEST_CASE("a miss is listed as text, and pins and the log survive a replacement 
   CHECK(node.Ok({"-C", "c", "pins"}) == "gift, 1\n");
   CHECK(node.Ok({"-C", "c", "search", "gif", "--explain"}) == "Sofa\n  pinned\n");
   CHECK(Mentions(node.Ok({"-C", "c", "misses", "--json"}), R"("count":1,"result":"none"})"));
+}
+
+TEST_CASE("a node without pins is reported as an older release, to a scoped token too") {
+  const bool is_scoped = GENERATE(false, true);
+  test::CannedServer node([is_scoped](const test::CannedRequest&) {
+    return is_scoped
+               ? test::Answer(403, R"({"code":"token_out_of_scope",)"
+                                   R"("detail":"this token is limited to named collections"})")
+               : test::Answer(404, R"({"code":"not_found","detail":"no such route"})");
+  });
+  CHECK(Mentions(RunTool({"--node", node.address(), "-C", "c", "pins"}, {}).error, "has no pins"));
 }
 
 }  // namespace

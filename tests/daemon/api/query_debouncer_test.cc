@@ -2,6 +2,7 @@
 
 #include "storage/base/text.h"
 #include "tests/support/catch.h"
+#include "tests/support/sanitizers.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -55,16 +56,18 @@ TEST_CASE_METHOD(Typing, "An address without a token logs 60 queries a minute") 
 
 TEST_CASE_METHOD(
     Typing, "Of a million visitors and queries, at most 20,000 are held and the rest is counted") {
+  constexpr uint64_t kVisitors = test::Seeds(1'000'000);
   size_t most = 0;
-  // Over 100 s, in which nothing is written.
-  for (uint64_t visitor = 0; visitor < 1'000'000; ++visitor) {
+  // Nothing is written meanwhile.
+  for (uint64_t visitor = 0; visitor < kVisitors; ++visitor) {
     now += std::chrono::microseconds(100);
     Type(std::to_string(visitor), visitor);
     most = std::max(most, debouncer.size());
   }
   CHECK(most == 20'000);
   CHECK(debouncer.Take(now += QueryDebouncer::kPause).size() == 10'000);
-  CHECK(debouncer.drops().front() + debouncer.drops().back() == 990'000);
+  CHECK(debouncer.drops().front() + debouncer.drops().back() == kVisitors - 10'000);
+  now += QueryDebouncer::kMinute;
   Type("tv");
   CHECK(After(3'000) == "tv;");
 }
