@@ -13,6 +13,8 @@ namespace {
 // Those that exist and pass the clauses, graded.
 Page PinnedItems(const SearchPlan& plan, std::span<const Lookup> states, const Page& found) {
   const auto& terms = std::get<TermQuery>(plan.query);
+  // Typos are costly to match, and the rank does not depend on them.
+  const bool counts_typos = plan.count != nullptr && found.counts()->cost > 0;
   std::optional<ItemMatcher> matcher;
   Page pinned;
   for (size_t i = 0; i < states.size(); ++i) {
@@ -22,7 +24,7 @@ Page PinnedItems(const SearchPlan& plan, std::span<const Lookup> states, const P
     if (const size_t place = PlaceInPage(found, key); place < found.size()) {
       pinned.AddFrom(found, place);
     } else if (terms.parsed->clauses().Judge({TextOf(key), body})) {
-      if (!matcher) matcher.emplace(terms.parsed.get(), terms.typos.allowed);
+      if (!matcher) matcher.emplace(terms.parsed.get(), counts_typos ? terms.typos.allowed : 0);
       std::vector<MatchMark> marks;
       const Grading grading =
           matcher->Describe(matcher->KeyOf(key, states[i].weight, body), &marks);
