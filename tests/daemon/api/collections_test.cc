@@ -1,7 +1,7 @@
 // Named collections on a single node. tests/daemon/cluster has the same on real clusters.
 #include <string>
 
-#include "net/synonyms_json.h"
+#include "net/rule_list.h"
 #include "tests/daemon/api/api_fixture.h"
 #include "tests/support/signed_key.h"
 
@@ -145,11 +145,11 @@ TEST_CASE("Synonyms are replaced whole up to their limit, and leave no chunks be
     return std::ranges::count(api.Words(kSynonymsLead), kSynonymsLead[0]);
   };
   REQUIRE(api.In("PUT", "/c", R"({"type":"items"})").status == 200);
-  net::SynonymGroups groups(storage::kSynonymBytesMax / 2, {"a", "b"});
-  const std::string most = net::SynonymsJson(groups);
+  net::RuleGroups groups(storage::kRuleBytesMax / 2, {"a", "b"});
+  const std::string most = net::kSynonymList.Json(groups);
   REQUIRE(api.In("PUT", "/c/synonyms", most).status == 200);
   groups[0][0] = "aa";
-  CHECK(api.In("PUT", "/c/synonyms", net::SynonymsJson(groups)).status == 413);
+  CHECK(api.In("PUT", "/c/synonyms", net::kSynonymList.Json(groups)).status == 413);
   for (const char* bad :
        {"{}", R"({"synonyms":["a"]})", R"({"synonyms":[["a",1]]})", R"({"synonyms":[["a"]]})"}) {
     CHECK(ProblemOf(api.In("PUT", "/c/synonyms", bad)) == "422 invalid_collection");
