@@ -66,7 +66,7 @@ Status AddClause(const std::string& value, SearchRequest* to) {
 }
 
 Status AddFacet(const std::string& value, SearchRequest* to) {
-  if (value.empty() || value.find('=') != std::string::npos)
+  if (value.empty() || value == "*" || value.find('=') != std::string::npos)
     return InvalidArgument("expected the name of a tag, such as brand");
   if (std::ranges::count(to->facets, value) == 0) to->facets.push_back(value);
   return ValidateTag(value);
