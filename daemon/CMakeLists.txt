@@ -16,10 +16,17 @@ file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc adm
      api/*.cc algolia/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
-foreach(file status_page.html status_page.css cluster.js search_box.js trifecta-search.js
-             trifecta-search.d.ts)
+# Its modules are joined into one without their imports, so each must follow those that it imports.
+set(page_modules dom.js api.js draft.js draft_controls.js synonyms.js pins.js blocks.js queries.js
+                 record.js collection_page.js cluster.js search_box.js)
+foreach(file status_page.html status_page.css collection_page.html collection_page.css
+             trifecta-search.js trifecta-search.d.ts ${page_modules})
   file(READ api/page/${file} ${file})
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS api/page/${file})
+endforeach()
+foreach(file ${page_modules})
+  string(REGEX REPLACE "\nimport [^;]*;" "" module "${${file}}")
+  string(APPEND page_script "${module}")
 endforeach()
 configure_file(api/page/files.cc.in status_page_files.cc @ONLY)
 add_library(trifecta_daemon STATIC ${daemon_sources}

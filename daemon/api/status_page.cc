@@ -101,9 +101,9 @@ void StatusPage(const ApiContext& context, const net::Request& request, net::Res
                    {"cluster", Escaped(context.cluster)},
                    {"version", Escaped(context.version)},
                    {"style", std::string(kStatusPageStyle)},
-                   {"cluster-script", std::string(kClusterScript)},
+                   {"collection-page", std::string(kCollectionPageHtml)},
                    {"component-script", std::string(kSearchComponentScript)},
-                   {"search-script", std::string(kSearchBoxScript)}};
+                   {"page-script", std::string(kStatusPageScript)}};
   const Status ready = context.readiness->Check();
   const bool locked = context.token != nullptr &&
                       context.token->Judge(request.Header("authorization"), Right::kRead) !=

@@ -9,9 +9,9 @@ inline constexpr std::string_view kSearchComponentPath = "/trifecta-search.js";
 
 extern const std::string_view kStatusPageHtml;  // with {{names}} where status_page.cc puts values
 extern const std::string_view kStatusPageStyle;
-extern const std::string_view kClusterScript;
+extern const std::string_view kStatusPageScript;  // all modules as one
+extern const std::string_view kCollectionPageHtml;
 extern const std::string_view kSearchComponentScript;
-extern const std::string_view kSearchBoxScript;  // uses what the other two define
 extern const std::string_view kSearchComponentTypes;
 
 }  // namespace trifecta::daemon

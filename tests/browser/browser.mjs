@@ -11,7 +11,7 @@ export const output = fileURLToPath(new URL('../../build/browser/', import.meta.
 export const packages = output + 'node_modules/';
 
 // More than anything here ever takes; a busy machine takes its time.
-const PATIENCE_MS = 60_000;
+const PATIENCE_MS = Number(process.env.TRIFECTA_BROWSER_PATIENCE_MS ?? 60_000);
 
 export const DOWN = '\uE015', UP = '\uE013', LEFT = '\uE012', ENTER = '\uE007', ESCAPE = '\uE00C', TAB = '\uE004';
 export const ALT = '\uE00A', CONTROL = '\uE009', BACKSPACE = '\uE003';
@@ -72,7 +72,8 @@ export class Browser {
           'goog:loggingPrefs': { browser: 'WARNING' },
           'goog:chromeOptions': {
             binary: '/usr/bin/chromium',
-            args: ['--headless=new', '--disable-gpu', '--window-size=800,600',
+            args: ['--headless=new', '--disable-gpu', '--window-size=800,600', '--no-proxy-server',
+                   '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost',
                    // It does not start with one as root.
                    ...(process.getuid() === 0 ? ['--no-sandbox'] : [])],
           },
@@ -144,7 +145,7 @@ export class Browser {
   }
   // `clip` is a part of the page: {x, y, width, height, scale}.
   async screenshot(name, clip) {
-    const { data } = await this.command('Page.captureScreenshot', { clip });
+    const { data } = await this.command('Page.captureScreenshot', { clip, captureBeyondViewport: Boolean(clip) });
     writeFileSync(`${output}${name}.png`, data, 'base64');
   }
   close() { return this.call('DELETE', ''); }

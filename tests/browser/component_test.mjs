@@ -628,12 +628,25 @@ test('a controlled React input gets the choice, and clearing its state drops the
   }
 });
 
+test('pinned results are marked, with a label only if the page gives one, and no-log sends log=false', async () => {
+  await call('PUT', 'collections/pinned', { type: 'items', ranking: 'relevance' });
+  await load('collections/pinned/bulk', tools);
+  await call('PUT', 'collections/pinned/pins', { pins: [{ query: 'cordless', ids: ['lamp'] }] });
+  for (const [attributes, shown, log] of [[{}, 'Cordless Lamp', null],
+                                          [{ 'pinned-text': 'Our pick', 'no-log': '' }, 'Cordless Lamp | Our pick', 'false']]) {
+    await open({ url: node + '/api/v1/collections/pinned', key: keyFor('-C', 'pinned'), ...attributes });
+    await find('cord');
+    await browser.shows('[data-pinned]', [shown]);
+    await becomes("new URL(performance.getEntriesByType('resource').at(-1).name).searchParams.get('log')", log);
+  }
+});
+
 test('the served declarations make tsc accept correct uses and reject mistakes', async () => {
   const cwd = await reactProject(`const box = document.querySelector('trifecta-search')!;
     box.source = async query => ({ items: [{ id: query, text: query }] });
     box.addEventListener('trifecta-select', event => event.detail.missing?.join());
     document.addEventListener('trifecta-error', event => event.detail.status?.toFixed());
-    <trifecta-search url="/" limit={5} near="auto" within={9} boost="a:2" miles clicks className="wide" ref={one => one?.close()} />;
+    <trifecta-search url="/" limit={5} near="auto" within={9} boost="a:2" miles clicks no-log pinned-text="Ad" className="wide" ref={one => one?.close()} />;
     // @ts-expect-error
     box.item = null;
     // @ts-expect-error

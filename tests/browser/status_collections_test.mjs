@@ -111,7 +111,7 @@ test('choosing a result shows its other members until the text is edited', async
   await explain('shirts', 'acme');
   await browser.shows('.reasons > :first-child', ['Cost 0.5: “acme” → Acme (word in details +0.5)']);
   await browser.type('#search', DOWN + ENTER);
-  await browser.shows('#chosen dd', ['size=M · <b>', 'Tee', 'Acme TS-100', '{ |   "price": 9 | }']);
+  await browser.shows('#chosen dd', ['Shirt', '0', 'size=M · <b>', 'Tee', 'Acme TS-100', '{ |   "price": 9 | }']);
   assert.deepEqual(await browser.accessibilityFaults(), []);
   await browser.screenshot('status-chosen');
   await browser.type('#search', 's');

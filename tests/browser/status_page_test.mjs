@@ -245,6 +245,25 @@ test("a search points out the partition of the chosen collection's words", async
   }
 });
 
+test('a map that cannot be drawn leaves the verdict, and one with boundaries between names is drawn', async () => {
+  const ringOf = (...begins) => ({ ring_epoch: 1e9, partitions: [undefined, ...begins].map((collection_begin, partition) =>
+    ({ partition, bytes: 1e6, owners: nodes.slice(0, 3), begin: '', collection_begin })) });
+  try {
+    for (const ring of [{ status: 503, detail: 'busy' }, ringOf('unheard of')]) {
+      pretended = { '/api/v1/ring': ring };
+      await browser.visit(`http://127.0.0.1:${proxy.address().port}/some/path/`);
+      await says('#map-error', /^Cannot draw the partition map: /);
+      assert.match(await textOf('#state'), /every word can be read and written/);
+    }
+    pretended = { '/api/v1/ring': ringOf('[products ]', '[products]]', '[products_suggestions] a] b', '[synonyms] x') };
+    await says('#ranges', /^5 partitions/);
+    assert.equal(await textOf('#map-error'), '');
+  } finally {
+    pretended = null;
+  }
+  assert.deepEqual((await browser.complaints()).filter(text => !/ring .* 503 /.test(text)), []);
+});
+
 test('during an upgrade it says why collections are unavailable, and searches the default one', async () => {
   const detail = 'collections need protocol 2; upgrade <b>10.0.0.3:8000</b>';
   try {

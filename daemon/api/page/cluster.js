@@ -1,11 +1,7 @@
 // The state of the cluster: asked for again and again, and put into the page as text, never as HTML.
-'use strict';
+import { Gone, Locked, ask, codeOf, failure, root, token, useToken } from './api.js';
+import { $, make, number, quoted, report, several, write } from './dom.js';
 
-const $ = id => document.getElementById(id);
-
-// Where the API is: the page is served at its root, under whatever path a proxy has for that, with a
-// slash at its end or without.
-const root = location.pathname.replace(/\/?$/, '/');
 for (const link of document.querySelectorAll('footer a')) link.href = root + link.getAttribute('href');
 
 // From one look at the cluster to the next; each is a question to every node.
@@ -17,49 +13,13 @@ const ROWS = 12;
 // Columns into which the words are divided in a picture: no node's drawing has more parts than half.
 const COLUMNS = 1000;
 
-// --- What is asked ---
-
-let token = sessionStorage.getItem('token') || '';
-
-class Locked extends Error {}  // the node wants another token
-class Gone extends Error {}    // it does not answer
-
-// The answer as an object. `signal` may end the request: with an AbortError, which is thrown as it is,
-// or after a time.
-async function ask(path, signal) {
-  const headers = token ? { Authorization: 'Bearer ' + token } : {};
-  const fail = error => {
-    if (error.name === 'AbortError') throw error;
-    if (error.name === 'SyntaxError') throw new Error('the response did not come from a Trifecta node');
-    throw new Gone('the node that serves this page is not responding');
-  };
-  const answer = await fetch(root + path, { headers, signal }).catch(fail);
-  if (answer.status === 401) throw new Locked('invalid token');
-  const body = await answer.json().catch(fail);
-  if (!answer.ok) throw Object.assign(new Error(body.detail || answer.statusText), { code: body.code });
-  return body;
-}
-
 // --- What is shown ---
 
-// Leaves text alone that is right already, so that screen readers do not read it again and a
-// selection stays.
-function write(element, text) {
-  if (element.textContent !== text) element.textContent = text;
-}
-
 // Leaves the same rows in place, so that the focus stays.
-function showRows(body, shown) {
+export function showRows(body, shown) {
   if (shown.length !== body.children.length || shown.some((row, i) => row !== body.children[i])) {
     body.replaceChildren(...shown);
   }
-}
-
-function make(tag, properties, ...children) {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(properties)) element.setAttribute(name, value);
-  element.append(...children);
-  return element;
 }
 
 // A sentence whose 'trifecta ...' are commands to type.
@@ -77,8 +37,6 @@ function size(bytes) {
   return bytes.toFixed(unit && bytes < 100 ? 1 : 0) + ' ' + units[unit];
 }
 
-const number = value => value.toLocaleString('en');
-const several = (count, noun) => `${number(count)} ${noun}${count === 1 ? '' : 's'}`;
 const sum = (list, key) => list.reduce((total, one) => total + one[key], 0);
 
 const AWAY = ['down', 'suspect', 'drained', 'refusing'];
@@ -93,7 +51,7 @@ function showVerdict(health, state, { next = '', spare = '', notes = [] } = {}) 
   const list = $('notes');
   while (list.children.length > notes.length) list.lastChild.remove();
   notes.forEach((note, i) => writeAdvice(list.children[i] || list.appendChild(make('li', {})), note));
-  document.title = (health === 'healthy' ? '' : `(${health}) `) + $('cluster').textContent + ' - Trifecta';
+  document.title = (['healthy', 'scoped'].includes(health) ? '' : `(${health}) `) + $('cluster').textContent + ' - Trifecta';
 }
 
 function showWorks(cluster) {
@@ -224,11 +182,12 @@ const leadOf = collection => collection ? `\x01${collection}\x01w` : '';
 
 // A string that sorts like the partition's first key (storage/base/key.h). Outside the default collection
 // that key is described as "[NAME] text", "[NAME blocks] text", "[catalog] NAME" or "[blocks] text".
+// A boundary between two names may have any characters in place of NAME, as in "[products ]".
 function keyOf({ begin, collection_begin }) {
   if (!collection_begin) return begin;
-  const [, name, blocks, text] = collection_begin.match(/^\[([^\] ]*)( blocks)?\] ?(.*)/s);
+  const [, name, blocks, text = ''] = collection_begin.match(/^\[(.*?)( blocks)?\](?: (.*))?$/s);
   if (blocks) return `\x01${name}\x01b${text}`;
-  return (name === 'catalog' ? '\x02' : name === 'blocks' ? '\x03' : leadOf(name)) + text;
+  return (name === 'catalog' ? '\x02' : name === 'blocks' ? '\x03' : name === 'synonyms' ? '\x04' : leadOf(name)) + text;
 }
 
 function takeRing(ring) {
@@ -304,7 +263,6 @@ function showRanges(cluster) {
 
 const HINT = 'Full bar: stored on this node. Half bar: moving to it. Low bar: the node is unavailable. ' +
   'Point at the top bar, or search, to see one partition.';
-const quoted = text => `\u201c${text}\u201d`;
 
 function textOf(range) {
   const words = range.end === undefined ? range.begin ? `from ${quoted(range.begin)} to the end` : 'all words'
@@ -338,7 +296,7 @@ function point(first, last = first) {
 
 // Shows where the words are that begin so. Ranges are in the order of bytes, which is that of code
 // points.
-function pointTo(text, collection) {
+export function pointTo(text, collection) {
   const prefix = leadOf(collection) + text;
   const pointsOf = text => [...text].map(character => character.codePointAt(0));
   const typed = pointsOf(prefix);
@@ -378,6 +336,7 @@ let cluster = null;     // the last document
 let ringEpoch = null;   // of the ranges that are drawn
 let ringDue = 0;
 let timer = 0;
+export let isScoped = false;  // the token is limited to some collections
 
 // A cluster of 8,192 ranges has a megabyte of them: as they change, they come once in 40 s.
 const RING_MS_PER_RANGE = 5;
@@ -385,9 +344,21 @@ const RING_MS_PER_RANGE = 5;
 async function refreshRing() {
   if (cluster.ring_epoch === ringEpoch || performance.now() < ringDue) return;
   const ring = await ask('api/v1/ring');
+  takeRing(ring);
   ringEpoch = ring.ring_epoch;
   ringDue = performance.now() + RING_MS_PER_RANGE * ring.partitions.length;
-  takeRing(ring);
+}
+
+// The map has its own line for errors, which say nothing about the cluster's health.
+async function refreshMap() {
+  try {
+    await refreshRing();
+    showRanges(cluster);
+    report($('map-error'), '');
+  } catch (error) {
+    $('together').hidden = true;
+    report($('map-error'), failure('cannot draw the partition map', error));
+  }
 }
 
 function showCluster() {
@@ -405,7 +376,6 @@ function showCluster() {
 // the document that the page has.
 function linkDocument() {
   const link = $('document');
-  link.hidden = false;
   if (!token) return;
   URL.revokeObjectURL(link.href);
   const text = JSON.stringify(cluster, null, 2);
@@ -417,7 +387,7 @@ function showFailure(error) {
     showVerdict('locked', 'this cluster requires an access token',
       { notes: token ? ['the node rejected the token'] : [] });
     $('token-form').hidden = false;
-    $('open').hidden = $('document').hidden = true;
+    $('open').hidden = $('document').hidden = $('change-token').hidden = true;
     return;
   }
   const others = (cluster?.nodes || []).filter(node => !node.self && !isAway(node));
@@ -426,22 +396,49 @@ function showFailure(error) {
   showVerdict('unknown', error.message, { next, notes: cluster ? ['the data below may be out of date'] : [] });
 }
 
+// Null for a scoped token. Another request then tells whether the node responds and still accepts it.
+async function readCluster() {
+  const signal = AbortSignal.timeout(PATIENCE_MS);
+  if (isScoped) return ask('api/v1/collections?limit=1', signal).then(() => null);
+  return ask('api/v1/cluster', signal).catch(error => {
+    if (codeOf(error) !== 'token_out_of_scope') throw error;
+    return null;
+  });
+}
+
+function showTokenForm(shown) {
+  const hadFocus = $('token-form').contains(document.activeElement);
+  $('token-form').hidden = !shown;
+  $('change-token').ariaExpanded = String(shown);
+  if (shown || hadFocus) $(shown ? 'token' : 'cluster').focus();
+}
+
 async function refresh() {
   clearTimeout(timer);
+  const sent = token;
   try {
-    cluster = await ask('api/v1/cluster', AbortSignal.timeout(PATIENCE_MS));
-    cluster.nodes.sort((a, b) => a.address.localeCompare(b.address, 'en', { numeric: true }));
-    $('token-form').hidden = true;
+    const status = await readCluster();
+    if (sent !== token) return;
+    cluster = status;
+    isScoped = !cluster;
+    if ($('change-token').ariaExpanded !== 'true') showTokenForm(false);
     $('open').hidden = false;
-    showCluster();
-    linkDocument();
+    $('change-token').hidden = !token;
+    $('whole-cluster').hidden = $('document').hidden = isScoped;
     document.dispatchEvent(new Event('refreshed'));
-    await refreshRing();
-    showRanges(cluster);
+    if (isScoped) {
+      showVerdict('scoped', "this token is limited to some collections, so the cluster's status is not shown");
+    } else {
+      cluster.nodes.sort((a, b) => a.address.localeCompare(b.address, 'en', { numeric: true }));
+      showCluster();
+      linkDocument();
+      await refreshMap();
+    }
   } catch (error) {
+    if (sent !== token) return;
     showFailure(error);
   }
-  const busy = cluster?.health !== 'healthy' || cluster.operation;
+  const busy = !isScoped && (cluster?.health !== 'healthy' || cluster.operation);
   clearTimeout(timer);
   timer = setTimeout(() => { if (!document.hidden) refresh(); }, busy ? BUSY_MS : CALM_MS);
 }
@@ -450,13 +447,15 @@ document.addEventListener('visibilitychange', () => { if (!document.hidden) refr
 $('all-nodes').addEventListener('click', () => {
   unfolded = !unfolded;
   showNodes(cluster.nodes);
-  showRanges(cluster);
+  refreshMap();
 });
+$('change-token').addEventListener('click', () => showTokenForm($('token-form').hidden));
 $('token-form').addEventListener('submit', event => {
   event.preventDefault();
-  token = $('token').value.trim();
+  useToken($('token').value.trim());
   $('token').value = '';
-  sessionStorage.setItem('token', token);
+  $('change-token').ariaExpanded = 'false';
+  isScoped = false;
   refresh();
 });
 refresh();

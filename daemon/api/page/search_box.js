@@ -1,5 +1,8 @@
 // The list of collections, and two <trifecta-search> elements: the collection chooser and the search box.
-'use strict';
+import { ask, credentials, pathOf, root } from './api.js';
+import { isScoped, pointTo, showRows } from './cluster.js';
+import { CollectionPage } from './collection_page.js';
+import { $, make, number, quoted, several, write } from './dom.js';
 
 // --- Collections ---
 
@@ -13,15 +16,15 @@ let halfLife = '';       // likewise
 let sizing = null;       // the request for its size, while one is in progress
 
 const chooser = $('collection').parentElement, box = $('search').parentElement;
+const collectionPage = new CollectionPage(tryQuery);
 const typedName = () => $('collection').value.trim().toLowerCase();
 
 // The name is checked here because the browser would resolve ".." to the default collection's routes.
 const hasValidName = () => !collection || NAME.test(collection);
 
-const pathOf = name => name ? 'api/v1/collections/' + name : 'api/v1';
-
 function collectionPath() {
   if (!hasValidName()) throw new Error(NAME_RULE);
+  if (isScoped && !collection) throw new Error('choose a collection');
   return pathOf(collection);
 }
 
@@ -34,7 +37,7 @@ const messageOf = error => error.code === 'not_found'
 async function listCollections(_, signal) {
   const prefix = typedName();
   if (prefix && !NAME.test(prefix)) return { items: [], message: NAME_RULE };
-  const items = prefix ? [] : [{ id: '', text: $('collection').placeholder }];
+  const items = prefix || isScoped ? [] : [{ id: '', text: $('collection').placeholder }];
   try {
     const { collections, next } = await ask(`api/v1/collections?limit=${NAMES_LISTED}&q=${prefix}`, signal);
     items.push(...collections.map(({ name, type }) => ({ id: name, text: name, type })));
@@ -48,7 +51,8 @@ async function showSize() {
   sizing?.abort();
   const request = sizing = new AbortController();
   try {
-    const { count, type, half_life } = await inspect(collectionPath(), request.signal);
+    const described = await inspect(collectionPath(), request.signal), { count, type, half_life } = described;
+    collectionPage.show(collection ? described : null);
     halfLife = half_life;
     showCount(collection, number(count));
     write($('collection-size'),
@@ -60,6 +64,7 @@ async function showSize() {
     }
   } catch (error) {
     if (error.name !== 'AbortError') write($('collection-size'), messageOf(error));
+    if (['collection_not_found', 'token_out_of_scope'].includes(error.code)) collectionPage.show(null);
   }
   if (sizing === request) sizing = null;
 }
@@ -74,7 +79,8 @@ function useCollection() {
     (collection ? '#' + new URLSearchParams({ collection }) : ''));
   write($('collection-size'), '');
   write($('found'), '');
-  showChosen();
+  collectionPage.clearChoice();
+  collectionPage.show(null);
   aimSearchBox();
   showSize();
   box.search();
@@ -96,18 +102,21 @@ let catalogRows = new Map();  // by name
 let catalogDue = 0;
 let listing = null;  // the requests for the page
 
-function catalogRow({ name, type, ranking = 'weight', language, half_life, clicks }) {
+function catalogRow({ name, type, ranking = 'weight', language, half_life, clicks, query_log }) {
   let row = catalogRows.get(name);
   if (!row) {
     const link = make('a', { href: '#' + new URLSearchParams({ collection: name }) }, name || $('collection').placeholder);
-    link.addEventListener('click', () => setTimeout(() => box.focus()));  // following the link resets the focus
+    link.addEventListener('click', () => setTimeout(() => {  // following the link resets the focus
+      followUrl();
+      box.focus();
+    }));
     row = make('tr', { role: 'row' }, make('th', { role: 'rowheader', scope: 'row' }, link),
       ...['type', 'number', 'settings'].map(kind => make('td', { role: 'cell', class: kind })));
   }
   write(row.querySelector('.type'), type);
   write(row.querySelector('.settings'), type !== 'items' ? ''
     : [`ranking by ${ranking}`, language && `language ${language}`, half_life && `half-life ${half_life}`,
-       clicks && 'clicks on'].filter(Boolean).join(', '));
+       clicks && 'clicks on', query_log && `queries logged in ${query_log}`].filter(Boolean).join(', '));
   return row;
 }
 
@@ -123,7 +132,7 @@ async function showCatalog() {
     `api/v1/collections?limit=${NAMES_LISTED}&after=${after}`, signal).catch(error => ({ problem: messageOf(error) }));
   if (signal.aborted) return;
   if (problem) catalogDue = 0;
-  if (!after) collections.unshift({ name: '', type: 'words' });
+  if (!after && !isScoped) collections.unshift({ name: '', type: 'words' });
   catalogRows = new Map(collections.map(one => [one.name, catalogRow(one)]));
   showRows($('collections'), [...catalogRows.values()]);
   nextCursor = next;
@@ -169,34 +178,38 @@ function relevanceReasons({ cost, exact_cost = cost, exact_name, exact_code, ter
           ...terms.length ? [`Cost ${exact_cost}: ${matches.join(', ')}`] : [], score + named];
 }
 
-function explanationOf({ explain, tier, weight = 0 }) {
+function explanationOf({ explain, tier, pinned, weight = 0 }) {
   // A node of an older release reports no tier.
   const match = tier === undefined ? '' : `Match: ${holdsItems ? several(tier, 'typo') : WORD_MATCHES[tier]}. `;
-  const reasons = explain ? relevanceReasons(explain, weight) : [`${match}Weight ${number(weight)}`];
+  const reasons = pinned ? ['A pin puts it here, whatever its score']
+    : explain ? relevanceReasons(explain, weight) : [`${match}Weight ${number(weight)}`];
   return make('span', { class: 'reasons' }, ...reasons.map(reason => make('span', {}, reason)));
 }
 
-const orderOf = ({ explain }) => 'Sorted by ' + (explain ? 'exact name, lower cost, higher score, shorter text, then id'
+const orderOf = ({ explain, pinned }) => (pinned ? 'Sorted by pins, ' : 'Sorted by ') + (
+  explain || pinned ? 'exact name, lower cost, higher score, shorter text, then id'
   : holdsItems ? 'fewer typos, higher weight, shorter text, then id' : 'closer match, higher weight, then byte order');
 
 // --- Words and items ---
 
 let counting = null;  // the request for the number of matching words
 let listed = 0;       // results of the last search
+let lastQuery = '';   // a choice replaces it in the input
 
 function aimSearchBox() {
-  box.headers = token ? { Authorization: 'Bearer ' + token } : {};
-  const url = hasValidName() ? root + collectionPath() + ($('explain').checked ? '?explain=true' : '') : '';
+  box.headers = credentials();
+  $('search-form').hidden = isScoped && !collection;
+  $('collection').placeholder = isScoped ? '' : '(default)';
+  const url = hasValidName() ? root + pathOf(collection) + ($('explain').checked ? '?explain=true' : '') : '';
   if (box.getAttribute('url') !== url) box.setAttribute('url', url);
 }
 
-// Lists what the chosen word or item has besides its text.
-function showChosen({ tags = [], aliases = [], details, location, value } = {}) {
-  const rows = Object.entries({ Tags: tags.join(' \u00b7 '), Aliases: aliases.join(' \u00b7 '), Details: details,
-                                Location: location && `${location.lat}, ${location.lon}`,
-                                Value: JSON.stringify(value, null, 2) }).filter(([, text]) => text);
-  $('chosen').replaceChildren(...rows.flatMap(([name, text]) => [make('dt', {}, name), make('dd', {}, text)]));
-  $('chosen').hidden = !rows.length;
+function tryQuery(query) {
+  $('search').value = query;
+  $('search-form').scrollIntoView({ block: 'nearest' });
+  box.focus();
+  $('search').dispatchEvent(new Event('input'));
+  if (box.item) box.search();  // the chosen item's own text is no edit
 }
 
 // Shows how many words begin with the text, and their partitions. Items are partitioned by id, so
@@ -205,7 +218,7 @@ async function describeSearch() {
   counting?.abort();
   const { signal } = counting = new AbortController(), text = $('search').value;
   const id = box.item?.text === text ? box.item.id : '';
-  if (!id) showChosen();
+  if (!id) collectionPage.clearChoice();
   pointTo(holdsItems ? id : text, collection);
   if (holdsItems || !text) return write($('found'), holdsItems && id ? `id ${id}` : '');
   try {
@@ -216,6 +229,7 @@ async function describeSearch() {
   }
 }
 
+box.setAttribute('pinned-text', 'Pinned');
 const searchNode = box.source;
 box.source = async (query, signal) => {
   const { items } = await searchNode(query, signal);
@@ -231,6 +245,7 @@ $('explain').addEventListener('change', () => {
 });
 box.addEventListener('trifecta-results', ({ detail }) => {
   listed = detail.items.length;
+  lastQuery = detail.query;
   describeSearch();
 });
 box.addEventListener('trifecta-error', event => {
@@ -239,7 +254,7 @@ box.addEventListener('trifecta-error', event => {
   listed = 0;
   describeSearch();
 });
-box.addEventListener('trifecta-select', ({ detail }) => showChosen(detail));
+box.addEventListener('trifecta-select', ({ detail }) => collectionPage.choose(detail, lastQuery));
 box.addEventListener('change', describeSearch);
 $('search-form').addEventListener('submit', event => {
   event.preventDefault();
@@ -261,8 +276,11 @@ function refreshed() {
   if (performance.now() >= catalogDue) showCatalog();
 }
 document.addEventListener('refreshed', refreshed);
+$('token-form').addEventListener('submit', () => {
+  cursors.length = 1;
+  catalogDue = 0;
+});
 window.addEventListener('hashchange', followUrl);
 $('collection-form').hidden = $('explain-label').hidden = false;
 aimSearchBox();
 followUrl();
-if (cluster) refreshed();  // the first refresh may finish before this script runs

@@ -10,6 +10,8 @@ export interface Item {
   value?: unknown;
   details?: string;
   location?: { lat: number; lon: number };
+  /** Whether a pin has put it first. */
+  pinned?: boolean;
   /** From `near`, in meters. */
   distance?: number;
   /** The text or an alias in pieces; those at odd indexes matched. */
@@ -75,9 +77,9 @@ export interface TrifectaSearchElement extends HTMLElement {
 export type TrifectaSearchProps = Partial<
   Record<'url' | 'search-key' | 'tags' | 'label' | 'placeholder' | 'name' | 'trigger', string> &
   Record<'detail' | 'image' | 'href' | 'near' | 'boost', string> &
-  Record<`${'no-results' | 'error' | 'count' | 'missing' | 'required'}-text`, string> &
+  Record<`${'no-results' | 'error' | 'count' | 'missing' | 'pinned' | 'required'}-text`, string> &
   Record<'limit' | 'min-length' | 'within', number | `${number}`> &
-  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles', boolean> &
+  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log', boolean> &
   Pick<TrifectaSearchElement, 'headers' | 'source' | 'describe'> &
   { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void }
 >;

@@ -51,6 +51,7 @@
       font-size: .875em; }
     trifecta-search :where(.trifecta-alias, .trifecta-detail, .trifecta-excerpt,
       .trifecta-missing):where(:not([aria-selected=true] *)) { opacity: .75; }
+    trifecta-search :where(.trifecta-pinned) { margin-inline-end: auto; font-size: .875em; }
     trifecta-search :where(.trifecta-message) { padding: .45em .6em; overflow-wrap: anywhere; }
     trifecta-search :where(.trifecta-status) { position: absolute; width: 1px; height: 1px; overflow: hidden;
       clip-path: inset(50%); white-space: nowrap; }`;
@@ -428,6 +429,7 @@
       for (const [name, value] of Object.entries({ fold: 'true', typos: 'auto', weights: 'true', values: 'true' })) {
         if (!parameters.has(name)) parameters.set(name, value);
       }
+      if (this.hasAttribute('no-log')) parameters.set('log', 'false');
       if (limit) parameters.set('limit', limit);
       for (const tag of listIn(this, 'tags')) parameters.append('tag', tag);
       for (const boost of listIn(this, 'boost')) parameters.append('boost', boost);
@@ -620,6 +622,9 @@
         element('span', { class: 'trifecta-text', dir: 'auto' }, ...highlighted(item)));
       const image = this.getAttribute('image'), detail = this.describe(item, this.#items);
       if (image) option.prepend(thumbnail(image, item));
+      const pinnedText = item.pinned && this.getAttribute('pinned-text');
+      option.toggleAttribute('data-pinned', Boolean(item.pinned));
+      if (pinnedText) option.append(element('span', { class: 'trifecta-pinned' }, pinnedText));
       if (detail) option.append(element('span', { class: 'trifecta-detail', dir: 'auto' }, detail));
       if (item.matched_details) {
         const pieces = marked(excerpt(item.matched_details));

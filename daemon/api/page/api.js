@@ -1,0 +1,92 @@
+// Requests to the node that serves the page, with the token that was entered.
+
+/**
+ * @typedef {object} Collection A named collection, as the node describes it.
+ * @property {string} name
+ * @property {'words' | 'items'} type
+ * @property {string} [ranking]
+ * @property {string} [query_log]
+ */
+
+// A change of settings waits for all nodes, which takes seconds.
+const REQUEST_MS = 20_000;
+
+// The page is served at the API's root, under whatever path a proxy has for that, with or without a final slash.
+export const root = location.pathname.replace(/\/?$/, '/');
+
+/** @param {string} name Empty for the default collection. */
+export const pathOf = name => name ? 'api/v1/collections/' + name : 'api/v1';
+
+export let token = sessionStorage.getItem('token') ?? '';
+
+/** @param {string} entered */
+export function useToken(entered) {
+  token = entered;
+  sessionStorage.setItem('token', token);
+}
+
+/** @returns {Record<string, string>} */
+export const credentials = () => token ? { Authorization: 'Bearer ' + token } : {};
+
+export class Locked extends Error {}  // the node wants another token
+export class Gone extends Error {}    // it does not respond
+
+/**
+ * The code of the node's error response, if there was one.
+ * @param {unknown} error
+ * @returns {string | undefined}
+ */
+export const codeOf = error => Object(error).code;
+
+/**
+ * @param {Error} error
+ * @returns {never}
+ */
+function failRequest(error) {
+  if (error.name === 'AbortError') throw error;
+  if (error.name === 'SyntaxError') throw new Error('the response did not come from a Trifecta node');
+  throw new Gone('the node that serves this page is not responding');
+}
+
+/**
+ * Resolves with a successful response, and throws any other with the members of its body.
+ * @param {string} path
+ * @param {RequestInit} options
+ */
+export async function send(path, { headers, signal = AbortSignal.timeout(REQUEST_MS), ...options } = {}) {
+  // Under the page's own referrer policy, a browser may send a write with "Origin: null", which nodes refuse.
+  const response = await fetch(root + path,
+    { ...options, signal, headers: { ...credentials(), ...headers }, referrerPolicy: 'same-origin' }).catch(failRequest);
+  if (response.ok) return response;
+  if (response.status === 401) throw new Locked('invalid token');
+  const { detail, code, blocked } = await response.json().catch(failRequest);
+  throw Object.assign(new Error(detail || response.statusText), { code, blocked });
+}
+
+/**
+ * Reads a JSON document.
+ * @param {string} path
+ * @param {AbortSignal} [signal] Its AbortError is thrown as it is.
+ */
+export const ask = async (path, signal) => (await send(path, { signal })).json().catch(failRequest);
+
+/**
+ * Writes a JSON document, and resolves with the response's.
+ * @param {string} method
+ * @param {string} path
+ * @param {unknown} body
+ */
+export async function change(method, path, body) {
+  const response = await send(path, { method, body: JSON.stringify(body), headers: { 'Content-Type': 'application/json' } });
+  return response.json().catch(failRequest);
+}
+
+/**
+ * An error that reads "what failed: cause; remedy".
+ * @param {string} what
+ * @param {unknown} cause
+ */
+export function failure(what, cause) {
+  const remedy = codeOf(cause) === 'read_only_token' ? '; use Change token to enter one that may write' : '';
+  return new Error(`${what}: ${Object(cause).message}${remedy}`);
+}
