@@ -139,20 +139,17 @@ Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
     std::vector<storage::SortKey> found;
     for (const auto& [word, state] : words_) {
       const storage::SortKey one = ranker.KeyOf(word, state);
-      if (!state.tombstone && one.matches() && after.Precedes(one)) found.push_back(one);
+      if (!state.tombstone && one.matches()) found.push_back(one);
     }
     if (ranker.timed_out()) return storage::Deadline::Exceeded();
     std::ranges::sort(found, storage::ComesFirst);
-    found.resize(std::min(found.size(), plan.limit));
-    for (const storage::SortKey& one : found) page->Add({one.key, words_.find(one.key)->second});
-    if (plan.count == nullptr) return Status::Ok();
     Page all;
-    for (const auto& [word, state] : words_) {
-      if (!state.tombstone && ranker.KeyOf(word, state).matches()) all.Add({word, state});
+    for (const storage::SortKey& one : found) {
+      const bool is_shown = page->size() < plan.limit && after.Precedes(one);
+      if (is_shown) page->Add({one.key, words_.find(one.key)->second});
+      if (plan.count != nullptr) all.Add({one.key, words_.find(one.key)->second});
     }
-    all.Sort([&](const Entry& a, const Entry& b) {
-      return storage::ComesFirst(ranker.KeyOf(a.word, a), ranker.KeyOf(b.word, b));
-    });
+    if (plan.count == nullptr) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(storage::GradePage(plan, all.size(), &all));
     page->set_counts(std::make_shared<storage::TagCounts>(
         storage::CountPage(plan.After({}, all.size() + 1), all)));
