@@ -2,6 +2,7 @@
 #include "cmd/cli/command.h"
 #include "cmd/rules_file.h"
 #include "storage/base/text.h"
+#include "storage/search/pins.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -27,6 +28,30 @@ int FailAtRuleLine(Context& context, const net::RuleList& list, std::string_view
   return context.FailCall();
 }
 
+// Such pins are stored all the same, since the items may be loaded later.
+void DoubtIdlePins(net::Client& client, const net::RuleGroups& groups, RuleSource* source) {
+  constexpr size_t kLookupsMax = 200;
+  const auto pins = storage::Pins::Compile(groups);
+  size_t lookups = 0;
+  for (size_t i = 0; pins.ok() && i < groups.size(); ++i) {
+    const std::vector<std::string>& group = (*pins)->groups()[i];
+    const std::string place =
+        source->numbers.empty() ? StrCat("pin ", i + 1) : StrCat("line ", source->numbers[i]);
+    if ((*pins)->For(group[0]).data() != &group[1])
+      source->doubts.push_back(StrCat(place, ": an earlier pin applies to '", group[0],
+                                      "'; join the two, or move this one up"));
+    for (size_t id = 1; id < group.size() && lookups++ < kLookupsMax; ++id) {
+      const Result<net::WordLookup> item = client.Get(group[id]);
+      if (!item.ok()) {
+        lookups = kLookupsMax;
+      } else if (!item->found) {
+        source->doubts.push_back(
+            StrCat(place, ": the item '", group[id], "' is absent or blocked"));
+      }
+    }
+  }
+}
+
 int LoadRules(Context& context, const net::RuleList& list, const std::string& name,
               const std::string& path) {
   Output& out = context.out();
@@ -40,10 +65,11 @@ int LoadRules(Context& context, const net::RuleList& list, const std::string& na
   }
   if (!context.client().ReplaceRules(name, list, *groups).ok())
     return FailAtRuleLine(context, list, (*input)->name(), lines.numbers);
+  const bool has_pins = list == net::kPinList;
+  if (has_pins) DoubtIdlePins(context.client(), *groups, &lines);
   for (const std::string& doubt : lines.doubts)
     out.Warn(Escaped(StrCat((*input)->name(), ": ", doubt)));
   if (out.json()) return PrintRules(out, list, *groups);
-  const bool has_pins = list == net::kPinList;
   out.Note(StrCat("collection '", name, "' has ", Thousands(groups->size()),
                   has_pins ? " pin" : " group", groups->size() == 1 ? "" : "s",
                   has_pins ? "" : " of synonyms"));

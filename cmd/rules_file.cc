@@ -231,7 +231,12 @@ class RuleTable {
 
   Status Add(std::string_view line, std::string* doubt) {
     Result<RuleRow> row = RuleRowOf(line, separators_[0]);
-    if (!row.ok() || row->members.empty()) return row.status();
+    if (!row.ok()) return row.status();
+    if (row->members.empty()) {
+      if (has_pins_ && !CheckRuleComment(*row, separators_[0]).ok())
+        *doubt = "skipped as a comment; if '#' begins the query, quote it";
+      return Status::Ok();
+    }
     if (!IsValidUtf8(row->text)) return InvalidArgument("not valid UTF-8; save the file as UTF-8");
     TRIFECTA_RETURN_IF_ERROR(CheckRuleComment(*row, separators_[0]));
     if (has_pins_) return AddPin(*row, doubt);

@@ -28,6 +28,17 @@ TEST_CASE("pins are read as they are printed, from a spreadsheet and from JSON")
   }
 }
 
+TEST_CASE("a line of pins that has no effect is named") {
+  LiveNode node;
+  node.Ok({"-C", "c", "load", "--items"}, R"({"id":"1","text":"Sofa"})");
+  const ToolResult ran =
+      node.Run({"-C", "c", "pins", "-"}, {.input = "gift box,1\nGift,1\n#2 pencil,1\ntv,9\n"});
+  CHECK(ran.status == 0);
+  CHECK_FALSE(Mentions(ran.error, "line 1"));
+  for (const char* warning : {"line 2: an earlier pin", "line 3: skipped", "line 4: the item '9'"})
+    CHECK(Mentions(ran.error, warning));
+}
+
 TEST_CASE("a miss is listed as text, and pins and the log survive a replacement and a restore") {
   LiveNode node;
   node.Ok({"collection", "create", "c", "--type", "items", "--ranking", "relevance"});

@@ -40,7 +40,7 @@ daemon: $store storage/check net net/tls net/http net/client net/peer daemon/con
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client
 cmd/load: storage/base net net/table net/client cmd/cli cmd/backup
-cmd: storage/base storage/check net net/table net/client cmd/cli cmd/backup cmd/load daemon/upgrade
+cmd: storage/base storage/search storage/check net net/table net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 
 # "FILE FOLDER INCLUDED-FOLDER" of each include of ours, held against the table.

@@ -54,7 +54,7 @@ export class QueriesPanel {
       $('query-lists').hidden = false;
       $('more-queries').hidden = top.items.length <= QUERIES_SHOWN;
       write($('more-queries'), this.#limit === QUERIES_SHOWN ? 'Show more' : 'Show fewer');
-      report($('log-state'), `Logged in ${log}. The numbers count visitors. Choose a query to try it.`);
+      report($('log-state'), `Logged in ${log}. A visitor counts once a minute. Choose a query to try it.`);
     } catch (error) {
       if (read !== this.#reads) return;
       const cause = codeOf(error) === 'token_out_of_scope' ? 'this token has no access to it; ask for one that may read it'
