@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <exception>
 #include <functional>
+#include <system_error>
 #include <utility>
 
 #include "daemon/api/routes.h"
@@ -74,8 +75,16 @@ void QueryNote::SetScope(const SearchRequest& search, const Scope& scope) {
   query.text = search.text;
 }
 
+void QueryLog::Start() {
+  const MutexLock lock(&mutex_);
+  is_started_ = true;
+}
+
 void QueryLog::Stop() {
   is_stopping_ = true;
+  MutexLock lock(&mutex_);
+  is_started_ = false;
+  lock.Unlock();
   alarm_.Stop();
 }
 
@@ -93,8 +102,14 @@ void QueryLog::Observe(QueryNote note, const SearchResult& result) {
 
 void QueryLog::ScheduleFlush() {
   constexpr replication::Millis kPeriod = 500;
-  if (debouncer_.size() > 0 && !std::exchange(is_scheduled_, true))
-    alarm_.Set(NowMillis() + kPeriod);
+  if (!is_started_ || is_scheduled_ || debouncer_.size() == 0) return;
+  try {
+    alarm_.Start();  // a node without logs needs no thread for them
+  } catch (const std::system_error&) {
+    return;  // the next query tries again
+  }
+  is_scheduled_ = true;
+  alarm_.Set(NowMillis() + kPeriod);
 }
 
 void QueryLog::Flush() {

@@ -35,7 +35,7 @@ class QueryLog {
       : context_(*context), clock_(*clock) {}
 
   // Between the two, Flush is called in the background. The context must have its coordinator.
-  void Start() { alarm_.Start(); }
+  void Start();
   void Stop();
 
   // For a search that has succeeded.
@@ -56,6 +56,7 @@ class QueryLog {
   std::atomic<bool> is_stopping_ = false;
   mutable Mutex mutex_;
   QueryDebouncer debouncer_ TRIFECTA_GUARDED_BY(mutex_);
+  bool is_started_ TRIFECTA_GUARDED_BY(mutex_) = false;
   bool is_scheduled_ TRIFECTA_GUARDED_BY(mutex_) = false;
   Alarm alarm_{[this] { Flush(); }};  // last, so that its thread exits first
 };
