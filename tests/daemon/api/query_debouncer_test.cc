@@ -12,9 +12,9 @@ struct Typing {
     debouncer.Note({visitor, true, now, 0, "log", std::move(text)}, now);
   }
   // A repeat is followed by "*".
-  std::string After(int milliseconds) {
+  std::string After(int pause_ms) {
     std::string texts;
-    for (const SettledQuery& query : debouncer.Take(now += std::chrono::milliseconds(milliseconds)))
+    for (const SettledQuery& query : debouncer.Take(now += std::chrono::milliseconds(pause_ms)))
       StrAppend(&texts, query.text, query.is_repeat ? "*" : ";");
     return texts;
   }
