@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "storage/base/bisect.h"
 #include "storage/base/crc32c.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -11,21 +12,6 @@
 
 namespace trifecta::storage {
 namespace {
-
-// The first number below `count` for which `is_before` is false, or `count`.
-template <typename IsBefore>
-uint32_t FirstNotBefore(uint32_t count, const IsBefore& is_before) {
-  uint32_t first = 0;
-  while (first < count) {
-    const uint32_t middle = first + (count - first) / 2;
-    if (is_before(middle)) {
-      first = middle + 1;
-    } else {
-      count = middle;
-    }
-  }
-  return first;
-}
 
 // Where the block of a row begins and ends.
 std::pair<uint64_t, uint64_t> BlockOf(const SegmentPart& part, uint32_t rank) {

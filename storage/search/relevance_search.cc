@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <span>
 
+#include "storage/base/bisect.h"
+
 namespace trifecta::storage {
 namespace {
 
@@ -69,15 +71,9 @@ SortKey RelevanceSearch::BoundFrom(SortKey row) const {
 Grade RelevanceSearch::GradeNeeded(const SortKey& row, const Lift& lift) const {
   const unsigned level = LevelIn(limit_);
   if (level > level_max_) return Grade{level_max_};
-  unsigned first = 0;
-  for (unsigned end = kDoublingsMax + 1; first < end;) {
-    const unsigned middle = (first + end) / 2;
-    if (ComesFirst(KeyOf(row, {level, middle}, lift), limit_)) {
-      end = middle;
-    } else {
-      first = middle + 1;
-    }
-  }
+  const unsigned first = FirstNotBefore(kDoublingsMax + 1, [&](unsigned doublings) {
+    return !ComesFirst(KeyOf(row, {level, doublings}, lift), limit_);
+  });
   if (first <= kDoublingsMax) return {level, first};
   return level == 0 ? RelevanceScan::kUnreachable : Grade{level - 1};
 }
