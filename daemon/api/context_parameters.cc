@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cmath>
 #include <cstdint>
+#include <memory>
+#include <utility>
 
 #include "storage/base/text.h"
 
@@ -61,14 +63,20 @@ Status AddBoost(const std::string& value, SearchRequest* to) {
 
 template <Clause::Kind kKind>
 Status AddClause(const std::string& value, SearchRequest* to) {
-  to->clauses.push_back({kKind, {value}});
+  // Exclusions share a clause, so that a scan probes them at once.
+  if (kKind == Clause::kAnyTag || to->clauses.empty() || to->clauses.back().kind != kKind)
+    to->clauses.push_back({kKind});
+  to->clauses.back().strings.push_back(value);
   return kKind == Clause::kNoId ? ValidateItemId(value) : ValidateTag(value);
 }
 
 Status AddFacet(const std::string& value, SearchRequest* to) {
   if (value.empty() || value == "*" || value.find('=') != std::string::npos)
     return InvalidArgument("expected the name of a tag, such as brand");
-  if (std::ranges::count(to->facets, value) == 0) to->facets.push_back(value);
+  if (to->count == nullptr) to->count = std::make_shared<storage::CountRequest>();
+  std::vector<std::string>& prefixes = to->count->prefixes;
+  if (std::string prefix = value + '='; std::ranges::count(prefixes, prefix) == 0)
+    prefixes.push_back(std::move(prefix));
   return ValidateTag(value);
 }
 

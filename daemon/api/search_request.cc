@@ -124,7 +124,7 @@ Status CompileForWords(const SearchRequest& request, storage::SearchPlan* plan) 
     return {StatusCode::kWrongCollectionType,
             "tag: this collection has words, and words have no tags"};
   }
-  if (!request.clauses.empty() || !request.facets.empty())
+  if (!request.clauses.empty() || (request.count != nullptr && !request.count->prefixes.empty()))
     return InvalidArgument(
         "near, within, boost, and_tag, not_tag, not_id and facet apply to items, and this "
         "collection has words");
@@ -224,10 +224,6 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
                                   kTagParametersMax));
   }
   search.key_tags = request.grant->tags;
-  if (search.facets.empty()) return search;
-  auto count = std::make_shared<storage::CountRequest>();
-  for (const std::string& name : search.facets) count->prefixes.push_back(name + '=');
-  search.count = std::move(count);
   return search;
 }
 

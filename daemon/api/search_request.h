@@ -39,10 +39,9 @@ struct SearchRequest {
   bool may_be_logged = true;
   std::string visitor;
   std::vector<std::string> tags, key_tags;
-  std::vector<storage::Clause> clauses;                  // beyond those
-  std::vector<std::string> facets;                       // distinct names of tags
-  std::shared_ptr<const storage::CountRequest> count{};  // may be null
-  std::shared_ptr<storage::WorkBudget> budget{};         // may be null
+  std::vector<storage::Clause> clauses;            // beyond those
+  std::shared_ptr<storage::CountRequest> count{};  // may be null
+  std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;
 
   bool is_ranked() const {
