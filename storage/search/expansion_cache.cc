@@ -17,15 +17,12 @@ size_t Expansion::bytes() const {
   return sum;
 }
 
-ExpansionCache::Shard& ExpansionCache::ShardOf(std::string_view key) {
-  return shards_[HashBytes(key) % kShards];
-}
-
 ExpansionPtr ExpansionCache::Find(std::string_view key) {
-  Shard& shard = ShardOf(key);
+  const uint64_t hash = HashBytes(key);
+  Shard& shard = shards_[hash % kShards];
   const MutexLock lock(&shard.mutex);
-  const auto found = shard.by_key.find(key);
-  if (found == shard.by_key.end()) return nullptr;
+  const auto found = shard.by_hash.find(hash);
+  if (found == shard.by_hash.end() || found->second->key != key) return nullptr;
   shard.by_use.splice(shard.by_use.begin(), shard.by_use, found->second);
   return found->second->expansion;
 }
@@ -65,17 +62,18 @@ void ExpansionCache::Keep(std::string_view key, ExpansionPtr expansion) {
   if (bytes > entry_bytes_max()) return;
   bytes += kNodeBytes;
   std::list<Cached> evicted;  // freed without the lock
-  Shard& shard = ShardOf(key);
+  const uint64_t hash = HashBytes(key);
+  Shard& shard = shards_[hash % kShards];
   const MutexLock lock(&shard.mutex);
   const auto evict = [&](std::list<Cached>::iterator one) {
     shard.mutex.AssertHeld();
     shard.bytes -= one->bytes;
-    shard.by_key.erase(one->key);
+    shard.by_hash.erase(one->hash);
     evicted.splice(evicted.end(), shard.by_use, one);
   };
-  if (const auto old = shard.by_key.find(key); old != shard.by_key.end()) evict(old->second);
-  shard.by_use.push_front({std::string(key), std::move(expansion), bytes});
-  shard.by_key.emplace(shard.by_use.front().key, shard.by_use.begin());
+  if (const auto old = shard.by_hash.find(hash); old != shard.by_hash.end()) evict(old->second);
+  shard.by_use.push_front({std::string(key), std::move(expansion), bytes, hash});
+  shard.by_hash.emplace(hash, shard.by_use.begin());
   for (shard.bytes += bytes; shard.bytes > shard_bytes_;) evict(std::prev(shard.by_use.end()));
 }
 

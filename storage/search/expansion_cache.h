@@ -71,16 +71,15 @@ class ExpansionCache {
     std::string key;
     ExpansionPtr expansion;
     size_t bytes;
+    uint64_t hash;  // of the key
   };
   struct alignas(64) Shard {
     Mutex mutex;
     std::list<Cached> by_use TRIFECTA_GUARDED_BY(mutex);  // the latest first
-    std::unordered_map<std::string_view, std::list<Cached>::iterator> by_key
-        TRIFECTA_GUARDED_BY(mutex);
+    // Keys with the same hash evict each other.
+    std::unordered_map<uint64_t, std::list<Cached>::iterator> by_hash TRIFECTA_GUARDED_BY(mutex);
     size_t bytes TRIFECTA_GUARDED_BY(mutex) = 0;
   };
-
-  Shard& ShardOf(std::string_view key);
 
   const size_t shard_bytes_;
   std::array<Shard, kShards> shards_;
