@@ -6,6 +6,7 @@
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
+#include "storage/base/word_head.h"
 #include "storage/match/fold_table.h"
 
 namespace trifecta::storage {
@@ -47,7 +48,8 @@ Result<std::shared_ptr<const Pins>> Pins::Compile(Groups groups) {
     if (const Status valid = ValidatePin(groups[group]); !valid.ok())
       return Status(StatusCode::kInvalidCollection,
                     StrCat("pin ", group + 1, ": ", valid.message()));
-    pins->pins_.push_back({KeyOfPin(groups[group][0]), group});
+    const std::string key = KeyOfPin(groups[group][0]);
+    pins->pins_.push_back({WordHead(key), key, group});
   }
   std::ranges::sort(pins->pins_, {}, &Pin::key);
   pins->groups_ = std::move(groups);
@@ -57,12 +59,15 @@ Result<std::shared_ptr<const Pins>> Pins::Compile(Groups groups) {
 std::span<const std::string> Pins::For(std::string_view query) const {
   constexpr size_t kBeginningCharactersMin = 3;
   const std::string key = KeyOfPin(query);
-  const auto first = std::ranges::lower_bound(pins_, key, {}, &Pin::key);
+  const auto first =
+      std::ranges::partition_point(pins_, [&key, head = WordHead(key)](const Pin& pin) {
+        return pin.head != head ? pin.head < head : pin.key < key;
+      });
   if (first == pins_.end() || !first->key.starts_with(key)) return {};
   // Folding drops accents, but also splits Korean syllables.
   const bool may_begin = std::min(CountCharacters(key), CountCharacters(WithSingleSpaces(query))) >=
                          kBeginningCharactersMin;
-  const auto end = std::partition_point(first, pins_.end(), [&](const Pin& pin) {
+  const auto end = std::find_if_not(first, pins_.end(), [&](const Pin& pin) {
     return may_begin ? pin.key.starts_with(key) : pin.key == key;
   });
   if (first == end) return {};

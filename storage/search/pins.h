@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <span>
 #include <string>
@@ -27,6 +28,7 @@ class Pins : public Rules {
 
  private:
   struct Pin {
+    uint64_t head;    // the WordHead of the key
     std::string key;  // its query, folded
     size_t group;
   };
