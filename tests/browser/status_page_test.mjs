@@ -411,7 +411,7 @@ test('a node dies, and the page says so by itself', async () => {
   assert.match(row, /\bdown\b/);
   assert.ok(await browser.run("return document.getElementById('state').closest('[role=status]') !== null"));
   await says('#ranges', /with 2 of 3 replicas up/);
-  await looksRight('one node down');
+  await looksRight('one node down');  // status_page.png in the manual is a copy of '1400, light'
 });
 
 test('the node that the page asks hangs, comes back, and dies', async () => {
