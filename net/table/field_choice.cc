@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "net/http_text.h"
-#include "net/table/cell_list.h"
 #include "net/table/column_names.h"
+#include "net/table/location_choice.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -40,9 +40,9 @@ class FieldChooser {
   FieldChoice Choose() {
     fields_.items = fields_.is_chosen = true;
     choice_.is_recalled = follows_;
-    SplitLocationField();
+    SplitLocationField(sample_, &location_);
     NameNumberedColumns();
-    CheckLocationFields();
+    CheckLocationFields(&choice_);
     FindSource();
     if (stored_ != nullptr) Recall();
     // Other programs write whole records too, and only by the stored fields.
@@ -119,26 +119,6 @@ class FieldChooser {
     for (std::string* field : {&fields_.id, &fields_.word, &fields_.weight}) name(*field);
     std::ranges::for_each(fields_.joined, name);
     for (auto& list : fields_.members) std::ranges::for_each(list, name);
-  }
-
-  // "lat,lon" names two columns, unless one has that name.
-  void SplitLocationField() {
-    if (location_.size() != 1 || sample_.Find(location_[0]) != nullptr) return;
-    if (auto names = SplitCell(location_[0], ","); names.size() == 2) location_ = std::move(names);
-  }
-
-  void CheckLocationFields() {
-    if (location_.empty()) return;
-    const LocationName first = MatchLocationName(location_[0]);
-    if (location_.size() == 2) {
-      if (first == LocationName::kLongitude &&
-          MatchLocationName(location_[1]) == LocationName::kLatitude)
-        location_[0].swap(location_[1]);
-    } else if (first == LocationName::kLatitude || first == LocationName::kLongitude) {
-      // With a decimal comma, it would pass for both.
-      choice_.doubt = StrCat('\'', location_[0],
-                             "' is one coordinate; name the other with a second --location-field");
-    }
   }
 
   void FindSource() {
@@ -242,7 +222,8 @@ class FieldChooser {
       if (!history_.keeps_ids) CheckId(*text);
     }
     GuessDetails();
-    if (location_.empty() && !fields_.only_named[kLocationMember]) GuessLocation();
+    if (location_.empty() && !fields_.only_named[kLocationMember])
+      GuessLocation(sample_, history_, &choice_);
   }
 
   void GuessMembers() {
@@ -274,31 +255,6 @@ class FieldChooser {
     if (history_.is_first ||
         (stored_ != nullptr && !FindName(stored_->members[kDetailsMember], sku->field).empty()))
       details.insert(details.begin(), sku->field);
-  }
-
-  void GuessLocation() {
-    const SampledColumns whole = Select([](const Column& one) { return one.has_locations; });
-    for (const Column* one : whole) {
-      const bool is_reserved = one->location_name == LocationName::kReserved &&
-                               (sample_.is_json() || one->field != "geometry");
-      const std::vector<std::string> field = {one->field};
-      if (is_reserved && (history_.is_first ||
-                          (stored_ != nullptr && stored_->members[kLocationMember] == field))) {
-        location_ = field;
-        return;
-      }
-    }
-    const auto named = [this](LocationName name) {
-      return Select(
-          [name](const Column& one) { return one.location_name == name && one.figures > 0; });
-    };
-    const SampledColumns lat = named(LocationName::kLatitude),
-                         lon = named(LocationName::kLongitude);
-    if (!whole.empty()) {
-      choice_.unread_location = {whole[0]->field};
-    } else if (!lat.empty() && !lon.empty()) {
-      choice_.unread_location = {lat[0]->field, lon[0]->field};
-    }
   }
 
   void GuessId() {
