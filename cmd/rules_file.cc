@@ -129,8 +129,6 @@ std::string_view ArrowIn(std::string_view member) {
   return {};
 }
 
-constexpr std::string_view kLabelMarks[] = {"=", ":", "："};
-
 // The mark by which an unquoted member seems to be several; empty if there is none.
 std::string_view DividingMark(std::string_view member, bool is_first, std::string_view separators) {
   for (const std::string_view mark : {",", "，", "、", " = "}) {
@@ -139,7 +137,7 @@ std::string_view DividingMark(std::string_view member, bool is_first, std::strin
   if (const size_t at = member.find_first_of(separators); at != std::string_view::npos)
     return member.substr(at, 1);
   if (!is_first || IsDividedBy(member, "::") || IsDividedBy(member, "://")) return {};
-  for (const std::string_view mark : kLabelMarks) {
+  for (const std::string_view mark : {"=", ":", "："}) {
     if (IsDividedBy(member, mark) && !member.starts_with(mark) && !member.ends_with(mark))
       return mark;
   }
@@ -157,8 +155,8 @@ Status CheckRuleComment(const RuleRow& row, char separator) {
   return Status::Ok();
 }
 
-// Refuses what its author did not mean as these members. Names such as "Mission: Impossible" and
-// "Washington, DC" look like lists too, so those notations only set `doubt`.
+// Members such as "a -> b", "Mission: Impossible" and "Washington, DC" look like lists but may be
+// meant, so they only set `doubt`. Every line that 0.3.0 accepted must pass.
 Status CheckSynonymNotation(const RuleRow& row, std::string_view separators, std::string* doubt) {
   const char separator = separators[0];
   const std::string remedy =
@@ -167,12 +165,11 @@ Status CheckSynonymNotation(const RuleRow& row, std::string_view separators, std
                                                              : StrCat("'", separator, "'"));
   for (const std::string& member : row.members) {
     if (row.Quotes(member)) continue;
-    if (const std::string_view arrow = ArrowIn(member); !arrow.empty())
-      return InvalidArgument(StrCat("one-way synonyms (", arrow, ") are not supported; ", remedy));
-    const std::string_view mark = DividingMark(member, &member == row.members.data(), separators);
-    if (mark.empty()) continue;
-    *doubt = StrCat("a member contains '", mark, "'; ", remedy, ", or quote it");
-    if (std::ranges::count(kLabelMarks, mark) == 0) return InvalidArgument(*doubt);
+    if (member.find("=>") != std::string::npos)
+      return InvalidArgument("one-way synonyms (=>) are not supported; " + remedy);
+    std::string_view mark = ArrowIn(member);
+    if (mark.empty()) mark = DividingMark(member, &member == row.members.data(), separators);
+    if (!mark.empty()) *doubt = StrCat("a member contains '", mark, "'; ", remedy, ", or quote it");
   }
   if (row.members.size() == 1) return InvalidArgument("expected two or more members; " + remedy);
   // A spreadsheet with a term in one column, and its synonyms in the other.
@@ -238,7 +235,10 @@ class RuleTable {
       return Status::Ok();
     }
     if (!IsValidUtf8(row->text)) return InvalidArgument("not valid UTF-8; save the file as UTF-8");
-    TRIFECTA_RETURN_IF_ERROR(CheckRuleComment(*row, separators_[0]));
+    if (Status comment = CheckRuleComment(*row, separators_[0]); !comment.ok()) {
+      if (has_pins_ || row->members.size() == 1) return comment;
+      *doubt = comment.message();
+    }
     if (has_pins_) return AddPin(*row, doubt);
     TRIFECTA_RETURN_IF_ERROR(CheckSynonymNotation(*row, separators_, doubt));
     return ValidateSynonyms(groups_.emplace_back(std::move(row->members)));

@@ -2,6 +2,7 @@
 #include <fstream>
 
 #include "cmd/rules_file.h"
+#include "storage/base/text.h"
 #include "tests/cmd/live_node.h"
 #include "tests/support/canned_server.h"
 #include "tests/support/member_samples.h"
@@ -58,24 +59,38 @@ TEST_CASE("comments and marks within members keep their meaning, and printed syn
   }
 }
 
-TEST_CASE("an invalid or ambiguous line of synonyms is named") {
-  for (const std::string line :
-       {"a", "a;b", "a, b => c", "a,\"b", "\"a\"b,c", "a,\xe9", "sofa -> couch, settee",
-        "sofa → couch, settee", "sofa = couch, settee", "sofa, couch = settee",
-        "sofa\tcouch, settee", "hb pencil, pencil #2, graphite", "best, top, #1",
-        "red, color #f00, crimson", "手机，电话, phone"}) {
+TEST_CASE("an invalid line of synonyms is named") {
+  for (const std::string line : {"a", "a;b", "a, b => c", "a,\"b", "\"a\"b,c", "a,\xe9",
+                                 "sofa -> couch", "sofa\tcouch, settee", "pencil #2, hb"}) {
     CAPTURE(line);
     CHECK(ReprintedSynonyms("é,y\r\n\r\n" + line).starts_with("text: line 3: "));
   }
-  CHECK(ReprintedSynonyms("sofa;couch, settee").starts_with("text: line 1: "));
-  CHECK(ReprintedSynonyms("a;b\nsofa;couch, settee").starts_with("text: line 2: "));
+}
+
+TEST_CASE("an ambiguous line of synonyms is read as in 0.3.0, with a warning") {
+  for (const auto& [text, members] : {std::pair("p->x, arrow", "p->x/arrow"),
+                                      {"a → b, c", "a → b/c"},
+                                      {"energy, e = mc2", "energy/e = mc2"},
+                                      {"Steins;Gate, sg", "Steins;Gate/sg"},
+                                      {"手机，电话, phone", "手机，电话/phone"},
+                                      {"sofa, couch #2024", "sofa/couch"},
+                                      {"best, top, #1", "best/top"},
+                                      {"red, color #f00, crimson", "red/color"}}) {
+    CAPTURE(text);
+    TextInput input(text);
+    RuleSource source;
+    const auto groups = ReadRulesFile(net::kSynonymList, &input, &source);
+    REQUIRE(groups.ok());
+    CHECK(StrJoin(groups->at(0), "/") == members);
+    CHECK(source.doubts.at(0).starts_with("line 1: "));
+  }
 }
 
 TEST_CASE("a synonym that may be a name or a list is stored as in 0.3.0, and its line is named") {
   LiveNode node;
   node.Ok({"collection", "create", "c", "--type", "items"});
-  for (const std::string line :
-       {"sofa=couch,settee", "sofa: couch, settee", "sofa,\"couch, settee\""}) {
+  for (const std::string line : {"sofa -> couch, settee", "hb, pencil #2", "sofa=couch,settee",
+                                 "sofa: couch, settee", "sofa,\"couch, settee\""}) {
     const auto ran = node.Run({"-C", "c", "synonyms", "-"}, {.input = "a,b\n" + line});
     CHECK(ran.status == 0);
     CHECK(Mentions(ran.error, "standard input: line 2: "));
