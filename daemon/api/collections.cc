@@ -22,7 +22,9 @@ using net::Response;
 
 // Leaves the object open.
 JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, JsonWriter& json) {
-  return net::WriteSettings(record.Shown(), json.BeginObject().Key("name").String(name));
+  net::WriteSettings(record.Shown(), json.BeginObject().Key("name").String(name));
+  if (record.is_log()) json.Key("is_query_log").Bool(true);
+  return json;
 }
 
 std::string GenerationBody(std::string_view name, Generation generation) {

@@ -242,6 +242,7 @@ std::vector<Property> WithSettings(std::vector<Property> properties) {
   for (const net::Setting& setting : net::kSettings) {
     properties.emplace_back(setting.name, setting.Schema(), &setting == &net::kTypeSetting);
   }
+  properties.emplace_back("is_query_log", "boolean", false);
   return properties;
 }
 

@@ -28,18 +28,20 @@ bool IsBlankQuery(std::string_view text) {
 std::string LoggedFormOf(std::string_view text) {
   std::string lower;
   lower.reserve(text.size());
-  size_t end = 0;
+  bool follows_space = false;
   while (!text.empty()) {
     const char32_t character = storage::TakeCharacter(&text);
-    const bool is_space = IsSpaceCharacter(character);
-    if (is_space && lower.empty()) continue;
+    if (IsSpaceCharacter(character)) {
+      follows_space = !lower.empty();
+      continue;
+    }
+    if (std::exchange(follows_space, false)) lower += ' ';
     std::array<utf8proc_uint8_t, 4> bytes{};
     const auto size = utf8proc_encode_char(
         utf8proc_tolower(static_cast<utf8proc_int32_t>(character)), bytes.data());
     lower.append(bytes.data(), bytes.data() + size);
-    if (!is_space) end = lower.size();
   }
-  return lower.substr(0, end);
+  return lower;
 }
 
 void QueryDebouncer::Note(VisitorQuery query, TimePoint now) {

@@ -34,7 +34,7 @@ struct SettledQuery {
   bool is_repeat;  // its visitor has been counted for it within the minute
 };
 
-// Trimmed and in lower case. `text` is valid UTF-8.
+// Trimmed, in lower case, and with one space between words. `text` is valid UTF-8.
 std::string LoggedFormOf(std::string_view text);
 // Whether that is empty.
 bool IsBlankQuery(std::string_view text);

@@ -314,6 +314,12 @@ test('a token that may not read the log or write is told so, and another token s
   await shows('#log-form button', 'Turn on');
 });
 
+test('the page of a query log offers no log of its own', async () => {
+  await create('shop-logged', {}, { query_log: 'shop-logged-log' });
+  await open('shop-logged-log');
+  await browser.becomes("['tuning', 'queries'].filter(id => document.getElementById(id).checkVisibility()).join()", 'tuning');
+});
+
 test("visitors' queries stay text, and keep the focus when their order changes", async () => {
   const synonyms = Array.from({ length: 200 }, (_, n) => ['a' + n, 'b' + n]);
   const markup = '<img src=x onerror=alert(1)>', name = await create('shop-text', { synonyms }, { query_log: 'shop-text-log' });

@@ -6,6 +6,7 @@
  * @property {'words' | 'items'} type
  * @property {string} [ranking]
  * @property {string} [query_log]
+ * @property {boolean} [is_query_log]
  */
 
 // A change of settings waits for all nodes, which takes seconds.

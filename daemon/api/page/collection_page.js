@@ -53,6 +53,7 @@ export class CollectionPage {
     const isWords = collection.type !== 'items';
     $('synonyms').hidden = $('pins').hidden = $('pin-form').hidden = isWords;
     $('ranking-note').hidden = isWords || collection.ranking === 'relevance';
+    $('queries').hidden = Boolean(collection.is_query_log);  // a log cannot have a log
     this.#queries.open(collection);
     if (performance.now() >= this.#listsDue) this.#refreshLists();
   }

@@ -40,6 +40,11 @@ TEST_CASE_METHOD(Typing, "Only a visitor's last query before a pause counts, onc
   CHECK(After(3'000) == "tv;radio;");
 }
 
+TEST_CASE("Queries that differ only in the number and kind of their spaces are logged as one") {
+  for (const char* text : {"desk lamp", "  desk   lamp  ", "desk\u3000lamp", "desk\u00a0 lamp"})
+    CHECK(LoggedFormOf(text) == "desk lamp");
+}
+
 TEST_CASE_METHOD(Typing, "A cleared box keeps its query, but an erased one leaves no letter") {
   for (const char* text : {"", "tv", " "}) Type(text);
   for (const char* text : {"tv", "t", ""}) Type(text, 2);

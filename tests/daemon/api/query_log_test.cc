@@ -55,6 +55,11 @@ TEST_CASE_METHOD(LoggedShop, "A log counts visitors, with the kind of the best r
         std::string::npos);
 }
 
+TEST_CASE_METHOD(LoggedShop, "Only a log is described as one") {
+  CHECK(Admin("GET", "log")["is_query_log"].boolean());
+  CHECK(Admin("GET", "shop")["is_query_log"].is_null());
+}
+
 TEST_CASE_METHOD(LoggedShop, "A repeated query gets its latest result and 30 more days") {
   Admin("GET", "shop/search?q=auger");
   CHECK(Logged() == "auger 1 none");
