@@ -77,7 +77,8 @@ void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
   if (!history.is_first && options.fields.has_column_flags() && history.stored &&
       !net::IsSameName(net::SettingOfFields(*history.stored), kind->setting)) {
     kind->AddNote(
-        Escaped("loads without flags still use the collection's fields; to change those, run: "
+        Escaped("a load or sync without these flags uses the collection's fields, and so undoes "
+                "this choice; to keep it, run: "
                 "trifecta collection set " +
                 options.target.collection.value_or(net::CollectionInfo()).name + " fields " +
                 ShellWord(kind->setting)));
