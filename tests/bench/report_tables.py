@@ -252,27 +252,44 @@ def word_engine(run: str, noun: str, outputs: Outputs) -> str:
         "Random load, M/s", "Scan, M/s"))
 
 
-def headlines(outputs: Outputs) -> str:
-    quality = transposed(read(outputs, "relevance", "Relevance: cities"))
+def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
+    """Returns our figures and the peer's best. `typed` is the catalog's name in `keystrokes`."""
+    quality = transposed(read(outputs, "relevance", f"Relevance: {data}"))
     quality.sort(key=lambda row: title(row) != RELEVANCE)
-    rates, sizes = item_rates("cities", outputs), item_sizes("cities", outputs)
-    peer = next((title(row) for row in rates if PEER.search(title(row))), "Meilisearch")
+    costs = select(read(outputs, "keystrokes", "CPU per search"), {f"{typed}: (.*)": r"\1"})
+    sizes = item_sizes(data, outputs)
+    peer = next((title(row) for row in costs if PEER.search(title(row))), "Meilisearch")
+    ours, theirs = ({"": f"{typed.capitalize()}: {server}"} for server in ("Trifecta", peer))
+    for name, rows, measure, unit in (
+            ("Keystrokes until a random item is in the top 5", quality,
+             "Keystrokes to the top 5, uniformly", ""),
+            ("In the top 5 despite a misspelling", quality, "Real misspelling, in top 5, %", "%"),
+            ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
+            ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
+            ("The same for the costliest 1%", costs, "Costliest 1%, µs", " µs"),
+            ("Load time", sizes, "Load, s", " s"),
+            ("Disk space", sizes, "Disk, MiB", " MiB")):
+        peers = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
+                       reverse=bool(MORE_IS_BETTER.search(measure)))
+        ours[name] = rows[0][measure] + unit
+        theirs[name] = peers[0] + unit if peers else "-"
+    return [ours, theirs]
 
-    def line(name: str, rows: list[Row], measure: str, unit: str = "") -> Row:
-        theirs = sorted((row[measure] for row in rows if PEER.search(title(row))), key=number,
-                        reverse=bool(MORE_IS_BETTER.search(measure)))
-        return {"": name, "Trifecta": rows[0][measure] + unit,
-                peer: theirs[0] + unit if theirs else "-"}
 
-    return table(items_of(outputs, "items", "cities"), [
-        line("Keystrokes until a random city is in the top 5", quality,
-             "Keystrokes to the top 5, uniformly"),
-        line("In the top 5 despite a misspelling", quality, "Real misspelling, in top 5, %", "%"),
-        line("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
-        line("Searches per second over HTTP, 64 connections", rates, "Per second"),
-        line("Their 99th percentile latency", rates, "p99, ms", " ms"),
-        line("Load time", sizes, "Load, s", " s"),
-        line("Disk space", sizes, "Disk, MiB", " MiB")])
+def search_node_gain(outputs: Outputs) -> str:
+    ratios = read(outputs, "nodes", "Ratio")
+    rows = []
+    for name, mode in (("Results up to 1 s old", "bounded"), ("Exact results", "exact")):
+        found = select(ratios, {rf"Busiest node, (\d+ search nodes) / none: {mode}": r"With \1"})
+        rows.append({"": name} | {title(row): f"{1 / number(row['Measured']):.1f} times"
+                                  for row in found})
+    return table("Estimated search capacity, relative to three replicas alone", rows)
+
+
+def headlines(outputs: Outputs) -> str:
+    columns = (headlines_of("cities", "cities", outputs)
+               + headlines_of("packages", "titles", outputs))
+    return table("One node", transposed(columns)) + "\n\n" + search_node_gain(outputs)
 
 
 Block = Callable[[Outputs], str]

@@ -44,6 +44,12 @@ class Comparisons(unittest.TestCase):
         self.assertEqual(tables.select([], {"Meilisearch.*": ""}), [])
         self.assertRaises(tables.ReportError, tables.select, [], {"Add": ""})
 
+    def test_half_the_cpu_at_the_busiest_node_is_twice_the_capacity(self):
+        gain = tables.search_node_gain({"nodes": tables.table("Ratio", [
+            {"": f"Busiest node, 6 search nodes / none: {mode}", "Measured": ratio}
+            for mode, ratio in (("bounded", "0.50"), ("exact", "0.67"))])})
+        self.assertIn("| Results up to 1 s old | 2.0 times |\n| Exact results | 1.5 times |", gain)
+
 
 class Pages(unittest.TestCase):
     def test_every_block_appears_once_in_the_manual(self):
