@@ -256,8 +256,11 @@ for (const version of Object.keys(clients)) {
     await browser.click('.ais-HierarchicalMenu-link');
     await browser.shows(brands, 'Apple 1 Google 1 Samsung 1'.split(' '));
     await browser.shows(paths, 'Phones 3 Android 2 iOS 1 TV 1 Travel 1'.split(' '));
-    await browser.type('input[type=search]', 'sams');
-    await browser.shows('mark', ['Sams']);
+    // The widget shows whichever response arrives last, so each letter waits for its own.
+    for (const marked of ['S', 'Sa', 'Sam', 'Sams']) {
+      await browser.type('input[type=search]', marked.slice(-1).toLowerCase());
+      await browser.shows('mark', [marked]);
+    }
     await browser.click('input[value=Samsung]');
     await browser.shows('#products li', ['Galaxy']);
     await browser.shows(brands, 'Samsung 1 Apple 1 Google 1'.split(' '));
