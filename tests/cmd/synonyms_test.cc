@@ -70,6 +70,10 @@ TEST_CASE("an invalid line of synonyms is named") {
 TEST_CASE("an ambiguous line of synonyms is read as in 0.3.0, with a warning") {
   for (const auto& [text, members] : {std::pair("p->x, arrow", "p->x/arrow"),
                                       {"a → b, c", "a → b/c"},
+                                      {"sofa = couch, settee", "sofa = couch/settee"},
+                                      {"sofa, couch = settee", "sofa/couch = settee"},
+                                      {"sofa;couch, settee", "sofa;couch/settee"},
+                                      {"hb pencil, pencil #2, graphite", "hb pencil/pencil"},
                                       {"energy, e = mc2", "energy/e = mc2"},
                                       {"Steins;Gate, sg", "Steins;Gate/sg"},
                                       {"手机，电话, phone", "手机，电话/phone"},
@@ -84,6 +88,13 @@ TEST_CASE("an ambiguous line of synonyms is read as in 0.3.0, with a warning") {
     CHECK(StrJoin(groups->at(0), "/") == members);
     CHECK(source.doubts.at(0).starts_with("line 1: "));
   }
+}
+
+TEST_CASE("a comma in a file of synonyms with semicolons gets a warning") {
+  TextInput input("a;b\nsofa;couch, settee");
+  RuleSource source;
+  REQUIRE(ReadRulesFile(net::kSynonymList, &input, &source).ok());
+  CHECK(source.doubts.at(0).starts_with("line 2: "));
 }
 
 TEST_CASE("a synonym that may be a name or a list is stored as in 0.3.0, and its line is named") {
