@@ -19,7 +19,7 @@ using ProtocolVersion = uint8_t;  // from 1 on
 
 // That of this program. The first change after a release that nodes of that release could not read
 // raises it.
-inline constexpr ProtocolVersion kProtocolVersion = 4;
+inline constexpr ProtocolVersion kProtocolVersion = 5;
 // The first version with named collections, values, blocks, conditional inserts and base files of
 // format 4.
 inline constexpr ProtocolVersion kCollectionsProtocol = 2;
@@ -53,6 +53,8 @@ inline constexpr ProtocolVersion kLanguageProtocol = 4;
 inline constexpr ProtocolVersion kContextProtocol = 4;
 // The first version with pins and query logs.
 inline constexpr ProtocolVersion kCurationProtocol = 4;
+// The first version whose `fields` may have the members that release 0.4.0 refuses.
+inline constexpr ProtocolVersion kMappingProtocol = 5;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }
