@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Callable
 
 CHECKS = Path(__file__).resolve().parent
-REPOSITORY = CHECKS.parents[2]
+REPOSITORY = CHECKS.parents[1]
 
 
 def run(*command: str | Path, stdin: str = "", timeout: float = 600) -> str:

@@ -4,7 +4,7 @@
 # makes, of this machine's release. If TRIFECTA_BIN is set, its programs are used instead of
 # compiling. The result is unpacked into build/image/root, with its settings in build/image/config.json.
 set -euo pipefail
-work=$(realpath -m "$(dirname "$(realpath "$0")")/../../../build/image")
+work=$(realpath -m "$(dirname "$(realpath "$0")")/../../build/image")
 mkdir -p "$work"
 suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 base=localhost/debian:$suite

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # `./dev image` and `./dev kubernetes`. Sourced by ./dev, whose functions install and build.
 
-checks=daemon/packaging/checks
+checks=tests/packaging
 container_packages=(buildah mmdebstrap iproute2 dnsmasq-base socat curl openssl procps python3)
 tools=$PWD/build/container-tools
 
