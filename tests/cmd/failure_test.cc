@@ -122,7 +122,7 @@ TEST_CASE("a node that is just starting is waited for") {
   test::DaemonProcessOptions at_node;
   at_node.flags = {"--listen", node};
   test::DaemonProcess daemon(at_node);
-  if (!daemon.running()) return;  // someone else took the port meanwhile
+  REQUIRE(daemon.running());
   CHECK(added.get());
   CHECK(RunTool({"ping", "--wait", "30s", "--node", node}).status == 0);
 }

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <cstring>
+#include <deque>
 #include <stdexcept>
 
 namespace trifecta::test {
@@ -19,6 +20,8 @@ int Bind(uint16_t* port) {
   address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
   socklen_t length = sizeof address;
   auto* name = reinterpret_cast<sockaddr*>(&address);
+  const int on = 1;
+  setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (fd < 0 || bind(fd, name, length) != 0 || getsockname(fd, name, &length) != 0) {
     throw std::runtime_error(std::string("cannot bind: ") + std::strerror(errno));
   }
@@ -174,8 +177,16 @@ bool CannedServer::ServeOne(int fd, std::string* buffer) {
 }
 
 uint16_t ClosedPort() {
+  constexpr size_t kHeldMax = 256;  // a program that runs all its tests must not run out of files
+  static std::mutex mutex;
+  static std::deque<int> held;
+  const std::lock_guard lock(mutex);
+  if (held.size() == kHeldMax) {
+    close(held.front());
+    held.pop_front();
+  }
   uint16_t port = 0;
-  close(Bind(&port));
+  held.push_back(Bind(&port));
   return port;
 }
 

@@ -70,7 +70,8 @@ class CannedServer {
   mutable std::mutex handler_mutex_;  // one handler call at a time
 };
 
-// A port of 127.0.0.1 at which nobody listens: a connection is refused.
+// A port of 127.0.0.1 at which nobody listens: a connection is refused. It stays bound, so no other
+// process is given it. A server of this test can listen there with SO_REUSEADDR.
 uint16_t ClosedPort();
 
 // A port that accepts connections and never answers, as a stopped process does.

@@ -1,5 +1,7 @@
 #include "tests/support/daemon_process.h"
 
+#include "tests/support/canned_server.h"
+
 namespace trifecta::test {
 
 std::string DaemonProgram(const std::string& name) {
@@ -22,14 +24,15 @@ void DaemonProcess::Start(const std::string& program) {
 void DaemonProcess::Start() {
   port_ = 0;
   ProcessOptions process;
-  // /dev/null: the machine's own configuration is none of the test's business.
+  // /dev/null: the machine's own configuration is none of the test's business. The port stays
+  // reserved, so that no other test's server responds in the place of a node that has stopped.
   process.command = {DaemonProgram(options_.program),
                      "--config",
                      "/dev/null",
                      "--data-dir",
                      options_.data_dir,
                      "--listen",
-                     "127.0.0.1:0"};
+                     "127.0.0.1:" + std::to_string(ClosedPort())};
   process.command.insert(process.command.begin(), options_.wrapper.begin(), options_.wrapper.end());
   if (!options_.seeds.empty()) {
     process.command.insert(process.command.end(), {"--seeds", options_.seeds});

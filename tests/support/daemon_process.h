@@ -1,4 +1,4 @@
-// A real trifectad on a port of its own choice, with a data folder that outlives it: started,
+// A real trifectad on a port of its own, with a data folder that outlives it: started,
 // stopped, killed and started again by tests.
 #pragma once
 
@@ -16,7 +16,7 @@ namespace trifecta::test {
 
 struct DaemonProcessOptions {
   std::string data_dir = {};            // empty: a new temporary folder, removed at the end
-  std::vector<std::string> flags = {};  // more of them; "--listen" overrides 127.0.0.1:0
+  std::vector<std::string> flags = {};  // more of them; "--listen" overrides the free port
   std::map<std::string, std::string> environment = {};
   std::string program = "trifectad";  // one of those that the build makes, or an absolute path
   bool waits = true;                  // false: a start returns at once; call AwaitReady

@@ -8,11 +8,11 @@
 #include <utility>
 
 #include "tests/bench/common/die.h"
-#include "tests/bench/common/free_port.h"
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/table.h"
 #include "tests/bench/common/tool_load.h"
 #include "tests/support/await.h"
+#include "tests/support/canned_server.h"
 
 namespace trifecta::bench {
 
@@ -37,7 +37,7 @@ void LoadedCluster::AddNode(const WorkFolder& work, const std::vector<std::strin
                                   .program = program()};
   if (!daemons_.empty()) node.seeds = daemons_[0]->address();
   const auto address = [](uint16_t port) { return "127.0.0.1:" + std::to_string(port); };
-  const uint16_t port = FreePort();  // the node keeps it when it restarts
+  const uint16_t port = test::ClosedPort();  // the node keeps it when it restarts
   node.flags.insert(node.flags.end(), {"--zone", "z" + number, "--listen", address(port)});
   node.flags.insert(node.flags.end(), flags.begin(), flags.end());
   if (options_.proxied) {

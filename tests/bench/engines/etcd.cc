@@ -6,9 +6,9 @@
 #include "net/tls/hmac.h"
 #include "storage/base/text.h"
 #include "tests/bench/common/die.h"
-#include "tests/bench/common/free_port.h"
 #include "tests/bench/common/load_generator.h"
 #include "tests/support/await.h"
+#include "tests/support/canned_server.h"
 
 namespace trifecta::bench {
 namespace {
@@ -26,8 +26,8 @@ std::string PaddedBase64(std::string_view bytes) {
 Etcd::Etcd(size_t members, const WorkFolder& work) {
   std::vector<std::string> peers, named;
   for (size_t i = 0; i < members; ++i) {
-    ports_.push_back(FreePort());
-    peers.push_back(StrCat("http://127.0.0.1:", FreePort()));
+    ports_.push_back(test::ClosedPort());
+    peers.push_back(StrCat("http://127.0.0.1:", test::ClosedPort()));
     named.push_back(StrCat("e", i, "=", peers[i]));
   }
   for (size_t i = 0; i < members; ++i) {

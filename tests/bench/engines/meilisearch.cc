@@ -8,10 +8,10 @@
 #include "net/client/http_client.h"
 #include "storage/base/text.h"
 #include "tests/bench/common/die.h"
-#include "tests/bench/common/free_port.h"
 #include "tests/bench/common/measure.h"
 #include "tests/bench/common/tool_load.h"
 #include "tests/support/await.h"
+#include "tests/support/canned_server.h"
 
 namespace trifecta::bench {
 namespace {
@@ -55,7 +55,7 @@ std::string FindMeilisearch(const Flags& flags) {
 
 Meilisearch::Meilisearch(const std::string& program, const std::string& directory)
     : directory_(directory),
-      port_(FreePort()),
+      port_(test::ClosedPort()),
       process_(MeilisearchProcess(program, directory, port_)) {
   net::HttpClient client({"127.0.0.1", port_}, {});
   test::Await([&] { return process_.Ended() || client.Send({}).ok(); }, test::kPatience);

@@ -10,7 +10,7 @@
 
 #include "storage/base/text.h"
 #include "tests/daemon/cluster/node_process.h"
-#include "tests/net/peer/peer_fixture.h"
+#include "tests/support/canned_server.h"
 #include "tests/support/catch.h"
 #include "tests/support/mock_names.h"
 
@@ -21,7 +21,7 @@ namespace {
 class NamedNode {
  public:
   void Start(const std::vector<std::string>& flags, uint16_t port = 0) {
-    port_ = port == 0 ? held_.port() : port;
+    port_ = port == 0 ? held_ : port;
     ProcessOptions options;
     options.command = {DaemonProgram(),
                        "--config",
@@ -66,7 +66,7 @@ class NamedNode {
     }
   }
 
-  net::HeldPort held_;
+  const uint16_t held_ = ClosedPort();
   MockNames names_;
   TempDir data_;
   std::unique_ptr<Process> process_;

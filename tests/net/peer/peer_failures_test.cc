@@ -49,8 +49,7 @@ TEST_CASE("a peer that nobody listens at fails what is for it, and for a while a
   options.retry_first = options.retry_last = kPatience;
   Replies replies;
   Transport transport(options);
-  const HeldPort nobody;
-  const uint16_t port = nobody.port();
+  const uint16_t port = test::ClosedPort();
   const std::string refused = "unreachable: " + Where(port) + "connection refused";
   CHECK(transport.Ask(PeerAt(port), "a") == refused);
   transport.Call(PeerAt(port), "b", replies.For("b"), ItemClass::kRead);
@@ -61,15 +60,15 @@ TEST_CASE("a peer that nobody listens at fails what is for it, and for a while a
 }
 
 TEST_CASE("a peer that comes back is reached again") {
-  const HeldPort held;
-  auto peer = std::make_unique<FakePeer>(nullptr, held.port());
+  const uint16_t port = test::ClosedPort();
+  auto peer = std::make_unique<FakePeer>(nullptr, port);
   const PeerAddress address = peer->address();
   Transport transport;
   CHECK(transport.Ask(address, "before") == "before");
   peer.reset();
   // It may go to the connection that there was.
   CHECK(transport.Ask(address, "away").ends_with("connection refused"));
-  peer = std::make_unique<FakePeer>(nullptr, held.port());
+  peer = std::make_unique<FakePeer>(nullptr, port);
   std::string answer;
   const auto until = std::chrono::steady_clock::now() + kPatience;
   while (answer != "again" && std::chrono::steady_clock::now() < until) {
@@ -79,8 +78,8 @@ TEST_CASE("a peer that comes back is reached again") {
 }
 
 TEST_CASE("while a peer dies and comes back each call ends once, with its own answer or without") {
-  const HeldPort held;
-  auto peer = std::make_unique<FakePeer>(nullptr, held.port());
+  const uint16_t port = test::ClosedPort();
+  auto peer = std::make_unique<FakePeer>(nullptr, port);
   const PeerAddress address = peer->address();
   Transport transport;
   std::atomic<bool> stop{false};
@@ -103,7 +102,7 @@ TEST_CASE("while a peer dies and comes back each call ends once, with its own an
     answered = 0;
     answered.wait(0);  // this life of it has answered
     peer.reset();
-    peer = std::make_unique<FakePeer>(nullptr, held.port());
+    peer = std::make_unique<FakePeer>(nullptr, port);
   }
   stop = true;
   for (std::thread& thread : threads) thread.join();

@@ -35,24 +35,6 @@ inline PeerAddress PeerAt(uint16_t port, NodeId id = kPeer) {
   return {id, "127.0.0.1:" + std::to_string(port)};
 }
 
-// A port that servers of this test may come and go at: held, so that nobody else is given it
-// between.
-class HeldPort {
- public:
-  HeldPort() : socket_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
-    const int on = 1;
-    setsockopt(socket_.fd(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-    sockaddr_in loopback{};
-    loopback.sin_family = AF_INET;
-    loopback.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    REQUIRE(bind(socket_.fd(), reinterpret_cast<sockaddr*>(&loopback), sizeof loopback) == 0);
-  }
-  uint16_t port() const { return BoundPort(socket_); }
-
- private:
-  Socket socket_;
-};
-
 // A request as a peer saw it.
 struct SeenRequest {
   NodeId cluster, from;
