@@ -73,6 +73,7 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
   std::vector<std::string> titles(test::kSanitized ? 60 : 400);
   for (std::string& title : titles) title = RandomItemText(&random, 3);
   ScannedTexts texts(titles);
+  size_t compared = 0;
   for (const std::string& title : titles) {
     std::string typed;
     for (const char byte : title) {
@@ -88,12 +89,13 @@ TEST_CASE("In every script and spelling, no item has a better grade than its bou
     for (uint32_t rank = 0; rank < titles.size(); ++rank) {
       const Value body = EncodeItem({"id", titles[rank]});
       const SortKey key = matcher.KeyOf({"id", body.bytes()}, {});
-      if (key.matches() &&
-          (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay()))))
+      if (!key.matches()) continue;
+      ++compared;
+      if (!bounds.contains(rank) || ComesFirst(key, bounds.at(rank).Apply({}, query.decay())))
         FAIL_CHECK("'" << typed << "' for '" << titles[rank] << "' in " << options.language.code);
     }
-    SUCCEED();
   }
+  CHECK(compared >= titles.size());
 }
 
 TEST_CASE("A joined word or a synonym admits only the rows that have its words in order") {

@@ -11,6 +11,7 @@
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "tests/daemon/cluster/node_process.h"
+#include "tests/support/await.h"
 #include "tests/support/catch.h"
 #include "tests/support/copy_folder.h"
 #include "tests/support/daemon_process.h"
@@ -283,7 +284,8 @@ TEST_CASE("a node that is drained takes no more requests, and stays until it is 
   CHECK(GetUntil(*third, "/search?q=tri", R"({"results":["trial","triathlon"]})"));
 }
 
-TEST_CASE("with two of three nodes frozen writes and searches answer in the time given to them") {
+// How long three requests with a timeout of 200 ms take while two nodes of three are frozen.
+std::chrono::steady_clock::duration TimeWithTwoFrozen() {
   // A request that waited for the node's own limit would outlast the client, and get no response.
   const auto first = StartNode("a", "", {.flags = {"--request-timeout", "10m"}});
   const auto second = StartNode("b", first->address());
@@ -293,6 +295,7 @@ TEST_CASE("with two of three nodes frozen writes and searches answer in the time
   second->process().Signal(SIGSTOP);
   third->process().Signal(SIGSTOP);
   RawClient client(first->port());
+  const auto begin = std::chrono::steady_clock::now();
   // First, while the node still takes the others for alive.
   const RawAnswer write =
       client.Ask("PUT", "/api/v1/words/triathlon?timeout=200ms", "Content-Length: 0\r\n", "");
@@ -302,9 +305,16 @@ TEST_CASE("with two of three nodes frozen writes and searches answer in the time
   CHECK(partial.status == 200);
   CHECK(Has(partial.body, R"("complete":false,"missing":["syk"])"));
   CHECK(client.Get("/search?q=tria&timeout=200ms").status == 503);
+  const auto taken = std::chrono::steady_clock::now() - begin;
   second->process().Signal(SIGCONT);
   third->process().Signal(SIGCONT);
   CHECK(GetUntil(*first, "/search?q=tria", R"("trial")"));
+  return taken;
+}
+
+TEST_CASE("with two of three nodes frozen writes and searches answer in the time given to them") {
+  // A busy machine delays some attempts; a wait for the frozen nodes would delay all.
+  CHECK(Await([] { return TimeWithTwoFrozen() < std::chrono::seconds(10); }, kPatience));
 }
 
 TEST_CASE("a repair compares a node with the other owners, and names those that are away") {
