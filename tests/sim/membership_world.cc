@@ -1,9 +1,9 @@
 #include "tests/sim/membership_world.h"
 
 #include <algorithm>
-#include <cassert>
 #include <utility>
 
+#include "storage/base/check.h"
 #include "storage/base/text.h"
 
 namespace trifecta::sim {
@@ -61,9 +61,8 @@ void MembershipWorld::Start(NodeIndex index) {
   node.detector->SetSeeds(seeds);
   SetClock(index);
   const uint64_t unix_seconds = (kEpochMillis + network_.now()) / 1000;
-  [[maybe_unused]] const Status status =
-      node.detector->Start(node.disk, unix_seconds, network_.now());
-  assert(status.ok());
+  const Status status = node.detector->Start(node.disk, unix_seconds, network_.now());
+  TRIFECTA_CHECK(status.ok());
   Pump(index);
 }
 

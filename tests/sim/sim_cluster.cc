@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <utility>
 
 #include "daemon/replication/range_reader.h"
 #include "net/ring/preference.h"
 #include "net/ring/ring_change.h"
+#include "storage/base/check.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "tests/net/ring/ring_samples.h"
@@ -353,7 +353,7 @@ void SimCluster::CheckDigests(SimNode* node) {
   search.limit = kPageEntriesMax;
   search.tombstones = true;
   if (!node->store().Search(search, &page).ok()) return;
-  assert(page.size() < kPageEntriesMax);
+  TRIFECTA_CHECK(page.size() < kPageEntriesMax);
   for (size_t i = 0; i < page.size(); ++i) {
     const Entry entry = page.entry(i);
     if (replication::IsForgotten(entry, ring.horizon)) continue;

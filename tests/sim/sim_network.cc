@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 #include <tuple>
 
 #include "net/ring/stable_hash.h"
+#include "storage/base/check.h"
 
 namespace trifecta::sim {
 
@@ -20,8 +20,8 @@ NodeIndex SimNetwork::AddNode(const Address& address, Receiver receive) {
   nodes_.emplace_back();
   nodes_.back().address = address;
   nodes_.back().receive = std::move(receive);
-  [[maybe_unused]] const bool added = listeners_.emplace(address, node).second;
-  assert(added);
+  const bool added = listeners_.emplace(address, node).second;
+  TRIFECTA_CHECK(added);
   return node;
 }
 

@@ -1,11 +1,11 @@
 #include "tests/support/fake_store.h"
 
 #include <algorithm>
-#include <cassert>
 #include <iterator>
 #include <optional>
 #include <set>
 
+#include "storage/base/check.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
 #include "storage/base/word.h"
@@ -57,8 +57,8 @@ void FakeStore::BeforeWrite(std::function<void()> hook) {
 }
 
 Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> outcomes) {
-  assert(entries.size() <= kWriteEntriesMax);
-  assert(outcomes.empty() || outcomes.size() == entries.size());
+  TRIFECTA_CHECK(entries.size() <= kWriteEntriesMax);
+  TRIFECTA_CHECK(outcomes.empty() || outcomes.size() == entries.size());
   std::function<void()> hook;
   {
     std::lock_guard lock(mutex_);
@@ -75,10 +75,10 @@ Status FakeStore::Write(std::span<const Entry> entries, std::span<WriteOutcome> 
     TRIFECTA_RETURN_IF_ERROR(log_failure_);
     TRIFECTA_RETURN_IF_ERROR(write_failure_);
     for (size_t i = 0; i < entries.size(); ++i) {
-      assert(ValidateKey(entries[i].word).ok());
-      assert(entries[i].tombstone || !entries[i].blocked);
-      assert(entries[i].value.empty() || MayHaveValue(FlagsOf(entries[i])));
-      assert(entries[i].value.size() <= kEntryValueBytesMax);
+      TRIFECTA_CHECK(ValidateKey(entries[i].word).ok());
+      TRIFECTA_CHECK(entries[i].tombstone || !entries[i].blocked);
+      TRIFECTA_CHECK(entries[i].value.empty() || MayHaveValue(FlagsOf(entries[i])));
+      TRIFECTA_CHECK(entries[i].value.size() <= kEntryValueBytesMax);
       const WriteOutcome outcome = Apply(entries[i], &applied);
       if (!outcomes.empty()) outcomes[i] = outcome;
     }
@@ -128,7 +128,7 @@ std::pair<FakeStore::Words::const_iterator, FakeStore::Words::const_iterator> Fa
 }
 
 Status FakeStore::Search(const SearchPlan& plan, Page* page) const {
-  assert(plan.limit <= kPageEntriesMax);
+  TRIFECTA_CHECK(plan.limit <= kPageEntriesMax);
   std::lock_guard lock(mutex_);
   page->Clear();
   TRIFECTA_RETURN_IF_ERROR(read_failure_);
