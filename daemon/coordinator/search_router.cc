@@ -7,7 +7,6 @@
 
 #include "daemon/coordinator/local_read.h"
 #include "daemon/coordinator/operation_runner.h"
-#include "daemon/replication/mixed_rules.h"
 #include "daemon/replication/quorum_scan.h"
 #include "daemon/replication/search_operation.h"
 #include "daemon/replication/set_search.h"
@@ -236,10 +235,6 @@ void SearchRouter::OnSetsSearched(const PendingPtr& search) {
 
 void SearchRouter::ConcludeSets(const PendingPtr& search) {
   if (!SearchOwnShare(search.get()) || !search->sets->TakePage(&search->result.page))
-    return Resume(search, &SearchRouter::Merge);
-  if (const storage::SearchPlan& plan = search->result.plan;
-      replication::MayMixRules(*search->view->ring, plan) &&
-      !replication::FollowsOwnRules(plan, plan.after, search->result.page))
     return Resume(search, &SearchRouter::Merge);
   search->Relax() ? Resume(search, &SearchRouter::Attempt) : OnSettled(search);
 }

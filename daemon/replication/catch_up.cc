@@ -417,11 +417,11 @@ void CatchUp::OnReply(const FlightPtr& flight, const SingleCall& call) {
 }
 
 void CatchUp::NoteAnswer(const Flight& flight, const Status& status, Refusal refusal) {
-  constexpr Millis kFailurePause = 50, kUnsupportedPause = 1'000;  // the latter for release 0.3.0
+  constexpr Millis kFailurePause = 50;
   Peer& peer = peers_[flight.from];
   const bool is_silent = status.code() == StatusCode::kTimeout;
   if (!status.ok() && flight.era == era_ && (!is_silent || flight.is_page)) {
-    peer.retry_at = now_ + (refusal == Refusal::kFailed ? kUnsupportedPause : kFailurePause);
+    peer.retry_at = now_ + kFailurePause;
     peer.has_refused = refusal != Refusal::kNone;
   }
   if (flight.is_page) return;

@@ -69,11 +69,6 @@ uint64_t FieldReader::ReadState(WordState* state, Version* before) {
   return (head & ~(kEntryValue | kEntryStamp | kEntryBlocked)) >> kEntryFlagBits;
 }
 
-void PutVersion(std::string* to, const Version& version) {
-  PutFixed(to, version.time);
-  PutFixed(to, version.node);
-}
-
 void PutLookup(std::string* to, const Lookup& lookup) {
   FieldWriter writer(to, 1 + kEntryOverheadMax + lookup.value.size());
   writer.Byte(lookup.known ? 1 : 0);

@@ -61,7 +61,6 @@ class FieldWriter {
   char* at_;
 };
 
-void PutVersion(std::string* to, const Version& version);
 void PutLookup(std::string* to, const Lookup& lookup);
 void PutFences(std::string* to, std::span<const PartitionFence> fences);
 void PutBallot(std::string* to, const Ballot& ballot);

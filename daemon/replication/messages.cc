@@ -185,13 +185,6 @@ std::string Encode(const WriteRequest& request) {
   return bytes;
 }
 
-std::string Encode(const LookupRequest& request) {
-  std::string bytes = BeginRequest(RequestKind::kLookup);
-  PutFences(&bytes, {&request.fence, 1});
-  PutBytes(&bytes, request.word);
-  return bytes;
-}
-
 std::string Encode(const StatesRequest& request) {
   std::string bytes = BeginRequest(RequestKind::kStates);
   PutFences(&bytes, request.fences);
@@ -219,12 +212,6 @@ std::string Encode(const SearchRequest& request) {
   request.plan.Encode(&bytes);
   if (request.plan.count != nullptr) request.plan.count->Encode(&bytes);
   if (request.budget != 0) PutVarint(&bytes, request.budget);
-  return bytes;
-}
-
-std::string Encode(const StampRequest& request) {
-  std::string bytes = BeginRequest(RequestKind::kStamp);
-  PutVersion(&bytes, request.after);
   return bytes;
 }
 
@@ -264,14 +251,6 @@ Status Decode(std::string_view bytes, WriteRequest* request) {
   return from.End();
 }
 
-Status Decode(std::string_view bytes, LookupRequest* request) {
-  FieldReader from = ReadRequest(RequestKind::kLookup, bytes);
-  if (from.Varint() != 1) from.Fail("expected exactly one fence");
-  request->fence = from.Fence();
-  request->word = from.Word();
-  return from.End();
-}
-
 Status Decode(std::string_view bytes, StatesRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kStates, bytes);
   request->fences = from.Fences();
@@ -303,12 +282,6 @@ Status Decode(std::string_view bytes, SearchRequest* request) {
   }
   request->budget = from.TrailingSteps();
   if (!request->plan.is_ranked()) from.Fail("the search is not ranked");
-  return from.End();
-}
-
-Status Decode(std::string_view bytes, StampRequest* request) {
-  FieldReader from = ReadRequest(RequestKind::kStamp, bytes);
-  request->after = from.ReadVersion();
   return from.End();
 }
 

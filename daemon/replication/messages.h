@@ -33,27 +33,21 @@ inline constexpr size_t kShardsReplyMax = 16'384;
 // A sentence of a reply; what is longer is cut.
 inline constexpr size_t kReplyTextBytesMax = 512;
 
-// DO NOT CHANGE the numbers: they are in messages. Only add.
+// DO NOT CHANGE the numbers: they are in messages. Only add. The gaps are requests of releases
+// before 0.4.0.
 enum class RequestKind : uint8_t {
-  kWrite = 1,            // store entries
-  kLookup = 2,           // the entry of one word; only release 0.3.0 sends it
-  kScan = 3,             // entries in order, tombstones too
-  kDigest = 4,           // digests by partition, and their live words below a prefix
-  kStamp = 5,            // a version of the receiver's clock
-  kRanges = 6,           // digests of parts of a partition (daemon/replication/range_messages.h)
-  kShards = 7,           // how the words begin that a node holds
-  kStatus = 8,           // what cluster-status shows of a node
-  kStates = 9,           // the entries of many words
-  kIncrement = 10,       // an update of protocol 2; refused
-  kAgree = 11,           // a confirmation of release 0.3.0; refused
-  kInsert = 12,          // an update of protocol 2; refused
-  kIncrementItems = 13,  // an update of protocol 2; refused
-  kSearch = 14,          // the best entries of some partitions; protocol 3
-  kChanges = 15,         // a confirmation of release 0.3.0; refused
-  kBallot = 16,          // promise a ballot; protocol 3
-  kUpdate = 17,          // for a leader, not a replica: apply updates; protocol 3
-  kRound = 18,           // what has changed (round_messages.h)
-  kFreshSearch = 19,     // a kSearch for which the receiver catches up first
+  kWrite = 1,         // store entries
+  kScan = 3,          // entries in order, tombstones too
+  kDigest = 4,        // digests by partition, and their live words below a prefix
+  kRanges = 6,        // digests of parts of a partition (daemon/replication/range_messages.h)
+  kShards = 7,        // how the words begin that a node holds
+  kStatus = 8,        // what cluster-status shows of a node
+  kStates = 9,        // the entries of many words
+  kSearch = 14,       // the best entries of some partitions; protocol 3
+  kBallot = 16,       // promise a ballot; protocol 3
+  kUpdate = 17,       // for a leader, not a replica: apply updates; protocol 3
+  kRound = 18,        // what has changed (round_messages.h)
+  kFreshSearch = 19,  // a kSearch for which the receiver catches up first
 };
 inline constexpr RequestKind kLastRequestKind = RequestKind::kFreshSearch;
 
@@ -89,12 +83,6 @@ struct EntryOutcome {
 struct WriteReply {
   std::vector<EntryOutcome> outcomes;
 };
-
-struct LookupRequest {
-  PartitionFence fence;
-  std::string_view word;
-};
-// The reply is a Lookup.
 
 struct StatesRequest {
   std::vector<PartitionFence> fences;  // of all partitions that the words are in
@@ -157,13 +145,6 @@ struct BallotRequest {
   uint64_t seen = 0;  // see Promises::Promise
 };
 
-struct StampRequest {
-  Version after;  // the version given is greater than this one
-};
-struct StampReply {
-  Version version;
-};
-
 struct DigestRequest {
   std::vector<PartitionFence> fences;
   std::string_view prefix;
@@ -213,21 +194,17 @@ inline constexpr uint8_t kThoughLost = 0x80;
 // of whole requests do not take kThoughLost, KindOf passes over it.
 Result<RequestKind> KindOf(std::string_view request);
 std::string Encode(const WriteRequest& request);
-std::string Encode(const LookupRequest& request);
 std::string Encode(const StatesRequest& request);
 std::string Encode(const ScanRequest& request);
 std::string Encode(const SearchRequest& request);
-std::string Encode(const StampRequest& request);
 std::string Encode(const BallotRequest& request);
 std::string Encode(const DigestRequest& request);
 std::string EncodeShardsRequest();
 std::string EncodeStatusRequest();
 Status Decode(std::string_view bytes, WriteRequest* request);
-Status Decode(std::string_view bytes, LookupRequest* request);
 Status Decode(std::string_view bytes, StatesRequest* request);
 Status Decode(std::string_view bytes, ScanRequest* request);
 Status Decode(std::string_view bytes, SearchRequest* request);
-Status Decode(std::string_view bytes, StampRequest* request);
 Status Decode(std::string_view bytes, BallotRequest* request);
 Status Decode(std::string_view bytes, DigestRequest* request);
 
@@ -263,22 +240,18 @@ std::string EncodeRefusal(const ReplyHead& head);
 // What any reply refuses with. kDataDamaged for bytes that are not a reply.
 Result<Refusal> RefusalOf(std::string_view reply);
 std::string Encode(const ReplyHead& head, const WriteReply& reply);
-std::string Encode(const ReplyHead& head, const Lookup& reply);
 std::string Encode(const ReplyHead& head, const StatesReply& reply);
 std::string Encode(const ReplyHead& head, const ScanReply& reply);
 std::string Encode(const ReplyHead& head, const SearchReply& reply);
-std::string Encode(const ReplyHead& head, const StampReply& reply);
 std::string Encode(const ReplyHead& head, const Ballot& reply);
 std::string Encode(const ReplyHead& head, const DigestReply& reply);
 std::string Encode(const ReplyHead& head, const ShardsReply& reply);
 std::string Encode(const ReplyHead& head, const StatusReply& reply);
 // Fills `reply` only when head->refusal is kNone. kDataDamaged for bytes that are not such a reply.
 Status Decode(std::string_view bytes, ReplyHead* head, WriteReply* reply);
-Status Decode(std::string_view bytes, ReplyHead* head, Lookup* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, ScanReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply);
-Status Decode(std::string_view bytes, ReplyHead* head, StampReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, Ballot* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, DigestReply* reply);
 Status Decode(std::string_view bytes, ReplyHead* head, ShardsReply* reply);

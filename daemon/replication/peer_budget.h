@@ -6,17 +6,14 @@
 #include <cstdint>
 #include <memory>
 
-#include "net/protocol_version.h"
-#include "net/ring/ring.h"
 #include "storage/search/search_plan.h"
 
 namespace trifecta::replication {
 
 // At the coordinator.
 
-inline uint64_t BudgetForPeer(const net::Ring& ring, const storage::SearchPlan& plan) {
-  const auto& budget = plan.deadline.budget;
-  return budget != nullptr && ring.protocol >= net::kBudgetProtocol ? budget->Share() : 0;
+inline uint64_t BudgetForPeer(const storage::SearchPlan& plan) {
+  return plan.deadline.budget == nullptr ? 0 : plan.deadline.budget->Share();
 }
 
 inline void ChargeForPeer(const storage::SearchPlan& plan, uint64_t spent) {

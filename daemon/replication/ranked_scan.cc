@@ -1,6 +1,5 @@
 #include "daemon/replication/ranked_scan.h"
 
-#include "daemon/replication/mixed_rules.h"
 #include "daemon/replication/peer_budget.h"
 
 namespace trifecta::replication {
@@ -62,12 +61,8 @@ bool RankedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
     if (context_->Accept(reply, &cover_, source, now, actions, &words)) {
       ChargeForPeer(spec_.plan, words.spent);
       Told& told = told_[source];
-      told.end = words.end;
-      if (MayMixRules(*context_->view().ring, spec_.plan)) {
-        // No cursor continues a list in another order. A full page says "end" only for 0.3.0.
-        told.has_other_rules = !FollowsOwnRules(spec_.plan, told.asked_after, words.page);
-        told.end = told.has_other_rules || (words.end && words.page.size() < told.asked_for);
-      }
+      // Under a ring below protocol 4, release 0.4.0 marks even a full page as the end.
+      told.end = words.end && words.page.size() < told.asked_for;
       if (!words.page.empty()) {
         const size_t last = words.page.size() - 1;
         told.last = storage::Cursor::At(PlaceOf(words.page.word(last), words.page.state(last)));
@@ -98,7 +93,6 @@ bool RankedScan::TakeSame() {
   for (size_t i = 0; i < told_.size(); ++i) {
     if (cover_.source(i).state != SourceState::kAnswered) continue;
     if (cover_.source(i).at.size() < cover_.partitions().size()) return false;
-    if (told_[i].has_other_rules) return false;
     if (first == nullptr) first = &told_[i];
     if (told_[i].end != first->end || !AreSame(told_[i].page, first->page, spec_.plan.values))
       return false;
@@ -204,10 +198,8 @@ void RankedScan::AskForMore(Millis now, Actions* actions) {
   // Equal replicas need no spare words, and files have the first ten or so written down.
   const size_t limit = rounds_ == 0 ? std::min(sink_->wanted(), kPageEntriesMax)
                                     : EntriesToAsk(sink_->wanted(), rounds_);
-  ScanRequest request{
-      {}, spec_.plan.After(asked_after_, limit), BudgetForPeer(*context_->view().ring, spec_.plan)};
+  ScanRequest request{{}, spec_.plan.After(asked_after_, limit), BudgetForPeer(spec_.plan)};
   for (const size_t source : cover_.Choose()) {
-    told_[source].asked_after = asked_after_;
     told_[source].asked_for = limit;
     request.fences = cover_.FencesOf(source);
     context_->Ask(&cover_, source, Encode(request), now, actions);

@@ -54,9 +54,7 @@ class RankedScan : public QuorumScan {
     storage::Page page;    // that are not among the candidates yet
     bool end = false;      // all of them
     storage::Cursor last;  // else up to this one
-    storage::Cursor asked_after;
     size_t asked_for = 0;
-    bool has_other_rules = false;  // see mixed_rules.h
   };
   struct Naming {
     size_t source;

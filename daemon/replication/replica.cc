@@ -4,7 +4,6 @@
 #include <optional>
 #include <utility>
 
-#include "daemon/replication/mixed_rules.h"
 #include "daemon/replication/peer_budget.h"
 #include "daemon/replication/range_messages.h"
 #include "daemon/replication/range_reader.h"
@@ -46,9 +45,6 @@ ReplyHead Refused(const Status& status) {
 }
 
 ReplyHead OverBudget() { return Refused(Refusal::kOverBudget, "the search exceeds its budget"); }
-
-// For a node of release 0.3.0 whose ring has not risen to protocol 3 yet.
-constexpr std::string_view kNeedsBallots = "this replica serves updates only under protocol 3";
 
 constexpr std::string_view kLostMeanwhile =
     "this replica lost or refetched words during the request";
@@ -136,7 +132,6 @@ class Batch {
   LostRanges lost() const { return parts_.lost == nullptr ? nullptr : parts_.lost->ranges(); }
 
   void Write(size_t index, const WriteRequest& request);
-  void Lookup(size_t index, const LookupRequest& request);
   void States(size_t index, const StatesRequest& request);
   void Vote(size_t index, const BallotRequest& request);
   void Scan(size_t index, const ScanRequest& request);
@@ -145,7 +140,6 @@ class Batch {
   void Digests(size_t index, const DigestRequest& request);
   void Ranges(size_t index, const RangesRequest& request);
   void Shards(size_t index);
-  void Stamp(size_t index, std::string_view bytes);
 
   Status Store(std::span<const Pending> writes);
   void AnswerWrite(const Pending& write, const Status& status);
@@ -207,14 +201,8 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
   switch (*kind) {
     case RequestKind::kWrite:
       return Decoded(index, request, &Batch::Write);
-    case RequestKind::kLookup:
-      return Decoded(index, request, &Batch::Lookup);
     case RequestKind::kStates:
       return Decoded(index, request, &Batch::States);
-    case RequestKind::kIncrement:
-    case RequestKind::kIncrementItems:
-    case RequestKind::kInsert:
-      return Refuse(index, Refused(Refusal::kUnavailable, std::string(kNeedsBallots)));
     case RequestKind::kScan:
       return Decoded(index, request, &Batch::Scan);
     case RequestKind::kFreshSearch:  // UnwrapSearches has left it
@@ -229,14 +217,10 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
       return Decoded(index, request, &Batch::Ranges);
     case RequestKind::kBallot:
       return Decoded(index, request, &Batch::Vote);
-    case RequestKind::kAgree:
-    case RequestKind::kChanges:
     case RequestKind::kUpdate:
       break;
     case RequestKind::kShards:
       return Shards(index);
-    case RequestKind::kStamp:
-      return Stamp(index, request);
     case RequestKind::kStatus:
       replies_[index] = Encode(head(), parts_.status ? parts_.status() : StatusReply());
       return;
@@ -338,7 +322,8 @@ void Batch::Vote(size_t index, const BallotRequest& request) {
 void Batch::Write(size_t index, const WriteRequest& request) {
   if (!Admits(index, request.fences)) return;
   if (request.lifetime != 0)
-    return Refuse(index, Refused(Refusal::kFailed, std::string(kNeedsBallots)));
+    return Refuse(index,
+                  Refused(Refusal::kFailed, "this replica serves updates only under protocol 3"));
   if (request.session != 0 && (!ring_->change || ring_->change->session != request.session)) {
     return Refuse(index, Refused(Refusal::kClosed, StrCat("the topology change of epoch ",
                                                           request.session, " is not in progress")));
@@ -411,17 +396,6 @@ void Batch::Flush() {
   entries_.clear();
 }
 
-void Batch::Stamp(size_t index, std::string_view bytes) {
-  StampRequest request;
-  if (const Status status = Decode(bytes, &request); !status.ok()) {
-    return Refuse(index, Refused(Refusal::kFailed, status.message()));
-  }
-  if (request.after != Version()) parts_.stamper->Observe(request.after);
-  const Result<Version> version = parts_.stamper->Stamp();
-  if (!version.ok()) return Refuse(index, Refused(version.status()));
-  replies_[index] = Encode(head(), StampReply{*version});
-}
-
 // Reads ------------------------------------------------------------------------------------------
 
 bool Batch::KnowsAll(size_t index, const LostRanges& before, const WordRange& range) {
@@ -432,19 +406,6 @@ bool Batch::KnowsAll(size_t index, const LostRanges& before, const WordRange& ra
   }
   if (!known.ok()) Refuse(index, Refused(Refusal::kLost, known.message()));
   return known.ok();
-}
-
-void Batch::Lookup(size_t index, const LookupRequest& request) {
-  if (!Admits(index, {&request.fence, 1})) return;
-  if (PartitionOf(request.word) != request.fence.partition) {
-    return Refuse(index, NotItsPartition());
-  }
-  const LostRanges before = lost();
-  const auto found = parts_.store->Get(request.word);
-  if (!found.ok()) return Refuse(index, Refused(found.status()));
-  const std::string word(request.word);
-  if (!KnowsAll(index, before, {word, word + '\0'})) return;
-  replies_[index] = Encode(head(), *found);
 }
 
 void Batch::States(size_t index, const StatesRequest& request) {
@@ -481,14 +442,11 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   const WordRange fenced = RangeOf(request.fences);
   storage::SearchPlan plan = request.plan.ForMerge(fenced);
   plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
-  const bool may_mix_rules = MayMixRules(*ring_, plan);
-  if (may_mix_rules) plan.after = CursorByOwnRules(plan, *parts_.store);
   const Status status = parts_.store->Search(plan, &reply.page);
   reply.spent = SpentOn(plan);
   if (reply.spent > request.budget) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
-  // Release 0.3.0 would go on from its own key of the last item, which may be earlier or invalid.
-  reply.end = !CutToMessageSize(&reply.page) && (reply.page.size() < plan.limit || may_mix_rules);
+  reply.end = !CutToMessageSize(&reply.page) && reply.page.size() < plan.limit;
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
   reply.busy = parts_.is_busy && parts_.is_busy();
   replies_[index] = Encode(HeadWithPromise(), reply);
@@ -499,8 +457,6 @@ void Batch::Search(size_t index, const SearchRequest& request) {
   searched_ = request.fences;
   SearchRequest timed = request;
   timed.plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
-  if (MayMixRules(*ring_, timed.plan))
-    timed.plan.after = CursorByOwnRules(timed.plan, *parts_.store);
   SearchReply reply;
   const Status status = SearchPartitions(*ring_, *parts_.store, timed, &reply);
   reply.spent = SpentOn(timed.plan);

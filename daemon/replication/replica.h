@@ -16,7 +16,6 @@
 #include "daemon/replication/messages.h"
 #include "daemon/replication/promises.h"
 #include "daemon/replication/recent_writes.h"
-#include "daemon/replication/stamper.h"
 #include "net/ring/ring_messages.h"
 #include "storage/store.h"
 
@@ -29,7 +28,6 @@ class Replica {
   struct Parts {
     storage::Store* store = nullptr;
     const DigestTable* digests = nullptr;
-    Stamper* stamper = nullptr;
     std::function<StatusReply()> status;
     const LostWords* lost = nullptr;
     // Whether requests wait for processors here (ScanReply::busy); null: never. Asked at each scan,

@@ -161,12 +161,6 @@ std::string Encode(const ReplyHead& head, const WriteReply& reply) {
   return bytes;
 }
 
-std::string Encode(const ReplyHead& head, const Lookup& reply) {
-  std::string bytes = BeginReply(head);
-  PutLookup(&bytes, reply);
-  return bytes;
-}
-
 std::string Encode(const ReplyHead& head, const StatesReply& reply) {
   std::string bytes = BeginReply(head);
   PutVarint(&bytes, reply.states.size());
@@ -190,12 +184,6 @@ std::string Encode(const ReplyHead& head, const SearchReply& reply) {
   for (const storage::SortKey& rank : reply.ranks) PutRank(&bytes, rank);
   PutPage(&bytes, reply.page);
   if (reply.spent != 0) PutVarint(&bytes, reply.spent);
-  return bytes;
-}
-
-std::string Encode(const ReplyHead& head, const StampReply& reply) {
-  std::string bytes = BeginReply(head);
-  PutVersion(&bytes, reply.version);
   return bytes;
 }
 
@@ -257,10 +245,6 @@ Status Decode(std::string_view bytes, ReplyHead* head, WriteReply* reply) {
   });
 }
 
-Status Decode(std::string_view bytes, ReplyHead* head, Lookup* reply) {
-  return DecodeReply(bytes, head, [reply](FieldReader* from) { *reply = from->ReadLookup(); });
-}
-
 Status Decode(std::string_view bytes, ReplyHead* head, StatesReply* reply) {
   return DecodeReply(bytes, head, [reply](FieldReader* from) {
     reply->states.resize(from->Count(kWriteEntriesMax, 1, "too many states"));
@@ -288,13 +272,6 @@ Status Decode(std::string_view bytes, ReplyHead* head, SearchReply* reply) {
     ReadPage(from, &reply->page);
     reply->page.set_counts(std::move(counts));
     reply->spent = from->TrailingSteps();
-  });
-}
-
-Status Decode(std::string_view bytes, ReplyHead* head, StampReply* reply) {
-  return DecodeReply(bytes, head, [reply](FieldReader* from) {
-    reply->version = from->ReadVersion();
-    if (reply->version == Version()) from->Fail("no version");
   });
 }
 

@@ -63,7 +63,6 @@ NodeNumber AssignedSearcher(const ClusterView& view, std::vector<NodeNumber> can
 
 std::vector<SearchShare> CoverBySets(const ClusterView& view, std::vector<uint32_t> partitions,
                                      std::span<const NodeNumber> excluded) {
-  if (view.ring->protocol < net::kSetSearchProtocol) return {};
   std::vector<SearchShare> shares;
   for (NodeNumber searcher = view.self;;) {
     std::vector<uint32_t> searched = TakeReadable(view, searcher, &partitions);

@@ -34,7 +34,7 @@ void SetSearch::Follow(const SetSearch& earlier) {
 }
 
 const SearchRequest& SetSearch::RequestFor(std::span<const uint32_t> partitions) {
-  request_.budget = BudgetForPeer(*view_->ring, request_.plan);
+  request_.budget = BudgetForPeer(request_.plan);
   request_.merged = partitions.size() < partitions_;
   request_.fences.resize(partitions.size());
   for (size_t i = 0; i < partitions.size(); ++i)

@@ -33,7 +33,6 @@ void ClockPoll::Tick(Millis now) {
   const OffsetRange machine = options_.time->ReadMachine();
   if (machine.least > machine_.most + kClusterTimeError ||
       machine.most < machine_.least - kClusterTimeError) {
-    machine_was_set_ = true;
     due_ = now;
   }
   if (now < due_) return;
@@ -81,23 +80,12 @@ void ClockPoll::CountVotes() {
 
 void ClockPoll::Ask(const net::Member& member) {
   if (member.number == self_) return votes_.push_back({self_, machine_});
-  const net::KnownNode* const known = gossip_.Find(member.id);
-  if (ring_->protocol >= net::kClusterTimeProtocol ||
-      (known != nullptr && known->record.protocol >= net::kClusterTimeProtocol)) {
-    TopologyMessage question;
-    question.kind = TopologyKind::kClock;
-    question.cluster = ring_->cluster_id;
-    question.poll = options_.process + began_;
-    SendTopologyMessage(question, member.id, "", outbox_);
-    silent_.push_back(member.number);
-  } else if (known != nullptr && known->measured_at != 0 && directory_.IsLive(member.id) &&
-             !machine_was_set_) {
-    // Gossip has compared the clock of this older release with the machine's.
-    const auto error = static_cast<int64_t>(known->round_trip);
-    votes_.push_back({member.number,
-                      {machine_.least + known->clock_offset - error,
-                       machine_.most + known->clock_offset + error}});
-  }
+  TopologyMessage question;
+  question.kind = TopologyKind::kClock;
+  question.cluster = ring_->cluster_id;
+  question.poll = options_.process + began_;
+  SendTopologyMessage(question, member.id, "", outbox_);
+  silent_.push_back(member.number);
 }
 
 void ClockPoll::Receive(const NodeId& from, const TopologyMessage& message, Millis now) {

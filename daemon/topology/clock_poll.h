@@ -43,7 +43,6 @@ class ClockPoll {
   net::RingPtr ring_;
   NodeNumber self_ = net::kNoNodeNumber;
   Millis due_ = UINT64_MAX, first_ends_ = 0;
-  bool machine_was_set_ = false;
   std::set<NodeNumber> greeted_;  // whose polls have caused one here, since the last regular one
 
   // Of the latest poll.

@@ -328,7 +328,7 @@ void MemberMoves::Drive(Millis now) {
   const Member* driving = DrivingMember();
   if (driving == nullptr) return;
 
-  if (RaisesForUpdates() && !parts_.ring_register->proposing()) {
+  if (driving == own_ && RaisesForUpdates() && !parts_.ring_register->proposing()) {
     return TryPropose(net::RaiseProtocol(*ring_), now);
   }
   if (session_ == 0) {
@@ -376,21 +376,14 @@ bool MemberMoves::AllSpeak(net::ProtocolVersion version) const {
   });
 }
 
-// Updates cannot wait for a dead member, or for the end of a change. The driver may run release
-// 0.3.0, which would wait for both, so the first live voter of a later release proposes.
+// Updates cannot wait for a dead member, or for the end of a change.
 bool MemberMoves::RaisesForUpdates() const {
   if (ring_->protocol >= net::kUpdateProtocol || !parts_.directory->HasMajority()) return false;
-  const Member* proposer = nullptr;
-  for (const Member& member : ring_->members) {
-    if (member.state == MemberState::kLeft || !parts_.directory->IsLive(member.id)) continue;
+  return std::ranges::all_of(ring_->members, [this](const Member& member) {
+    if (member.state == MemberState::kLeft || !parts_.directory->IsLive(member.id)) return true;
     const net::KnownNode* known = parts_.detector->members().Find(member.id);
-    if (known == nullptr || known->record.protocol < net::kUpdateProtocol) return false;
-    if (proposer == nullptr && net::Votes(member) &&
-        known->record.protocol > net::kUpdateProtocol) {
-      proposer = &member;
-    }
-  }
-  return proposer != nullptr && proposer == own_;
+    return known != nullptr && known->record.protocol >= net::kUpdateProtocol;
+  });
 }
 
 bool MemberMoves::IsJoinerGone(Millis now) {

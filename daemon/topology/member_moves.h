@@ -94,7 +94,7 @@ class MemberMoves {
   const net::Member* DrivingMember() const;  // null when no member is live
   // Whether all replicas are alive, and they and the live search nodes can speak this version.
   bool AllSpeak(net::ProtocolVersion version) const;
-  // Whether this node is to raise a ring that is too old for updates.
+  // Whether the driver is to raise a ring that is too old for updates.
   bool RaisesForUpdates() const;
   // The document by which the node joins.
   Result<net::Ring> JoinOf(const net::NewMember& member) const;

@@ -20,9 +20,6 @@ constexpr std::array kUpdateCodes = {StatusCode::kOk, StatusCode::kDiskFull,
 // A block adds its mark and a weight to the value that it remembers.
 constexpr size_t kUpdateValueBytesMax = kEntryValueBytesMax - 9;
 
-// Release 0.3.0 sends this many, which fit because protocol 3 has smaller values.
-constexpr size_t kAcceptedWithValuesMax = 512;
-
 constexpr size_t kUpdateResultBytesMax = kEntryValueBytesMax + kReplyTextBytesMax + 128;
 static_assert(kUpdatesWithValuesMax * kUpdateResultBytesMax < kReplyBytesMax);
 
@@ -109,7 +106,7 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
   request->now = from.Number(kBallotMax, "a time is out of range");
   request->ballot_min = from.Number(kBallotMax, "invalid ballot");
   request->ballot_max = from.Number(kBallotMax, "invalid ballot");
-  request->updates.resize(from.Count(request->with_values ? kAcceptedWithValuesMax : kUpdatesMax, 4,
+  request->updates.resize(from.Count(request->with_values ? kUpdatesWithValuesMax : kUpdatesMax, 4,
                                      "too many updates"));
   if (request->updates.empty()) from.Fail("no updates");
   for (Mutation& update : request->updates) {

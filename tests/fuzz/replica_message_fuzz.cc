@@ -74,10 +74,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
   static_cast<void>(KindOf(bytes).ok());
   DecodeRequest<WriteRequest>(bytes);
-  DecodeRequest<LookupRequest>(bytes);
   DecodeRequest<ScanRequest>(bytes);
   DecodeRequest<StatesRequest>(bytes);
-  DecodeRequest<StampRequest>(bytes);
   DecodeRequest<DigestRequest>(bytes);
   DecodeRequest<RoundRequest>(bytes);
   DecodeRequest<SearchRequest>(bytes);
@@ -88,12 +86,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   DecodeReply<Ballot>(bytes);
   DecodeReply<UpdateReply>(bytes);
   DecodeReply<WriteReply>(bytes);
-  DecodeReply<trifecta::Lookup>(bytes);
   DecodeReply<ScanReply>(bytes);
   DecodeReply<StatesReply>(bytes);
   DecodeReply<RoundReply>(bytes);
   DecodeReply<SearchReply>(bytes);
-  DecodeReply<StampReply>(bytes);
   DecodeReply<DigestReply>(bytes);
   DecodeReply<ShardsReply>(bytes);
   DecodeReply<RangesReply>(bytes);

@@ -142,7 +142,6 @@ Status SimNode::StartProcess() {
   process->replica = std::make_unique<replication::Replica>(
       replication::Replica::Parts{.store = process->store.get(),
                                   .digests = process->digests.get(),
-                                  .stamper = process->stamper.get(),
                                   .status = {},
                                   .lost = &process->lost,
                                   .promises = process->promises.get()});
@@ -485,7 +484,7 @@ void SimNode::Answer(std::vector<Waiting> waiting) {
 
 bool SimNode::WaitsForRing(Waiting* waiting, const std::string& reply) {
   replication::ReplyHead head;
-  replication::StampReply none;
+  replication::StatesReply none;
   const Status decoded = Decode(reply, &head, &none);
   if (!decoded.ok() || head.refusal != replication::Refusal::kBehind || !process_->member) {
     return false;

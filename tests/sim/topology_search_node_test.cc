@@ -88,11 +88,17 @@ TEST_CASE("a search node joins while partitions are moving") {
 }
 
 TEST_CASE("a search node waits until its cluster has switched protocols") {
-  SearchNodeWorld world(1, 2, net::kSearchRoleProtocol - 1);
+  SearchNodeWorld world(1, 3, net::kSearchRoleProtocol - 1);
+  for (const NodeIndex node : UpTo(3)) world.Crash(node);
+  for (const NodeIndex node : UpTo(2)) {
+    world.SetProtocol(node, net::kProtocolVersion);
+    world.Start(node);
+  }
   const NodeIndex search = world.StartSearchNode();
   world.network().RunFor(10'000);
   CHECK(world.topology(search).Waiting().find("older release") != std::string::npos);
-  for (const NodeIndex node : UpTo(2)) world.Upgrade(node, net::kProtocolVersion);
+  world.SetProtocol(2, net::kProtocolVersion);
+  world.Start(2);
   world.Settle();
 }
 

@@ -184,17 +184,6 @@ TEST_CASE("a member that was cut off with an old release counts as down until it
   CHECK(world.broken().empty());
 }
 
-TEST_CASE("any upgraded node raises the ring that a dead member has held back under 0.3.0") {
-  TopologyWorld world(1, kQuick);
-  StartAt(&world, net::kCollectionsProtocol);
-  world.Crash(2);
-  for (const NodeIndex node : {0, 1}) Restart(&world, node, net::kUpdateProtocol);
-  world.network().RunFor(60'000);
-  REQUIRE(world.Newest()->protocol == net::kCollectionsProtocol);
-  UpgradeTogether(&world, {GENERATE(as<NodeIndex>(), 0, 1)});
-  CHECK(RunUntilSpoken(&world, net::kUpdateProtocol));
-}
-
 TEST_CASE("an old ring allows updates without waiting for a join, which then completes") {
   using enum net::MoveStep;
   TopologyWorld world(GENERATE(as<uint64_t>(), 1, 2, 3), kQuick);

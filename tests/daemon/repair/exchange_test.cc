@@ -233,7 +233,6 @@ TEST_CASE(
     Replica::Parts parts;
     parts.store = node.store.get();
     parts.digests = &empty;
-    parts.stamper = node.stamper.get();
     node.replica = std::make_unique<Replica>(parts);
     cluster.Run(&exchange);
   }

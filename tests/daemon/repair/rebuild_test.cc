@@ -61,7 +61,6 @@ Refusal Ask(MiniCluster* cluster, const LostWords& lost, const Request& request,
   Replica::Parts parts;
   parts.store = node.store.get();
   parts.digests = node.digests.get();
-  parts.stamper = node.stamper.get();
   parts.lost = &lost;
   const std::string bytes = Encode(request);
   const std::string_view view = bytes;
@@ -239,14 +238,14 @@ TEST_CASE("A replica says nothing of words that it has lost, and serves the othe
   const net::Ring& ring = *cluster.node(1).ring;
   LostWords lost;
   lost.Set({{"even1", "even3"}});
-  Lookup found;
+  StatesReply found;
   const auto look_up = [&](std::string_view word) {
-    return Ask(&cluster, lost, LookupRequest{FenceOf(ring, word), word}, &found);
+    return Ask(&cluster, lost, StatesRequest{{FenceOf(ring, word)}, {word}}, &found);
   };
   CHECK(look_up("even2") == Refusal::kLost);
   CHECK(look_up("even3") == Refusal::kNone);
   CHECK(look_up("odd1") == Refusal::kNone);
-  CHECK(found.live());
+  CHECK(found.states.at(0).live());
 
   ScanReply page;
   const auto scan = [&](std::string_view prefix, std::string_view after, uint32_t limit,

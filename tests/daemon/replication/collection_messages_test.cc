@@ -61,8 +61,8 @@ TEST_CASE("The bytes of values, blocks and the new flags are fixed") {
   CheckGolden(ScanRequest{{kGoldenFence}, {.prefix = "\x02s", .values = true}},
               "01 03 01 fd01 ac02 020273 00 0a 04");
   CheckGolden(DigestRequest{{kGoldenFence}, "", true}, "01 04 01 fd01 ac02 00 01", 1);
-  CHECK(HexOfMessage(Encode(ReplyHead{Refusal::kNone, 300, ""}, Lookup(valued))) ==
-        "0100ac020186800100000068e5cf8b0101000e035b315d");
+  CHECK(HexOfMessage(Encode(ReplyHead{Refusal::kNone, 300, ""}, StatesReply{{Lookup(valued)}})) ==
+        "0100ac02010186800100000068e5cf8b0101000e035b315d");
 }
 
 TEST_CASE("The bytes of searches by replica set and of rounds are fixed") {

@@ -113,7 +113,6 @@ TEST_CASE("A count goes on with a node that has no digests, by reading entries")
     replication::Replica::Parts parts;
     parts.store = cluster.node(number).store.get();
     parts.digests = &empty;
-    parts.stamper = cluster.node(number).stamper.get();
     cluster.node(number).replica = std::make_unique<replication::Replica>(std::move(parts));
   }
   for (const std::string_view prefix : {"", "c", "cc", "ccx"}) {

@@ -23,14 +23,12 @@ inline std::vector<std::string> SampleRequests() {
   ScanRequest scan{{fence}, {"tri", storage::ByteRange{.descending = true}, {"trial"}}};
   ScanRequest ranked{{fence}, {"tri", storage::PrefixQuery(), {"trial", 120}}};
   return {Encode(write),
-          Encode(LookupRequest{fence, "trial"}),
+          Encode(StatesRequest{{fence}, {"trial", "tribe"}}),
           Encode(scan),
-          Encode(StampRequest{kSampleVersion}),
+          Encode(ranked),
           Encode(DigestRequest{{fence, {0, 1}}, "tri"}),
           EncodeShardsRequest(),
           EncodeStatusRequest(),
-          Encode(ranked),
-          Encode(StatesRequest{{fence}, {"trial", "tribe"}}),
           Encode(RoundRequest{300, 0x0123456789abcdef, true, {{0, 1, {2, 1}}, {4, 9, {3}, 77}}})};
 }
 
@@ -51,13 +49,11 @@ inline std::vector<std::string> SampleReplies() {
   StatusReply status{1, 2, 3, 4, 5, 6, 7, 8, true, false, "up", "0.1.0"};
   return {EncodeRefusal({Refusal::kStale, 301, "the ring has changed"}),
           Encode(head, write),
-          Encode(head, Lookup(WordState{kSampleVersion, false})),
+          Encode(head, StatesReply{{held, {}}}),
           Encode(head, scan),
-          Encode(head, StampReply{kSampleVersion}),
           Encode(head, DigestReply{{digest, {}}}),
           Encode(head, ShardsReply{{"", "tr"}}),
           Encode(head, status),
-          Encode(head, StatesReply{{held, {}}}),
           Encode(head, RoundReply{78, {{2, PartitionChanges::kAll, digest, scan.page}}})};
 }
 

@@ -28,16 +28,14 @@ std::vector<Status> DecodeAsEverything(std::string_view bytes) {
   std::vector<Status> all;
   const auto request = [&](auto value) { all.push_back(Decode(bytes, &value)); };
   request(WriteRequest());
-  request(LookupRequest());
+  request(StatesRequest());
   request(ScanRequest());
-  request(StampRequest());
   request(DigestRequest());
   ReplyHead head;
   const auto reply = [&](auto value) { all.push_back(Decode(bytes, &head, &value)); };
   reply(WriteReply());
-  reply(Lookup());
+  reply(StatesReply());
   reply(ScanReply());
-  reply(StampReply());
   reply(DigestReply());
   reply(ShardsReply());
   reply(StatusReply());
@@ -75,14 +73,12 @@ WriteRequest BulkRequest(std::vector<std::string>* words, size_t count) {
 TEST_CASE("Every request is read as it was written, and says its kind") {
   const std::vector<std::string> all = SampleRequests();
   CHECK(Again<WriteRequest>(all[0]) == all[0]);
-  CHECK(Again<LookupRequest>(all[1]) == all[1]);
+  CHECK(Again<StatesRequest>(all[1]) == all[1]);
   CHECK(Again<ScanRequest>(all[2]) == all[2]);
-  CHECK(Again<StampRequest>(all[3]) == all[3]);
+  CHECK(Again<ScanRequest>(all[3]) == all[3]);
   CHECK(Again<DigestRequest>(all[4]) == all[4]);
-  CHECK(Again<ScanRequest>(all[7]) == all[7]);
-  CHECK(Again<StatesRequest>(all[8]) == all[8]);
-  CHECK(Again<RoundRequest>(all[9]) == all[9]);
-  constexpr size_t kKinds[] = {1, 2, 3, 5, 4, 7, 8, 3, 9, 18};
+  CHECK(Again<RoundRequest>(all[7]) == all[7]);
+  constexpr size_t kKinds[] = {1, 9, 3, 3, 4, 7, 8, 18};
   REQUIRE(all.size() == std::size(kKinds));
   for (size_t i = 0; i < all.size(); ++i) {
     const auto kind = KindOf(all[i]);
@@ -112,16 +108,14 @@ TEST_CASE("A write request keeps its entries' words, versions and tombstones") {
 TEST_CASE("Every reply is read as it was written") {
   const std::vector<std::string> all = SampleReplies();
   CHECK(AgainReply<WriteReply>(all[0]) == all[0]);
-  CHECK(AgainReply<StampReply>(all[0]) == all[0]);
+  CHECK(AgainReply<StatesReply>(all[0]) == all[0]);
   CHECK(AgainReply<WriteReply>(all[1]) == all[1]);
-  CHECK(AgainReply<Lookup>(all[2]) == all[2]);
+  CHECK(AgainReply<StatesReply>(all[2]) == all[2]);
   CHECK(AgainReply<ScanReply>(all[3]) == all[3]);
-  CHECK(AgainReply<StampReply>(all[4]) == all[4]);
-  CHECK(AgainReply<DigestReply>(all[5]) == all[5]);
-  CHECK(AgainReply<ShardsReply>(all[6]) == all[6]);
-  CHECK(AgainReply<StatusReply>(all[7]) == all[7]);
-  CHECK(AgainReply<StatesReply>(all[8]) == all[8]);
-  CHECK(AgainReply<RoundReply>(all[9]) == all[9]);
+  CHECK(AgainReply<DigestReply>(all[4]) == all[4]);
+  CHECK(AgainReply<ShardsReply>(all[5]) == all[5]);
+  CHECK(AgainReply<StatusReply>(all[6]) == all[6]);
+  CHECK(AgainReply<RoundReply>(all[7]) == all[7]);
 }
 
 TEST_CASE("Outcomes keep what they say of the version before and the newest") {
@@ -193,7 +187,7 @@ TEST_CASE("A message that is cut off, or goes on after its end, is refused") {
     WriteReply reply;
     return Decode(bytes, &head, &reply);
   });
-  refused(SampleReplies()[5], [&](const std::string& bytes) {
+  refused(SampleReplies()[4], [&](const std::string& bytes) {
     DigestReply reply;
     return Decode(bytes, &head, &reply);
   });
@@ -202,7 +196,7 @@ TEST_CASE("A message that is cut off, or goes on after its end, is refused") {
 TEST_CASE("A later version may say more of its status") {
   ReplyHead head;
   StatusReply reply;
-  REQUIRE(Decode(SampleReplies()[7] + "more", &head, &reply).ok());
+  REQUIRE(Decode(SampleReplies()[6] + "more", &head, &reply).ok());
   CHECK(reply.version == "0.1.0");
 }
 
@@ -238,7 +232,7 @@ TEST_CASE("Requests that break a rule are refused") {
   CHECK(refused(ScanRequest{{{3, 1}}, storage::SearchOptions{"", "", kPageEntriesMax + 1}}));
   CHECK(refused(ScanRequest{{{3, 1}}, storage::SearchOptions{"", "", 0}}));
   CHECK(refused(DigestRequest{{{3, net::kEpochMax + 1}}, ""}));
-  CHECK(refused(LookupRequest{{3, 1}, ""}));
+  CHECK(refused(StatesRequest{{{3, 1}}, {""}}));
 }
 
 TEST_CASE("Replies that contradict themselves are refused") {

@@ -53,7 +53,6 @@ void MiniCluster::StartReplica(MiniNode* node) {
   parts.store = node->store.get();
   parts.digests = node->digests.get();
   parts.is_busy = [this] { return busy; };
-  parts.stamper = node->stamper.get();
   node->replica = std::make_unique<replication::Replica>(std::move(parts));
 }
 

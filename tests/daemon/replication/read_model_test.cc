@@ -54,7 +54,6 @@ class ReadModel {
     replication::Replica::Parts parts;
     parts.store = node.store.get();
     parts.digests = never_filled_.get();
-    parts.stamper = node.stamper.get();
     node.replica = std::make_unique<replication::Replica>(std::move(parts));
   }
 

@@ -19,7 +19,7 @@ using test::FakeStore;
 // Node 1 of as many as hold every partition, and its store.
 class Fixture {
  public:
-  explicit Fixture(net::Ring ring = net::SampleRing(3)) : stamper_(1, 1'000) { Install(ring); }
+  explicit Fixture(net::Ring ring = net::SampleRing(3)) { Install(ring); }
 
   void Install(const net::Ring& ring) {
     ring_ = std::make_shared<const net::Ring>(ring);
@@ -37,7 +37,6 @@ class Fixture {
     Replica::Parts parts;
     parts.store = &store_;
     parts.digests = &digests_;
-    parts.stamper = &stamper_;
     parts.status = [] {
       StatusReply status;
       status.words = 7;
@@ -72,6 +71,9 @@ class Fixture {
     }
     return fences;
   }
+  std::string ReadOf(std::string_view word) const {
+    return Encode(StatesRequest{{FenceOf(word)}, {word}});
+  }
   std::string WriteOf(std::string_view word, Version version, bool tombstone = false) const {
     WriteRequest request;
     request.fences = {FenceOf(word)};
@@ -82,7 +84,6 @@ class Fixture {
   net::RingPtr ring_;
   FakeStore store_;
   DigestTable digests_;
-  test::CountingStamper stamper_;
 };
 
 std::vector<std::string> WordsOf(const storage::Page& page) {
@@ -110,9 +111,9 @@ TEST_CASE("Writes that came together are stored as one, and each gets the outcom
   WriteRequest two;
   two.fences = node.AllFences();
   two.entries = {{"trial", {2, 1}, false}, {"b", {3, 1}, true}};
-  const std::vector<std::string> replies = node.AnswerAll(
-      {node.WriteOf("trial", {1, 1}), Encode(LookupRequest{node.FenceOf("none"), "none"}),
-       Encode(two), node.WriteOf("trial", {1, 1})});
+  const std::vector<std::string> replies =
+      node.AnswerAll({node.WriteOf("trial", {1, 1}), node.ReadOf("none"), Encode(two),
+                      node.WriteOf("trial", {1, 1})});
   CHECK(writes == 1);
   WriteReply first, second, third;
   CHECK(Fixture::Read(replies[0], &first).refusal == Refusal::kNone);
@@ -125,16 +126,15 @@ TEST_CASE("Writes that came together are stored as one, and each gets the outcom
   CHECK((second.outcomes[1].applied && second.outcomes[1].newest == Version{3, 1}));
   REQUIRE(third.outcomes.size() == 1);
   CHECK((!third.outcomes[0].applied && third.outcomes[0].newest == Version{2, 1}));
-  Lookup none;
+  StatesReply none;
   CHECK(Fixture::Read(replies[1], &none).refusal == Refusal::kNone);
-  CHECK_FALSE(none.known);
+  CHECK_FALSE(none.states.at(0).known);
 }
 
 TEST_CASE("What the caller does not admit is left out, and it hears how much was answered") {
   Fixture node;
-  const std::vector<std::string> requests = {Encode(LookupRequest{node.FenceOf("b"), "b"}),
-                                             node.WriteOf("trial", {1, 1}),
-                                             Encode(LookupRequest{node.FenceOf("b"), "b"})};
+  const std::vector<std::string> requests = {node.ReadOf("b"), node.WriteOf("trial", {1, 1}),
+                                             node.ReadOf("b")};
   std::vector<size_t> bytes;
   const std::vector<std::string> replies = node.AnswerAll(requests, 1, [&](size_t i, size_t made) {
     bytes.push_back(made);
@@ -167,22 +167,22 @@ TEST_CASE("More entries than the store takes at once are stored in two writes") 
 TEST_CASE("A request of an older or a later ring is refused, with the replica's epoch") {
   net::Ring ring = net::SampleRing(3);
   Fixture node(ring);
-  Lookup lookup;
-  LookupRequest request{node.FenceOf("trial"), "trial"};
-  request.fence.changed -= 1;
+  StatesReply lookup;
+  StatesRequest request{{node.FenceOf("trial")}, {"trial"}};
+  request.fences[0].changed -= 1;
   ReplyHead head = node.Ask(Encode(request), &lookup);
   CHECK(head.refusal == Refusal::kStale);
   CHECK(head.epoch == ring.epoch);
   CHECK_FALSE(head.text.empty());
-  request.fence.changed += 2;
+  request.fences[0].changed += 2;
   CHECK(node.Ask(Encode(request), &lookup).refusal == Refusal::kBehind);
-  request.fence.changed -= 1;
+  request.fences[0].changed -= 1;
   CHECK(node.Ask(Encode(request), &lookup).refusal == Refusal::kNone);
   CHECK(node.Ask(Encode(request), &lookup, 9).refusal == Refusal::kNotOwner);
   // A later ring has more partitions, where one was divided; an older one, where some were merged.
-  request.fence = {8, ring.epoch + 1};
+  request.fences[0] = {8, ring.epoch + 1};
   CHECK(node.Ask(Encode(request), &lookup).refusal == Refusal::kBehind);
-  request.fence = {8, ring.epoch};
+  request.fences[0] = {8, ring.epoch};
   CHECK(node.Ask(Encode(request), &lookup).refusal == Refusal::kStale);
 }
 
@@ -206,8 +206,8 @@ TEST_CASE("Words of partitions that the request does not name are refused") {
   write.entries = {{"trial", {1, 1}, false}, {other, {1, 1}, false}};
   WriteReply written;
   CHECK(node.Ask(Encode(write), &written).refusal == Refusal::kNotOwner);
-  Lookup lookup;
-  CHECK(node.Ask(Encode(LookupRequest{node.FenceOf("trial"), other}), &lookup).refusal ==
+  StatesReply lookup;
+  CHECK(node.Ask(Encode(StatesRequest{{node.FenceOf("trial")}, {other}}), &lookup).refusal ==
         Refusal::kNotOwner);
   CHECK_FALSE(node.store_.Get("trial")->known);
 }
@@ -256,17 +256,17 @@ TEST_CASE("What the store refuses is said as what it is") {
   node.store_.FailWrites({StatusCode::kUnavailable, "the memtable is full"});
   CHECK(node.Ask(node.WriteOf("a", {1, 1}), &reply).refusal == Refusal::kUnavailable);
   node.store_.FailReads({StatusCode::kDataDamaged, "page 7"});
-  Lookup lookup;
-  CHECK(node.Ask(Encode(LookupRequest{node.FenceOf("a"), "a"}), &lookup).refusal ==
-        Refusal::kDamaged);
+  StatesReply lookup;
+  CHECK(node.Ask(node.ReadOf("a"), &lookup).refusal == Refusal::kDamaged);
   ScanReply scan;
   CHECK(node.Ask(Encode(ScanRequest{node.AllFences(), storage::SearchOptions{"", "", 10}}), &scan)
             .refusal == Refusal::kDamaged);
   node.ring_ = nullptr;
-  CHECK(node.Ask(Encode(LookupRequest{{0, 1}, "a"}), &lookup).refusal == Refusal::kUnavailable);
+  CHECK(node.Ask(Encode(StatesRequest{{{0, 1}}, {"a"}}), &lookup).refusal == Refusal::kUnavailable);
 }
 
-TEST_CASE("A replica refuses the confirmations of release 0.3.0, and a search before its round") {
+TEST_CASE(
+    "A replica refuses the requests of releases before 0.4.0, and a search before its round") {
   Fixture node;
   const std::string search =
       Encode(SearchRequest{{node.FenceOf("a")}, {"a", storage::PrefixQuery()}});
@@ -276,8 +276,8 @@ TEST_CASE("A replica refuses the confirmations of release 0.3.0, and a search be
   std::string witnessed = search;
   witnessed.at(6) = 1;
   CHECK(node.Ask(witnessed, &reply).text == "malformed replica message: unknown flags");
-  CHECK(node.Ask("\x01\x0b", &reply).refusal == Refusal::kFailed);
-  CHECK(node.Ask("\x01\x0f", &reply).refusal == Refusal::kFailed);
+  for (const char kind : {2, 5, 10, 11, 12, 13, 15})
+    CHECK(node.Ask({1, kind}, &reply).text == "unsupported request");
 }
 
 TEST_CASE("Each read is stopped at its own deadline") {
@@ -439,16 +439,6 @@ TEST_CASE("A node tells how the live words begin that it holds") {
   ShardsReply shards;
   REQUIRE(node.Ask(EncodeShardsRequest(), &shards).refusal == Refusal::kNone);
   CHECK(shards.roots == std::vector<std::string>{"", "tr", "tu"});
-}
-
-TEST_CASE("A stamp is a version of the node's clock, or why there is none") {
-  Fixture node;
-  StampReply first, second;
-  CHECK(node.Ask(Encode(StampRequest()), &first).refusal == Refusal::kNone);
-  CHECK(node.Ask(Encode(StampRequest()), &second).refusal == Refusal::kNone);
-  CHECK(second.version > first.version);
-  node.stamper_.failure = {StatusCode::kUnavailable, "the clock is off"};
-  CHECK(node.Ask(Encode(StampRequest()), &first).refusal == Refusal::kUnavailable);
 }
 
 TEST_CASE("The status is what the daemon says, also before there is a ring") {

@@ -118,22 +118,19 @@ TEST_CASE_METHOD(ReplicaSets, "Pinned items are as fresh as the page, and cost a
   CHECK(calls == Calls{{kRound, 2}});
 }
 
-TEST_CASE_METHOD(ReplicaSets, "Other nodes work within the request's budget, from protocol 4 on") {
+TEST_CASE_METHOD(ReplicaSets, "Other nodes work within the request's budget") {
   const Consistency consistency =
       GENERATE(Consistency::kOne, Consistency::kQuorum, Consistency::kAll);
-  const bool has_budgets = GENERATE(false, true);
-  ring.protocol = has_budgets ? net::kBudgetProtocol : net::kSetSearchProtocol;
   Place({{4, 5, 6}});
   for (int id = 0; id < 30; ++id) Put({4, 5, 6}, StrCat("a", id), Item(1, std::string(1'000, 'x')));
   storage::SearchPlan plan = SetPlan("york");
   auto& budget = plan.deadline.budget = std::make_shared<storage::WorkBudget>(200'000);
   CHECK(routed.Search(1, plan, {consistency}).status.ok());
-  CHECK((budget->spent() > 30'000) == has_budgets);
+  CHECK(budget->spent() > 30'000);
 
   budget = std::make_shared<storage::WorkBudget>(200'000, 16);
-  CHECK(routed.Search(1, plan, {consistency}).status.code() ==
-        (has_budgets ? StatusCode::kTimeout : StatusCode::kOk));
-  CHECK(budget->is_exhausted() == has_budgets);
+  CHECK(routed.Search(1, plan, {consistency}).status.code() == StatusCode::kTimeout);
+  CHECK(budget->is_exhausted());
 }
 
 TEST_CASE_METHOD(ReplicaSets, "The coordinators outside a set each have a searcher of their own") {
@@ -335,17 +332,6 @@ TEST_CASE_METHOD(ReplicaSets, "A late searcher and its stand-in give each result
   Add("b", 2);
   routed.delays = {{2, 500}, {3, 500}, {4, 100}, {5, 100}, {6, 100}};
   CHECK(Ids() == "ba");
-}
-
-TEST_CASE_METHOD(ReplicaSets,
-                 "Before protocol 3, no search goes by replica sets, but rounds work") {
-  Place({{1, 2, 3}, {1, 2, 4}});
-  ring.protocol = 2;
-  cluster.InstallEverywhere(ring);
-  Add("a", 1);
-  Add("b", 2);
-  CHECK(Ids(4) == "merge ba");
-  CHECK(Ids() == "digest ba");
 }
 
 // Four partitions on five or six nodes, with writes that miss replicas, and moves.

@@ -340,15 +340,15 @@ TEST_CASE_METHOD(Updaters, "below protocol 3 an update is refused, and can be re
   CHECK(Click(2) == 1);
 }
 
-TEST_CASE_METHOD(Updaters, "a replica refuses the increments and inserts of protocol 2") {
+TEST_CASE_METHOD(Updaters, "a replica refuses the sums that an increment of protocol 2 writes") {
   const net::Ring& ring = *node(1).ring;
   const uint32_t partition = ring.PartitionOf(kKey);
   const std::string sum = Encode(WriteRequest{
       {{partition, ring.partitions[partition].changed}}, 0, {{kKey, {5, 1}, false}}, 1'000});
-  const std::string_view requests[] = {"\x01\x0a", "\x01\x0c", "\x01\x0d", sum};
+  const std::string_view requests[] = {sum};
   std::vector<std::string> replies;
   node(1).replica->Answer(node(1).ring, 1, requests, &replies);
-  for (const std::string& reply : replies) CHECK(reply.ends_with("only under protocol 3"));
+  CHECK(replies.at(0).ends_with("only under protocol 3"));
   CHECK_FALSE(Held(1, kKey).known);
 }
 
@@ -442,12 +442,6 @@ TEST_CASE_METHOD(Updaters, "short records whose items together exceed a message 
   CheckRequestSizes(this);
   CHECK(std::ranges::none_of(DoAll(request), &MutationResult::existed));
   for (const std::string& key : entries.keys) REQUIRE(Held(2, key).value.size() > 4'000);
-}
-
-TEST_CASE_METHOD(Updaters,
-                 "a leader serves the 512 updates with values that release 0.3.0 may send") {
-  const UpdateRequest request{std::vector(512, Mutation{MutationKind::kIncrement, kKey}), true};
-  CHECK(Serve(1, Encode(request)).results.size() == 512);
 }
 
 TEST_CASE_METHOD(Updaters, "a mixed batch applies the mutations of a key in order") {
