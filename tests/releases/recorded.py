@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
-from cluster import Endpoint, Failure, Programs, output_of, require, run
+from cluster import Endpoint, Failure, Programs, output_of, require, run, wait_until
+from new_features import COLLECTIONS, JSON
 
 # The relative error of a faded weight: several minutes of a half-life of one year.
 FADE_TOLERANCE = 1e-5
@@ -18,6 +19,11 @@ FADE_TOLERANCE = 1e-5
 
 def parse_lines(text: str) -> list[Any]:
     return [json.loads(line) for line in text.split("\n") if line]
+
+
+def unexpired(entries: list[Any], now: float) -> list[Any]:
+    moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(now))
+    return [entry for entry in entries if "expires" not in entry or entry["expires"] > moment]
 
 
 def require_match(actual: Any, recorded: Any, fade: float | None, where: str) -> None:
@@ -53,13 +59,10 @@ class Recording:
 
     def check(self, node: Endpoint, programs: Programs) -> None:
         for collection in self._state["collections"]:
-            selector = [] if collection == "_default" else ["-C", collection]
             for suffix in (".ndjson", ".blocked.ndjson"):
-                flags = ["--blocked"] if "blocked" in suffix else []
-                dump = node.command(programs, *selector, "dump", "--ndjson", *flags)
-                entries = parse_lines(output_of(dump))
-                recorded = parse_lines(self._read(collection + suffix))
                 where = f"{node.address}: {collection}{suffix}"
+                entries, now = self._dump(node, programs, collection, "blocked" in suffix)
+                recorded = unexpired(parse_lines(self._read(collection + suffix)), now)
                 require_match(entries, recorded, self._fade(collection), where)
                 require(list(map(set, entries)) == list(map(set, recorded)),
                         f"{where}: an entry has gained a member")
@@ -70,12 +73,33 @@ class Recording:
             if not (self._restored and unpublished):
                 self._replay(node, exchange)
 
+    def check_writes(self, node: Endpoint, programs: Programs) -> None:
+        """The stored settings must act as they did. Changes the data, so `check` comes first."""
+        if "query_log" not in self._state:  # recorded from 0.4.0 on
+            return
+        for exchange in parse_lines(self._read("writes.jsonl")):
+            self._replay(node, exchange)
+
+        before, _ = self._dump(node, programs, "sheet")
+        output_of(node.command(programs, "-C", "sheet", "load", "--sync",
+                               str(self._directory / "sheet.csv")))
+        require(self._dump(node, programs, "sheet")[0] == before, "a sync of sheet.csv changed it")
+
+        collection, log, query = map(self._state["query_log"].get, ("collection", "log", "query"))
+
+        def weight() -> int:
+            return int(json.loads(node.send("GET", f"{COLLECTIONS}/{log}/items/{query}"))["weight"])
+
+        searches = weight()
+        node.send("GET", f"{COLLECTIONS}/{collection}/search?q={query}")
+        wait_until(lambda: weight() == searches + 1, f"the search for {query} is in {log}")
+
     def check_search_key(self, node: Endpoint, token: str) -> None:
         """The node must have the recorded secret. Clicks on one item."""
         recorded = json.loads(self._read("search-key.json"))
         for exchange in recorded["responses"]:
             self._replay(node, exchange)
-        path = f"/api/v1/collections/{recorded['click']['collection']}"
+        path = f"{COLLECTIONS}/{recorded['click']['collection']}"
         item = {"id": recorded["click"]["id"]}
 
         def weight() -> int:
@@ -86,16 +110,33 @@ class Recording:
         node.send("POST", f"{path}/click?key={recorded['key']}", json.dumps(item))
         require(weight() == before + 1, f"a click did not add 1 to {item}")
 
+    def _dump(self, node: Endpoint, programs: Programs, collection: str,
+              blocked: bool = False) -> tuple[list[Any], float]:
+        """The entries, once those that have expired are gone, and the time at which that held."""
+        selector = [] if collection == "_default" else ["-C", collection]
+        flags = ["--blocked"] if blocked else []
+        entries: list[Any] = []
+        now = 0.0
+
+        def is_swept() -> bool:
+            nonlocal entries, now
+            dump = node.command(programs, *selector, "dump", "--ndjson", *flags)
+            entries, now = parse_lines(output_of(dump)), time.time()
+            return unexpired(entries, now) == entries
+
+        wait_until(is_swept, f"the expired entries of {collection} are gone")
+        return entries, now
+
     def _replay(self, node: Endpoint, exchange: Any) -> None:
         target = exchange["target"]
         if "request" in exchange:
-            response = node.request("POST", target, json.dumps(exchange["request"]))
+            response = node.request("POST", target, json.dumps(exchange["request"]), JSON)
         else:
             response = node.request("GET", target)
         where = f"{node.address}{target}"
         require(response.status == exchange["status"],
                 f"{where} returned {response.status}: {response.body}")
-        collection = target.removeprefix("/api/v1/collections/").partition("/")[0]
+        collection = target.removeprefix(f"{COLLECTIONS}/").partition("/")[0]
         require_match(json.loads(response.body), exchange["body"], self._fade(collection),
                       f"{where}: body")
 
@@ -123,7 +164,9 @@ def main() -> None:
         if arguments.token:
             recording.check_search_key(node, arguments.token)
         else:
-            recording.check(node, Programs("new", arguments.cli.parent))
+            programs = Programs("new", arguments.cli.parent)
+            recording.check(node, programs)
+            recording.check_writes(node, programs)
     except Failure as failure:
         sys.exit(f"FAILED: {failure}")
 

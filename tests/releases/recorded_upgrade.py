@@ -25,6 +25,7 @@ def recorded_upgrade(old: Programs, new: Programs) -> None:
             for coordinator, cli in zip(cluster.nodes, (old, new, new)):
                 recording.check(coordinator, cli)
             print(f"every node gave the recorded responses: {node.name} runs {programs.name}")
+        recording.check_writes(first, old)
         cluster.stop_and_check(new)
 
 

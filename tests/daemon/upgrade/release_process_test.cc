@@ -26,7 +26,7 @@ using Nodes = std::vector<std::unique_ptr<DaemonProcess>>;
 // Indexed by how much higher the program's protocol version is than today's.
 constexpr std::array kDaemons = {"trifectad", "trifectad_1_later", "trifectad_2_later"};
 
-constexpr std::array kReleases = {"7ed675a", "bcc00388", "8568f730", "5264c647"};
+constexpr std::array kReleases = {"7ed675a", "bcc00388", "8568f730", "5264c647", "48b6db1e"};
 
 bool IsRecorded(const std::string& release) {
   return release != "7ed675a" && release != "bcc00388";
@@ -53,6 +53,9 @@ struct UpgradedCopy {
     options.data_dir = fixture.directory(static_cast<int>(nodes.size()) + 1);
     options.flags = {"--gossip-interval", "100ms"};
     if (!nodes.empty()) options.flags.insert(options.flags.end(), {"--seeds", nodes[0]->address()});
+    if (options.data_dir.ends_with("single-mirror/node2"))
+      options.flags.insert(options.flags.end(),
+                           {"--role", "search", "--mirror", "places,shop,catalog*"});
     nodes.push_back(std::make_unique<DaemonProcess>(options));
   }
 
@@ -153,38 +156,48 @@ TEST_CASE("three nodes of each release, one stale, upgrade to this release and t
   ExpectUpgrade(GENERATE(from_range(kReleases)), "cluster3-hints", 3);
 }
 
+TEST_CASE(
+    "a stale search node of 48b6db1e and its replica upgrade to this release and later ones") {
+  ExpectUpgrade("48b6db1e", "single-mirror", 2);
+}
+
 TEST_CASE("two nodes of three of each release serve updates once they are ready") {
   UpgradedCopies copies;
   for (const char* release : kReleases) copies.emplace_back(release, "cluster3-hints", 0U);
   StartUpTo(2, &copies);
   for (const UpgradedCopy& copy : copies) {
     CAPTURE(copy.fixture.recording());
+    // The absent node holds back every switch but the one that allows updates.
+    const bool is_0_4_0 = Has(copy.fixture.recording(), "release-48b6db1e");
     unsigned weight = 0;
     for (const auto& node : copy.nodes) {
       REQUIRE(GetUntil(*node, "/api/v1/cluster", "\"can_write\":true"));
       REQUIRE(GetUntil(*node, "/ready", R"("status":"ready")"));
-      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(net::kUpdateProtocol)));
+      CHECK(Has(Get(*node, "/api/v1/cluster"), UsesProtocol(is_0_4_0 ? 4 : net::kUpdateProtocol)));
       CHECK(RunCli({"--node", node->address(), "increment", "counted", "1"}).output ==
             StrCat("counted\t", ++weight, "\n"));
     }
   }
 }
 
-TEST_CASE("the deltas of 5264c647 are read in place under its memory limit") {
-  const ReleaseFixture fixture("5264c647", "single-clean");
+TEST_CASE("the deltas of each release are read in place under its memory limit") {
+  const auto [release, deltas] =
+      GENERATE(table<std::string, int>({{"5264c647", 4}, {"48b6db1e", 6}}));
+  const ReleaseFixture fixture(release, "single-clean");
   DaemonProcess node({.data_dir = fixture.directory(), .flags = {"--memory-limit", "128MiB"}});
   ExpectRecording(node, fixture.recording());
-  CHECK(Has(Get(node, "/metrics"), "delta_files 4"));
+  CHECK(Has(Get(node, "/metrics"), StrCat("delta_files ", deltas)));
 }
 
-TEST_CASE("a search key of 5264c647 keeps its scope, and can click") {
-  const ReleaseFixture fixture("5264c647", "single-clean");
+TEST_CASE("a search key of each release keeps its scope, and can click") {
+  // The secret is the SHA-256 of the text that search-key.json names.
+  const auto [release, secret] = GENERATE(table<std::string, std::string>(
+      {{"5264c647", "a597e57d2bc42808b75aae181d706ff737dd15031c67902a80419131631b4f74"},
+       {"48b6db1e", "3cdf3e895d6b0e3e3a572435508d7ba8e247fd46fa659699a4f80db64acc9a9e"}}));
+  const ReleaseFixture fixture(release, "single-clean");
   const TempDir secrets;
   const std::string token(32, 't');
-  // The secret is the SHA-256 of the text that search-key.json names.
-  for (const auto& [name, text] :
-       {std::pair("token", token.c_str()),
-        std::pair("secret", "a597e57d2bc42808b75aae181d706ff737dd15031c67902a80419131631b4f74")}) {
+  for (const auto& [name, text] : {std::pair("token", token), std::pair("secret", secret)}) {
     ReplaceFile(secrets.File(name), text);
     std::filesystem::permissions(secrets.File(name), std::filesystem::perms::owner_read);
   }
@@ -235,7 +248,7 @@ TEST_CASE("a replica of 7ed675a with a corrupt base file is rebuilt from the oth
 }
 
 TEST_CASE("a backup of each release restores to its exact contents") {
-  const std::string release = GENERATE("bcc00388", "8568f730", "5264c647");
+  const std::string release = GENERATE("bcc00388", "8568f730", "5264c647", "48b6db1e");
   DaemonProcess node;
   const std::string golden =
       StrCat(TRIFECTA_SOURCE "/tests/golden/release-", release, "/single-clean");
