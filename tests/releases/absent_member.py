@@ -1,6 +1,6 @@
-"""Upgrades clusters that still use protocol 2, while an absent member has release 0.2.0.
+"""Upgrades clusters while an absent member has a release that is too old to run beside the new one.
 
-The others switch to protocol 3 without it, and no acknowledged increment may be lost.
+The others use protocol 3 until it is upgraded, and no acknowledged increment may be lost.
 """
 import contextlib
 import functools
@@ -9,6 +9,7 @@ import signal
 
 from cluster import (UPDATE_PROTOCOL, Cluster, Node, Programs, RequestFailed, main, require,
                      temporary_cluster, wait_until)
+from mixed_relevance import Spellings, require_protocol_4_refused
 from rolling_upgrade import HttpClient, Workload
 from updates import Updates
 
@@ -58,6 +59,8 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
         cluster.start(oldest)
         cluster.wait_until_healthy()
         counters.round(absent)
+        # The switch to protocol 3 renews the fences, and an older release cannot read that ring.
+        is_fenced = absent.protocol() < UPDATE_PROTOCOL
         for node in others:
             node.stop()
         absent.send("PUT", "/api/v1/words/lonely?weight=5&consistency=one")
@@ -69,13 +72,18 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
 
         absent.send_signal(signal.SIGCONT)
         for node in others:
-            wait_until(lambda: f"upgrade trifectad on {absent.address}" in json.dumps(node.view()),
-                       f"{node.name} asks for the upgrade of {absent.name}")
+            if is_fenced:
+                wait_until(
+                    lambda: f"upgrade trifectad on {absent.address}" in json.dumps(node.view()),
+                    f"{node.name} asks for the upgrade of {absent.name}")
+            else:
+                wait_until(lambda: str(node.view()["health"]) == "healthy",
+                           f"{node.name} has reached {absent.name}")
             counters.attempt(absent)
             counters.round(node)
             counters.check(node)
         updates.require_served(*others)
-        for method in ("GET", "PUT"):
+        for method in ("GET", "PUT") if is_fenced else ():
             response = absent.request(method, f"/api/v1/words/{WORDS[0]}?timeout=1s")
             require(response.status >= 500, f"the old member reached a quorum: {response.body}")
 
@@ -89,33 +97,35 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
 
 
 def unswitched_cluster(oldest: Programs, previous: Programs, new: Programs) -> None:
-    """A dead member has kept the previous release at protocol 2. The driver is upgraded last."""
+    """A dead member keeps the others at protocol 3, under which they are upgraded and go back."""
     with temporary_cluster(3) as cluster:
         first, second, absent = cluster.nodes
         counters, updates = Counters(), Updates()
         cluster.start(oldest)
         cluster.wait_until_healthy()
+        counters.round(first)
         absent.kill()
         for node in (first, second):
-            node.restart(previous)
-        # Until then it counts as a running node of 0.2.0, beside which updates are refused.
-        wait_until(lambda: any(member["address"] == absent.address and member["state"] == "down"
-                               for member in first.view()["nodes"]), f"{absent.name} is down")
-        require(first.protocol() < UPDATE_PROTOCOL, f"{previous.name} has switched by itself")
+            node.stop()
+        first.start(previous)
+        second.start(new)
+        updates.require_served(first, second)
+        spellings = Spellings(first)
 
-        with contextlib.closing(Workload([functools.partial(counters.attempt, first)])) as workload:
-            workload.run_phase(f"{previous.name} increments under protocol 2")
-            second.restart(new)
-            counters.round(second)
-            workload.run_phase("the first upgraded node has switched the cluster")
-        for node, programs in (second, previous), (second, new), (first, new):
-            updates.require_served(second, first)
-            node.restart(programs)
-            counters.check(node)
+        for node, programs in (second, previous), (first, new), (second, new):
+            other = first if node is second else second
+            with contextlib.closing(Workload([functools.partial(counters.attempt, other)])):
+                node.restart(programs)
+            updates.require_served(first, second)
+            for coordinator in (first, second):
+                counters.round(coordinator)
+                counters.check(coordinator)
+                spellings.check(coordinator, ("one", "quorum"))
+                require_protocol_4_refused(coordinator)
             require(node.protocol() == UPDATE_PROTOCOL, f"{node.name} has another protocol")
         absent.start(new)
         finish(cluster, new, counters, updates)
-        print(f"no write was lost in a cluster of {previous.name} that had not switched")
+        print(f"no write was lost while {previous.name} and the new programs used protocol 3")
 
 
 def absent_member(oldest: Programs, previous: Programs, new: Programs) -> None:

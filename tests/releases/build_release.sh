@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Builds trifectad and trifecta of a release from git, unless they are already built.
-# Usage: build_release.sh COMMIT    The programs go to build/releases/COMMIT/bin.
+# Usage: build_release.sh [COMMIT]    The default is the last release. The programs go to
+# build/releases/COMMIT/bin, and ccache keeps their objects for other checkouts.
 set -euo pipefail
 
-commit=${1:?usage: build_release.sh COMMIT}
 root=$(cd "$(dirname "$0")/../.." && pwd)
+commit=${1:-$(<"$root/tests/releases/last_release.txt")}
 target=$root/build/releases/$commit
 
 [[ -x $target/bin/trifectad && -x $target/bin/trifecta ]] && exit 0

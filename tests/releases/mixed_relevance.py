@@ -1,13 +1,18 @@
-"""Searches by relevance that release 0.3.0 matches and ranks differently."""
+"""Searches by relevance among nodes of two releases.
+
+Coordinators merge the pages of replicas and continue from their cursors, so both releases must rank
+a collection alike.
+"""
 import itertools
 import json
+from collections.abc import Sequence
 from urllib.parse import urlencode
 
 from cluster import Node, require
-from new_features import COLLECTIONS, JSON, NDJSON, expect, get
+from new_features import COLLECTIONS, NDJSON, expect, get
 
 PATH = f"{COLLECTIONS}/spellings"
-# Every release finds the first text of each query.
+# Each query must find its first text.
 TEXTS = {
     "schuhe": ["Schuhe", "Laufschuhe", "Wanderschuhe"],
     "arm band": ["Arm Band", "Armband", "Arm Chair"],
@@ -18,38 +23,46 @@ TEXTS = {
 COLORS = ["red", "green", "blue", "white", "black", "pink"]
 
 
-def load_spellings(node: Node) -> None:
-    expect(200, node, "PUT", PATH, '{"type":"items","ranking":"relevance"}')
-    names = itertools.product(itertools.chain(*TEXTS.values()), COLORS)
-    items = [{"id": str(i), "text": " ".join(name), "weight": i * 37 % 101}
-             for i, name in enumerate(names)]
-    expect(200, node, "POST", f"{PATH}/bulk", "\n".join(map(json.dumps, items)), NDJSON)
+class Spellings:
+    """Loads the items through a node of the old release, and records its results."""
+
+    def __init__(self, old_node: Node) -> None:
+        expect(200, old_node, "PUT", PATH, '{"type":"items","ranking":"relevance"}')
+        names = itertools.product(itertools.chain(*TEXTS.values()), COLORS)
+        items = [{"id": str(i), "text": " ".join(name), "weight": i * 37 % 101}
+                 for i, name in enumerate(names)]
+        expect(200, old_node, "POST", f"{PATH}/bulk", "\n".join(map(json.dumps, items)), NDJSON)
+        self._old = {query: all_pages(old_node, query, "quorum", 100) for query in TEXTS}
+        for query, found in self._old.items():
+            require(all(f"{TEXTS[query][0]} {color}" in found for color in COLORS),
+                    f"'{query}' returned {found}, which lacks an item")
+
+    def check(self, node: Node, consistencies: Sequence[str] = ("one", "quorum", "all")) -> None:
+        for query, consistency, limit in itertools.product(TEXTS, consistencies, (2, 10)):
+            found = all_pages(node, query, consistency, limit)
+            require(found == self._old[query],
+                    f"'{query}' on {node.name}, in pages of {limit} with consistency "
+                    f"{consistency}, returned {found}, not {self._old[query]}")
 
 
-def check_spellings(node: Node) -> None:
-    """The node must be a replica. Pages must end, repeat nothing and have the plain matches."""
-    for query, consistency, limit in itertools.product(TEXTS, ("one", "quorum", "all"), (2, 10)):
-        parameters = {"q": query, "consistency": consistency, "limit": limit, "explain": "true"}
-        found: list[str] = []
-        while True:
-            page = get(node, f"{PATH}/search?{urlencode(parameters)}")
-            found += page["results"]
-            what = f"{parameters} on {node.name} returned {found}"
-            require(len(set(found)) == len(found), f"{what}, which repeats an item")
-            if page["next"] is None:
-                break
-            parameters["after"] = page["next"]
-        require(all(f"{TEXTS[query][0]} {color}" in found for color in COLORS),
-                f"{what}, which lacks an item")
+def all_pages(node: Node, query: str, consistency: str, limit: int) -> list[str]:
+    parameters = {"q": query, "consistency": consistency, "limit": limit, "explain": "true"}
+    found: list[str] = []
+    while True:
+        page = get(node, f"{PATH}/search?{urlencode(parameters)}")
+        found += page["results"]
+        require(len(set(found)) == len(found),
+                f"{parameters} on {node.name} returned {found}, which repeats an item")
+        if page["next"] is None:
+            return found
+        parameters["after"] = page["next"]
 
 
-def require_language_refused(node: Node) -> None:
-    """Before the switch, no node may store what the old release cannot obey."""
+def require_protocol_4_refused(node: Node) -> None:
+    """Under protocol 3, no node may store what release 0.3.0 cannot read."""
     for method, path, body in (("PATCH", PATH, '{"language":"de"}'),
                                ("PATCH", f"{PATH}/items/0", '{"location":{"lat":1,"lon":2}}'),
                                ("PATCH", PATH, '{"query_log":"searches"}'),
-                               ("PUT", f"{PATH}/synonyms", '{"synonyms":[["&","and"]]}')):
-        status = node.request(method, path, body, JSON).status
-        require(status in (400, 422, 503), f"{body} on {node.name} returned {status}")
-    status = node.request("PUT", f"{PATH}/pins", '{"pins":[]}', JSON).status
-    require(status in (404, 503), f"pins on {node.name} returned {status}")
+                               ("PUT", f"{PATH}/synonyms", '{"synonyms":[["&","and"]]}'),
+                               ("PUT", f"{PATH}/pins", '{"pins":[]}')):
+        expect(503, node, method, path, body)

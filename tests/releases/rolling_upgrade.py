@@ -21,7 +21,7 @@ from urllib.parse import urlencode
 
 from cluster import (Cluster, Failure, Node, Programs, RequestFailed, main, output_of, require,
                      require_same_lines, run, temporary_cluster, wait_until)
-from mixed_relevance import check_spellings, load_spellings, require_language_refused
+from mixed_relevance import Spellings
 from new_features import (COLLECTIONS, DEFAULT_WORDS, require_features_kept,
                           require_old_release_refuses, use_features)
 from updates import Updates
@@ -325,13 +325,23 @@ class Workload:
 
     def __init__(self, rounds: Sequence[Callable[[], None]]) -> None:
         self._completed = [0] * len(rounds)
-        self._done = threading.Event()
+        self._limits: list[int] | None = None
+        self._done = False
+        self._changed = threading.Condition()
         self._pool = ThreadPoolExecutor(max(1, len(rounds)))
         self._futures: list[Future[None]] = [
             self._pool.submit(self._repeat, index, work) for index, work in enumerate(rounds)]
 
     def _repeat(self, index: int, work: Callable[[], None]) -> None:
-        while not self._done.is_set():
+        def may_go_on() -> bool:
+            return (self._done or self._limits is None
+                    or self._completed[index] < self._limits[index])
+
+        while True:
+            with self._changed:
+                self._changed.wait_for(may_go_on)
+                if self._done:
+                    return
             work()
             self._completed[index] += 1
 
@@ -340,19 +350,29 @@ class Workload:
             if future.done():
                 future.result()
 
+    @contextlib.contextmanager
+    def limited(self, rounds: int) -> Iterator[list[int]]:
+        """Each client rests after so many more rounds, which leaves the CPU to the slower ones."""
+        self._limits = [count + rounds for count in self._completed]
+        yield self._limits
+        with self._changed:
+            self._limits = None
+            self._changed.notify_all()
+
     def run_phase(self, name: str) -> None:
         """Returns when every client has run ROUNDS_PER_PHASE whole rounds from now on."""
-        goals = [count + 1 + ROUNDS_PER_PHASE for count in self._completed]
+        with self.limited(1 + ROUNDS_PER_PHASE) as goals:
+            def reached() -> bool:
+                self._raise_failures()
+                return all(count >= goal for count, goal in zip(self._completed, goals))
 
-        def reached() -> bool:
-            self._raise_failures()
-            return all(count >= goal for count, goal in zip(self._completed, goals))
-
-        wait_until(reached, f"all clients have made progress ({name})")
+            wait_until(reached, f"all clients have made progress ({name})")
         print(f"clients were served: {name}")
 
     def close(self) -> None:
-        self._done.set()
+        with self._changed:
+            self._done = True
+            self._changed.notify_all()
         self._pool.shutdown()
         self._raise_failures()
 
@@ -380,7 +400,7 @@ def verify(cluster: Cluster, old: Programs, new: Programs, states: States, items
 
 
 def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: Balancer,
-                      workload: Workload, folded: FoldedSearches,
+                      workload: Workload, folded: FoldedSearches, spellings: Spellings,
                       counters: list[SharedCounter], updates: Updates) -> None:
     first, second, third = cluster.nodes
     protocol = first.protocol()
@@ -405,15 +425,15 @@ def restart_each_node(cluster: Cluster, old: Programs, new: Programs, balancer: 
             cluster.wait_until_healthy()
             if node is third:
                 cluster.wait_until_switched()
-        for coordinator in cluster.nodes:
-            folded.check(coordinator)
-            check_spellings(coordinator)
-            updates.check(coordinator)
-        wait_until(lambda: not updates.mismatches(node, "one"),
-                   f"the replica on {node.name} has every acknowledged update")
+        with workload.limited(1):
+            for coordinator in cluster.nodes:
+                folded.check(coordinator)
+                spellings.check(coordinator)
+                updates.check(coordinator)
+            wait_until(lambda: not updates.mismatches(node, "one"),
+                       f"the replica on {node.name} has every acknowledged update")
         if node is not third:
             check_not_switched()
-            require_language_refused(node)
         require_features_kept(cluster)
         workload.run_phase(f"{node.name} runs {programs.name}")
 
@@ -422,7 +442,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     first = cluster.nodes[0]
     output_of(first.command(old, "add", "-", stdin=format_dump(CATALOG | FOLDED)))
     use_features(cluster, old)
-    load_spellings(first)
+    spellings = Spellings(first)
     ItemClient().load_catalog(first, old)
     words, items = exactly(CATALOG | DEFAULT_WORDS), exactly(CATALOG)
     folded = FoldedSearches(first)
@@ -443,7 +463,7 @@ def upgrade(cluster: Cluster, old: Programs, new: Programs) -> None:
     readers = [Reader(client, balancer) for client, _ in clients]
     rounds = [writer.round for writer, _ in writers] + [reader.round for reader in readers]
     with contextlib.closing(Workload([*rounds, update])) as workload:
-        restart_each_node(cluster, old, new, balancer, workload, folded,
+        restart_each_node(cluster, old, new, balancer, workload, folded, spellings,
                           [counter for counter, _ in counters], updates)
 
     acknowledged: Counter[str] = Counter()

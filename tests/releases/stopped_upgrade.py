@@ -3,8 +3,8 @@
 The other two must serve updates. A release that is too old to run beside the new programs is also
 refused in a rolling upgrade, and when the dead node returns with it.
 """
-from cluster import (UPDATE_PROTOCOL, Node, Programs, main, output_of, require, require_same_lines,
-                     run, temporary_cluster)
+from cluster import (LAST_PROTOCOL, UPDATE_PROTOCOL, Node, Programs, main, output_of, require,
+                     require_same_lines, run, temporary_cluster)
 from new_features import require_old_release_refuses, use_features
 from updates import Updates
 
@@ -22,7 +22,7 @@ def stopped_upgrade(old: Programs, new: Programs) -> None:
         cluster.start(old)
         cluster.wait_until_healthy()
         protocol = first.protocol()
-        is_refused = 0 < protocol < UPDATE_PROTOCOL
+        is_refused = 0 < protocol < LAST_PROTOCOL
         stored: list[str] = []
         updates = Updates()
 
@@ -48,7 +48,7 @@ def stopped_upgrade(old: Programs, new: Programs) -> None:
             cluster.wait_until_healthy()
 
         third.kill()
-        for programs in (new, old, new) if protocol >= UPDATE_PROTOCOL else (new,):
+        for programs in (new, old, new) if protocol == LAST_PROTOCOL else (new,):
             add_words()
             first.stop()
             second.kill()

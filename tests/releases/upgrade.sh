@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Tests upgrades from each release to the programs in NEW_BIN_DIR, and that the release's interface
 # still works. The releases are built from git once and kept in build/releases.
-# Usage: upgrade.sh NEW_BIN_DIR
+# Usage: upgrade.sh NEW_BIN_DIR [last]    With `last`, only the first two checks run.
 set -euo pipefail
 
-if [[ $# -ne 1 || ! -x $1/trifectad || ! -x $1/trifecta ]]; then
-  echo "usage: $0 NEW_BIN_DIR (the directory that contains trifectad and trifecta)" >&2
+if [[ $# -lt 1 || ! -x $1/trifectad || ! -x $1/trifecta ]]; then
+  echo "usage: $0 NEW_BIN_DIR [last] (the directory contains trifectad and trifecta)" >&2
   exit 2
 fi
 new=$1
@@ -24,14 +24,21 @@ check() {
   python3 -B -u "$here/$test.py" "${programs[@]}" "$new" || failed+=("$test ($*)")
 }
 
-check rolling_upgrade 5264c647
-check recorded_upgrade 5264c647
-check absent_member 8568f730 5264c647
-check offline_upgrade 7ed675a
-for release in 5264c647 8568f730 bcc00388 7ed675a; do
-  check stopped_upgrade "$release"
-  check interface "$release"
-done
+last=$(<"$here/last_release.txt")
+check rolling_upgrade "$last"
+check interface "$last"
+if [[ ${2:-} != last ]]; then
+  check recorded_upgrade "$last"
+  check stopped_upgrade "$last"
+  for release in 5264c647 8568f730; do
+    check absent_member "$release" "$last"
+  done
+  check offline_upgrade 7ed675a
+  for release in 5264c647 8568f730 bcc00388 7ed675a; do
+    check stopped_upgrade "$release"
+    check interface "$release"
+  done
+fi
 
 if ((${#failed[@]} > 0)); then
   echo "failed: ${failed[*]}" >&2
