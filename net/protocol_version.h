@@ -23,8 +23,6 @@ inline constexpr ProtocolVersion kProtocolVersion = 5;
 // The first version with named collections, values, blocks, conditional inserts and base files of
 // format 4.
 inline constexpr ProtocolVersion kCollectionsProtocol = 2;
-// The first version with the replica requests kSearch and kChanges.
-inline constexpr ProtocolVersion kSetSearchProtocol = 3;
 // The first version with ranking by relevance, settings that change in place, and synonyms.
 inline constexpr ProtocolVersion kRelevanceProtocol = 3;
 // Updates under ballots, their stamps, and partial updates.
@@ -37,17 +35,14 @@ inline constexpr ProtocolVersion kLongTagsProtocol = 3;
 inline constexpr ProtocolVersion kMutationProtocol = 4;
 // The first version whose rings may have search nodes.
 inline constexpr ProtocolVersion kSearchRoleProtocol = 4;
-// The first version with clock polls, and with forwarded updates that are valid for a limited time.
+// The first version with forwarded updates that are valid for a limited time.
 inline constexpr ProtocolVersion kClusterTimeProtocol = 4;
 // The first version with the setting `fields`, details, and items of up to 64 tags and 16 KiB.
 inline constexpr ProtocolVersion kRecordsProtocol = 4;
 
 // The first version with entries that expire.
 inline constexpr ProtocolVersion kExpiryProtocol = 4;
-// Ranked searches carry a budget of work, and replies say what they spent.
-inline constexpr ProtocolVersion kBudgetProtocol = 4;
-// The first version with the setting `language`, and whose nodes all have this release's rules of
-// relevance.
+// The first version with the setting `language`, and with signs as synonyms.
 inline constexpr ProtocolVersion kLanguageProtocol = 4;
 // The first version with clauses other than required tags, and with counts of tags.
 inline constexpr ProtocolVersion kContextProtocol = 4;
