@@ -81,3 +81,5 @@ if(TRIFECTA_TESTS OR TRIFECTA_BENCH OR TRIFECTA_FUZZ)
 endif()
 add_subdirectory(man)
 add_subdirectory(daemon/packaging)
+# All that is installed, and no test.
+add_custom_target(product DEPENDS trifecta trifectad man_pages changelog completions)

@@ -10,6 +10,12 @@ if(TRIFECTA_SANITIZE)
   target_compile_options(trifecta_support PRIVATE -O1)  # the models that tests compare with
   include(sanitizer_exclusions.cmake)
 endif()
+# Tests link the objects that are shipped, but their own sources are compiled as in the preset dev.
+# They keep NDEBUG, on which the size of a Mutex depends.
+if(TRIFECTA_TESTS AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  target_compile_options(trifecta_support PRIVATE -O1)
+  add_compile_options(-O1)
+endif()
 
 # A test that hangs is stopped after this many seconds. The longest takes a few seconds on an idle
 # machine; the rest is for sanitizers and for machines whose cores are busy with something else.
@@ -31,7 +37,7 @@ function(trifecta_add_tests layer folders library timeout)
     set_target_properties(${layer}_tests PROPERTIES EXCLUDE_FROM_ALL ON)
   endif()
   trifecta_compile_by_folder(${layer}_tests)
-  if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND (TRIFECTA_SANITIZE OR NOT layer MATCHES "sim|storage"))
+  if(TRIFECTA_SANITIZE OR NOT layer MATCHES "sim|storage")
     # A third quicker to compile; models and simulations would run longer than that.
     target_compile_options(${layer}_tests PRIVATE -O0)
   endif()

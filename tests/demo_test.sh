@@ -2,7 +2,7 @@
 # Tests demo.sh with and without a terminal. TRIFECTA_BIN is the directory of the programs.
 set -euo pipefail
 cd "$(dirname "$0")/.."
-bin=$(realpath "${TRIFECTA_BIN:-build/dev/bin}")
+bin=$(realpath "${TRIFECTA_BIN:-build/release/bin}")
 scratch=$(mktemp -d)
 output=$scratch/output
 mkdir "$scratch/tmp"

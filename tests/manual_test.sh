@@ -14,7 +14,7 @@ set -euo pipefail
 self=$(realpath "$0")
 root=${self%/tests/*}
 cd "$root"
-TRIFECTA_BIN=$(realpath "${TRIFECTA_BIN:-build/dev/bin}")
+TRIFECTA_BIN=$(realpath "${TRIFECTA_BIN:-build/release/bin}")
 export TRIFECTA_BIN
 
 fail() {

@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 page=$PWD/man/trifecta-cluster.7
-bin=$(realpath "${TRIFECTA_BIN:-build/dev/bin}")
+bin=$(realpath "${TRIFECTA_BIN:-build/release/bin}")
 
 if [[ ${1-} != inside ]]; then
   unshare -mnpf --mount-proc true 2>/dev/null || exit 77

@@ -1,5 +1,6 @@
 # Precompiles the standard headers, and Catch2's for the tests. That saves a second or more for each
-# of the hundred objects of a build. The presets release and clang still notice a missing #include.
+# of the hundred objects of a build. The preset clang still notices a missing #include. A release build
+# precompiles only for tests, so that adding them leaves the product's objects as they are.
 
 # Targets with the same HEADERS (in tests/support) and compile options share one precompiled file.
 function(trifecta_precompile target headers)
@@ -24,7 +25,11 @@ function(trifecta_precompile target headers)
   target_precompile_headers(${target} REUSE_FROM ${owner})
 endfunction()
 
-foreach(directory storage net daemon cmd tests)
+set(directories tests)
+if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
+  list(PREPEND directories storage net daemon cmd)
+endif()
+foreach(directory ${directories})
   get_directory_property(own_targets DIRECTORY ${directory} BUILDSYSTEM_TARGETS)
   list(APPEND all_targets ${own_targets})
 endforeach()

@@ -13,7 +13,7 @@ import time
 import unittest
 
 SOURCE = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-BIN = os.environ.get("TRIFECTA_BIN", SOURCE + "/build/dev/bin")
+BIN = os.environ.get("TRIFECTA_BIN", SOURCE + "/build/release/bin")
 PATIENCE_SECONDS = 30
 
 

@@ -50,12 +50,7 @@ check_image() {
 
 check_kubernetes() {
   need_from_conda etcd kubernetes-server=1.34 kubernetes-client=1.34 kubernetes-helm
-  if [[ -z ${TRIFECTA_BIN:-} ]]; then
-    # shellcheck disable=SC2154 # set by ./dev
-    need "${build_packages[@]}"
-    quietly build/release/build.log build_preset release trifecta trifectad
-    TRIFECTA_BIN=build/release/bin
-  fi
+  need_programs
   build_image
   run_isolated test_kubernetes.py "$@"
 }

@@ -3,7 +3,7 @@
 # TRIFECTA_BIN is the folder of the built programs.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-bin=${TRIFECTA_BIN:-build/dev/bin}
+bin=${TRIFECTA_BIN:-build/release/bin}
 found=0
 
 # Fails for each option of the help on standard input that PAGE lacks.
