@@ -88,7 +88,7 @@ ctest_stage() {
 # Usage: layer_stages PRESET LAYER
 # Builds and runs the tests of one layer.
 layer_stages() {
-  stage "$1: build" build_preset "$1" "$2_tests" && ctest_stage "$1" -L "^$2\$"
+  stage "$1: build" build_tests "$1" "$2_tests" && ctest_stage "$1" -L "^$2\$"
 }
 
 # Runs each fuzz target for a short time, and counts each of them.
@@ -118,14 +118,36 @@ finish() {
   exit $((failed > 0))
 }
 
+# shellcheck disable=SC2154 # set by ./dev
+need_ci_packages() {
+  need "${upgrade_packages[@]}" "${sanitizer_packages[@]}" "${lint_packages[@]}" "${model_packages[@]}"
+  need_browser
+}
+
+# Tests and downloads wait for much of their time, so all later builds fill their gaps. The stages that
+# need those builds complete them, and judge them.
+run_ci_stages() {
+  start_stage packages need_ci_packages
+  start_stage "tsan: prebuild" when_idle build_preset tsan
+  if stage "dev: build" build_preset dev && await_stage packages; then
+    start_stage "asan: prebuild" when_idle build_preset asan
+    # Without optimization, Clang takes a third less time than GCC.
+    start_stage "last-release: build" when_idle with_huge_pages env CXX=clang++ tests/releases/build_release.sh
+    ctest_stage dev || true
+    stage "browser: short" ./dev browser short || true
+    if await_stage "last-release: build"; then stage "last-release: upgrade" ./dev upgrade last || true; fi
+  fi
+  wait
+}
+
+# shellcheck disable=SC2154 # set by ./dev
 run_test_stages() {
   if (($#)); then
-    layer_stages dev "$1" || true
-  else
-    # Many tests wait for most of their time. `./dev check` completes this build, and judges it.
-    [[ -z ${TRIFECTA_CI:-} ]] || start_stage "tsan: prebuild" when_idle build_preset tsan
-    if stage "dev: build" build_preset dev; then ctest_stage dev || true; fi
-    wait
+    layer_stages "$test_preset" "$1" || true
+  elif [[ -n ${TRIFECTA_CI:-} ]]; then
+    run_ci_stages
+  elif stage "release: build" build_tests release; then
+    ctest_stage release || true
   fi
   finish
 }
@@ -133,7 +155,7 @@ run_test_stages() {
 run_check_stages() {
   if [[ ${1:-} == full ]]; then
     export TRIFECTA_ANALYZE=1
-    stage "release: build" build_preset release || true
+    stage "release: build" build_preset release product || true
   fi
   # These two fill the gaps of the other stages, so their seconds include much waiting.
   start_stage model when_idle tests/model/run.sh
