@@ -172,6 +172,7 @@ bool Daemon::Open(ExitStatus* status) {
   }
   node_ = std::move(*node);
   time_.NoteLastUse(Version{node_->clock()->Latest()}.milliseconds());
+  time_file_.emplace(config_.data_dir, &time_, log_);
   node_->OnFailure([this](const Status& failure) { Fail(failure); });
   return true;
 }
@@ -251,6 +252,7 @@ void Daemon::BecomeReady() {
   context_.repair = member->repair();
   context_.node_id = node_->id();
   query_log_.Start();
+  time_file_->Tick();
   readiness_.Set(Phase::kReady, "");
   log_->Info(cluster_->Summary());
   log_->Info(Summary());
@@ -361,6 +363,7 @@ ExitStatus Daemon::Stop() {
 }
 
 ExitStatus Daemon::Close() {
+  time_file_->Save();
   const Status closed = node_->Close();
   if (failed()) return FailureExit();
   if (closed.ok()) {
@@ -455,6 +458,7 @@ void Daemon::Beat() {
     }
   }
   WatchDisk();
+  time_file_->Tick();
   slow_log_.Tick(steady_clock::now());
   heap_trimmer_.Tick(steady_clock::now());
   credentials_.WatchExpiry(std::time(nullptr));

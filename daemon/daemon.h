@@ -32,6 +32,7 @@
 #include "daemon/api/slow_log.h"
 #include "daemon/api/visitor_limits.h"
 #include "daemon/cluster/cluster.h"
+#include "daemon/cluster/time_file.h"
 #include "daemon/config/config.h"
 #include "daemon/config/exit_status.h"
 #include "daemon/credentials.h"
@@ -147,6 +148,7 @@ class Daemon {
   VisitorLimits visitors_{SystemClock(), log_};
   BulkWindow bulk_window_{config_.budget.window_words};
   replication::ClusterTime time_{SystemClock()};
+  std::optional<TimeFile> time_file_;  // once the data directory is open
   ApiContext context_;
   QueryLog query_log_{&context_, SystemClock()};  // stopped before the cluster
   std::unique_ptr<net::HttpServer> server_;

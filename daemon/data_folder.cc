@@ -87,7 +87,7 @@ bool IsHarmless(std::string_view name) {
 // to the folder below, before it notices and ends.
 bool IsOfNode(std::string_view name) {
   if (name.ends_with(".new")) name.remove_suffix(4);
-  return name == kIncarnationFile || name == kRingFile || name == kMarksFile ||
+  return name == kIncarnationFile || name == kRingFile || name == kMarksFile || name == kTimeFile ||
          name == kHintsFolder;
 }
 

@@ -57,6 +57,7 @@ void RequestTrace::Clear() {
   queue = store = Duration(0);
   calls.clear();
   wanted = false;
+  staleness.reset();
 }
 
 std::string ServerTiming(const RequestTrace& trace, RequestTrace::Duration total) {

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,6 +42,8 @@ struct RequestTrace {
   Duration store{0};              // in this node's own store
   std::vector<TracedCall> calls;  // side by side, so that their times do not add up
   bool wanted = false;            // the client asks for Server-Timing
+  // The age of the result, if a search node that is cut off has given it.
+  std::optional<std::chrono::milliseconds> staleness;
 
   // Keeps the longest ones.
   void Add(TracedCall call);

@@ -1,9 +1,11 @@
 #include "net/socket.h"
 
+#include <linux/sockios.h>
 #include <netdb.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -102,6 +104,16 @@ bool Socket::Wait(Direction direction, std::chrono::steady_clock::duration patie
 bool Socket::OtherEndHasClosed() const {
   pollfd asked{fd_, POLLRDHUP, 0};
   return Uninterrupted([&] { return poll(&asked, 1, 0); }) > 0;  // errors and hang-ups, too
+}
+
+bool Socket::IsBroken() const {
+  pollfd asked{fd_, 0, 0};
+  return Uninterrupted([&] { return poll(&asked, 1, 0); }) > 0;
+}
+
+bool Socket::HasDelivered() const {
+  int unacknowledged = 0;
+  return ioctl(fd_, SIOCOUTQ, &unacknowledged) == 0 && unacknowledged == 0;
 }
 
 void Socket::ShutdownOutput() {

@@ -62,6 +62,10 @@ class Socket {
   // The other side sends no more, or the connection is broken, whatever of it is still to be read.
   // Any thread, while the socket is open.
   bool OtherEndHasClosed() const;
+  // The connection was reset or has failed. Any thread, as above.
+  bool IsBroken() const;
+  // The other side's kernel has acknowledged all that was sent.
+  bool HasDelivered() const;
 
   // The other side sees the end of what we sent. With TLS, what it still sends is not deciphered
   // any more: it can only be dropped.

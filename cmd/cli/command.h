@@ -116,6 +116,7 @@ int RunClusterStatus(Context& context);
 int RunClusterNodes(Context& context);
 int RunClusterOwners(Context& context);
 int RunClusterRecover(Context& context);
+int RunClusterResumeExpiry(Context& context);
 int RunClusterRemove(Context& context);
 int RunClusterRepair(Context& context);
 int RunClusterReplace(Context& context);

@@ -143,6 +143,7 @@ net::ClientOptions Context::MakeOptions() {
   net::ClientOptions options;
   options.nodes = settings_.nodes;
   options.timeout = settings_.timeout;
+  options.tells_timeout = true;
   options.connect_timeout = std::min(options.connect_timeout, settings_.timeout);
   // With --wait the command itself asks again, for as long as that says.
   options.refused_patience = arguments_.Has("wait") ? std::chrono::milliseconds(0)

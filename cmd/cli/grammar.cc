@@ -526,6 +526,17 @@ constexpr CommandSpec kCommands[] = {
      "trifecta cluster recover --dry-run\n"
      "trifecta cluster recover",
      0, 0, ArgumentKind::kNone, kRecoverOptions, RunClusterRecover},
+    {"cluster resume-expiry",
+     "",
+     "confirm the time after a large step forward",
+     "After a large step of the time, or a stop of over ten days, nodes delete no expired entries "
+     "for a day. If the clocks are right, this command ends the wait.",
+     "trifecta cluster resume-expiry",
+     0,
+     0,
+     ArgumentKind::kNone,
+     {},
+     RunClusterResumeExpiry},
     {"cluster set",
      "KEY VALUE",
      "change a cluster-wide setting",

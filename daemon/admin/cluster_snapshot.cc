@@ -249,16 +249,21 @@ void JudgeClocks(const ClusterSnapshot& cluster, ClusterHealth* health) {
                                    has_majority ? " the others" : " the cluster time",
                                    "; set it and keep it synchronized with NTP"));
   }
-  if (const uint64_t ahead = cluster.clocks.versions_ahead; ahead > replication::kVersionWaitMax) {
+  replication::ClockReport worst = cluster.clocks;
+  for (const NodeSnapshot& node : cluster.nodes) {
+    if (!node.status || !node.status->clocks) continue;
+    worst.versions_ahead = std::max(worst.versions_ahead, node.status->clocks->versions_ahead);
+    worst.expiry_hold = std::max(worst.expiry_hold, node.status->clocks->expiry_hold);
+  }
+  if (worst.versions_ahead > replication::kVersionWaitMax) {
     health->notes.push_back(
-        StrCat("versions are ", RoughTime(ahead),
+        StrCat("versions are ", RoughTime(worst.versions_ahead),
                " ahead of the cluster time, because a clock was wrong or a node was restored from "
                "a snapshot; until the time catches up, a failed write can replace later ones"));
   }
-  if (const uint64_t left = cluster.clocks.expiry_hold; left != 0) {
-    health->notes.push_back(StrCat("expiry is suspended for ", RoughTime(left),
-                                   ", because the clock stepped forward by over an hour; correct "
-                                   "the clock, or restart this node if it is right"));
+  if (worst.expiry_hold != 0) {
+    health->notes.push_back(
+        StrCat("expiry is suspended for ", RoughTime(worst.expiry_hold), replication::kHoldAdvice));
   }
 }
 

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "daemon/admin/change_pace.h"
-#include "daemon/admin/clock_report.h"
 #include "daemon/admin/cluster_stats.h"
 #include "daemon/coordinator/lexicon.h"
+#include "daemon/replication/clock_report.h"
 #include "daemon/replication/messages.h"
 #include "daemon/topology/cluster_view.h"
 #include "net/membership/membership.h"
@@ -68,7 +68,7 @@ struct ClusterSnapshot {
   std::string refused_peer = {};
   std::string given_up = {};                    // ClusterSource::GivenUp
   std::optional<ChangeProgress> progress = {};  // of the change of owners under way
-  ClockReport clocks = {};                      // of this node
+  replication::ClockReport clocks = {};         // of this node
 
   const NodeSnapshot* Find(net::NodeNumber number) const;
 };
@@ -152,6 +152,8 @@ class ClusterSource {
   virtual std::string GivenUp() const { return ""; }
   // Whether updates are refused only until a protocol switch that is in progress. At once.
   virtual bool IsSwitching() const { return false; }
+  // Has every live member end its suspension of expiry, and waits for them until `deadline`.
+  virtual void ResumeExpiry(std::chrono::steady_clock::time_point /*deadline*/) {}
   // Nothing on a replica. At once.
   virtual std::optional<replication::MirrorStats> Mirrors() const { return std::nullopt; }
 };

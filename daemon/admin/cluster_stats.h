@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "daemon/admin/clock_report.h"
+#include "daemon/replication/clock_report.h"
 #include "daemon/replication/mirror_stats.h"
 #include "net/node.h"
 #include "net/peer/peer_transport.h"
@@ -26,7 +26,7 @@ struct MemberStats {
 struct ClusterStats {
   std::string name;
   net::NodeId id;
-  ClockReport clocks;
+  replication::ClockReport clocks;
   size_t members = 0;       // replicas that have not left, this node included
   size_t members_live = 0;  // of them: alive or suspect
   std::vector<MemberStats> others;

@@ -266,8 +266,9 @@ void AppendKeyCorsHeaders(const AccessToken* tokens, const net::HttpHead& head,
   if (!IsReadableByAnyOrigin(tokens, head)) return;
   constexpr std::string_view kAnyOrigin = "\r\nAccess-Control-Allow-Origin: *";
   if (head.method != "OPTIONS") {
-    return StrAppend(lines, kAnyOrigin,
-                     "\r\nAccess-Control-Expose-Headers: Retry-After, X-Request-Id");
+    return StrAppend(
+        lines, kAnyOrigin,
+        "\r\nAccess-Control-Expose-Headers: Retry-After, X-Request-Id, Trifecta-Staleness");
   }
   const std::string requested = net::HeaderList(head.headers, "access-control-request-headers");
   StrAppend(lines, kAnyOrigin, "\r\nAccess-Control-Allow-Methods: ", MethodsForKeys(head.path),

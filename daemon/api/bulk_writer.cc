@@ -67,6 +67,7 @@ void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& 
   if (record.patch) next_lines_.push_back(line);
   // A batch of this size is part of a load. Growing step by step would touch twice the memory.
   if (next_.size() == 256) next_.Reserve(net::kBulkBatchWords, net::kBulkBatchBytes);
+  next_.set_client(options_.client);
   CompileWrite(id, record, write, scope_, clock_, &next_);
 }
 
@@ -143,6 +144,8 @@ void BulkWriter::Store(uint64_t skipped, uint64_t last_line) {
   if (storing_.empty()) return report(Status::Ok(), {});
   *slot = window_->Enter(CostOfBatch(storing_), options_.deadline);
   if (*slot == nullptr) return report(options_.CheckTime(options_.deadline), {});
+  // A client that ends its output behind a long body must not count as gone.
+  if (options_.client != nullptr) options_.client->ResolveDoubt();
   const CallOptions options = options_.ForPart(batch_time_);
   if (std::ranges::none_of(storing_.all(), replication::ChangesBlock, &Mutation::kind)) {
     return coordinator_->Write(storing_.all(), options, report);

@@ -317,6 +317,24 @@ Response BeginRepair(const ApiContext& context, const Request&, const AdminReque
                                                    : ChangeProblem(status);
 }
 
+void ResumeExpiry(const ApiContext& context, const Request& request, Response& response) {
+  constexpr std::chrono::seconds kPatience{1};
+  context.logger->Info(StrCat("resumption of expiry requested by ", request.remote));
+  context.members->ResumeExpiry(
+      std::min(request.deadline, std::chrono::steady_clock::now() + kPatience));
+  JsonWriter json;
+  json.BeginObject().Key("operation").String("resume-expiry").Key("notes").BeginArray();
+  const ClusterSnapshot cluster = SnapshotOf(context, request);
+  for (const NodeSnapshot& node : cluster.nodes) {
+    if (node.status && node.status->clocks && node.status->clocks->expiry_hold == 0) continue;
+    json.String(StrCat("node ", node.member.address,
+                       node.status && !node.status->clocks
+                           ? " runs an older release; restart it to resume its expiry"
+                           : " did not confirm; repeat this when it is up"));
+  }
+  response = ObjectResponse(200, &json.EndArray());
+}
+
 void ShowRepair(const ApiContext& context, const Request&, Response& response) {
   response = RepairAnswer(context.repair->State(), 200);
 }
@@ -335,6 +353,7 @@ std::vector<ApiRoute> ClusterChangeRoutes() {
           {"POST", "/api/v1/cluster/recover", WithBody<ParseRecoverRequest, Recover>, {}},
           {"POST", "/api/v1/cluster/set", WithBody<ParseSettingRequest, Set>, {}},
           {"POST", "/api/v1/cluster/repair", WithBody<ParseRepairRequest, BeginRepair>, {}},
+          {"POST", "/api/v1/cluster/resume-expiry", ResumeExpiry, {}},
           {"GET", "/api/v1/cluster/repair", ShowRepair, {}},
           drain};
 }

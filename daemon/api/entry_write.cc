@@ -26,6 +26,7 @@ Result<CheckedWrite> CheckSingleWrite(const net::Request& request, const SingleW
 }
 
 Mutations CompileSingleWrite(SingleWrite* write, const Scope& scope) {
+  write->batch.set_client(write->options.client);
   CompileWrite(write->record.item.id, write->record, write->checked, scope, write->clock,
                &write->batch);
   return write->batch.all();

@@ -87,7 +87,7 @@ std::string SiteRules::CorsHeaders(const net::HttpHead& head) const {
   if (!AllowsOrigin(origin)) return lines;
   lines += StrCat("\r\nAccess-Control-Allow-Origin: ", origin,
                   "\r\nAccess-Control-Expose-Headers: Trifecta-Cluster, Retry-After, "
-                  "X-Request-Id, Server-Timing");
+                  "X-Request-Id, Server-Timing, Trifecta-Staleness");
   if (head.method == "OPTIONS") {
     lines +=
         "\r\nAccess-Control-Allow-Methods: GET, HEAD, POST, PUT, PATCH, DELETE"

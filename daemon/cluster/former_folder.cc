@@ -21,8 +21,8 @@ namespace {
 constexpr std::string_view kContactName = "contact";
 
 // What a node keeps beside the files of its store. Anything else is somebody else's, and stays.
-constexpr std::array<std::string_view, 5> kNodeFiles = {kNodeFile, kClockFile, kIncarnationFile,
-                                                        kRingFile, kMarksFile};
+constexpr std::array<std::string_view, 6> kNodeFiles = {kNodeFile, kClockFile, kIncarnationFile,
+                                                        kRingFile, kMarksFile, kTimeFile};
 
 bool IsKeptByNode(std::string_view name) {
   const std::optional<FileName> file = ParseFileName(name);

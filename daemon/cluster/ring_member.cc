@@ -42,7 +42,7 @@ void CountPartitions(const replication::ClusterView& view, ClusterStats* stats) 
   }
 }
 
-ClockReport ReportClocks(const ClusterParts& parts) {
+replication::ClockReport ReportClocks(const ClusterParts& parts) {
   const int64_t ahead = parts.clock->AheadOfWall(parts.clock->Latest());
   return {parts.time->machine_ahead(), static_cast<uint64_t>(std::max<int64_t>(ahead, 0)),
           parts.time->hold_left()};
@@ -68,7 +68,7 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                        const replication::ClusterView& view)
     : cluster_(cluster),
       node_(node),
-      stamper_(cluster.clock, view.self, cluster.logger),
+      stamper_(cluster.clock, view.self, cluster.logger, cluster.time),
       digests_(view.IsSearchNode() ? 0
                                    : std::min<size_t>(replication::kJournalBytesMax,
                                                       cluster.config->budget.memtable_size / 16)),
@@ -78,13 +78,15 @@ RingMember::RingMember(const ClusterParts& cluster, const NodeParts& node,
                 .status = [this] { return OwnReply(); },
                 .lost = &lost_,
                 .is_busy = WaitsForProcessors,
-                .promises = sole_.promises()}),
+                .promises = sole_.promises(),
+                .resume_expiry = [time = cluster.time] { time->EndHold(); }}),
       coordinator_({cluster.store, &sole_, node.gate, node.runner, &stamper_, &lost_, &digests_,
                     std::max(cluster.config->budget.search_threads, cluster.config->workers),
                     cluster.time,
                     view.IsSearchNode() ? replication::MirroredRanges(cluster.config->mirror)
                                         : std::vector<WordRange>(),
-                    static_cast<Millis>(cluster.config->max_staleness.count())}),
+                    static_cast<Millis>(cluster.config->max_staleness.count()),
+                    cluster.config->when_cut_off == WhenCutOff::kStale}),
       maintenance_({cluster.store, &digests_, node.runner, node.gate, cluster.logger, &stamper_,
                     &dead_, sole_.promises(), cluster.time},
                    *cluster.config, node.protocol, node.hints, &lost_, node.lacks_words,
@@ -159,6 +161,7 @@ replication::StatusReply RingMember::OwnReply() const {
   replication::StatusReply status =
       OwnStatus(stats, cluster_.config->data_dir, TRIFECTA_VERSION, cluster_.started);
   status.mirrors = mirrors;
+  status.clocks = ReportClocks(cluster_);
   status.mirror_patterns = cluster_.config->mirror;
   status.partitions = mirrors ? 0 : digests_.filled();
   status.requests_per_second = rate_.PerSecond(Uptime());
@@ -268,6 +271,11 @@ ClusterSnapshot RingMember::Snapshot(std::chrono::steady_clock::time_point deadl
         [from, latest](Topology* topology, Millis now) { topology->PullFrom(from, latest, now); });
     node_.gate->WaitForLater(latest - 1, deadline);
   }
+}
+
+void RingMember::ResumeExpiry(std::chrono::steady_clock::time_point deadline) {
+  node_.runner->Run(std::make_shared<replication::StatusOperation>(
+      CallOptions{.deadline = deadline}.DeadlineMillis(), true));
 }
 
 ClusterStats RingMember::LocalStats() const {

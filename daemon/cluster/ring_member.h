@@ -65,6 +65,7 @@ class RingMember : public ClusterSource {
 
   ClusterSnapshot Snapshot(std::chrono::steady_clock::time_point deadline) override;
   ClusterSnapshot LocalSnapshot() override;
+  void ResumeExpiry(std::chrono::steady_clock::time_point deadline) override;
   ClusterStats LocalStats() const override;
   std::shared_ptr<const Lexicon> lexicon() const override;
   std::string GivenUp() const override { return node_.gate->view()->given_up; }

@@ -162,6 +162,11 @@ const Key kKeys[] = {
     {"max_staleness", kText, "TIME", "how far searches may lag behind writes", false,
      [](Config* c, Text t) { return TakeStaleness(t, &c->max_staleness); },
      [](const Config& c) { return ShowDuration(c.max_staleness); }},
+    {"when_cut_off", kText, "CHOICE", "refuse, or stale: a cut-off search node uses its mirrors",
+     false, [](Config* c, Text t) { return TakeOneOf(kWhenCutOffNames, t, &c->when_cut_off); },
+     [](const Config& c) {
+       return std::string(kWhenCutOffNames[static_cast<size_t>(c.when_cut_off)]);
+     }},
 
     {"replication_factor", kNumber, "N", "replicas of each word", false,
      [](Config* c, Text t) {
@@ -401,6 +406,10 @@ void CheckSearchRole(Effective* effective) {
   if (config.role == net::Role::kReplica && !config.mirror.empty()) {
     AddError("mirror", "only a search node mirrors; set role to search, or remove this key",
              effective);
+  }
+  if (config.role == net::Role::kReplica && config.when_cut_off == WhenCutOff::kStale) {
+    AddError("when_cut_off",
+             "only a search node has mirrors; set role to search, or remove this key", effective);
   }
   if (config.role != net::Role::kSearch) return;
   const auto is_own = [&config](const Endpoint& seed) { return IsOwnAddress(config, seed); };

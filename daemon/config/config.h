@@ -32,6 +32,10 @@ enum class LogFormat {
   kLogfmt,   // key=value
 };
 
+// What a search node that is cut off does with searches that name no consistency.
+enum class WhenCutOff : uint8_t { kRefuse, kStale };
+inline constexpr std::array<std::string_view, 2> kWhenCutOffNames = {"refuse", "stale"};
+
 // One member a key, named after it; trifectad.toml(5) says what each means.
 struct Config {
   std::string cluster = "trifecta";
@@ -44,6 +48,7 @@ struct Config {
   // Names, or prefixes followed by '*'. Apply makes it "*" on a search node that names none.
   std::vector<std::string> mirror;
   Duration max_staleness{0};
+  WhenCutOff when_cut_off = WhenCutOff::kRefuse;
 
   unsigned replication_factor = 3;
   Quorum read_quorum = kMajority;

@@ -197,6 +197,7 @@ Result<CatalogRecord> CatalogClient::Read(const std::string& name, const CallOpt
 }
 
 Status CatalogClient::Write(const replication::NamedRecord& record, const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(options.CheckClient());  // the record has its generation and revisions
   TRIFECTA_RETURN_IF_ERROR(runtime_->WriteRecords({&record, 1}, options.DeadlineMillis()));
   const MutexLock lock(&mutex_);
   ++writes_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/coordinator/block_list.h"
+#include "daemon/coordinator/local_read.h"
 #include "daemon/coordinator/publish_intent.h"
 #include "net/result_kind.h"
 #include "storage/base/item.h"
@@ -95,8 +96,13 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
                           const CallOptions& options, OnScope done) {
   if (collection.name.empty()) return done(Scope());
   if (Status ready = coordinator_->CheckHasCollections(); !ready.ok()) return done(ready);
-  const bool may_be_stale = options.consistency == Consistency::kOne &&
+  const bool has_last_resort = HasLastResort(runtime_->catch_up(), options);
+  const bool may_be_stale = (options.consistency == Consistency::kOne || has_last_resort) &&
                             (access == Access::kInspect || access == Access::kReadWords);
+  if (may_be_stale && has_last_resort &&
+      runtime_->catch_up().StandingOf(kOptionsPrefix).is_cut_off) {
+    if (auto scope = LastKnownScope(collection, access)) return done(std::move(*scope));
+  }
   const bool create = access == Access::kAddWords && !collection.generation;
   catalog_.Get(
       collection.name, create ? std::optional(collection.type) : std::nullopt, options,
@@ -113,12 +119,18 @@ void Collections::Resolve(const CollectionRef& collection, Access access,
               });
         }
         if (leased.ok()) return done(ScopeOf(collection, access, *leased));
-        const auto known = may_be_stale ? catalog_.LastKnown(collection.name) : std::nullopt;
-        if (!known) return done(leased.status());
-        done(ScopeOf(
-            collection, access,
-            {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at}));
+        auto known = may_be_stale ? LastKnownScope(collection, access) : std::nullopt;
+        done(known ? std::move(*known) : leased.status());
       });
+}
+
+std::optional<Result<Scope>> Collections::LastKnownScope(const CollectionRef& collection,
+                                                         Access access) const {
+  const std::optional<LeasedRecord> known = catalog_.LastKnown(collection.name);
+  if (!known) return std::nullopt;
+  return ScopeOf(
+      collection, access,
+      {known->record, runtime_->LeaseNow() + replication::kCatalogLease, known->learned_at});
 }
 
 Result<Scope> Collections::ResolveAndWait(const CollectionRef& collection, Access access,
@@ -144,8 +156,9 @@ Status Collections::Confirm(Scope* scope, const CallOptions& options) {
   return current.status();
 }
 
-void Collections::Search(CollectionRef collection, PlanFor plan_for, const CallOptions& options,
+void Collections::Search(CollectionRef collection, PlanFor plan_for, CallOptions options,
                          OnFound done) {
+  options.is_search = true;
   if (collection.name.empty()) {
     Result<storage::SearchPlan> plan = plan_for(Scope());
     return plan.ok() ? coordinator_->Search(std::move(*plan), options, std::move(done))

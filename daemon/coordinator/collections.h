@@ -104,7 +104,7 @@ class Collections {
 
   // Resolves the collection, and runs Coordinator::Search with the plan for it. Like Read, it
   // starts over if the collection is replaced meanwhile.
-  void Search(CollectionRef collection, PlanFor plan_for, const CallOptions& options, OnFound done);
+  void Search(CollectionRef collection, PlanFor plan_for, CallOptions options, OnFound done);
 
   // Calls `done` once no node trusts a record from before a change that has just returned.
   // Only then may the change be acknowledged.
@@ -179,6 +179,8 @@ class Collections {
   void SearchScope(const std::shared_ptr<PendingSearch>& search, Scope&& scope);
   // Gives the scope its lists from this index on, and searches it.
   void LoadRules(const std::shared_ptr<PendingSearch>& search, Scope&& scope, size_t first);
+  // By the record that this node saw last, however long ago.
+  std::optional<Result<Scope>> LastKnownScope(const CollectionRef& collection, Access access) const;
   void ResolveSearch(const std::shared_ptr<PendingSearch>& search);
   Result<PublishIntent> ReadIntent(const std::string& name, const CallOptions& options);
   Status CheckCount(const std::string& lead, const std::string& current_lead, uint64_t expected,

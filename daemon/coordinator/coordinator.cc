@@ -75,7 +75,8 @@ Coordinator::Coordinator(const CoordinatorParts& parts)
                  .post = [this](auto task) { write_threads_.Post(std::move(task)); },
                  .wake_at = [this](replication::Millis time) { alarm_.Set(time); },
                  .mirrored = parts.mirrored,
-                 .max_staleness = parts.max_staleness}),
+                 .max_staleness = parts.max_staleness,
+                 .is_stale_when_cut_off = parts.is_stale_when_cut_off}),
       searches_({.catch_up = &catch_up_,
                  .view = [this] { return parts_.gate->view(); },
                  .start = std::bind_front(&OperationRunner::RunAsync, parts.runner),
@@ -142,8 +143,13 @@ void Coordinator::Search(storage::SearchPlan plan, const CallOptions& options, O
 void Coordinator::Write(Mutations mutations, const CallOptions& options, OnWritten done) {
   // A batch of the queue has the options of its first write.
   if (mutations.size() != 1 || (mutations[0].patch && !options.returns_bodies)) {
-    write_threads_.Post(
-        [this, mutations, options, done = std::move(done)] { Execute(mutations, options, done); });
+    auto judge = [done = std::move(done)](const Status& status,
+                                          std::span<const MutationResult> written) {
+      done(OutcomeFor(status, written), written);
+    };
+    write_threads_.Post([this, mutations, options, judge = OnWritten(std::move(judge))] {
+      Execute(mutations, options, judge);
+    });
     return;
   }
   const Mutation& only = mutations[0];
@@ -213,7 +219,7 @@ std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOpt
   if (const auto alone = parts_.EnterIfAlone()) {
     std::vector<bool> existed;
     TRIFECTA_RETURN_IF_ERROR(parts_.local->Write(mutations, options, &existed));
-    FillResults(existed, written);
+    FillResults(existed, {}, written);
     return Status::Ok();
   }
   TRIFECTA_RETURN_IF_ERROR(options.CheckWanted());
@@ -223,7 +229,7 @@ std::optional<Status> Coordinator::StartPlain(Mutations mutations, const CallOpt
   auto report = [write = write.get(), done, results = *written]() mutable {
     const Status outcome = OutcomeOf(*write);
     if (!outcome.ok()) return done(outcome, {});
-    FillResults(write->existed(), &results);
+    FillResults(write->existed(), write->abandoned(), &results);
     done(outcome, results);
   };
   parts_.runner->RunAsync(write, std::move(report), options.trace);
@@ -335,18 +341,26 @@ Status Coordinator::DeleteDue(Mutations mutations, const CallOptions& options) {
 Result<Lookup> Coordinator::Find(std::string_view word, const CallOptions& options) {
   if (std::optional<Lookup> hit = FindHit(&catch_up_, word, options, parts_.clock))
     return std::move(*hit);
+  const bool has_last_resort = HasLastResort(catch_up_, options);
+  const auto find_mirrored = [&] {
+    return FindLocally(&catch_up_, word, Freshness::LastResort(), parts_.clock->WallMilliseconds());
+  };
+  if (has_last_resort && catch_up_.StandingOf(word).is_cut_off) {
+    if (auto held = find_mirrored()) return std::move(*held);
+  }
   bool is_full = false;
   Result<Lookup> found = FindStored(word, options, &is_full);
-  if (HasLastResort(catch_up_, options, found.status())) {
-    const uint64_t now = parts_.clock->WallMilliseconds();
-    if (auto held = FindLocally(&catch_up_, word, Freshness::LastResort(), now))
-      return std::move(*held);
+  if (has_last_resort && found.status().code() == StatusCode::kUnavailable) {
+    if (auto held = find_mirrored()) return std::move(*held);
   }
-  if (!found.ok() || ExpiryOf(found->value.bytes()) == 0 ||
-      !ExpireIfDue(word, parts_.clock->ReachedMilliseconds(), &*found) ||
-      options.consistency == Consistency::kOne) {
+  if (!found.ok() || ExpiryOf(found->value.bytes()) == 0) return found;
+  const uint64_t now = parts_.clock->WallMilliseconds();
+  const uint64_t reached = parts_.clock->ReachedMilliseconds();
+  if (!ExpireIfDue(word, reached, &*found)) {
+    if (reached != 0) ExpireIfDue(word, now, &*found);  // while expiry is suspended
     return found;
   }
+  if (options.consistency == Consistency::kOne) return found;
   // The leader decides, so that the entry cannot return through a node whose clock is behind.
   const Result<Lookup> settled = updater_.Settle(word, options.DeadlineMillis());
   is_full |= parts_.store->IsDiskFull() || settled.status().code() == StatusCode::kDiskFull;

@@ -40,7 +40,8 @@ class Coordinator final : public KeySpace {
   void Search(storage::SearchPlan plan, const CallOptions& options, OnFound done) override;
 
   // Stores up to kWriteEntriesMax mutations of valid keys. Never blocks. Calls `done`
-  // once, on another thread; they must stay valid until then.
+  // once, on another thread; they must stay valid until then. A single mutation takes the client of
+  // `options`; those of a batch name their own.
   //
   // Ok means durable on as many replicas as the consistency level requires; increments, inserts and
   // patches use at least a quorum. After kDiskFull and kDataDamaged nothing was stored. After
@@ -77,7 +78,8 @@ class Coordinator final : public KeySpace {
   Result<std::vector<Lookup>> States(std::span<const std::string_view> words,
                                      const CallOptions& options) override;
   Result<SearchResult> SearchAndWait(storage::SearchPlan plan, const CallOptions& options) override;
-  // Deletes an entry that is due. With Consistency::kOne or full disks, it only hides it.
+  // Deletes an entry that is due. With Consistency::kOne, full disks or suspended expiry, it only
+  // hides it.
   Result<Lookup> Find(std::string_view word, const CallOptions& options);
   // The exact number of live words that begin with `prefix`.
   Result<uint64_t> Count(std::string_view prefix, const CallOptions& options) override;

@@ -27,6 +27,7 @@ struct CoordinatorParts {
   Clock* clock = SystemClock();       // the cluster time
   std::vector<WordRange> mirrored{};  // empty on a replica
   replication::Millis max_staleness = 0;
+  bool is_stale_when_cut_off = false;
 
   // Succeeds if this node is the only replica of every word. `local` may then be used for as long
   // as the guard lives: no second node starts to stream before the guard is gone.

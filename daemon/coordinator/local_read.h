@@ -27,6 +27,7 @@ struct Freshness {
   }
   // Any mirror that was once complete.
   static Freshness LastResort() { return {1}; }
+  bool is_last_resort() const { return since == LastResort().since; }
 
   bool IsMetBy(const replication::CatchUp::Standing& standing) const {
     return standing.is_held && standing.fresh >= since && !(must_keep_up && standing.is_behind);
@@ -36,11 +37,12 @@ struct Freshness {
   bool must_keep_up = false;
 };
 
-// Whether the request falls back on Freshness::LastResort after this failure.
-inline bool HasLastResort(const replication::CatchUp& catch_up, const CallOptions& options,
-                          const Status& status) {
-  return catch_up.is_mirror() && options.may_use_mirror &&
-         options.consistency == Consistency::kOne && status.code() == StatusCode::kUnavailable;
+// Whether the request falls back on Freshness::LastResort if the replicas are unavailable.
+inline bool HasLastResort(const replication::CatchUp& catch_up, const CallOptions& options) {
+  const bool may_be_stale =
+      options.consistency == Consistency::kOne ||
+      (options.is_search && options.is_bounded && catch_up.is_stale_when_cut_off());
+  return catch_up.is_mirror() && options.may_use_mirror && may_be_stale;
 }
 
 // The key's state in this node's store, if that is fresh enough now. An entry that is due at the

@@ -37,24 +37,23 @@ struct CallOptions {
   // Gets where the time goes, and gives other nodes the request's id; may be null. It is not
   // touched once the call has returned, or what takes its answer is called.
   net::RequestTrace* trace = nullptr;
-  // Who waits for it, since its request was read at `read_at`; null: nobody gives it up. Not
-  // touched after that either.
-  const net::ClientLink* client = nullptr;
-  std::chrono::steady_clock::time_point read_at{};
-  bool returns_bodies = false;      // the results of updates have their values
+  // Who waits for it; null: nobody gives it up. Not touched after that either.
+  net::ClientLink* client = nullptr;
+  std::chrono::steady_clock::time_point read_at{};  // of the request
+  bool returns_bodies = false;                      // the results of updates have their values
   bool partial = false;             // a search skips what cannot be read instead of failing
   bool stops_at_rejection = false;  // a batch and its results end with a rejected mutation
   // Only a client's own search or lookup sets these two, so that no write is derived from a mirror.
   bool may_use_mirror = false;
   bool is_bounded = false;             // it may be as stale as max_staleness allows
   replication::Millis learned_at = 0;  // but must be fresher than this; see Scope::ForRead
+  bool is_search = false;              // set by Collections::Search
 
   // For a part of the request, such as a batch of a load, which may take `time` and no longer than
   // the whole. Without the trace: that belongs to one thread, and a part may run in another.
   CallOptions ForPart(std::chrono::steady_clock::duration time) const {
     CallOptions part = *this;
-    part.read_at = std::chrono::steady_clock::now();
-    part.deadline = std::min(deadline, part.read_at + time);
+    part.deadline = std::min(deadline, std::chrono::steady_clock::now() + time);
     part.trace = nullptr;
     return part;
   }
@@ -71,7 +70,10 @@ struct CallOptions {
   Status CheckWanted(
       std::chrono::steady_clock::time_point now = std::chrono::steady_clock::now()) const {
     TRIFECTA_RETURN_IF_ERROR(CheckTime(now));
-    if (client == nullptr || !client->HasGone(read_at, now)) return Status::Ok();
+    return CheckClient();
+  }
+  Status CheckClient() const {
+    if (client == nullptr || !client->HasGone()) return Status::Ok();
     return Status(StatusCode::kTimeout,
                   "the client closed the connection while the request was queued; nothing was done")
         .WithNothingDone();

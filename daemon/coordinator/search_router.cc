@@ -60,9 +60,10 @@ struct SearchRouter::Pending {
   // If the timeout is too short for any peer to be late: from when on it is to blame for a failure.
   replication::Millis hurried_at = replication::kNever;
   bool may_be_local = true;
-  int recounts_left = 6;       // enough for the rings of a partition's move
-  Status failure;              // of the other routes, if a mirror is the last resort
-  std::vector<Lookup> pinned;  // empty, or one for each key of the plan's pins
+  int recounts_left = 6;                 // enough for the rings of a partition's move
+  std::vector<net::NodeNumber> lagging;  // replicas that are too stale to count
+  Status failure;                        // of the other routes, if a mirror is the last resort
+  std::vector<Lookup> pinned;            // empty, or one for each key of the plan's pins
 
   // Of the current attempt.
   replication::ViewPtr view;
@@ -124,7 +125,11 @@ bool SearchRouter::Route(const PendingPtr& search) {
   const auto standing = search->may_be_local
                             ? catch_up_.StandingOf(search->view, search->partitions)
                             : replication::CatchUp::Standing();
+  if (standing.is_cut_off && HasLastResort(catch_up_, options))
+    search->freshness = Freshness::LastResort();
   if (search->freshness.IsMetBy(standing)) {
+    if (search->freshness.is_last_resort() && options.trace != nullptr)
+      options.trace->staleness = std::chrono::milliseconds(catch_up_.StalenessOf(standing.fresh));
     if (SearchLocally(search.get(), standing)) return true;
   } else if (standing.is_held && options.consistency == Consistency::kQuorum) {
     JoinGroup(search, &SearchRouter::AwaitRound);
@@ -183,17 +188,22 @@ void SearchRouter::SearchSets(const PendingPtr& search) {
   std::vector<replication::SearchShare> shares =
       searchers_.Cover(search->view, search->partitions, catch_up_.Now());
   if (shares.empty() || shares.back().searcher == search->view->self) return Merge(search);
-  replication::SetSearch::Options options{
-      {}, PatienceOf(*search), search->options.DeadlineMillis(), &searchers_};
-  if (search->options.consistency == Consistency::kQuorum)
-    options.staleness = catch_up_.StalenessOf(search->freshness.since);
-  auto sets = std::make_shared<replication::SetSearch>(search->view, search->result.plan,
-                                                       std::move(shares), options);
+  auto sets = NewSetSearch(*search, search->result.plan, std::move(shares));
   if (search->sets != nullptr) sets->Follow(*search->sets);
   search->sets = std::move(sets);
   if (!SearchOwnShare(search.get()) && search->sets->own_share().empty()) return Merge(search);
   if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
   JoinGroup(search, &SearchRouter::AskSearchers);
+}
+
+std::shared_ptr<replication::SetSearch> SearchRouter::NewSetSearch(
+    const Pending& search, storage::SearchPlan plan, std::vector<replication::SearchShare> shares) {
+  replication::SetSearch::Options options{
+      {}, PatienceOf(search), search.options.DeadlineMillis(), &searchers_};
+  if (search.options.consistency != Consistency::kOne)
+    options.staleness = catch_up_.StalenessOf(search.freshness.since);
+  return std::make_shared<replication::SetSearch>(search.view, std::move(plan), std::move(shares),
+                                                  options);
 }
 
 bool SearchRouter::SearchOwnShare(Pending* search) {
@@ -276,14 +286,18 @@ void SearchRouter::Count(const PendingPtr& search) {
   plan.count = std::move(count);
   search->view = parts_.view();
   search->sets = nullptr;
-  search->freshness = {};
-  std::vector<replication::SearchShare> shares = searchers_.Cover(
-      search->view, partition_cache_.Of(search->view->ring, plan), catch_up_.Now());
-  if (shares.empty()) return ConcludeCount(search);
-  search->sets = std::make_shared<replication::SetSearch>(
-      search->view, std::move(plan), std::move(shares),
-      replication::SetSearch::Options{
-          {}, PatienceOf(*search), search->options.DeadlineMillis(), &searchers_});
+  const std::vector<uint32_t> partitions = partition_cache_.Of(search->view->ring, plan);
+  std::vector<replication::SearchShare> shares =
+      search->lagging.empty() ? searchers_.Cover(search->view, partitions, catch_up_.Now())
+                              : CoverBySets(*search->view, partitions, search->lagging);
+  // Stale counts would be no lower bounds.
+  if (shares.empty()) return search->lagging.empty() ? ConcludeCount(search) : Finish(search);
+  if (shares.front().searcher == search->view->self &&
+      !search->freshness.IsMetBy(catch_up_.StandingOf(search->view, shares.front().partitions))) {
+    search->lagging.push_back(search->view->self);
+    return Count(search);
+  }
+  search->sets = NewSetSearch(*search, std::move(plan), std::move(shares));
   if (!SearchOwnShare(search.get())) search->sets = nullptr;
   if (search->sets == nullptr || search->sets->is_covered()) return ConcludeCount(search);
   parts_.start(
@@ -295,6 +309,11 @@ void SearchRouter::ConcludeCount(const PendingPtr& search) {
   if (search->MustStop(catch_up_.clock())) return Fail(search, storage::Deadline::Exceeded());
   storage::Page& page = search->result.page;
   auto counts = search->sets == nullptr ? nullptr : search->sets->TakeCounts();
+  if (counts == nullptr && search->sets != nullptr &&
+      search->sets->lagging() != net::kNoNodeNumber) {
+    search->lagging.push_back(search->sets->lagging());
+    return Count(search);
+  }
   // Mostly the ring has just changed. A merge follows such changes, and so prepares another count.
   if (counts == nullptr && !search->plan.count->prefixes.empty() &&
       (search->sets == nullptr || search->sets->status().ok()) && search->recounts_left-- > 0)
@@ -396,7 +415,8 @@ void SearchRouter::Fail(const PendingPtr& search, const Status& status) {
   LeaveGroup(search.get());
   if (status.code() == StatusCode::kUnavailable && catch_up_.Now() >= search->hurried_at)
     return search->done(storage::Deadline::Exceeded(), {});
-  if (!search->failure.ok() || !HasLastResort(catch_up_, search->options, status))
+  if (!search->failure.ok() || status.code() != StatusCode::kUnavailable ||
+      !HasLastResort(catch_up_, search->options))
     return search->done(status, {});
   search->failure = status;
   search->freshness = Freshness::LastResort();

@@ -25,6 +25,7 @@
 #include "daemon/replication/catch_up.h"
 #include "daemon/replication/partition_cache.h"
 #include "daemon/replication/searcher_record.h"
+#include "daemon/replication/set_search.h"
 
 namespace trifecta::daemon {
 
@@ -61,6 +62,9 @@ class SearchRouter {
   void AwaitRound(const PendingPtr& search);
 
   void SearchSets(const PendingPtr& search);
+  std::shared_ptr<replication::SetSearch> NewSetSearch(
+      const Pending& search, storage::SearchPlan plan,
+      std::vector<replication::SearchShare> shares);
   // False if this node is not fresh enough, or cannot be read.
   bool SearchOwnShare(Pending* search);
   void AskSearchers(const PendingPtr& search);

@@ -86,10 +86,10 @@ void WriteQueue::RunGroup(Line* line, std::vector<One> writes) {
   CallOptions options = group->writes.front().options;
   if (options.trace != nullptr) group->trace.id = options.trace->id;
   options.trace = &group->trace;
-  options.client = nullptr;  // RefuseLate has asked for each
+  options.client = nullptr;  // each mutation has its own
   group->mutations.reserve(group->writes.size());
   for (const One& one : group->writes) {
-    group->mutations.push_back(one.mutation);
+    group->mutations.emplace_back(one.mutation).client = one.options.client;
     options.deadline = std::min(options.deadline, one.options.deadline);
   }
   {
@@ -129,12 +129,13 @@ void WriteQueue::EndGroup(const std::shared_ptr<Group>& group, const Status& sta
 void WriteQueue::Answer(Group* group, const Status& status, std::span<const MutationResult> done) {
   for (size_t i = 0; i < group->writes.size(); ++i) {
     const One& one = group->writes[i];
-    if (net::RequestTrace* const own = one.options.trace) {
-      own->queue += group->began - one.added;
-      own->store += group->trace.store;
-      own->calls = group->trace.calls;
+    if (net::RequestTrace* const trace = one.options.trace) {
+      trace->queue += group->began - one.added;
+      trace->store += group->trace.store;
+      trace->calls = group->trace.calls;
     }
-    one.done(status, status.ok() ? done.subspan(i, 1) : std::span<const MutationResult>());
+    const auto own = status.ok() ? done.subspan(i, 1) : std::span<const MutationResult>();
+    one.done(OutcomeFor(status, own), own);
   }
 }
 

@@ -181,6 +181,10 @@ CatchUp::Standing CatchUp::Assess(std::span<const uint32_t> partitions) {
     if (holding.needed > 0) standing.fresh = std::min(standing.fresh, holding.fresh);
   }
   if (standing.fresh == kNever) standing.fresh = Since(0);
+  // Replicas that still respond can search in place of a mirror that is behind.
+  standing.is_cut_off =
+      is_mirror() && standing.fresh != 0 &&
+      std::max(standing.fresh, standing.is_behind ? last_answered_ : 0) < Since(kCutOffTime);
   return standing;
 }
 
@@ -424,6 +428,7 @@ void CatchUp::NoteAnswer(const Flight& flight, const Status& status, Refusal ref
     peer.retry_at = now_ + kFailurePause;
     peer.has_refused = refusal != Refusal::kNone;
   }
+  if (status.ok()) last_answered_ = std::max(last_answered_, flight.sent);
   if (flight.is_page) return;
   peer.unanswered.erase(flight.sent);
   if (status.ok()) peer.round_trips.Note(now_ - flight.sent_at);

@@ -30,6 +30,8 @@ namespace trifecta::replication {
 inline constexpr Millis kRoundPeriod = 250;
 // A store that takes longer for a round's entries is stalled, as by a bulk load.
 inline constexpr Millis kStorePatience = 100;
+// A mirror whose rounds have failed for this long is cut off.
+inline constexpr Millis kCutOffTime = 2'000;
 
 // Thread-safe. It has no thread of its own, and calls no function of Parts under its lock.
 class CatchUp {
@@ -46,6 +48,7 @@ class CatchUp {
     std::function<void(Millis)> wake_at;  // asks for a call of Tick at that time
     std::vector<WordRange> mirrored{};    // empty on a replica
     Millis max_staleness = 0;
+    bool is_stale_when_cut_off = false;  // the setting when_cut_off
   };
   explicit CatchUp(Parts parts);
 
@@ -57,6 +60,7 @@ class CatchUp {
   Clock& clock() const { return *parts_.clock; }
   bool is_mirror() const { return !parts_.mirrored.empty(); }
   Millis max_staleness() const { return parts_.max_staleness; }
+  bool is_stale_when_cut_off() const { return parts_.is_stale_when_cut_off; }
   // On the clock of deadlines.
   Millis Now() const;
   // The freshness that a read needs if it arrives now and may be so stale. Never 0.
@@ -70,6 +74,8 @@ class CatchUp {
     bool is_behind = false;
     Moment fresh = 0;
     uint64_t losses = 0;
+    // A mirror that was complete, and that no round has renewed for kCutOffTime.
+    bool is_cut_off = false;
   };
   // Nothing is held by a view that has been superseded.
   Standing StandingOf(const ViewPtr& view, std::span<const uint32_t> partitions);
@@ -179,6 +185,7 @@ class CatchUp {
   ViewPtr view_ TRIFECTA_GUARDED_BY(mutex_);
   Holdings holdings_ TRIFECTA_GUARDED_BY(mutex_);
   Moment emptied_ TRIFECTA_GUARDED_BY(mutex_);  // a mirror that was never complete is as old
+  Moment last_answered_ TRIFECTA_GUARDED_BY(mutex_) = 0;  // when that pull was sent
   uint32_t repair_turn_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   uint64_t lost_changes_ TRIFECTA_GUARDED_BY(mutex_) = 0;
   bool has_lost_ TRIFECTA_GUARDED_BY(mutex_) = false;

@@ -239,7 +239,9 @@ Status Decode(std::string_view bytes, BallotRequest* request) {
 
 std::string EncodeShardsRequest() { return BeginRequest(RequestKind::kShards); }
 
-std::string EncodeStatusRequest() { return BeginRequest(RequestKind::kStatus); }
+std::string EncodeStatusRequest(bool resumes_expiry) {
+  return BeginRequest(RequestKind::kStatus) + (resumes_expiry ? "\1" : "");
+}
 
 Status Decode(std::string_view bytes, WriteRequest* request) {
   FieldReader from = ReadRequest(RequestKind::kWrite, bytes);

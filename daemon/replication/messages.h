@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/replication/ballot.h"
+#include "daemon/replication/clock_report.h"
 #include "daemon/replication/mirror_stats.h"
 #include "net/limits.h"
 #include "net/node.h"
@@ -182,6 +183,7 @@ struct StatusReply {
   std::string version;                         // of the program
   std::optional<MirrorStats> mirrors{};        // of a search node
   std::vector<std::string> mirror_patterns{};  // sent only with `mirrors`
+  std::optional<ClockReport> clocks{};         // from release 0.5.0 on; without `machine_ahead`
 };
 
 // Added to the kind of a request that is to be answered with what is there, although words were
@@ -200,7 +202,8 @@ std::string Encode(const SearchRequest& request);
 std::string Encode(const BallotRequest& request);
 std::string Encode(const DigestRequest& request);
 std::string EncodeShardsRequest();
-std::string EncodeStatusRequest();
+// With `resumes_expiry`, the node first ends its suspension of expiry.
+std::string EncodeStatusRequest(bool resumes_expiry = false);
 Status Decode(std::string_view bytes, WriteRequest* request);
 Status Decode(std::string_view bytes, StatesRequest* request);
 Status Decode(std::string_view bytes, ScanRequest* request);

@@ -1,5 +1,6 @@
 #include "daemon/replication/mutation.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "storage/base/coding.h"
@@ -30,6 +31,21 @@ Status MutationResult::Rejection() const {
   return {StatusCode::kInvalidItem, StrCat("the patched item is invalid: ", problem.bytes())};
 }
 
+Status CheckClientsWait(Mutations mutations) {
+  DepartureCheck clients;
+  for (const Mutation& one : mutations) {
+    if (clients.HasGone(one.client))
+      return Status(StatusCode::kUnavailable, "a client closed its connection").WithNothingDone();
+  }
+  return Status::Ok();
+}
+
+Status OutcomeFor(const Status& status, std::span<const MutationResult> results) {
+  if (!status.ok() || std::ranges::none_of(results, &MutationResult::is_abandoned)) return status;
+  return {StatusCode::kTimeout,
+          "a client closed its connection during the write, which may still take effect"};
+}
+
 MutationBatch::MutationBatch(std::string_view lead, Mutations mutations) {
   for (Mutation mutation : mutations) {
     mutation.key = TextOf(mutation.key);
@@ -56,6 +72,7 @@ void MutationBatch::Add(std::string_view lead, Mutation&& mutation) {
   keys_.insert(keys_.end(), mutation.key.begin(), mutation.key.end());
   bytes_ += mutation.bytes();
   mutation.key = {keys_.data() + begin, size};
+  if (client_ != nullptr) mutation.client = client_;
   mutations_.push_back(std::move(mutation));
 }
 

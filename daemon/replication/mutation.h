@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "net/client_link.h"
 #include "net/item_patch.h"
 #include "storage/base/entry.h"
 
@@ -61,6 +62,9 @@ struct Mutation {
   Value value{};                // the JSON of a word, the body of an item, or MergeSettings
   uint64_t amount = 1;          // that an increment adds
   std::shared_ptr<const net::ItemPatch> patch{};  // of a merge, only its text
+  // It gets a version, a ballot or a forwarding only while this client waits. Null: nobody can
+  // abandon it.
+  const net::ClientLink* client = nullptr;
 
   // About its size in a message.
   size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
@@ -85,16 +89,39 @@ using Mutations = std::span<const Mutation>;
 
 std::vector<std::string_view> KeysOf(Mutations mutations);
 
+// Whether clients have gone. It asks a client once for a run of mutations, since that takes a
+// system call.
+class DepartureCheck {
+ public:
+  bool HasGone(const net::ClientLink* client) {
+    if (client != last_) has_gone_ = client != nullptr && client->HasGone();
+    last_ = client;
+    return has_gone_;
+  }
+
+ private:
+  const net::ClientLink* last_ = nullptr;
+  bool has_gone_ = false;
+};
+
+// kUnavailable, with nothing done, if the client of any of them has gone.
+Status CheckClientsWait(Mutations mutations);
+
 // A plain write reads nothing, so its result has only `existed`.
 struct MutationResult {
   bool existed = false;    // the entry was live, or else nothing could be inserted or unblocked
   uint32_t half_life = 0;  // of the weight
   Lookup state{};          // after the mutation
   Value problem{};         // why the patched item would be invalid; then nothing has changed
+  // Its client has gone, or that of a mutation that it was combined with. It may be stored or not.
+  bool is_abandoned = false;
 
   bool is_rejected() const { return !problem.empty(); }
   Status Rejection() const;
 };
+
+// Turns the success of a batch into an unknown outcome if one of these results is abandoned.
+Status OutcomeFor(const Status& status, std::span<const MutationResult> results);
 
 // Mutations and the bytes of their keys. Moving a batch keeps views of it valid.
 class MutationBatch {
@@ -107,6 +134,8 @@ class MutationBatch {
 
   // Copies the key, and puts `lead` before it.
   void Add(std::string_view lead, Mutation&& mutation);
+  // Of the mutations that are added from now on.
+  void set_client(const net::ClientLink* client) { client_ = client; }
   // `removed` has one flag per mutation.
   void Remove(const std::vector<bool>& removed);
   void Reserve(size_t count, size_t key_bytes);
@@ -124,6 +153,7 @@ class MutationBatch {
   std::vector<Mutation> mutations_;
   std::vector<char> keys_;
   size_t bytes_ = 0;
+  const net::ClientLink* client_ = nullptr;
 };
 
 }  // namespace trifecta::replication

@@ -222,6 +222,7 @@ void Batch::Take(size_t index, std::string_view request, Deadline::TimePoint dea
     case RequestKind::kShards:
       return Shards(index);
     case RequestKind::kStatus:
+      if (parts_.resume_expiry && request == EncodeStatusRequest(true)) parts_.resume_expiry();
       replies_[index] = Encode(head(), parts_.status ? parts_.status() : StatusReply());
       return;
   }

@@ -34,6 +34,7 @@ class Replica {
     // in the thread that answers it.
     std::function<bool()> is_busy = {};
     Promises* promises = nullptr;  // null: it knows no ballots
+    std::function<void()> resume_expiry = {};
   };
   explicit Replica(Parts parts) : parts_(std::move(parts)) {}
 

@@ -12,7 +12,7 @@
 namespace trifecta::replication {
 namespace {
 
-constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4;
+constexpr uint8_t kReads = 1, kWrites = 2, kHasMirrors = 4, kHasClocks = 8;
 constexpr uint8_t kScanEnd = 1, kScanBusy = 2;
 
 // An outcome's byte. What is not said is as in the outcome before: a bulk load has one version, and
@@ -209,7 +209,8 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
     PutVarint(&bytes, number);
   }
   PutFixed(&bytes, static_cast<uint8_t>((reply.reads ? kReads : 0) | (reply.writes ? kWrites : 0) |
-                                        (reply.mirrors ? kHasMirrors : 0)));
+                                        (reply.mirrors ? kHasMirrors : 0) |
+                                        (reply.clocks ? kHasClocks : 0)));
   PutText(&bytes, reply.message, kReplyTextBytesMax);
   PutText(&bytes, reply.version, kReplyTextBytesMax);
   if (const auto& mirrors = reply.mirrors) {
@@ -221,6 +222,10 @@ std::string Encode(const ReplyHead& head, const StatusReply& reply) {
     PutVarint(&bytes, patterns);
     for (size_t i = 0; i < patterns; ++i)
       PutText(&bytes, reply.mirror_patterns[i], kCollectionNameBytesMax + 1);
+  }
+  if (reply.clocks) {
+    PutVarint(&bytes, reply.clocks->versions_ahead);
+    PutVarint(&bytes, reply.clocks->expiry_hold);
   }
   return bytes;
 }
@@ -308,6 +313,7 @@ Status Decode(std::string_view bytes, ReplyHead* head, StatusReply* reply) {
     for (std::string& pattern : reply->mirror_patterns)
       pattern = from.Text(kCollectionNameBytesMax + 1);
   }
+  if ((flags & kHasClocks) != 0) reply->clocks = ClockReport{0, from.Varint(), from.Varint()};
   return from.status();
 }
 

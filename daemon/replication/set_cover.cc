@@ -65,8 +65,10 @@ std::vector<SearchShare> CoverBySets(const ClusterView& view, std::vector<uint32
                                      std::span<const NodeNumber> excluded) {
   std::vector<SearchShare> shares;
   for (NodeNumber searcher = view.self;;) {
-    std::vector<uint32_t> searched = TakeReadable(view, searcher, &partitions);
-    if (!searched.empty()) shares.push_back({searcher, std::move(searched)});
+    if (!net::Contains(excluded, searcher)) {
+      std::vector<uint32_t> searched = TakeReadable(view, searcher, &partitions);
+      if (!searched.empty()) shares.push_back({searcher, std::move(searched)});
+    }
     if (partitions.empty()) return shares;
     std::vector<NodeNumber> candidates = WidestReaders(view, partitions, excluded);
     if (candidates.empty()) return {};

@@ -77,7 +77,7 @@ void SetSearch::Ask(std::vector<SearchShare> shares, Millis now, Actions* action
 void SetSearch::Replace(size_t asked, Millis now, Actions* actions) {
   options_.record->Avoid(asked_[asked].share.searcher, now);
   if (std::exchange(asked_[asked].late_at, kNever) == kNever) return;
-  std::vector<NodeNumber> excluded;
+  std::vector<NodeNumber> excluded = {view_->self};
   for (const Asked& one : asked_) {
     if (one.late_at == kNever && !one.has_replied) excluded.push_back(one.share.searcher);
   }
@@ -108,6 +108,8 @@ void SetSearch::OnReply(uint32_t id, const Result<std::string_view>& reply, Mill
     // Whatever keeps it from catching up, such as a bulk load, mostly keeps the others too.
     options_.record->Avoid(asked.share.searcher, now);
     if (head.text == kReadTimedOut) failure_ = storage::Deadline::Exceeded();
+    if (failure_.ok() && head.refusal == Refusal::kUnavailable && head.epoch == view_->ring->epoch)
+      lagging_ = asked.share.searcher;
     answered_ = true;
   }
   answered_ = answered_ || is_covered() || std::ranges::none_of(asked_, &Asked::is_awaited);

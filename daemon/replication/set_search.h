@@ -54,6 +54,8 @@ class SetSearch : public Operation {
   const Status& status() const { return failure_; }
   // Whether the other searchers have covered their partitions.
   bool is_covered() const { return open_ == own_share_.size(); }
+  // A searcher that could not catch up, if that ended the search.
+  NodeNumber lagging() const { return lagging_; }
   // Merges the results by sort key. False if the search must take another route.
   bool TakePage(storage::Page* page);
   // Null unless each partition has been counted exactly once. TakePage takes them too.
@@ -90,6 +92,7 @@ class SetSearch : public Operation {
   storage::TagCounts counts_;
   size_t counted_ = 0;  // partitions
   Status failure_;
+  NodeNumber lagging_ = net::kNoNodeNumber;
   bool answered_ = false;
 };
 

@@ -20,6 +20,8 @@ class Stamper {
   // By how many milliseconds `version` is ahead of the cluster time. Without a clock, every version
   // is long past.
   virtual int64_t AheadOfTime(const Version& /*version*/) { return INT32_MIN; }
+  // Whether the time is still that of this machine's clock alone, which may be far ahead.
+  virtual bool AwaitsPeerClock() const { return false; }
 };
 
 }  // namespace trifecta::replication

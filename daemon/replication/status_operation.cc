@@ -9,7 +9,7 @@ void StatusOperation::Start(ViewPtr view, Millis, Actions* actions) {
     if (!node.live) continue;
     const auto id = static_cast<uint32_t>(asked_.size());
     asked_.push_back(node.number);
-    actions->calls.push_back({id, node.number, ItemClass::kRead, EncodeStatusRequest(), deadline_});
+    actions->calls.push_back({id, node.number, ItemClass::kRead, request_, deadline_});
   }
   waiting_ = asked_.size();
 }

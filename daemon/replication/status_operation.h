@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <map>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -14,7 +15,9 @@ namespace trifecta::replication {
 
 class StatusOperation : public Operation {
  public:
-  explicit StatusOperation(Millis deadline) : deadline_(deadline) {}
+  // See EncodeStatusRequest.
+  explicit StatusOperation(Millis deadline, bool resumes_expiry = false)
+      : deadline_(deadline), request_(EncodeStatusRequest(resumes_expiry)) {}
 
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
@@ -30,6 +33,7 @@ class StatusOperation : public Operation {
 
  private:
   const Millis deadline_;
+  const std::string request_;
   std::vector<NodeNumber> asked_;  // by call id
   size_t waiting_ = 0;
   std::map<NodeNumber, StatusReply> replies_;

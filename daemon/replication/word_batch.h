@@ -37,12 +37,16 @@ class WordBatch {
   // For each mutation, whether its word was live before it. `was_live(i)` tells that of word `i`
   // before the batch.
   std::vector<bool> Existed(const auto& was_live) const {
-    std::vector<bool> existed(follows_.size());
-    for (uint32_t i = 0, next = 0; i < follows_.size(); ++i) {
-      existed[i] = follows_[i] ? follows_[i] == MutationKind::kPut : was_live(next++);
+    std::vector<bool> existed(sources_.size());
+    for (uint32_t i = 0; i < sources_.size(); ++i) {
+      const Source& source = sources_[i];
+      existed[i] = source.follows ? source.follows == MutationKind::kPut : was_live(source.word);
     }
     return existed;
   }
+  // Removes from `words` those of which a client has gone, and flags their mutations in
+  // `abandoned`, which may be empty before. Returns whether there were any.
+  bool RemoveAbandoned(std::vector<uint32_t>* words, std::vector<bool>* abandoned) const;
 
  private:
   struct Write {
@@ -52,9 +56,16 @@ class WordBatch {
     Value value;
   };
 
+  // One mutation.
+  struct Source {
+    uint32_t word = 0;
+    std::optional<MutationKind> follows;  // the previous one of its key
+    const net::ClientLink* client = nullptr;
+  };
+
   std::string bytes_;
   std::vector<Write> writes_;
-  std::vector<std::optional<MutationKind>> follows_;  // per mutation: the previous one of its key
+  std::vector<Source> sources_;
 };
 
 }  // namespace trifecta::replication

@@ -36,25 +36,47 @@ void WriteOperation::Start(ViewPtr view, Millis now, Actions* actions) {
   deadline_ = std::min(deadline_, now + kWriteTimeMax);
   std::vector<uint32_t> all(groups_.batch().size());
   std::iota(all.begin(), all.end(), 0);
-  groups_.AddRound(*view_, all, 0);
   if (all.empty()) {
     Answer(Status::Ok(), now);
   } else {
-    Stamp(now, actions);
+    BeginRound(std::move(all), now, actions);
   }
   Judge(now, actions);
 }
 
 // Versions ----------------------------------------------------------------------------------------
 
-void WriteOperation::Stamp(Millis now, Actions* actions) {
+void WriteOperation::BeginRound(std::vector<uint32_t> words, Millis now, Actions* actions) {
+  first_of_round_ = groups_.size();
+  groups_.AddRound(*view_, words, round_);
   const auto lacks = [](const WriteGroup& group) { return !group.quorum.reachable(); };
   if (const WriteGroup* lacking = FindInRound(lacks)) return Answer(TooFew(*lacking, now), now);
   if (groups_.is_given()) return SendRound(actions);
-  const Result<Version> version = stamper_->Stamp();
-  if (!version.ok()) return Answer(version.status(), now);
-  versions_[round_] = *version;
+  if (Status stamped = Stamp(now); !stamped.ok()) return Answer(std::move(stamped), now);
+  if (groups_.batch().RemoveAbandoned(&words, &abandoned_)) {
+    for (; first_of_round_ < groups_.size(); ++first_of_round_)
+      groups_[first_of_round_].replaced = true;
+    groups_.AddRound(*view_, words, round_);
+  }
   SendRound(actions);
+}
+
+Status WriteOperation::Stamp(Millis now) {
+  // A client that names a timeout may have left without a trace.
+  if (round_ == 1 && now >= deadline_)
+    return {StatusCode::kTimeout,
+            "timed out before the second round; the write may still take effect"};
+  const auto needs_peer = [this](const WriteGroup& group) {
+    return !group.quorum.LacksOnly(view_->self);
+  };
+  if (stamper_->AwaitsPeerClock() && FindInRound(needs_peer) != nullptr) {
+    return {StatusCode::kUnavailable,
+            "no other node has confirmed this node's clock since it started; this attempt stored "
+            "nothing"};
+  }
+  const Result<Version> version = stamper_->Stamp();
+  if (version.ok()) versions_[round_] = *version;
+  return version.status();
 }
 
 // Calls -------------------------------------------------------------------------------------------
@@ -313,10 +335,8 @@ void WriteOperation::Judge(Millis now, Actions* actions) {
   round_ = 1;
   is_sent_ = false;
   replies_end_ = kNever;
-  first_of_round_ = groups_.size();
-  groups_.AddRound(*view_, overtaken, round_);
-  Stamp(now, actions);
-  if (answered_) Judge(now, actions);
+  BeginRound(std::move(overtaken), now, actions);
+  Judge(now, actions);
 }
 
 bool WriteOperation::MayWaitForReplies(Millis now) {
@@ -339,9 +359,10 @@ void WriteOperation::Answer(Status status, Millis now) {
   stored_nothing_ = !IsPartStored() && !MoreToCome();
   existed_ = groups_.batch().Existed([this](uint32_t word) { return findings_.existed(word); });
   patience_end_ = std::min(std::max(deadline_, now), now + kLastOwnersPatience);
-  if (status_.ok() || stored_nothing_ || groups_.is_given()) return;
-  const int64_t wait =
-      stamper_->AheadOfTime(std::max(versions_[0], versions_[1])) + kClusterTimeError + 1;
+  const bool may_surface = status_.ok() ? round_ == 1 && !abandoned_.empty() : !stored_nothing_;
+  if (!may_surface || groups_.is_given()) return;
+  const Version unconfirmed = status_.ok() ? versions_[0] : std::max(versions_[0], versions_[1]);
+  const int64_t wait = stamper_->AheadOfTime(unconfirmed) + kClusterTimeError + 1;
   if (wait > 0 && static_cast<Millis>(wait) <= kVersionWaitMax) report_at_ = now + wait;
 }
 

@@ -2,7 +2,8 @@
 //
 //   1. Start groups the words by partition, each group with the owners that have to store it and
 //      the quorum W that they make (WriteGroups, WriteQuorum). If too few are live, it ends here.
-//   2. Stamp takes one version for all words, from this node's clock (Stamper).
+//   2. BeginRound takes one version for all words, from this node's clock (Stamper), and then drops
+//      the words whose clients have gone. So what a client writes after leaving is newer.
 //   3. Send sends every owner all of its groups at once, in calls of up to 4 MiB.
 //   4. OnReply notes who has stored a group, and what was there before (WriteFindings). An owner
 //      that is behind with the ring is asked again; if this node is behind, OnView sends the groups
@@ -93,6 +94,8 @@ class WriteOperation : public Operation {
   // had before that (RecentWrites). Where it does not know it any more, and the others are silent
   // for kRepliesPatience, an older entry counts, or none.
   const std::vector<bool>& existed() const { return existed_; }
+  // MutationResult::is_abandoned of each mutation, or empty if none is.
+  const std::vector<bool>& abandoned() const { return abandoned_; }
 
   void Start(ViewPtr view, Millis now, Actions* actions) override;
   void OnReply(uint32_t id, const Result<std::string_view>& reply, Millis now,
@@ -115,7 +118,8 @@ class WriteOperation : public Operation {
     Sent call;
   };
 
-  void Stamp(Millis now, Actions* actions);
+  void BeginRound(std::vector<uint32_t> words, Millis now, Actions* actions);
+  Status Stamp(Millis now);
   void SendRound(Actions* actions);
   void Send(const std::vector<uint32_t>& groups, Actions* actions);
   void SendCall(Sent call, std::string request, Actions* actions);
@@ -163,7 +167,7 @@ class WriteOperation : public Operation {
   bool disk_full_ = false, damaged_ = false;  // owners said so
   std::string last_failure_;                  // a sentence; empty: none
   Status status_;
-  std::vector<bool> existed_;
+  std::vector<bool> existed_, abandoned_;
   bool stored_nothing_ = false;
   bool answered_ = false, done_ = false;
   Millis report_at_ = kNever;     // of a failure that is held back

@@ -70,12 +70,14 @@ void ClockPoll::Begin(Millis now) {
 }
 
 void ClockPoll::CountVotes() {
-  const int64_t seconds = options_.time->Follow(votes_, polled_, self_) / 1'000;
-  if (seconds == 0) return;
-  outbox_->Log(LogLevel::kWarning,
-               StrCat("this node's cluster time stepped ", seconds > 0 ? "forward" : "back", " by ",
-                      std::abs(seconds), " s",
-                      options_.time->hold_left() != 0 ? "; expiry is suspended for a day" : ""));
+  const bool was_held = options_.time->hold_left() != 0;
+  if (const int64_t seconds = options_.time->Follow(votes_, polled_, self_) / 1'000; seconds != 0) {
+    outbox_->Log(LogLevel::kWarning,
+                 StrCat("this node's cluster time stepped ", seconds > 0 ? "forward" : "back",
+                        " by ", std::abs(seconds), " s"));
+  }
+  if (!was_held && options_.time->hold_left() != 0)
+    outbox_->Log(LogLevel::kWarning, StrCat("expiry is suspended for a day", kHoldAdvice));
 }
 
 void ClockPoll::Ask(const net::Member& member) {

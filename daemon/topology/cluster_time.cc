@@ -9,7 +9,10 @@
 namespace trifecta::replication {
 namespace {
 
+// Larger steps suspend expiry. The first holds where no majority can outvote a running clock. The
+// second outlasts a stop over the holidays.
 constexpr int64_t kLargeClockStep = 3'600'000 + kClusterTimeError;
+constexpr int64_t kHugeClockStep = int64_t{10} * 86'400'000;
 constexpr uint64_t kExpiryHold = 86'400'000;
 // The last use that a data directory records is up to a few seconds late.
 constexpr uint64_t kLastUseError = 10'000;
@@ -41,11 +44,18 @@ OffsetRange ClusterTime::ReadMachine() const {
   return OffsetRange::Of(wall, from, machine_.BootMilliseconds());
 }
 
+void ClusterTime::NoteReached(uint64_t time) {
+  const MutexLock lock(&mutex_);
+  recorded_ = static_cast<int64_t>(time - BootMilliseconds());
+}
+
 int64_t ClusterTime::Follow(std::span<const ClockVote> votes, size_t polled, net::NodeNumber self) {
   const MutexLock lock(&mutex_);
   // Where the wall clocks leave a choice, all nodes follow the same one of them.
   ClockVote guide{self, {}, {offset_, offset_}, trust_};
+  const std::optional<int64_t> reached_before = reached_;
   for (const ClockVote& vote : votes) {
+    if (vote.node != self) has_heard_peer_ = true;
     if (vote.trust == TimeTrust::kOwnClock || vote.trust < guide.trust) continue;
     if (vote.trust > guide.trust || vote.node < guide.node) guide = vote;
   }
@@ -69,21 +79,26 @@ int64_t ClusterTime::Follow(std::span<const ClockVote> votes, size_t polled, net
     reached_ = possible.least;
   }
   if (trust == TimeTrust::kAgreed || reached_ > offset) reached_ = offset;
-  UpdateHold(offset, polled, agreed);
+  UpdateHold(reached_before, polled, agreed);
   const int64_t before = offset_.exchange(offset);
   trust_ = trust;
   return offset - before;
 }
 
-void ClusterTime::UpdateHold(int64_t offset, size_t polled, bool agreed) {
+void ClusterTime::UpdateHold(std::optional<int64_t> before, size_t polled, bool agreed) {
+  if (!reached_) return;
   const uint64_t now = BootMilliseconds();
-  if (hold_ && (HoldLeft(now) == 0 || offset - hold_->offset <= kLargeClockStep ||
-                (agreed && polled >= kClocksMin))) {
-    hold_.reset();
-  }
-  if (polled >= kClocksMin || trust_ == TimeTrust::kOwnClock || offset - offset_ <= kLargeClockStep)
-    return;
-  hold_ = Hold{now, hold_ ? hold_->offset : offset_.load()};
+  if (hold_ && agreed && polled >= kClocksMin) hold_->step_max = kHugeClockStep;
+  if (hold_ && (HoldLeft(now) == 0 || *reached_ - hold_->offset <= hold_->step_max)) hold_.reset();
+  const int64_t step_max = before && polled < kClocksMin ? kLargeClockStep : kHugeClockStep;
+  if (!before) before = recorded_;
+  if (!before || *reached_ - *before <= step_max) return;
+  hold_ = hold_ ? Hold{now, hold_->offset, hold_->step_max} : Hold{now, *before, step_max};
+}
+
+void ClusterTime::EndHold() {
+  const MutexLock lock(&mutex_);
+  hold_.reset();
 }
 
 uint64_t ClusterTime::HoldLeft(uint64_t now) const {

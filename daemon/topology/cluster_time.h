@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <string_view>
 
 #include "net/node.h"
 #include "storage/base/clock.h"
@@ -23,6 +24,10 @@ namespace trifecta::replication {
 inline constexpr int64_t kClusterTimeError = 500;
 // Fewer clocks have no majority that could outvote a wrong one.
 inline constexpr size_t kClocksMin = 3;
+// Follows "expiry is suspended".
+inline constexpr std::string_view kHoldAdvice =
+    ", because the time stepped far forward; correct the clocks, or run 'trifecta cluster "
+    "resume-expiry' if they are right";
 
 // DO NOT CHANGE the numbers: they are on the wire.
 enum class TimeTrust : uint8_t {
@@ -62,6 +67,8 @@ class ClusterTime final : public Clock {
 
   // The data directory was in use at `time`. Of two disputed clocks, one before that loses.
   void NoteLastUse(uint64_t time) { last_use_ = time; }
+  // An earlier process had reached `time`. Call it before the first poll.
+  void NoteReached(uint64_t time);
   // Takes the responses so far to one poll of `polled` nodes, which may include `self`. Returns by
   // how much the time has moved.
   int64_t Follow(std::span<const ClockVote> votes, size_t polled, net::NodeNumber self);
@@ -70,25 +77,32 @@ class ClusterTime final : public Clock {
   OffsetRange ReadMachine() const;
   int64_t machine_ahead() const { return ReadMachine().middle() - offset_; }
   TimeTrust trust() const { return trust_; }
-  // For how many more milliseconds ReachedMilliseconds stands still, after a large step forward
-  // that fewer than kClocksMin nodes have decided.
+  // Whether no other node has responded to a poll since the start, although one would have to.
+  bool awaits_peer() const { return trust_ == TimeTrust::kOwnClock && !has_heard_peer_; }
+  // For how many more milliseconds ReachedMilliseconds stands still, after a large step forward.
   uint64_t hold_left() const;
+  // An operator has confirmed the time.
+  void EndHold();
 
  private:
   struct Hold {
-    uint64_t since;  // on the boot clock
-    int64_t offset;  // before the step
+    uint64_t since;    // on the boot clock
+    int64_t offset;    // of the reached time, before the step
+    int64_t step_max;  // a correction to within this ends the hold
   };
 
   uint64_t HoldLeft(uint64_t now) const TRIFECTA_REQUIRES(mutex_);
-  void UpdateHold(int64_t offset, size_t polled, bool agreed) TRIFECTA_REQUIRES(mutex_);
+  void UpdateHold(std::optional<int64_t> before, size_t polled, bool agreed)
+      TRIFECTA_REQUIRES(mutex_);
 
   Clock& machine_;
   mutable Mutex mutex_;
   std::atomic<int64_t> offset_;  // this and the next are written under mutex_
   std::atomic<TimeTrust> trust_ = TimeTrust::kOwnClock;
   std::atomic<uint64_t> last_use_ = 0;
-  std::optional<int64_t> reached_ TRIFECTA_GUARDED_BY(mutex_);  // an offset
+  std::atomic<bool> has_heard_peer_ = false;
+  std::optional<int64_t> reached_ TRIFECTA_GUARDED_BY(mutex_);   // an offset
+  std::optional<int64_t> recorded_ TRIFECTA_GUARDED_BY(mutex_);  // the same, by NoteReached
   std::optional<Hold> hold_ TRIFECTA_GUARDED_BY(mutex_);
 };
 

@@ -35,16 +35,31 @@ struct Leader::Round {
     }
   }
 
-  // Fails the jobs that `ballot` must not apply, and returns whether any other is left.
-  bool Admit(const Ballot& ballot, uint64_t since) const {
+  void Refuse(UpdateJob* job, const UpdateReply& reply) const {
+    if (finished == 0) {
+      job->reply = reply;
+    } else if (!std::ranges::all_of(job->request->updates, IsIncrement, &Mutation::kind)) {
+      // Nobody repeats increments, so those of a round that has begun are better completed.
+      job->reply = {AfterPartStored(reply.status)};
+    }
+  }
+
+  // Call it after the read. What a client writes after leaving then supersedes the results.
+  void RefuseAbandoned() const {
     for (UpdateJob* const job : jobs) {
       if (!job->reply.status.ok()) continue;
-      // Nobody repeats increments, so those of a round that has begun are better completed.
-      const bool goes_on =
-          finished > 0 && std::ranges::all_of(job->request->updates, IsIncrement, &Mutation::kind);
-      if (!goes_on && (ballot.number > job->request->ballot_max || since >= job->valid_until)) {
-        job->reply = RefuseAsLate(ballot.leader);
-        if (finished > 0) job->reply = {AfterPartStored(job->reply.status)};
+      if (const Status waited = CheckClientsWait(job->request->updates); !waited.ok())
+        Refuse(job, {waited});
+    }
+  }
+
+  // Fails the jobs that `ballot` must not apply, and returns whether any other is left.
+  bool Admit(const Ballot& ballot, uint64_t since, uint64_t took_over_at) const {
+    for (UpdateJob* const job : jobs) {
+      if (!job->reply.status.ok()) continue;
+      if (ballot.number > job->request->ballot_max || since >= job->valid_until ||
+          took_over_at > job->repeated_after) {
+        Refuse(job, RefuseAsLate(ballot.leader));
       }
       job->reply.ballot = ballot.number;
     }
@@ -137,7 +152,7 @@ void Leader::Run(Jobs jobs) {
 
 Status Leader::Attempt(Round* round) {
   TRIFECTA_RETURN_IF_ERROR(Lead(round));
-  if (!round->Admit(ballot_, ballot_since_)) {
+  if (!round->Admit(ballot_, ballot_since_, took_over_at_)) {
     round->finished = round->keys.size();
     return Status::Ok();
   }
@@ -146,6 +161,7 @@ Status Leader::Attempt(Round* round) {
   TRIFECTA_RETURN_IF_ERROR(
       Read(std::span(round->keys).subspan(round->finished), *round, &states, &unsettled));
   const size_t count = states.size();
+  round->RefuseAbandoned();
   round->reached = runtime_.clock->ReachedMilliseconds();
   std::vector<Entry> entries = round->Apply(std::move(states), unsettled, NextStamp());
   if (Status written = Write(entries, round); !written.ok()) {
@@ -199,6 +215,8 @@ Status Leader::TakeOver(const ViewPtr& view, Round* round) {
     round->redirect = other;
     return {StatusCode::kUnavailable, StrCat("node ", other, " has taken over the updates")};
   }
+  if (other != view->self && other != net::kNoNodeNumber)
+    took_over_at_ = runtime_.clock->BootMilliseconds();
   request.seen = probe->highest();
   request.ballot.number =
       1 + std::max({request.seen, highest_read_, view->ring->horizon >> 16, TimelyBallot()});

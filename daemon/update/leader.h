@@ -3,7 +3,8 @@
 //   1. Unless it has a valid ballot, it probes a quorum. It redirects to another live leader that
 //      the request does not suspect, or else has a quorum promise a higher ballot.
 //   2. It reads the keys from a quorum, under the ballot.
-//   3. It applies the updates in order, and writes the results to a quorum, under the ballot.
+//   3. It applies the updates whose clients still wait in order, and writes the results to a
+//   quorum, under the ballot.
 //
 // Quorums intersect, so the write of a deposed leader is either refused or read by its successor.
 // The leader keeps no entries between rounds, and need not be a replica.
@@ -22,7 +23,8 @@ namespace trifecta::replication {
 struct UpdateJob {
   const UpdateRequest* request = nullptr;
   Millis deadline = 0;
-  uint64_t valid_until = kNever;  // that of the request, on the boot clock
+  uint64_t valid_until = kNever;     // that of the request, on the boot clock
+  uint64_t repeated_after = kNever;  // on that clock, from when on its clients may have repeated it
   UpdateReply reply{};
 };
 
@@ -60,6 +62,7 @@ class Leader {
   const QuorumSet set_;
   Ballot ballot_;
   uint64_t ballot_since_ = 0;  // on the boot clock
+  uint64_t took_over_at_ = 0;  // the same; from another leader
   uint32_t sequence_ = 0;
   uint64_t highest_read_ = 0;  // ballot in any stamp
 };

@@ -94,6 +94,7 @@ std::string Encode(const UpdateRequest& request) {
   if (request.valid_until) {
     PutVarint(&bytes, *request.valid_until);
     PutVarint(&bytes, request.suspect);
+    if (request.lifetime != 0) PutVarint(&bytes, request.lifetime);
   }
   return bytes;
 }
@@ -116,6 +117,7 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
     request->valid_until = from.Varint();
     request->suspect = ReadNodeNumber(&from);
   }
+  if (from.left() != 0) request->lifetime = from.Number(kForwardLifetimeMax, "invalid lifetime");
   return from.End();
 }
 

@@ -17,6 +17,8 @@ namespace trifecta::replication {
 inline constexpr size_t kUpdatesMax = 10'000;  // one batch of a bulk load
 inline constexpr size_t kUpdatesWithValuesMax = 256;
 inline constexpr size_t kUpdateBytesMax = size_t{2} << 20;
+// For how many milliseconds a forwarded update is valid at most.
+inline constexpr uint64_t kForwardLifetimeMax = 20'000;
 
 // Updates of one QuorumSet, for its leader. They are applied in order, and keys may repeat.
 struct UpdateRequest {
@@ -33,6 +35,9 @@ struct UpdateRequest {
   // request must be in the leader's queue, and the leader must have its ballot.
   std::optional<uint64_t> valid_until{};
   net::NodeNumber suspect = net::kNoNodeNumber;  // a leader that has failed the coordinator
+  // From protocol 5 on: its clients still waited this many milliseconds before `valid_until`. The
+  // leader refuses it if they may have repeated it since (recent_updates.h). 0: it does not look.
+  uint64_t lifetime = 0;
 
   // Whether it has the form of protocol 4, with a kind for each update.
   bool is_mixed() const;

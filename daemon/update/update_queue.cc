@@ -9,11 +9,14 @@ UpdateReply UpdateQueue::Submit(const UpdateJob& job) {
   runtime_.wait([&](std::function<void()> wake) {
     const MutexLock lock(&mutex_);
     // Under the lock, so that a valid job is ahead of all that its client sends afterwards.
-    if (job.valid_until != kNever && runtime_.clock->BootMilliseconds() >= job.valid_until) {
+    const uint64_t now = runtime_.clock->BootMilliseconds();
+    if (now >= job.valid_until ||
+        recent_.MayHaveAnyAfter(job.repeated_after, job.request->updates)) {
       own.job.reply = RefuseAsLate(runtime_.view()->self);
       own.done = true;
       return wake();
     }
+    recent_.Add(job.request->updates, now);
     own.wake = std::move(wake);
     waiting_.push_back(&own);
     if (waiting_.size() == 1) own.wake();

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "daemon/update/leader.h"
+#include "daemon/update/recent_updates.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::replication {
@@ -38,6 +39,7 @@ class UpdateQueue {
   Leader leader_;  // belongs to the first of waiting_
   Mutex mutex_;
   std::deque<Waiter*> waiting_ TRIFECTA_GUARDED_BY(mutex_);
+  RecentUpdates recent_ TRIFECTA_GUARDED_BY(mutex_);
 };
 
 }  // namespace trifecta::replication

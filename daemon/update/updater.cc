@@ -20,8 +20,12 @@ constexpr Millis kUpdatePauses[] = {0, 0, 0, 5, 10, 20, 40, 80, 160, 320, 640};
 // ballots of a leader whose rounds keep failing, as on a full disk.
 constexpr uint64_t kBallotLeeway = 256;
 
-// For how long a forwarded update is valid: at first, and after refusals have shown a slow way.
-constexpr Millis kForwardLifetime = 400, kForwardLifetimeMax = 20'000;
+// For how long a forwarded update is valid, until refusals have shown a slow way.
+constexpr Millis kForwardLifetime = 400;
+// No client leaves, fails over and writes again this soon after its update was forwarded.
+constexpr Millis kFailoverTimeMin = 20;
+// After so many refusals an update may be overtaken, so that it does not starve on a busy key.
+constexpr int kOvertakingsMax = 6;
 // How often in a row a leader may refuse an update as late. The first refusal may only tell its
 // clock, and the second its ballot.
 constexpr int kLateRefusalsMax = 3;
@@ -57,6 +61,15 @@ class Backlog {
     return part;
   }
 
+  // Gives the updates whose clients have gone their results. Returns whether there were any.
+  bool RemoveAbandoned(std::vector<MutationResult>* all) {
+    DepartureCheck clients;
+    const auto abandon = [&](size_t i) {
+      return (*all)[i].is_abandoned = clients.HasGone(whole_.updates[i].client);
+    };
+    return std::erase_if(left_, abandon) > 0;
+  }
+
   // Moves the results of the last Next to their places in `all`.
   void Complete(std::span<MutationResult> results, std::vector<MutationResult>* all) {
     taken_.resize(results.size());
@@ -90,6 +103,7 @@ struct Updater::Attempts {
   // Requests that got no reply are void under this ballot, and if they arrive after this time.
   uint64_t ballot_min = 0;
   Millis void_at = 0;
+  int refusals = 0;  // as late, of the current part
 };
 
 Status Updater::PauseUntil(Millis time) const {
@@ -102,8 +116,11 @@ Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request,
   std::vector<MutationResult> results(request.updates.size());
   bool may_be_applied = false;
   Attempts attempts{deadline};
-  const auto fail = [&](const Status& status) {
+  const auto void_earlier_attempts = [&] {
     if (runtime_.now() < attempts.void_at) (void)PauseUntil(attempts.void_at);
+  };
+  const auto fail = [&](const Status& status) {
+    void_earlier_attempts();
     return may_be_applied ? AfterPartStored(status) : status.WithNothingDone();
   };
   size_t failures = 0;
@@ -119,12 +136,17 @@ Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request,
     if (status.ok()) {
       backlog.Complete(reply.results, &results);
       failures = 0;
+      attempts.refusals = 0;
       continue;
     }
     if (status.code() != StatusCode::kUnavailable || failures == std::size(kUpdatePauses) ||
         !(status.nothing_done() ||
           std::ranges::all_of(part.updates, IsRepeatable, &Mutation::kind))) {
       return fail(status);
+    }
+    if (backlog.RemoveAbandoned(&results)) {
+      void_earlier_attempts();
+      continue;
     }
     const Millis again = runtime_.now() + kUpdatePauses[failures++];
     if (again >= deadline || !PauseUntil(again).ok()) return fail(status);
@@ -195,6 +217,12 @@ UpdateReply Updater::Forward(const ClusterView& view, NodeNumber leader, UpdateR
   const Millis began = runtime_.now(), void_at = began + attempts->lifetime;
   if (view.ring->protocol >= net::kClusterTimeProtocol)
     request.valid_until = links_.ClockAt(leader, void_at);
+  const bool is_guarded =
+      view.ring->protocol >= net::kFailoverProtocol && attempts->refusals < kOvertakingsMax;
+  request.lifetime = is_guarded ? attempts->lifetime : 0;
+  // After `began`, so that no pause fits between the two.
+  if (const Status waited = CheckClientsWait(request.updates); !waited.ok())
+    return {waited, leader};
   request.ballot_max =
       std::min(kBallotMax, std::max(known_ballot_.load(), request.ballot_min) + kBallotLeeway);
   const auto forward = std::make_shared<ForwardOperation>(leader, request, attempts->deadline);
@@ -204,6 +232,7 @@ UpdateReply Updater::Forward(const ClusterView& view, NodeNumber leader, UpdateR
     const Millis now = runtime_.now();
     if (reply.clock != 0) links_.OnReply(leader, reply.clock, now);
     if (reply.redirect == leader) {
+      ++attempts->refusals;
       attempts->lifetime = std::clamp(2 * (now - began), attempts->lifetime, kForwardLifetimeMax);
     }
     return reply;
@@ -233,6 +262,10 @@ std::string Updater::Serve(std::string_view bytes, Millis deadline) {
     // Such a time is not of this process.
     if (job.valid_until > runtime_.clock->BootMilliseconds() + kForwardLifetimeMax)
       job.valid_until = 0;
+    if (request.lifetime != 0) {
+      job.repeated_after =
+          job.valid_until - std::min(job.valid_until, request.lifetime) + kFailoverTimeMin;
+    }
   }
   UpdateReply reply = queue.Submit(job);
   if (request.valid_until) reply.clock = origin + runtime_.clock->BootMilliseconds();

@@ -23,7 +23,7 @@ class Updater {
   // Applies any number of updates, those of one key in order. Returns one result for each; if the
   // request stops, only up to the first rejected one. After an error without nothing_done(), any of
   // them may have been applied, or may be later, but not after an update that begins once this call
-  // has returned.
+  // has returned. Updates whose clients go meanwhile get an abandoned result.
   Result<std::vector<MutationResult>> Apply(const UpdateRequest& request, Millis deadline);
 
   // The final state of a key whose lookup was not LookupOperation::settled().

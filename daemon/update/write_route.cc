@@ -44,15 +44,21 @@ AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, 
       // The read may be stale, so an unchanged weight is written back only if it must be.
       if (state.weight != weight_read || !NeedsNoRead(write)) write.weight = state.weight;
     }
+    write.client = given.client;
     applied.writes.push_back(write);
   }
   return applied;
 }
 
-void FillResults(const std::vector<bool>& existed, std::vector<MutationResult>* results) {
-  if (!results->empty()) return;
-  results->reserve(existed.size());
-  for (const bool was_live : existed) results->emplace_back().existed = was_live;
+void FillResults(const std::vector<bool>& existed, const std::vector<bool>& abandoned,
+                 std::vector<MutationResult>* results) {
+  if (results->empty()) {
+    results->reserve(existed.size());
+    for (const bool was_live : existed) results->emplace_back().existed = was_live;
+  }
+  // If ApplyToStates has left some mutations out, any result may rest on an abandoned one.
+  for (size_t i = 0; !abandoned.empty() && i < results->size(); ++i)
+    (*results)[i].is_abandoned = abandoned.size() != results->size() || abandoned[i];
 }
 
 }  // namespace trifecta::replication

@@ -34,6 +34,8 @@ struct AppliedBatch {
 AppliedBatch ApplyToStates(Mutations mutations, std::span<const Lookup> states, uint64_t now);
 
 // Gives a plain write its results, unless it has those of ApplyToStates.
-void FillResults(const std::vector<bool>& existed, std::vector<MutationResult>* results);
+// The flags are those of WriteOperation.
+void FillResults(const std::vector<bool>& existed, const std::vector<bool>& abandoned,
+                 std::vector<MutationResult>* results);
 
 }  // namespace trifecta::replication

@@ -133,6 +133,20 @@ bool LacksPins(const HttpCall& call, const Problem& problem) {
           problem.detail.starts_with("this token is limited to named"));
 }
 
+// Release 0.1.0a has no such parameter.
+bool LacksTimeouts(const Problem& problem) {
+  return problem.detail.starts_with("unknown query parameter 'timeout'");
+}
+
+bool RemoveTimeout(HttpCall* call) {
+  const size_t name = call->target.rfind("timeout=");
+  if (name == std::string::npos) return false;
+  const size_t next = call->target.find('&', name);
+  next == std::string::npos ? call->target.erase(name - 1)
+                            : call->target.erase(name, next + 1 - name);
+  return true;
+}
+
 // Whether this is how release 0.1.0 refuses collections, values and blocks.
 bool IsUnsupported(const HttpCall& call, const Problem& problem) {
   if (problem.code == "not_found") return call.target.starts_with(kCollectionsPath);
@@ -191,8 +205,20 @@ HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
   const auto& [collection, generation, items, raw_weights, unparsed_exports, tags] = options_.scope;
-  if (collection.empty()) return MakeCall(method, StrCat("/api/v1/", route), query);
-  HttpCall call = MakeCall(method, StrCat(kCollectionsPath, "/", collection, "/", route), query);
+  HttpCall call =
+      MakeCall(method,
+               collection.empty() ? StrCat("/api/v1/", route)
+                                  : StrCat(kCollectionsPath, "/", collection, "/", route),
+               query);
+  // The node must stop before this client fails over, even if it misses the reset.
+  if (method != "GET" && options_.tells_timeout) {
+    constexpr int64_t kNumberMax = 1'000'000;  // in the parameter
+    const int64_t own = options_.timeout.count(), told = own - std::min<int64_t>(own / 5, 1'000);
+    AddParameter(
+        &call, "timeout",
+        told <= kNumberMax ? StrCat(told, "ms") : StrCat(std::min(told / 1'000, kNumberMax), "s"));
+  }
+  if (collection.empty()) return call;
   if (!generation.empty()) AddParameter(&call, "generation", generation);
   if (raw_weights && (route == "export" || route == "bulk"))
     AddParameter(&call, "raw_weights", "true");
@@ -426,6 +452,7 @@ Result<HttpReply> Client::Call(HttpCall call, const Attempts& attempts) {
   for (int round = 0;; ++round) {
     HttpReply reply;
     if (TryNodes(&call, attempts, &reply)) {
+      if (LacksTimeouts(problem_) && RemoveTimeout(&call)) continue;
       if (reply.status >= 400 && !attempts.any_status) return Fail();
       return reply;
     }

@@ -56,6 +56,7 @@ struct ClientOptions {
   std::string cluster;          // the id of the cluster meant; "": that of the first node to answer
   std::chrono::milliseconds timeout{5000};  // for a request to a node; none is repeated after it
   std::chrono::milliseconds connect_timeout{1000};
+  bool tells_timeout = false;  // writes ask the node to stop a little before `timeout`
   // For how long nodes are tried again that all refuse the connection: one may just be starting.
   std::chrono::milliseconds refused_patience{0};
   std::string consistency;      // "one", "quorum", "all"; empty: what the node defaults to

@@ -5,6 +5,7 @@
 // write. So such a client gets the beginning that all responses share, a byte at a time.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 
@@ -18,8 +19,16 @@ class DepartureProbe {
  public:
   using TimePoint = std::chrono::steady_clock::time_point;
 
+  enum class Verdict { kNone, kReads, kLeft };
+
+  // Ordinary requests end sooner, and so cost no system call.
+  static constexpr std::chrono::milliseconds kLookInterval{10};
+
   // For a request that was read at `since`. Nobody else may be using the socket.
   bool HasLeft(Socket* socket, TimePoint since, TimePoint now);
+  // If the client has closed its end, waits for the verdict. Nobody else may be using the socket.
+  void Resolve(Socket* socket);
+  Verdict verdict() const { return verdict_; }
   // Ends the request, and returns how many bytes of its response have been sent.
   size_t Finish();
 
@@ -28,9 +37,9 @@ class DepartureProbe {
     TimePoint next_look{};
     std::chrono::milliseconds pause{1};  // after the next byte
     size_t sent = 0;
-    bool has_left = false;
   };
 
+  std::atomic<Verdict> verdict_ = Verdict::kNone;
   Mutex mutex_;
   State state_ TRIFECTA_GUARDED_BY(mutex_);
 };

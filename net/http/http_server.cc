@@ -288,6 +288,7 @@ ResponseWriter HttpServer::Impl::WriterFor(const PendingRequest& request) const 
   std::string lines = options_.more_headers ? options_.more_headers(request.head) : std::string();
   const RequestTrace& trace = request.trace;
   if (!trace.id.empty()) StrAppend(&lines, "\r\nX-Request-Id: ", trace.id);
+  if (trace.staleness) StrAppend(&lines, "\r\nTrifecta-Staleness: ", trace.staleness->count());
   if (trace.wanted) {
     StrAppend(&lines, "\r\nServer-Timing: ", ServerTiming(trace, Clock::now() - request.arrived));
   }

@@ -93,6 +93,7 @@ Result<size_t> ServedBody::Receive(std::span<char> buffer) {
     const Socket::Transfer transfer = connection_->socket.Receive(buffer);
     if (transfer.outcome == Socket::Outcome::kMoved) {
       guard_.Moved(transfer.count);
+      connection_->body_read_at = Clock::now();
       return transfer.count;
     }
     if (transfer.outcome == Socket::Outcome::kEnd) {

@@ -5,6 +5,7 @@
 // belongs to the owner.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -102,13 +103,20 @@ struct ServerConnection final : ClientLink {
   bool deferred = false;  // it may not begin one yet: the next sweep looks again
   PendingRequest request;
   DepartureProbe probe;
+  std::atomic<TimePoint> body_read_at{};  // when a handler last received a part of a body
 
   // Where a client has closed its end this long after its request, it does not read any more.
   static constexpr std::chrono::milliseconds kHalfClosedPatience{500};
-  bool HasGone(TimePoint since, TimePoint now) const override {
+  bool HasGone() const override {
+    const TimePoint now = std::chrono::steady_clock::now();
+    const TimePoint since = std::max(request.arrived, body_read_at.load());
+    const DepartureProbe::Verdict verdict = probe.verdict();
+    if (verdict == DepartureProbe::Verdict::kLeft) return true;
     const bool old = now - since > kHalfClosedPatience || stalls->MayPrecede(since, now);
-    return old && socket.OtherEndHasClosed();
+    if (old && verdict == DepartureProbe::Verdict::kNone) return socket.OtherEndHasClosed();
+    return (old || now - since >= DepartureProbe::kLookInterval) && socket.IsBroken();
   }
+  void ResolveDoubt() override { probe.Resolve(&socket); }
   bool HasLeft(TimePoint now) override { return probe.HasLeft(&socket, request.arrived, now); }
 
   // The client's address, without the port.

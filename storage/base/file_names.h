@@ -36,6 +36,7 @@ inline constexpr std::string_view kIncarnationFile = "incarnation";  // net/memb
 inline constexpr std::string_view kRingFile = "ring";                // net/ring/ring_register.h
 inline constexpr std::string_view kMarksFile = "marks";              // daemon/topology/peer_marks.h
 inline constexpr std::string_view kHintsFolder = "hints";            // daemon/repair/hint_store.h
+inline constexpr std::string_view kTimeFile = "time";                // daemon/cluster/time_file.h
 inline constexpr std::string_view kDecommissionedFile = "decommissioned";
 
 // "log-00000000000000ff": numbers are 16 lower-case hexadecimal digits, so that names sort like

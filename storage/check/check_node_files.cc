@@ -19,8 +19,8 @@ constexpr std::string_view kClockMagic = "TRIFCLK1";
 constexpr size_t kClockRecordBytes = 20;
 constexpr size_t kClockSlotOffset = 4096;  // of the second slot
 
-constexpr std::string_view kNames[] = {kNodeFile, kClockFile, kIncarnationFile,
-                                       kRingFile, kMarksFile, kDecommissionedFile};
+constexpr std::string_view kNames[] = {kNodeFile,  kClockFile, kIncarnationFile,   kRingFile,
+                                       kMarksFile, kTimeFile,  kDecommissionedFile};
 constexpr std::string_view kUnfinished = ".new";
 
 bool TextIsWhole(std::string_view bytes, std::string_view magic) {

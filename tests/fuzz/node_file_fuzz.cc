@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <string>
 
+#include "daemon/cluster/time_file.h"
 #include "daemon/coordinator/hybrid_clock.h"
 #include "net/membership/incarnation.h"
 #include "storage/base/coding.h"
@@ -53,5 +54,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (incarnation.ok() && !bytes.empty() && net::FormatIncarnation(*incarnation) != bytes) {
     std::abort();
   }
+  if (const auto time = daemon::ParseTimeFile(bytes);
+      time && daemon::FormatTimeFile(*time) != bytes)
+    std::abort();
   return 0;
 }

@@ -26,6 +26,8 @@ struct Flaws {
   bool own_clocks = false;     // a node dates its writes by its machine's clock
   bool hasty_errors = false;   // a write fails without waiting for the time to pass its version
   bool late_forwards = false;  // a leader applies forwarded updates however late they arrive
+  bool ignores_departures = false;  // a node carries on with a write whose client has left
+  bool ignores_overtaking = false;  // a leader applies a forwarded update behind its repeat
 
   // Of named collections, values, blocks and conditional inserts.
   bool no_lease_wait = false;      // a drop or publish is acknowledged while leases are running

@@ -61,6 +61,16 @@ TEST_CASE(
   CHECK(notes[2].starts_with("expiry is suspended for 23 h"));
 }
 
+TEST_CASE("the status of one node tells of another's versions and suspended expiry") {
+  ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
+  cluster.nodes[1].status->clocks = {0, 100'000, 0};
+  cluster.nodes[2].status->clocks = {0, 0, 86'000'000};
+  const std::vector<std::string> notes = HealthOf(cluster).notes;
+  REQUIRE(notes.size() == 2);
+  CHECK(notes[0].starts_with("versions are 100 s ahead of the cluster time"));
+  CHECK(notes[1].find("resume-expiry") != std::string::npos);
+}
+
 TEST_CASE("a clock that is wrong is named, be it that of the node that answers") {
   ClusterSnapshot cluster = SnapshotOf(RingOf(3, 3));
   const auto notes = [&cluster](int64_t second, int64_t third) {

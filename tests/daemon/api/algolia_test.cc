@@ -8,6 +8,7 @@
 #include "net/json_source.h"
 #include "tests/daemon/api/shop_fixture.h"
 #include "tests/support/daemon_process.h"
+#include "tests/support/fake_client.h"
 #include "tests/support/raw_client.h"
 
 namespace trifecta::test {
@@ -537,11 +538,7 @@ TEST_CASE("A request with a search key has one budget for its batch, and tokens 
 }
 
 TEST_CASE("No search route works for a client that has left") {
-  using TimePoint = std::chrono::steady_clock::time_point;
-  struct Left final : net::ClientLink {
-    bool HasGone(TimePoint, TimePoint) const override { return true; }
-    bool HasLeft(TimePoint) override { return true; }
-  } left;
+  FakeClient left(true);
   AlgoliaApi api;
   api.client_link = &left;
   CHECK(api.Batch({"shop", "queries"}).status == net::kStatusClientGone);

@@ -11,6 +11,7 @@
 
 #include "daemon/coordinator/task_pool.h"
 #include "tests/support/catch.h"
+#include "tests/support/fake_client.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -167,13 +168,7 @@ TEST_CASE(
 }
 
 TEST_CASE("An increment whose client has gone when its turn comes is not counted") {
-  struct Gone final : net::ClientLink {
-    bool HasLeft(std::chrono::steady_clock::time_point) override { return true; }
-    bool HasGone(std::chrono::steady_clock::time_point,
-                 std::chrono::steady_clock::time_point) const override {
-      return true;
-    }
-  } gone;
+  test::FakeClient gone(true);
   Counter counter;
   CallOptions given_up;
   given_up.client = &gone;
@@ -182,6 +177,30 @@ TEST_CASE("An increment whose client has gone when its turn comes is not counted
   CHECK(counter.answers ==
         Texts{"the client closed the connection while the request was queued; nothing was done",
               "1"});
+}
+
+TEST_CASE("Of a batch, only the write that was abandoned fails, with an unknown outcome") {
+  std::vector<std::function<void()>> tasks;
+  test::FakeClient leaving, waiting;
+  WriteQueue queue([&](std::function<void()> task) { tasks.push_back(std::move(task)); },
+                   [&](Mutations list, const CallOptions&, const OnWritten& done) {
+                     leaving.has_gone = true;
+                     std::vector<MutationResult> written;
+                     for (const Mutation& one : list)
+                       written.emplace_back().is_abandoned = one.client->HasGone();
+                     done(Status::Ok(), written);
+                   });
+  std::vector<Status> outcomes;
+  for (test::FakeClient* client : {&leaving, &waiting}) {
+    queue.Add({}, {{.key = "a"}, {.client = client}, [&](const Status& status, auto) {
+                     outcomes.push_back(status);
+                   }});
+  }
+  REQUIRE(tasks.size() == 1);
+  tasks.front()();
+  REQUIRE(outcomes.size() == 2);
+  CHECK((outcomes[0].code() == StatusCode::kTimeout && !outcomes[0].nothing_done()));
+  CHECK(outcomes[1].ok());
 }
 
 TEST_CASE("Each of many clients that come again and again has its answer, and is counted once") {

@@ -403,6 +403,30 @@ TEST_CASE_METHOD(Rounds,
   CHECK(Words(kMirror, kWeak) == "failed");
 }
 
+TEST_CASE_METHOD(Rounds, "A mirror whose rounds have failed for 2 s answers at once, if it may") {
+  const bool is_stale = GENERATE(false, true);
+  Add({1, 2, 3}, "a");
+  routed.Boot(kMirror, {WordRange()}, 0, is_stale);
+  Words(kMirror);
+  if (GENERATE(false, true)) {  // it is behind when it is cut off
+    Add({1, 2, 3}, "a1");
+    Recount({1, 2, 3});
+    routed.RunFor(kRoundPeriod);
+  }
+  SetFate({1, 2, 3}, Fate::kLoseRequest);
+  routed.RunFor(kCutOffTime + 1);
+  net::RequestTrace trace;
+  daemon::CallOptions unnamed = kBounded, exact = kExact;
+  unnamed.is_search = exact.is_search = true;
+  unnamed.trace = &trace;
+  CHECK(Words(kMirror, kWeak) == "local a");
+  CHECK(routed.took == 0);
+  CHECK(Words(kMirror, unnamed) == (is_stale ? "local a" : "failed"));
+  CHECK((routed.took == 0) == is_stale);
+  CHECK((trace.staleness > std::chrono::milliseconds(kCutOffTime - 10)) == is_stale);
+  CHECK(Words(kMirror, exact) == "failed");
+}
+
 TEST_CASE_METHOD(Rounds,
                  "A search node holds the partitions that its patterns name, and drops others") {
   const std::string shop = LeadOfWords("shop", 0), shop2 = LeadOfWords("shop2", 0);

@@ -40,7 +40,8 @@ class RoutedCluster : public Clock {
 
   // Starts the node's parts, or restarts them while nothing is in progress. Others start as
   // replicas.
-  void Boot(NodeNumber number, std::vector<WordRange> mirrored = {}, Millis max_staleness = 0) {
+  void Boot(NodeNumber number, std::vector<WordRange> mirrored = {}, Millis max_staleness = 0,
+            bool is_stale_when_cut_off = false) {
     const MiniNode& mini = cluster_.node(number);
     Node& node = nodes_[number];
     const auto start = [this, number](const std::shared_ptr<Operation>& operation, Task answered,
@@ -52,7 +53,7 @@ class RoutedCluster : public Clock {
         CatchUp::Parts{mini.store.get(), mini.digests.get(), mini.lost.get(), this, start,
                        [this](Task task) { stores_.push_back(std::move(task)); },
                        [&node](Millis time) { node.tick_at = std::min(node.tick_at, time); },
-                       std::move(mirrored), max_staleness});
+                       std::move(mirrored), max_staleness, is_stale_when_cut_off});
     node.router = std::make_unique<daemon::SearchRouter>(daemon::SearchRouter::Parts{
         node.catch_up.get(), [this, number] { return cluster_.ViewOf(number); }, start,
         [this](Task task) { tasks_.push_back(std::move(task)); }});

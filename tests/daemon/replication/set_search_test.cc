@@ -293,6 +293,29 @@ TEST_CASE_METHOD(CountedSets, "A count that a replica refuses is repeated") {
   CHECK(Counts(1, Consistency::kOne) == "10 a=1:4");
 }
 
+TEST_CASE_METHOD(ReplicaSets, "A replica that cannot catch up counts nothing") {
+  Place({{1, 2, 3}});
+  const auto fill_disk = [&](NodeNumber node) {
+    dynamic_cast<test::FakeStore&>(*cluster.node(node).store)
+        .FailWrites({StatusCode::kDiskFull, "full"});
+  };
+  const auto id = [](int i) { return StrCat("a", i); };
+  for (int i = 0; i < 5; ++i) Put({1, 2, 3}, id(i), Item(i, "York", "a=old"));
+  for (int i = 0; i < 5; ++i) Put({2, 3}, id(i), Item(i, "York", "a=new"));
+  const Consistency level = GENERATE(Consistency::kQuorum, Consistency::kAll);
+  SECTION("so another does") {
+    fill_disk(1);
+    CHECK(Counts(1, level) == "5 a=new:5");
+  }
+  SECTION("and if none can, only the page is counted") {
+    for (const NodeNumber node : {1, 2, 3}) {
+      Put({node}, id(10 + node), Item(0, "York", "a=other"));
+      fill_disk(node);
+    }
+    CHECK(Counts(1, level) == "2+ a=new:2");
+  }
+}
+
 TEST_CASE("Clauses and counts have the bytes that the wire protocol describes") {
   using namespace std::string_literals;
   using storage::Clause;

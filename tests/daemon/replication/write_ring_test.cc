@@ -2,6 +2,7 @@
 #include "daemon/topology/cluster_time.h"
 #include "net/ring/ring.h"
 #include "tests/daemon/replication/write_fixture.h"
+#include "tests/support/fake_client.h"
 
 namespace trifecta::replication {
 
@@ -191,6 +192,31 @@ TEST_CASE("A write whose own clock fails says why") {
   cluster.Run(&write);
   CHECK(write.status().code() == StatusCode::kIoError);
   CHECK(cluster.flights().empty());
+}
+
+TEST_CASE("A write takes no new version for a word whose client has left") {
+  MiniCluster cluster;
+  test::FakeClient leaving, waiting;
+  const std::vector<Mutation> adds = {{.key = "lamp", .client = &leaving},
+                                      {.key = "desk", .client = &waiting}};
+  const bool leaves_at_once = GENERATE(false, true);
+  leaving.has_gone = leaves_at_once;
+  WriteOperation write(adds, Consistency::kQuorum, kDeadline, cluster.node(1).stamper.get());
+  cluster.Start(&write, 1);
+  leaving.has_gone = true;
+  const Version later{cluster.node(1).stamper->time + 1'000, 2};
+  for (const NodeNumber node : {2, 3}) {
+    const Entry deletes[] = {{"lamp", WordState(later, true)}, {"desk", WordState(later, true)}};
+    REQUIRE(cluster.node(node).store->Write(deletes, {}).ok());
+  }
+  while (!cluster.flights().empty()) cluster.Deliver(0);
+  REQUIRE((write.answered() && write.status().ok()));
+  CHECK(write.abandoned() == Flags{true, false});
+  CHECK(cluster.Held(1, "lamp").known == !leaves_at_once);
+  for (const NodeNumber node : {2, 3}) {
+    CHECK_FALSE(cluster.Held(node, "lamp").live());
+    CHECK(cluster.Held(node, "desk").live());
+  }
 }
 
 }  // namespace trifecta::replication

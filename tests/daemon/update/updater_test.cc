@@ -4,6 +4,7 @@
 #include <map>
 
 #include "daemon/replication/lookup_operation.h"
+#include "daemon/replication/states_operation.h"
 #include "daemon/replication/write_operation.h"
 #include "daemon/update/update_operations.h"
 #include "net/ring/search_nodes.h"
@@ -13,6 +14,7 @@
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/net/ring/ring_samples.h"
 #include "tests/support/catch.h"
+#include "tests/support/fake_client.h"
 #include "tests/support/mutations.h"
 
 namespace trifecta::replication {
@@ -52,6 +54,7 @@ class Updaters : public test::MiniCluster, trifecta::Clock {
       const bool writes = dynamic_cast<WriteOperation*>(operation.get()) != nullptr;
       if (writes && before_write) std::exchange(before_write, {})();
       Run(operation.get(), number);
+      if (after_read && dynamic_cast<StatesOperation*>(operation.get()) != nullptr) after_read();
       if (writes && after_write) std::exchange(after_write, {})();
       return Status::Ok();
     };
@@ -123,6 +126,7 @@ class Updaters : public test::MiniCluster, trifecta::Clock {
 
   uint64_t wall = node(1).stamper->time >> 16;
   std::function<void()> before_write, after_write;  // each runs once
+  std::function<void()> after_read;
 
  private:
   uint64_t WallMilliseconds() override { return wall; }
@@ -512,6 +516,33 @@ TEST_CASE("a search node only forwards updates, even if every replica fails it")
   CHECK(updater.Apply({{{MutationKind::kSettle, kKey}}}, 5'000).status().nothing_done());
   CHECK(forwarded.size() == 3);
   CHECK_FALSE(forwarded.contains(view->self));
+}
+
+TEST_CASE_METHOD(Updaters,
+                 "A leader drops an update whose client has left, and applies the others") {
+  test::FakeClient leaving, waiting;
+  after_read = [&] { leaving.has_gone = true; };
+  const auto results =
+      DoAll({{{.kind = MutationKind::kIncrement, .key = "a", .client = &leaving},
+              {.kind = MutationKind::kIncrement, .key = "b", .client = &waiting}}});
+  CHECK((results[0].is_abandoned && !results[1].is_abandoned));
+  for (const NodeNumber at : {1, 2, 3}) CHECK_FALSE(Held(at, "a").known);
+  CHECK(results[1].state.weight == 1);
+}
+
+TEST_CASE("A leader remembers which keys it has queued when, and in doubt assumes any") {
+  const std::vector<Mutation> lamp = {{.key = "lamp"}}, desk = {{.key = "desk"}};
+  const std::vector<Mutation> click = {{.kind = MutationKind::kIncrement, .key = "desk"}};
+  RecentUpdates recent;
+  recent.Add(lamp, 100);
+  recent.Add(click, 100);
+  CHECK(recent.MayHaveAnyAfter(99, lamp));
+  CHECK_FALSE(recent.MayHaveAnyAfter(100, lamp));
+  CHECK_FALSE(recent.MayHaveAnyAfter(99, desk));
+  recent.Add(std::vector<Mutation>(100'000, lamp[0]), 200);
+  CHECK(recent.MayHaveAnyAfter(199, desk));
+  CHECK_FALSE(recent.MayHaveAnyAfter(199, click));
+  CHECK_FALSE(recent.MayHaveAnyAfter(200, desk));
 }
 
 }  // namespace

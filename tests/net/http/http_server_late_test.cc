@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "tests/net/http/http_server_fixture.h"
+#include "tests/support/await.h"
 
 namespace trifecta::net {
 namespace {
@@ -82,6 +83,31 @@ TEST_CASE("a client that closes has left, and one that ends its output gets its 
   respond({});
   CHECK(client->Read().status == 200);
   CHECK(client->Read().status == 200);
+}
+
+TEST_CASE(
+    "a client that has closed has gone, and one that ends its output has not once it is asked") {
+  std::promise<std::pair<ClientLink*, ResponseCallback>> arrival;
+  RunningServer server(
+      QuietOptions(),
+      {NewRoute("GET", "/late", Lane::kClient, [&](const Request& request, Response& response) {
+        response.later = [&, link = request.client](const ResponseCallback& respond) {
+          arrival.set_value({link, respond});
+        };
+      })});
+  auto arrived = arrival.get_future();
+  std::optional<RawClient> client = server.Connect();
+  client->Send(kAsk);
+  const auto [link, respond] = arrived.get();
+  link->ResolveDoubt();
+  CHECK_FALSE(link->HasGone());
+  const bool still_reads = GENERATE(false, true);
+  still_reads ? client->EndOutput() : client.reset();
+  CHECK(test::Await([link = link] { return link->HasGone(); }, kPatience));
+  link->ResolveDoubt();
+  CHECK(link->HasGone() == !still_reads);
+  respond({});
+  if (still_reads) CHECK(client->Read().status == 200);
 }
 
 TEST_CASE("requests that wait for a late answer take no worker") {

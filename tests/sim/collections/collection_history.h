@@ -44,6 +44,14 @@ constexpr bool ReplacesGeneration(Verb verb) {
   return verb == Verb::kDrop || verb == Verb::kPublish;
 }
 
+// A client's connection. The node sees at once that it is closed.
+struct SimLink final : net::ClientLink {
+  bool HasGone() const override { return is_closed; }
+  bool HasLeft(std::chrono::steady_clock::time_point /*now*/) override { return is_closed; }
+
+  bool is_closed = false;
+};
+
 struct CollectionRequest {
   Verb verb = Verb::kLookup;
   std::string name{};
@@ -66,7 +74,9 @@ struct CollectionRequest {
   uint64_t begin = 0, end = 0;
   Millis began_at = 0, ended_at = 0;
   Outcome outcome = Outcome::kOpen;
-  bool responded = false;  // the outcome came from the node, and is no timeout
+  bool responded = false;   // the outcome came from the node, and is no timeout
+  Millis leaves_after = 0;  // not 0: the client closes the connection then, if it still waits
+  SimLink link{};
 
   // Set by the coordinator, even if its response is lost.
   std::optional<Generation> generation{};  // that it used, or that a drop or publish began

@@ -109,6 +109,10 @@ void SimCollections::Lead(std::string request, Millis deadline, SimCalls::Reply 
     late.valid_until.reset();
     request = Encode(late);
   }
+  if (replication::UpdateRequest slow; flaws_.ignores_overtaking && Decode(request, &slow).ok()) {
+    slow.lifetime = 0;
+    request = Encode(slow);
+  }
   Post([this, request = std::move(request), deadline, reply = std::move(reply)] {
     reply(updater_.Serve(request, deadline));
   });
@@ -232,7 +236,7 @@ Status SimCollections::WriteAndWait(daemon::Mutations mutations, const CallOptio
     auto results =
         updater_.Apply({{mutations.begin(), mutations.end()}, true}, options.DeadlineMillis());
     if (results.ok()) *written = std::move(*results);
-    return results.status();
+    return OutcomeFor(results.status(), *written);
   }
   replication::AppliedBatch applied;
   if (route != kPlain) {
@@ -245,8 +249,8 @@ Status SimCollections::WriteAndWait(daemon::Mutations mutations, const CallOptio
       mutations, options.consistency, options.DeadlineMillis(), node_.stamper());
   if (!mutations.empty()) TRIFECTA_RETURN_IF_ERROR(Await(write));
   *written = std::move(applied.results);
-  FillResults(write->existed(), written);
-  return Status::Ok();
+  FillResults(write->existed(), write->abandoned(), written);
+  return OutcomeFor(Status::Ok(), *written);
 }
 
 Status SimCollections::WriteEntries(std::span<const Entry> entries, Millis deadline) {
@@ -310,6 +314,7 @@ Status SimCollections::Write(CollectionRequest* request, const std::string& lead
 
 Status SimCollections::Put(const CollectionRequest& request, const std::string& lead, Verb verb) {
   daemon::MutationBatch batch;
+  if (!flaws_.ignores_departures) batch.set_client(&request.link);
   for (const std::string& word : request.words) {
     batch.Add(lead, {verb == Verb::kPut ? MutationKind::kPut : MutationKind::kDelete, word,
                      request.weight, request.value});
@@ -321,6 +326,7 @@ Status SimCollections::Put(const CollectionRequest& request, const std::string& 
 Status SimCollections::Update(MutationKind kind, CollectionRequest* request,
                               const std::string& lead) {
   daemon::MutationBatch batch;
+  if (!flaws_.ignores_departures) batch.set_client(&request->link);
   for (const std::string& word : request->words) {
     batch.Add(lead, {kind, word, kind == MutationKind::kInsert ? request->weight : kNoWeight,
                      request->value, 1, request->patch});

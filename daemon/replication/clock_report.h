@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-namespace trifecta::daemon {
+namespace trifecta::replication {
 
 struct ClockReport {
   int64_t machine_ahead = 0;
@@ -11,4 +11,4 @@ struct ClockReport {
   uint64_t expiry_hold = 0;  // ClusterTime::hold_left
 };
 
-}  // namespace trifecta::daemon
+}  // namespace trifecta::replication
