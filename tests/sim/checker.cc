@@ -39,6 +39,7 @@ constexpr std::string_view kRuleNames[] = {
     "the requests for a key have no order",
     "an acknowledged patch is lost",
     "a failed write comes back after its repeat",
+    "an abandoned write undoes a later one",
 };
 
 // Writes of a word that a violation lists, at most.

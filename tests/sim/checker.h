@@ -46,6 +46,7 @@ enum class Rule : uint8_t {
   kNoOrder,             // a key's writes, updates and lookups have no order that respects real time
   kPatchLost,           // an item lacks the member that an acknowledged patch has set
   kFailedWriteReturns,  // a write that got an error shows after its acknowledged repeat
+  kAbandonedWriteReturns,  // the same, for one whose client has left
 };
 std::string_view RuleName(Rule rule);
 

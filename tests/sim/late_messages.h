@@ -29,4 +29,13 @@ inline Scenario WithLateMessages() {
   return scenario;
 }
 
+// The same messages, with clients that leave and fail over. Wrong clocks and crashes would put
+// versions ahead, which voids the guarantee for a client that does not wait for its error.
+inline Scenario WithImpatientClients() {
+  Scenario scenario = WithLateMessages();
+  scenario.climate.wrong_clock = scenario.climate.kill = 0;
+  scenario.collections.impatient = 50;
+  return scenario;
+}
+
 }  // namespace trifecta::sim

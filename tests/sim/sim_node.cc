@@ -50,8 +50,9 @@ std::function<ViewPtr()> OneSource(std::function<ViewPtr()> real) {
 // The node's clock and number; every version is also told to `given`.
 class SimStamper : public replication::Stamper {
  public:
-  SimStamper(daemon::HybridClock* clock, std::function<net::NodeNumber()> number, bool hasty)
-      : clock_(clock), number_(std::move(number)), hasty_(hasty) {}
+  SimStamper(daemon::HybridClock* clock, std::function<net::NodeNumber()> number, bool hasty,
+             const replication::ClusterTime* polled)
+      : clock_(clock), number_(std::move(number)), hasty_(hasty), polled_(polled) {}
 
   Result<Version> Stamp() override {
     const net::NodeNumber number = number_();
@@ -66,11 +67,13 @@ class SimStamper : public replication::Stamper {
   int64_t AheadOfTime(const Version& version) override {
     return hasty_ ? Stamper::AheadOfTime(version) : clock_->AheadOfWall(version.time);
   }
+  bool AwaitsPeerClock() const override { return polled_ != nullptr && polled_->awaits_peer(); }
 
  private:
   daemon::HybridClock* const clock_;
   const std::function<net::NodeNumber()> number_;
   const bool hasty_;
+  const replication::ClusterTime* const polled_;  // null if nothing polls the clocks
 };
 
 class WatchedStamper : public replication::Stamper {
@@ -85,6 +88,7 @@ class WatchedStamper : public replication::Stamper {
   }
   void Observe(const Version& version) override { real_->Observe(version); }
   int64_t AheadOfTime(const Version& version) override { return real_->AheadOfTime(version); }
+  bool AwaitsPeerClock() const override { return real_->AwaitsPeerClock(); }
 
  private:
   const std::unique_ptr<replication::Stamper> real_;
@@ -131,9 +135,11 @@ Status SimNode::StartProcess() {
 
   const auto number = [process] { return NumberOf(process->view); };
   std::unique_ptr<replication::Stamper> stamper =
-      options_.flaws.no_ceiling ? ForgetfulStamper(&clock_, number)
-                                : std::make_unique<SimStamper>(process->hybrid_clock.get(), number,
-                                                               options_.flaws.hasty_errors);
+      options_.flaws.no_ceiling
+          ? ForgetfulStamper(&clock_, number)
+          : std::make_unique<SimStamper>(process->hybrid_clock.get(), number,
+                                         options_.flaws.hasty_errors,
+                                         options_.topology ? process->time.get() : nullptr);
   process->stamper = std::make_unique<WatchedStamper>(
       std::move(stamper), [this](uint64_t time) { given_twice_ += !given_.insert(time).second; });
   process->promises = std::make_unique<replication::Promises>(

@@ -359,6 +359,17 @@ TEST_CASE("no failed write comes back, with late messages and a jumping clock", 
   CHECK(events.in_collections[Verb::kCounter] > 0);
 }
 
+TEST_CASE("no abandoned write undoes a later one, with clients that fail over", "[seeds]") {
+  Events events = MustBeGood(15, [](Random* random) {
+    Scenario scenario = WithImpatientClients();
+    scenario.cluster.later = random->Below(3) == 0 ? 1 : 0;
+    scenario.climate.calm_max = 500 + random->Below(3'000);
+    scenario.collections.items = random->Below(4) != 0;
+    return scenario;
+  });
+  CHECK(events.in_collections[Verb::kPut] > 0);
+}
+
 TEST_CASE("searches of items equal a full scan, page by page, with all faults mixed", "[seeds]") {
   Events events = MustBeGood(10, ItemsWithAllFaultsMixed);
   CHECK(events.later_pages >= SeedsOr(10).count);

@@ -48,6 +48,14 @@ bool Follows(const CollectionRequest& later, const CollectionRequest& earlier) {
   return earlier.responded && earlier.end < later.begin;
 }
 
+// The rule by which the unacknowledged write `earlier` must not undo `later`, if there is one.
+std::optional<Rule> RuleAgainstUndoing(const CollectionRequest& later,
+                                       const CollectionRequest& earlier) {
+  if (Follows(later, earlier)) return Rule::kFailedWriteReturns;
+  if (earlier.link.is_closed && earlier.end < later.begin) return Rule::kAbandonedWriteReturns;
+  return std::nullopt;
+}
+
 std::string DescribeValue(const Value& value, uint64_t weight) {
   if (!IsItemBody(value.bytes())) return std::string(value.bytes());
   const ItemView item("", value.bytes());
@@ -79,7 +87,8 @@ std::string Describe(const CollectionRequest& request) {
                    request.typos, request.fold ? " fold" : "");
   }
   text += StrCat(": ", kOutcomes[static_cast<size_t>(request.outcome)], " ", request.failure,
-                 request.not_found ? "not found" : "", request.inserted ? "inserted" : "");
+                 request.not_found ? "not found" : "", request.inserted ? "inserted" : "",
+                 request.link.is_closed ? "abandoned" : "");
   if (request.verb == Verb::kCount) text += StrCat(request.count);
   for (size_t i = 0; i < request.entries.size(); ++i) {
     const WordState& state = request.entries.state(i);
@@ -292,9 +301,9 @@ class CollectionJudge {
       if (found == writers_.end() || !IsPlain(*found->second) || IsAcknowledged(*found->second))
         continue;
       for (const CollectionRequest* repeat : requests) {
-        if (IsPlain(*repeat) && Follows(*repeat, *found->second) && EndOf(*repeat) < read->begin)
-          return Report(Rule::kFailedWriteReturns, *read,
-                        Describe(*found->second) + Describe(*repeat));
+        if (!IsPlain(*repeat) || EndOf(*repeat) >= read->begin) continue;
+        if (const auto rule = RuleAgainstUndoing(*repeat, *found->second))
+          return Report(*rule, *read, Describe(*found->second) + Describe(*repeat));
       }
     }
   }
@@ -314,9 +323,8 @@ class CollectionJudge {
             patches.find(value.ok() ? (*value)[patch->patched_member()].number() : 0);
         if (found == patches.end() || EndOf(*found->second) < begin)
           return Report(Rule::kPatchLost, *read, Describe(*patch));
-        if (Follows(*patch, *found->second))
-          return Report(Rule::kFailedWriteReturns, *read,
-                        Describe(*found->second) + Describe(*patch));
+        if (const auto rule = RuleAgainstUndoing(*patch, *found->second))
+          return Report(*rule, *read, Describe(*found->second) + Describe(*patch));
       }
     }
   }

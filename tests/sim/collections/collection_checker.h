@@ -6,7 +6,8 @@
 //
 // Within a generation each word is a regular register: a read returns the state of a write that no
 // acknowledged write had replaced when the read began. Values are unique, so each names its write.
-// A write with an unknown outcome may take effect at any later time.
+// A write with an unknown outcome may take effect at any later time, but once its client has an
+// error or has left, it undoes no write that begins afterwards.
 //
 // The writes, updates and lookups of each key also have one order (tests/sim/key_order.h).
 // A member that a patch has set stays until another patch sets it.

@@ -29,6 +29,8 @@ constexpr std::string_view kTags[] = {"size=big", "size=small", "size=any", "sal
 constexpr Millis kPatienceMin = 200, kPatienceMax = 3'000;
 // A response that is this late is taken for lost.
 constexpr Millis kResponseGrace = 500;
+// From leaving one node to writing through the next.
+constexpr Millis kFailoverTime = 30;
 
 }  // namespace
 
@@ -221,8 +223,18 @@ void CollectionClient::ReadEverything(NodeIndex node, Millis patience) {
 void CollectionClient::Send(const CollectionRequest& request, const Then& then) {
   if (is_stopped_) return;
   const NodeIndex node = random_.Below(cluster_->size());
-  SendTo(node, kPatienceMin + random_.Below(kPatienceMax - kPatienceMin), request,
+  CollectionRequest attempt = request;
+  if (workload_.impatient > 0 &&
+      (request.verb == Verb::kPut || request.update == replication::MutationKind::kPatch) &&
+      random_.Below(100) < workload_.impatient) {
+    attempt.leaves_after = 1 + random_.Below(kPatienceMin * 5);
+  }
+  SendTo(node, kPatienceMin + random_.Below(kPatienceMax - kPatienceMin), attempt,
          [this, request, then](const CollectionRequest& ended) {
+           if (ended.link.is_closed) {
+             return cluster_->network().After(self_, kFailoverTime,
+                                              [this, request, then] { Send(request, then); });
+           }
            const bool repeats = workload_.repeats && ended.responded &&
                                 ended.outcome == Outcome::kUnknown &&
                                 (ended.verb == Verb::kPut || ended.patch);
@@ -261,6 +273,12 @@ void CollectionClient::SendTo(NodeIndex node, Millis patience, CollectionRequest
   }
   const Millis wait = ReplacesGeneration(request->verb) ? replication::kCatalogLeaseWait : 0;
   network.After(self_, patience + wait + kResponseGrace, [end] { end(Outcome::kUnknown); });
+  if (request->leaves_after != 0) {
+    network.After(self_, request->leaves_after, [request, end] {
+      request->link.is_closed = request->outcome == Outcome::kOpen;
+      end(Outcome::kUnknown);
+    });
+  }
   network.Carry(self_, node, 1, [this, node, request, end] {
     cluster_->node(node).collections().Execute(
         history_, request, [this, node, request, end](Outcome outcome) {

@@ -20,6 +20,8 @@ struct CollectionWorkload {
   size_t clients = 0;
   bool items = false;
   bool repeats = false;  // a put or patch that got an error, at once and through any node
+  // Of the puts and patches, the percentage whose client soon leaves, and fails over to any node.
+  uint64_t impatient = 0;
   // Relative frequencies.
   uint64_t puts = 50, deletes = 20, blocks = 15, increments = 40, inserts = 15;
   uint64_t lookups = 60, searches = 60, counts = 15, counter_races = 25;

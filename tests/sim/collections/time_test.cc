@@ -16,6 +16,11 @@ TEST_CASE("without cluster time, one wrong clock lets a failed write come back")
             [](Flaws* flaws) { flaws->own_clocks = true; });
 }
 
+TEST_CASE("nodes that ignore their clients' departures let an abandoned write undo a later one") {
+  MustBreak(Rule::kAbandonedWriteReturns, WithImpatientClients(),
+            [](Flaws* flaws) { flaws->ignores_departures = true; });
+}
+
 struct TimedCluster {
   explicit TimedCluster(const Flaws& flaws = {}) : cluster(1, Options(flaws)) {}
 
@@ -53,10 +58,10 @@ struct TimedCluster {
     REQUIRE(cluster.network().RunUntilHolds(30'000, 1, [&] { return outcome != Outcome::kOpen; }));
     return outcome;
   }
-  bool FailedWriteShowsIn(const CollectionRequest& lookup) {
+  bool FailedWriteShowsIn(const CollectionRequest& lookup, Rule rule = Rule::kFailedWriteReturns) {
     cluster.network().RunFor(8'000);
     REQUIRE(Send(0, lookup) == Outcome::kOk);
-    return Has(CheckCollections(history, true), Rule::kFailedWriteReturns);
+    return Has(CheckCollections(history, true), rule);
   }
 
   SimCluster cluster;
@@ -164,6 +169,36 @@ TEST_CASE("a failed patch comes back only if its leader applies late updates") {
   timed.history.events += 14;  // so that the repeat sets the same member
   REQUIRE(timed.Send(leader, update(kPatch)) == Outcome::kOk);
   CHECK(timed.FailedWriteShowsIn(update(kSettle)) == (is_flawed && delay == 5'000));
+}
+
+TEST_CASE(
+    "an abandoned patch on a slow way comes back only if its leader lets it follow its repeat") {
+  using enum replication::MutationKind;
+  const bool is_flawed = GENERATE(false, true);
+  TimedCluster timed({.ignores_overtaking = is_flawed});
+  SimNetwork& network = timed.cluster.network();
+  timed.Start();
+  network.RunFor(20'000);
+  const auto update = [](replication::MutationKind kind, Millis leaves_after = 0) {
+    return CollectionRequest{.verb = Verb::kCounter,
+                             .name = "counters",
+                             .words = {"a"},
+                             .value = EncodeItem({"a", "a"}),
+                             .update = kind,
+                             .leaves_after = leaves_after};
+  };
+  NodeIndex leader = 0;
+  while (timed.cluster.node(leader).view()->self != 1) ++leader;
+  const NodeIndex far = (leader + 1) % 3;
+  REQUIRE(timed.Send(far, update(kIncrement)) == Outcome::kOk);
+  network.SetFaults(far, leader, {.delay_min = 700, .delay_max = 700});
+  // The leader refuses the first forwarding as late. The client leaves during the second.
+  REQUIRE(timed.Send(far, update(kPatch, 900), 10'000) == Outcome::kUnknown);
+  timed.history.events += 14;  // so that the repeat sets the same member
+  REQUIRE(timed.Send(leader, update(kPatch)) == Outcome::kOk);
+  network.RunFor(1'000);
+  network.SetFaults(far, leader, {});
+  CHECK(timed.FailedWriteShowsIn(update(kSettle), Rule::kAbandonedWriteReturns) == is_flawed);
 }
 
 }  // namespace
