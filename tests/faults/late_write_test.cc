@@ -1,4 +1,5 @@
 // Failed writes do not come back, and one wrong clock changes no result.
+#include <algorithm>
 #include <thread>
 
 #include "storage/base/text.h"
@@ -13,6 +14,23 @@ namespace {
 
 // Gossip is slow, so that a node that is cut off still sends writes.
 struct ScriptedCluster {
+  explicit ScriptedCluster(std::chrono::seconds request_timeout = std::chrono::seconds(3))
+      : cluster({.gossip_interval = std::chrono::seconds(1), .request_timeout = request_timeout}) {}
+
+  test::ProcessResult Cli(const std::string& nodes,
+                          const std::vector<std::string>& arguments) const {
+    test::ProcessOptions cli;
+    cli.command = {StrCat(TRIFECTA_BIN, "/trifecta"), "--node", nodes};
+    cli.command.insert(cli.command.end(), arguments.begin(), arguments.end());
+    return test::Run(cli);
+  }
+  std::string FirstTwo() const { return StrCat(cluster.address(0), ",", cluster.address(1)); }
+  bool HasNote(size_t node, std::string_view start) {
+    const net::JsonValue status = cluster.Status(node);
+    return std::ranges::any_of(status["notes"].array(), [&](const net::JsonValue& note) {
+      return note.string().starts_with(start);
+    });
+  }
   void StartWithClockAt(size_t wrong) {
     for (size_t node = 0; node < 3; ++node) {
       node == wrong ? cluster.Start(node, clock.Environment()) : cluster.Start(node);
@@ -39,7 +57,7 @@ struct ScriptedCluster {
   }
 
   SettableClock clock;
-  FaultCluster cluster{{.gossip_interval = std::chrono::seconds(1)}};
+  FaultCluster cluster;
   CollectionClient client{&cluster, 0};
 };
 
@@ -47,21 +65,107 @@ TEST_CASE_METHOD(ScriptedCluster, "an add that the CLI has abandoned undoes no d
   if (!CanCut()) return;
   cluster.StartAll();
   FaultNetwork::Get().Swallow(0, 800);
-  test::ProcessOptions add;
-  add.command = {StrCat(TRIFECTA_BIN, "/trifecta"),
-                 "--node",
-                 StrCat(cluster.address(0), ",", cluster.address(1)),
-                 "-C",
-                 "shop",
-                 "add",
-                 "lamp",
-                 "--value",
-                 std::string(800, 'x')};
-  const test::ProcessResult added = test::Run(add);
+  const test::ProcessResult added =
+      Cli(FirstTwo(), {"-C", "shop", "add", "lamp", "--value", std::string(800, 'x')});
   INFO(added.error);
   REQUIRE(added.status == 0);
   Must(2, {"DELETE", "shop/words/lamp"});
   CHECK(Outlasts("shop/words/lamp"));
+}
+
+// Nodes wait longer than their clients.
+struct PatientCluster : ScriptedCluster {
+  PatientCluster() : ScriptedCluster(std::chrono::seconds(10)) {}
+};
+
+TEST_CASE_METHOD(PatientCluster,
+                 "an add that the CLI repeats beside a cut-off node undoes no delete", "[late]") {
+  if (!CanCut()) return;
+  cluster.StartAll();
+  Must(0, {"PUT", "shop/words/desk"});
+  FaultNetwork::Get().Part({0}, {1, 2});
+  REQUIRE(Cli(FirstTwo(), {"-C", "shop", "add", "lamp"}).status == 0);
+  Must(1, {"DELETE", "shop/words/lamp"});
+  CHECK(Outlasts("shop/words/lamp"));
+}
+
+TEST_CASE_METHOD(PatientCluster, "no kind of write undoes a later one after its client has left",
+                 "[late]") {
+  if (!CanCut()) return;
+  const CollectionRequest write = GENERATE(values<CollectionRequest>(
+      {{"PUT", "shop/items/1", R"({"text":"abandoned","weight":1})"},
+       {"PUT", "shop/items/1", R"({"text":"abandoned"})"},
+       {"PATCH", "shop/items/1", R"({"text":"abandoned"})"},
+       {"DELETE", "shop/items/1"},
+       {"POST", "shop/bulk", R"({"id":"1","text":"abandoned","weight":1})"}}));
+  INFO(write.method << " " << write.target << " " << write.body);
+  cluster.StartAll();
+  Must(0, {"PUT", "shop/items/1", R"({"text":"first"})"});
+  FaultNetwork::Get().Part({0}, {1, 2});
+  net::HttpCall call;
+  call.method = write.method;
+  call.target = "/api/v1/collections/" + write.target;
+  call.body = write.body;
+  call.headers = {
+      {"Content-Type", write.method == "POST" ? "application/x-ndjson" : "application/json"}};
+  call.timeout = std::chrono::milliseconds(700);
+  REQUIRE_FALSE(net::HttpClient(cluster.endpoint(0), {}).Send(call).ok());
+  REQUIRE(Await([&] { return client.Send(1, write).ok(); }));
+  Must(1, {"PUT", "shop/items/1", R"({"text":"later","weight":2})"});
+  CHECK(Outlasts("shop/items/1"));
+}
+
+TEST_CASE_METHOD(ScriptedCluster, "a node that starts cut off with a fast clock undoes no write",
+                 "[late][clock]") {
+  if (!CanCut() || !SettableClock::IsAvailable()) return;
+  cluster.StartAll();
+  FaultNetwork::Get().Part({2}, {0, 1});
+  cluster.Kill(2);
+  clock.Set("+1h");
+  cluster.Start(2, clock.Environment());
+  REQUIRE(Await([&] { return !cluster.Get(2, "/ready").empty(); }));
+  const auto weigh = [&](size_t node, const char* weight) {
+    return Cli(cluster.address(node), {"add", "lamp", "--weight", weight}).status;
+  };
+  REQUIRE(weigh(2, "1") != 0);
+  REQUIRE((weigh(0, "1") == 0 && weigh(0, "2") == 0));
+  FaultNetwork::Get().Heal();
+  REQUIRE(cluster.AwaitWhole().empty());
+  CHECK(cluster.Get(2, "/api/v1/words/lamp?consistency=all").find(R"("weight":2)") !=
+        std::string::npos);
+  for (size_t node = 0; node < 3; ++node) CHECK_FALSE(HasNote(node, "versions are"));
+}
+
+TEST_CASE_METHOD(ScriptedCluster, "a wrong year on all nodes deletes nothing until it is confirmed",
+                 "[late][clock]") {
+  if (!SettableClock::IsAvailable()) return;
+  const auto start_all = [&] {
+    for (size_t node = 0; node < 3; ++node) cluster.Start(node, clock.Environment());
+    REQUIRE(cluster.AwaitWhole().empty());
+  };
+  const auto are_suspended = [&](bool expected) {
+    return Await([&] { return HasNote(0, "expiry is suspended") == expected; });
+  };
+  const auto count = [&] { return client.Read(1, "shop/count").json["count"].number(); };
+  start_all();
+  Must(0, {"POST", "shop/words", R"({"word":"lamp","ttl":2592000})"});
+  const bool restarts = GENERATE(false, true);
+  if (restarts) cluster.KillAll();
+  clock.Set("+365d");
+  if (restarts) start_all();
+  REQUIRE(are_suspended(true));
+  CHECK(Await([&] { return client.Send(0, {"GET", "shop/words/lamp"}).status == 404; }));
+  CHECK_FALSE(Await([&] { return count() != 1; }, std::chrono::seconds(5)));
+  clock.Set("+0");
+  REQUIRE(are_suspended(false));
+  Must(0, {"GET", "shop/words/lamp"});
+  CHECK_FALSE(HasNote(0, "versions are"));
+  clock.Set("+365d");
+  for (size_t node = 0; node < 3; ++node)
+    REQUIRE(Await([&] { return client.Send(node, {"GET", "shop/words/lamp"}).status == 404; }));
+  CHECK(Cli(cluster.address(2), {"cluster", "resume-expiry"}).status == 0);
+  CHECK_FALSE(HasNote(0, "expiry is suspended"));
+  CHECK(Await([&] { return count() == 0; }));
 }
 
 TEST_CASE_METHOD(ScriptedCluster, "a failed patch that was repeated undoes no later one",

@@ -265,6 +265,38 @@ TEST_CASE_METHOD(MirroredCluster,
   Verify();
 }
 
+TEST_CASE("a search node that may be stale answers when it is cut off, and says how stale",
+          "[mirror]") {
+  if (!CanCut()) return;
+  FaultCluster cluster({.node_flags = {{3, {"--role=search", "--when-cut-off=stale"}}}});
+  CollectionClient client(&cluster, 0);
+  cluster.StartAll();
+  REQUIRE(client.Send(0, {"PUT", "shop/items/1", R"({"text":"lamp"})"}).ok());
+  cluster.Start(3);
+  REQUIRE(Await([&] { return !cluster.Get(3, "/ready").empty(); }));
+  // The age, or "fresh". The timeout leaves no time to wait for other nodes.
+  const auto age = [&](bool is_algolia) -> std::string {
+    net::HttpCall call;
+    call.target = "/api/v1/collections/shop/search?q=la&timeout=1s";
+    if (is_algolia) {
+      call = {.method = "POST", .target = "/1/indexes/shop/query?timeout=1s"};
+      call.body = R"({"query":"la"})";
+    }
+    const auto reply = net::HttpClient(cluster.endpoint(3), {}).Send(call);
+    if (!reply.ok() || reply->body.find("lamp") == std::string::npos) return "failed";
+    const std::string_view header = reply->Header("trifecta-staleness");
+    return header.empty() ? "fresh" : std::string(header);
+  };
+  REQUIRE(Await([&] { return age(false) == "fresh"; }));
+  FaultNetwork::Get().Part({3}, {0, 1, 2});
+  REQUIRE(Await([&] { return cluster.Metric(3, "trifecta_mirror_partitions_behind") > 0; }));
+  for (const bool is_algolia : {false, true}) CHECK(std::atoi(age(is_algolia).c_str()) > 2'000);
+  CHECK(client.Send(3, {"GET", "shop/search?consistency=quorum"}).status == 503);
+  CHECK(client.Send(3, {"GET", "shop/items/1"}).status == 503);
+  FaultNetwork::Get().Heal();
+  CHECK(Await([&] { return age(false) == "fresh"; }));
+}
+
 TEST_CASE_METHOD(MirroredCluster, "one outdated replica does not make a search node fresh",
                  "[mirror]") {
   if (!CanCut()) return;
