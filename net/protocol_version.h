@@ -31,8 +31,6 @@ inline constexpr ProtocolVersion kUpdateProtocol = 3;
 inline constexpr ProtocolVersion kListingProtocol = 3;
 // The first version with tags of more than 64 bytes.
 inline constexpr ProtocolVersion kLongTagsProtocol = 3;
-// The first version in which each record of a forwarded batch has its own kind.
-inline constexpr ProtocolVersion kMutationProtocol = 4;
 // The first version whose rings may have search nodes.
 inline constexpr ProtocolVersion kSearchRoleProtocol = 4;
 // The first version with forwarded updates that are valid for a limited time.

@@ -239,8 +239,7 @@ class Bulk {
 
   void TakeLine() {
     Result<CheckedWrite> write = CheckLine();
-    if (writer_.IsFull(context_.batch_words) ||
-        (write.ok() && !writer_.Takes(write->kind, reader_.word()))) {
+    if (writer_.IsFull(context_.batch_words) || (write.ok() && !writer_.Takes(reader_.word()))) {
       if (!SubmitBefore(reader_.line()).ok() || stopped_) return;
       write = CheckLine();  // the lexicon may have changed
     }

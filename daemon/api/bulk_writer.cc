@@ -55,10 +55,9 @@ bool BulkWriter::IsFull(size_t words_max) const {
   return CostOfBatch(next_) >= words_max;
 }
 
-bool BulkWriter::Takes(MutationKind kind, std::string_view id) const {
-  if (next_.empty() || (next_.all().back().kind == kind && !options_.stops_at_rejection))
-    return true;
-  return coordinator_->MayFollow(next_.all().back(), kind, scope_.KeyOf(id), options_);
+bool BulkWriter::Takes(std::string_view id) const {
+  return next_.empty() || !options_.stops_at_rejection ||
+         coordinator_->MayFollow(next_.all().back(), scope_.KeyOf(id));
 }
 
 void BulkWriter::Add(uint64_t line, std::string_view id, const net::ItemObject& record,

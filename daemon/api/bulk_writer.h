@@ -58,8 +58,8 @@ class BulkWriter {
   void ExpectItems() { collection_.type = CollectionType::kItems; }
   // Whether the next batch has reached `words_max` mutations, or their equivalent in bytes.
   bool IsFull(size_t words_max) const;
-  // Whether the next batch can take that mutation. If not, Submit must come first.
-  bool Takes(MutationKind kind, std::string_view id) const;
+  // Whether the next batch can take a mutation of that word. If not, Submit must come first.
+  bool Takes(std::string_view id) const;
   // Appends the write of a line to the next batch.
   void Add(uint64_t line, std::string_view id, const net::ItemObject& record,
            const CheckedWrite& write);

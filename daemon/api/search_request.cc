@@ -148,8 +148,6 @@ std::optional<storage::RelevanceOptions> RelevanceOf(const SearchRequest& reques
   storage::RelevanceOptions options{request.match_all, scope.settings.half_life_seconds};
   if (scope.synonyms() != nullptr) options.synonyms = scope.synonyms()->For(request.text);
   options.language = storage::LanguageOf(scope.language);
-  if (scope.protocol < net::kLanguageProtocol)
-    std::erase_if(options.synonyms, [](const auto& synonym) { return synonym.cost > 0; });
   return options;
 }
 

@@ -158,13 +158,10 @@ void Coordinator::Write(Mutations mutations, const CallOptions& options, OnWritt
              {only, options, std::move(done)});
 }
 
-bool Coordinator::MayFollow(const Mutation& last, MutationKind kind, std::string_view key,
-                            const CallOptions& options) const {
-  const replication::ViewPtr view = parts_.gate->view();
-  const bool may_mix = view->ring->protocol >= net::kMutationProtocol;
-  if (!options.stops_at_rejection) return may_mix || kind == last.kind;
+bool Coordinator::MayFollow(const Mutation& last, std::string_view key) const {
   // Each change of the leader takes a round, and all rounds of a batch share its deadline.
-  return may_mix && ReplicasOfKey(*view, last.key) == ReplicasOfKey(*view, key);
+  const replication::ViewPtr view = parts_.gate->view();
+  return ReplicasOfKey(*view, last.key) == ReplicasOfKey(*view, key);
 }
 
 void Coordinator::Execute(Mutations mutations, const CallOptions& options, const OnWritten& done) {

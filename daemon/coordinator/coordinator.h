@@ -49,9 +49,8 @@ class Coordinator final : public KeySpace {
   // or insert must not be repeated unless Status::nothing_done() is set.
   void Write(Mutations mutations, const CallOptions& options, OnWritten done);
 
-  // Whether a mutation may follow `last` in one batch, if it has this kind and key.
-  bool MayFollow(const Mutation& last, MutationKind kind, std::string_view key,
-                 const CallOptions& options) const;
+  // Whether a mutation of this key may follow `last` in a batch that stops at a rejection.
+  bool MayFollow(const Mutation& last, std::string_view key) const;
   // kUnavailable until the cluster has switched to that protocol.
   Status CheckProtocol(const ProtocolNeed& need) const {
     return need.protocol == 1 ? Status::Ok()

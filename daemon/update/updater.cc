@@ -111,8 +111,7 @@ Status Updater::PauseUntil(Millis time) const {
 }
 
 Result<std::vector<MutationResult>> Updater::Apply(const UpdateRequest& request, Millis deadline) {
-  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(
-      request.is_mixed() ? net::kMutationProtocol : net::kUpdateProtocol, "updates"));
+  TRIFECTA_RETURN_IF_ERROR(runtime_.view()->CheckProtocol(net::kUpdateProtocol, "updates"));
   std::vector<MutationResult> results(request.updates.size());
   bool may_be_applied = false;
   Attempts attempts{deadline};

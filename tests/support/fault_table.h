@@ -1,7 +1,7 @@
 // How many faults the tests of storage try, counted where they try them, for the table in
 // docs/internals/storage.md:
 //
-//   TRIFECTA_FAULTS=all build/dev/bin/storage_tests '[faults]'
+//   TRIFECTA_FAULTS=all build/release/bin/storage_tests '[faults]'
 //
 // tries every byte and many seeds where the tests otherwise take a sample, and prints the table.
 #pragma once

@@ -106,8 +106,8 @@ TEST_CASE_METHOD(LampShop, "a block that only the index remembers still lifts") 
   CHECK(Send("GET").body == kLamp);
 }
 
-TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync from protocol 4 on") {
-  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
+TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync") {
+  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kProtocolVersion);
   UseProtocol(protocol);
   std::string lines = "{\"id\":\"none\"}\n";
   for (int i = 0; i < 20; ++i)
@@ -115,11 +115,11 @@ TEST_CASE_METHOD(LampShop, "bulk increments of two shapes share one sync from pr
   CHECK(Load("op=increment", lines) ==
         R"({"lines":41,"added":1,"existing":39,"missing":1,"rejected":0,"errors":[]})");
   CHECK(Lamp()["weight"].number() == 107);
-  CHECK(writes == (protocol == net::kMutationProtocol ? 1 : 40));
+  CHECK(writes == 1);
 }
 
 TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect in order") {
-  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
+  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kProtocolVersion);
   UseProtocol(protocol);
   CHECK(Load(GENERATE(as<std::string>(), "consistency=one", "consistency=quorum"),
              R"({"id":"a","blocked":true}
@@ -129,14 +129,14 @@ TEST_CASE_METHOD(LampShop, "bulk lines that add, block and unblock take effect i
 {"id":"a","blocked":true}
 {"id":"a","text":"skipped"})") ==
         R"({"lines":6,"added":1,"existing":5,"blocked":2,"rejected":0,"errors":[]})");
-  if (protocol == net::kMutationProtocol) CHECK(writes == 2);  // the index of blocks, and the item
+  CHECK(writes == 2);  // the index of blocks, and the item
   CHECK(Lamp()["blocked"].boolean());
   REQUIRE(Send("PUT", R"({"blocked":false})").status == 200);
   CHECK(Send("GET").body == R"({"id":"a","text":"desk","weight":7})");
 }
 
-TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync from protocol 4 on") {
-  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kMutationProtocol);
+TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync") {
+  const net::ProtocolVersion protocol = GENERATE(net::kUpdateProtocol, net::kProtocolVersion);
   UseProtocol(protocol);
   std::string lines;
   const size_t limit = protocol < net::kRecordsProtocol ? kValueBytesMax : kItemValueBytesMax;
@@ -149,7 +149,7 @@ TEST_CASE_METHOD(LampShop, "bulk patches that stop at an error share one sync fr
   CHECK(summary["durable_through_line"].number() == 21);
   CHECK(summary["existing"].number() == 20);
   CHECK(Lamp()["weight"].number() == 20);
-  CHECK(writes == (protocol == net::kMutationProtocol ? 1 : 20));
+  CHECK(writes == 1);
 }
 
 }  // namespace
