@@ -36,6 +36,10 @@ Checkpointer::Checkpointer(const StoreOptions& options, const FolderLock* folder
 }
 
 bool Checkpointer::Work() {
+  if (purges_ > 0 && disk_full()) {
+    MeasureRoom();
+    if (mergeable_bytes_ < options_.memtable_bytes) return false;
+  }
   if (!requested_.exchange(false)) {
     index_->Yield();
     // After a failure, the backlog waits for the next checkpoint.
@@ -73,8 +77,30 @@ uint64_t Checkpointer::LogLimit() const {
   return std::max(2 * options_.memtable_bytes, kSegments * options_.log_segment_bytes);
 }
 
+uint64_t Checkpointer::ReserveFor(const TabletMap& tablets) const {
+  return std::max(options_.reserved_bytes, tablets.RoomForMerges());
+}
+
+void Checkpointer::MeasureRoom() {
+  // Two memtables get half of the free space, and the tablet that is rewritten the other half.
+  constexpr uint64_t kShareOfMemtable = 4;
+  layers_->epoch()->Reclaim();  // a replaced file takes up room until nobody has it open
+  if (!options_.background || options_.reserved_bytes == 0) return;
+  const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
+  const Epoch::Guard guard(layers_->epoch());
+  const uint64_t reserve = ReserveFor(layers_->view().tablets);
+  log_->SetReserve(reserve);
+  if (!free.ok()) return;
+  mergeable_bytes_ = std::max(*free, options_.reserved_bytes) / kShareOfMemtable;
+  is_short_of_room_ = *free < reserve;
+}
+
+MemtableBudget Checkpointer::BudgetForRoom() const {
+  return MemtableBudget(std::min(options_.memtable_bytes, mergeable_bytes_.load()));
+}
+
 bool Checkpointer::IsDue(const View& view) const {
-  return budget_.IsExceeded(view) || log_->bytes() > LogLimit();
+  return BudgetForRoom().IsExceeded(view) || log_->bytes() > LogLimit();
 }
 
 void Checkpointer::Request() {
@@ -98,7 +124,7 @@ Status Checkpointer::WaitForRoom(bool deletes) {
   if (!options_.background) return Status::Ok();
   const auto lead = [&] {
     Epoch::Guard guard(layers_->epoch());
-    return budget_.Lead(layers_->view());
+    return BudgetForRoom().Lead(layers_->view());
   };
   const auto doubled = [&] {
     Epoch::Guard guard(layers_->epoch());
@@ -173,8 +199,8 @@ Status Checkpointer::FreezeAndMerge(Next next, unsigned threads) {
         StrCat(full ? "not enough disk space for a checkpoint" : "checkpoint failed",
                " (retrying every second): ", status.message()));
   }
+  MeasureRoom();
   room_.NotifyAll();
-  layers_->epoch()->Reclaim();
   return status;
 }
 
@@ -226,7 +252,7 @@ bool Checkpointer::Freeze(Next choice) {
 DeltaPolicy::Effort Checkpointer::Effort(const TabletMap& tablets) const {
   using enum DeltaPolicy::Effort;
   if (hurries_) return kLeast;
-  const uint64_t reserve = std::max(options_.reserved_bytes, tablets.RoomForMerges());
+  const uint64_t reserve = ReserveFor(tablets);
   const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
   return free.ok() && *free < 2 * (reserve + options_.log_segment_bytes) ? kReclaim : kUsual;
 }

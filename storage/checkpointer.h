@@ -65,6 +65,17 @@ class Checkpointer {
   // time.
   Status WaitForRoom(bool deletes);
 
+  // Measures the free space. Sets the log's reserve, and limits the memtables to what a checkpoint
+  // has room for. Any thread.
+  void MeasureRoom();
+  // Whether that last found less than the reserve.
+  bool is_short_of_room() const { return is_short_of_room_.load(std::memory_order_relaxed); }
+
+  // Between these calls, the background thread retries a checkpoint that found no room only if room
+  // is ample. It would delay the purge, and fill the freed space with entries that are to go.
+  void BeginPurge() { ++purges_; }
+  void EndPurge() { --purges_; }
+
   // Measures the backlog, and has it merged. Any thread.
   void NoteBacklog();
   // Before a shutdown: from now on, merges put off all that can wait.
@@ -96,6 +107,8 @@ class Checkpointer {
   Status MergeFrozen(unsigned threads, uint64_t batch_bytes) TRIFECTA_REQUIRES(files_->mutex());
   // One batch.
   Status MergeBacklog();
+  MemtableBudget BudgetForRoom() const;
+  uint64_t ReserveFor(const TabletMap& tablets) const;
   DeltaPolicy::Effort Effort(const TabletMap& tablets) const;
   // The tablets from `begin` on, until `batch_bytes` are to be rewritten. `budget` counts down the
   // entries that may be. Without a memtable, it is the backlog.
@@ -114,8 +127,9 @@ class Checkpointer {
   const MemtableBudget budget_;
 
   std::atomic<uint64_t> checkpoints_{0}, failures_{0}, last_checkpoint_{0}, wasted_steps_{0};
-  std::atomic<uint64_t> backlog_bytes_{0};
-  std::atomic<bool> disk_full_{false}, requested_{false}, hurries_{false};
+  std::atomic<uint64_t> backlog_bytes_{0}, mergeable_bytes_{UINT64_MAX};
+  std::atomic<unsigned> purges_{0};
+  std::atomic<bool> disk_full_{false}, is_short_of_room_{false}, requested_{false}, hurries_{false};
 
   Mutex mutex_;
   Condition room_;                                  // a checkpoint has ended

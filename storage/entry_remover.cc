@@ -6,6 +6,7 @@
 
 #include "storage/base/text.h"
 #include "storage/tablet/tablet_cursor.h"
+#include "storage/view/index_update.h"
 #include "storage/view/older_lookup.h"
 
 namespace trifecta::storage {
@@ -30,10 +31,39 @@ bool HasEntryIn(std::span<const WordRange> ranges, Cursor* cursor) {
   return false;
 }
 
+// Calls `visit(entry, older)` for the memtable's entries from `low` on and below `end`, with what
+// the layers of `below` hold of each. Goes on after corruption, and then returns it.
+Status VisitWithOlder(const Memtable* memtable, const View& below, std::string_view low,
+                      std::string_view end, const auto& visit) {
+  constexpr size_t kBatch = 1'024;
+  std::vector<Entry> entries;
+  std::vector<Lookup> older(kBatch);
+  Status status;
+  MemtableCursor cursor(memtable);
+  cursor.Seek(low);
+  do {
+    entries.clear();
+    for (; cursor.valid() && (end.empty() || cursor.word() < end) && entries.size() < kBatch;
+         cursor.Next()) {
+      entries.emplace_back(cursor.word(), cursor.state());
+    }
+    const Status found = OlderLookup(below).Find(entries, std::span(older).first(entries.size()));
+    if (status.ok()) status = found;
+    for (size_t i = 0; i < entries.size(); ++i) visit(entries[i], older[i]);
+  } while (entries.size() == kBatch);
+  return status;
+}
+
+View TabletsOf(const View& view) {
+  View tablets;
+  tablets.tablets = view.tablets;
+  return tablets;
+}
+
 }  // namespace
 
 Status EntryRemover::Purge(const TabletMerger::Keep& keep) {
-  return PurgeTablets([](const TabletMap&, size_t) { return Action::kFilter; }, keep);
+  return PurgeLayers([](const TabletMap&, size_t) { return Action::kFilter; }, keep);
 }
 
 Status EntryRemover::PurgeRanges(const std::vector<WordRange>& ranges) {
@@ -42,7 +72,7 @@ Status EntryRemover::PurgeRanges(const std::vector<WordRange>& ranges) {
         "cannot purge ranges: they must be sorted and not empty, and must not touch or overlap");
   }
   const Result<bool> found = HoldsAny(ranges);
-  if (!found.ok() || !*found) return health_->Note(found.status());
+  if (!found.ok() || (!*found && !CanReplayRemoved())) return health_->Note(found.status());
   // Entries mostly come in ascending order, so the range of the last one is tried first.
   size_t next = 0;
   const auto keep = [&](const Entry& entry) {
@@ -53,7 +83,7 @@ Status EntryRemover::PurgeRanges(const std::vector<WordRange>& ranges) {
     next = ranges.size() - RangesFrom(ranges, entry.word).size();
     return next == ranges.size() || entry.word < ranges[next].low;
   };
-  return PurgeTablets(
+  return PurgeLayers(
       [&](const TabletMap& tablets, size_t index) { return ActionFor(ranges, tablets, index); },
       keep);
 }
@@ -86,32 +116,109 @@ Result<bool> EntryRemover::HoldsAny(std::span<const WordRange> ranges) const {
   return false;
 }
 
-Status EntryRemover::PurgeTablets(const ChooseAction& choose, const TabletMerger::Keep& keep) {
-  // Entries that are in a memtable alone would stay, and a replay would bring back those in the
-  // log.
-  TRIFECTA_RETURN_IF_ERROR(checkpointer_->MergeAll(options_.merge_threads));
-  for (std::optional<std::string> from = ""; from.has_value();) {
-    index_->Yield();
-    {
-      MutexLock changing_tablets(files_->mutex());
-      if (layers_->view().frozen == nullptr) {
-        TRIFECTA_RETURN_IF_ERROR(health_->Note(PurgeFrom(choose, keep, &from)));
-        continue;
-      }
-    }
-    // A checkpoint has failed since, and has to be finished before tablets may change.
-    TRIFECTA_RETURN_IF_ERROR(checkpointer_->MergeAll(options_.merge_threads));
-  }
-  index_->Maintain();
-  checkpointer_->NoteBacklog();  // deltas may now be mostly unused
-  layers_->epoch()->Reclaim();
-  return Status::Ok();
+// Whether the log still needs frames from which a purge that failed has removed entries.
+bool EntryRemover::CanReplayRemoved() const {
+  MutexLock changing_tablets(files_->mutex());
+  return files_->covered() < removed_through_;
 }
 
-// Purges some tablets from the one that holds `*from` on, and moves `*from` to the first word
-// behind them; to nothing when they were the last.
+Status EntryRemover::PurgeLayers(const ChooseAction& choose, const TabletMerger::Keep& keep) {
+  checkpointer_->BeginPurge();
+  Status status;
+  for (bool goes_on = true; goes_on;) {
+    const uint64_t removals = removals_;
+    const bool was_full = checkpointer_->disk_full();
+    status = was_full ? PurgeBeforeCheckpoint(choose, keep) : Status::Ok();
+    // Entries that are in a memtable alone would stay, and a replay would bring back those in the
+    // log.
+    if (status.ok()) status = checkpointer_->MergeAll(options_.merge_threads);
+    if (status.ok()) status = PurgeTablets(choose, keep);
+    // Each removal may have made room for more.
+    goes_on = status.code() == StatusCode::kDiskFull &&
+              (removals_ != removals || (!was_full && checkpointer_->disk_full()));
+  }
+  checkpointer_->EndPurge();
+  index_->Maintain();
+  checkpointer_->NoteBacklog();  // deltas may now be mostly unused
+  return health_->Note(status);
+}
+
+Status EntryRemover::PurgeBeforeCheckpoint(const ChooseAction& choose,
+                                           const TabletMerger::Keep& keep) {
+  // The log may hold an add that a tombstone has overruled. So the tombstone waits for the
+  // checkpoint, unless the add is to go too.
+  const auto keep_for_now = [&keep](const Entry& entry) {
+    return keep(entry) || (entry.tombstone && keep({entry.word, entry.version, false}));
+  };
+  Status purged = PurgeTablets(choose, keep_for_now);
+  return purged.ok() || purged.code() == StatusCode::kDiskFull ? PurgeFrozen(keep_for_now) : purged;
+}
+
+// kDiskFull: the tablets for whose copies there was no room are as they were; the others are
+// purged.
+Status EntryRemover::PurgeTablets(const ChooseAction& choose, const TabletMerger::Keep& keep) {
+  Status skipped;
+  for (std::optional<std::string> from = ""; from.has_value();) {
+    index_->Yield();
+    MutexLock changing_tablets(files_->mutex());
+    const std::string begin = *from;
+    const uint64_t removals = removals_;
+    Status status = PurgeFrom(choose, keep, SIZE_MAX, &from);
+    if (status.code() == StatusCode::kDiskFull) {
+      TRIFECTA_RETURN_IF_ERROR(log_->Shrink());
+      from = begin;
+      status = PurgeFrom(choose, keep, 1, &from);
+    }
+    if (removals_ != removals) SaveIndex();
+    if (!status.ok() && status.code() != StatusCode::kDiskFull) return status;
+    if (!status.ok()) skipped = std::move(status);
+  }
+  return skipped;
+}
+
+// Replaces the memtable that a failed checkpoint has left frozen by one without the refused
+// entries. Those that hide an entry of a tablet stay.
+Status EntryRemover::PurgeFrozen(const TabletMerger::Keep& keep) {
+  MutexLock changing_tablets(files_->mutex());
+  auto next = std::make_unique<View>(layers_->view());
+  Memtable* const frozen = next->frozen;
+  if (frozen == nullptr) return Status::Ok();
+  auto rest = std::make_unique<Memtable>(layers_->epoch(), frozen->bytes());
+  bool has_removed = false;
+  TRIFECTA_RETURN_IF_ERROR(VisitWithOlder(frozen, TabletsOf(*next), "", "",
+                                          [&](const Entry& entry, const Lookup& older) {
+                                            if (older.known || keep(entry)) {
+                                              rest->Apply(entry, older);
+                                            } else {
+                                              has_removed = true;
+                                            }
+                                          }));
+  if (!has_removed) return Status::Ok();
+  const WordRange range{next->frozen_low, next->frozen_end};
+  next->frozen = rest.release();
+  if (next->frozen_indexed) {
+    index_->Purge(range, next.get());
+  } else if (RecentItems* const items = next->frozen->items()) {
+    items->Index(*next->index, std::bind_front(FindKnownBodies, View()));
+  }
+  SwapAndRebase(std::move(next), range.low, range.end);
+  layers_->epoch()->Retire([frozen] { delete frozen; });
+  Status shrunk = log_->Shrink();  // even an empty checkpoint needs room for a manifest
+  SaveIndex();
+  return shrunk;
+}
+
+// After a removal. The list needs the room of the replaced files, and then frees that of segments.
+void EntryRemover::SaveIndex() {
+  layers_->epoch()->Reclaim();
+  index_->Save();
+}
+
+// Purges some tablets from the one that holds `*from` on, of which it changes `run_max` at most.
+// Moves `*from` to the first word after them, also after kDiskFull; to nothing if they were the
+// last.
 Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::Keep& keep,
-                               std::optional<std::string>* from) {
+                               size_t run_max, std::optional<std::string>* from) {
   // Bytes of base files that are read, and perhaps rewritten, before checkpoints have their turn:
   // some 0.5 s.
   constexpr uint64_t kStepBytes = 16u << 20;
@@ -122,7 +229,7 @@ Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::K
   size_t begin = i, end = i;
   double bytes = 0;                 // what the rest of the run takes
   std::vector<TabletPtr> filtered;  // the tablets of the run that are not dropped
-  for (uint64_t read = 0; i < tablets.size() && read < kStepBytes; ++i) {
+  for (uint64_t read = 0; i < tablets.size() && read < kStepBytes && end - begin < run_max; ++i) {
     const Result<Action> action = choose(tablets, i);
     if (!action.ok()) return action.status();
     bool changes = *action == Action::kDrop;
@@ -143,8 +250,8 @@ Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::K
     if (begin == end) begin = i;
     end = i + 1;
   }
-  std::optional<std::string> next;
-  if (i < tablets.size()) next = tablets[i]->record.low;
+  from->reset();
+  if (i < tablets.size()) *from = tablets[i]->record.low;
 
   std::vector<TabletPtr> made;
   if (!filtered.empty()) {
@@ -163,7 +270,6 @@ Status EntryRemover::PurgeFrom(const ChooseAction& choose, const TabletMerger::K
       health_->ForgetDamage();
     }
   }
-  *from = std::move(next);
   return Status::Ok();
 }
 
@@ -180,6 +286,7 @@ Status EntryRemover::Discard(const WordRange& range) {
     }
     size_t made = 0;
     TRIFECTA_RETURN_IF_ERROR(DiscardTablet(i, &made));
+    SaveIndex();
     i += made;
   }
   if (!any_left) health_->ForgetDamage();
@@ -231,55 +338,47 @@ Status EntryRemover::Replace(size_t begin, size_t end, const std::vector<TabletP
     merged = std::min(merged, begin - 1);
   }
   auto next = std::make_unique<View>(now);
-  ++next->freezes;
   next->tablets = TabletMap(std::move(tablets));
   next->merged_tablets = merged;
-  next->counts_hold = false;
   TRIFECTA_RETURN_IF_ERROR(
       health_->CheckWritten(files_->Publish(next->tablets, files_->covered(), lost)));
   const WordRange replaced{before[begin]->record.low, std::string(before.EndOf(end - 1))};
-  if (now.frozen != nullptr) {
+  // The rows of frozen entries may lack what a corrupt file had of them.
+  if (now.frozen != nullptr &&
+      std::ranges::any_of(std::span(before.tablets()).subspan(begin, end - begin),
+                          &Tablet::damaged)) {
     index_->Invalidate(replaced, next.get());
   } else if (next->tablets.LiveBefore(next->tablets.size()) < before.LiveBefore(before.size())) {
     index_->Purge(replaced, next.get());
   }
-
-  // No write is applied between the swap and the new counts.
-  MutexLock applying(layers_->mutex());
-  layers_->Swap(std::move(next));
-  const View& swapped = layers_->view();
-  View below_frozen;
-  below_frozen.tablets = swapped.tablets;
-  if (swapped.frozen != nullptr) Rebase(swapped.frozen, below_frozen, low, beyond);
-  for (const MemtableSet::Part& part : swapped.active.parts()) {
-    Rebase(part.memtable, swapped, low, beyond);
-  }
-  auto counted = std::make_unique<View>(swapped);
-  counted->counts_hold = true;
-  layers_->Swap(std::move(counted));
-  applying.Unlock();
-  index_->Save();
+  SwapAndRebase(std::move(next), low, beyond);
   return Status::Ok();
 }
 
-// Tells a memtable what the layers below it hold now of its words from `low` on and below `end`.
-void EntryRemover::Rebase(Memtable* memtable, const View& below, std::string_view low,
-                          std::string_view end) {
-  constexpr size_t kBatch = 1'024;
-  Epoch::Guard guard(layers_->epoch());
-  std::vector<Entry> entries;
-  std::vector<Lookup> older(kBatch);
-  MemtableCursor cursor(memtable);
-  cursor.Seek(low);
-  do {
-    entries.clear();
-    for (; cursor.valid() && (end.empty() || cursor.word() < end) && entries.size() < kBatch;
-         cursor.Next()) {
-      entries.emplace_back(cursor.word(), cursor.state());
-    }
-    (void)health_->Note(OlderLookup(below).Find(entries, std::span(older).first(entries.size())));
-    for (size_t i = 0; i < entries.size(); ++i) memtable->Rebase(entries[i].word, older[i]);
-  } while (entries.size() == kBatch);
+// Makes `next` the view, which lacks entries below the active memtables, and tells the memtables
+// what the layers below them hold now of their words from `low` on and below `end`.
+void EntryRemover::SwapAndRebase(std::unique_ptr<View> next, std::string_view low,
+                                 std::string_view end) {
+  ++next->freezes;
+  next->counts_hold = false;
+  // No write is applied between the swap and the new counts.
+  MutexLock applying(layers_->mutex());
+  layers_->Swap(std::move(next));
+  const auto rebase = [&](Memtable* memtable, const View& below) {
+    const Epoch::Guard guard(layers_->epoch());
+    (void)health_->Note(VisitWithOlder(memtable, below, low, end,
+                                       [memtable](const Entry& entry, const Lookup& older) {
+                                         memtable->Rebase(entry.word, older);
+                                       }));
+  };
+  const View& swapped = layers_->view();
+  if (swapped.frozen != nullptr) rebase(swapped.frozen, TabletsOf(swapped));
+  for (const MemtableSet::Part& part : swapped.active.parts()) rebase(part.memtable, swapped);
+  auto counted = std::make_unique<View>(swapped);
+  counted->counts_hold = true;
+  layers_->Swap(std::move(counted));
+  removed_through_ = layers_->applied_sequence();
+  ++removals_;
 }
 
 }  // namespace trifecta::storage

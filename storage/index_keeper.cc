@@ -113,8 +113,10 @@ Status IndexKeeper::IndexFrozen() {
 void IndexKeeper::Purge(const WordRange& range, View* next) {
   SegmentSet set = *next->index;
   const TabletMap& tablets = next->tablets;
+  const Memtable* const indexed = next->frozen_indexed ? next->frozen : nullptr;
   bool is_readable = true;
   set.KillWithin({&range, 1}, [&](std::string_view key) {
+    if (indexed != nullptr && indexed->Find(key) != nullptr) return true;
     Lookup found;
     if (!tablets.Find(key, &found).ok()) is_readable = false;
     return found.live();

@@ -42,7 +42,8 @@ class IndexKeeper {
 
   // Adds the items of the frozen memtable, and kills the rows that it replaces.
   Status IndexFrozen();
-  // Sets the index of `next`, in which a purge has removed entries from `range`.
+  // Sets the index of `next`, in which a purge has removed entries of `range` from the tablets or
+  // the frozen memtable.
   void Purge(const WordRange& range, View* next);
   // The same for any other change.
   void Invalidate(const WordRange& range, View* next);

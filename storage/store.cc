@@ -119,8 +119,8 @@ Status StoreOnDisk::Recover() {
 
   checkpointer_ = std::make_unique<Checkpointer>(options_, folder_lock_.get(), files_.get(),
                                                  &layers_, log_.get(), index_.get(), &health_);
-  remover_ = std::make_unique<EntryRemover>(options_, files_.get(), &layers_, checkpointer_.get(),
-                                            index_.get(), &health_);
+  remover_ = std::make_unique<EntryRemover>(options_, files_.get(), &layers_, log_.get(),
+                                            checkpointer_.get(), index_.get(), &health_);
   writes_ = std::make_unique<WritePath>(options_, folder_lock_.get(), files_.get(), &layers_,
                                         log_.get(), checkpointer_.get(), &health_);
   checkpointer_->NoteBacklog();

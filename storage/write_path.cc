@@ -76,9 +76,7 @@ WritePath::WritePath(const StoreOptions& options, const FolderLock* folder_lock,
   }
   if (!options.background) return;
   prepare_ = std::make_unique<BackgroundTask>([this] {
-    if (const Epoch::Guard guard(layers_->epoch()); options_.reserved_bytes != 0) {
-      log_->SetReserve(layers_->view().tablets.RoomForMerges());
-    }
+    checkpointer_->MeasureRoom();
     Status status = log_->PrepareSegment();
     if (status.ok()) status = log_->CheckReserve();
     const bool full = status.code() == StatusCode::kDiskFull;
@@ -148,7 +146,9 @@ Status WritePath::Commit(Queue::Group group) {
   const bool full = status.code() == StatusCode::kDiskFull;
   // A write that goes through does not mean that there is room again: the next segment does.
   if (full || prepare_ == nullptr) disk_full_.store(full, std::memory_order_relaxed);
-  if (prepare_ != nullptr && (full || !log_->prepared())) prepare_->Request();
+  if (prepare_ != nullptr && (full || !log_->prepared() || checkpointer_->is_short_of_room())) {
+    prepare_->Request();
+  }
   return health_->CheckWritten(std::move(status));
 }
 

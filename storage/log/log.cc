@@ -75,6 +75,7 @@ void Log::CheckInvariant() const {
 }
 
 Status Log::Append(std::span<const std::span<const Entry>> groups, uint64_t* sequence) {
+  const MutexLock appending(&appending_mutex_);
   const Status encoded = encoder_.Encode(groups);
   const size_t bytes = encoder_.bytes();
 
@@ -313,6 +314,25 @@ Status Log::RemoveSpares() {
     TRIFECTA_RETURN_IF_ERROR(options_.file_system->Remove(*spare));
   }
   return Status::Ok();
+}
+
+// The cuts need no sync: a start takes a segment at whatever size it has.
+Status Log::Shrink() {
+  const MutexLock appending(&appending_mutex_);
+  const MutexLock making(&making_mutex_);
+  const uint64_t kept = options_.segment_bytes / kDeletionShare / 2;
+  MutexLock lock(&mutex_);
+  TRIFECTA_RETURN_IF_ERROR(failure_);
+  for (std::optional<LogSegment>* const segment : {&prepared_, &active_}) {
+    if (!segment->has_value() || (*segment)->room() <= kept) continue;
+    const uint64_t bytes = (*segment)->bytes = (*segment)->end + kept;
+    WritableFile* const file = (*segment)->file.get();
+    lock.Unlock();
+    TRIFECTA_RETURN_IF_ERROR(file->Truncate(bytes));
+    lock.Lock();
+  }
+  lock.Unlock();
+  return RemoveSpares();
 }
 
 Status Log::Close() {

@@ -92,6 +92,10 @@ class Log {
   // Keeps at least `bytes` free from now on, or `reserved_bytes` if that is more.
   void SetReserve(uint64_t bytes);
 
+  // Frees space for a purge on a full disk: removes the segments that were kept to be used again,
+  // and cuts the unused end off the others. An eighth of a segment stays in each, for deletions.
+  Status Shrink();
+
   // Gives preallocated space back: removes what holds nothing above the released sequence, cuts the
   // last segment to its end otherwise. Neither Append nor PrepareSegment may follow.
   Status Close();
@@ -134,6 +138,8 @@ class Log {
 
   // The locks, in the order in which they are taken.
   //
+  // Held while a frame is appended, or the file that takes it is cut.
+  Mutex appending_mutex_;
   // Held while a segment is made or dropped: prepared_ does not change meanwhile.
   Mutex making_mutex_;
   uint64_t next_number_ TRIFECTA_GUARDED_BY(making_mutex_);

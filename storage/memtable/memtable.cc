@@ -305,12 +305,14 @@ void Memtable::Rebase(std::string_view word, const Lookup& older) {
   std::atomic<const MemtableRecord*>* slot = &leaf->records[order.slot(position)];
   const MemtableRecord* here = slot->load(std::memory_order_relaxed);
   Entry newest(here->word(), here->state());
-  // Adds something only where the older entry could not be read when this one came.
-  if (older.known) newest = {newest.word, Merged(newest, older)};
+  // Only where the older entry could not be read when this one came.
+  const bool older_adds = older.known && Adds(older, newest);
+  if (older_adds) newest = {newest.word, Merged(newest, older)};
+  const int live_change = !newest.tombstone - older.live();
+  if (!older_adds && live_change == here->live_change) return;
   if (newest.weight > weight_max()) weight_max_.store(newest.weight, std::memory_order_release);
   const uint8_t weight_class = WeightClassOf(newest.weight);
   RaiseTops(weight_class);
-  const int live_change = !newest.tombstone - older.live();
   AddLiveChange(live_change - here->live_change);
   leaf->live_change.fetch_add(live_change - here->live_change, std::memory_order_relaxed);
   leaf->live_changes[order.slot(position)].store(static_cast<int8_t>(live_change),

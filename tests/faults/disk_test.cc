@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <random>
 #include <thread>
 #include <vector>
 
@@ -198,6 +199,54 @@ TEST_CASE("the room for a node's ring is not lost to a program that writes on to
     ++written;
   }
   CHECK(written == 5'000);
+}
+
+// The status of a request to a collection.
+int Ask(const net::Endpoint& node, const char* method, std::string_view path,
+        std::string body = "") {
+  net::HttpCall call;
+  call.method = method;
+  call.target = StrCat("/api/v1/collections/", path);
+  call.body = std::move(body);
+  call.timeout = kPatience;
+  const auto reply = net::HttpClient(node, {}).Send(call);
+  REQUIRE(reply.ok());
+  return reply->status;
+}
+
+TEST_CASE("a drop frees a full disk, also if another program has filled it, and writes resume",
+          "[quick][disk]") {
+  if (!CanCut()) return;
+  const bool is_filled_by_another = GENERATE(false, true);
+  FaultCluster cluster(Scene::OptionsOf(1));
+  SmallDisk disk(cluster.data_folder(0), 80);
+  REQUIRE(disk.mounted());
+  cluster.StartAll();
+  const net::Endpoint node = cluster.endpoint(0);
+  std::mt19937_64 random(1);
+  const auto put = [&](std::string_view collection, int id) {
+    std::string value(20'000, ' ');
+    for (char& letter : value) letter = static_cast<char>('a' + random() % 26);
+    return Ask(node, "PUT", StrCat(collection, "/items/", id),
+               StrCat(R"({"text":"lamp","value":")", value, R"("})"));
+  };
+  REQUIRE(put("kept", 0) / 100 == 2);
+  int status = 200;
+  for (int id = 0; status / 100 == 2; ++id) status = put("dropped", id);
+  REQUIRE(status == 507);
+  if (is_filled_by_another) disk.Fill();
+
+  REQUIRE(Ask(node, "DELETE", "dropped") == 200);
+  const auto is_reclaimed = [&] {
+    std::error_code removed;
+    for (const auto& file : std::filesystem::directory_iterator(cluster.data_folder(0))) {
+      const bool is_base = file.path().filename().string().starts_with("base-");
+      if (is_base && file.file_size(removed) > (1U << 20)) return false;
+    }
+    return put("kept", 1) / 100 == 2;
+  };
+  if (!Await(is_reclaimed)) FAIL("the disk stays full" << cluster.Logs());
+  CHECK(Ask(node, "GET", "kept/items/0") == 200);
 }
 
 // Why the node is not ready, as it says itself.

@@ -11,12 +11,14 @@
 
 namespace trifecta::faults {
 
-// A disk of 64 MB for a node that is to run out of room; its data folder is a link to it.
+// A disk for a node that is to run out of room; its data folder is a link to it.
 class SmallDisk {
  public:
-  explicit SmallDisk(const std::string& data_folder) : path_(data_folder + "-disk") {
+  explicit SmallDisk(const std::string& data_folder, int mebibytes = 64)
+      : path_(data_folder + "-disk") {
     mkdir(path_.c_str(), 0755);
-    mounted_ = mount("trifecta-small", path_.c_str(), "tmpfs", 0, "size=64m") == 0;
+    const std::string size = "size=" + std::to_string(mebibytes) + "m";
+    mounted_ = mount("trifecta-small", path_.c_str(), "tmpfs", 0, size.c_str()) == 0;
     std::filesystem::create_directory(path_ + "/data");
     std::filesystem::create_directory_symlink(path_ + "/data", data_folder);
   }

@@ -134,5 +134,26 @@ TEST_CASE("The room that is left to merges grows with tablets that hold values",
   CHECK(store->Checkpoint().ok());
 }
 
+TEST_CASE("Writes stop while a checkpoint still has room, however large a memtable may be",
+          "[threads]") {
+  const TempDir dir;
+  FaultFileSystem files;
+  StoreOptions options = SmallStore(&files, dir.path());
+  options.background = true;
+  options.memtable_bytes = 64 << 20;
+  options.tablet_bytes = 100'000;
+  options.log_segment_bytes = 1 << 20;
+  options.reserved_bytes = 2 << 20;
+  files.SetFreeBytes(10 << 20);
+  const auto store = MustOpen(options);
+  Status status;
+  for (uint64_t i = 0; status.ok(); ++i) {
+    const Value value = test::IncompressibleValue(i, 7'000);
+    status = WriteAll(store.get(), {{Word(i), WordState::Added({1, 1}, kNoWeight, value)}});
+  }
+  CHECK(status.code() == StatusCode::kDiskFull);
+  CHECK(store->Checkpoint().ok());
+}
+
 }  // namespace
 }  // namespace trifecta::storage

@@ -1,8 +1,8 @@
 // Store::PurgeRanges.
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
 #include <filesystem>
-#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -166,10 +166,11 @@ TEST_CASE("a purge of ranges that loses power or disk space keeps all other entr
     auto store = test::MustOpen(test::SmallStore(&files, dir.path()));
     REQUIRE(test::WriteAll(store.get(), entries).ok());
     REQUIRE(store->Checkpoint().ok());
-    loses_power ? files.LosePowerAt(step) : files.SetFreeBytes(step * 997);
+    loses_power ? files.LosePowerAt(step)
+                : files.FailAt(test::FaultFileSystem::kWrite, step, ENOSPC, true);
     if (store->PurgeRanges(ranges).ok()) break;
     ++interrupted;
-    files.SetFreeBytes(std::nullopt);
+    files.ForgetFailures();
     if (loses_power) {
       store.reset();
       files.Crash(step);
