@@ -1,5 +1,6 @@
 #include "daemon/cluster/purger.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "daemon/repair/rebuild.h"
@@ -25,7 +26,8 @@ net::Millis Purger::Step() {
   lock.Unlock();
   if (ring == nullptr) {
     DropTombstones();
-  } else if (parts_.store->Stats().lost_ranges.empty() && DropPartitions(*ring)) {
+  } else if (NowMillis() >= retry_at_ && parts_.store->Stats().lost_ranges.empty() &&
+             DropPartitions(*ring)) {
     lock.Lock();
     if (pending_ == ring) pending_ = nullptr;
   }
@@ -36,6 +38,9 @@ net::Millis Purger::Step() {
 // gate has the new epoch, and reach the files being purged only between two calls of the filter.
 // A call that sees the old epoch therefore sees an old entry.
 bool Purger::DropPartitions(const net::Ring& ring) {
+  // An attempt reads the whole store, so attempts take about a tenth of the time at most.
+  constexpr net::Millis kRetryPauseMin = 10'000, kRetryIdleFactor = 10;
+  const net::Millis began = NowMillis();
   replication::ViewPtr view = parts_.gate->view();
   // Includes partitions that are moving between other nodes: no later purge would cover them.
   const auto is_gone = [&view](const net::Ring& by, uint32_t partition) {
@@ -57,7 +62,10 @@ bool Purger::DropPartitions(const net::Ring& ring) {
     parts_.logger->Warning(
         StrCat("cannot drop the words that moved to other nodes: ", purged.message()));
   }
-  return true;
+  if (purged.code() != StatusCode::kDiskFull) return true;
+  const net::Millis now = NowMillis();
+  retry_at_ = now + std::max(kRetryPauseMin, kRetryIdleFactor * (now - began));
+  return false;
 }
 
 // The digest table counts expired tombstones when the horizon advances. They are harmless, so a

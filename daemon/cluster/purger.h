@@ -30,6 +30,7 @@ class Purger {
 
   const MaintenanceParts parts_;
   DigestBuilder* const digests_;
+  net::Millis retry_at_ = 0;  // after a full disk
   mutable Mutex mutex_;
   net::RingPtr pending_ TRIFECTA_GUARDED_BY(mutex_);
 };
