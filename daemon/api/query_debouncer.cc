@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "storage/base/item.h"
+#include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/match/fold_table.h"
 
@@ -14,6 +15,26 @@ namespace {
 
 bool IsSpaceCharacter(char32_t character) {
   return utf8proc_category(static_cast<utf8proc_int32_t>(character)) == UTF8PROC_CATEGORY_ZS;
+}
+
+bool HasCase(char32_t character) {
+  const utf8proc_category_t category = utf8proc_category(static_cast<utf8proc_int32_t>(character));
+  return category >= UTF8PROC_CATEGORY_LU && category <= UTF8PROC_CATEGORY_LT;
+}
+
+// Accents and apostrophes, which the rule for a final sigma skips.
+bool IsCaseIgnorable(char32_t character) {
+  const utf8proc_category_t category = utf8proc_category(static_cast<utf8proc_int32_t>(character));
+  return category == UTF8PROC_CATEGORY_MN || category == UTF8PROC_CATEGORY_CF ||
+         std::u32string_view(U"'.:\u2019").find(character) != std::u32string_view::npos;
+}
+
+bool BeginsWithCase(std::string_view text) {
+  while (!text.empty()) {
+    const char32_t character = storage::TakeCharacter(&text);
+    if (!IsCaseIgnorable(character)) return HasCase(character);
+  }
+  return false;
 }
 
 }  // namespace
@@ -25,12 +46,18 @@ bool IsBlankQuery(std::string_view text) {
   return true;
 }
 
-std::string LoggedFormOf(std::string_view text) {
+std::string LoggedFormOf(std::string_view typed) {
+  const std::string composed = InNfc(std::string(typed));
+  std::string_view text = composed;
   std::string lower;
   lower.reserve(text.size());
-  bool follows_space = false;
+  bool follows_space = false, follows_case = false;
   while (!text.empty()) {
-    const char32_t character = storage::TakeCharacter(&text);
+    constexpr char32_t kCapitalSigma = U'\u03a3', kFinalSigma = U'\u03c2';
+    char32_t character = storage::TakeCharacter(&text);
+    if (character == kCapitalSigma && follows_case && !BeginsWithCase(text))
+      character = kFinalSigma;
+    if (!IsCaseIgnorable(character)) follows_case = HasCase(character);
     if (IsSpaceCharacter(character)) {
       follows_space = !lower.empty();
       continue;
@@ -41,7 +68,7 @@ std::string LoggedFormOf(std::string_view text) {
         utf8proc_tolower(static_cast<utf8proc_int32_t>(character)), bytes.data());
     lower.append(bytes.data(), bytes.data() + size);
   }
-  return lower;
+  return InNfc(std::move(lower));
 }
 
 void QueryDebouncer::Note(VisitorQuery query, TimePoint now) {

@@ -34,8 +34,8 @@ struct SettledQuery {
   bool is_repeat;  // its visitor has been counted for it within the minute
 };
 
-// Trimmed, in lower case, and with one space between words. `text` is valid UTF-8.
-std::string LoggedFormOf(std::string_view text);
+// Trimmed, in lower case and NFC, and with one space between words. `typed` is valid UTF-8.
+std::string LoggedFormOf(std::string_view typed);
 // Whether that is empty.
 bool IsBlankQuery(std::string_view text);
 

@@ -45,6 +45,19 @@ TEST_CASE("Queries that differ only in the number and kind of their spaces are l
     CHECK(LoggedFormOf(text) == "desk lamp");
 }
 
+TEST_CASE("Queries that differ only in case and in the composition of accents are logged as one") {
+  for (const char* text : {"caf\u00e9", "cafe\u0301", "CAFE\u0301"})
+    CHECK(LoggedFormOf(text) == "caf\u00e9");
+  CHECK(LoggedFormOf("J\u030c") == "\u01f0");  // only the small letter has a composed form
+  CHECK(LoggedFormOf("I\u0307") == LoggedFormOf("\u0130"));
+  for (const auto& [capitals, small] : {std::pair{"ΟΔΟΣ", "οδος"},
+                                        {"ΣΟΦΟΣ ΟΔΟΣ 5", "σοφος οδος 5"},
+                                        {"ΟΣΑ", "οσα"},
+                                        {"Α Σ", "α σ"},
+                                        {"ΟΣ'Α", "οσ'α"}})
+    CHECK(LoggedFormOf(capitals) == small);
+}
+
 TEST_CASE_METHOD(Typing, "A cleared box keeps its query, but an erased one leaves no letter") {
   for (const char* text : {"", "tv", " "}) Type(text);
   for (const char* text : {"tv", "t", ""}) Type(text, 2);
