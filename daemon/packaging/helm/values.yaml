@@ -16,6 +16,7 @@ search:
     type: ClusterIP
     port: 8000
     externalTrafficPolicy: ""
+    sessionAffinity: ""
     annotations: {}
 
 image:
@@ -57,6 +58,8 @@ service:
   # For a NodePort or LoadBalancer. `Local` keeps the visitors' addresses, which rate limits and
   # clicks need.
   externalTrafficPolicy: ""
+  # `ClientIP` sends all searches of a visitor to one node, which a query log needs.
+  sessionAffinity: ""
   annotations: {}
 
 # How long a stopping node keeps serving, so that Services can stop sending it requests.

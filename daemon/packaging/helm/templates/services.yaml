@@ -22,6 +22,9 @@ spec:
   {{- with $group.service.externalTrafficPolicy }}
   externalTrafficPolicy: {{ . }}
   {{- end }}
+  {{- with $group.service.sessionAffinity }}
+  sessionAffinity: {{ . }}
+  {{- end }}
   selector:
     {{- include "trifecta.selector" $ | nindent 4 }}
     app.kubernetes.io/component: {{ $group.component }}
