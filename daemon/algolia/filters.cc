@@ -228,7 +228,8 @@ Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {
   return kept;
 }
 
-// Algolia sorts by the score before the weight, so the factors are as far apart as they can be.
+// Algolia sorts by the score before the weight, so the greatest score gets the greatest factor. The
+// exponents are proportional to the scores, so that products of factors order like sums of scores.
 std::vector<storage::Clause> BoostsOf(const net::JsonValue& list) {
   if (list.string().starts_with('[')) {
     const Result<net::JsonValue> parsed = net::ParseJson(list.string());
@@ -241,16 +242,15 @@ std::vector<storage::Clause> BoostsOf(const net::JsonValue& list) {
     for (const net::JsonValue& one : any.array()) AddScoredTag(one.string(), &tags);
   }
   while (tags.size() > storage::kBoostsMax) tags.erase(std::prev(tags.end()));
-  std::set<int64_t> scores;
-  for (const auto& [score, tag] : tags) scores.insert(score);
-  scores.erase(-1);
   std::vector<storage::Clause> boosts;
   boosts.reserve(tags.size());
   for (const auto& [score, tag] : tags) {
-    const auto rank = static_cast<double>(std::distance(scores.begin(), scores.upper_bound(score)));
+    const int64_t greatest = tags.begin()->first;
+    double exponent = static_cast<double>(score) / static_cast<double>(greatest);
+    // Of two scores only the order matters, so even close ones can be far apart.
+    if (score < greatest && tags.size() - tags.count(-1) == 2) exponent = 0.5;
     boosts.push_back(storage::Clause::Boost(
-        tag, score < 0 ? storage::kBoostMin
-                       : std::pow(storage::kBoostMax, rank / static_cast<double>(scores.size()))));
+        tag, score < 0 ? storage::kBoostMin : std::pow(storage::kBoostMax, exponent)));
   }
   return boosts;
 }
