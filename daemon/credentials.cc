@@ -83,6 +83,12 @@ std::optional<TokenLists> ReadTokenLists(const Config& config, Logger* log) {
     log->Warning(StrCat("scoped_token_file: ", warning));
   }
   lists.scoped = std::move(*scoped);
+  Result<net::RevokedKeys> revoked = ReadRevokedKeys(config.revoked_key_file);
+  if (!revoked.ok()) {
+    log->Error(StrCat("revoked_key_file: ", revoked.status().message()));
+    return std::nullopt;
+  }
+  lists.revoked_keys = std::move(*revoked);
   return lists;
 }
 

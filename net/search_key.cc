@@ -7,6 +7,7 @@
 #include <variant>
 
 #include "net/json.h"
+#include "net/secret_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -23,6 +24,14 @@ std::optional<JsonValue> DecodeKeyPart(std::string_view part) {
   Result<JsonValue> json = ParseJson(*text);
   if (!json.ok() || !HoldsOneOf<JsonValue::Object>(*json)) return std::nullopt;
   return std::move(*json);
+}
+
+// Nothing unless `key` has the form of a key that is signed with HS256.
+std::optional<std::string> SignatureOfKey(std::string_view key) {
+  constexpr size_t kSignatureBytes = 32;
+  if (!HasFormOfSearchKey(key)) return std::nullopt;
+  const std::optional<std::string> code = DecodeBase64Url(key.substr(key.rfind('.') + 1));
+  return code && code->size() == kSignatureBytes ? code : std::nullopt;
 }
 
 Status ReadTimeClaim(const JsonValue& claims, std::string_view name, double* seconds) {
@@ -74,7 +83,24 @@ struct SearchKeys::Verified {
   double expires = std::numeric_limits<double>::infinity();
 };
 
-SearchKeys::SearchKeys(std::span<const std::string> secrets) {
+Result<RevokedKeys> ParseRevokedKeys(std::string_view bytes) {
+  RevokedKeys revoked;
+  const std::vector<std::string> lines = AsciiLines(bytes);
+  for (size_t i = 0; i < lines.size(); ++i) {
+    if (lines[i].empty() || lines[i].starts_with('#')) continue;
+    std::optional<std::string> signature = SignatureOfKey(lines[i]);
+    if (!signature || !HasFormOfSecret(lines[i])) {
+      return InvalidArgument(
+          StrCat("line ", i + 1,
+                 " is not a search key; put one whole key on each line, or # before a comment"));
+    }
+    revoked.insert(std::move(*signature));
+  }
+  return revoked;
+}
+
+SearchKeys::SearchKeys(std::span<const std::string> secrets, RevokedKeys revoked)
+    : revoked_(std::move(revoked)) {
   for (const std::string& secret : secrets) secrets_.emplace_back(secret);
 }
 
@@ -93,6 +119,7 @@ std::string SearchKeys::Sign(std::optional<uint64_t> expires, const SearchScope&
     list("collection", scope.collections);
   }
   if (expires) json.Key("exp").Number(*expires);
+  if (!scope.id.empty()) json.Key("jti").String(scope.id);
   list("tags", scope.tags);
   const std::string claims = json.EndObject().Take();
   const std::string message =
@@ -130,12 +157,13 @@ Result<std::shared_ptr<const SearchKeys::Verified>> SearchKeys::Decode(std::stri
   if (!HasFormOfSearchKey(key)) return InvalidArgument("it is not a JSON Web Token");
   // The signature comes first, so that no JSON of an unauthenticated client is parsed.
   const std::string_view message = key.substr(0, key.rfind('.'));
-  const std::optional<std::string> code = DecodeBase64Url(key.substr(message.size() + 1));
+  const std::optional<std::string> code = SignatureOfKey(key);
   const auto has_signed = [&](const HmacSha256& secret) { return secret.Verify(message, *code); };
   if (!code || std::ranges::none_of(secrets_, has_signed)) {
     return InvalidArgument(
         "its signature is wrong; sign it with HS256 and a secret from this node's search_key_file");
   }
+  if (revoked_.contains(*code)) return InvalidArgument("it has been revoked; get a new one");
   const size_t dot = message.find('.');
   const std::optional<JsonValue> header = DecodeKeyPart(message.substr(0, dot));
   const std::optional<JsonValue> claims = DecodeKeyPart(message.substr(dot + 1));

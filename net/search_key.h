@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -29,13 +30,20 @@ inline constexpr size_t kSearchKeyCollectionsMax = 16;
 struct SearchScope {
   std::vector<std::string> collections;  // none: the default collection
   std::vector<std::string> tags;         // filters that always apply
+  std::string id{};                      // the claim jti, which makes otherwise equal keys differ
 };
+
+// The signatures of keys that are no longer valid. A signature has no other spelling.
+using RevokedKeys = std::set<std::string>;
+
+// A key on each line, except for blank lines and those that begin with #. Errors quote nothing.
+Result<RevokedKeys> ParseRevokedKeys(std::string_view bytes);
 
 // Thread-safe.
 class SearchKeys {
  public:
   // There is at least one secret. All of them verify, and the first signs.
-  explicit SearchKeys(std::span<const std::string> secrets);
+  explicit SearchKeys(std::span<const std::string> secrets, RevokedKeys revoked = {});
 
   // `expires` is in seconds since 1970. The strings of `scope` are valid UTF-8.
   std::string Sign(std::optional<uint64_t> expires, const SearchScope& scope = {}) const;
@@ -43,11 +51,14 @@ class SearchKeys {
   // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
   Result<GrantPtr> Verify(std::string_view key, uint64_t now) const;
 
+  size_t revoked_count() const { return revoked_.size(); }
+
  private:
   struct Verified;
   Result<std::shared_ptr<const Verified>> Decode(std::string_view key) const;
 
   std::vector<HmacSha256> secrets_;
+  const RevokedKeys revoked_;
   // A page sends the same key with every keystroke, so recent keys are cached by their hash.
   static constexpr size_t kCachedKeys = 1024;
   mutable Mutex mutex_;

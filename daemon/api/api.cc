@@ -158,7 +158,7 @@ std::string WithOutcomeUnknown(std::string_view extra) {
 std::vector<ApiRoute> PublicRoutes() {
   std::vector<ApiRoute> routes;
   for (const auto& group :
-       {WordRoutes(), ItemRoutes(), SearchRoutes(), ClickRoutes(), AlgoliaRoutes(),
+       {WordRoutes(), ItemRoutes(), SearchRoutes(), ClickRoutes(), KeyRoutes(), AlgoliaRoutes(),
         AlgoliaWriteRoutes(), BulkRoutes(), ExportRoutes(), CollectionRoutes(), ClusterRoutes(),
         ClusterChangeRoutes(), HealthRoutes(), OpenApiRoutes(), StatusPageRoutes()}) {
     routes.insert(routes.end(), group.begin(), group.end());

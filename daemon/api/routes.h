@@ -60,6 +60,7 @@ std::vector<ApiRoute> WordRoutes();           // words.cc: one word
 std::vector<ApiRoute> ItemRoutes();           // items.cc: one item
 std::vector<ApiRoute> SearchRoutes();         // search.cc: search and count
 std::vector<ApiRoute> ClickRoutes();          // click.cc
+std::vector<ApiRoute> KeyRoutes();            // keys.cc
 std::vector<ApiRoute> AlgoliaRoutes();        // daemon/algolia/routes.cc
 std::vector<ApiRoute> AlgoliaWriteRoutes();   // daemon/algolia/write_routes.cc
 std::vector<ApiRoute> BulkRoutes();           // bulk.cc

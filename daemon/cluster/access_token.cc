@@ -85,9 +85,9 @@ bool AccessToken::Set(TokenLists lists) {
     grants_[token] = std::make_shared<net::Grant>(std::move(grant));
   const bool differ = lists_ != lists;
   lists_ = std::move(lists);
-  search_keys_ = lists_.search_secrets.empty()
-                     ? nullptr
-                     : std::make_shared<const net::SearchKeys>(lists_.search_secrets);
+  search_keys_ = lists_.search_secrets.empty() ? nullptr
+                                               : std::make_shared<const net::SearchKeys>(
+                                                     lists_.search_secrets, lists_.revoked_keys);
   required_.store(!lists_.all.empty(), std::memory_order_release);
   return differ;
 }

@@ -31,6 +31,7 @@ struct TokenLists {
   std::vector<std::string> peer;              // kPeer
   std::vector<std::string> search_secrets{};  // sign search keys, and are no tokens themselves
   ScopedTokens scoped{};
+  net::RevokedKeys revoked_keys{};
 
   bool operator==(const TokenLists&) const = default;
 };

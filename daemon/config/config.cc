@@ -275,6 +275,9 @@ const Key kKeys[] = {
     {"search_key_file", kText, "FILE", "secrets that sign search keys for web pages", true,
      [](Config* c, Text t) { return TakePath(t, true, &c->search_key_file); },
      [](const Config& c) { return c.search_key_file; }},
+    {"revoked_key_file", kText, "FILE", "search keys that are no longer accepted", true,
+     [](Config* c, Text t) { return TakePath(t, true, &c->revoked_key_file); },
+     [](const Config& c) { return c.revoked_key_file; }},
     {"search_key_rate", kNumber, "N", "searches with keys per second and client; 0: any", true,
      [](Config* c, Text t) { return Take(ParseNumber(t, 0, 1'000'000), &c->search_key_rate); },
      [](const Config& c) { return StrCat(c.search_key_rate); }},
@@ -428,7 +431,8 @@ void CheckSearchRole(Effective* effective) {
 
 void CheckTokens(Effective* effective) {
   if (!effective->config.token_file.empty()) return;
-  for (const std::string_view key : {"read_token_file", "scoped_token_file", "search_key_file"}) {
+  for (const std::string_view key :
+       {"read_token_file", "scoped_token_file", "search_key_file", "revoked_key_file"}) {
     if (AnyFaulty(*effective, {"token_file", key}) || FindKey(key)->show(effective->config).empty())
       continue;
     AddError(key, "anyone can read and write unless token_file is also set", effective);

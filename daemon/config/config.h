@@ -75,6 +75,7 @@ struct Config {
   LogLevel log_level = LogLevel::kInfo;
   LogFormat log_format = LogFormat::kAuto;
   std::string token_file, read_token_file, scoped_token_file, peer_token_file, search_key_file;
+  std::string revoked_key_file;
   unsigned search_key_rate = 0;              // per second and client; 0: no limit
   Duration search_key_budget{1'000};         // work per request; 0: no limit
   std::vector<std::string> trusted_proxies;  // valid for net::ParseIpNetworks

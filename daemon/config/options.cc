@@ -206,6 +206,8 @@ void CheckTokenFiles(Effective* effective) {
   } else if (const auto warning = WarningAboutSecret(config.scoped_token_file); !warning.empty()) {
     effective->warnings.push_back(StrCat("scoped_token_file: ", warning));
   }
+  if (const auto revoked = ReadRevokedKeys(config.revoked_key_file); !revoked.ok())
+    AddError("revoked_key_file", revoked.status().message(), effective);
 }
 
 void CheckTlsFiles(Effective* effective) {
@@ -225,7 +227,7 @@ void CheckServiceAccess(Effective* effective) {
   if (geteuid() != 0) return;
   for (const std::string_view key :
        {"token_file", "read_token_file", "scoped_token_file", "peer_token_file", "search_key_file",
-        "tls_cert_file", "tls_key_file", "tls_ca_file"}) {
+        "revoked_key_file", "tls_cert_file", "tls_key_file", "tls_ca_file"}) {
     const std::string warning =
         WarningAboutReader(FindKey(key)->show(effective->config), "trifecta");
     if (!warning.empty()) effective->warnings.push_back(StrCat(key, ": ", warning));

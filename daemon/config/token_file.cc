@@ -12,6 +12,7 @@
 
 #include "daemon/config/kubernetes.h"
 #include "net/secret_file.h"
+#include "storage/base/small_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon {
@@ -52,6 +53,16 @@ Result<TokenFile> ReadTokenFile(const std::string& path) {
   Result<std::vector<std::string>> tokens = net::ReadSecretLines(path, "token");
   if (!tokens.ok()) return tokens.status();
   return TokenFile{std::move(*tokens), WarningAboutSecret(path)};
+}
+
+Result<net::RevokedKeys> ReadRevokedKeys(const std::string& path) {
+  constexpr size_t kRevokedFileBytesMax = size_t{8} << 20;
+  if (path.empty()) return net::RevokedKeys();
+  const Result<std::string> bytes = ReadSmallFile(path, kRevokedFileBytesMax);
+  if (!bytes.ok()) return bytes.status();
+  Result<net::RevokedKeys> keys = net::ParseRevokedKeys(*bytes);
+  if (!keys.ok()) return keys.status().WithContext(path);
+  return keys;
 }
 
 }  // namespace trifecta::daemon

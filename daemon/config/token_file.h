@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "net/search_key.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {
@@ -28,5 +29,8 @@ std::string WarningAboutReader(const std::string& path, const char* user);
 // client can send would lock everybody out. An empty path gives no token. A file that users beside
 // the daemon's own and root may read or change is worth a warning.
 Result<TokenFile> ReadTokenFile(const std::string& path);
+
+// The file that `revoked_key_file` names, which may be empty. An empty path gives no key.
+Result<net::RevokedKeys> ReadRevokedKeys(const std::string& path);
 
 }  // namespace trifecta::daemon

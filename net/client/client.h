@@ -275,6 +275,9 @@ class Client {
   Result<Scope> CreateGeneration(std::string_view name);
   Status Publish(const Scope& scope, std::chrono::milliseconds patience,
                  std::function<void()> on_retry = {});
+  // A search key that a node signs. `ttl` is in seconds; 0: it never expires.
+  Result<std::string> CreateKey(std::string_view name, const std::vector<std::string>& tags,
+                                uint64_t ttl);
 
   // The documents as the node sent them, JSON of one line.
   Result<std::string> Cluster();

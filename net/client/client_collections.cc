@@ -114,4 +114,23 @@ Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience,
       .status();
 }
 
+Result<std::string> Client::CreateKey(std::string_view name, const std::vector<std::string>& tags,
+                                      uint64_t ttl) {
+  JsonWriter request;
+  request.BeginObject();
+  if (!tags.empty()) {
+    request.Key("tags").BeginArray();
+    for (const std::string& tag : tags) request.String(tag);
+    request.EndArray();
+  }
+  if (ttl != 0) request.Key("ttl").Number(ttl);
+  const std::string body = request.EndObject().Take();
+  const Result<JsonValue> json =
+      CallForJson(WithJson(MakeCall("POST", CollectionPath(name) + "/keys", {}), body), {});
+  if (!json.ok()) return json.status();
+  const std::string_view key = (*json)["key"].string();
+  if (key.empty()) return InvalidResponse(InvalidArgument("no key"));
+  return std::string(key);
+}
+
 }  // namespace trifecta::net

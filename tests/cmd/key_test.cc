@@ -67,6 +67,19 @@ TEST_CASE("key restricts the key to the collection and the tags") {
         net::SearchKeys({&secret, 1}).Sign(std::nullopt, {{"shop"}, {"a=\"1\"", "b=2"}}));
 }
 
+TEST_CASE("key without a file has a node sign the key for one collection") {
+  std::string asked;
+  test::CannedServer server([&](const test::CannedRequest& request) {
+    asked = request.target + " " + request.body;
+    return test::Answer(200, R"({"key":"a.b.c"})");
+  });
+  const ToolResult result = RunAt(server, {"-C", "shop", "key", "--tag", "a=1", "--expires", "1h"});
+  CHECK(result.status == 0);
+  CHECK(result.output == "a.b.c\n");
+  CHECK(asked == R"(/api/v1/collections/shop/keys {"tags":["a=1"],"ttl":3600})");
+  CHECK(Mentions(RunAt(server, {"-C", "a,b", "key"}).error, "--key-file is required"));
+}
+
 TEST_CASE("key prints no key if the file or the lifetime is unusable") {
   for (const auto& [result, cause] :
        {std::pair{RunTool({"key"}), "--key-file is required"},

@@ -58,6 +58,31 @@ TEST_CASE("a token for reading that may do more is warned of, and not shown") {
   }
 }
 
+TEST_CASE("a reload revokes the listed keys, and a list with a bad line changes nothing") {
+  const test::TempDir folder;
+  Config config;
+  config.token_file = config.search_key_file = folder.File("secret");
+  config.revoked_key_file = folder.File("revoked");
+  std::ofstream(config.token_file) << "secret";
+  std::ofstream(config.revoked_key_file) << "";
+  Heard log;
+  Credentials credentials(&log);
+  REQUIRE(credentials.Read(config));
+  const std::string key = credentials.token().search_keys()->Sign(std::nullopt);
+  const auto works = [&] { return credentials.token().search_keys()->Verify(key, 0).ok(); };
+  CHECK(works());
+  std::vector<std::string> changed;
+  std::ofstream(config.revoked_key_file) << "# leaked\r\n\r\n  " << key << "\r\n";
+  CHECK(credentials.ReadAgain(config, &changed));
+  CHECK_FALSE(works());
+  for (const std::string& line : {key.substr(0, key.size() - 4), "Bearer " + key}) {
+    std::ofstream(config.revoked_key_file) << "\n" << line;
+    CHECK_FALSE(credentials.ReadAgain(config, &changed));
+    CHECK_THAT(log.lines.back(), Catch::Contains("line 2 is not a search key"));
+    CHECK_FALSE(works());
+  }
+}
+
 TEST_CASE("a certificate that expires is warned of once a day, and told of when it has") {
   const test::TempDir folder;
   const test::CertificateAuthority ca(folder.path(), "ca");

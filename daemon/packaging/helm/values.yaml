@@ -33,8 +33,8 @@ config: {}
 
 auth:
   enabled: true
-  # A Secret with the key `token`, and optionally `read-token`, `peer-token`, `search-key` and
-  # `scoped-tokens`. Without it, the chart generates a Secret with all five.
+  # A Secret with the key `token`, and optionally `read-token`, `peer-token`, `search-key`,
+  # `scoped-tokens` and `revoked-keys`. Without it, the chart generates a Secret with all six.
   existingSecret: ""
 
 tls:

@@ -20,6 +20,7 @@ use_optional_secrets() {
   [ ! -e $auth/scoped-tokens ] || export TRIFECTAD_SCOPED_TOKEN_FILE=$auth/scoped-tokens
   [ ! -e $auth/peer-token ] || export TRIFECTAD_PEER_TOKEN_FILE=$auth/peer-token
   [ ! -e $auth/search-key ] || export TRIFECTAD_SEARCH_KEY_FILE=$auth/search-key
+  [ ! -e $auth/revoked-keys ] || export TRIFECTAD_REVOKED_KEY_FILE=$auth/revoked-keys
 }
 
 # trifectad ignores a seed whose name does not exist, so pods that are scheduled far apart in time

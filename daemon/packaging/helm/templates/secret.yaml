@@ -13,5 +13,6 @@ data:
   {{- range list "token" "read-token" "peer-token" "search-key" }}
   {{ . }}: {{ get $existing . | default (randAlphaNum 48 | b64enc) | quote }}
   {{- end }}
+  revoked-keys: {{ get $existing "revoked-keys" | default (b64enc "# One search key on each line\n") | quote }}
   scoped-tokens: {{ get $existing "scoped-tokens" | default (b64enc "# TOKEN read|write PATTERN...\n") | quote }}
 {{- end }}
