@@ -79,10 +79,12 @@ bool IsForThisCluster(const ApiContext& context, const net::Request& request,
   if (named.empty()) return true;
   const net::NodeId own = ClusterOf(context);
   if (own.is_zero() || named == own.ToString()) return true;
+  const bool has_key = request.grant != nullptr && request.grant->is_search_key;
   *response = net::ProblemResponse(
       421, "other_cluster",
-      StrCat("the request is for cluster ", Shown(named), ", but this node belongs to cluster '",
-             context.cluster, "' (", own.ToString(), "); nothing was changed"));
+      StrCat("the request is for cluster ", Shown(named), ", but this node belongs to cluster ",
+             has_key ? "" : StrCat("'", context.cluster, "' "), "(", own.ToString(),
+             "); nothing was changed"));
   return false;
 }
 

@@ -62,6 +62,7 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   if (Refuses(&response, collection.status(), search.status(), options.status())) return;
   options = ForClientRead(request, *options);
   options->partial = search->partial;
+  search->format.shows_boundaries = !request.grant->is_search_key;
   search->after_is_word = IsPlainWord(context, *collection, *search, *options);
   search->budget = NewSearchBudget(context, request, 1);
   if (collection->name.empty() || collection->generation) search->may_be_logged = false;

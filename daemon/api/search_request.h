@@ -22,7 +22,8 @@ inline constexpr size_t kTagParametersMax = 32, kFacetParametersMax = 16;
 struct SearchFormat {
   size_t limit = 10;
   bool weights = false, values = false, explain = false;
-  bool paged = false;  // it says where the next page begins
+  bool paged = false;            // it says where the next page begins
+  bool shows_boundaries = true;  // of the partitions that a partial search has skipped
 };
 
 // A request, checked as far as that is possible without the type of its collection.

@@ -201,8 +201,9 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
   if (count != nullptr) AppendFacets(*count, *page.counts(), body);
   if (!result.missing.empty()) {
     body->append(R"(,"complete":false,"missing":)");
-    net::AppendJsonStrings(
-        body, std::vector<std::string_view>(result.missing.begin(), result.missing.end()));
+    // The boundaries of partitions are the beginnings of ids, whatever their tags.
+    net::AppendJsonStrings(body,
+                           format.shows_boundaries ? result.missing : std::vector<std::string>(1));
   }
   body->push_back('}');
   return Status::Ok();

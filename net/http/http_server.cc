@@ -290,7 +290,10 @@ ResponseWriter HttpServer::Impl::WriterFor(const PendingRequest& request) const 
   if (!trace.id.empty()) StrAppend(&lines, "\r\nX-Request-Id: ", trace.id);
   if (trace.staleness) StrAppend(&lines, "\r\nTrifecta-Staleness: ", trace.staleness->count());
   if (trace.wanted) {
-    StrAppend(&lines, "\r\nServer-Timing: ", ServerTiming(trace, Clock::now() - request.arrived));
+    RequestTrace shown = trace;
+    // They name the cluster's nodes.
+    if (request.head.grant != nullptr && request.head.grant->is_search_key) shown.calls.clear();
+    StrAppend(&lines, "\r\nServer-Timing: ", ServerTiming(shown, Clock::now() - request.arrived));
   }
   return {request.head, std::move(lines)};
 }

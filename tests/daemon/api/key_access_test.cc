@@ -64,6 +64,14 @@ TEST_CASE("A search key is refused on every other route that needs a token") {
   CHECK(api.Words() == "trial");
 }
 
+TEST_CASE("A partial search tells a token where it has skipped entries, but not a search key") {
+  KeyedApi api;
+  api.store.FailReads({StatusCode::kDataDamaged, "base-7: checksum at byte 4096"});
+  CHECK(api.Search("&partial=true").body == R"({"results":[],"complete":false,"missing":[""]})");
+  CHECK(api.Call("GET", "/search?q=t&partial=true", "", {{"authorization", "Bearer full"}}).body ==
+        R"({"results":[],"complete":false,"missing":["t"]})");
+}
+
 TEST_CASE(
     "A search key allows neither paging nor more than 100 results, however they are spelled") {
   KeyedApi api;

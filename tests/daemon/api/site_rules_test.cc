@@ -3,6 +3,7 @@
 
 #include "daemon/cluster/peer_handler.h"
 #include "tests/daemon/api/api_fixture.h"
+#include "tests/support/signed_key.h"
 
 namespace trifecta::test {
 namespace {
@@ -252,6 +253,20 @@ TEST_CASE("Every answer names the cluster, and a request for another one does no
   CHECK(ProblemOf(api.Call("POST", "/api/v1/bulk", "c\n", other)) == "421 other_cluster");
   CHECK(ProblemOf(api.Call("GET", "/live", "", other)) == "421 other_cluster");
   CHECK(api.Words() == "a");
+}
+
+TEST_CASE("A request for another cluster is told this one's name, unless it has a search key") {
+  Api api;
+  MemberOf member(*net::NodeId::Parse(kOwnCluster));
+  api.context.peers = &member;
+  api.token.Set(daemon::TokenLists{{"full"}, {}, {}, {"secret"}});
+  for (const std::string& bearer : {std::string("full"), SignedKey("{}")}) {
+    const net::Response refused = api.Call(
+        "GET", "/search?q=a", "",
+        {{"trifecta-cluster", std::string(kOtherCluster)}, {"authorization", "Bearer " + bearer}});
+    CHECK(ProblemOf(refused) == "421 other_cluster");
+    CHECK((refused.body.find("'words'") != std::string::npos) == (bearer == "full"));
+  }
 }
 
 TEST_CASE("A preflight from an allowed origin is granted the headers that it requests") {

@@ -36,6 +36,21 @@ TEST_CASE("an answer has the id of its request, given or made, refusals too") {
   CHECK(IsRequestId(IdOfAnswer(client.Read())));
 }
 
+TEST_CASE("the timing of a request with a search key names no other node") {
+  const bool has_key = GENERATE(false, true);
+  Route route = NewRoute("GET", "/timed", Lane::kClient, [](const Request& request, Response&) {
+    request.trace->wanted = true;
+    request.trace->Add({"node-7:8000", {}, "ok"});
+  });
+  route.admit = [has_key](HttpHead& head, Response&) {
+    head.grant = std::make_shared<Grant>(Grant{.is_search_key = has_key});
+    return true;
+  };
+  RunningServer server(QuietOptions(), {route});
+  const std::string timing = Ask(&server, "/timed").headers.at("server-timing");
+  CHECK((timing.find("node-7") == std::string::npos) == has_key);
+}
+
 TEST_CASE("whoever is told of an answer hears whose it was and how long it waited") {
   struct Told {
     std::string id, path, query, remote;
