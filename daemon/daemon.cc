@@ -50,6 +50,7 @@ net::HttpServerOptions ServerOptions(const Config& config, const DaemonParts& pa
   options.stream = {config.max_streams, 0};
   options.connections_max = std::min<size_t>(config.max_connections, parts.connections_max);
   options.buffer_bytes_max = config.budget.connection_buffer_bytes;
+  options.memory = context.memory;
   options.handshakes_max = config.budget.handshakes;
   options.request_deadline = config.request_timeout;
   options.idle_timeout = config.idle_timeout;
@@ -79,6 +80,7 @@ Daemon::Daemon(Config config, DaemonParts parts)
   context_.visitors = &visitors_;
   context_.query_log = &query_log_;
   context_.bulk_window = &bulk_window_;
+  context_.memory = &memory_;
   context_.readiness = &readiness_;
   context_.metrics = &metrics_;
   context_.slow_log = &slow_log_;

@@ -45,6 +45,7 @@
 #include "daemon/signals.h"
 #include "net/http/http_server.h"
 #include "net/protocol_version.h"
+#include "storage/base/memory_pool.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::daemon {
@@ -146,6 +147,7 @@ class Daemon {
   SlowLog slow_log_;
   InFlight in_flight_;
   VisitorLimits visitors_{SystemClock(), log_};
+  MemoryPool memory_{config_.budget.request_bytes};
   BulkWindow bulk_window_{config_.budget.window_words};
   replication::ClusterTime time_{SystemClock()};
   std::optional<TimeFile> time_file_;  // once the data directory is open

@@ -11,6 +11,9 @@
 namespace trifecta::daemon::algolia {
 namespace {
 
+// Beside matching and the written bytes.
+constexpr size_t kStringSteps = 16, kTagSteps = 4;
+
 // In scripts without spaces, each letter counts as a word.
 void SplitSnippetWords(std::string_view text, std::vector<std::string_view>* words) {
   const auto is_space = [text](size_t at) { return static_cast<uint8_t>(text[at]) <= ' '; };
@@ -28,18 +31,37 @@ void SplitSnippetWords(std::string_view text, std::vector<std::string_view>* wor
   }
 }
 
+// An upper bound.
+size_t EscapedSizeOf(std::string_view tag) {
+  constexpr size_t kEscapeBytes = 5;
+  const auto is_escaped = [](uint8_t byte) { return byte < ' ' || byte == '"' || byte == '\\'; };
+  return tag.size() + kEscapeBytes * std::ranges::count_if(tag, is_escaped);
+}
+
 }  // namespace
 
-Highlighter::Highlighter(const Query& query, const storage::TermQuery& terms)
+Highlighter::Highlighter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter)
     : query_(query),
+      meter_(*meter),
       is_html_(query.pre_tag.find('<') != std::string::npos ||
                query.post_tag.find('<') != std::string::npos),
+      tag_bytes_(EscapedSizeOf(query.pre_tag) + EscapedSizeOf(query.post_tag)),
       matcher_(terms.parsed.get(), terms.typos.allowed) {}
 
 void Highlighter::Append(std::string_view text, size_t words, std::string* json) {
   const Pieces pieces = matcher_.Mark(text);
   const bool is_snippet = words != Attributes::kWhole;
   const std::string_view shown = is_snippet ? SnippetOf(text, pieces, words) : text;
+  // The tags can make it hundreds of times as long as the text, so they are charged beforehand.
+  const auto is_shown = [shown](std::string_view piece) {
+    return piece.end() > shown.begin() && piece.begin() < shown.end();
+  };
+  const size_t tags = std::ranges::count_if(pieces, is_shown) / 2;
+  if (!meter_.Spend(kStringSteps + kTagSteps * tags + matcher_.TakeSteps(),
+                    json->size() + tags * tag_bytes_)) {
+    json->append("{}");
+    return;
+  }
   marked_.clear();
   if (shown.begin() != text.begin()) marked_.append(query_.ellipsis);
   AppendMarked(pieces, shown);

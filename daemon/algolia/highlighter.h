@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "daemon/algolia/request.h"
+#include "daemon/api/search_response.h"
 #include "storage/search/item_matcher.h"
 #include "storage/search/search_plan.h"
 
@@ -16,17 +17,17 @@ namespace trifecta::daemon::algolia {
 // One thread. It reuses its memory from string to string.
 class Highlighter {
  public:
-  // Both arguments outlive it.
-  Highlighter(const Query& query, const storage::TermQuery& terms);
+  // The arguments outlive it.
+  Highlighter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter);
 
   // Precedes the strings of an entry. If that matches without typos, none are marked: "drill" then
   // leaves "grill" in its description alone.
   void BeginEntry(const ItemView& item, const storage::Grading* grading) {
     matcher_.MarkLike(item, grading);
   }
-  size_t TakeSteps() { return matcher_.TakeSteps(); }
 
-  // Appends {"value":...}: a highlight for Attributes::kWhole, and otherwise a snippet.
+  // Appends {"value":...}: a highlight for Attributes::kWhole, and otherwise a snippet. If the
+  // meter refuses it, the object is empty, and the caller's next check fails.
   void Append(std::string_view text, size_t words, std::string* json);
   // Only the value of a highlight. Valid until the next call.
   std::string_view Mark(std::string_view text);
@@ -40,7 +41,9 @@ class Highlighter {
   void AppendMarked(Pieces pieces, std::string_view shown);
 
   const Query& query_;
+  ResponseMeter& meter_;
   const bool is_html_;
+  const size_t tag_bytes_;  // of both tags, in JSON
   storage::ItemMatcher matcher_;
   std::string marked_;
   std::vector<std::string_view> words_;

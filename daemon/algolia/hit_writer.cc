@@ -21,12 +21,14 @@ std::string OpenGeoloc(const Location& location) {
 
 }  // namespace
 
-HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, std::string* json)
+HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
+                     std::string* json)
     : has_whole_records_(query.has_whole_records),
       has_ranking_info_(query.has_ranking_info),
+      has_relevance_(terms.parsed->relevance() != nullptr),
       clauses_(terms.parsed->clauses()),
       json_(*json),
-      highlighter_(query, terms),
+      highlighter_(query, terms, meter),
       retrieved_(&query.retrieved, nullptr, json),
       highlighted_(&query.highlighted, &highlighter_, json),
       snippeted_(&query.snippeted, &highlighter_, json) {}
@@ -46,21 +48,27 @@ void HitWriter::Append(const ItemView& item, uint64_t weight, const storage::Gra
   highlighter_.BeginEntry(item, grading);
   AppendMarkedMembers(R"("_highlightResult")", &highlighted_);
   AppendMarkedMembers(R"("_snippetResult")", &snippeted_);
-  if (has_ranking_info_) AppendRankingInfo(item, is_pinned);
+  if (has_ranking_info_) AppendRankingInfo(item, weight, grading, is_pinned);
   json_.back() = '}';
 }
 
-void HitWriter::AppendRankingInfo(const ItemView& item, bool is_pinned) {
+void HitWriter::AppendRankingInfo(const ItemView& item, uint64_t weight,
+                                  const storage::Grading* grading, bool is_pinned) {
   const std::optional<Location> location = item.location();
   const std::optional<uint64_t> meters = clauses_.MetersTo(item);
   if (!meters && !is_pinned) return;
-  StrAppend(&json_, R"("_rankingInfo":{)", is_pinned ? R"("promoted":true,)" : "");
+  unsigned typos = 0;
+  if (grading != nullptr && grading->tier != storage::SortKey::kNoMatch)
+    typos = has_relevance_ ? grading->typos : grading->tier;
+  // Typed clients require these five, as integers of 32 bits.
+  StrAppend(&json_, R"("_rankingInfo":{"nbTypos":)", typos,
+            R"(,"firstMatchedWord":0,"nbExactWords":0,"userScore":)",
+            std::min<uint64_t>(weight, INT32_MAX), R"(,"geoDistance":)", meters.value_or(0));
   if (location && meters) {
-    StrAppend(&json_, R"("geoDistance":)", *meters, R"(,"matchedGeoLocation":)",
-              OpenGeoloc(*location), R"(,"distance":)", *meters, "},");
+    StrAppend(&json_, R"(,"matchedGeoLocation":)", OpenGeoloc(*location), R"(,"distance":)",
+              *meters, '}');
   }
-  json_.back() = '}';
-  json_.push_back(',');
+  json_.append(is_pinned ? R"(,"promoted":true},)" : "},");
 }
 
 void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinned) {

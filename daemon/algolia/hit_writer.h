@@ -16,15 +16,14 @@ namespace trifecta::daemon::algolia {
 class HitWriter {
  public:
   // The arguments outlive it.
-  HitWriter(const Query& query, const storage::TermQuery& terms, std::string* json);
+  HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
+            std::string* json);
   HitWriter(const HitWriter&) = delete;
   HitWriter& operator=(const HitWriter&) = delete;
 
   // A word has no grading.
   void Append(const ItemView& item, uint64_t weight, const storage::Grading* grading,
               bool is_pinned);
-  // The work of highlighting since the last call, in the steps of Deadline.
-  size_t TakeSteps() { return highlighter_.TakeSteps(); }
 
  private:
   struct Member {
@@ -34,10 +33,11 @@ class HitWriter {
 
   // Sets `members_`.
   void ListMembers(const ItemView& item, uint64_t weight, bool is_pinned);
-  void AppendRankingInfo(const ItemView& item, bool is_pinned);
+  void AppendRankingInfo(const ItemView& item, uint64_t weight, const storage::Grading* grading,
+                         bool is_pinned);
   void AppendMarkedMembers(std::string_view quoted_name, Projection* projection);
 
-  const bool has_whole_records_, has_ranking_info_;
+  const bool has_whole_records_, has_ranking_info_, has_relevance_;
   const storage::Clauses& clauses_;
   std::string& json_;
   Highlighter highlighter_;

@@ -82,11 +82,11 @@ void AppendTotals(const Query& query, const storage::SearchPlan& plan, const sto
 }
 
 Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
-                       std::chrono::milliseconds took, std::string* body) {
+                       std::chrono::milliseconds took, ResponseMeter* meter, std::string* body) {
   const auto parsed = storage::ItemQuery::Parse(query.facet_query);
   if (!parsed.ok()) return parsed.status();
   const storage::TermQuery terms{*parsed};
-  Highlighter highlighter(query, terms);
+  Highlighter highlighter(query, terms, meter);
   body->append(R"({"facetHits":[)");
   for (const storage::TagCount& tag : counts.WithPrefix(PrefixOfFacet(query.facet))) {
     if (body->back() != '[') body->push_back(',');
@@ -96,7 +96,7 @@ Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
   }
   AppendFacetsExhaustive(counts, &body->append("]"));
   StrAppend(body, R"(,"processingTimeMS":)", took.count(), '}');
-  return Status::Ok();
+  return meter->Finish(body->size());
 }
 
 }  // namespace
@@ -104,7 +104,9 @@ Status AppendFacetHits(const Query& query, const storage::TagCounts& counts,
 Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
                     std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
                     std::string* body) {
-  if (query.is_facet_search) return AppendFacetHits(query, *result.page.counts(), took, body);
+  ResponseMeter meter(result);
+  if (query.is_facet_search)
+    return AppendFacetHits(query, *result.page.counts(), took, &meter, body);
   storage::Page shown;
   if (!query.hidden_words.empty()) shown = WithoutHiddenWords(query, result.page);
   const storage::Page& page = query.hidden_words.empty() ? result.page : shown;
@@ -118,8 +120,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
 
   const Result<storage::TermQuery> terms = TermsToHighlight(result.plan);
   if (!terms.ok()) return terms.status();
-  HitWriter hits(query, *terms, body);
-  storage::Deadline deadline(result.plan.deadline);
+  HitWriter hits(query, *terms, &meter, body);
   body->append(R"({"hits":[)");
   for (size_t i = begin; i < end; ++i) {
     const WordState& state = page.state(i);
@@ -127,8 +128,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
     const size_t before = body->size();
     hits.Append({TextOf(page.word(i)), state.value.bytes()}, CurrentWeight(state, now),
                 page.is_graded(i) ? &page.grading(i) : nullptr, i < result.pinned());
-    if (!deadline.Spend(hits.TakeSteps() + state.value.size()))
-      return storage::Deadline::Exceeded();
+    if (!meter.Spend(state.value.size(), body->size())) return storage::Deadline::Exceeded();
     if ((*hit_bytes += body->size() - before) > kHitBytesMax) {
       return InvalidArgument(
           StrCat("the response would exceed ", kHitBytesMax >> 20,
@@ -142,7 +142,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
   net::AppendJsonString(&body->append(R"(,"query":)"), query.text);
   if (query.is_range()) StrAppend(body, R"(,"offset":)", begin, R"(,"length":)", query.hit_count());
   body->push_back('}');
-  return Status::Ok();
+  return meter.Finish(body->size());
 }
 
 void RewriteError(std::string_view path, net::Response* error) {

@@ -19,7 +19,7 @@ inline constexpr size_t kHitBytesMax = size_t{32} << 20;
 
 // Appends the result of `query.search`. `now` is in milliseconds since 1970. The searches of a
 // request add to one `hit_bytes`, and fail with kInvalidArgument once it exceeds kHitBytesMax.
-// kTimeout if highlighting outlasts the plan's deadline.
+// kTimeout if the plan's deadline or budget ends first.
 Status AppendResult(const Query& query, const SearchResult& result, uint64_t now,
                     std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
                     std::string* body);

@@ -107,13 +107,16 @@ class Batch : public std::enable_shared_from_this<Batch> {
   }
 
   net::Response Join() {
-    net::Response response;
-    response.body = std::move(outcomes_.front().json);
-    for (size_t i = 0; i < outcomes_.size(); ++i) {
-      if (!outcomes_[i].status.ok())
-        return SearchProblem(context_, queries_[i], outcomes_[i].status);
-      if (i > 0) response.body.append(",").append(outcomes_[i].json);
+    std::vector<Outcome> outcomes = std::move(outcomes_);  // freed before the response is copied
+    size_t bytes = 1;
+    for (size_t i = 0; i < outcomes.size(); ++i) {
+      if (!outcomes[i].status.ok()) return SearchProblem(context_, queries_[i], outcomes[i].status);
+      bytes += outcomes[i].json.size() + 1;
     }
+    net::Response response;
+    response.body = std::move(outcomes.front().json);
+    if (is_list_) response.body.reserve(bytes);
+    for (size_t i = 1; i < outcomes.size(); ++i) response.body.append(",").append(outcomes[i].json);
     if (is_list_) response.body.append("]}");
     return response;
   }

@@ -47,6 +47,7 @@ struct ApiContext {
   VisitorLimits* visitors = nullptr;
   QueryLog* query_log = nullptr;
   BulkWindow* bulk_window = nullptr;
+  MemoryPool* memory = nullptr;        // may be null; handlers use it through Request::memory
   const SlowLog* slow_log = nullptr;   // may be null
   const AccessToken* token = nullptr;  // may be null: no token
   Logger* logger = NullLogger();

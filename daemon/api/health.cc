@@ -96,6 +96,9 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
     node.limited_clicks = context.visitors->limited_clicks();
     node.costly_requests = context.visitors->costly_requests();
   }
+  if (context.memory != nullptr) node.memory = context.memory->stats();
+  if (const auto keys = context.token == nullptr ? nullptr : context.token->search_keys())
+    node.revoked_keys = keys->revoked_count();
   if (context.server != nullptr) node.lanes = context.server->Lanes();
   if (context.slow_log != nullptr) node.slow = context.slow_log->counts();
   if (!context.data_dir.empty()) {

@@ -145,6 +145,14 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
   AppendCounter(to, "trifecta_search_budget_exceeded_total",
                 "Requests with search keys that were refused for needing too much work.",
                 Number(stats.costly_requests));
+  AppendGauge(to, "trifecta_revoked_keys", "Search keys that this node refuses as revoked.",
+              Number(stats.revoked_keys));
+  AppendGauge(to, "trifecta_request_memory_bytes",
+              "Memory that is charged to large requests and their responses.",
+              Number(stats.memory.bytes));
+  AppendCounter(to, "trifecta_request_memory_refused_total",
+                "Large requests that were refused because others held the memory for them.",
+                Number(stats.memory.refusals));
   AppendCounter(to, "trifecta_expiry_swept_total",
                 "Expired entries that this node found and had deleted.",
                 Number(stats.expiry_swept));

@@ -180,8 +180,13 @@ Result<BodyCoding> BodyCodingOf(const net::Request& request) {
 
 Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding coding,
                                        std::string* room, size_t bytes_max) {
+  constexpr size_t kBodyCopies = 4;  // the text, and what a handler makes of it
   const auto whole = coding == BodyCoding::kNone ? request.body->Whole() : std::nullopt;
-  if (whole && whole->size() <= bytes_max) return *whole;
+  if (whole && whole->size() <= bytes_max) {
+    if (whole->size() > net::kBufferedBodyBytes)
+      TRIFECTA_RETURN_IF_ERROR(request.Reserve(kBodyCopies * whole->size()));
+    return *whole;
+  }
 
   // Not an optional one: GCC 12 would set its 32 KiB to zero for every body, compressed or not.
   std::unique_ptr<DecompressingReader> plain;
@@ -196,6 +201,7 @@ Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding c
     const Result<size_t> read = body->Read(piece);
     if (!read.ok()) return read.status();
     if (*read == 0) return std::string_view(*room);
+    TRIFECTA_RETURN_IF_ERROR(request.Reserve(kBodyCopies * *read));
     room->append(piece, *read);
     if (room->size() > bytes_max) {
       return Status(StatusCode::kTooLarge, StrCat("the request body exceeds ", bytes_max,

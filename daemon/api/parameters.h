@@ -70,8 +70,8 @@ std::string MediaTypeParameter(std::string_view header, std::string_view name);
 // How the request's body is compressed; kInvalidArgument for a coding that is not known (HTTP 415).
 Result<BodyCoding> BodyCodingOf(const net::Request& request);
 
-// The body of a request about one word, decoded. kTooLarge above 64 KiB. The view is of the
-// request, or of `room`.
+// The whole body, decoded, and charged to the request's memory. kTooLarge above `bytes_max`. The
+// view is of the request, or of `room`.
 Result<std::string_view> ReadSmallBody(const net::Request& request, BodyCoding coding,
                                        std::string* room, size_t bytes_max);
 

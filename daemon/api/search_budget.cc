@@ -13,10 +13,12 @@ std::shared_ptr<WorkBudget> NewSearchBudget(const ApiContext& context, const net
   const bool has_key = request.grant != nullptr && request.grant->is_search_key;
   const uint64_t steps =
       has_key ? context.visitors->search_budget() / WorkBudget::kStepTime : WorkBudget::kUnlimited;
-  return std::make_shared<WorkBudget>(steps, searches,
-                                      [client = request.client](WorkBudget::TimePoint now) {
-                                        return client != nullptr && client->HasLeft(now);
-                                      });
+  return std::make_shared<WorkBudget>(
+      steps, searches,
+      [client = request.client](WorkBudget::TimePoint now) {
+        return client != nullptr && client->HasLeft(now);
+      },
+      request.memory);
 }
 
 net::Response FailedSearchResponse(const ApiContext& context, const WorkBudget& budget,
@@ -25,6 +27,7 @@ net::Response FailedSearchResponse(const ApiContext& context, const WorkBudget& 
     return net::ProblemResponse(403, "search_key_forbidden", status.message());
   if (budget.is_abandoned())
     return net::ProblemResponse(net::kStatusClientGone, "client_left", "the client has left");
+  if (budget.is_out_of_memory()) return net::ResponseFor(MemoryClaim::Refusal());
   if (status.code() != StatusCode::kTimeout || !budget.is_exhausted())
     return net::ResponseFor(status);
   context.visitors->CountCostlyRequest();

@@ -1,5 +1,5 @@
 // The budget that all searches of a request share. Only that of a search key limits the work, but
-// each ends when its client leaves.
+// each ends when its client leaves, or when the node has no memory for it.
 #pragma once
 
 #include <cstddef>

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "daemon/api/current_weight.h"
@@ -64,16 +65,16 @@ std::string ExplanationJson(const storage::Explanation& explanation, const stora
 
 // Appends the texts to the open array "results", and leaves the array "items" open.
 Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, uint64_t now,
-                        std::string* body) {
+                        ResponseMeter* meter, std::string* body) {
   const auto& terms = std::get<storage::TermQuery>(result.plan.query);
   storage::ItemMatcher matcher(terms.parsed.get(), terms.typos.allowed);
-  storage::Deadline deadline(result.plan.deadline);
   const storage::Clauses& clauses = terms.parsed->clauses();
+  constexpr size_t kShownItemSteps = 100;
   std::string items;
   items.reserve(body->capacity());
   for (size_t i = 0; i < count; ++i) {
     const WordState& state = result.page.state(i);
-    if (!deadline.Spend(matcher.TakeSteps()) || !deadline.SpendOnItem(state.value.bytes()))
+    if (!meter->Spend(matcher.TakeSteps() + kShownItemSteps, body->size() + items.size()))
       return storage::Deadline::Exceeded();
     const ItemView item(TextOf(result.page.word(i)), state.value.bytes());
     if (i > 0) body->push_back(',');
@@ -144,6 +145,25 @@ std::string CompletedTagsJson(const storage::TagCounts& counts) {
 
 }  // namespace
 
+ResponseMeter::ResponseMeter(const SearchResult& result)
+    : budget_(result.plan.deadline.budget.get()), deadline_(result.plan.deadline) {
+  for (size_t i = 0; i < result.page.size(); ++i) page_bytes_ += result.page.state(i).value.size();
+}
+
+bool ResponseMeter::Spend(size_t steps, size_t bytes) {
+  constexpr size_t kBytesPerStep = 2;
+  constexpr size_t kResponseCopies = 2;  // while it is moved to a larger buffer, or behind a head
+  const size_t before = std::exchange(written_, std::max(written_, bytes));
+  return deadline_.Hold(page_bytes_ + kResponseCopies * written_) &&
+         deadline_.Spend(steps + (written_ - before) / kBytesPerStep);
+}
+
+Status ResponseMeter::Finish(size_t bytes) {
+  const bool is_refused = !Spend(0, bytes) && budget_ != nullptr &&
+                          (budget_->is_exhausted() || budget_->is_out_of_memory());
+  return is_refused ? storage::Deadline::Exceeded() : Status::Ok();
+}
+
 void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* body) {
   body->push_back('{');
   for (const storage::TagCount& tag : tags) {
@@ -158,9 +178,10 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
                          trifecta::Clock* clock, std::string* body) {
   const storage::Page& page = result.page;
   const storage::CountRequest* const count = result.plan.count.get();
+  ResponseMeter meter(result);
   if (count != nullptr && count->value_text) {
     *body = CompletedTagsJson(*page.counts());
-    return Status::Ok();
+    return meter.Finish(body->size());
   }
   const size_t shown = std::min(format.limit, page.size());
   size_t bytes = 64;
@@ -171,7 +192,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
   const uint64_t now = has_items ? clock->WallMilliseconds() : 0;
   body->append(R"({"results":[)");
   if (has_items) {
-    TRIFECTA_RETURN_IF_ERROR(AppendFoundItems(result, shown, format.explain, now, body));
+    TRIFECTA_RETURN_IF_ERROR(AppendFoundItems(result, shown, format.explain, now, &meter, body));
   } else {
     AppendWords(page, shown, body);
   }
@@ -206,7 +227,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
                            format.shows_boundaries ? result.missing : std::vector<std::string>(1));
   }
   body->push_back('}');
-  return Status::Ok();
+  return meter.Finish(body->size());
 }
 
 }  // namespace trifecta::daemon

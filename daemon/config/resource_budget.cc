@@ -39,6 +39,7 @@ ResourceBudget BudgetFor(const ResourceLimits& limits, unsigned machine_cpus) {
   budget.window_words = budget.batch_words * std::max(4u, cpus);
   // The lower bounds leave room for a few of the largest messages between nodes.
   budget.connection_buffer_bytes = share(8, 24, net::kLoopBytesMax / kMiB) * kMiB;
+  budget.request_bytes = share(8, 16, 256) * kMiB;
   budget.handshakes = share(2, 64, net::kHandshakesMax);
   budget.peer_queue_bytes = share(32, 12, 32) * kMiB;
   budget.peer_held_bytes = share(8, 40, 256) * kMiB;

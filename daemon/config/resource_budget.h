@@ -25,6 +25,7 @@ struct ResourceBudget {
   size_t batch_words;              // of a bulk load
   size_t window_words;             // in flight, of all bulk loads
   size_t connection_buffer_bytes;  // of all connections to this node
+  size_t request_bytes;            // the MemoryPool of large requests and their responses
   size_t handshakes;               // concurrent ones of TLS
   size_t peer_queue_bytes;         // waiting for one peer, per class of traffic
   size_t peer_held_bytes;          // waiting or in flight, for all peers

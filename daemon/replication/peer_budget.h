@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "storage/search/search_plan.h"
+#include "storage/search/tag_counts.h"
 
 namespace trifecta::replication {
 
@@ -16,8 +17,14 @@ inline uint64_t BudgetForPeer(const storage::SearchPlan& plan) {
   return plan.deadline.budget == nullptr ? 0 : plan.deadline.budget->Share();
 }
 
-inline void ChargeForPeer(const storage::SearchPlan& plan, uint64_t spent) {
-  if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(spent);
+// If the node has no memory for the reply's page, the search stops at its next step.
+inline void ChargeForPeer(const storage::SearchPlan& plan, uint64_t spent,
+                          const storage::Page& page) {
+  if (plan.deadline.budget == nullptr) return;
+  plan.deadline.budget->Charge(spent);
+  size_t bytes = page.counts() == nullptr ? 0 : page.counts()->bytes();
+  for (size_t i = 0; i < page.size(); ++i) bytes += page.state(i).value.size();
+  plan.deadline.budget->Hold(bytes);
 }
 
 // After kOverBudget. Ends the request's other searches too, and returns the status of this one.

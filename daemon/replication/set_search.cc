@@ -141,7 +141,7 @@ Millis SetSearch::next_due() const {
 }
 
 bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
-  ChargeForPeer(request_.plan, reply.spent);
+  ChargeForPeer(request_.plan, reply.spent, reply.page);
   is_whole_ = partitions.size() == partitions_;
   if (reply.page.size() > request_.plan.limit ||
       reply.ranks.size() != (is_whole_ ? 0 : reply.page.size()))

@@ -1,5 +1,7 @@
 #include "net/http/http.h"
 
+#include <algorithm>
+
 #include "net/json.h"
 
 namespace trifecta::net {
@@ -67,6 +69,12 @@ std::optional<std::string_view> Request::Query(std::string_view name) const {
     if (key == name) return value;
   }
   return std::nullopt;
+}
+
+Status Request::Reserve(size_t bytes) const {
+  if (memory == nullptr) return Status::Ok();
+  const auto until = std::min(deadline, std::chrono::steady_clock::now() + memory_patience);
+  return memory->Grow(bytes, until) ? Status::Ok() : MemoryClaim::Refusal();
 }
 
 Response ProblemResponse(int status, std::string_view code, std::string_view detail,

@@ -17,6 +17,7 @@
 #include "net/http/http_head.h"
 #include "net/limits.h"
 #include "net/request_trace.h"
+#include "storage/base/memory_pool.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {
@@ -56,11 +57,19 @@ struct Request {
   // the answer is given.
   RequestTrace* trace = nullptr;
   const Grant* grant = nullptr;  // HttpHead::grant
+  // Lives as long as `trace`; may be null. The server keeps the size of the response charged until
+  // it is sent, and gives the rest back.
+  MemoryClaim* memory = nullptr;
+  // How long Reserve may wait. Only streams do, since others would hold the workers of small
+  // requests.
+  std::chrono::milliseconds memory_patience{0};
 
   std::string_view Header(std::string_view name) const { return HeaderValue(headers, name); }
   // The value of a query parameter, nothing when absent. One given twice is refused before the
   // handler runs.
   std::optional<std::string_view> Query(std::string_view name) const;
+  // Charges `bytes` more to `memory`. kUnavailable if the node has no room for them.
+  Status Reserve(size_t bytes) const;
 };
 
 // Where a streamed answer goes. Write blocks while the client is slow; false when it is gone, too

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <optional>
 #include <utility>
 
 #include "net/limits.h"
@@ -159,10 +160,11 @@ void HttpAcceptor::Consider(ServerConnection* connection) {
   ParkForInput(connection);
 }
 
-void HttpAcceptor::Write(ServerConnection* connection, Clock::time_point wake_at) {
+void HttpAcceptor::Write(ServerConnection* connection, Clock::time_point wake_at, bool must_move) {
   const std::string_view rest = std::string_view(connection->output).substr(connection->sent);
   const Socket::Transfer transfer = connection->socket.Send(rest);
   if (transfer.outcome == Socket::Outcome::kEnd) return Close(connection);
+  if (must_move && transfer.count == 0) return Close(connection, true);
   connection->sent += transfer.count;
   if (transfer.count < rest.size()) return Park(connection, State::kWriting, wake_at);
   ReleaseMemory(&connection->output);
@@ -219,7 +221,7 @@ void HttpAcceptor::Admit(Socket socket, std::string remote) {
 }
 
 ServerConnection* HttpAcceptor::Add(Socket socket, std::string remote) {
-  auto connection = std::make_unique<ServerConnection>();
+  auto connection = std::make_unique<ServerConnection>(options_.memory);
   connection->socket = std::move(socket);
   connection->remote = std::move(remote);
   connection->index = connections_.size();
@@ -316,6 +318,7 @@ void HttpAcceptor::Complain(std::string_view text) {
 
 void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After after) {
   connection->after = after;
+  connection->memory.Settle(bytes.size());
   std::string_view rest = bytes;
   while (!rest.empty()) {
     const Socket::Transfer transfer = connection->socket.Send(rest);
@@ -343,6 +346,7 @@ void HttpAcceptor::Answer(ServerConnection* connection, std::string bytes, After
 }
 
 void HttpAcceptor::FinishAnswer(ServerConnection* connection) {
+  connection->memory.Settle(0);
   switch (connection->after) {
     case After::kClose:
       return Close(connection);
@@ -398,6 +402,7 @@ bool HttpAcceptor::Account(ServerConnection* connection, size_t bytes) {
 
 void HttpAcceptor::Close(ServerConnection* connection, bool reset) {
   Account(connection, 0);
+  connection->memory.Settle(0);
   EndHandshake(connection);
   {
     MutexLock lock(&connection->mutex);
@@ -442,11 +447,17 @@ void HttpAcceptor::Sweep(Clock::time_point now) {
   sweep_at_ = now + kSweepInterval;
   WatchListener(true);
   waiting_clients_.clear();
-  for (size_t i = 0; i < connections_.size(); ++i) SweepOne(connections_[i].get(), now);
+  if (loop_bytes_ > options_.bytes_max - options_.bytes_spare()) MakeMemory();
+  const uint64_t refusals = options_.memory == nullptr ? 0 : options_.memory->stats().refusals;
+  const bool is_pool_short = std::exchange(pool_refusals_, refusals) != refusals;
+  for (size_t i = 0; i < connections_.size(); ++i)
+    SweepOne(connections_[i].get(), now, is_pool_short);
 }
 
-void HttpAcceptor::SweepOne(ServerConnection* connection, Clock::time_point now) {
+void HttpAcceptor::SweepOne(ServerConnection* connection, Clock::time_point now,
+                            bool is_pool_short) {
   State state;
+  std::optional<Clock::time_point> hoards_until;
   {
     MutexLock lock(&connection->mutex);
     state = connection->state;
@@ -458,10 +469,16 @@ void HttpAcceptor::SweepOne(ServerConnection* connection, Clock::time_point now)
       Account(connection, connection->held());
     }
     const bool goes = now >= connection->wake_at || (stopping() && idle) || cut();
-    if (!goes && !connection->deferred) return;
+    if (!goes && is_pool_short && state == State::kWriting && connection->memory.charged() > 0 &&
+        now - connection->taken_at > options_.rate_window)
+      hoards_until = connection->wake_at;
+    if (!goes && !connection->deferred && !hoards_until) return;
     connection->state = State::kOwned;
     if (!goes) state = State::kOwned;
   }
+  // Epoll reports room only once a third of the socket's buffer is free, so a slow reader may have
+  // moved all the same.
+  if (hoards_until) return Write(connection, *hoards_until, true);
   if (state == State::kOwned) return BeginHandshake(connection);
   Expire(connection, state);
 }

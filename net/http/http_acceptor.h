@@ -46,6 +46,7 @@ class HttpAcceptor {
     Logger* logger;
     int64_t bytes_max = kLoopBytesMax;
     size_t handshakes_max = kHandshakesMax;
+    MemoryPool* memory = nullptr;
 
     int64_t bytes_spare() const { return bytes_max / kLoopSpareShare; }
   };
@@ -111,7 +112,8 @@ class HttpAcceptor {
   void HandleEvent(ServerConnection* connection);
   void Read(ServerConnection* connection);
   void Consider(ServerConnection* connection);
-  void Write(ServerConnection* connection, Clock::time_point wake_at);
+  // `must_move`: closes the connection if its client has made no room for more.
+  void Write(ServerConnection* connection, Clock::time_point wake_at, bool must_move = false);
   void Drop(ServerConnection* connection, Clock::time_point wake_at);
 
   void Accept();
@@ -135,7 +137,8 @@ class HttpAcceptor {
   bool Account(ServerConnection* connection, size_t bytes);
 
   void Sweep(Clock::time_point now);
-  void SweepOne(ServerConnection* connection, Clock::time_point now);
+  // `is_pool_short`: a request was refused memory since the last sweep.
+  void SweepOne(ServerConnection* connection, Clock::time_point now, bool is_pool_short);
   void Expire(ServerConnection* connection, State state);
   void StopStep(Clock::time_point now);
   void Complain(std::string_view text);
@@ -157,6 +160,7 @@ class HttpAcceptor {
   bool listening_ = true;          // the listener is watched
   Clock::time_point search_at_{};  // no connection to close is looked for before
   Clock::time_point sweep_at_{};
+  uint64_t pool_refusals_ = 0;  // at the last sweep
   StallWatch stalls_;
   // Clients for whose handshakes no room was found since the last sweep.
   std::unordered_set<size_t> waiting_clients_;

@@ -154,7 +154,7 @@ Status HttpServer::Impl::Listen() {
       std::move(*listener),
       {options_.connections_max, options_.idle_timeout, options_.least_rate, options_.rate_window,
        options_.handshake_timeout, options_.tls, options_.logger,
-       static_cast<int64_t>(options_.buffer_bytes_max), options_.handshakes_max},
+       static_cast<int64_t>(options_.buffer_bytes_max), options_.handshakes_max, options_.memory},
       this);
   if (!acceptor.ok()) return acceptor.status();
   acceptor_ = std::move(*acceptor);
@@ -350,6 +350,7 @@ void HttpServer::Impl::Finish(ServerConnection* connection, bool unread, Respons
   std::string bytes = std::move(connection->output);  // empty, with the room of the last answer
   RewriteError(connection->request, &response);
   const bool whole = WriterFor(connection->request).Write(response, &sink, &bytes);
+  ReleaseMemory(&response.body);
   bytes.erase(0, connection->probe.Finish());
   EndRequest(lane, connection, whole ? response.status : kStatusClientGone);
   if (!whole) {
@@ -406,6 +407,8 @@ Response HttpServer::Impl::CallHandler(const Route& route, ServerConnection* con
     }
     request.client = connection;
     request.trace = &pending.trace;
+    request.memory = &connection->memory;
+    if (route.lane == Lane::kStream) request.memory_patience = options_.request_deadline;
     Response response;
     route.handler(request, response);
     return response;

@@ -102,6 +102,10 @@ struct HttpServerOptions {
   // which paths and methods there are.
   Admission admit_unrouted = nullptr;
 
+  // For Request::memory; outlives the server. Null: no limit. A response that is charged to it
+  // does not count toward `buffer_bytes_max`.
+  MemoryPool* memory = nullptr;
+
   Logger* logger = NullLogger();
   // Further header lines for every answer, refusals included, each with CR LF in front of it. Gets
   // the request's head, which is empty where it could not be parsed. Called by any thread that

@@ -22,6 +22,7 @@
 #include "net/http/stall_watch.h"
 #include "net/release_memory.h"
 #include "net/socket.h"
+#include "storage/base/memory_pool.h"
 #include "storage/base/mutex.h"
 
 namespace trifecta::net {
@@ -77,6 +78,8 @@ struct ServerConnection final : ClientLink {
     kLinger,  // close, but first let the client read the answer: it may still be sending
   };
 
+  explicit ServerConnection(MemoryPool* pool = nullptr) : memory(pool) {}
+
   Mutex mutex;
   State state TRIFECTA_GUARDED_BY(mutex) = State::kOwned;
   // When the loop gives up on a parked connection.
@@ -102,6 +105,7 @@ struct ServerConnection final : ClientLink {
   std::atomic<bool> handshaking = false;
   bool deferred = false;  // it may not begin one yet: the next sweep looks again
   PendingRequest request;
+  MemoryClaim memory;  // of the request, and then of its response in `output`
   DepartureProbe probe;
   std::atomic<TimePoint> body_read_at{};  // when a handler last received a part of a body
 
@@ -131,10 +135,11 @@ struct ServerConnection final : ClientLink {
   // The loop waits for something on a connection of that state.
   static bool Parked(State state) { return state != State::kOwned && state != State::kClosed; }
 
-  // The memory of its buffers, in bytes: what they can hold, not only what they do.
+  // The memory of its buffers, in bytes: what they can hold, not only what they do. Without what
+  // the node's pool counts.
   size_t held() const {
     return input.capacity() + output.capacity() + request.head_bytes.capacity() +
-           request.body.capacity();
+           request.body.capacity() - std::min(output.capacity(), memory.charged());
   }
   // For an idle connection, or one that takes no further request.
   void ReleaseBuffers() {

@@ -11,4 +11,14 @@ bool Deadline::Check(size_t steps) {
   return may_go_on;
 }
 
+bool Deadline::HoldMore(size_t bytes) {
+  if (budget_ == nullptr) return true;
+  if (!budget_->Hold(bytes - held_)) {
+    steps_left_ = 0;
+    return false;
+  }
+  held_ = bytes;
+  return true;
+}
+
 }  // namespace trifecta::storage

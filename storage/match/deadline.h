@@ -32,6 +32,7 @@ class Deadline {
 
   explicit Deadline(TimePoint at = kNone) : at_(at) {}
   // The budget outlives it.
+  explicit Deadline(WorkBudget* budget) : at_(kNone), budget_(budget) {}
   explicit Deadline(const Limits& limits) : at_(limits.at), budget_(limits.budget.get()) {}
 
   // Accounts for `steps` of work. Returns false once a limit is found to be exceeded.
@@ -46,6 +47,13 @@ class Deadline {
   // Accounts for reading or copying an item. ItemMatcher counts the steps of matching it.
   bool SpendOnItem(std::string_view body) { return Spend(kItemSteps + body.size() / 8); }
 
+  // Accounts for `bytes` of memory in all, which stay charged until Release or the end of the
+  // request. If the node has no room for them, it returns false, as Spend does from then on.
+  bool Hold(size_t bytes) { return bytes <= held_ + kUnheldBytes || HoldMore(bytes); }
+  void Release() {
+    if (held_ > 0) budget_->Release(std::exchange(held_, 0));
+  }
+
   // While this is set, work is not charged to the budget. The other limits still hold.
   void set_free(bool is_free) { is_free_ = is_free; }
 
@@ -57,14 +65,15 @@ class Deadline {
   }
 
  private:
-  static constexpr size_t kStepsPerCheck = 4'096, kItemSteps = 100;
+  static constexpr size_t kStepsPerCheck = 4'096, kItemSteps = 100, kUnheldBytes = 8 << 10;
 
   bool Check(size_t steps);
+  bool HoldMore(size_t bytes);
 
   TimePoint at_;
   WorkBudget* budget_ = nullptr;
   bool is_free_ = false;
-  size_t steps_left_ = kStepsPerCheck;
+  size_t steps_left_ = kStepsPerCheck, held_ = 0;
 };
 
 }  // namespace trifecta::storage

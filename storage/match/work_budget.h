@@ -1,5 +1,5 @@
 // The work that the searches of one request may do together, in the steps of Deadline. It ends
-// early if nobody waits for the response.
+// early if nobody waits for the response, or if the request is refused memory.
 #pragma once
 
 #include <algorithm>
@@ -10,6 +10,8 @@
 #include <functional>
 #include <utility>
 
+#include "storage/base/memory_pool.h"
+
 namespace trifecta::storage {
 
 // Thread-safe.
@@ -19,16 +21,22 @@ class WorkBudget {
   static constexpr std::chrono::nanoseconds kStepTime{10};
   static constexpr uint64_t kUnlimited = 0;
 
-  // `has_left` is asked often, by any thread that works for the request.
+  // `has_left` is asked often, by any thread that works for the request. `memory` may be null.
   explicit WorkBudget(uint64_t steps, size_t searches = 1,
-                      std::function<bool(TimePoint now)> has_left = {})
-      : steps_(steps), searches_(searches), has_left_(std::move(has_left)) {}
+                      std::function<bool(TimePoint now)> has_left = {},
+                      MemoryClaim* memory = nullptr)
+      : steps_(steps), searches_(searches), has_left_(std::move(has_left)), memory_(memory) {}
 
   void Charge(uint64_t steps) { spent_ += steps; }
   void Exhaust() { Charge(steps_ + 1); }
+  // As MemoryClaim::Grow and Shrink.
+  bool Hold(size_t bytes) { return memory_ == nullptr || memory_->Grow(bytes); }
+  void Release(size_t bytes) {
+    if (memory_ != nullptr) memory_->Shrink(bytes);
+  }
   // Whether work may go on. Once false, it stays so.
   bool AllowsMore(TimePoint now) {
-    if (is_exhausted() || is_abandoned_) return false;
+    if (is_exhausted() || is_abandoned_ || is_out_of_memory()) return false;
     if (has_left_ && has_left_(now)) is_abandoned_ = true;
     return !is_abandoned_;
   }
@@ -41,11 +49,13 @@ class WorkBudget {
   uint64_t spent() const { return spent_; }
   bool is_exhausted() const { return steps_ != kUnlimited && spent_ > steps_; }
   bool is_abandoned() const { return is_abandoned_; }
+  bool is_out_of_memory() const { return memory_ != nullptr && memory_->is_refused(); }
 
  private:
   const uint64_t steps_;
   const size_t searches_;
   const std::function<bool(TimePoint)> has_left_;
+  MemoryClaim* const memory_;
   std::atomic<uint64_t> spent_ = 0;
   std::atomic<bool> is_abandoned_ = false;
 };

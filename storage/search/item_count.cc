@@ -23,7 +23,9 @@ unsigned CountedCostOf(const TermQuery& query, const SortKey& key) {
 TagCounts CountPage(const SearchPlan& plan, const Page& page) {
   const auto* const terms = std::get_if<TermQuery>(&plan.query);
   const CountRequest& request = *plan.count;
-  Deadline unlimited;
+  // A page is counted in full. Its work stops what the request does next.
+  WorkBudget work(WorkBudget::kUnlimited);
+  Deadline unlimited(&work);
   TagTally tally(&request, &unlimited);
   unsigned cost = request.cost.value_or(TagCounts::kNoMatch);
   size_t total = 0, i = 0;
@@ -37,6 +39,7 @@ TagCounts CountPage(const SearchPlan& plan, const Page& page) {
     tally.AddItem(TextOf(page.word(i)), page.state(i).value.bytes());
   }
   TagCounts counts = tally.Take();
+  if (plan.deadline.budget != nullptr) plan.deadline.budget->Charge(work.spent());
   counts.exhaustive &= i < plan.limit;
   counts.cost = total == 0 && counts.exhaustive ? TagCounts::kNoMatch : cost;
   counts.total = total;
@@ -88,9 +91,9 @@ Result<TagCounts> ItemCount::Run() {
     TRIFECTA_RETURN_IF_ERROR(
         layers_.VisitTails(&deadline_, [this](const MemtableRecord* record) { Judge(record); }));
   }
+  TagCounts counts = tally_.Take();
   if (!deadline_.Spend(0)) return Deadline::Exceeded();
   TRIFECTA_RETURN_IF_ERROR(layers_.Check());
-  TagCounts counts = tally_.Take();
   counts.cost = cost_;
   counts.total = total_;
   counts.exhaustive &= is_exhaustive_;

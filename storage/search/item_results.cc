@@ -98,6 +98,7 @@ void ItemResults::Match(std::string_view key, uint64_t weight, std::string_view 
   rank.key.remove_prefix(lead_.size());
   if (!deadline_.Spend(matcher_.TakeSteps())) return;
   if (!query_.Admits(rank) || !top_.WouldEnter(rank) || !after_.Precedes(rank)) return;
+  if (hit.record == nullptr && !deadline_.Hold(top_.size() * body.size())) return;
   constexpr size_t kUsualMarks = 128;
   marks_.reserve(kUsualMarks);
   hit.first_mark = marks_.size();
@@ -107,14 +108,24 @@ void ItemResults::Match(std::string_view key, uint64_t weight, std::string_view 
 }
 
 Status ItemResults::Fetch(Page* page) {
+  constexpr size_t kFetchedAtOnce = 32;
+  for (size_t i = 0, bytes = 0; i < top_.size();) {
+    TRIFECTA_RETURN_IF_ERROR(Fetch(i, std::min(i + kFetchedAtOnce, top_.size()), page));
+    for (; i < page->size(); ++i) bytes += page->state(i).value.size();
+    if (!deadline_.Hold(bytes)) break;
+  }
+  return deadline_.Spend(0) ? Status::Ok() : Deadline::Exceeded();
+}
+
+Status ItemResults::Fetch(size_t begin, size_t end, Page* page) {
   unread_.Clear();
-  for (size_t i = 0; i < top_.size(); ++i) {
+  for (size_t i = begin; i < end; ++i) {
     if (top_.payload(i).segment != nullptr) unread_.Add({KeyOf(top_.key(i).key), WordState()});
   }
   const Result<std::vector<Lookup>> states = ReadRowStates(view_, unread_);
   if (!states.ok()) return states.status();
   auto next = states->begin();
-  for (size_t i = 0; i < top_.size(); ++i) {
+  for (size_t i = begin; i < end; ++i) {
     const Hit& hit = top_.payload(i);
     const std::string_view key = KeyOf(top_.key(i).key);
     if (hit.segment == nullptr) {

@@ -59,7 +59,7 @@ class ItemResults {
   // Matches the newest record of the key of `record`.
   void Judge(const MemtableRecord* record);
 
-  // Adds the results with their gradings.
+  // Adds the results with their gradings to an empty page.
   Status Fetch(Page* page);
 
  private:
@@ -77,6 +77,7 @@ class ItemResults {
   std::string_view KeyOf(std::string_view id);
   bool IsNewest(const Hit& hit, std::string_view key, uint64_t hash);
   void Match(std::string_view key, uint64_t weight, std::string_view body, Hit hit);
+  Status Fetch(size_t begin, size_t end, Page* page);
 
   const View& view_;
   const std::string_view lead_;

@@ -18,6 +18,9 @@ ItemSearch::ItemSearch(const View& view, const SearchPlan& plan, size_t limit,
       deadline_(plan.deadline),
       results_(view, plan, limit, &deadline_) {}
 
+// Whoever keeps the page accounts for it.
+ItemSearch::~ItemSearch() { deadline_.Release(); }
+
 Status ItemSearch::Fill(Page* page) {
   const auto& query = std::get<TermQuery>(plan_.query);
   if (query.parsed->is_listing()) return List(page);

@@ -23,6 +23,7 @@ class ItemSearch {
  public:
   // The plan has a TermQuery. All outlive the search. `limit` is not 0.
   ItemSearch(const View& view, const SearchPlan& plan, size_t limit, ExpansionCache* cache);
+  ~ItemSearch();
 
   // kUnavailable: the index of the collection is incomplete or corrupt.
   Status Fill(Page* page);

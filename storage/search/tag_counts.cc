@@ -1,6 +1,7 @@
 #include "storage/search/tag_counts.h"
 
 #include <algorithm>
+#include <bit>
 #include <functional>
 #include <numeric>
 #include <utility>
@@ -88,6 +89,13 @@ void TagCounts::Trim(size_t values_max) {
     if (one->count > 0) trimmed.push_back(std::move(*one));
   }
   tags = std::move(trimmed);
+}
+
+size_t TagCounts::TrimSteps() const {
+  constexpr size_t kTrimmedTagSteps = 15, kComparisonSteps = 6;
+  const bool is_sorted = std::ranges::is_sorted(tags, {}, &TagCount::tag);
+  const size_t comparisons = is_sorted ? 1 : std::bit_width(tags.size());
+  return tags.size() * (kTrimmedTagSteps + kComparisonSteps * comparisons);
 }
 
 std::span<const TagCount> TagCounts::WithPrefix(std::string_view prefix) const {

@@ -63,6 +63,8 @@ struct TagCounts {
   // Sums up equal tags, and keeps the commonest values of each name. Orders the tags by prefix,
   // falling count and value.
   void Trim(size_t values_max);
+  // What that takes, in the steps of Deadline.
+  size_t TrimSteps() const;
   // Follows Trim.
   std::span<const TagCount> WithPrefix(std::string_view prefix) const;
   size_t bytes() const;

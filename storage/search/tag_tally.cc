@@ -9,10 +9,8 @@ namespace trifecta::storage {
 namespace {
 
 constexpr size_t kTalliedRanksPerStep = 4, kTalliedTagSteps = 10;
-
-void BoundTagMemory(TagCounts* counts) {
-  if (counts->tags.size() > 2 * CountRequest::kValuesMax) counts->Trim(CountRequest::kValuesMax);
-}
+// A larger table does not fit the CPU's cache.
+constexpr size_t kCachedValuesMax = 8'192, kUncachedTagSteps = 30;
 
 // Some rows, to be intersected with many lists.
 class TalliedRows {
@@ -101,11 +99,16 @@ void TagTally::AddItem(std::string_view id, std::string_view body) {
   if (request_.prefixes.empty()) return;
   const ItemView item(id, body);
   const std::span<const std::string_view> tags = item.tags();
+  if (!deadline_.Spend(tags.size() * (1 + request_.prefixes.size() / 4))) return;
+  // Each tag is compared with those before it.
+  const size_t tag_steps = kTalliedTagSteps + tags.size() / 4 +
+                           (of_items_.size() > kCachedValuesMax ? kUncachedTagSteps : 0);
   for (auto tag = tags.begin(); tag != tags.end(); ++tag) {
     const auto begins_tag = [tag](const std::string& prefix) { return tag->starts_with(prefix); };
-    if (std::ranges::any_of(request_.prefixes, begins_tag) && deadline_.Spend(kTalliedTagSteps) &&
-        std::find(tags.begin(), tag, *tag) == tag && Completes(*tag))
-      ++of_items_[tag_.assign(*tag)];
+    if (std::ranges::any_of(request_.prefixes, begins_tag) &&
+        deadline_.Spend(tag_steps + tag->size() / 8) && std::find(tags.begin(), tag, *tag) == tag &&
+        Completes(*tag) && ++of_items_[tag_.assign(*tag)] == 1)
+      ChargeNewValue(*tag, 0);
   }
   if (of_items_.size() > CountRequest::kValuesMax) FlushItems();
 }
@@ -124,24 +127,45 @@ bool TagTally::AddRows(const SegmentPart& part, std::span<const uint32_t> ranks,
     const uint64_t count = rows.CountIn(list, &steps);
     if (count == 0 || (!is_long && !Completes(tag))) return steps;
     found.tags.push_back({std::string(tag), count});
-    BoundTagMemory(&found);
+    ChargeNewValue(tag, found.tags.size());
+    BoundMemory(&found);
     return steps + kTalliedTagSteps;
   });
   if (!is_done) return false;
   counts_.Add(found);
-  BoundTagMemory(&counts_);
+  BoundMemory(&counts_);
   return true;
+}
+
+void TagTally::ChargeNewValue(std::string_view tag, size_t pending) {
+  constexpr size_t kNewValueSteps = 70;
+  constexpr size_t kValueBytes = 160;  // in the table, and in the lists of a sort
+  longest_ = std::max(longest_, tag.size());
+  deadline_.Spend(kNewValueSteps + tag.size() / 4);
+  deadline_.Hold((of_items_.size() + counts_.tags.size() + pending) * (kValueBytes + longest_));
+}
+
+void TagTally::Trim(TagCounts* counts, size_t values_max) {
+  if (deadline_.Spend(counts->TrimSteps())) {
+    counts->Trim(values_max);
+  } else {
+    counts->tags.clear();
+  }
+}
+
+void TagTally::BoundMemory(TagCounts* counts) {
+  if (counts->tags.size() > 2 * CountRequest::kValuesMax) Trim(counts, CountRequest::kValuesMax);
 }
 
 void TagTally::FlushItems() {
   for (const auto& [tag, count] : of_items_) counts_.tags.push_back({tag, count});
   of_items_.clear();
-  BoundTagMemory(&counts_);
+  BoundMemory(&counts_);
 }
 
 TagCounts TagTally::Take() {
   FlushItems();
-  if (!counts_.tags.empty()) counts_.Trim(request_.values_max);
+  if (!counts_.tags.empty()) Trim(&counts_, request_.values_max);
   return std::move(counts_);
 }
 

@@ -17,11 +17,13 @@
 
 namespace trifecta::storage {
 
-// One thread. Once the deadline has passed it stops early, and the caller's next check fails.
+// One thread. It charges its work and memory to the deadline. Once that refuses, it stops early,
+// and the caller's next check fails.
 class TagTally {
  public:
   // Both outlive it.
   TagTally(const CountRequest* request, Deadline* deadline);
+  ~TagTally() { deadline_.Release(); }
 
   // Whether only some values are asked for.
   bool is_selective() const { return !typed_.empty(); }
@@ -32,13 +34,17 @@ class TagTally {
   // `ranks` ascend, and are not empty. Adds nothing and returns false if that would take more
   // steps.
   bool AddRows(const SegmentPart& part, std::span<const uint32_t> ranks, size_t steps_max);
-  // Trimmed, with no cost and no total.
+  // Trimmed, with no cost and no total. Check the deadline afterwards.
   TagCounts Take();
 
  private:
   bool Completes(std::string_view tag);
   // Calls `visit(tag, list)`, which returns its steps. Returns false if a limit has stopped it.
   bool VisitLists(const SegmentPart& part, size_t steps_max, const auto& visit);
+  // Charges a value that is kept for the first time. `pending` others are not in the members yet.
+  void ChargeNewValue(std::string_view tag, size_t pending);
+  void Trim(TagCounts* counts, size_t values_max);
+  void BoundMemory(TagCounts* counts);
   void FlushItems();
 
   const CountRequest& request_;
@@ -48,6 +54,7 @@ class TagTally {
   std::string tag_;
   std::unordered_map<std::string, uint64_t> of_items_;
   TagCounts counts_;
+  size_t longest_ = 0;  // of the tags
 };
 
 }  // namespace trifecta::storage

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "storage/search/item_matcher.h"
+#include "storage/search/tag_tally.h"
 #include "tests/storage/item_model.h"
 #include "tests/support/sanitizers.h"
 
@@ -211,6 +212,55 @@ TEST_CASE_METHOD(CountedBrands,
   for (const char* text : {"p", "phones mob", "1 phone", "phnoe", "mobile phone case"})
     CHECK(count(text) == "1000 brand=Samsung:500");
   CHECK(count("mobileph") == StatusCodeName(StatusCode::kTimeout));
+}
+
+// 2,000 items with 4 tags each, which have this many values for each name.
+TagCounts TallyOfValues(size_t values, WorkBudget* budget) {
+  const CountRequest request{{""}};
+  Deadline deadline(budget);
+  TagTally tally(&request, &deadline);
+  for (size_t i = 0; i < 2'000; ++i) {
+    Item item{"id", "text"};
+    for (const char name : {'a', 'b', 'c', 'd'}) item.tags.push_back(StrCat(name, '=', i % values));
+    tally.AddItem(item.id, EncodeItem(item).bytes());
+  }
+  return tally.Take();
+}
+
+TEST_CASE("distinct values and their sort cost several times as much as counting known ones") {
+  WorkBudget ordinary(WorkBudget::kUnlimited), unique(WorkBudget::kUnlimited);
+  CHECK(TallyOfValues(50, &ordinary).tags.size() == 200);
+  CHECK(TallyOfValues(2'000, &unique).tags.size() == 400);
+  CHECK(unique.spent() > 5 * ordinary.spent());
+}
+
+TEST_CASE("a tally's values are charged to the node's memory while it counts") {
+  MemoryPool pool(0);
+  MemoryClaim claim(&pool), other(&pool);
+  WorkBudget budget(WorkBudget::kUnlimited, 1, {}, &claim);
+  CHECK(TallyOfValues(2'000, &budget).tags.size() == 400);
+  CHECK(pool.stats().bytes == 0);
+  claim.Settle(0);
+  REQUIRE(other.Grow(size_t{1} << 30));
+  CHECK(TallyOfValues(50, &budget).tags.size() == 200);
+  CHECK(TallyOfValues(2'000, &budget).tags.empty());
+  CHECK(budget.is_out_of_memory());
+}
+
+TEST_CASE_METHOD(CountedBrands,
+                 "a page of items is charged to the node's memory while it is read") {
+  MemoryPool pool(0);
+  MemoryClaim claim(&pool), other(&pool);
+  REQUIRE(other.Grow(size_t{1} << 30));
+  REQUIRE(claim.Grow(MemoryClaim::kFreeBytes - (size_t{16} << 10)));
+  SearchPlan plan = CountingPlan("ph", {});
+  plan.count = nullptr;
+  plan.deadline.budget = std::make_shared<WorkBudget>(WorkBudget::kUnlimited, 1, nullptr, &claim);
+  Page page;
+  CHECK(store.Search(plan, &page).ok());
+  plan.limit = 1'000;
+  CHECK(store.Search(plan, &page).code() == StatusCode::kTimeout);
+  CHECK(claim.is_refused());
 }
 
 TEST_CASE("counts of the lowest cost add up, and keep the commonest values that fit a message") {

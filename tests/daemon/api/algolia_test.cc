@@ -440,6 +440,47 @@ TEST_CASE("Algolia's optional filters reorder by their scores, and are ignored b
     CHECK(api.Ids(StrCat(R"("optionalFilters":)", filters)) == ids);
 }
 
+TEST_CASE("Algolia's optional filters order items like the sums of their scores") {
+  AlgoliaApi api;
+  api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
+  api.AddProduct(R"({"id":"4","text":"Nail","tags":["brand=a"]})");
+  api.AddProduct(R"({"id":"5","text":"Nail","tags":["color=r","size=s","sale=y"]})");
+  for (const auto& [score, ids] : {std::pair{100, "45"}, {4, "45"}, {2, "54"}}) {
+    CHECK(api.Ids(StrCat(R"("query":"nail","optionalFilters":[["brand:a<score=)", score,
+                         R"(>","color:r<score=1>","size:s<score=1>","sale:y<score=1>"]])")) == ids);
+  }
+}
+
+TEST_CASE("Every object of an Algolia response has the members that its specification requires") {
+  AlgoliaApi api;
+  api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
+  api.AddProduct(R"({"id":"4","text":"Store","weight":7,"location":{"lat":48,"lon":11}})");
+  api.Admin("PUT", "shop/pins", R"({"pins":[{"query":"stoer","ids":["3"]}]})");
+  const auto check = [](const net::JsonValue& object, std::initializer_list<const char*> names) {
+    for (const char* name : names) {
+      INFO(name);
+      CHECK_FALSE(object[name].is_null());
+    }
+  };
+  const net::JsonValue result = Json(api.Query(
+      R"("query":"stoer","aroundLatLng":"48,11","getRankingInfo":true,"attributesToSnippet":["text:2"])"));
+  check(result, {"hits", "query", "params", "processingTimeMS", "page", "nbHits", "nbPages",
+                 "hitsPerPage"});
+  REQUIRE(result["hits"].array().size() == 2);
+  for (const net::JsonValue& hit : result["hits"].array()) {
+    check(hit, {"objectID"});
+    check(hit["_highlightResult"]["text"], {"value", "matchLevel", "matchedWords"});
+    check(hit["_snippetResult"]["text"], {"value", "matchLevel"});
+    check(hit["_rankingInfo"],
+          {"nbTypos", "firstMatchedWord", "geoDistance", "nbExactWords", "userScore"});
+  }
+  CHECK(result["hits"].array()[1]["_rankingInfo"]["nbTypos"].number() == 1);
+  CHECK(result["hits"].array()[1]["_rankingInfo"]["userScore"].number() == 7);
+  const net::JsonValue values = Json(api.Post("shop/facets/vendor/query", "{}"));
+  check(values, {"facetHits", "exhaustiveFacetsCount"});
+  check(values["facetHits"].array().at(0), {"value", "highlighted", "count"});
+}
+
 TEST_CASE("Algolia's aroundLatLng favors near items, whose hits have a place and a distance") {
   AlgoliaApi api;
   api.AddProduct(
@@ -450,7 +491,8 @@ TEST_CASE("Algolia's aroundLatLng favors near items, whose hits have a place and
   api.Admin("PATCH", "shop", R"({"ranking":"relevance"})");
   CHECK(api.Ids(near + R"("aroundRadius":"all")") == "54");
   CHECK(api.Hit(near + R"("getRankingInfo":true,"attributesToRetrieve":["_geoloc"])") ==
-        R"({"objectID":"5","_geoloc":{"lat":48.01,"lng":-11},"_rankingInfo":{"geoDistance":1112,)"
+        R"({"objectID":"5","_geoloc":{"lat":48.01,"lng":-11},"_rankingInfo":{"nbTypos":0,)"
+        R"("firstMatchedWord":0,"nbExactWords":0,"userScore":0,"geoDistance":1112,)"
         R"("matchedGeoLocation":{"lat":48.01,"lng":-11,"distance":1112}}})");
   CHECK_THAT(api.Hit(R"("query":"sto")"), !Catch::Contains("lng"));
 }

@@ -225,6 +225,8 @@ class Api {
     request.body = body;
     request.remote = remote;
     request.client = client_link;
+    MemoryClaim claim(context.memory);
+    request.memory = &claim;
     if (mark != std::string_view::npos) {
       auto query = net::ParseQuery(target.substr(mark + 1));
       REQUIRE(query.ok());
