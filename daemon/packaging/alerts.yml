@@ -228,6 +228,20 @@ groups:
             --node {{ $labels.instance }} search tri'; with TLS, use --node https://...). 503 means too few
             live replicas or overload, 504 a slow node, and 507 a full disk.
 
+      - alert: TrifectaSearchesTooCostly
+        expr: >-
+          sum by (job, instance) (rate(trifecta_search_budget_exceeded_total[5m]))
+          / sum by (job, instance) (rate(trifecta_http_request_duration_seconds_count{route=~"/search.*|/nodes.*|/api/.*|/1/.*"}[5m]))
+          > 0.01
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} are searches that cost too much.'
+          description: >-
+            They get 422 search_too_costly, which clients do not retry. If they come from your pages, ask
+            for fewer facets or highlights, or raise search_key_budget. Otherwise set search_key_rate, or
+            revoke the key.
+
       - alert: TrifectaRequestsSlow
         expr: >-
           sum by (job, instance) (rate(trifecta_slow_requests_total{lane="client"}[5m]))

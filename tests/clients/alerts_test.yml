@@ -263,3 +263,16 @@ tests:
         eval_time: 35m
         exp_samples:
           - {labels: '{alertname="TrifectaSearchNodeDown",instance="dead:8000"}', value: 1}
+
+  - name: Searches that are refused as too costly are reported, but not a rare one
+    interval: 1m
+    input_series:
+      - {series: 'trifecta_search_budget_exceeded_total{job="trifecta",instance="db1:8000"}', values: '0+600x35'}
+      - {series: 'trifecta_http_request_duration_seconds_count{job="trifecta",instance="db1:8000",route="/1/indexes/*/queries",code="422"}', values: '0+600x35'}
+      - {series: 'trifecta_search_budget_exceeded_total{job="trifecta",instance="db2:8000"}', values: '0+1x35'}
+      - {series: 'trifecta_http_request_duration_seconds_count{job="trifecta",instance="db2:8000",route="/search",code="200"}', values: '0+600x35'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="TrifectaSearchesTooCostly",instance="db1:8000"}', value: 1}
