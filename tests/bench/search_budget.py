@@ -13,18 +13,20 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+from typing import Any, Callable
 
+Json = dict[str, Any]
 BUDGET_MS = 100
 FACETS = {"facets": ["*"]}
 LONG_TAGS = {"highlightPreTag": "<" + "x" * 127, "highlightPostTag": "<" + "y" * 127}
 
 
-def words(count, values):
+def words(count: int, values: int) -> list[str]:
     return [f"w{random.randrange(values):x}" for _ in range(count)]
 
 
 # The name, the number of records, their members, and the parameters of a search.
-KINDS = [
+KINDS: list[tuple[str, int, Callable[[], Json], Json]] = [
     ("facets of unique tags", 10_000, lambda: {"labels": words(16, 2**40)}, FACETS),
     ("facets of 300,000 tags", 10_000, lambda: {"labels": words(60, 300_000)}, FACETS),
     ("facets of 5,000 tags", 10_000, lambda: {"labels": words(60, 5_000)}, FACETS),
@@ -37,7 +39,7 @@ KINDS = [
 
 
 class Node:
-    def __init__(self, programs, directory):
+    def __init__(self, programs: Path, directory: Path) -> None:
         self.secret = directory / "secret"
         self.secret.write_text("s" * 32)
         log = directory / "log"
@@ -53,19 +55,20 @@ class Node:
             time.sleep(0.05)
         self.port = int(ready[1])
 
-    def call(self, method, path, body, bearer=None):
+    def call(self, method: str, path: str, body: Json, bearer: str = "") -> tuple[int, Json]:
         connection = http.client.HTTPConnection("127.0.0.1", self.port)
         connection.request(method, path, json.dumps(body),
                            {"Authorization": f"Bearer {bearer or self.secret.read_text()}"})
         response = connection.getresponse()
         return response.status, json.load(response)
 
-    def cpu_ms(self):
+    def cpu_ms(self) -> float:
         tasks = Path(f"/proc/{self.process.pid}/task").glob("*/schedstat")
         return sum(int(task.read_text().split()[0]) for task in tasks) / 1e6
 
 
-def measure(node, count, members, parameters):
+def measure(node: Node, count: int, members: Callable[[], Json],
+            parameters: Json) -> tuple[float, int]:
     fields = {"id": "objectID", "text": "name", "value": "*", "tags": ["labels"]}
     node.call("PUT", "/api/v1/collections/c", {"type": "items", "fields": fields})
     writes = [{"action": "addObject", "body": {"objectID": i, "name": "w", **members()}}
@@ -84,15 +87,15 @@ def measure(node, count, members, parameters):
     return min(times) / BUDGET_MS, status
 
 
-def main():
+def main() -> None:
     if len(sys.argv) != 2:
         sys.exit(__doc__)
-    worst = 0
-    for name, *kind in KINDS:
+    worst = 0.0
+    for name, count, members, parameters in KINDS:
         with tempfile.TemporaryDirectory() as directory:
             node = Node(Path(sys.argv[1]), Path(directory))
             try:
-                ratio, status = measure(node, *kind)
+                ratio, status = measure(node, count, members, parameters)
             finally:
                 node.process.kill()
                 node.process.wait()
