@@ -32,8 +32,7 @@ bool NamesTaggedMember(std::string_view object) {
 
 bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
   return object.weight && !object.increment && object.ttl == 0 &&
-         (!object.item.text.empty() || object.item.fields.empty()) &&
-         net::ItemJson(object) == net::WithoutJsonSpace(value);
+         (!object.item.text.empty() || object.item.fields.empty()) && NamesMember(value, "id");
 }
 
 // The item, if a load reads `value` as the API does.
@@ -176,8 +175,7 @@ Result<net::WordObject> ParseLoadedWord(std::string_view value) {
   if (!word.ok()) return word;
   const bool is_own = word->lifetime.empty()
                           ? value.find("null") == std::string_view::npos || !NamesLifetime(value)
-                          : word->weight && !word->increment && word->lifetime.ttl == 0 &&
-                                net::WordJson(*word) == net::WithoutJsonSpace(value);
+                          : word->weight && !word->increment && word->lifetime.ttl == 0;
   if (is_own) return word;
   return InvalidArgument("an expiry is read only with --expires-field");
 }

@@ -15,7 +15,8 @@ namespace trifecta::cmd {
 // An item is often a small part of its record, such as the name of a country with its borders.
 inline constexpr size_t kJsonRecordBytesMax = size_t{16} * 1024 * 1024;
 
-// Whether a load reads `value` as the API does, and whether it is also exactly what `dump` prints.
+// Whether a load reads `value` as the API does, and whether it also has the id and the weight
+// that `dump` prints. Names and types decide, not their order or spacing.
 bool IsApiItem(std::string_view value);
 bool IsDumpedItem(std::string_view value);
 
@@ -23,8 +24,8 @@ bool IsDumpedItem(std::string_view value);
 // words, or one that only refers to an item by its "id".
 bool LooksLikeItem(std::string_view value);
 
-// Whether the valid JSON `value` has a tagged member (storage/base/item_members.h), and is exactly
-// what `dump` prints. In any other line, a member of that name is the user's own data, as it was
+// Whether the valid JSON `value` has a tagged member (storage/base/item_members.h), and is a line
+// of a dump. In any other line, a member of that name is the user's own data, as it was
 // before items had it, and is read only if a flag names it.
 bool HasDumpedMembers(std::string_view value);
 
