@@ -6,6 +6,7 @@
 #include "net/json_source.h"
 #include "net/table/cell_list.h"
 #include "net/table/location_cell.h"
+#include "net/table/time_cell.h"
 #include "storage/base/nfc.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -136,27 +137,11 @@ class RecordConverter {
       TRIFECTA_RETURN_IF_ERROR(ReadText(field, &text));
       const std::string_view time = WithoutJsonSpace(text);
       if (time.empty()) continue;
-      item_.set_expiry(ReadTime(time).value_or(0));
+      item_.set_expiry(TimeOfCell(time, note_).value_or(0));
       if (item_.expiry() != 0) break;
       return Invalid(field, "not a time such as 2027-01-31T00:00:00Z, 2027-01-31 or 1801353600");
     }
     return Status::Ok();
-  }
-
-  std::optional<uint64_t> ReadTime(std::string_view text) const {
-    // A number of another size may be a duration, a year or a spreadsheet's day.
-    if (const auto number = ParseDecimal<uint64_t>(text); number && text[0] != '0') {
-      if (text.size() == 10) return number;
-      if (text.size() == 13) return (*number + 999) / 1000;
-    }
-    if (const auto time = ParseUtcTime(text)) return time;
-    for (const std::string_view missing : {"Z", ":00Z", "T00:00:00Z"}) {
-      const auto time = ParseUtcTime(StrCat(text, missing));
-      if (!time) continue;
-      note_("an expiry without a time zone is read as UTC, and a date as the start of that day");
-      return time;
-    }
-    return std::nullopt;
   }
 
   Status SetLocation(const ItemMember& member) {
