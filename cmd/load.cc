@@ -3,6 +3,7 @@
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_job.h"
 #include "cmd/tag_option.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -29,12 +30,19 @@ net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
   fields.whole_record = arguments.Has("whole-record");
   fields.items = of_items || arguments.Has("items") || fields.patches || fields.whole_record ||
                  !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key()) ||
-                 arguments.Has(kLocationMember.load_option.key());
+                 arguments.Has(kLocationMember.load_option.key()) ||
+                 arguments.Has("exact-tag-field");
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());
     if ((!fields.items && member != kExpiresMember) || member == kValueMember) continue;
     fields.only_named[member] = std::erase(fields.members[member], "none") > 0;
+  }
+  for (const std::string& field : arguments.Values("exact-tag-field")) {
+    fields.clears_exact |= field == "none";
+    if (field == "none") continue;
+    fields.exact.emplace_back(NameOfTag(field));
+    if (std::ranges::count(fields.tags(), field) == 0) fields.members[kTagsMember].push_back(field);
   }
   return fields;
 }
@@ -112,6 +120,8 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.fields = FieldsOf(arguments);
   if (options.fields.whole_record && !options.fields.values().empty())
     return Usage("--whole-record and --value-field cannot be used together");
+  if (options.fields.IsExact(""))
+    return Usage("--exact-tag-field needs a named tag: COLUMN or NAME=COLUMN");
   options.sheet = arguments.Value("sheet");
   for (const char* key : {"sheet", "list-separator", "join-field"}) {
     if (arguments.Has(key) && arguments.Value(key).empty())
@@ -129,7 +139,9 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
     plain.options.erase(std::string(member.load_option.key()));
   options.command_for_text =
       CommandOf(plain, {"start-line", "encoding", "format", "field", "weight-field", "id-field",
-                        "join-field", "whole-record"});
+                        "join-field", "whole-record", "exact-tag-field"});
+  options.command_for_update = CommandOf(
+      arguments, {"start-line", "sync", "replace", "yes", "keep-weights", "tag", "expect"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (arguments.Values(kLocationMember.load_option.key()).size() > 2)
@@ -150,6 +162,16 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   return options;
 }
 
+// For the same cluster as the load.
+std::string CommandToDrop(const Arguments& arguments, const std::string& name) {
+  std::string command = "trifecta collection drop " + name;
+  for (const char* key : {"node", "token-file", "ca", "config"}) {
+    for (const std::string& value : arguments.Values(key))
+      StrAppend(&command, " --", key, value.starts_with('-') ? '=' : ' ', ShellWord(value));
+  }
+  return Escaped(command + " --yes");
+}
+
 }  // namespace
 
 int RunLoad(Context& context) {
@@ -166,6 +188,7 @@ int RunLoad(Context& context) {
   }
   if (context.arguments().Values("field").size() > 1 && !context.out().json())
     context.out().Note("note: only the last --field counts; to join columns, use --join-field");
+  if (!name.empty()) options->command_to_drop = CommandToDrop(context.arguments(), name);
   options->atomic = options->replace && !options->dry_run && !name.empty();
   return RunLoadJob(context, *options);
 }

@@ -1,11 +1,22 @@
 #include "cmd/tag_option.h"
 
+#include "net/table/fields.h"
 #include "storage/base/item.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
+namespace {
+
+// Then its composed form belongs to another tenant.
+bool IsExactTag(Context& context, std::string_view tag) {
+  const auto found = context.client().FindCollection(context.settings().collection);
+  return found.ok() && *found &&
+         net::FieldsOfSetting(net::kFieldsSetting.In((*found)->settings)).IsExact(tag);
+}
+
+}  // namespace
 
 std::vector<std::string> TagsAsStored(Context& context, bool exact) {
   return TagsAsStored(context, context.arguments().Values("tag"), exact);
@@ -16,7 +27,7 @@ std::vector<std::string> TagsAsStored(Context& context, const std::vector<std::s
   std::vector<std::string> tags = given;
   for (std::string& tag : tags) {
     const std::string composed = InNfc(tag);
-    if (composed == tag) continue;
+    if (composed == tag || IsExactTag(context, tag)) continue;
     net::SearchRequest probe;
     probe.limit = 1;
     probe.exact = exact;

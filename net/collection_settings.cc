@@ -83,6 +83,10 @@ std::string_view Setting::In(const SettingValues& values) const {
   return found == values.end() ? default_text() : found->second;
 }
 
+ProtocolVersion Setting::ProtocolOf(std::string_view text) const {
+  return this == &kFieldsSetting ? ProtocolOfFields(text) : protocol;
+}
+
 Result<std::string> Setting::Parse(const JsonValue& json) const {
   if (json.is_null()) return std::string(default_text());
   std::optional<std::string> text = SettingText(type, json);
@@ -142,6 +146,26 @@ Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new) {
     values.emplace(setting.name, std::move(*text));
   }
   return values;
+}
+
+Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
+                                          ProtocolVersion protocol) {
+  const auto text = given.find(kFieldsSetting.name);
+  if (text == given.end()) return given;
+  const auto fields_in = [](const SettingValues& values) {
+    Result<JsonValue> json = ParseJson(kFieldsSetting.In(values));
+    return json.ok() ? std::move(*json) : JsonValue();
+  };
+  const JsonValue before = fields_in(stored);
+  JsonValue after = fields_in(given);
+  if (!after.object().empty()) after = ReplacedFields(before, std::move(after));
+  Result<std::string> replaced = kFieldsSetting.Parse(after);
+  if (!replaced.ok()) return replaced.status();
+  text->second = std::move(*replaced);
+  const bool has_tags = !NamesInSetting(after["tags"]).empty();
+  if (protocol >= kTagStringsSetting.protocol && has_tags == NamesInSetting(before["tags"]).empty())
+    given.emplace(kTagStringsSetting.name, has_tags ? "whole" : "split");
+  return given;
 }
 
 SettingValues SettingsOfJson(const JsonValue& object) {

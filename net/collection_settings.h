@@ -57,6 +57,9 @@ struct Setting {
   // Its text in `values`, or the default.
   std::string_view In(const SettingValues& values) const;
 
+  // The first protocol under which that text can be stored.
+  ProtocolVersion ProtocolOf(std::string_view text) const;
+
   // The one text of all equal values; null stands for the default. Fails with kInvalidCollection.
   Result<std::string> Parse(const JsonValue& json) const;
   // Whether Json can take `text`. Parse may still refuse the result.
@@ -84,6 +87,9 @@ inline constexpr Setting kSettings[] = {
      "with --type items: an ISO 639-1 code, such as de", "de", CheckLanguageSetting, LanguageCodes},
     {"query_log", 'q', Setting::kString, "", Setting::kAll, kCurationProtocol, "--query-log NAME",
      "the collection that counts what visitors search for", "searches", ValidateCollectionName},
+    {"tag_strings", 't', Setting::kString, "split|whole", Setting::kItems, kMappingProtocol,
+     "--tag-strings HOW", "with --fields: whole, or split to read JSON strings like cells",
+     "whole"},
 };
 
 // An unknown name does not compile.
@@ -98,6 +104,9 @@ inline constexpr const Setting& kTypeSetting = SettingNamed("type");
 inline constexpr const Setting& kHalfLifeSetting = SettingNamed("half_life");
 // This one writes to another collection.
 inline constexpr const Setting& kQueryLogSetting = SettingNamed("query_log");
+// These two say how a record becomes an item.
+inline constexpr const Setting& kFieldsSetting = SettingNamed("fields");
+inline constexpr const Setting& kTagStringsSetting = SettingNamed("tag_strings");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.
@@ -106,6 +115,11 @@ uint32_t HalfLifeSeconds(const SettingValues& values);
 // The settings among the members of a request. Fails with kInvalidCollection, for a new collection
 // also if one does not apply to its type, and otherwise if one cannot change.
 Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new);
+// What the results of ParseSettings change in a collection with the `stored` settings. Exact tags
+// stay unless they are named. Fields that begin to give tags get whole strings, so the default of
+// that setting is left to the fields of earlier releases, whose tags are in issued keys.
+Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
+                                          ProtocolVersion protocol);
 // The settings among the members of a response, unchecked.
 SettingValues SettingsOfJson(const JsonValue& object);
 // Appends them to an open object.

@@ -47,7 +47,7 @@ uint64_t BackupCollection::format() const {
   if (!rules[net::kPinList.index].empty()) format = kPinsBackupFormat;
   for (const net::Setting& setting : net::kSettings) {
     if (settings.contains(setting.name))
-      format = std::max(format, BackupFormatOf(setting.protocol));
+      format = std::max(format, BackupFormatOf(setting.ProtocolOf(setting.In(settings))));
   }
   return format;
 }

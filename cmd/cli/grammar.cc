@@ -185,6 +185,8 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--join-field", "COLUMN", "column or member to append to an item's text; may be repeated", ""},
     {"--weight-field", "COLUMN", "column or member that holds the weight, or none", ""},
     {"--id-field", "COLUMN", "column or member that holds an item's id", ""},
+    {"--exact-tag-field", "[NAME=]COLUMN",
+     "column or member with a tag that search keys rely on, taken byte for byte", ""},
     {"--whole-record", "", "keep each record as its item's value, which search keys can read", ""},
     {"--list-separator", "TEXT", "split cells of tags and aliases at this text", ""},
     {"--sheet", "SHEET", "name or number of a workbook's sheet (default: the first with cells)",

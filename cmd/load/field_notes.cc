@@ -61,6 +61,15 @@ std::string FlagsOf(const net::Fields& fields) {
   return flags;
 }
 
+ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
+                          std::string_view columns) {
+  ListKind kind = NotAList(Escaped(StrCat(name, ", but ", choice.doubt)), "",
+                           StrCat(columns, '\n', Escaped(choice.remedy), '.'));
+  if (choice.suggested.patches) kind.flags = kUpdateFlag;
+  kind.items = kind.is_unfit = true;
+  return kind;
+}
+
 void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
                   const LoadOptions& options, ListKind* kind) {
   for (const std::string& note : choice.notes) kind->AddNote(Escaped(note));
@@ -90,12 +99,20 @@ void NoteItemsFlag(std::span<const std::string> names, std::string_view weight,
   const net::Fields& given = options.fields;
   if (given.items || options.op != net::BulkOp::kAdd) return;
   const net::Fields usual = given.WithUsualItemParts(names);
+  // Once this load has made it a collection of words, it takes no items.
+  const auto& collection = options.target.collection;
+  const bool makes_words =
+      !kind->items && !options.dry_run && !(collection && collection->has_items());
+  const std::string drop = makes_words && !options.command_to_drop.empty()
+                               ? StrCat(" (first run: ", options.command_to_drop, ")")
+                               : "";
   if (usual.id != given.id) {
     kind->AddNote(Escaped(StrCat("to load one item per '", usual.id,
                                  "', found by any of its words, add --items or --id-field ",
-                                 ShellWord(usual.id))));
+                                 ShellWord(usual.id))) +
+                  drop);
   } else if (usual.members != given.members) {
-    kind->AddNote("to load items with their tags and aliases, add --items");
+    kind->AddNote("to load items with their tags and aliases, add --items" + drop);
   }
   if (given.weight.empty() && net::MatchWeightName(weight) != net::MatchPopularityName(weight)) {
     kind->AddNote(Escaped(StrCat(

@@ -22,6 +22,10 @@ std::string DescribeMembers(net::Fields fields);
 // The flags that name these fields, each after a space.
 std::string FlagsOf(const net::Fields& fields);
 
+// For a choice that `is_unfit`. `name` says what the input is, and `columns` what it has.
+ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
+                          std::string_view columns);
+
 // Gives `kind` the notes and the setting of a choice without a doubt.
 void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
                   const LoadOptions& options, ListKind* kind);

@@ -6,6 +6,7 @@
 
 #include "cmd/load/table_kind.h"
 #include "cmd/load/zip_file.h"
+#include "net/json_source.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -32,6 +33,15 @@ std::string UnusedFileName() {
 std::string NameOf(const BegunInput& begun) {
   const std::string file = begun.input().FileName();
   return Escaped(file.empty() ? begun.input().name() : StrCat(begun.input().name(), ": ", file));
+}
+
+bool IsGuessedListOfTexts(const BegunInput& begun, const LoadOptions& options) {
+  const ListKind& kind = begun.kind;
+  const std::string_view sample = net::WithoutJsonSpace(begun.sample());
+  if (kind.refused || kind.table || sample.empty() || options.format == LoadFormat::kLines)
+    return false;
+  if (kind.format == LoadFormat::kLines || kind.format == LoadFormat::kCounts) return true;
+  return net::WithoutJsonSpace(sample.substr(sample.starts_with('[') ? 1 : 0)).starts_with('"');
 }
 
 }  // namespace
@@ -82,7 +92,8 @@ void Inputs::Remember(const ListKind& kind) {
   net::LoadHistory& history = options_.target.history;
   if (!setting_.empty() || kind.setting.empty()) return;
   setting_ = kind.setting;
-  if (history.is_first && !history.stored) history.first_id = net::FieldsOfSetting(setting_).id;
+  if (history.is_first && (!history.stored || history.starts_over))
+    history.first_id = net::FieldsOfSetting(setting_).id;
 }
 
 void Inputs::Tell(const BegunInput& begun) {
@@ -128,10 +139,20 @@ Result<BegunInput> Inputs::Begin(size_t index) const {
 Status Inputs::ReadBegin(BegunInput* begun) const {
   TRIFECTA_RETURN_IF_ERROR(begun->ReadBegin(options_, process_));
   ListKind& kind = begun->kind;
-  if (auto table = TableOf(*begun, begun->sample())) {
+  const net::LoadHistory& history = options_.target.history;
+  // Each text of a list would also be an id, and so rename or duplicate an item.
+  const bool needs_ids = history.must_fit && !history.stored->id.empty();
+  if (needs_ids && IsGuessedListOfTexts(*begun, options_)) {
+    kind = NotAList(Escaped(StrCat("a list of texts, but it lacks the collection's id '",
+                                   history.stored->id, "'")),
+                    "",
+                    "Give it a header with the collection's columns. To change parts of the stored "
+                    "items by their ids, add --update.");
+  } else if (auto table = TableOf(*begun, begun->sample())) {
     kind = std::move(*table);
   } else if ((kind.refused || kind.is_table) && options_.format == LoadFormat::kAuto &&
-             options_.fields.empty() && !(kind.table && kind.table->shape.has_header) &&
+             !needs_ids && options_.fields.empty() &&
+             !(kind.table && kind.table->shape.has_header) &&
              IsDumpOfStoredWords(begun->sample(), is_stored_)) {
     kind = {};
     kind.name = "a dump of stored words";
@@ -208,7 +229,9 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
                              begun.input().UnpackCommand().empty();
   if (!kind.flags.empty()) {
     // Of a repeated option, the last one counts.
-    hint += Suggest(index, "", options_.command + kind.flags);
+    hint += Suggest(
+        index, "",
+        (kind.flags == kUpdateFlag ? options_.command_for_update : options_.command) + kind.flags);
   } else if (!kind.command.empty() && (!is_zip || is_plain_file)) {
     // What unpacks the input comes first, then what makes a list of it.
     const std::string path = FileArgument(options_.files[index]);

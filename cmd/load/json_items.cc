@@ -161,6 +161,20 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   if (!flags.items && (is_dump || (are_items && !stored.whole_record))) return std::nullopt;
   if (is_dump) history.stored.reset();
   history.keeps_ids |= are_items;
+  const std::string_view native = flags.word.empty() ? NativeTextOf(values) : "";
+  const auto has_id = [](const std::string& value) { return HasJsonMember(value, "id"); };
+  if (is_dump || are_items || (native == "text" && HoldsForMost(values, has_id)))
+    history.must_fit = false;
+  // The API's items bring their tags along.
+  if (are_items && history.stored && !stored.whole_record && !flags.has_column_flags()) {
+    const auto is_absent = [&](const std::string& field) {
+      const auto found = net::FindMember(values[0], net::FieldPath(kTagsMember, field));
+      return !found.ok() || found->empty();
+    };
+    history.stored->exact.clear();
+    if (std::erase_if(history.stored->members[kTagsMember], is_absent) > 0)
+      history.stored->only_named[kTagsMember] = false;
+  }
 
   std::vector<std::string> paths = flags.Names();
   for (const std::string& path : stored.Names()) paths.push_back(path);
@@ -171,19 +185,22 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
   } else {
     SampleObjects(kind, input.reread(), &sample);
   }
-  const bool recalls = net::FollowsStoredFields(sample, flags, history);
-  if (!flags.items && !recalls) return std::nullopt;
+  const bool recalls = net::FollowsStoredFields(sample, flags, history, options.use());
+  if (!flags.items && !recalls && !history.must_fit) return std::nullopt;
 
   net::Fields given = flags;
-  const std::string_view native = flags.word.empty() ? NativeTextOf(values) : "";
-  if (!recalls && !native.empty() && (is_dump || sample.Find(stored.word) == nullptr))
+  if (!recalls && !history.must_fit && !native.empty() &&
+      (is_dump || sample.Find(stored.word) == nullptr))
     given.word = native;
   net::FieldChoice choice = net::ChooseFields(sample, given, history, options.use());
-  CheckChoice(values, sample, flags, &choice);
+  if (!choice.is_unfit) CheckChoice(values, sample, flags, &choice);
   if (!choice.doubt.empty()) {
     constexpr size_t kListedMax = 100;
-    kind = NotAList(StrCat(kind.name, ", but ", Escaped(choice.doubt)), "",
-                    "The members are: " + ListAtMost(UnreadMembers(sample, {}, false), kListedMax));
+    const std::string members =
+        "The members are: " + ListAtMost(UnreadMembers(sample, {}, false), kListedMax);
+    if (choice.is_unfit)
+      return JudgedJson{RefuseUnfitInput(kind.name, choice, members), choice.lacks_text};
+    kind = NotAList(StrCat(kind.name, ", but ", Escaped(choice.doubt)), "", members);
     kind.flags = FlagsOf(choice.suggested);
     kind.items = true;
     return JudgedJson{std::move(kind),

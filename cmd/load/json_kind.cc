@@ -278,7 +278,7 @@ JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, 
   if (const auto first = net::ParseJson(values[0]); first.ok() && items->lacks_text) {
     if (!(*first)["_source"].is_null())
       return {RefuseWordless(values[0], {{"_source", {}}}, input.options.fields.word), true};
-    if (const std::string advice = AdviceOn(*first); !advice.empty())
+    if (const std::string advice = AdviceOn(*first); !advice.empty() && !items->kind.is_unfit)
       StrAppend(&items->kind.advice, '\n', advice);
   }
   return std::move(*items);
@@ -412,7 +412,7 @@ ListKind RefuseContainer(std::string_view object, ListKind refusal) {
              return one.value.starts_with(first);
            });
   };
-  refusal.flags.clear();
+  if (!refusal.is_unfit) refusal.flags.clear();
   if (all_begin('{')) refusal.command = "jq -c 'to_entries[] | {id: .key} + .value' %";
   if (all_begin('"')) refusal.command = "jq -c 'to_entries[] | {id: .key, name: .value}' %";
   return refusal;
@@ -460,9 +460,10 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   const auto rows = JudgeRows(text, input, kind && !kind->refused);
   // Rows without a text are a part of their record, such as its images.
   const bool is_record = kind && rows &&
-                         (is_recalled ? !rows->is_recalled
-                                      : rows->lacks_text && kind->fields.items &&
-                                            !kind->fields.id.empty() && !kind->fields.word.empty());
+                         (is_recalled || kind->flags == kUpdateFlag
+                              ? !rows->is_recalled
+                              : rows->lacks_text && kind->fields.items &&
+                                    !kind->fields.id.empty() && !kind->fields.word.empty());
   if (rows && !is_record) return rows->kind;
   if (kind) return is_container ? RefuseContainer(values[0], *kind) : kind;
   // An object that is longer than the sample begins with a name all the same.
@@ -506,7 +507,9 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
 ListKind JudgeNdjson(std::string_view sample, const JsonInput& input) {
   const LoadOptions& options = input.options;
   ListKind kind = JudgeValues(ObjectLines(sample, true), input, Ndjson("NDJSON")).kind;
-  return kind.refused && options.fields.empty() && !options.fields.items ? Ndjson("NDJSON") : kind;
+  return kind.refused && !kind.is_unfit && options.fields.empty() && !options.fields.items
+             ? Ndjson("NDJSON")
+             : kind;
 }
 
 ListKind JsonWithBoth(std::string_view beside, std::string_view member) {

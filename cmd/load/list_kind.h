@@ -20,6 +20,9 @@ inline constexpr size_t kSampleBytes = size_t{1024} * 1024;
 // Lines of which each must look alike before a file is taken for a table.
 inline constexpr size_t kJudgedLines = 10;
 
+// As ListKind::flags, this excludes some options of the load that was refused.
+inline constexpr std::string_view kUpdateFlag = " --update";
+
 // What was converted to give a text.
 struct TextOrigin {
   std::string encoding;              // empty: UTF-8
@@ -46,6 +49,7 @@ struct ListKind {
   std::string name;                          // "a JSON array of strings"
   // Why it is not a list of words; empty when it is one. Then `name` says what it is instead.
   bool refused = false;
+  bool is_unfit = false;  // it is refused for lack of the collection's id or text
   // With a refusal: the shell command that makes a list of it, "cut -f1 %", where % is the file;
   // may be empty.
   std::string command;

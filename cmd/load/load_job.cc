@@ -166,9 +166,8 @@ class LoadJob final : RecordParser::Sink {
       return out_.Fail(
           {kExitRefused, "wrong_collection_type",
            StrCat("cannot load the items of ", items, ": collection '", name, "' holds words"),
-           StrCat("Nothing was sent. Name a new collection with -C, or drop this one "
-                  "first",
-                  AsWordsHint())});
+           StrCat("Nothing was sent. Name a new collection with -C", AsWordsHint(),
+                  " To delete this one and its words first, run:\n  ", options_.command_to_drop)});
     }
     totals_.of_items = found->has_items();
     half_life_ = net::kHalfLifeSetting.In(found->settings);
@@ -180,7 +179,7 @@ class LoadJob final : RecordParser::Sink {
   std::string FieldsToStore() {
     if (!options_.target.history.is_first || options_.dry_run || inputs_.setting().empty())
       return "";
-    const net::Setting& setting = net::SettingNamed("fields");
+    const net::Setting& setting = net::kFieldsSetting;
     const Result<net::JsonValue> json = net::ParseJson(inputs_.setting());
     const Result<std::string> text = json.ok() ? setting.Parse(*json) : json.status();
     if (!text.ok()) {
@@ -630,6 +629,7 @@ class LoadJob final : RecordParser::Sink {
 int RunLoadJob(Context& context, const LoadOptions& options) {
   LoadOptions all = options;
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
+  all.fields.splits_all = all.target.splits_tags;
   return LoadJob(&context, all).Run();
 }
 

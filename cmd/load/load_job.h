@@ -48,6 +48,8 @@ struct LoadOptions {
   // The same without --encoding, and also without --format and the fields: for converted input.
   std::string command_for_utf8 = "trifecta load";
   std::string command_for_text = "trifecta load";
+  std::string command_for_update = "trifecta load";  // without --sync, --replace and their options
+  std::string command_to_drop;                       // the collection
   uint64_t batch_lines = net::kBulkBatchWords;
   uint64_t parallel = 4;
   bool replace = false;     // delete every other word at the end
@@ -72,8 +74,7 @@ struct LoadOptions {
   }
   // Whether an input that has the collection's stored columns is read by them.
   bool recalls_fields() const {
-    return target.history.stored && !fields.has_column_flags() &&
-           (op == net::BulkOp::kAdd || fields.patches);
+    return target.history.stored && (op == net::BulkOp::kAdd || !fields.has_column_flags());
   }
   bool deletes_unlisted() const { return replace || syncs; }
 };

@@ -6,14 +6,26 @@
 namespace trifecta::cmd {
 namespace {
 
-bool HasRecordsProtocol(net::Client& client) {
+// Fails without a change: after the check of the protocol, as no collection can be its own log.
+net::Problem ProbeMappingProtocol(net::Client& client, const std::string& name) {
+  (void)client.ChangeCollection(name, {{"tag_strings", "whole"}, {"query_log", name}});
+  return client.problem();
+}
+
+// A higher one may count as kMappingProtocol, and a lower one as kUpdateProtocol.
+uint64_t ProtocolOfCluster(net::Client& client, const std::string& name) {
   if (const Result<std::string> cluster = client.Cluster(); cluster.ok()) {
     const Result<net::JsonValue> json = net::ParseJson(*cluster);
-    return json.ok() && (*json)["protocol_version"].number() >= net::kRecordsProtocol;
+    return json.ok() ? (*json)["protocol_version"].number() : 0;
   }
   // A scoped token cannot read that. A patch of an absent item tells as much, and changes nothing.
-  if (client.UpdateItem("trifecta-probe-6f1d0c52b7a94e38", R"({"details":null})").ok()) return true;
-  return client.problem().http_status != 400 && !client.problem().NeedsUpgrade();
+  const auto is_too_new = [](const net::Problem& problem) {
+    return problem.http_status == 400 || problem.NeedsUpgrade();
+  };
+  if (!is_too_new(ProbeMappingProtocol(client, name))) return net::kMappingProtocol;
+  const bool patched =
+      client.UpdateItem("trifecta-probe-6f1d0c52b7a94e38", R"({"details":null})").ok();
+  return patched || !is_too_new(client.problem()) ? net::kRecordsProtocol : net::kUpdateProtocol;
 }
 
 // Without a response, values are patched as the input has them.
@@ -51,8 +63,9 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   const bool adds = options.op == net::BulkOp::kAdd;
   bool is_empty = !target.collection;
   if (target.collection) {
-    const std::string_view stored = net::SettingNamed("fields").In(target.collection->settings);
+    const std::string_view stored = net::kFieldsSetting.In(target.collection->settings);
     if (!stored.empty()) history.stored = net::FieldsOfSetting(stored);
+    target.splits_tags = net::kTagStringsSetting.In(target.collection->settings) == "split";
     if (options.fields.patches) target.values = SampleValues(client);
     if (adds && (options.fields.items || options.syncs)) {
       const Result<net::CollectionInfo> counted = client.ShowCollection(name);
@@ -60,10 +73,22 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
       is_empty = counted.ok() && counted->count == 0;
     }
   }
-  target.has_records_protocol = history.stored || !adds || HasRecordsProtocol(client);
+  const net::Fields& flags = options.fields;
+  const bool has_tags = history.stored && !history.stored->tags().empty();
+  const uint64_t protocol = adds && (!has_tags || !flags.exact.empty())
+                                ? ProtocolOfCluster(client, name)
+                                : net::kMappingProtocol;
+  if (!has_tags) target.splits_tags = protocol < net::kMappingProtocol;
+  if (!flags.exact.empty() && protocol < net::kMappingProtocol) {
+    target.problem = ProbeMappingProtocol(client, name);
+    target.problem->detail.insert(0, "--exact-tag-field needs release 0.5.0 on all nodes: ");
+  }
+  target.has_records_protocol = history.stored || protocol >= net::kRecordsProtocol;
   history.is_first = adds && target.has_records_protocol && (is_empty || options.replace);
   history.keeps_ids = !history.stored && !(is_empty && history.is_first);
-  if (history.is_first && options.fields.has_column_flags()) history.stored.reset();
+  history.starts_over =
+      history.is_first && (is_empty ? flags.has_column_flags() : flags.has_optional_flags());
+  history.must_fit = history.stored && adds && !is_empty;
   return target;
 }
 

@@ -16,6 +16,7 @@ struct LoadTarget {
   std::optional<net::Problem> problem;            // why nothing is known
   std::optional<net::CollectionInfo> collection;  // none if it does not exist
   bool has_records_protocol = true;               // see net::kRecordsProtocol
+  bool splits_tags = false;                       // see net::Fields::splits_all
   net::LoadHistory history;
   ValueShape values;  // with --update
 };

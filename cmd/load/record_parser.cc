@@ -10,6 +10,7 @@
 #include "net/item_patch.h"
 #include "net/json_source.h"
 #include "net/table/json_fields.h"
+#include "net/table/record_tags.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -142,6 +143,9 @@ Status RecordParser::FitToSync(ItemLine* parsed) const {
   if (item.text.empty()) return net::MissingItemText();
   const std::string& tag = options_.sync.tag;
   if (tag.empty() || std::ranges::count(item.tags, tag) > 0) return Status::Ok();
+  if ((kind_.table ? kind_.table->fields : kind_.fields).IsExact(tag))
+    return InvalidArgument(
+        StrCat("the row lacks the exact tag '", tag, "', which --tag cannot add"));
   item.tags.push_back(tag);
   return ValidateItem(item);
 }

@@ -15,6 +15,7 @@
 #include "cmd/load/load_summary.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
+#include "net/table/fields.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -245,6 +246,10 @@ class RestoreJob {
       logged_.push_back({collection.name, {{log.key(), log.mapped()}}});
     BackupCollection rest{.name = collection.name, .rules = collection.rules};
     if (exists && !merge_) rest.settings = net::ChangeableSettings(collection_.settings);
+    // A node gives new fields whole strings, and one of release 0.4.0 refuses that setting.
+    if ((!exists || !merge_) && !collection.settings.contains(net::kTagStringsSetting.name) &&
+        !net::FieldsOfSetting(net::kFieldsSetting.In(collection.settings)).tags().empty())
+      splitting_.push_back(collection.name);
     if (!rest.settings.empty() || rest.rules != BackupCollection().rules)
       configured_.push_back(std::move(rest));
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
@@ -332,6 +337,18 @@ class RestoreJob {
                        return Configure(&client, (*changes)[index]);
                      });
     }
+    if (problem_) return;
+    problem_ = ClientPool(&context_, kPublishersMax)
+                   .ForEach(splitting_.size(), [&](net::Client& client, size_t index) {
+                     return RestoreSplitting(&client, splitting_[index]);
+                   });
+  }
+
+  static bool RestoreSplitting(net::Client* client, const std::string& name) {
+    const std::string setting(net::kTagStringsSetting.name);
+    const auto found = client->FindCollection(name);
+    if (!found.ok() || !*found || !(*found)->settings.contains(setting)) return found.ok();
+    return client->ChangeCollection(name, {{setting, "split"}}).ok();
   }
 
   bool Configure(net::Client* client, const BackupCollection& collection) const {
@@ -385,6 +402,7 @@ class RestoreJob {
   // What to set at the end. A creation has set all but the rules and the log, and --merge changes
   // no setting.
   std::vector<BackupCollection> configured_, logged_;
+  std::vector<std::string> splitting_;  // the collections whose `tag_strings` is the default
   uint64_t collections_ = 0;
 
   // The collection that is being read.

@@ -88,24 +88,6 @@ ListKind RefuseTable(const net::TablePlan& plan, const std::string& name,
   return kind;
 }
 
-// The table, if the text has the collection's stored columns. Their names identify even a header
-// that has no usual ones.
-std::optional<net::TableShape> DetectStoredTable(std::string_view lines, net::TableHints hints,
-                                                 const LoadOptions& options) {
-  const net::LoadHistory& history = options.target.history;
-  if (!history.stored || !options.recalls_fields()) return std::nullopt;
-  hints.names = net::Fields{.word = options.fields.patches ? "" : history.stored->word,
-                            .id = history.stored->id}
-                    .Names();
-  hints.items = true;
-  hints.evidence = net::TableHints::kCertain;
-  std::optional<net::TableShape> shape = net::DetectTable(lines, hints);
-  if (!shape || (shape->columns.size() == 1 && (!shape->has_header || shape->lines_above > 0)))
-    return std::nullopt;
-  const net::RecordSample first(*shape, net::SourceOf(shape->has_header ? "" : lines));
-  return net::FollowsStoredFields(first, options.fields, history) ? shape : std::nullopt;
-}
-
 // Whether a figure follows a gap between columns: "lamp, 900", "lamp   900  up", "lamp，900".
 bool HasFigureAfterGap(std::string_view line) {
   for (const std::string_view gap : {", ", "  ", "\uff0c"}) {
@@ -152,20 +134,24 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   if (origin.sheet) hints.separator = ',';
   const std::string unmarked = origin.sheet ? net::WithoutFailedCellMarks(lines) : "";
   const std::string_view text = origin.sheet ? unmarked : lines;
-  std::optional<net::TableShape> shape = DetectStoredTable(text, hints, options);
-  const bool chooses = shape || fields.items;
+  const net::TableUse use = options.use();
+  const net::LoadHistory& history = options.target.history;
+  std::optional<net::TableShape> shape;
+  if (options.recalls_fields()) shape = net::DetectStoredTable(text, hints, fields, history, use);
+  const bool chooses = shape || fields.items || history.must_fit;
   if (!shape) shape = net::DetectTable(text, hints);
   if (!shape) return std::nullopt;
-  const net::TableUse use = options.use();
   net::FieldChoice choice{fields};
   if (chooses) {
     const net::RecordSample sample(*shape, origin.reread ? origin.reread() : net::SourceOf(lines));
-    choice = net::ChooseFields(sample, fields, options.target.history, use);
+    choice = net::ChooseFields(sample, fields, history, use);
   }
   net::TablePlan plan =
       net::PlanTable(std::move(*shape), lines, choice.fields, use, origin.sheet.has_value());
   plan.source = choice.source;
   const std::string name = NameOfTable(plan, origin);
+  if (choice.is_unfit)
+    return RefuseUnfitInput(name, choice, Escaped("The columns are: " + plan.ListColumns()) + ".");
   // The first sheet may be a cover.
   if (origin.has_other_sheets && !plan.shape.has_header && fields.empty() && !choice.is_recalled) {
     plan.problem = "it has no header; if the table is on another sheet, name it with --sheet";

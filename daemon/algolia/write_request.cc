@@ -78,14 +78,18 @@ Result<RecordWrite> ParseWrite(const JsonSplitter& list, const net::Fields& fiel
   const std::string_view id_json = MemberNamed(members, kRecordIdName);
   *id = id_json.starts_with('"') ? id_json.substr(1, id_json.size() - 2) : id_json;
   TRIFECTA_RETURN_IF_ERROR(CheckRepeatable(members));
+  RecordWrite write{};
+  const net::NoteSink note = call->operation == WriteCall::kAdd ? write.LossSink() : nullptr;
   Result<net::ItemObject> record =
       call->operation == WriteCall::kPatch
           ? net::ReadPartialRecord(body, fields)
-          : net::ReadWholeRecord(body, fields, call->operation == WriteCall::kAdd);
+          : net::ReadWholeRecord(body, fields, call->operation == WriteCall::kAdd, note);
   if (!record.ok()) return record.status();
   const Result<CheckedWrite> checked = CheckWrite(*record, *call, CollectionType::kItems);
   if (!checked.ok()) return checked.status();
-  return RecordWrite{std::move(*record), *checked};
+  write.record = std::move(*record);
+  write.checked = *checked;
+  return write;
 }
 
 Status NotABatchOfWrites() {

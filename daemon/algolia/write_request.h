@@ -2,11 +2,12 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "daemon/api/write_call.h"
-#include "net/table/fields.h"
+#include "net/table/record.h"
 
 namespace trifecta::daemon::algolia {
 
@@ -17,6 +18,14 @@ inline constexpr std::string_view kRecordIdName = "objectID";
 struct RecordWrite {
   net::ItemObject record;
   CheckedWrite checked;
+  std::string loss{};  // the first note on a part of the record that its item lacks
+
+  // Receives the notes of a conversion.
+  net::NoteSink LossSink() {
+    return [this](std::string_view note) {
+      if (loss.empty() && net::TellsOfLoss(note)) loss = note;
+    };
+  }
 };
 
 // `fields` keep whole records by objectID. Fails with kInvalidArgument, at the first bad operation.

@@ -37,7 +37,7 @@ class BatchWriter {
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     const Status found = writer_.Begin();
     if (!found.ok() && found.code() != StatusCode::kCollectionNotFound) return found;
-    fields_ = net::FieldsOfSetting(FieldsSettingOf(writer_.scope()));
+    fields_ = net::FieldsOfSetting(FieldsSettingOf(writer_.scope()), SplitsTags(writer_.scope()));
     if (fields_.whole_record && net::EqualsIgnoringCase(fields_.id, kRecordIdName))
       return Status::Ok();
     return {found.ok() ? StatusCode::kInvalidArgument : found.code(),
@@ -64,6 +64,7 @@ class BatchWriter {
     const Status stored = StoreAll();
     writer_.AddTotalsTo(context_.metrics);
     if (!stored.ok()) return WriteProblem(stored, false);
+    ReportLosses();
     // Only a write that came between the check and the merge leads here.
     if (const std::vector<RejectedLine> rejected = writer_.TakeRejected(); !rejected.empty()) {
       const size_t i = rejected.front().line;
@@ -83,8 +84,21 @@ class BatchWriter {
   MutationKind KindAt(size_t i) const { return writes_[i].checked.kind; }
   const std::string& IdAt(size_t i) const { return writes_[i].record.item.id; }
 
+  // Algolia's response has no place for notes.
+  void ReportLosses() const {
+    const auto is_lossy = [](const RecordWrite& write) { return !write.loss.empty(); };
+    const auto first = std::ranges::find_if(writes_, is_lossy);
+    if (first == writes_.end()) return;
+    const auto count = static_cast<uint64_t>(std::ranges::count_if(writes_, is_lossy));
+    *context_.incomplete_records += count;
+    context_.logger->Log(LogLevel::kWarning,
+                         StrCat("a batch for collection '", writer_.scope().name,
+                                "' lost parts of ", count, count == 1 ? " record" : " records",
+                                "; objectID ", Shown(first->record.item.id), ": ", first->loss));
+  }
+
   // Whether a merged record is valid depends on the stored one, so this takes a dry run.
-  Status CheckMerges() const {
+  Status CheckMerges() {
     std::map<std::string, std::vector<size_t>, std::less<>> by_key;
     for (size_t i = 0; i < writes_.size(); ++i) by_key[writer_.scope().KeyOf(IdAt(i))].push_back(i);
     std::vector<std::string_view> keys;
@@ -109,7 +123,7 @@ class BatchWriter {
   }
 
   // Applies the writes of one id. An item without a text stands for an absent one.
-  Status DryRun(std::span<const size_t> indexes, const Lookup& state) const {
+  Status DryRun(std::span<const size_t> indexes, const Lookup& state) {
     const Item absent{IdAt(indexes.front()), {}};
     Item item = state.live() ? ItemView(absent.id, state.value.bytes()).ToItem() : absent;
     for (const size_t i : indexes) {
@@ -117,7 +131,8 @@ class BatchWriter {
       if (!IsMerge(KindAt(i))) {
         item = KindAt(i) == MutationKind::kDelete ? absent : record.item;
       } else if (!item.text.empty() || MayCreate(KindAt(i))) {
-        Result<Item> merged = net::MergeRecord(item, record.patch->text, fields_);
+        Result<Item> merged =
+            net::MergeRecord(item, record.patch->text, fields_, writes_[i].LossSink());
         if (!merged.ok()) return InvalidWrite(i, absent.id, merged.status());
         item = std::move(*merged);
       }

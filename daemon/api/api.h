@@ -12,6 +12,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,9 @@ struct ApiContext {
   const SlowLog* slow_log = nullptr;   // may be null
   const AccessToken* token = nullptr;  // may be null: no token
   Logger* logger = NullLogger();
+  // The records of Algolia's batches whose items lack a tag or another part.
+  std::shared_ptr<std::atomic<uint64_t>> incomplete_records =
+      std::make_shared<std::atomic<uint64_t>>();
   trifecta::Clock* clock = SystemClock();   // the cluster time
   std::string cluster = "trifecta";         // its name
   const net::HttpServer* server = nullptr;  // set before it serves; may be null

@@ -119,10 +119,11 @@ class Bulk {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     Adopt(writer_.settings());
     is_new_ = !settings_;
-    if ((Patches() || call_.records) && !HasJsonObjects(type_)) {
-      return Unsupported(StrCat(Patches() ? "op=update" : "records=true",
-                                " requires application/x-ndjson or application/json"));
-    }
+    if (Patches() && !HasJsonObjects(type_))
+      return Unsupported("op=update requires application/x-ndjson or application/json");
+    if (call_.records && !HasJsonObjects(type_) && type_ != BodyType::kTable)
+      return Unsupported(
+          "records=true requires application/x-ndjson, application/json or text/csv");
     if (const Status mapped = AdoptFields(); !mapped.ok()) return net::ResponseFor(mapped);
     if (Patches() && !has_items_) {
       return net::ResponseFor(
@@ -131,7 +132,8 @@ class Bulk {
     if (Patches()) reader_.ReadPatches();
     Result<bool> more = true;
     if (type_ == BodyType::kTable) {
-      if (const Status read = reader_.BeginTable(UseOfTable()); !read.ok()) more = read;
+      if (const Status read = reader_.BeginTable(UseOfTable(), call_.records); !read.ok())
+        more = read;
       if (!reader_.problem().ok()) return net::ResponseFor(reader_.problem());
     }
     if (type_ == BodyType::kArray && (more = reader_.BeginArray()).ok() && !*more) {
@@ -215,9 +217,9 @@ class Bulk {
   }
 
   Status AdoptFields() {
-    if (!call_.records) return Status::Ok();
-    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     const std::string_view setting = FieldsSettingOf(writer_.scope());
+    if (!call_.records && (type_ != BodyType::kTable || setting.empty())) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     if (setting.empty()) {
       return {is_new_      ? StatusCode::kCollectionNotFound
               : has_items_ ? StatusCode::kInvalidArgument
@@ -226,7 +228,7 @@ class Bulk {
                      has_items_ ? "set it with PATCH {" : R"(create one with PUT {"type":"items",)",
                      R"("fields":{"id":"sku","text":"name"}})")};
     }
-    net::Fields fields = net::FieldsOfSetting(setting);
+    net::Fields fields = net::FieldsOfSetting(setting, SplitsTags(writer_.scope()));
     if (Patches() && (!fields.whole_record || fields.id.empty())) {
       return InvalidArgument(R"(op=update of records requires fields with "id" and "value":"*"; )"
                              "send whole records, or patches of items without records=true");

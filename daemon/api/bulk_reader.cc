@@ -5,6 +5,7 @@
 #include "net/entry_json.h"
 #include "net/item_patch.h"
 #include "net/limits.h"
+#include "net/table/field_choice.h"
 #include "net/table/record_writes.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
@@ -58,13 +59,57 @@ void BulkReader::ReadRecords(net::Fields fields, bool need_text) {
 
 Result<net::ItemObject> BulkReader::ParseRecord(std::string_view text) {
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
-  if (has_patches_) return net::ReadPartialRecord(text, *fields_);
-  return net::ReadWholeRecord(text, *fields_, records_need_text_, [this](std::string_view note) {
-    if (notes_.size() < net::kBulkErrorsMax && !notes_.contains(note)) notes_.emplace(note);
-  });
+  const net::NoteSink note = [this](std::string_view sentence) { Note(sentence); };
+  return has_patches_ ? net::ReadPartialRecord(text, *fields_, note)
+                      : net::ReadWholeRecord(text, *fields_, records_need_text_, note);
 }
 
-Status BulkReader::BeginTable(net::TableUse use) {
+void BulkReader::Note(std::string_view sentence) {
+  sentence = net::WithoutFlagAdvice(sentence);
+  if (notes_.size() < net::kBulkErrorsMax && !notes_.contains(sentence) && IsValidUtf8(sentence))
+    notes_.emplace(sentence);
+}
+
+Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUse use,
+                                            bool has_records) {
+  net::TableHints hints{.evidence = net::TableHints::kCertain};
+  const net::LoadHistory history{
+      .stored = fields_, .is_first = false, .must_fit = use == net::TableUse::kAdd};
+  std::optional<net::TableShape> shape = net::DetectStoredTable(lines, hints, {}, history, use);
+  const bool chooses = fields_ && (shape || history.must_fit || has_records);
+  if (!shape) {
+    if (chooses) hints.names = fields_->Names();
+    shape = net::DetectTable(lines, hints);
+    if (!shape || (!shape->has_header && !chooses)) {
+      return InvalidArgument(
+          "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a "
+          "line such as word,weight");
+    }
+  }
+  net::FieldChoice choice{};
+  if (chooses) {
+    const net::RecordSample sample(*shape, net::SourceOf(lines));
+    choice = net::ChooseFields(sample, {}, history, use);
+    const std::string& key = fields_->id.empty() ? fields_->word : fields_->id;
+    if (!choice.is_unfit && sample.Find(key) == nullptr)
+      choice.doubt = StrCat("it lacks the collection's id '", key, "'");
+  }
+  net::TablePlan plan = net::PlanTable(std::move(*shape), lines, choice.fields, use, false);
+  if (!choice.doubt.empty()) plan.problem = "the table cannot be read: " + choice.doubt;
+  if (!plan.problem.empty()) {
+    return InvalidArgument(StrCat(plan.problem, "; the columns are ", plan.ListColumns(),
+                                  chooses
+                                      ? "; name them as the setting fields does, or change parts "
+                                        "of items with op=update or 'trifecta load --update'"
+                                      : "; name them word and weight, or use 'trifecta load'"));
+  }
+  plan.source = choice.source;
+  for (const std::string& note : choice.notes) Note(note);
+  if (!chooses) fields_.reset();
+  return plan;
+}
+
+Status BulkReader::BeginTable(net::TableUse use, bool has_records) {
   constexpr size_t kSampleBytes = 256 * 1024;
   const net::ByteSource rest = [this] { return ReadPiece(); };
   while (!ended_ && sample_.size() < kSampleBytes) {
@@ -76,25 +121,15 @@ Status BulkReader::BeginTable(net::TableUse use) {
   if (net::FilledLines(sample_, 1).empty() && ended_) return Status::Ok();
   const std::string_view lines =
       std::string_view(sample_).substr(0, ended_ ? sample_.size() : sample_.rfind('\n') + 1);
-  std::optional<net::TableShape> shape =
-      net::DetectTable(lines, {.evidence = net::TableHints::kCertain});
-  if (!shape || !shape->has_header) {
-    problem_ = InvalidArgument(
-        "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a line "
-        "such as word,weight");
-    return Status::Ok();
-  }
-  net::TablePlan plan = net::PlanTable(std::move(*shape), lines, {}, use, false);
-  if (!plan.problem.empty()) {
-    problem_ = InvalidArgument(StrCat(plan.problem, "; the columns are ", plan.ListColumns(),
-                                      "; name them word and weight, or use 'trifecta load'"));
-    return Status::Ok();
-  }
-  for (const size_t index : plan.Unused()) {
-    const std::string& name = plan.shape.columns[index].name;
+  Result<net::TablePlan> plan = PlanRows(lines, use, has_records);
+  problem_ = plan.status();
+  if (!plan.ok()) return Status::Ok();
+  for (const size_t index : plan->Unused()) {
+    const std::string& name = plan->shape.columns[index].name;
     ignored_columns_.push_back(IsValidUtf8(name) ? name : "");
   }
-  table_.emplace(net::SourceOf(sample_, rest), std::move(plan));
+  table_.emplace(net::SourceOf(sample_, rest), std::move(*plan));
+  if (fields_) table_->on_note = [this](std::string_view sentence) { Note(sentence); };
   return Status::Ok();
 }
 
@@ -102,6 +137,16 @@ Result<bool> BulkReader::NextRow() {
   while (table_ && table_->Next()) {
     line_ = table_->last_line();
     if (table_->row().is_blank()) continue;
+    if (fields_ && records_need_text_ && table_->IsDraft()) {
+      Note("products that are drafts or not published are skipped");
+      continue;
+    }
+    if (fields_) {
+      problem_ = table_->Convert(&record_, true);
+      if (problem_.ok()) problem_ = ValidateItemParts(record_.item);
+      word_ = record_.item.id;
+      return true;
+    }
     problem_ = table_->Convert(&row_);
     word_ = row_.item.text;
     record_.weight = row_.weight;

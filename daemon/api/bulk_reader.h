@@ -27,8 +27,9 @@ class BulkReader {
   BulkReader(net::BodyReader* body, BodyType format);
 
   // With kTable, before the first Next: reads the beginning of the body and chooses the columns by
-  // their usual names. A status says that the body broke off; problem() says why it has no words.
-  Status BeginTable(net::TableUse use);
+  // the fields of ReadRecords. Without those, and for a mere list of ids unless it `has_records`,
+  // usual names decide. A status says that the body broke off; problem() says why it has no words.
+  Status BeginTable(net::TableUse use, bool has_records = false);
   // With kArray, before the first Next. False if the body is no array.
   Result<bool> BeginArray();
   // Of a table: the names of the columns that are not read.
@@ -71,6 +72,8 @@ class BulkReader {
   void MarkTooLong();
   Result<bool> NextElement();
   Result<net::ItemObject> ParseRecord(std::string_view text);
+  Result<net::TablePlan> PlanRows(std::string_view lines, net::TableUse use, bool has_records);
+  void Note(std::string_view sentence);
   Result<bool> NextRow();
   void TakeWordAsItem();
   void ParseWord(std::string_view text);

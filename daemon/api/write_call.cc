@@ -80,8 +80,9 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
                           ? *record.weight
                           : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
   }
-  if (IsMerge(write.kind)) {
-    mutation.value = replication::MergeSettings{half_life, FieldsSettingOf(scope)}.Encode();
+  if (IsMerge(write.kind) || (record.patch && net::HasExactTags(FieldsSettingOf(scope)))) {
+    mutation.value =
+        replication::MergeSettings{half_life, FieldsSettingOf(scope), SplitsTags(scope)}.Encode();
   } else if (MayCreate(write.kind)) {
     const Item& item = record.item;
     mutation.value = item.text.empty() ? EncodeWordValue(item) : EncodeItem(item, half_life);

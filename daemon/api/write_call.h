@@ -41,7 +41,10 @@ Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& 
 
 // The collection's setting `fields`; empty if it has none.
 inline std::string_view FieldsSettingOf(const Scope& scope) {
-  return scope.record.Get(net::SettingNamed("fields"));
+  return scope.record.Get(net::kFieldsSetting);
+}
+inline bool SplitsTags(const Scope& scope) {
+  return scope.record.Get(net::kTagStringsSetting) == "split";
 }
 inline std::string_view RankingSettingOf(const Scope& scope) {
   return scope.record.Get(net::SettingNamed("ranking"));

@@ -126,6 +126,10 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
     if (!current->Takes(setting) || current->Get(replication::OptionOf(setting)).revision != 0)
       values.erase(std::string(setting.name));
   }
+  // New fields would get whole strings.
+  if (values.contains(net::kFieldsSetting.name) &&
+      collections.CheckProtocol(net::kTagStringsSetting.protocol, "").ok())
+    values.emplace(net::kTagStringsSetting.name, former->Get(net::kTagStringsSetting));
   const auto warn = [&](std::string_view what, const Status& status) {
     parts_.logger->Warning(
         StrCat("cannot import the ", what, " of collection '", name, "': ", status.message()));

@@ -224,8 +224,11 @@ Result<CatalogRecord> Collections::ReadRecord(const std::string& name, const Cal
   return catalog_.Read(name, options);
 }
 
-Status Collections::CheckCanStore(const net::Setting& setting) const {
-  return CheckProtocol(setting.protocol, StrCat("settings such as ", setting.name));
+Status Collections::CheckCanStore(const net::Setting& setting, std::string_view text) const {
+  const net::ProtocolVersion needed = setting.ProtocolOf(text);
+  return CheckProtocol(needed, needed > setting.protocol
+                                   ? StrCat("these ", setting.name)
+                                   : StrCat("settings such as ", setting.name));
 }
 
 Status Collections::PrepareLog(const std::string& name, const CatalogRecord& record,
@@ -262,10 +265,14 @@ Status Collections::PrepareLog(const std::string& name, const CatalogRecord& rec
 
 Result<Collections::Creation> Collections::Create(const std::string& name,
                                                   const CollectionSettings& settings,
-                                                  const net::SettingValues& values,
+                                                  const net::SettingValues& given,
                                                   const CallOptions& options) {
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
+  const Result<net::SettingValues> implied =
+      net::WithImpliedSettings(given, record->Shown(), runtime_->view()->ring->protocol);
+  if (!implied.ok()) return implied.status();
+  const net::SettingValues& values = *implied;
   const auto differs = [&](const net::Setting& setting) {
     return values.contains(setting.name) && record->Get(setting) != setting.In(values);
   };
@@ -275,7 +282,7 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
     record->settings = settings;
     for (const net::Setting& setting : kOptionSettings) {
       if (!differs(setting)) continue;
-      TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting));
+      TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
       Set(&*record, setting, setting.In(values));
     }
     TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
@@ -318,14 +325,17 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const net::Se
   bool needs_items = values.empty();
   for (const net::Setting& setting : kOptionSettings) {
     if (!values.contains(setting.name)) continue;
-    TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting));
+    TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
     needs_items |= setting.applies_to == net::Setting::kItems;
   }
   Result<CatalogRecord> record = ReadForChange(name, needs_items, options);
   if (!record.ok()) return record;
+  const Result<net::SettingValues> all =
+      net::WithImpliedSettings(values, record->Shown(), runtime_->view()->ring->protocol);
+  if (!all.ok()) return all.status();
   TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
   for (const net::Setting& setting : kOptionSettings) {
-    if (values.contains(setting.name)) Set(&*record, setting, setting.In(values));
+    if (all->contains(setting.name)) Set(&*record, setting, setting.In(*all));
   }
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
   return record;

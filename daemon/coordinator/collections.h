@@ -195,7 +195,7 @@ class Collections {
   // cannot be one.
   Status PrepareLog(const std::string& name, const CatalogRecord& record,
                     const net::SettingValues& values, const CallOptions& options);
-  Status CheckCanStore(const net::Setting& setting) const;
+  Status CheckCanStore(const net::Setting& setting, std::string_view text) const;
   Result<CatalogRecord> ReadForChange(const std::string& name, bool needs_items,
                                       const CallOptions& options);
   Status ReadOptions(std::span<replication::NamedRecord> records, const CallOptions& options);

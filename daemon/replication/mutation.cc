@@ -8,6 +8,12 @@
 #include "storage/base/text.h"
 
 namespace trifecta::replication {
+namespace {
+
+// Precedes the fields of MergeSettings, from kMappingProtocol on.
+constexpr char kWholeTagsMark = 'w';
+
+}  // namespace
 
 std::vector<std::string_view> KeysOf(Mutations mutations) {
   std::vector<std::string_view> keys;
@@ -19,12 +25,15 @@ std::vector<std::string_view> KeysOf(Mutations mutations) {
 Value MergeSettings::Encode() const {
   std::string bytes;
   PutFixed(&bytes, half_life);
+  if (!splits_tags) bytes.push_back(kWholeTagsMark);
   return Value(bytes.append(fields));
 }
 
 MergeSettings MergeSettings::Decode(const Value& value) {
   Decoder from(value.bytes());
-  return {from.Fixed<uint32_t>(), from.rest()};
+  const auto half_life = from.Fixed<uint32_t>();
+  const bool splits_tags = !from.rest().starts_with(kWholeTagsMark);
+  return {half_life, from.rest().substr(splits_tags ? 0 : 1), splits_tags};
 }
 
 Status MutationResult::Rejection() const {

@@ -70,11 +70,12 @@ struct Mutation {
   size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
 };
 
-// What a merge needs of its collection's settings. It brings them along, because a leader reads no
-// catalog.
+// What a merge needs of its collection's settings, and so does a patch if there are exact tags. It
+// brings them along, because a leader reads no catalog.
 struct MergeSettings {
   uint32_t half_life = 0;
   std::string_view fields;
+  bool splits_tags = true;  // the setting `tag_strings`
 
   Value Encode() const;
   // Does not check `fields`, which is a view of `value`.

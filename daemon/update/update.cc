@@ -68,6 +68,12 @@ bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion proto
   if (!state->live()) return false;
   const std::string_view body = state->value.bytes();
   Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, *update.patch);
+  if (item.ok() && !update.value.empty()) {
+    const Status stay =
+        net::CheckExactTagsStay(ItemView(TextOf(update.key), body).ToItem(), *item,
+                                net::FieldsOfSetting(MergeSettings::Decode(update.value).fields));
+    if (!stay.ok()) item = stay;
+  }
   if (item.ok() && update.patch->ttl != 0) item->set_expiry(ExpiryAfter(update.patch->ttl, now));
   if (!item.ok() || ProtocolNeedOf(*item).protocol > protocol) {
     result->problem = item.ok() ? Value(kAwaitsUpgrade) : Value(item.status().message());
@@ -84,7 +90,7 @@ bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* resul
   const std::string_view id = TextOf(update.key);
   const Result<Item> item = net::MergeRecord(
       exists ? ItemView(id, state->value.bytes()).ToItem() : Item{std::string(id), {}},
-      update.patch->text, net::FieldsOfSetting(settings.fields));
+      update.patch->text, net::FieldsOfSetting(settings.fields, settings.splits_tags));
   if (!item.ok()) {
     result->problem = Value(item.status().message());
     return false;

@@ -29,7 +29,9 @@ constexpr uint8_t kMixedKinds = 64, kMixedKindsAndStop = 65;
 void PutUpdate(std::string* to, const Mutation& update) {
   PutBytes(to, update.key);
   PutVarint(to, (IsIncrement(update.kind) ? update.amount : update.weight) + 1);  // kNoWeight is 0
-  if (IsMerge(update.kind)) PutBytes(to, update.value.bytes());
+  const bool has_settings = update.patch && !update.value.empty();
+  if (has_settings && update.kind == MutationKind::kPatch) PutBytes(to, "");  // which no patch is
+  if (has_settings || IsMerge(update.kind)) PutBytes(to, update.value.bytes());
   PutBytes(to, update.patch ? update.patch->text : update.value.bytes());
 }
 
@@ -37,14 +39,15 @@ net::NodeNumber ReadNodeNumber(FieldReader* from) {
   return static_cast<net::NodeNumber>(from->Number(UINT16_MAX, "invalid node number"));
 }
 
+bool HasValidFields(const Mutation& update) {
+  return net::CheckFieldsSetting(MergeSettings::Decode(update.value).fields).ok();
+}
+
 void ReadMergedMembers(FieldReader* from, Mutation* update) {
   const auto patch = std::make_shared<net::ItemPatch>();
   patch->text = from->Bytes(kItemValueBytesMax, "a record is too long");
   update->patch = patch;
-  if (!net::CheckJson(patch->text).ok() ||
-      !net::CheckFieldsSetting(MergeSettings::Decode(update->value).fields).ok()) {
-    from->Fail("invalid merge");
-  }
+  if (!net::CheckJson(patch->text).ok() || !HasValidFields(*update)) from->Fail("invalid merge");
 }
 
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
@@ -59,7 +62,12 @@ Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
     if (IsMerge(update.kind)) ReadMergedMembers(from, &update);
     return update;
   }
-  const std::string_view text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
+  std::string_view text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
+  if (text.empty()) {
+    update.value = Value(from->Bytes(kUpdateValueBytesMax, "a value is too long"));
+    if (!HasValidFields(update)) from->Fail("invalid patch");
+    text = from->Bytes(net::kPatchBytesMax, "a patch is too long");
+  }
   if (!from->ok()) return update;
   if (const auto record = net::ParseItemPatch(text, TextOf(update.key)); record.ok()) {
     update.patch = record->patch;

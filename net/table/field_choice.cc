@@ -8,6 +8,7 @@
 #include "net/http_text.h"
 #include "net/table/column_names.h"
 #include "net/table/location_choice.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -25,6 +26,45 @@ bool HasStoredText(const RecordSample& sample, const Fields& stored) {
          (sample.has_names() || !sample.Find(stored.word)->has_figures());
 }
 
+bool LacksId(const RecordSample& sample, const Fields& given, const Fields& stored) {
+  return given.id.empty() && !stored.id.empty() && !HasStoredColumn(sample, stored.id);
+}
+
+bool LacksText(const RecordSample& sample, const Fields& given, const Fields& stored) {
+  return given.word.empty() && !HasStoredText(sample, stored);
+}
+
+// Guessing the missing column would rename or duplicate the stored items.
+FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
+                        const LoadHistory& history) {
+  const Fields& stored = *history.stored;
+  const bool lacks_id = LacksId(sample, given, stored);
+  FieldChoice choice{
+      .fields = given, .lacks_text = LacksText(sample, given, stored), .is_unfit = true};
+  std::vector<std::string> texts = stored.joined;
+  texts.insert(texts.begin(), stored.word);
+  choice.doubt =
+      StrCat("it lacks the collection's ", lacks_id ? StrCat("id '", stored.id, "'") : "",
+             lacks_id && choice.lacks_text ? " and " : "",
+             choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "");
+  choice.remedy =
+      StrCat("If another column has it, name that with ", lacks_id ? "--id-field" : "--field",
+             ". To change parts of the stored items by their ids, add --update");
+  Fields update = given;
+  update.patches = update.is_object_value = true;
+  const FieldChoice patch = ChooseFields(sample, update, {.stored = stored}, TableUse::kIncrement);
+  choice.suggested.patches = !lacks_id && patch.doubt.empty();
+  std::vector<std::string> shown = patch.fields.values();
+  std::erase_if(shown,
+                [&](const auto& field) { return !FindName(stored.values(), field).empty(); });
+  if (choice.suggested.patches && (stored.whole_record || !shown.empty())) {
+    StrAppend(&choice.remedy, "; it puts ",
+              stored.whole_record ? "all columns" : StrCat("'", StrJoin(shown, "', '"), "'"),
+              " into their values, which search keys can read");
+  }
+  return choice;
+}
+
 class FieldChooser {
  public:
   FieldChooser(const RecordSample& sample, const Fields& given, const LoadHistory& history,
@@ -34,19 +74,20 @@ class FieldChooser {
         history_(history),
         use_(use),
         stored_(history.stored ? &*history.stored : nullptr),
-        follows_((adds() || given.patches) && FollowsStoredFields(sample, given, history)),
+        follows_((adds() || given.patches) && FollowsStoredFields(sample, given, history, use)),
         choice_{given} {}
 
   FieldChoice Choose() {
     fields_.items = fields_.is_chosen = true;
-    choice_.is_recalled = follows_;
+    choice_.is_recalled = follows_ && !given_.has_column_flags();
     SplitLocationField(sample_, &location_);
     NameNumberedColumns();
     CheckLocationFields(&choice_);
     FindSource();
     if (stored_ != nullptr) Recall();
     // Other programs write whole records too, and only by the stored fields.
-    if (!follows_ || !fields_.whole_record) Guess();
+    if (!choice_.is_recalled || !fields_.whole_record) Guess();
+    if (!fields_.splits_all) ChooseSplitTags();
     if (given_.patches) CompletePatch();
     fields_.skips_bad_locations = given_.members[kLocationMember].empty() &&
                                   location_.size() == 1 &&
@@ -119,6 +160,12 @@ class FieldChooser {
     for (std::string* field : {&fields_.id, &fields_.word, &fields_.weight}) name(*field);
     std::ranges::for_each(fields_.joined, name);
     for (auto& list : fields_.members) std::ranges::for_each(list, name);
+    fields_.exact.clear();
+    for (size_t i = 0; i < given_.tags().size(); ++i) {
+      const std::string_view tag = NameOfTag(fields_.tags()[i]);
+      if (given_.IsExact(given_.tags()[i]) && !fields_.IsExact(tag))
+        fields_.exact.emplace_back(tag);
+    }
   }
 
   void FindSource() {
@@ -143,21 +190,73 @@ class FieldChooser {
       fields_.word = stored_->word;
       if (fields_.joined.empty()) fields_.joined = stored_->joined;
     }
-    if (!follows_) {
-      // A flag for another column must not bring back what has expired.
-      if (adds() && fields_.members[kExpiresMember].empty() && !fields_.only_named[kExpiresMember])
-        RecallMember(kExpiresMember);
-      return;
+    if (!history_.starts_over) fields_.reserved = stored_->tags();
+    if (follows_) {
+      RecallOptionalRoles();
+    } else if (adds() && !history_.starts_over && !IsGiven(kExpiresMember)) {
+      RecallMember(kExpiresMember);  // or what has expired would come back
     }
+    if (!given_.clears_exact) RecallExactTags();
+  }
+
+  // Whether flags replace its stored fields. Exact tags only add to them.
+  bool IsGiven(const ItemMember& member) const {
+    const auto replaces = [&](const auto& field) {
+      return member != kTagsMember || !given_.IsExact(field);
+    };
+    return given_.only_named[member] || (member == kValueMember && given_.whole_record) ||
+           std::ranges::any_of(given_.members[member], replaces);
+  }
+
+  void RecallOptionalRoles() {
     if (fields_.word.empty()) NotePartialText();
     if (fields_.list_separator.empty()) fields_.list_separator = stored_->list_separator;
-    fields_.whole_record = stored_->whole_record;
-    fields_.weight = stored_->weight;
-    if (fields_.has_weight() && sample_.Find(fields_.weight) == nullptr) {
+    if (!IsGiven(kValueMember)) fields_.whole_record = stored_->whole_record;
+    if (given_.weight.empty()) fields_.weight = stored_->weight;
+    if (given_.weight.empty() && fields_.has_weight() && sample_.Find(fields_.weight) == nullptr) {
       if (adds()) NoteLack(fields_.weight, "the stored weights stay");
       if (!MayComeLater()) fields_.weight = kNoWeightField;
     }
-    for (const ItemMember& member : kItemMembers) RecallMember(member);
+    for (const ItemMember& member : kItemMembers) {
+      if (!IsGiven(member)) RecallMember(member);
+    }
+  }
+
+  // No flag but their own takes them away, or gives them another column.
+  void RecallExactTags() {
+    std::vector<std::string>& tags = fields_.members[kTagsMember];
+    for (const std::string& field : stored_->tags()) {
+      if (!stored_->IsExact(field) || given_.IsExact(field)) continue;
+      const std::string name(NameOfTag(field));
+      if (!fields_.IsExact(name)) fields_.exact.push_back(name);
+      for (const std::string& tag : tags) {
+        if (NameOfTag(tag) != name || !FindName(stored_->tags(), tag).empty()) continue;
+        choice_.doubt =
+            StrCat("the tag '", name, "' is exact; name its column with --exact-tag-field");
+      }
+      const bool is_read = !given_.patches || !tags.empty();
+      if (!is_read || (follows_ && !IsGiven(kTagsMember)) || std::ranges::count(tags, field) > 0)
+        continue;
+      if (ColumnOf(kTagsMember, field) != nullptr || MayComeLater()) {
+        tags.push_back(field);
+      } else if (adds()) {
+        NoteLack(FieldPath(kTagsMember, field), "it is removed from the tags of these items");
+      }
+    }
+  }
+
+  // One input with a tenant called {red} must not change a stored choice.
+  void ChooseSplitTags() {
+    for (const std::string& field : fields_.tags()) {
+      const std::string_view path = FieldPath(kTagsMember, field);
+      const Column* const column = sample_.Find(path);
+      const bool is_stored =
+          stored_ != nullptr && !history_.starts_over && !FindName(stored_->tags(), field).empty();
+      const bool splits = is_stored ? !FindName(stored_->split, path).empty()
+                                    : column != nullptr && column->strings > 0 &&
+                                          column->array_literals == column->strings;
+      if (splits && !fields_.IsExact(field)) fields_.split.emplace_back(path);
+    }
   }
 
   void NotePartialText() {
@@ -175,6 +274,7 @@ class FieldChooser {
     std::vector<std::string>& list = fields_.members[member];
     std::string_view lacking;
     for (const std::string& field : stored_->members[member]) {
+      if (member == kTagsMember && given_.IsExact(field)) continue;
       const bool is_there = ColumnOf(member, field) != nullptr;
       if (is_there || MayComeLater()) list.push_back(field);
       if (is_there) continue;
@@ -213,6 +313,7 @@ class FieldChooser {
     if (fields_.weight.empty() && use_ != TableUse::kDelete) GuessWeight();
     if (fields_.word.empty() && !follows_ && (adds() || given_.patches || fields_.id.empty()))
       GuessText();
+    if (follows_ && IsGiven(kDetailsMember)) GuessDetails();
     if (!adds() || follows_) return;
     const Column* const text = sample_.Find(fields_.word);
     const bool has_stored_ids =
@@ -231,7 +332,7 @@ class FieldChooser {
     for (const Column& column : sample_.columns()) names.push_back(column.field);
     const Fields usual = fields_.WithUsualItemParts(names);
     for (const ItemMember& member : kItemMembers) {
-      if (!follows_ || stored_->members[member].empty())
+      if (!follows_ || IsGiven(member) || stored_->members[member].empty())
         fields_.members[member] = usual.members[member];
     }
     const Column* const value = sample_.is_json() ? sample_.Find("value") : nullptr;
@@ -522,13 +623,7 @@ class FieldChooser {
       return (&one < &text && (is_foreign || !sample_.is_json())) ||
              (repeats && one.CountDistinct() > distinct);
     });
-    if (const Column* rival = LikeliestText(rivals)) return DoubtText(rival, &text, {rival, &text});
-    if (is_foreign && stored_ != nullptr && !fields_.id.empty() && fields_.id == stored_->id) {
-      Doubt(StrCat("the collection's texts come from '", stored_->word,
-                   "', which it lacks; add --update to keep them, or name ", Label(&text),
-                   " with --field"),
-            &Fields::word, nullptr);
-    }
+    if (const Column* rival = LikeliestText(rivals)) DoubtText(rival, &text, {rival, &text});
   }
 
   void GuessUnnamedText() {
@@ -597,15 +692,38 @@ class FieldChooser {
 }  // namespace
 
 bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
-                         const LoadHistory& history) {
-  if (!history.stored || given.has_column_flags()) return false;
+                         const LoadHistory& history, TableUse use) {
+  if (!history.stored || history.starts_over || (use != TableUse::kAdd && given.has_column_flags()))
+    return false;
   const Fields& stored = *history.stored;
-  const bool has_id = HasStoredColumn(sample, stored.id);
-  return given.patches ? has_id : (has_id || stored.id.empty()) && HasStoredText(sample, stored);
+  if (given.patches) return HasStoredColumn(sample, stored.id);
+  return !LacksId(sample, given, stored) && !LacksText(sample, given, stored);
+}
+
+std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints hints,
+                                            const Fields& given, const LoadHistory& history,
+                                            TableUse use) {
+  if (!history.stored) return std::nullopt;
+  Fields named = given;
+  if (named.id.empty()) named.id = history.stored->id;
+  if (named.word.empty() && !given.patches) named.word = history.stored->word;
+  hints.names = named.Names();
+  hints.items = true;
+  hints.evidence = TableHints::kCertain;
+  std::optional<TableShape> shape = DetectTable(lines, hints);
+  if (!shape || (shape->columns.size() == 1 && (!shape->has_header || shape->lines_above > 0)))
+    return std::nullopt;
+  const RecordSample first(*shape, SourceOf(shape->has_header ? "" : lines));
+  const bool has_id = shape->has_header && HasStoredColumn(first, history.stored->id);
+  if (FollowsStoredFields(first, given, history, use) || (history.must_fit && has_id)) return shape;
+  return std::nullopt;
 }
 
 FieldChoice ChooseFields(const RecordSample& sample, const Fields& given,
                          const LoadHistory& history, TableUse use) {
+  if (history.stored && history.must_fit &&
+      (LacksId(sample, given, *history.stored) || LacksText(sample, given, *history.stored)))
+    return RefuseUnfit(sample, given, history);
   return FieldChooser(sample, given, history, use).Choose();
 }
 

@@ -19,8 +19,10 @@ struct LoadHistory {
   std::optional<Fields> stored{};
   // Nothing records the choice of ids, so it must follow from the names alone, as it always has.
   bool keeps_ids = false;
-  bool is_first = true;    // this load's choice will be stored
-  std::string first_id{};  // as chosen for this load's first input
+  bool is_first = true;      // this load's choice will be stored
+  bool starts_over = false;  // its flags replace all stored fields but the id, text and exact tags
+  bool must_fit = false;     // an input without the stored id or text is refused
+  std::string first_id{};    // as chosen for this load's first input
 };
 
 struct FieldChoice {
@@ -31,12 +33,21 @@ struct FieldChoice {
   Fields suggested{};        // with a doubt: the flags that settle it, if there are any
   bool is_recalled = false;  // see FollowsStoredFields
   bool lacks_text = false;   // the doubt is that no column has a usual name for it
+  bool is_unfit = false;     // the doubt is that the stored id or text is missing
+  std::string remedy{};      // for that: what the flags of `trifecta load` would do
   std::vector<std::string> unread_location{};  // one field or two that seem to have locations
 };
 
-// Whether no field is named, and the sample has the stored id and, unless it patches, the text.
+// Whether the stored fields decide each role that no flag names. The sample needs their id and,
+// unless it patches, their text.
 bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
-                         const LoadHistory& history);
+                         const LoadHistory& history, TableUse use);
+
+// The table, if it follows the stored fields or must do so and has their id. Their names identify
+// even a header that has no usual ones.
+std::optional<TableShape> DetectStoredTable(std::string_view lines, TableHints hints,
+                                            const Fields& given, const LoadHistory& history,
+                                            TableUse use);
 
 // A field of `given` that the sample lacks is left for the caller to report.
 FieldChoice ChooseFields(const RecordSample& sample, const Fields& given,

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "net/fields_setting.h"
 #include "net/json.h"
 #include "net/table/column_names.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -17,7 +19,18 @@ bool Fields::has_item_parts() const {
 }
 
 bool Fields::has_column_flags() const {
-  return !empty() || std::ranges::count(only_named, true) > 0;
+  return !empty() || clears_exact || std::ranges::count(only_named, true) > 0;
+}
+
+bool Fields::has_optional_flags() const {
+  Fields rest{
+      .weight = weight, .members = members, .only_named = only_named, .whole_record = whole_record};
+  std::erase_if(rest.members[kTagsMember], [this](const auto& tag) { return IsExact(tag); });
+  return rest.has_column_flags();
+}
+
+bool Fields::IsExact(std::string_view tag) const {
+  return std::ranges::count(exact, NameOfTag(tag)) > 0;
 }
 
 std::vector<std::string> Fields::Names() const {
@@ -49,23 +62,21 @@ Fields Fields::WithUsualItemParts(std::span<const std::string> names) const {
   return all;
 }
 
-Fields FieldsOfSetting(std::string_view json) {
+Fields FieldsOfSetting(std::string_view json, bool splits_all) {
   Result<JsonValue> setting = ParseJson(json);
   if (!setting.ok()) setting = JsonValue();
   const auto one = [&](std::string_view role) { return std::string((*setting)[role].string()); };
-  const auto all = [&](std::string_view role) {
-    std::vector<std::string> names = {one(role)};
-    for (const JsonValue& name : (*setting)[role].array()) names.emplace_back(name.string());
-    std::erase(names, "");
-    return names;
-  };
+  const auto all = [&](std::string_view role) { return NamesInSetting((*setting)[role]); };
   Fields fields{.weight = one("weight"),
                 .id = one("id"),
                 .items = true,
                 .list_separator = one("separator"),
                 .joined = all("text"),
                 .whole_record = one("value") == "*",
-                .is_chosen = true};
+                .is_chosen = true,
+                .exact = all("exact"),
+                .split = all("split"),
+                .splits_all = splits_all};
   if (!fields.joined.empty()) {
     fields.word = fields.joined.front();
     fields.joined.erase(fields.joined.begin());
@@ -98,6 +109,8 @@ std::string SettingOfFields(const Fields& fields) {
     }
   }
   if (!fields.list_separator.empty()) json.Key("separator").String(fields.list_separator);
+  if (!fields.exact.empty() || fields.clears_exact) list("exact", fields.exact);
+  if (!fields.split.empty()) list("split", fields.split);
   return json.EndObject().Take();
 }
 

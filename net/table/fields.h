@@ -30,12 +30,24 @@ struct Fields {
   bool is_chosen = false;             // a role without a field has none, whatever the usual names
   bool skips_bad_locations = false;   // the user did not ask for them, so they reject no record
 
+  std::vector<std::string> exact{};  // the names of tags that are taken byte for byte
+  bool clears_exact = false;         // `load --exact-tag-field none`
+  std::vector<std::string> split{};  // the paths of tags whose JSON strings are array literals
+  bool splits_all = false;           // all are read like cells: the setting `tag_strings`
+  // Further names that no whole tag may have, besides those of tags().
+  std::vector<std::string> reserved{};
+
+  const std::vector<std::string>& tags() const { return members[kTagsMember]; }
+  // Takes a tag, or one of tags().
+  bool IsExact(std::string_view tag) const;
   const std::vector<std::string>& values() const { return members[kValueMember]; }
   bool has_weight() const { return !weight.empty() && weight != kNoWeightField; }
   bool has_word_members() const { return !values().empty() || !members[kExpiresMember].empty(); }
   bool has_item_parts() const;
   // Whether a field is named, or a usual one is left out.
   bool has_column_flags() const;
+  // The same, apart from the id, the text and exact tags.
+  bool has_optional_flags() const;
   bool makes_items() const { return items || has_item_parts(); }
   // Whether no field is named.
   bool empty() const {
@@ -50,7 +62,7 @@ struct Fields {
 // From the setting `fields` (net/fields_setting.h), which has been checked, and back. The result
 // names all that is read, so nothing is left to usual names. The weight "none" and an empty list
 // record that the user left the usual column out.
-Fields FieldsOfSetting(std::string_view json);
+Fields FieldsOfSetting(std::string_view json, bool splits_all = false);
 std::string SettingOfFields(const Fields& fields);
 
 // One of `Fields::members` without the NAME= of a tag.

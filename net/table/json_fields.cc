@@ -1,14 +1,33 @@
 #include "net/table/json_fields.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "net/table/cell_list.h"
 #include "net/table/column_names.h"
+#include "net/table/record_tags.h"
 #include "net/table/weight_column.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
 namespace trifecta::net {
+namespace {
+
+// A member that only resembles the path would cost its tenant the record without a word.
+Status FindExactTag(const std::vector<MemberText>& members, RecordField* field) {
+  Result<std::string> values = FindExactValues(members, field->name);
+  if (!values.ok()) return values.status();
+  if (values->empty() && field->content.find_first_not_of("[] \t\r\n") != std::string_view::npos) {
+    return {StatusCode::kInvalidItem,
+            StrCat('"', field->name, "\": an exact tag needs this very path; spell each name as ",
+                   "the fields do, and nest an object for each dot")};
+  }
+  field->exact_values = std::move(*values);
+  if (field->content.empty() && !field->exact_values.empty()) field->content = "[]";  // not absent
+  return Status::Ok();
+}
+
+}  // namespace
 
 Result<std::string_view> FindMember(std::string_view value, std::string_view path,
                                     std::string_view* parent) {
@@ -103,8 +122,10 @@ Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
       RecordField found = find(FieldPath(member, field));
       found.tag_name = field.substr(0, field.find('='));
       std::vector<RecordField>& parts = record->members[member];
-      if (found.content.empty() && member.type != ItemMember::kJson &&
-          found.name.find('.') != std::string_view::npos) {
+      if (member == kTagsMember && fields.IsExact(field)) {
+        TRIFECTA_RETURN_IF_ERROR(FindExactTag(members, &found));
+      } else if (found.content.empty() && member.type != ItemMember::kJson &&
+                 found.name.find('.') != std::string_view::npos) {
         const auto all = FindMembers(members, found.name);
         if (!all.ok()) return all.status();
         for (const std::string_view one : *all) {

@@ -1,13 +1,16 @@
 #include "net/table/record.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "net/json_source.h"
 #include "net/table/cell_list.h"
 #include "net/table/location_cell.h"
+#include "net/table/record_tags.h"
 #include "net/table/time_cell.h"
 #include "storage/base/nfc.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -15,12 +18,15 @@
 namespace trifecta::net {
 namespace {
 
-// Line breaks and tabs, with the spaces around them, become one space.
-std::string OnOneLine(std::string text) {
+// Line breaks and tabs, with the spaces around them, become one space, or none at an end that it
+// `trims`.
+std::string OnOneLine(std::string text, bool trims = true) {
   const auto is_break = [](char c) { return c >= '\t' && c <= '\r'; };
   if (std::ranges::none_of(text, is_break)) return text;
   std::ranges::replace_if(text, is_break, '\n');
-  return StrJoin(SplitCell(text, "\n"), " ");
+  if (trims) return StrJoin(SplitCell(text, "\n"), " ");
+  text = StrJoin(SplitCell(StrCat('<', text, '>'), "\n"), " ");
+  return text.substr(1, text.size() - 2);
 }
 
 // "&amp;", "&trade;" or "&#8482;".
@@ -109,6 +115,12 @@ class RecordConverter {
     return Status::Ok();
   }
 
+  // Whether the strings of a field of tags are values, not cells that need repair.
+  bool IsWhole(const RecordField& field) const {
+    return record_.is_json && !fields_.splits_all &&
+           std::ranges::count(fields_.split, field.name) == 0;
+  }
+
   Result<std::vector<std::string>> ReadList(const RecordField& field,
                                             const ItemMember& member) const {
     auto texts = record_.is_json ? (fields_.items ? NamesOfJson : TextsOfJson)(field.content)
@@ -119,8 +131,14 @@ class RecordConverter {
     if (member.type == ItemMember::kString) return texts;
     const std::string& cell = texts->front();
     auto array = TextsOfArrayCell(cell);
-    if (array && fields_.items) return std::move(*array);
-    if (array) note_(StrCat("'", field.name, "' has an array; to read its elements, add --items"));
+    const bool is_whole = member == kTagsMember && IsWhole(field);
+    if (array && fields_.items && !is_whole) return std::move(*array);
+    if (array) {
+      note_(StrCat("'", field.name, "' has an array",
+                   fields_.items
+                       ? R"( in a string, which is one tag unless "split" in the fields names it)"
+                       : "; to read its elements, add --items"));
+    }
     const bool splits = member == kAliasesMember && !record_.is_json;  // at the usual separators
     if (splits || !fields_.list_separator.empty()) return SplitCell(cell, fields_.list_separator);
     if (const size_t at = cell.find_first_of(",;|"); !array && at != std::string::npos) {
@@ -168,31 +186,92 @@ class RecordConverter {
             StrCat("the ", member.name, " are not updated unless the record has all their parts"));
       return Status::Ok();
     }
+    if (member == kTagsMember) return SetTags(parts);
     std::vector<std::string> strings;
     for (const RecordField& field : parts) {
-      auto list = ReadList(field, member);
-      if (!list.ok() && !fields_.items) return Invalid(field, list.status().message());
-      if (!list.ok()) {
-        note_(StrCat("'", field.name, "' is skipped where it is ", list.status().message(),
-                     "; name a path into it, or use ", member.load_option.flag, " none"));
-        continue;
-      }
-      for (std::string& string : *list) string = OnOneLine(std::move(string));
-      std::erase(*list, "");
+      auto list = ReadLines(field, member);
+      if (!list.ok()) return list.status();
       if (member == kAliasesMember) {
         AddAliases(std::move(*list), &strings);
-        continue;
-      }
-      for (std::string& string : *list) {
-        strings.push_back(member == kTagsMember ? TagOf(field, std::move(string))
-                                                : std::move(string));
+      } else {
+        std::ranges::move(*list, std::back_inserter(strings));
       }
     }
     if (member.type == ItemMember::kString) strings = {CutToFit(member, StrJoin(strings, " "))};
-    if (member == kTagsMember && (fields_.items || !fields_.members[member].empty()))
-      SkipSurplusTags(member.count_max, member.bytes_max, note_, &strings);
     item_.Set(member, std::move(strings));
     return Status::Ok();
+  }
+
+  // ReadList, with each string on one line.
+  Result<std::vector<std::string>> ReadLines(const RecordField& field,
+                                             const ItemMember& member) const {
+    auto list = ReadList(field, member);
+    if (!list.ok() && !fields_.items) return Invalid(field, list.status().message());
+    if (!list.ok()) {
+      note_(StrCat("'", field.name, "' is skipped where it is ", list.status().message(),
+                   "; name a path into it, or use ", member.load_option.flag, " none"));
+      return std::vector<std::string>();
+    }
+    const bool trims = member != kTagsMember || !IsWhole(field);
+    for (std::string& string : *list) string = OnOneLine(std::move(string), trims);
+    std::erase(*list, "");
+    return list;
+  }
+
+  Status SetTags(const std::vector<RecordField>& parts) {
+    std::vector<TagsOfField> all;
+    for (const RecordField& field : parts) {
+      auto tags = field.tag_name && fields_.IsExact(*field.tag_name) ? ReadExactTags(field)
+                                                                     : ReadTags(field);
+      if (!tags.ok()) return tags.status();
+      all.push_back({field.name, std::move(*tags)});
+    }
+    // The API's own tags are not repaired.
+    auto tags = fields_.items || !fields_.tags().empty() ? MergeTags(std::move(all), fields_, note_)
+                                                         : std::move(all[0].tags);
+    if (tags.ok()) item_.Set(kTagsMember, std::move(*tags));
+    return tags.status();
+  }
+
+  Result<std::vector<std::string>> ReadExactTags(const RecordField& field) const {
+    const auto invalid = [&field](const Status& cause) {
+      return Invalid(field, StrCat(cause.message(), "; an exact tag is never repaired"));
+    };
+    auto tags = record_.is_json ? ExactTextsOf(field.exact_values)
+                                : std::vector{std::string(field.content)};
+    if (!tags.ok()) return invalid(tags.status());
+    std::erase(*tags, "");
+    for (std::string& tag : *tags) {
+      tag = StrCat(*field.tag_name, '=', tag);
+      if (const Status valid = ValidateTag(tag); !valid.ok()) return invalid(valid);
+    }
+    return tags;
+  }
+
+  Result<std::vector<std::string>> ReadTags(const RecordField& field) const {
+    auto tags = ReadLines(field, kTagsMember);
+    if (!tags.ok()) return tags;
+    const bool is_named = field.tag_name && !(fields_.items && field.tag_name->empty());
+    for (std::string& tag : *tags) {
+      if (is_named) tag = StrCat(*field.tag_name, "=", tag);
+      if (fields_.items) tag = InNfc(std::move(tag));
+      if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
+      note_(StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
+                   "' are skipped, because another field gives that name"));
+      tag.clear();
+    }
+    std::erase(*tags, "");
+    return tags;
+  }
+
+  bool HasMappedName(std::string_view tag) const {
+    const std::string_view name = NameOfTag(tag);
+    const auto gives_it = [name](std::string_view field) {
+      return NameOfTag(field) == name || InNfc(std::string(NameOfTag(field))) == name;
+    };
+    return !name.empty() && name != tag &&
+           (std::ranges::any_of(fields_.tags(), gives_it) ||
+            std::ranges::any_of(fields_.reserved, gives_it));
   }
 
   void AddAliases(std::vector<std::string> more, std::vector<std::string>* aliases) const {
@@ -209,13 +288,6 @@ class RecordConverter {
       }
       aliases->push_back(std::move(alias));
     }
-  }
-
-  std::string TagOf(const RecordField& field, std::string text) const {
-    if (field.tag_name && !(fields_.items && field.tag_name->empty())) {
-      text = StrCat(*field.tag_name, "=", text);
-    }
-    return fields_.items ? InNfc(std::move(text)) : std::move(text);
   }
 
   std::string CutToFit(const ItemMember& member, std::string text) const {
@@ -261,20 +333,6 @@ class RecordConverter {
 };
 
 }  // namespace
-
-void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
-                     std::vector<std::string>* tags) {
-  size_t count = 0, bytes = 0;
-  for (std::string& tag : *tags) {
-    if (count == count_max || tag.size() > std::min(kTagBytesMax, bytes_max - bytes)) continue;
-    bytes += tag.size();
-    tag.swap((*tags)[count++]);
-  }
-  if (count == tags->size()) return;
-  tags->resize(count);
-  note(StrCat("an item has at most ", count_max, " tags, of ", kTagBytesMax, " bytes each and ",
-              bytes_max, " together; further tags are skipped"));
-}
 
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry) {

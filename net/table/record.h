@@ -19,6 +19,7 @@ struct RecordField {
   std::string_view content;  // empty if the record lacks it
   // Of tags: what precedes their '='. None if the content has whole tags.
   std::optional<std::string_view> tag_name{};
+  std::string exact_values{};  // of an exact tag in JSON, in place of `content`: FindExactValues
 };
 
 // The fields of a record by their roles.
@@ -35,9 +36,10 @@ struct Record {
 // Receives a sentence about the current record; the same one may come for many records.
 using NoteSink = std::function<void(std::string_view sentence)>;
 
-// Keeps the first tags that fit these limits.
-void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
-                     std::vector<std::string>* tags);
+// Whether such a sentence says that a part of the record is not in its item.
+inline bool TellsOfLoss(std::string_view sentence) {
+  return sentence.find(" skipped") != std::string_view::npos || sentence.ends_with(" cut");
+}
 
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
 // text has only an id, a weight and an expiry. The fields of a string member are joined by spaces.

@@ -35,6 +35,12 @@ bool IsCodeCell(std::string_view cell) {
          !has([](char c) { return c >= 'a' && c <= 'z'; });
 }
 
+bool IsArrayLiteral(std::string_view quoted) {
+  if (quoted.find_first_of("[{") != quoted.find_first_not_of(' ', 1)) return false;
+  const auto texts = TextsOfJson(quoted);
+  return texts.ok() && !texts->empty() && TextsOfArrayCell(texts->front()).has_value();
+}
+
 }  // namespace
 
 size_t SampledColumn::CountDistinct() const {
@@ -115,7 +121,11 @@ void RecordSample::AddMember(const std::string& path, std::string_view name,
     columns_.push_back({path, std::string(name), size_});
   }
   if (json == "null") return;
-  if (json.starts_with('"')) return AddCell(found->second, json.substr(1, json.size() - 2), true);
+  if (json.starts_with('"')) {
+    columns_[found->second].strings += json.size() > 2 ? 1 : 0;
+    columns_[found->second].array_literals += IsArrayLiteral(json) ? 1 : 0;
+    return AddCell(found->second, json.substr(1, json.size() - 2), true);
+  }
   if (json.starts_with('{')) {
     if (const auto texts = TextsOfJson(json); texts.ok() && !texts->empty())
       return AddCell(found->second, texts->front(), true);

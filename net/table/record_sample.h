@@ -23,7 +23,8 @@ struct SampledColumn {
   // Of the first filled cells. Lists, objects and booleans are neither texts nor figures.
   size_t judged = 0, texts = 0, figures = 0, bytes = 0;
   size_t fractions = 0, codes = 0, links = 0;
-  bool has_counts = false;     // see ColumnSample; only in tables
+  size_t strings = 0, array_literals = 0;  // of all JSON strings; see TextsOfArrayCell
+  bool has_counts = false;                 // see ColumnSample; only in tables
   bool has_locations = false;  // under a usual name for them, some cell has both coordinates
   LocationName location_name = MatchLocationName(field);
   std::vector<uint64_t> hashes{};  // by record, up to the last one that has it

@@ -3,21 +3,19 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "net/item_patch.h"
 #include "net/table/json_fields.h"
+#include "net/table/record_tags.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
-
-std::string_view WithoutFlagAdvice(std::string_view message) {
-  const size_t flag = message.find(" --");
-  return flag == std::string_view::npos ? message : message.substr(0, message.rfind("; ", flag));
-}
 
 // Unlike a merge patch, this replaces a nested object as a whole, and stores null.
 std::string WithMembersReplaced(std::string_view object, std::string_view changes) {
@@ -39,10 +37,9 @@ std::string WithMembersReplaced(std::string_view object, std::string_view change
 
 // The tags that another kind of write has given the item.
 std::vector<std::string> UnmappedTags(const Item& item, const Fields& fields) {
-  const auto name_of = [](std::string_view tag) { return tag.substr(0, tag.find('=')); };
   std::vector<std::string> tags = item.tags;
   std::erase_if(tags, [&](const std::string& tag) {
-    return std::ranges::count(fields.members[kTagsMember], name_of(tag), name_of) > 0;
+    return std::ranges::count(fields.tags(), NameOfTag(tag), NameOfTag) > 0;
   });
   if (tags.empty()) return tags;
   // A field may also give tags without a name.
@@ -53,16 +50,23 @@ std::vector<std::string> UnmappedTags(const Item& item, const Fields& fields) {
 }
 
 // One coordinate may come without the other, which the stored record has.
-Result<ItemObject> ReadGivenMembers(std::string_view object, const Fields& fields) {
-  if (fields.members[kLocationMember].empty()) return ReadWholeRecord(object, fields, false);
+Result<ItemObject> ReadGivenMembers(std::string_view object, const Fields& fields,
+                                    const NoteSink& note) {
+  if (fields.members[kLocationMember].size() < 2)
+    return ReadWholeRecord(object, fields, false, note);
   Fields rest = fields,
          located{.word = fields.word, .id = fields.id, .items = true, .patches = true};
   located.members[kLocationMember].swap(rest.members[kLocationMember]);
   const Result<ItemObject> checked = ReadWholeRecord(object, located, false);
-  return checked.ok() ? ReadWholeRecord(object, rest, false) : checked.status();
+  return checked.ok() ? ReadWholeRecord(object, rest, false, note) : checked.status();
 }
 
 }  // namespace
+
+std::string_view WithoutFlagAdvice(std::string_view message) {
+  const size_t flag = message.find(" --");
+  return flag == std::string_view::npos ? message : message.substr(0, message.rfind("; ", flag));
+}
 
 Result<ItemObject> ReadWholeRecord(std::string_view object, const Fields& fields, bool needs_text,
                                    const NoteSink& note) {
@@ -78,8 +82,9 @@ Result<ItemObject> ReadWholeRecord(std::string_view object, const Fields& fields
   return record;
 }
 
-Result<ItemObject> ReadPartialRecord(std::string_view object, const Fields& fields) {
-  Result<ItemObject> record = ReadGivenMembers(object, fields);
+Result<ItemObject> ReadPartialRecord(std::string_view object, const Fields& fields,
+                                     const NoteSink& note) {
+  Result<ItemObject> record = ReadGivenMembers(object, fields, note);
   if (!record.ok()) return record;
   Result<std::string> members = ParseValue(object, kValueMember);
   if (!members.ok()) return members.status();
@@ -93,10 +98,11 @@ Result<ItemObject> ReadPartialRecord(std::string_view object, const Fields& fiel
   return record;
 }
 
-Result<Item> MergeRecord(Item stored, std::string_view members, Fields fields) {
+Result<Item> MergeRecord(Item stored, std::string_view members, Fields fields,
+                         const NoteSink& note) {
   fields.weight = kNoWeightField;
   Result<ItemObject> merged =
-      ReadWholeRecord(WithMembersReplaced(stored.value, members), fields, true);
+      ReadWholeRecord(WithMembersReplaced(stored.value, members), fields, true, note);
   if (!merged.ok()) return merged.status();
   Item& derived = merged->item;
   for (std::string& tag : UnmappedTags(stored, fields)) {
@@ -109,6 +115,27 @@ Result<Item> MergeRecord(Item stored, std::string_view members, Fields fields) {
   }
   TRIFECTA_RETURN_IF_ERROR(ValidateItem(stored));
   return stored;
+}
+
+Status CheckExactTagsStay(const Item& stored, const Item& patched, const Fields& fields) {
+  for (const std::string& field : fields.tags()) {
+    if (!fields.IsExact(field)) continue;
+    const auto contents_in = [&](const Item& item) {
+      std::set<std::string> contents;
+      for (const std::string& tag : item.tags) {
+        if (NameOfTag(tag) == NameOfTag(field)) contents.insert(tag);
+      }
+      const auto values = FindExactValues(MembersOf(fields.whole_record ? item.value : ""),
+                                          FieldPath(kTagsMember, field));
+      return std::pair(contents, values.ok() ? *values : values.status().message());
+    };
+    if (contents_in(stored) == contents_in(patched)) continue;
+    return {
+        StatusCode::kInvalidItem,
+        StrCat("the tag \"", NameOfTag(field), "\" is exact, so a patch cannot change it; write ",
+               "the record with another \"", FieldPath(kTagsMember, field), '"')};
+  }
+  return Status::Ok();
 }
 
 }  // namespace trifecta::net

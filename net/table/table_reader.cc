@@ -189,6 +189,20 @@ std::string_view TableReader::Cell(size_t index) const {
   return index < row().cells.size() ? row().cells[index] : std::string_view();
 }
 
+// With the spaces that the reader drops around an unquoted cell.
+std::string_view TableReader::UntrimmedCell(size_t index) const {
+  const std::string_view cell = Cell(index);
+  std::string_view rest = row().text;
+  if (rest.ends_with('\r')) rest.remove_suffix(1);
+  for (size_t i = 0; i < index; ++i) {
+    const auto separators = std::ranges::count(Cell(i), plan_.shape.separator) + 1;
+    for (auto left = separators; left > 0; --left)
+      rest.remove_prefix(std::min(rest.find(plan_.shape.separator), rest.size() - 1) + 1);
+  }
+  rest = rest.substr(0, rest.find(plan_.shape.separator));
+  return !cell.empty() && Trim(rest) == cell ? rest : cell;
+}
+
 Status TableReader::Convert(ItemObject* entry, bool is_item) {
   TRIFECTA_RETURN_IF_ERROR(row().problem);
   TRIFECTA_RETURN_IF_ERROR(problem_);
@@ -212,8 +226,9 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
   }
   for (const ItemMember& member : kItemMembers) {
     for (const auto& [name, index] : plan_.members[member]) {
-      record.members[member].push_back(
-          {name.empty() ? plan_.shape.columns[index].name : name, Cell(index), name});
+      const bool is_exact = member == kTagsMember && plan_.fields.IsExact(name);
+      record.members[member].push_back({name.empty() ? plan_.shape.columns[index].name : name,
+                                        is_exact ? UntrimmedCell(index) : Cell(index), name});
     }
   }
   return ConvertRecord(

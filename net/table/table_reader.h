@@ -54,6 +54,7 @@ class TableReader {
   bool BeginsAnotherTable() const;
   Status CheckWidth() const;
   std::string_view Cell(size_t index) const;
+  std::string_view UntrimmedCell(size_t index) const;
   void Note(std::string_view sentence);
 
   TablePlan plan_;

@@ -158,6 +158,23 @@ TEST_CASE("a backup of format 7 is the golden file, and only it has pins") {
   CHECK_FALSE(ReadPlainBackup(text_of(6)).status.ok());
 }
 
+TEST_CASE("a backup of format 8 is the golden file, and only it has exact tags and whole strings") {
+  BackupCollection docs{"docs",
+                        {{"type", "items"}, {"fields", R"({"tags":"team","text":"exact"})"}}};
+  CHECK(docs.format() == 5);
+  docs.settings["fields"] = R"({"exact":["team"],"split":["l"],"tags":["team","l"],"text":"a"})";
+  CHECK(docs.format() == 8);
+  docs.settings["tag_strings"] = "whole";
+  const auto text_of = [&](uint64_t format) {
+    BackupHead head = kSomeHead;
+    head.format = format;
+    const std::string text = HeadLine(head) + CollectionLine(docs);
+    return text + EndLine({0, "", 0, 1}, Crc32c(text), format);
+  };
+  CheckGoldenBackup("backup-8", text_of(8));
+  CHECK_FALSE(ReadPlainBackup(text_of(7)).status.ok());
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(
@@ -243,8 +260,8 @@ TEST_CASE("a backup from which lines are missing, or that has others, is not who
 TEST_CASE("what is no backup, or one of a later format, is said to be that") {
   CHECK(ReadPlainBackup("trial\n").status.message() == "text: not a Trifecta backup");
   CHECK(ReadPlainBackup("").status.message() == "text: not a Trifecta backup");
-  CHECK(ReadPlainBackup("{\"trifecta_backup\":8}\n").status.message() ==
-        "text: the backup has format 8, but this version supports only formats 1 to 7; restore it "
+  CHECK(ReadPlainBackup("{\"trifecta_backup\":9}\n").status.message() ==
+        "text: the backup has format 9, but this version supports only formats 1 to 8; restore it "
         "with a "
         "newer trifecta");
 }

@@ -237,6 +237,158 @@ TEST_CASE_METHOD(RecordsApi, "a batch has up to 10000 operations and 16 MiB") {
   CHECK(Batch({std::string(daemon::algolia::kBatchWriteBytesMax, ' ')}).status == 413);
 }
 
+struct TenantApi : RecordsApi {
+  net::Response Map(std::string_view members) {
+    return Send("PATCH", "r",
+                StrCat(R"({"fields":{"id":"objectID","text":"name","value":"*",)", members, "}}"));
+  }
+  static std::string RecordWith(std::string_view members) {
+    return StrCat(R"({"objectID":"1","name":"a",)", members, '}');
+  }
+  std::string Tags() { return StrJoin(net::NamesInSetting(Json(Get("1"))["tags"]), "|"); }
+  // A whole record and a partial one must agree.
+  std::string TagsOf(std::string_view members) {
+    std::vector<std::string> results;
+    for (const auto write : {Add, Merge}) {
+      Send("DELETE", "r/items/1");
+      results.push_back(Batch({write(RecordWith(members))}).status == 400 ? "rejected" : Tags());
+    }
+    CHECK(results[0] == results[1]);
+    return results[0];
+  }
+  net::Response Csv(std::string_view query, std::string_view table) {
+    return Send("POST", StrCat("r/bulk", query), table, "text/csv");
+  }
+};
+
+TEST_CASE_METHOD(TenantApi, "a JSON string is one tag, and a whole tag cannot have a mapped name") {
+  Map(R"("tags":["team","=tags","labels"],"split":["labels"])");
+  CHECK(TagsOf(R"("team":"{red,blue}")") == "team={red,blue}");
+  CHECK(TagsOf(R"("team":"[\"red\"]")") == R"(team=["red"])");
+  CHECK(TagsOf(R"("team":"[0:1]={red}")") == "team=[0:1]={red}");
+  CHECK(TagsOf(R"("team":["red\n","\tred","a \n b"])") == "team=red |team= red|team=a b");
+  CHECK(TagsOf(R"("team":"blue","tags":["team=red","size=9","team"])") == "team=blue|size=9|team");
+  CHECK(TagsOf(R"("tags":"team=red")").empty());
+  CHECK(TagsOf(R"("labels":"{a,b}")") == "labels=a|labels=b");
+}
+
+TEST_CASE_METHOD(TenantApi, "an exact tag is its member byte for byte, or the record is rejected") {
+  Map(R"("tags":["team","owner=o.team","=tags"],"separator":",","exact":["team","owner"])");
+  for (const char* team : {"blue, red", " red", "{red}", "\u212aate", "cafe\u0301"})
+    CHECK(TagsOf(StrCat(R"("team":")", team, '"')) == StrCat("team=", team));
+  CHECK(TagsOf(R"("team":["a",7,null,"a"])") == "team=a|team=7");
+  CHECK(TagsOf(R"("team":null,"tags":["team=red"])").empty());
+  CHECK(TagsOf(R"("o":{"team":"blue"},"o.team":"red")") == "owner=blue");
+  CHECK(TagsOf(R"("o":[{"team":"a"},{"team":["b"]}])") == "owner=a|owner=b");
+  const std::string longest = StrCat(R"("team":")", std::string(kTagBytesMax, 'x'), '"');
+  for (const char* bad : {R"("team":"red\n")", R"("team":{"$ne":"red"})", R"("team":[["red"]])",
+                          R"("team":[{"name":"red"}])", R"("Team":"red")", R"("o.team":"red")",
+                          R"("team":"a","team":"b")", longest.c_str()}) {
+    INFO(bad);
+    CHECK(TagsOf(bad) == "rejected");
+  }
+}
+
+TEST_CASE_METHOD(TenantApi, "exact tags await protocol 5, and stay until a change names them") {
+  CHECK(ProblemOf(Map(R"("tags":"team","exact":["teem"])")) == "422 invalid_collection");
+  CHECK(ProblemOf(Map(R"("tags":"team","split":["teem"])")) == "422 invalid_collection");
+  REQUIRE(Map(R"("tags":"team=t","exact":["team"])").status == 200);
+  const std::string kept = Map(R"("tags":"brand")").body;
+  CHECK(kept.find(R"("exact":["team"],"id":"objectID","tags":["brand","team=t"])") < kept.size());
+  CHECK(Send("PUT", "r",
+             R"({"type":"items","fields":{"id":"objectID","text":"name",)"
+             R"("value":"*","tags":"brand"}})")
+            .status == 200);
+  UseProtocol(net::kRecordsProtocol);
+  CHECK(Map(R"("tags":"team","exact":["team"])").status == 503);
+  CHECK(Map(R"("tags":"team","split":["team"])").status == 503);
+  CHECK_FALSE(Json(Map(R"("tags":"team","exact":[])"))["fields"].object().contains("exact"));
+}
+
+TEST_CASE_METHOD(TenantApi, "the fields of release 0.4.0 keep splitting all but exact tags") {
+  Send("PATCH", "r", R"({"fields":null})");
+  UseProtocol(net::kRecordsProtocol);
+  CHECK(Json(Map(R"("tags":["team","l"])"))["tag_strings"].is_null());
+  UseProtocol(net::kMappingProtocol);
+  CHECK(TagsOf(R"("team":"{red}","l":"a\n")") == "team=red|l=a");
+  Map(R"("tags":["team","l"],"exact":"team")");
+  CHECK(TagsOf(R"("team":"{red}","l":"{a}")") == "team={red}|l=a");
+  Send("PATCH", "r", R"({"tag_strings":"whole"})");
+  CHECK(TagsOf(R"("l":"{a}")") == "l={a}");
+}
+
+TEST_CASE_METHOD(TenantApi, "a patch cannot change an exact tag, nor its member of the record") {
+  Map(R"("tags":["team"],"exact":["team"])");
+  REQUIRE(TagsOf(R"("team":"red")") == "team=red");
+  for (const char* patch :
+       {R"("tags":["team=blue"],"ttl":1000})", R"("tags":null})", R"("add_tags":["team=blue"]})",
+        R"("remove_tags":["team=red"]})", R"("value":{"team":"blue"}})"}) {
+    INFO(patch);
+    CHECK(Send("PATCH", "r/items/1", StrCat('{', patch)).status == 422);
+    const std::string lines = StrCat(R"([{"id":"1",)", patch, ']');
+    CHECK(Json(Send("POST", "r/bulk?op=update", lines))["rejected"].number() == 1);
+  }
+  CHECK(Send("PATCH", "r/items/1", R"({"tags":["new","team=red"],"value":{"a":1}})").status == 200);
+  Write({Merge(R"({"objectID":"1","team":"blue"})")});
+  CHECK(Tags() == "team=blue|new");
+}
+
+TEST_CASE_METHOD(TenantApi, "each field gets a tag before any gets a second, and a loss is told") {
+  Map(R"("tags":["labels","team"],"location":"_geoloc")");
+  std::vector<std::string> labels(kItemTagsMax, "0");
+  const auto crowded = [&] {
+    return StrCat(R"("team":"red","labels":[)", StrJoin(labels, ","), ']');
+  };
+  CHECK(TagsOf(crowded()) == "labels=0|team=red");
+  CHECK(*context.incomplete_records == 0);
+  for (size_t i = 0; i < labels.size(); ++i) labels[i] = StrCat(i);
+  CHECK(TagsOf(crowded()).starts_with("labels=0|team=red|labels=1|"));
+  for (const std::string& lossy :
+       {crowded(), std::string(R"("team":{"name":"red"})"),
+        std::string(R"("_geoloc":[{"lat":1,"lng":1},{"lat":2,"lng":2}])")}) {
+    const uint64_t before = *context.incomplete_records;
+    TagsOf(lossy);
+    CHECK(*context.incomplete_records == before + 2);
+    const std::string lines = StrCat('[', RecordWith(lossy), ']');
+    CHECK(Json(Send("POST", "r/bulk?records=true&op=update", lines))["notes"].array().size() == 1);
+  }
+}
+
+TEST_CASE_METHOD(TenantApi, "an expiry is any Unix time or ISO 8601 calendar date") {
+  Map(R"("expires":"end")");
+  const auto expiry_of = [this](std::string_view json) {
+    if (Batch({Add(RecordWith(StrCat(R"("end":)", json)))}).status != 200) return std::string();
+    return std::string(Json(Get("1"))["expires"].string());
+  };
+  for (const char* json : {R"("2099-01-01T10:00Z")", R"("2099-01-01T12:00+02:00")",
+                           R"("2099-01-01 10")", R"("20990101T0500-05")", R"("20990101T095959,5Z")",
+                           "4070944799.5", "4.0709448e9", "4070944799999.5", R"("4070944800")"}) {
+    INFO(json);
+    CHECK(expiry_of(json) == "2099-01-01T10:00:00Z");
+  }
+  for (const char* json : {"20990101", "3600.5", "1e300", R"("nan")", R"("2099-01-01T")",
+                           R"("2099-01-01T1Z")", R"("2099-01-01T10.5Z")", R"("2099-02-30")"}) {
+    INFO(json);
+    CHECK(expiry_of(json).empty());
+  }
+}
+
+TEST_CASE_METHOD(TenantApi, "a table follows the fields, and is refused without their id or text") {
+  const char* const query = GENERATE("", "?records=true");
+  Send("PATCH", "r", R"({"fields":{"id":"sku","text":"name","tags":"team","exact":"team"}})");
+  CHECK(Json(Csv(query, "sku,name,team\n1,Drill,red\n2,,red\n"))["rejected"].number() == 1);
+  CHECK(Json(Csv(query, "name,team,sku\n\"Drill, 2\", red,1\n"))["existing"].number() == 1);
+  for (const char* table :
+       {"sku,stock\n1,4\n", "sku\n1\n", "article,name\n1,Drill\n", "a,b\nc,d\n"}) {
+    const net::Response refused = Csv(query, table);
+    CHECK(refused.status == 400);
+    CHECK(refused.body.find("--update") != std::string::npos);
+  }
+  CHECK(Get("1").body == R"({"id":"1","text":"Drill, 2","weight":0,"tags":["team= red"]})");
+  CHECK(Count() == 1);
+  CHECK(Json(Csv("?records=true&op=delete", "sku\n1\n"))["deleted"].number() == 1);
+}
+
 TEST_CASE("partial updates are stored 500 at a time") {
   std::atomic<int> writes = 0;
   RecordsApi api;

@@ -125,6 +125,21 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   CHECK(IsMalformed(UpdateRequest{{merge}}));
 }
 
+TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may bring the fields") {
+  Mutation update{.kind = MutationKind::kMerge,
+                  .key = "c",
+                  .value = MergeSettings{60, R"({"text":"a"})", false}.Encode(),
+                  .patch = net::ParseItemPatch("{}", "c")->patch};
+  const std::string operands = "11 3c000000 77 7b2274657874223a2261227d 027b7d";
+  CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 0a 0163 00 " + operands);
+  update.kind = MutationKind::kPatch;
+  CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
+              "01 11 08 00 01 02 03 01 0163 00 00 " + operands);
+  update.value = MergeSettings{60, "{}"}.Encode();
+  CHECK(IsMalformed(UpdateRequest{{update}}));
+}
+
 TEST_CASE("The longest key with the largest value passes through requests and replies") {
   const std::string key = LeadOfWords(std::string(kCollectionNameBytesMax, 'n'), kGenerationMax) +
                           std::string(kWordBytesMax, 'w');
