@@ -154,9 +154,10 @@ constexpr OptionSpec kDumpOptions[] = {
 };
 
 constexpr OptionSpec kKeyOptions[] = {
-    {"--key-file", "FILE", "sign with the first secret in this file (required)", ""},
+    {"--key-file", "FILE", "sign with the first secret in this file (default: a node signs)", ""},
     {"--expires", "TIME", "lifetime of the key, such as 15m, 1h or 30d (default: unlimited)", ""},
     {"--tag", "TAG", "filter that applies to every search; may be repeated", ""},
+    {"--id", "TEXT", "make the key differ from others with equal claims (needs --key-file)", ""},
 };
 
 constexpr OptionSpec kCheckOptions[] = {
@@ -579,10 +580,12 @@ constexpr CommandSpec kCommands[] = {
      0, 0, ArgumentKind::kNone, kPingOptions, RunPing},
     {"key", "", "print a search key for a web page",
      "A search key allows only searches of the collections that -C lists, separated by commas, and "
-     "clicks if they count them. It is signed with a secret from the nodes' search_key_file, "
-     "without contacting a node.",
-     "trifecta key --key-file /etc/trifecta/search-secret --expires 1h", 0, 0, ArgumentKind::kNone,
-     kKeyOptions, RunKey, true},
+     "clicks if they count them. With --key-file, it is signed with a secret from the nodes' "
+     "search_key_file, without contacting a node. Otherwise a node signs it, for one collection "
+     "that the token may write to.",
+     "trifecta -C products key --expires 1h\n"
+     "trifecta key --key-file /etc/trifecta/search-secret --expires 1h",
+     0, 0, ArgumentKind::kNone, kKeyOptions, RunKey, true},
     {"check", "DIR", "verify a data directory offline (read-only)",
      "Reads every file in the data directory of a stopped node, and prints each fault with its "
      "file and offset. The exit status is 1 if there is a fault. --words prints the readable words "

@@ -96,6 +96,7 @@ void MetricsText(const ApiContext& context, const Request&, Response& response) 
     node.limited_clicks = context.visitors->limited_clicks();
     node.costly_requests = context.visitors->costly_requests();
   }
+  node.incomplete_records = *context.incomplete_records;
   if (context.memory != nullptr) node.memory = context.memory->stats();
   if (const auto keys = context.token == nullptr ? nullptr : context.token->search_keys())
     node.revoked_keys = keys->revoked_count();

@@ -80,6 +80,15 @@ TEST_CASE("key without a file has a node sign the key for one collection") {
   CHECK(Mentions(RunAt(server, {"-C", "a,b", "key"}).error, "--key-file is required"));
 }
 
+TEST_CASE("key --id makes keys with equal claims differ") {
+  const std::string secret = "first";
+  const std::string key = RunKeyWith(secret, {"--id", "2"}).output;
+  CHECK(key == net::SearchKeys({&secret, 1}).Sign(std::nullopt, {{}, {}, "2"}) + "\n");
+  CHECK(key != RunKeyWith(secret).output);
+  CHECK(RunKeyWith(secret, {"--id", "\xff"}).status == 2);
+  CHECK(Mentions(RunTool({"-C", "shop", "key", "--id", "2"}).error, "--key-file is required"));
+}
+
 TEST_CASE("key prints no key if the file or the lifetime is unusable") {
   for (const auto& [result, cause] :
        {std::pair{RunTool({"key"}), "--key-file is required"},

@@ -72,6 +72,8 @@ class ChartTest(unittest.TestCase):
                        "tls.existingSecret=a,auth.existingSecret=b,service.type=LoadBalancer",
                        "searchReplicas=2,search.resources.limits.memory=2Gi,"
                        "search.service.type=NodePort,search.service.externalTrafficPolicy=Local",
+                       "searchReplicas=1,service.sessionAffinity=ClientIP,"
+                       "search.service.sessionAffinity=ClientIP",
                        "image.pullSecrets={a},podLabels.a=b,podAnnotations.a=b,nodeSelector.a=b,"
                        "tolerations[0].operator=Exists,priorityClassName=a,service.annotations.a=b,"
                        "persistence.storageClass=a,spread.zones=DoNotSchedule,listenAddress=[::],"
