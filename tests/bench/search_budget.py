@@ -63,8 +63,10 @@ class Node:
         return response.status, json.load(response)
 
     def cpu_ms(self) -> float:
-        tasks = Path(f"/proc/{self.process.pid}/task").glob("*/schedstat")
-        return sum(int(task.read_text().split()[0]) for task in tasks) / 1e6
+        """Of the threads that serve requests, which leaves out indexing and checkpoints."""
+        return sum(int((task / "schedstat").read_text().split()[0])
+                   for task in Path(f"/proc/{self.process.pid}/task").iterdir()
+                   if (task / "comm").read_text().startswith("http")) / 1e6
 
 
 def measure(node: Node, count: int, members: Callable[[], Json],
@@ -78,7 +80,7 @@ def measure(node: Node, count: int, members: Callable[[], Json],
         sys.exit(f"cannot load the records: {problem}")
     key = node.call("POST", "/api/v1/collections/c/keys", {})[1]["key"]
     times = []
-    for _ in range(5):  # the first ones may share the CPU with indexing
+    for _ in range(5):
         searches = [{"indexName": "c", "query": "w", "hitsPerPage": 100, **parameters,
                      "filters": f"NOT x:{random.getrandbits(40)}"} for _ in range(16)]
         before = node.cpu_ms()
