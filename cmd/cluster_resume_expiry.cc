@@ -8,11 +8,16 @@ int RunClusterResumeExpiry(Context& context) {
   Output& out = context.out();
   const auto response = context.client().ChangeCluster("resume-expiry", "{}");
   if (!response.ok()) return context.FailCall();
-  out.Data(out.json() ? *response + "\n" : "expiry has resumed\n");
-  if (const auto json = net::ParseJson(*response); json.ok() && !out.json()) {
-    for (const net::JsonValue& note : (*json)["notes"].array()) out.Note(note.string());
+  const Result<net::JsonValue> json = net::ParseJson(*response);
+  if (!json.ok()) return out.Fail({kExitServerError, "not_understood", "invalid response", ""});
+  const net::JsonValue::Array& unconfirmed = (*json)["notes"].array();
+  if (out.json()) {
+    out.Data(*response + "\n");
+  } else {
+    for (const net::JsonValue& note : unconfirmed) out.Note(note.string());
+    if (unconfirmed.empty()) out.Data("expiry runs on all nodes\n");
   }
-  return kExitDone;
+  return unconfirmed.empty() ? kExitDone : kExitPartial;
 }
 
 }  // namespace trifecta::cmd

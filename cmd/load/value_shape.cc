@@ -29,6 +29,7 @@ std::string_view ValueShape::Types::Fit(std::string_view json) const {
 
 void ValueShape::Observe(std::string_view value) {
   whole_.Observe(value);
+  has_plain_values_ |= !value.empty() && !value.starts_with('{');
   for (const net::MemberText& member : net::MembersOf(value))
     members_[member.name].Observe(member.value);
 }

@@ -14,6 +14,8 @@ class ValueShape {
   // Spells each member as the stored ones do. If they are `cells`, which have no types, strings
   // become numbers or booleans where no stored value has a string.
   std::string Fit(std::string_view value, bool cells) const;
+  // Whether a stored value is no object, so that the members of a patch would replace it.
+  bool has_plain_values() const { return has_plain_values_; }
 
  private:
   struct Types {
@@ -23,6 +25,7 @@ class ValueShape {
   };
 
   Types whole_;
+  bool has_plain_values_ = false;
   std::map<std::string, Types> members_;
 };
 

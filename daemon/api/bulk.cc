@@ -152,6 +152,7 @@ class Bulk {
         const bool is_open = HasJsonObjects(type_) && !reader_.problem().ok();
         Adopt(is_open ? SettingsFor(reader_.text()) : CollectionSettings());
       }
+      if (const Status kept = CheckTextStays(); !kept.ok()) return net::ResponseFor(kept);
       TakeLine();
     }
     if (auto refusal = is_sampling_ && more.ok() ? JudgeSample() : std::nullopt) {
@@ -238,6 +239,27 @@ class Bulk {
   }
 
   bool Patches() const { return call_.operation == WriteCall::kPatch; }
+
+  // A plain line is both the id and the text of its item, so a list of ids would rename them all.
+  // The first lines tell, before anything is stored.
+  Status CheckTextStays() {
+    constexpr uint64_t kJudgedIdsMax = 16;
+    if (HasJsonObjects(type_) || type_ == BodyType::kTable || call_.operation != WriteCall::kAdd ||
+        reader_.line() > kJudgedIdsMax || !reader_.problem().ok() || !has_items_ ||
+        !ValidateWord(reader_.word()).ok() ||
+        net::FieldsOfSetting(FieldsSettingOf(writer_.scope())).id.empty()) {
+      return Status::Ok();
+    }
+    const std::string_view id = reader_.word();
+    const Result<Lookup> stored = context_.coordinator->Find(
+        writer_.scope().KeyOf(id), call_.options.ForPart(context_.request_timeout));
+    if (!stored.ok() || !stored->live() || ItemView(id, stored->value.bytes()).text() == id)
+      return stored.status();
+    return InvalidArgument(StrCat(
+        "line ", reader_.line(), " would replace the text of the item ", Shown(id),
+        " by its id, so nothing was stored; send JSON or CSV with the collection's fields, or "
+        "change parts of items with 'trifecta load --update'"));
+  }
 
   void TakeLine() {
     Result<CheckedWrite> write = CheckLine();

@@ -100,7 +100,7 @@ Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUs
     return InvalidArgument(StrCat(plan.problem, "; the columns are ", plan.ListColumns(),
                                   chooses
                                       ? "; name them as the setting fields does, or change parts "
-                                        "of items with op=update or 'trifecta load --update'"
+                                        "of items with 'trifecta load --update'"
                                       : "; name them word and weight, or use 'trifecta load'"));
   }
   plan.source = choice.source;

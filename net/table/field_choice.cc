@@ -48,16 +48,19 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
              lacks_id && choice.lacks_text ? " and " : "",
              choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "");
   choice.remedy =
-      StrCat("If another column has it, name that with ", lacks_id ? "--id-field" : "--field",
-             ". To change parts of the stored items by their ids, add --update");
+      StrCat("If it has another name, give that with ", lacks_id ? "--id-field" : "",
+             lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
+             lacks_id ? ". Even --update needs the ids"
+                      : ". To change parts of the stored items by their ids, add --update");
   Fields update = given;
   update.patches = update.is_object_value = true;
   const FieldChoice patch = ChooseFields(sample, update, {.stored = stored}, TableUse::kIncrement);
-  choice.suggested.patches = !lacks_id && patch.doubt.empty();
+  // Where the id has another name, the text probably has too.
+  choice.suggested.patches = !lacks_id && given.id.empty() && patch.doubt.empty();
   std::vector<std::string> shown = patch.fields.values();
   std::erase_if(shown,
                 [&](const auto& field) { return !FindName(stored.values(), field).empty(); });
-  if (choice.suggested.patches && (stored.whole_record || !shown.empty())) {
+  if (!lacks_id && patch.doubt.empty() && (stored.whole_record || !shown.empty())) {
     StrAppend(&choice.remedy, "; it puts ",
               stored.whole_record ? "all columns" : StrCat("'", StrJoin(shown, "', '"), "'"),
               " into their values, which search keys can read");
@@ -234,14 +237,17 @@ class FieldChooser {
         choice_.doubt =
             StrCat("the tag '", name, "' is exact; name its column with --exact-tag-field");
       }
+      const bool may_be_there = ColumnOf(kTagsMember, field) != nullptr || MayComeLater();
+      if (adds() && !may_be_there) {
+        choice_.doubt = StrCat("it lacks '", FieldPath(kTagsMember, field),
+                               "', so no tenant would find its items; name the column of that "
+                               "exact tag with --exact-tag-field ",
+                               name, "=COLUMN");
+      }
       const bool is_read = !given_.patches || !tags.empty();
       if (!is_read || (follows_ && !IsGiven(kTagsMember)) || std::ranges::count(tags, field) > 0)
         continue;
-      if (ColumnOf(kTagsMember, field) != nullptr || MayComeLater()) {
-        tags.push_back(field);
-      } else if (adds()) {
-        NoteLack(FieldPath(kTagsMember, field), "it is removed from the tags of these items");
-      }
+      if (may_be_there) tags.push_back(field);
     }
   }
 

@@ -166,6 +166,8 @@ TEST_CASE_METHOD(ScriptedCluster, "a wrong year on all nodes deletes nothing unt
   CHECK(Cli(cluster.address(2), {"cluster", "resume-expiry"}).status == 0);
   CHECK_FALSE(HasNote(0, "expiry is suspended"));
   CHECK(Await([&] { return count() == 0; }));
+  cluster.Kill(0);
+  CHECK(Cli(cluster.address(2), {"cluster", "resume-expiry"}).status == 6);
 }
 
 TEST_CASE_METHOD(ScriptedCluster, "a failed patch that was repeated undoes no later one",

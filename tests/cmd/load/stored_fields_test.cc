@@ -49,6 +49,40 @@ TEST_CASE_METHOD(ToolShop, "a stock file gets the command to update, and what th
   }
 }
 
+TEST_CASE_METHOD(ToolShop, "a file with other headers gets the flags for them, and no update") {
+  const std::string table = "article,title,brand\nD1,Drill,Acme\n";
+  CHECK(Again("", table, {}).Says("--id-field and --field"));
+  const Loaded named = Again("", table, {"--id-field=article"});
+  CHECK(named.status == 2);
+  CHECK_FALSE(named.Says("To load it, run"));
+}
+
+TEST_CASE("further columns of an update replace no value that is not an object") {
+  CatalogLoader loader;
+  const std::string dump =
+      loader.Items("sku,name,country\nD1,Drill,USA\n", {"--value-field=country"}).dump;
+  for (const char* text : {"sku,stock\nD1,4\n", R"({"sku":"D1","stock":4})"}) {
+    const auto loaded = loader.Again("", text, {"--update"});
+    INFO(loaded.said);
+    CHECK(loaded.status == 6);
+    CHECK(loaded.dump == dump);
+  }
+  CHECK(Mentions(loader.Again("", "sku,country\nD1,Peru\n", {"--update"}).dump, "Peru"));
+}
+
+TEST_CASE("a table without the column of an exact tag is refused") {
+  CatalogLoader loader;
+  const std::string dump = loader.Items("id,name,team\n1,a,red\n", {"--exact-tag-field=team"}).dump;
+  const std::string renamed = "id,name,tenant\n1,a,red\n";
+  const auto refused = loader.Again("", renamed, {});
+  CHECK(refused.status == 2);
+  CHECK(refused.Says("--exact-tag-field team=COLUMN"));
+  CHECK(refused.dump == dump);
+  const auto named = loader.Again("", renamed, {"--exact-tag-field=team=tenant"});
+  CHECK(named.status == 0);
+  CHECK(named.dump == dump);
+}
+
 TEST_CASE_METHOD(ToolShop, "a flag names one role, and the stored fields decide the others") {
   const std::string table = "article,title,brand\nD1,Drill,Acme\nL1,Lamp,Lux\n";
   for (const char* mode : {"--format=auto", "--sync", "--replace"}) {

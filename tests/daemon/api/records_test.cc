@@ -373,6 +373,16 @@ TEST_CASE_METHOD(TenantApi, "an expiry is any Unix time or ISO 8601 calendar dat
   }
 }
 
+TEST_CASE_METHOD(TenantApi, "plain lines replace no item's text by its id") {
+  Write({Add(RecordWith(R"("stock":1)"))});
+  const std::string before = Get("1").body;
+  for (const char* type : {"text/plain", "application/x-www-form-urlencoded"})
+    CHECK(Send("POST", "r/bulk", "new\t3\n1\t7\n", type).status == 400);
+  CHECK(Get("1").body == before);
+  CHECK(Count() == 1);
+  for (int i = 0; i < 2; ++i) CHECK(Send("POST", "r/bulk", "new\t3\n", "text/plain").status == 200);
+}
+
 TEST_CASE_METHOD(TenantApi, "a table follows the fields, and is refused without their id or text") {
   const char* const query = GENERATE("", "?records=true");
   Send("PATCH", "r", R"({"fields":{"id":"sku","text":"name","tags":"team","exact":"team"}})");
