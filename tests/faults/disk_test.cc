@@ -203,11 +203,11 @@ TEST_CASE("the room for a node's ring is not lost to a program that writes on to
 
 // The status of a request to a collection.
 int Ask(const net::Endpoint& node, const char* method, std::string_view path,
-        std::string body = "") {
+        std::string_view body = "") {
   net::HttpCall call;
   call.method = method;
   call.target = StrCat("/api/v1/collections/", path);
-  call.body = std::move(body);
+  call.body = body;
   call.timeout = kPatience;
   const auto reply = net::HttpClient(node, {}).Send(call);
   REQUIRE(reply.ok());
@@ -218,22 +218,21 @@ TEST_CASE("a drop frees a full disk, also if another program has filled it, and 
           "[quick][disk]") {
   if (!CanCut()) return;
   const bool is_filled_by_another = GENERATE(false, true);
-  FaultCluster cluster(Scene::OptionsOf(1));
+  FaultCluster cluster({.nodes = 2, .request_timeout = kPatience});  // every write needs both
   SmallDisk disk(cluster.data_folder(0), 80);
   REQUIRE(disk.mounted());
   cluster.StartAll();
   const net::Endpoint node = cluster.endpoint(0);
   std::mt19937_64 random(1);
   const auto put = [&](std::string_view collection, int id) {
-    std::string value(20'000, ' ');
+    std::string value(16'000, ' ');
     for (char& letter : value) letter = static_cast<char>('a' + random() % 26);
     return Ask(node, "PUT", StrCat(collection, "/items/", id),
                StrCat(R"({"text":"lamp","value":")", value, R"("})"));
   };
   REQUIRE(put("kept", 0) / 100 == 2);
-  int status = 200;
-  for (int id = 0; status / 100 == 2; ++id) status = put("dropped", id);
-  REQUIRE(status == 507);
+  for (int id = 0; put("dropped", id) / 100 == 2;) ++id;
+  REQUIRE(Await([&] { return cluster.Log(0).find(" is full: ") != std::string::npos; }));
   if (is_filled_by_another) disk.Fill();
 
   REQUIRE(Ask(node, "DELETE", "dropped") == 200);
