@@ -62,8 +62,8 @@ struct StoreOptions {
   std::string folder;  // made if missing; held by a lock while open
   FileSystem* file_system = PosixFileSystem();
   Logger* logger = NullLogger();
-  // A checkpoint starts when the memtable holds this many bytes, or earlier while the base is
-  // small. At most twice as much memory is used (one memtable filling, one being merged).
+  // A checkpoint starts when the memtable holds this many bytes, or earlier while the base is small
+  // or the disk full. One memtable fills while one is merged; a purge may briefly copy that one.
   uint64_t memtable_bytes = 128u << 20;
   // A tablet is split when its base file would grow above this many bytes. Values count a quarter.
   uint64_t tablet_bytes = 8u << 20;
@@ -206,8 +206,8 @@ class Store {
   // files that hold such entries, some 16 MiB at a time. When it fails or the process ends, the
   // files that were rewritten stay so, and another call does the rest. Reads and writes go on; an
   // entry that is written meanwhile may stay. `keep` is called in this thread, more than once for
-  // an entry. kDiskFull: there is no room for the next files. kDataDamaged: a base file on the way
-  // is damaged (see Discard).
+  // an entry. kDiskFull: what stays has no room; until a call succeeds, a restart may bring removed
+  // entries back. kDataDamaged: a base file on the way is damaged (see Discard).
   virtual Status Purge(const std::function<bool(const Entry& entry)>& keep) = 0;
 
   // Like a Purge of every entry in `ranges`, but after the checkpoint with which a purge begins it
