@@ -125,7 +125,10 @@ Status Decode(std::string_view bytes, UpdateRequest* request) {
     request->valid_until = from.Varint();
     request->suspect = ReadNodeNumber(&from);
   }
-  if (from.left() != 0) request->lifetime = from.Number(kForwardLifetimeMax, "invalid lifetime");
+  if (from.left() != 0) {
+    request->lifetime = from.Number(kForwardLifetimeMax, "invalid lifetime");
+    if (request->lifetime == 0) from.Fail("invalid lifetime");
+  }
   return from.End();
 }
 

@@ -108,6 +108,13 @@ TEST_CASE("Updates of one kind keep the bytes of protocol 3, and mixed ones name
   CHECK(IsMalformed(UpdateRequest{{put, {MutationKind{12}, "a"}}}));
 }
 
+TEST_CASE("From protocol 5 on, a forwarded update has a bounded lifetime") {
+  const Mutation click{.kind = MutationKind::kIncrement, .key = "a", .amount = 4};
+  CheckGolden(UpdateRequest{{click}, false, false, 1, 2, 3, 300, 7, 400},
+              "01 11 05 00 01 02 03 01 0161 05 00 ac02 07 9003", 5);
+  CHECK(IsMalformed(UpdateRequest{{click}, false, false, 1, 2, 3, 300, 7, 20'001}));
+}
+
 TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   Mutation merge{MutationKind::kMerge,
                  "c",
