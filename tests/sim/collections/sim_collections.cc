@@ -329,7 +329,7 @@ Status SimCollections::Update(MutationKind kind, CollectionRequest* request,
   if (!flaws_.ignores_departures) batch.set_client(&request->link);
   for (const std::string& word : request->words) {
     batch.Add(lead, {kind, word, kind == MutationKind::kInsert ? request->weight : kNoWeight,
-                     request->value, 1, request->patch});
+                     request->patch ? Value() : request->value, 1, request->patch});
     // So that mixed batches meet faults too.
     if (request->patch && request->begin % 2 == 0) batch.Add(lead, {MutationKind::kSettle, word});
   }
