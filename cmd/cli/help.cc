@@ -12,6 +12,7 @@ namespace trifecta::cmd {
 namespace {
 
 constexpr size_t kWidth = 79;
+constexpr size_t kTextColumn = 30, kShortHelpColumn = 28;
 
 std::string Pad(std::string text, size_t width) {
   text.resize(std::max(text.size(), width), ' ');
@@ -19,17 +20,16 @@ std::string Pad(std::string text, size_t width) {
 }
 
 // "  search PREFIX    words that begin with ...": the text on the next line where the left is wide.
-std::string Row(const std::string& left, std::string_view text) {
-  constexpr size_t kTextColumn = 30;
+std::string Row(const std::string& left, std::string_view text, size_t column = kTextColumn) {
   std::string row = "  " + left;
-  if (row.size() + 2 > kTextColumn) {
-    row += "\n" + std::string(kTextColumn, ' ');
+  if (row.size() + 2 > column) {
+    row += "\n" + std::string(column, ' ');
   } else {
-    row = Pad(row, kTextColumn);
+    row = Pad(row, column);
   }
-  for (const char c : Wrap(text, kWidth - kTextColumn)) {
+  for (const char c : Wrap(text, kWidth - column)) {
     row += c;
-    if (c == '\n') row.append(kTextColumn, ' ');
+    if (c == '\n') row.append(column, ' ');
   }
   return row + "\n";
 }
@@ -55,10 +55,10 @@ std::string Sentence(std::string_view summary) {
   return sentence;
 }
 
-std::string CommandRow(const CommandSpec& command) {
+std::string CommandRow(const CommandSpec& command, size_t column = kTextColumn) {
   std::string left(command.name);
   if (!command.arguments.empty()) left += StrCat(" ", command.arguments);
-  return Row(left, command.summary);
+  return Row(left, command.summary, column);
 }
 
 std::string Examples(std::string_view lines) {
@@ -98,8 +98,9 @@ std::string ProgramHelp(bool whole) {
     // A group of commands takes one row, so that the list fits a screen.
     for (const std::string_view name : CommandNames("")) {
       const CommandSpec* const command = FindCommand(name);
-      text += command != nullptr ? CommandRow(*command)
-                                 : Row(StrCat(name, " COMMAND"), StrJoin(CommandNames(name), ", "));
+      text += command != nullptr ? CommandRow(*command, kShortHelpColumn)
+                                 : Row(StrCat(name, " COMMAND"), StrJoin(CommandNames(name), ", "),
+                                       kShortHelpColumn);
     }
     return text;
   }

@@ -42,7 +42,7 @@ TEST_CASE("many words are one bulk request") {
   CHECK(result.status == 0);
   CHECK(result.error == "4 added, 1 already present\n");
   REQUIRE(server.requests().size() == 1);
-  CHECK(server.requests()[0].target == "/api/v1/bulk?op=add&on_error=skip");
+  CHECK(server.requests()[0].target == "/api/v1/bulk?op=add&on_error=skip&timeout=4000ms");
   CHECK(server.requests()[0].body == "a\nb\nc\nd\ne\n");
 }
 
@@ -147,7 +147,8 @@ TEST_CASE("behind -- a dash is a word") {
   const char* const words[] = {"-", "-x", "--"};
   for (size_t i = 0; i < 3; ++i) {
     CHECK(requests[i].body == R"({"word":")" + std::string(words[i]) + R"("})");
-    CHECK(requests[3 + i].target == "/api/v1/words?word=" + std::string(words[i]));
+    CHECK(requests[3 + i].target ==
+          "/api/v1/words?word=" + std::string(words[i]) + "&timeout=4000ms");
   }
   CHECK(RunAt(server, {"add", "-", "--", "x"}).status == 2);
   CHECK(RunAt(server, {"del", "-", "--", "x"}).status == 2);
