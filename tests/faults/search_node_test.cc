@@ -279,7 +279,8 @@ TEST_CASE("a search node that may be stale answers when it is cut off, and says 
     net::HttpCall call;
     call.target = "/api/v1/collections/shop/search?q=la&timeout=1s";
     if (is_algolia) {
-      call = {.method = "POST", .target = "/1/indexes/shop/query?timeout=1s"};
+      call.method = "POST";
+      call.target = "/1/indexes/shop/query?timeout=1s";
       call.body = R"({"query":"la"})";
     }
     const auto reply = net::HttpClient(cluster.endpoint(3), {}).Send(call);

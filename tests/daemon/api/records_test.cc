@@ -238,20 +238,21 @@ TEST_CASE_METHOD(RecordsApi, "a batch has up to 10000 operations and 16 MiB") {
 }
 
 struct TenantApi : RecordsApi {
-  net::Response Map(std::string_view members) {
+  net::Response Map(std::string_view setting) {
     return Send("PATCH", "r",
-                StrCat(R"({"fields":{"id":"objectID","text":"name","value":"*",)", members, "}}"));
+                StrCat(R"({"fields":{"id":"objectID","text":"name","value":"*",)", setting, "}}"));
   }
   static std::string RecordWith(std::string_view members) {
     return StrCat(R"({"objectID":"1","name":"a",)", members, '}');
   }
   std::string Tags() { return StrJoin(net::NamesInSetting(Json(Get("1"))["tags"]), "|"); }
   // A whole record and a partial one must agree.
-  std::string TagsOf(std::string_view members) {
+  std::string TagsOf(std::string_view record_members) {
     std::vector<std::string> results;
     for (const auto write : {Add, Merge}) {
       Send("DELETE", "r/items/1");
-      results.push_back(Batch({write(RecordWith(members))}).status == 400 ? "rejected" : Tags());
+      results.push_back(Batch({write(RecordWith(record_members))}).status == 400 ? "rejected"
+                                                                                 : Tags());
     }
     CHECK(results[0] == results[1]);
     return results[0];
