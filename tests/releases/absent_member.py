@@ -67,6 +67,11 @@ def cut_off_member(oldest: Programs, new: Programs) -> None:
         absent.send_signal(signal.SIGSTOP)
         for node in others:
             node.start(new)
+        # Without a switch to wait for, a node is ready while it presumes the paused member alive.
+        # If that one leads, the first update fails and has another node take over.
+        for node in () if is_fenced else others:
+            node.wait_until_ready()
+            counters.attempt(node)
         updates.require_served(*others)
         counters.round(others[0])
 
