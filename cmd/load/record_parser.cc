@@ -201,7 +201,8 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   const net::ItemObject& object = parsed->object;
   const Item& item = object.item;
   if (kind_.fields.patches) {
-    if (options_.fields.values().empty() && kind_.fields.is_object_value && !item.value.empty() &&
+    const net::Fields& chosen = kind_.table ? kind_.table->fields : kind_.fields;
+    if (options_.fields.values().empty() && chosen.is_object_value && !item.value.empty() &&
         options_.target.values.has_plain_values()) {
       return InvalidArgument(
           "the stored values are not objects, so further columns would replace them; remove those "
