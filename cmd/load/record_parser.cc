@@ -30,6 +30,10 @@ Status RemoveBlockMember(std::optional<bool>* blocked) {
   return InvalidArgument("--sync does not change blocks; load this line without it");
 }
 
+const net::Fields& ChosenFields(const ListKind& kind) {
+  return kind.table ? kind.table->fields : kind.fields;
+}
+
 }  // namespace
 
 void RecordParser::Begin(const ListKind& kind, bool of_items, net::TableReader* table) {
@@ -143,7 +147,7 @@ Status RecordParser::FitToSync(ItemLine* parsed) const {
   if (item.text.empty()) return net::MissingItemText();
   const std::string& tag = options_.sync.tag;
   if (tag.empty() || std::ranges::count(item.tags, tag) > 0) return Status::Ok();
-  if ((kind_.table ? kind_.table->fields : kind_.fields).IsExact(tag))
+  if (ChosenFields(kind_).IsExact(tag))
     return InvalidArgument(
         StrCat("the row lacks the exact tag '", tag, "', which --tag cannot add"));
   item.tags.push_back(tag);
@@ -201,9 +205,8 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
   const net::ItemObject& object = parsed->object;
   const Item& item = object.item;
   if (kind_.fields.patches) {
-    const net::Fields& chosen = kind_.table ? kind_.table->fields : kind_.fields;
-    if (options_.fields.values().empty() && chosen.is_object_value && !item.value.empty() &&
-        options_.target.values.has_plain_values()) {
+    if (options_.fields.values().empty() && ChosenFields(kind_).is_object_value &&
+        !item.value.empty() && options_.target.values.has_plain_values()) {
       return InvalidArgument(
           "the stored values are not objects, so further columns would replace them; remove those "
           "columns, or name the new value with --value-field");
