@@ -11,7 +11,7 @@
 
 namespace trifecta::faults {
 
-// A disk for a node that is to run out of room; its data folder is a link to it.
+// A disk for a node that is to run out of room; its data directory is a link to it.
 class SmallDisk {
  public:
   explicit SmallDisk(const std::string& data_folder, int mebibytes = 64)

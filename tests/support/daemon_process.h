@@ -1,4 +1,4 @@
-// A real trifectad on a port of its own, with a data folder that outlives it: started,
+// A real trifectad on a port of its own, with a data directory that outlives it: started,
 // stopped, killed and started again by tests.
 #pragma once
 
