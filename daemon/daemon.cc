@@ -188,6 +188,7 @@ bool Daemon::Join(ExitStatus* status) {
   parts.store = node_->store();
   parts.clock = node_->clock();
   parts.time = &time_;
+  parts.memory = &memory_;
   parts.token = &credentials_.token();
   if (config_.tls()) parts.tls = &credentials_.tls();
   parts.logger = log_;

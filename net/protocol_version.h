@@ -50,6 +50,8 @@ inline constexpr ProtocolVersion kCurationProtocol = 4;
 inline constexpr ProtocolVersion kMappingProtocol = 5;
 // The first version whose forwarded updates say when they were sent.
 inline constexpr ProtocolVersion kFailoverProtocol = 5;
+// The first version in which a replica may postpone reads, and the sender sends them again.
+inline constexpr ProtocolVersion kPostponingProtocol = 5;
 
 // Whether a node whose version is `node` can read a ring of version `ring` and serve under it.
 constexpr bool Speaks(ProtocolVersion node, ProtocolVersion ring) { return ring <= node; }

@@ -123,6 +123,7 @@ Status Cluster::Begin() {
                                  std::chrono::steady_clock::time_point deadline) {
     std::vector<std::string> replies;
     const RingGate::Guard guard = gate_.Enter();
+    // The operation charges the reply to its client's request.
     member_->Answer(*guard.view(), {&request, 1}, &replies, {}, {&deadline, 1});
     return std::move(replies.front());
   };
@@ -137,7 +138,7 @@ Status Cluster::Begin() {
       [this](const replication::ClusterView& view, std::span<const std::string_view> requests,
              std::vector<std::string>* replies, const replication::Replica::Admission& admits,
              replication::Replica::Deadlines deadlines) {
-        member_->Answer(view, requests, replies, admits, deadlines);
+        member_->Answer(view, requests, replies, admits, deadlines, parts_.memory);
       },
       [this](std::string_view request, std::chrono::steady_clock::time_point deadline) {
         return member_->coordinator()->updater().Serve(

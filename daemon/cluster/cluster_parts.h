@@ -13,6 +13,7 @@
 #include "net/protocol_version.h"
 #include "net/tls/tls_context.h"
 #include "storage/base/logger.h"
+#include "storage/base/memory_pool.h"
 #include "storage/store.h"
 
 namespace trifecta::daemon {
@@ -26,6 +27,7 @@ struct ClusterParts {
   storage::Store* store = nullptr;
   HybridClock* clock = nullptr;
   replication::ClusterTime* time = nullptr;
+  MemoryPool* memory = nullptr;  // may be null
   const AccessToken* token = nullptr;
   const net::TlsContextHolder* tls = nullptr;  // null: plain HTTP
   Logger* logger = NullLogger();

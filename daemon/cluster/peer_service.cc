@@ -24,6 +24,10 @@ constexpr std::chrono::milliseconds kCatchUpTime{200};
 // thousand nodes send in a minute.
 constexpr size_t kQueuedBytesMax = 64 << 20;
 constexpr size_t kDeliveryOverhead = 256;
+// Once the reads of a request have taken this much, the others are postponed. That bounds the
+// response's memory on both nodes, and the time for which large searches hold a connection.
+constexpr size_t kTurnBytes = 1 << 20;
+constexpr std::chrono::milliseconds kTurnTime{50};
 
 // When to stop a read for a peer. A coordinator stops waiting shortly before its deadline
 // (ReadContext::Ask); a refusal that arrives before then tells a slow read from a silent node.
@@ -68,12 +72,18 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   deadlines.reserve(calls.size());
   const auto began = std::chrono::steady_clock::now();
   size_t update_bytes = 0;
+  bool may_postpone = false;
   // Looked at before each item: those before it may have taken its time, or all the room that the
   // answer has. 1,024 scans fit into 16 KB, and their pages take gigabytes.
   const auto admits = [&](size_t index, size_t reply_bytes) {
     net::PeerAnswer& answer = (*answers)[places[index]];
-    if (std::chrono::steady_clock::now() >= calls[places[index]].deadline) {
+    const auto now = std::chrono::steady_clock::now();
+    if (now >= calls[places[index]].deadline) {
       answer = {true, "the deadline passed before the request was processed"};
+    } else if (may_postpone && reply_bytes > 0 &&
+               (reply_bytes >= kTurnBytes || now - began >= kTurnTime) &&
+               !MayStore(requests[index])) {
+      answer = {true, {}};
     } else if (update_bytes + reply_bytes >= net::kPeerAnswerBytesMax) {
       answer = {true, "the combined responses exceed the message size limit; retry"};
     }
@@ -116,6 +126,7 @@ void PeerService::Answer(const net::NodeId& from, std::span<const PeerCall> call
   {
     const RingGate::Guard guard = gate_->Enter();
     epoch = guard.view()->ring->epoch;
+    may_postpone = guard.view()->ring->protocol >= net::kPostponingProtocol;
     replica_(*guard.view(), requests, &replies, admits, deadlines);
   }
 

@@ -112,7 +112,7 @@ void RingMember::Answer(const replication::ClusterView& view,
                         std::span<const std::string_view> requests,
                         std::vector<std::string>* replies,
                         const replication::Replica::Admission& admits,
-                        replication::Replica::Deadlines deadlines) {
+                        replication::Replica::Deadlines deadlines, MemoryPool* memory) {
   rate_.Count(requests.size(), Uptime());
   std::vector<std::string_view> unwrapped;
   if (std::ranges::any_of(requests, replication::IsFreshSearch)) {
@@ -120,7 +120,7 @@ void RingMember::Answer(const replication::ClusterView& view,
     coordinator_.CatchUpFor(unwrapped, std::ranges::max(deadlines));
     requests = unwrapped;
   }
-  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines);
+  replica_.Answer(view.ring, view.self, requests, replies, admits, deadlines, memory);
   if (std::any_of(requests.begin(), requests.end(), MayStore)) node_.protocol->OnStored();
 }
 

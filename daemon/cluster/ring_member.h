@@ -56,7 +56,7 @@ class RingMember : public ClusterSource {
   // Answers what coordinators ask, this node's own included. The caller holds a guard of `view`.
   void Answer(const replication::ClusterView& view, std::span<const std::string_view> requests,
               std::vector<std::string>* replies, const replication::Replica::Admission& admits,
-              replication::Replica::Deadlines deadlines);
+              replication::Replica::Deadlines deadlines, MemoryPool* memory = nullptr);
 
   Coordinator* coordinator() { return &coordinator_; }
   Maintenance* maintenance() { return &maintenance_; }

@@ -35,12 +35,28 @@ inline Status ExhaustBudget(const storage::SearchPlan& plan) {
 
 // At the replica.
 
-inline std::shared_ptr<storage::WorkBudget> BudgetFromPeer(uint64_t steps) {
-  return steps == 0 ? nullptr : std::make_shared<storage::WorkBudget>(steps);
-}
+// The work and the memory of one search.
+class PeerBudget {
+ public:
+  // `pool` may be null.
+  PeerBudget(uint64_t steps, MemoryPool* pool)
+      : is_limited_(steps != 0), memory_(pool), work_(steps, 1, {}, &memory_) {}
 
-inline uint64_t SpentOn(const storage::SearchPlan& plan) {
-  return plan.deadline.budget == nullptr ? 0 : plan.deadline.budget->spent();
-}
+  // Valid while this exists.
+  storage::Deadline::Limits Until(storage::Deadline::TimePoint time) {
+    return {time, std::shared_ptr<storage::WorkBudget>(std::shared_ptr<void>(), &work_)};
+  }
+  uint64_t spent() const { return is_limited_ ? work_.spent() : 0; }
+  bool is_exhausted() const { return work_.is_exhausted(); }
+  // The search's status, or the cause for which it was stopped.
+  Status Explain(const Status& status) const {
+    return memory_.is_refused() ? MemoryClaim::Refusal() : status;
+  }
+
+ private:
+  const bool is_limited_;
+  MemoryClaim memory_;
+  storage::WorkBudget work_;
+};
 
 }  // namespace trifecta::replication

@@ -86,8 +86,13 @@ ReplyHead NotItsPartition() {
 class Batch {
  public:
   Batch(const Replica::Parts& parts, RecentWrites* recent, const net::RingPtr& ring,
-        net::NodeNumber self, std::vector<std::string>* replies)
-      : parts_(parts), recent_(recent), ring_(ring.get()), self_(self), replies_(*replies) {}
+        net::NodeNumber self, MemoryPool* memory, std::vector<std::string>* replies)
+      : parts_(parts),
+        recent_(recent),
+        ring_(ring.get()),
+        self_(self),
+        memory_(memory),
+        replies_(*replies) {}
 
   // Answers it, unless it is a write: that waits for Flush.
   void Take(size_t index, std::string_view request, Deadline::TimePoint deadline);
@@ -155,6 +160,7 @@ class Batch {
   RecentWrites* const recent_;
   const net::Ring* const ring_;
   const net::NodeNumber self_;
+  MemoryPool* const memory_;
   std::vector<std::string>& replies_;
   std::vector<Pending> pending_;
   std::vector<Entry> entries_;
@@ -442,10 +448,11 @@ void Batch::Scan(size_t index, const ScanRequest& request) {
   ScanReply reply;
   const WordRange fenced = RangeOf(request.fences);
   storage::SearchPlan plan = request.plan.ForMerge(fenced);
-  plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
-  const Status status = parts_.store->Search(plan, &reply.page);
-  reply.spent = SpentOn(plan);
-  if (reply.spent > request.budget) return Refuse(index, OverBudget());
+  PeerBudget budget(request.budget, memory_);
+  plan.deadline = budget.Until(deadline_);
+  const Status status = budget.Explain(parts_.store->Search(plan, &reply.page));
+  reply.spent = budget.spent();
+  if (budget.is_exhausted()) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
   reply.end = !CutToMessageSize(&reply.page) && reply.page.size() < plan.limit;
   if (!KnowsAll(index, before, Intersection(fenced, RangeOfScan(request, reply)))) return;
@@ -457,11 +464,12 @@ void Batch::Search(size_t index, const SearchRequest& request) {
   if (!Admits(index, request.fences) || !KnowsAll(index, lost(), {})) return;
   searched_ = request.fences;
   SearchRequest timed = request;
-  timed.plan.deadline = {deadline_, BudgetFromPeer(request.budget)};
+  PeerBudget budget(request.budget, memory_);
+  timed.plan.deadline = budget.Until(deadline_);
   SearchReply reply;
-  const Status status = SearchPartitions(*ring_, *parts_.store, timed, &reply);
-  reply.spent = SpentOn(timed.plan);
-  if (reply.spent > request.budget) return Refuse(index, OverBudget());
+  const Status status = budget.Explain(SearchPartitions(*ring_, *parts_.store, timed, &reply));
+  reply.spent = budget.spent();
+  if (budget.is_exhausted()) return Refuse(index, OverBudget());
   if (!status.ok()) return Refuse(index, Refused(status));
   if (CutToMessageSize(&reply.page)) {
     return Refuse(index, Refused(Refusal::kFailed, "the page is too large for one message"));
@@ -537,9 +545,9 @@ void Batch::Shards(size_t index) {
 
 void Replica::Answer(const net::RingPtr& ring, net::NodeNumber self,
                      std::span<const std::string_view> requests, std::vector<std::string>* replies,
-                     const Admission& admits, Deadlines deadlines) {
+                     const Admission& admits, Deadlines deadlines, MemoryPool* memory) {
   replies->assign(requests.size(), {});
-  Batch batch(parts_, &recent_, ring, self, replies);
+  Batch batch(parts_, &recent_, ring, self, memory, replies);
   size_t reply_bytes = 0;
   for (size_t i = 0; i < requests.size(); ++i) {
     if (admits && !admits(i, reply_bytes)) continue;

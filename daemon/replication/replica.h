@@ -17,6 +17,7 @@
 #include "daemon/replication/promises.h"
 #include "daemon/replication/recent_writes.h"
 #include "net/ring/ring_messages.h"
+#include "storage/base/memory_pool.h"
 #include "storage/store.h"
 
 namespace trifecta::replication {
@@ -51,10 +52,10 @@ class Replica {
   // one, so that they share a sync. `ring` is the document in force, null before there is one;
   // the caller holds it in force until this returns (daemon/coordinator/ring_gate.h). A request
   // with a later fence than the ring's is refused as kBehind: the caller fetches the document and
-  // calls again. Without `admits` all requests are answered.
+  // calls again. Without `admits` all requests are answered. Searches are charged to `memory`.
   void Answer(const net::RingPtr& ring, net::NodeNumber self,
               std::span<const std::string_view> requests, std::vector<std::string>* replies,
-              const Admission& admits = {}, Deadlines deadlines = {});
+              const Admission& admits = {}, Deadlines deadlines = {}, MemoryPool* memory = nullptr);
 
  private:
   Parts parts_;

@@ -421,18 +421,28 @@ void PeerChannel::Deliver(std::vector<PendingItem> batch, const PeerAnswers& ans
                      callbacks);
   }
   callbacks->Reserve(batch.size());
+  std::vector<PendingItem> postponed;
   auto answer = answers.answers.begin();
   for (PendingItem& item : batch) {
     if (!IsAnswered(item.kind)) {
       Finish(&item, std::string(), callbacks);
       continue;
     }
-    Finish(&item,
-           answer->refused ? Result<std::string>(Failure(StatusCode::kUnavailable, answer->bytes))
-                           : Result<std::string>(std::string(answer->bytes)),
-           callbacks);
+    if (!answer->refused) {
+      Finish(&item, std::string(answer->bytes), callbacks);
+    } else if (answer->bytes.empty()) {
+      postponed.push_back(std::move(item));
+    } else {
+      Finish(&item, Failure(StatusCode::kUnavailable, answer->bytes), callbacks);
+    }
     ++answer;
   }
+  if (postponed.empty()) return;
+  MutexLock lock(&mutex_);  // only this thread closes the channel
+  queue_.Postpone(std::move(postponed));
+  const Next next = PickNext(Clock::now(), callbacks);
+  lock.Unlock();
+  Perform(next);
 }
 
 void PeerChannel::Finish(PendingItem* item, Result<std::string> reply, PeerCallbacks* callbacks) {

@@ -43,7 +43,8 @@ struct PeerRequest {
 
 // The answer to one answered item.
 struct PeerAnswer {
-  // The item was not looked at; `bytes` is a sentence that says why.
+  // The item was not looked at; `bytes` is a sentence that says why. Without one, the item is
+  // postponed: the sender queues it again.
   bool refused = false;
   std::string bytes;
 };

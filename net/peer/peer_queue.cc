@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <utility>
 
 namespace trifecta::net {
@@ -21,6 +22,13 @@ void PeerQueue::PutBack(std::vector<PendingItem> items) {
     Items& to = item->large() ? large_ : small_;
     to.push_front(std::move(*item));
   }
+}
+
+void PeerQueue::Postpone(std::vector<PendingItem> items) {
+  PutBack(std::move(items));
+  std::map<std::string, size_t> turns;
+  for (PendingItem& item : small_) item.turn = turns[item.request_id]++;
+  std::ranges::stable_sort(small_, {}, &PendingItem::turn);
 }
 
 std::vector<PendingItem> PeerQueue::TakeBatch(bool large_allowed) {

@@ -35,6 +35,7 @@ struct PendingItem {
   bool repeated = false;   // was sent once, on a connection that proved to be closed
   bool finished = false;   // called back, or given up
   uint64_t order = 0;      // the queue's
+  size_t turn = 0;         // the queue's: how many items of its request are before it
 
   bool large() const { return bytes.size() > kLargeItemBytes; }
 };
@@ -46,6 +47,9 @@ class PeerQueue {
   void Add(PendingItem item);
   // Items that were under way, in their old order: to the front. Finished ones are left out.
   void PutBack(std::vector<PendingItem> items);
+  // The same for items that the peer has postponed. Client requests then take turns, so that one
+  // with few items does not wait for all items of the others.
+  void Postpone(std::vector<PendingItem> items);
 
   // The next batch: small items, or large ones; empty when there is none. Large ones only if
   // `large_allowed`, and then those that came first.
@@ -63,7 +67,7 @@ class PeerQueue {
   using Items = std::deque<PendingItem>;
   void TakeExpired(Items* from, TimePoint now, std::vector<PendingItem>* to);
 
-  Items small_, large_;  // each in ascending order
+  Items small_, large_;  // each in ascending order, except after Postpone
   size_t bytes_ = 0;
   uint64_t next_order_ = 0;
 };

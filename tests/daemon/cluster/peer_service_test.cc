@@ -19,7 +19,7 @@ const auto kNoHurry = steady_clock::now() + std::chrono::hours(1);
 // A service whose replica answers each request with as many bytes as it is told.
 class ServiceWithReplica {
  public:
-  explicit ServiceWithReplica(size_t reply_bytes)
+  explicit ServiceWithReplica(size_t reply_bytes, net::ProtocolVersion protocol = 4)
       : service_({}, nullptr, &gate_, nullptr,
                  [this, reply_bytes](const replication::ClusterView&,
                                      std::span<const std::string_view> requests,
@@ -39,7 +39,9 @@ class ServiceWithReplica {
                    }
                  }) {
     replication::ClusterView view;
-    view.ring = std::make_shared<const net::Ring>();
+    net::Ring ring;
+    ring.protocol = protocol;
+    view.ring = std::make_shared<const net::Ring>(ring);
     gate_.Install(std::make_shared<const replication::ClusterView>(view));
   }
 
@@ -72,6 +74,18 @@ TEST_CASE("A small request whose answers would take gigabytes is answered only a
   CHECK(answers.front().bytes.size() == kReplyBytes);
   CHECK(answers.back().refused);
   CHECK(answers.back().bytes == "the combined responses exceed the message size limit; retry");
+}
+
+TEST_CASE("After 1 MiB of replies, a request's reads are postponed, and its writes are served") {
+  ServiceWithReplica node(1 << 20, net::kPostponingProtocol);
+  const std::string write = replication::Encode(replication::WriteRequest());
+  const auto answers = node.Answer({{net::ItemKind::kReplica, "scan", kNoHurry},
+                                    {net::ItemKind::kReplica, "scan", kNoHurry},
+                                    {net::ItemKind::kReplica, write, kNoHurry}});
+  CHECK_FALSE(answers[0].refused);
+  CHECK(answers[1].refused);
+  CHECK(answers[1].bytes.empty());
+  CHECK_FALSE(answers[2].refused);
 }
 
 TEST_CASE("The time of each item is looked at before it is served, not once for all") {

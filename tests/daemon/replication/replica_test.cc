@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "daemon/replication/peer_budget.h"
 #include "daemon/replication/round_messages.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -294,6 +295,22 @@ TEST_CASE("Each read is stopped at its own deadline") {
   CHECK(Fixture::Read(replies[0], &page).text == kReadTimedOut);
   CHECK(Fixture::Read(replies[1], &found).text == kReadTimedOut);
   CHECK(Fixture::Read(replies[2], &page).refusal == Refusal::kNone);
+}
+
+TEST_CASE("A search for a peer stops if the node has no memory for it, and gives its memory back") {
+  MemoryPool pool(1 << 20);
+  MemoryClaim beyond_the_pool(&pool);
+  REQUIRE(beyond_the_pool.Grow(2 << 20));
+  const size_t bytes = GENERATE(400 << 10, 600 << 10);
+  const bool fits = bytes < 512 << 10;
+  {
+    PeerBudget budget(0, &pool);
+    storage::Deadline deadline(budget.Until(storage::Deadline::kNone));
+    CHECK(deadline.Hold(bytes) == fits);
+    CHECK(budget.Explain(Status::Ok()).code() ==
+          (fits ? StatusCode::kOk : StatusCode::kUnavailable));
+  }
+  CHECK(pool.stats().bytes == 2 << 20);
 }
 
 TEST_CASE("A word whose place is damaged refuses only the request that writes it") {

@@ -41,6 +41,24 @@ TEST_CASE("what waits goes together, in its order") {
   CHECK(queue.TakeBatch(true).empty());
 }
 
+TEST_CASE("after a postponement, client requests take turns") {
+  PeerQueue queue;
+  const auto add = [&queue](std::string_view names, const char* request) {
+    for (const char name : names) {
+      PendingItem item = Item({name});
+      item.request_id = request;
+      queue.Add(std::move(item));
+    }
+  };
+  add("abc", "first");
+  add("de", "second");
+  std::vector<PendingItem> batch = queue.TakeBatch(true);
+  add("f", "third");
+  queue.Postpone(std::move(batch));
+  CHECK(queue.bytes() == 6);
+  CHECK(Names(queue.TakeBatch(true)) == "adfbec");
+}
+
 TEST_CASE("a batch ends at its bounds, but one item always goes") {
   PeerQueue queue;
   for (size_t i = 0; i < kPeerBatchItemsMax + 1; ++i) queue.Add(Item("a"));

@@ -33,6 +33,16 @@ TEST_CASE("an item is answered by the peer that it was sent to, in each class") 
   CHECK(peer.Seen().back().path == kPeerPath);
 }
 
+TEST_CASE("an item that the peer postpones is sent again until it is answered") {
+  std::atomic<int> asked = 0;
+  FakePeer peer([&asked](const PeerItem&, Gate*) {
+    return ++asked < 3 ? PeerAnswer{true, {}} : PeerAnswer{false, "at last"};
+  });
+  Transport transport;
+  CHECK(transport.Ask(peer.address(), "hello", ItemClass::kRead) == "at last");
+  CHECK(asked == 3);
+}
+
 TEST_CASE("an item brings the id of the client's request, and its time is counted by class") {
   FakePeer peer;
   Replies replies;
