@@ -436,7 +436,8 @@ void Daemon::TakeConfig(const Effective& fresh) {
   ReloadReport report = TakeReloadable(fresh.config, &config_);
   if (!credentials_.ReadAgain(config_, &report.changed)) {
     config_ = std::move(before);
-    log_->Error("reload failed: cannot read the tokens; keeping the current configuration");
+    log_->Error(
+        "reload failed: cannot read the tokens or revoked keys; keeping the current configuration");
     return;
   }
   if (config_.tls()) metrics_.SetCertificateExpiry(credentials_.tls().Get()->Expiry());

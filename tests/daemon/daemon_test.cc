@@ -450,7 +450,7 @@ TEST_CASE("with a token requests must show it, probes need not, and a reload cha
   std::filesystem::remove(node.config_.token_file);
   node.events_.Play(Event::kReload);
   CHECK(node.Stop() == kExitClean);
-  CHECK(node.Logged("cannot read the tokens; keeping the current configuration"));
+  CHECK(node.Logged("cannot read the tokens or revoked keys; keeping the current configuration"));
 }
 
 TEST_CASE("a stranger cannot tell what nodes ask each other from what does not exist") {
