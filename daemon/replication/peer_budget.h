@@ -17,14 +17,15 @@ inline uint64_t BudgetForPeer(const storage::SearchPlan& plan) {
   return plan.deadline.budget == nullptr ? 0 : plan.deadline.budget->Share();
 }
 
-// If the node has no memory for the reply's page, the search stops at its next step.
-inline void ChargeForPeer(const storage::SearchPlan& plan, uint64_t spent,
-                          const storage::Page& page) {
-  if (plan.deadline.budget == nullptr) return;
+// Fails if the node has no memory for the reply's page. The search must then end at once, or it
+// would keep the page while it waits for other replicas.
+inline Status ChargeForPeer(const storage::SearchPlan& plan, uint64_t spent,
+                            const storage::Page& page) {
+  if (plan.deadline.budget == nullptr) return Status::Ok();
   plan.deadline.budget->Charge(spent);
   size_t bytes = page.counts() == nullptr ? 0 : page.counts()->bytes();
   for (size_t i = 0; i < page.size(); ++i) bytes += page.state(i).value.size();
-  plan.deadline.budget->Hold(bytes);
+  return plan.deadline.budget->Hold(bytes) ? Status::Ok() : storage::Deadline::Exceeded();
 }
 
 // After kOverBudget. Ends the request's other searches too, and returns the status of this one.

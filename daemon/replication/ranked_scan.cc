@@ -59,7 +59,9 @@ bool RankedScan::OnReply(uint32_t call, const Result<std::string_view>& reply, M
     }
     ScanReply words;
     if (context_->Accept(reply, &cover_, source, now, actions, &words)) {
-      ChargeForPeer(spec_.plan, words.spent, words.page);
+      status_ = ChargeForPeer(spec_.plan, words.spent, words.page);
+      running_ = status_.ok();
+      if (!running_) return true;
       Told& told = told_[source];
       // Under a ring below protocol 4, release 0.4.0 marks even a full page as the end.
       told.end = words.end && words.page.size() < told.asked_for;

@@ -48,6 +48,7 @@ Status SetSearch::SearchLocally(const storage::Store& store) {
   SearchReply reply;
   TRIFECTA_RETURN_IF_ERROR(
       SearchPartitions(*view_->ring, store, RequestFor(own_share_), &reply, rivals));
+  TRIFECTA_RETURN_IF_ERROR(ChargeForPeer(request_.plan, reply.spent, reply.page));
   Take(std::exchange(own_share_, {}), std::move(reply));
   return Status::Ok();
 }
@@ -94,10 +95,14 @@ void SetSearch::OnReply(uint32_t id, const Result<std::string_view>& reply, Mill
   asked.is_awaited = false;
   ReplyHead head;
   SearchReply found;
+  const bool has_page =
+      reply.ok() && Decode(*reply, &head, &found).ok() && head.refusal == Refusal::kNone;
+  if (has_page) failure_ = ChargeForPeer(request_.plan, found.spent, found.page);
   if (!reply.ok()) {
     Replace(id - 1, now, actions);
-  } else if (Decode(*reply, &head, &found).ok() && head.refusal == Refusal::kNone &&
-             Take(asked.share.partitions, std::move(found))) {
+  } else if (!failure_.ok()) {
+    answered_ = true;
+  } else if (has_page && Take(asked.share.partitions, std::move(found))) {
     options_.record->NoteReply(asked.share.searcher, now - asked.sent_at);
     asked.late_at = kNever;
     asked.has_replied = true;
@@ -141,7 +146,6 @@ Millis SetSearch::next_due() const {
 }
 
 bool SetSearch::Take(std::span<const uint32_t> partitions, SearchReply reply) {
-  ChargeForPeer(request_.plan, reply.spent, reply.page);
   is_whole_ = partitions.size() == partitions_;
   if (reply.page.size() > request_.plan.limit ||
       reply.ranks.size() != (is_whole_ ? 0 : reply.page.size()))

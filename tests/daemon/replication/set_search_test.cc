@@ -133,6 +133,21 @@ TEST_CASE_METHOD(ReplicaSets, "Other nodes work within the request's budget") {
   CHECK(budget->is_exhausted());
 }
 
+TEST_CASE_METHOD(ReplicaSets,
+                 "A search ends at a replica's page for which the node has no memory") {
+  const Consistency consistency = GENERATE(Consistency::kOne, Consistency::kAll);
+  Place({{4, 5, 6}});
+  Add("a", 1);
+  MemoryPool pool(0);
+  MemoryClaim claim(&pool), other(&pool);
+  REQUIRE(other.Grow(size_t{1} << 30));
+  REQUIRE(claim.Grow(MemoryClaim::kFreeBytes));
+  storage::SearchPlan plan = SetPlan("york");
+  plan.deadline.budget = std::make_shared<storage::WorkBudget>(0, 1, nullptr, &claim);
+  CHECK(routed.Search(1, plan, {consistency}).status.code() == StatusCode::kTimeout);
+  CHECK(claim.is_refused());
+}
+
 TEST_CASE_METHOD(ReplicaSets, "The coordinators outside a set each have a searcher of their own") {
   Place({{5, 2, 3}});
   Add("a", 1);
