@@ -1,6 +1,6 @@
 #include "cmd/tag_option.h"
 
-#include "net/table/fields.h"
+#include "net/record/fields.h"
 #include "storage/base/item.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"

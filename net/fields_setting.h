@@ -2,7 +2,7 @@
 //
 //   {"id":"objectID","text":["first","last"],"tags":["brand","country=cc"],"value":"*"}
 //
-// net/table/fields.h has its meaning.
+// net/record/fields.h has its meaning.
 #pragma once
 
 #include <string>

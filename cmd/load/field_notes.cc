@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cmd/cli/output.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

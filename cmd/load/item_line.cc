@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "net/json_source.h"
-#include "net/table/column_names.h"
-#include "net/table/json_fields.h"
+#include "net/record/column_names.h"
+#include "net/record/json_fields.h"
 #include "storage/base/item.h"
 #include "storage/base/text.h"
 

@@ -7,7 +7,7 @@
 
 #include "net/client/client.h"
 #include "net/entry_json.h"
-#include "net/table/record.h"
+#include "net/record/record.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {

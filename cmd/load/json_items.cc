@@ -7,8 +7,8 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
 #include "cmd/load/json_reader.h"
-#include "net/table/column_names.h"
-#include "net/table/json_fields.h"
+#include "net/record/column_names.h"
+#include "net/record/json_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

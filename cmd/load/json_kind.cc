@@ -10,8 +10,8 @@
 #include "cmd/load/json_reader.h"
 #include "cmd/load/load_summary.h"
 #include "net/entry_json.h"
-#include "net/table/column_names.h"
-#include "net/table/json_fields.h"
+#include "net/record/column_names.h"
+#include "net/record/json_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

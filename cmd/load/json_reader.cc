@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "net/client/client.h"
-#include "net/table/json_fields.h"
+#include "net/record/json_fields.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

@@ -11,7 +11,7 @@
 #include "cmd/load/store_output_kind.h"
 #include "cmd/load/table_kind.h"
 #include "cmd/load/text_line.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"

@@ -15,7 +15,7 @@
 #include "cmd/load/load_summary.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
-#include "net/table/fields.h"
+#include "net/record/fields.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 

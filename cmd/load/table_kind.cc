@@ -9,7 +9,7 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/zip_file.h"
 #include "net/http_text.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "net/table/csv_reader.h"
 #include "net/table/failed_cell.h"
 #include "storage/base/text.h"

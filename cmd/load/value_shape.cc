@@ -5,7 +5,7 @@
 
 #include "net/json.h"
 #include "net/json_source.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 
 namespace trifecta::cmd {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "cmd/load/sheet_xml.h"
 #include "cmd/load/xml_parser.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {

@@ -8,7 +8,7 @@
 #include "daemon/api/parameters.h"
 #include "net/json_source.h"
 #include "net/limits.h"
-#include "net/table/record_writes.h"
+#include "net/record/record_writes.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "daemon/api/write_call.h"
-#include "net/table/record.h"
+#include "net/record/record.h"
 
 namespace trifecta::daemon::algolia {
 

@@ -15,7 +15,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/http_text.h"
-#include "net/table/record_writes.h"
+#include "net/record/record_writes.h"
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 

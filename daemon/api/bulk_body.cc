@@ -9,7 +9,7 @@
 #include "net/http_text.h"
 #include "net/json.h"
 #include "net/json_source.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "net/table/table_shape.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"

@@ -31,7 +31,7 @@ enum class MutationKind : uint8_t {
   kInsert = 7,             // stores an entry that is neither live nor blocked
   kPatch = 8,              // of a live item
   kDelete = 9,             // in messages from protocol 4 on, like all that follow
-  kMerge = 10,             // a partial record (net/table/record_writes.h); creates an absent item
+  kMerge = 10,             // a partial record (net/record/record_writes.h); creates an absent item
   kMergeExisting = 11,     // skips an absent item
 };
 

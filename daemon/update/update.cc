@@ -6,7 +6,7 @@
 
 #include "daemon/replication/ballot.h"
 #include "net/item_patch.h"
-#include "net/table/record_writes.h"
+#include "net/record/record_writes.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"

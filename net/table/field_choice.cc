@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "net/http_text.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "net/table/location_choice.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"

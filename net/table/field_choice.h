@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "net/table/fields.h"
+#include "net/record/fields.h"
 #include "net/table/known_exports.h"
 #include "net/table/record_sample.h"
 #include "net/table/table_plan.h"

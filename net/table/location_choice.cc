@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/table/cell_list.h"
-#include "net/table/location_cell.h"
+#include "net/record/cell_list.h"
+#include "net/record/location_cell.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -4,11 +4,11 @@
 #include <bit>
 #include <utility>
 
-#include "net/table/cell_list.h"
-#include "net/table/column_names.h"
+#include "net/record/cell_list.h"
+#include "net/record/column_names.h"
+#include "net/record/json_fields.h"
+#include "net/record/weight_column.h"
 #include "net/table/failed_cell.h"
-#include "net/table/json_fields.h"
-#include "net/table/weight_column.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 

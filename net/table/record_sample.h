@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include "net/record/location_cell.h"
 #include "net/table/csv_reader.h"
-#include "net/table/location_cell.h"
 #include "net/table/table_shape.h"
 
 namespace trifecta::net {

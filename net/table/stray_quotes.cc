@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "net/http_text.h"
-#include "net/table/weight_column.h"
+#include "net/record/weight_column.h"
 
 namespace trifecta::net {
 namespace {

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "net/table/csv_reader.h"
 #include "net/table/failed_cell.h"
 #include "storage/base/text.h"

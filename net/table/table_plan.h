@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "net/table/fields.h"
+#include "net/record/fields.h"
+#include "net/record/weight_column.h"
 #include "net/table/known_exports.h"
 #include "net/table/table_shape.h"
-#include "net/table/weight_column.h"
 
 namespace trifecta::net {
 

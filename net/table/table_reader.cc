@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "net/http_text.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "net/table/failed_cell.h"
 #include "net/table/stray_quotes.h"
 #include "storage/base/text.h"

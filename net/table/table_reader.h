@@ -8,8 +8,8 @@
 #include <string_view>
 
 #include "net/entry_json.h"
+#include "net/record/record.h"
 #include "net/table/csv_reader.h"
-#include "net/table/record.h"
 #include "net/table/table_plan.h"
 #include "storage/base/status.h"
 

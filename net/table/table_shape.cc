@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "net/http_text.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
+#include "net/record/weight_column.h"
 #include "net/table/csv_reader.h"
-#include "net/table/weight_column.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

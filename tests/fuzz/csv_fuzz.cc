@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "net/record/weight_column.h"
 #include "net/table/csv_reader.h"
-#include "net/table/weight_column.h"
 
 namespace {
 

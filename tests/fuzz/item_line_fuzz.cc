@@ -6,7 +6,7 @@
 
 #include "cmd/load/item_line.h"
 #include "cmd/load/value_shape.h"
-#include "net/table/json_fields.h"
+#include "net/record/json_fields.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using trifecta::net::BulkOp;

@@ -7,7 +7,7 @@
 #include "daemon/algolia/write_request.h"
 #include "net/fields_setting.h"
 #include "net/item_patch.h"
-#include "net/table/record_writes.h"
+#include "net/record/record_writes.h"
 
 namespace {
 

@@ -5,7 +5,7 @@
 
 #include "cmd/load/list_kind.h"
 #include "cmd/load/table_kind.h"
-#include "net/table/cell_list.h"
+#include "net/record/cell_list.h"
 #include "net/table/table_reader.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {

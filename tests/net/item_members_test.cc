@@ -6,7 +6,7 @@
 
 #include "net/item_patch.h"
 #include "net/protocol_version.h"
-#include "net/table/record_writes.h"
+#include "net/record/record_writes.h"
 #include "storage/base/remembered.h"
 #include "tests/support/catch.h"
 #include "tests/support/member_samples.h"

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "net/record/weight_column.h"
 #include "net/table/csv_reader.h"
 #include "net/table/table_reader.h"
-#include "net/table/weight_column.h"
 #include "storage/base/text.h"
 #include "tests/support/catch.h"
 

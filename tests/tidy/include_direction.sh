@@ -23,24 +23,25 @@ net/http: storage/base net net/tls
 net/client: storage/base net net/tls
 net/peer: storage/base net net/tls net/http net/client
 net/ring: storage/base net
-net/table: storage/base net
+net/record: storage/base net
+net/table: storage/base net net/record
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology
-daemon/update: storage storage/base net net/table daemon/topology daemon/replication
+daemon/update: storage storage/base net net/record daemon/topology daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring
 daemon/coordinator: $store net net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
-daemon/api: $store net net/table net/http net/ring daemon/coordinator daemon/admin daemon/cluster
-daemon/algolia: $store net net/http net/table daemon/coordinator daemon/api
+daemon/api: $store net net/record net/table net/http net/ring daemon/coordinator daemon/admin daemon/cluster
+daemon/algolia: $store net net/http net/record net/table daemon/coordinator daemon/api
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/algolia daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client
-cmd/load: storage/base net net/table net/client cmd/cli cmd/backup
-cmd: storage/base storage/search storage/check net net/table net/client cmd/cli cmd/backup cmd/load daemon/upgrade
+cmd/load: storage/base net net/record net/table net/client cmd/cli cmd/backup
+cmd: storage/base storage/search storage/check net net/record net/table net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 
 # "FILE FOLDER INCLUDED-FOLDER" of each include of ours, held against the table.

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "net/json_source.h"
-#include "net/table/record.h"
+#include "net/record/record.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "net/table/record.h"
+#include "net/record/record.h"
 #include "storage/base/location.h"
 
 namespace trifecta::net {

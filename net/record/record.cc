@@ -1,14 +1,14 @@
-#include "net/table/record.h"
+#include "net/record/record.h"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
 #include "net/json_source.h"
-#include "net/table/cell_list.h"
-#include "net/table/location_cell.h"
-#include "net/table/record_tags.h"
-#include "net/table/time_cell.h"
+#include "net/record/cell_list.h"
+#include "net/record/location_cell.h"
+#include "net/record/record_tags.h"
+#include "net/record/time_cell.h"
 #include "storage/base/nfc.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"

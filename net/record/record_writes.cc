@@ -1,4 +1,4 @@
-#include "net/table/record_writes.h"
+#include "net/record/record_writes.h"
 
 #include <algorithm>
 #include <map>
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "net/item_patch.h"
-#include "net/table/json_fields.h"
-#include "net/table/record_tags.h"
+#include "net/record/json_fields.h"
+#include "net/record/record_tags.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 

@@ -1,4 +1,4 @@
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 
 #include <algorithm>
 #include <array>

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "net/table/record.h"
+#include "net/record/record.h"
 
 namespace trifecta::net {
 

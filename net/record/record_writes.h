@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-#include "net/table/record.h"
+#include "net/record/record.h"
 
 namespace trifecta::net {
 

@@ -1,12 +1,12 @@
-#include "net/table/json_fields.h"
+#include "net/record/json_fields.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "net/table/cell_list.h"
-#include "net/table/column_names.h"
-#include "net/table/record_tags.h"
-#include "net/table/weight_column.h"
+#include "net/record/cell_list.h"
+#include "net/record/column_names.h"
+#include "net/record/record_tags.h"
+#include "net/record/weight_column.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 

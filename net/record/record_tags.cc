@@ -1,11 +1,11 @@
-#include "net/table/record_tags.h"
+#include "net/record/record_tags.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <utility>
 
-#include "net/table/cell_list.h"
+#include "net/record/cell_list.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -1,4 +1,4 @@
-#include "net/table/cell_list.h"
+#include "net/record/cell_list.h"
 
 #include <algorithm>
 #include <array>

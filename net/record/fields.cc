@@ -1,10 +1,10 @@
-#include "net/table/fields.h"
+#include "net/record/fields.h"
 
 #include <algorithm>
 
 #include "net/fields_setting.h"
 #include "net/json.h"
-#include "net/table/column_names.h"
+#include "net/record/column_names.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 

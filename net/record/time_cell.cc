@@ -1,4 +1,4 @@
-#include "net/table/time_cell.h"
+#include "net/record/time_cell.h"
 
 #include <algorithm>
 #include <charconv>

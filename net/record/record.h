@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "net/entry_json.h"
-#include "net/table/fields.h"
+#include "net/record/fields.h"
 #include "storage/base/status.h"
 
 namespace trifecta::net {

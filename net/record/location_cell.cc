@@ -1,4 +1,4 @@
-#include "net/table/location_cell.h"
+#include "net/record/location_cell.h"
 
 #include <algorithm>
 #include <initializer_list>
@@ -7,8 +7,8 @@
 
 #include "net/http_text.h"
 #include "net/json_source.h"
-#include "net/table/cell_list.h"
-#include "net/table/column_names.h"
+#include "net/record/cell_list.h"
+#include "net/record/column_names.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {

@@ -1,4 +1,4 @@
-#include "net/table/weight_column.h"
+#include "net/record/weight_column.h"
 
 #include <algorithm>
 #include <cmath>
