@@ -6,9 +6,9 @@
 #include <span>
 #include <utility>
 
-#include "cmd/load/decoded_input.h"
-#include "cmd/load/encoding.h"
-#include "cmd/load/zip_file.h"
+#include "net/file/decoded_text.h"
+#include "net/file/encoding.h"
+#include "net/file/zip_file.h"
 #include "net/http_text.h"
 #include "net/table/csv_reader.h"
 #include "storage/base/text.h"
@@ -17,15 +17,16 @@
 namespace trifecta::cmd {
 namespace {
 
-Result<std::string> ReadRulesText(const net::RuleList& list, Input* input) {
+Result<std::string> ReadRulesText(const net::RuleList& list, const net::ByteSource& source,
+                                  const std::string& name) {
   std::string text;
   while (text.size() <= net::kRulesJsonBytesMax) {
-    const Result<std::string_view> piece = input->Read();
+    const Result<std::string_view> piece = source();
     if (!piece.ok()) return piece.status();
     if (piece->empty()) return text;
     text += *piece;
   }
-  return InvalidArgument(StrCat(input->name(), ": too large for ", list.name, "; remove some"));
+  return InvalidArgument(StrCat(name, ": too large for ", list.name, "; remove some"));
 }
 
 std::vector<std::string_view> SplitAtLineEnds(std::string_view text) {
@@ -40,12 +41,13 @@ std::vector<std::string_view> SplitAtLineEnds(std::string_view text) {
 
 // Empty if the text is to be read as UTF-8.
 std::string_view EncodingOfRules(std::string_view text) {
-  if (!EncodingOfMark(text).empty() || IsValidUtf8(text)) return EncodingOfMark(text);
+  if (!net::EncodingOfMark(text).empty() || IsValidUtf8(text)) return net::EncodingOfMark(text);
   const bool has_utf8 = std::ranges::any_of(SplitAtLineEnds(text), [](std::string_view line) {
     return IsValidUtf8(line) && CountCharacters(line) < line.size();
   });
-  return !has_utf8 && !text.starts_with(kByteOrderMark) && GuessCodePage(text) == kWesternCodePage
-             ? kWesternCodePage
+  return !has_utf8 && !text.starts_with(kByteOrderMark) &&
+                 net::GuessCodePage(text) == net::kWesternCodePage
+             ? net::kWesternCodePage
              : "";
 }
 
@@ -324,14 +326,14 @@ Result<net::RuleGroups> ParseRuleJson(const net::RuleList& list, std::string_vie
 }  // namespace
 
 Result<net::RuleGroups> ReadRulesFile(const net::RuleList& list, Input* input, RuleSource* lines) {
-  Result<std::string> text = ReadRulesText(list, input);
+  Result<std::string> text = ReadRulesText(list, input->source(), input->name());
   if (!text.ok()) return text.status();
-  if (text->starts_with(kZipMagic))
+  if (text->starts_with(net::kZipMagic))
     return InvalidArgument(
         StrCat(input->name(), ": a workbook or zip archive; save the table as CSV"));
   if (const std::string encoding(EncodingOfRules(*text)); !encoding.empty()) {
-    const auto decoded = Decode(input, *text, encoding);
-    text = decoded.ok() ? ReadRulesText(list, decoded->get()) : decoded.status();
+    const auto decoded = net::DecodedText(*text, input->source(), encoding, input->name());
+    text = decoded.ok() ? ReadRulesText(list, *decoded, input->name()) : decoded.status();
     if (!text.ok()) return text.status();
   }
   if (text->starts_with(kByteOrderMark)) text->erase(0, kByteOrderMark.size());

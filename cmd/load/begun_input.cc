@@ -1,13 +1,17 @@
 #include "cmd/load/begun_input.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
 #include <utility>
 
-#include "cmd/load/decoded_input.h"
+#include "cmd/load/spool.h"
 #include "cmd/load/table_kind.h"
-#include "cmd/load/workbook.h"
-#include "cmd/load/zip_file.h"
+#include "net/file/decoded_text.h"
+#include "net/file/workbook.h"
+#include "net/file/zip_file.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -17,6 +21,57 @@ namespace {
 constexpr std::chrono::milliseconds kInputPause{500};
 // The records by which fields are chosen wait in memory.
 constexpr size_t kReadAheadBytesMax = size_t{24} * 1024 * 1024;
+constexpr uint64_t kZipBytesMax = uint64_t{1} << 30;
+
+// The text that `source` makes of another input, as `command` would.
+class ConvertedInput final : public Input {
+ public:
+  ConvertedInput(const Input* from, net::ByteSource source, std::string command)
+      : Input(from->name(), -1, 0),
+        from_(*from),
+        source_(std::move(source)),
+        command_(std::move(command)) {}
+
+  Result<std::string_view> Read() override { return source_(); }
+  bool WaitFor(std::chrono::milliseconds time) const override {
+    return command_.empty() || from_.WaitFor(time);  // a workbook has been read to its end
+  }
+  std::string UnpackCommand() const override { return command_; }
+
+ private:
+  const Input& from_;
+  const net::ByteSource source_;
+  const std::string command_;
+};
+
+// `begin` has been read from `input`. A zip's directory is at its end, so piped or compressed input
+// is first copied to an unnamed file in `directory`.
+Result<std::unique_ptr<net::ZipFile>> OpenZipOf(Input* input, std::string_view begin,
+                                                const std::string& directory) {
+  const Status too_large =
+      InvalidArgument("a workbook or zip archive must not exceed 1 GiB; save the table as CSV");
+  if (input->size() > 0 && input->UnpackCommand().empty() && input->FileName().empty()) {
+    if (input->size() > kZipBytesMax) return too_large;
+    return net::ZipFile::Open(input->fd(), input->size());
+  }
+  const std::string action = StrCat("cannot copy the archive to ", directory, " (set TMPDIR)");
+  const Descriptor file(OpenUnnamedFile(directory));
+  if (file.get() < 0) return ErrnoStatus(errno, action);
+  uint64_t size = 0;
+  for (std::string_view piece = begin; !piece.empty();) {
+    if (size + piece.size() > kZipBytesMax) return too_large;
+    const ssize_t written = write(file.get(), piece.data(), piece.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written < 0) return ErrnoStatus(errno, action);
+    size += static_cast<uint64_t>(written);
+    piece.remove_prefix(static_cast<size_t>(written));
+    if (!piece.empty()) continue;
+    const Result<std::string_view> next = input->Read();
+    if (!next.ok()) return next.status();
+    piece = *next;
+  }
+  return net::ZipFile::Open(file.get(), size);
+}
 
 }  // namespace
 
@@ -26,18 +81,18 @@ Status BegunInput::ReadBegin(const LoadOptions& options, const Process& process)
   kind = {};
   TRIFECTA_RETURN_IF_ERROR(ReadSample(options));
   const bool is_verbatim = options.format == LoadFormat::kLines || options.null;
-  if (begin_.starts_with(kZipMagic) && !is_verbatim) return OpenZip(options, process);
+  if (begin_.starts_with(net::kZipMagic) && !is_verbatim) return OpenZip(options, process);
   if (!options.sheet.empty()) {
     return InvalidArgument(StrCat(input_->name(), ": not an xlsx workbook; omit --sheet"));
   }
-  const std::string_view marked = EncodingOfMark(begin_);
+  const std::string_view marked = net::EncodingOfMark(begin_);
   if (!marked.empty() || (!options.encoding.empty() && !begin_.starts_with(kByteOrderMark))) {
     TRIFECTA_RETURN_IF_ERROR(
         DecodeAs(marked.empty() ? options.encoding : std::string(marked), options));
   }
-  if (!is_verbatim && begin_.find('\n') == std::string::npos &&
-      std::ranges::count(begin_, '\r') > 1) {
-    TRIFECTA_RETURN_IF_ERROR(Convert(WithNewlines(&text(), std::move(begin_)), options));
+  if (!is_verbatim && net::HasOnlyCarriageReturns(begin_)) {
+    TRIFECTA_RETURN_IF_ERROR(Convert(net::WithNewlines(std::move(begin_), text().source()),
+                                     R"(tr '\r' '\n' < %)", options));
   }
   Judge(options);
   if (kind.decode_as.empty()) return Status::Ok();
@@ -72,32 +127,36 @@ Status BegunInput::ReadSample(const LoadOptions& options) {
   return Status::Ok();
 }
 
-Status BegunInput::Convert(Result<std::unique_ptr<Input>> converted, const LoadOptions& options) {
+Status BegunInput::Convert(Result<net::ByteSource> converted, std::string command,
+                           const LoadOptions& options) {
   if (!converted.ok()) return converted.status();
-  conversions_.push_back(std::move(*converted));
+  conversions_.push_back(
+      std::make_unique<ConvertedInput>(&text(), std::move(*converted), std::move(command)));
   return ReadSample(options);
 }
 
 Status BegunInput::DecodeAs(std::string encoding, const LoadOptions& options) {
   origin_.encoding = std::move(encoding);
-  return Convert(Decode(&text(), std::move(begin_), origin_.encoding), options);
+  return Convert(
+      net::DecodedText(std::move(begin_), text().source(), origin_.encoding, input_->name()),
+      StrCat("iconv -f ", ShellWord(origin_.encoding), " -t UTF-8 %"), options);
 }
 
 Status BegunInput::OpenZip(const LoadOptions& options, const Process& process) {
-  auto zip = ZipFile::Open(input_.get(), begin_, TemporaryDirectory(process));
+  auto zip = OpenZipOf(input_.get(), begin_, TemporaryDirectory(process));
   if (!zip.ok()) return zip.status().WithContext(input_->name());
-  if (!IsWorkbook(**zip)) {
+  if (!net::IsWorkbook(**zip)) {
     kind = RefuseZip(**zip);
     return Status::Ok();
   }
-  Result<OpenedSheet> sheet = OpenSheet(std::move(*zip), input_->name(), options.sheet,
-                                        options.fields.items || options.recalls_fields());
+  Result<net::OpenedSheet> sheet = net::OpenSheet(std::move(*zip), input_->name(), options.sheet,
+                                                  options.fields.items || options.recalls_fields());
   if (!sheet.ok()) return sheet.status().WithContext(input_->name());
   origin_.sheet = StrCat("sheet '", sheet->name, "' of a workbook");
   if (sheet->other_sheets > 0)
     StrAppend(&*origin_.sheet, " with ", sheet->other_sheets + 1, " sheets");
   origin_.has_other_sheets = options.sheet.empty() && sheet->other_sheets > sheet->skipped_sheets;
-  TRIFECTA_RETURN_IF_ERROR(Convert(std::move(sheet->csv), options));
+  TRIFECTA_RETURN_IF_ERROR(Convert(std::move(sheet->csv), "", options));
   Judge(options);
   if (kind.refused && sheet->other_sheets > 0) {
     StrAppend(&kind.advice, "\n--sheet chooses a sheet: ", Escaped(sheet->choices), ".");

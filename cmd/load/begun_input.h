@@ -35,7 +35,8 @@ class BegunInput {
 
  private:
   Status ReadSample(const LoadOptions& options);
-  Status Convert(Result<std::unique_ptr<Input>> converted, const LoadOptions& options);
+  Status Convert(Result<net::ByteSource> converted, std::string command,
+                 const LoadOptions& options);
   Status DecodeAs(std::string encoding, const LoadOptions& options);
   Status OpenZip(const LoadOptions& options, const Process& process);
   Result<std::string_view> ReadAhead(size_t* offset);

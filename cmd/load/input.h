@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "net/table/csv_reader.h"
 #include "storage/base/status.h"
 
 namespace trifecta::cmd {
@@ -36,6 +37,10 @@ class Input {
   // that is broken or ends too early, kIoError when the file cannot be read; the failure names the
   // file.
   virtual Result<std::string_view> Read() = 0;
+
+  net::ByteSource source() {
+    return [this] { return Read(); };
+  }
 
   // Waits until there is more to read, or the end. False when nothing comes for `time`.
   virtual bool WaitFor(std::chrono::milliseconds /*time*/) const { return true; }

@@ -6,7 +6,8 @@
 
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
-#include "cmd/load/json_reader.h"
+#include "cmd/load/json_words.h"
+#include "net/file/json_reader.h"
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "storage/base/text.h"
@@ -29,7 +30,7 @@ void SampleObjects(const ListKind& kind, const net::ByteSource& source, net::Rec
   };
   sample->is_partial = true;
   if (kind.format == LoadFormat::kJson) {
-    JsonReader reader(source, kind.json_member, kJsonRecordBytesMax);
+    net::JsonReader reader(source, kind.json_member, kJsonRecordBytesMax);
     for (Line value; reader.Next(&value);) {
       if (!add(value.text)) return;
     }

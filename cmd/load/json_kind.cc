@@ -7,9 +7,10 @@
 #include "cmd/load/field_notes.h"
 #include "cmd/load/item_line.h"
 #include "cmd/load/json_items.h"
-#include "cmd/load/json_reader.h"
+#include "cmd/load/json_words.h"
 #include "cmd/load/load_summary.h"
 #include "net/entry_json.h"
+#include "net/file/json_reader.h"
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "storage/base/text.h"
@@ -17,35 +18,8 @@
 namespace trifecta::cmd {
 namespace {
 
-// Values that are looked at.
-constexpr size_t kJudgedValues = 100;
-
 // What the tool's own `search --json`, and the API, call their array of words.
 constexpr std::string_view kResults = "results";
-
-// The first values of `text` as JsonReader finds them, without those that are not JSON; none
-// unless most are. With `member` only those that stand in its arrays. `beside`: see
-// JsonReader::found_beside.
-std::vector<std::string> FirstValues(std::string_view text, std::string_view member,
-                                     std::string_view* beside = nullptr) {
-  std::string_view rest = text;
-  const auto source = [&rest]() -> Result<std::string_view> { return std::exchange(rest, {}); };
-  JsonReader reader(source, member, text.size());
-  std::vector<std::string> values;
-  size_t count = 0;
-  for (Line value; count < kJudgedValues && reader.Next(&value);) {
-    if (!member.empty() && !reader.in_member()) continue;
-    ++count;
-    if (net::CheckJson(value.text).ok()) values.emplace_back(value.text);
-  }
-  if (values.size() * 2 <= count) values.clear();
-  if (beside != nullptr) {
-    for (Line value; reader.found_beside().empty() && reader.Next(&value);) {
-    }
-    *beside = reader.found_beside();
-  }
-  return values;
-}
 
 ListKind Json(std::string name, std::string member = "") {
   ListKind kind;
@@ -87,7 +61,7 @@ std::string AdviceOn(const net::JsonValue& object) {
 
 // The first lines that are JSON objects; none unless `few_suffice`, or most lines are.
 std::vector<std::string> ObjectLines(std::string_view text, bool few_suffice) {
-  const std::vector<std::string_view> lines = net::FilledLines(text, kJudgedValues);
+  const std::vector<std::string_view> lines = net::FilledLines(text, net::kJudgedValues);
   std::vector<std::string> objects;
   for (const std::string_view line : lines) {
     if (line.starts_with('{') && net::CheckJson(line).ok()) objects.emplace_back(line);
@@ -186,7 +160,7 @@ ListKind CheckMembers(const std::vector<std::string>& values, const MemberUses& 
     if (exists || uses.empty() || path == kind.json_member) continue;
     if (path == fields.weight || path == fields.id) {
       return NotAList(StrCat("JSON objects without a member \"", Escaped(path), "\""), "",
-                      StrCat("The members are: ", ListAtMost(all, kJudgedValues)));
+                      StrCat("The members are: ", ListAtMost(all, net::kJudgedValues)));
     }
     kind.note = StrCat("the first objects have no member \"", Escaped(path), "\"");
   }
@@ -285,7 +259,7 @@ JudgedJson JudgeValues(std::vector<std::string> values, const JsonInput& input, 
 }
 
 std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const JsonInput& input) {
-  const std::vector<std::string> values = FirstValues(text, "");
+  const std::vector<std::string> values = net::FirstValues(text, "");
   if (values.empty()) {
     const auto json = whole ? net::ParseJson(text) : Result<net::JsonValue>(InvalidArgument(""));
     if (!json.ok() && (input.options.fields.items || input.options.recalls_fields()) &&
@@ -308,27 +282,6 @@ std::optional<ListKind> JudgeArray(std::string_view text, bool whole, const Json
       .kind;
 }
 
-// The members of the objects at the top that are arrays of objects, or empty arrays.
-std::vector<std::string> NamesOfArrays(std::string_view text) {
-  std::vector<std::string> names;
-  std::string_view name;
-  int64_t depth = 0;
-  for (size_t i = 0; i < text.size() && names.size() < kJudgedLines; ++i) {
-    const char c = text[i];
-    if (c == '"') {
-      const size_t begin = ++i;
-      while (i < text.size() && text[i] != '"') i += text[i] == '\\' ? 2 : 1;
-      name = text.substr(begin, i - begin);
-    } else if (c == '[' && depth == 1 && !name.empty() && std::ranges::count(names, name) == 0) {
-      const size_t first = text.find_first_not_of(" \t\r\n", i + 1);
-      if (first < text.size() && (text[first] == '{' || text[first] == ']'))
-        names.emplace_back(name);
-    }
-    depth += (c == '[' || c == '{') - (c == ']' || c == '}');
-  }
-  return names;
-}
-
 // An object with an array of objects, of any length: {"total":2,"data":[{"name":"Aruba"},...
 // `may_be_record`: the object could be loaded itself.
 std::optional<JudgedJson> JudgeRows(std::string_view text, const JsonInput& input,
@@ -336,20 +289,14 @@ std::optional<JudgedJson> JudgeRows(std::string_view text, const JsonInput& inpu
   const auto layout = [](const std::string& key) {
     return Json(StrCat("JSON objects in \"", Escaped(key), "\""), key);
   };
-  const auto is_aside = [](const std::string& key) {
-    constexpr std::string_view kAsides[] = {"links",  "_links", "errors", "warnings", "included",
-                                            "facets", "tags",   "_tags",  "aliases"};
-    return std::ranges::count(kAsides, key) > 0;
-  };
   const net::Fields& fields = input.options.fields;
-  std::vector<std::string> keys = NamesOfArrays(text);
-  if (std::ranges::count(keys, "features") > 0) keys = {"features"};
+  std::vector<std::string> keys = net::NamesOfArrays(text);
   if ((may_be_record && fields.items) ||
-      (fields.word.empty() && !std::ranges::all_of(keys, is_aside)))
-    std::erase_if(keys, is_aside);
+      (fields.word.empty() && !std::ranges::all_of(keys, net::IsAsideName)))
+    std::erase_if(keys, net::IsAsideName);
   std::vector<std::pair<std::string, JudgedJson>> arrays;
   for (const std::string& key : keys) {
-    const std::vector<std::string> rows = FirstValues(text, key);
+    const std::vector<std::string> rows = net::FirstValues(text, key);
     if (!rows.empty()) arrays.emplace_back(key, JudgeValues(rows, input, layout(key)));
   }
   const auto prefer = [&arrays](const auto& predicate) {
@@ -357,13 +304,13 @@ std::optional<JudgedJson> JudgeRows(std::string_view text, const JsonInput& inpu
   };
   prefer([](const auto& array) { return array.second.is_recalled; });
   if (!fields.word.empty()) prefer([](const auto& array) { return !array.second.lacks_text; });
-  prefer([&](const auto& array) { return !is_aside(array.first); });
+  prefer([&](const auto& array) { return !net::IsAsideName(array.first); });
   if (arrays.empty()) return std::nullopt;
   if (arrays.size() == 1 || !arrays[0].second.kind.items) return std::move(arrays[0].second);
   std::vector<std::string> labels;
   for (const auto& array : arrays) labels.push_back(StrCat('"', Escaped(array.first), '"'));
   const auto longest = std::ranges::max_element(
-      arrays, {}, [text](const auto& array) { return FirstValues(text, array.first).size(); });
+      arrays, {}, [text](const auto& array) { return net::FirstValues(text, array.first).size(); });
   return JudgedJson{NotAList(
       "a JSON object with several arrays: " + StrJoin(labels, ", "),
       StrCat("jq -c ", ShellWord(StrCat(".[", labels[longest - arrays.begin()], "][]")), " %"),
@@ -385,7 +332,7 @@ std::optional<ListKind> JudgeNames(std::string_view text) {
     } else if (!quoted && text[i] == '}') {
       if (text.find_first_not_of(" \t\r\n", i + 1) != std::string_view::npos) return std::nullopt;
       first = text.substr(0, i + 1);
-    } else if (!quoted && text[i] == ',' && ++members == kJudgedValues) {
+    } else if (!quoted && text[i] == ',' && ++members == net::kJudgedValues) {
       first = StrCat(text.substr(0, i), "}");
     }
   }
@@ -425,7 +372,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   // A page of results, of any length: its words are found without its end.
   const std::string member = field.empty() ? std::string(kResults) : field;
   std::string_view beside;
-  const std::vector<std::string> in_arrays = FirstValues(text, member, &beside);
+  const std::vector<std::string> in_arrays = net::FirstValues(text, member, &beside);
   if (field.empty() && lines.size() <= 1 && !LooksLikeItem(text)) {
     if (auto kind = JudgeNames(text)) return kind;
   }
@@ -441,7 +388,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
       return Json(StrCat("JSON with no words in \"", member, "\""), member);
     }
   }
-  const std::vector<std::string> values = lines.empty() ? FirstValues(text, "") : lines;
+  const std::vector<std::string> values = lines.empty() ? net::FirstValues(text, "") : lines;
   std::optional<ListKind> kind;
   bool is_recalled = false, is_container = false;
   if (!values.empty()) {
@@ -485,7 +432,7 @@ std::optional<ListKind> JudgeStrings(std::string_view text) {
     if (line.find("\"\"", 1) != std::string_view::npos && !net::CheckJson(line).ok())
       return std::nullopt;
   }
-  const std::vector<std::string> values = FirstValues(text, "");
+  const std::vector<std::string> values = net::FirstValues(text, "");
   for (size_t lines = 0; lines < kJudgedLines; ++lines) {
     const std::string_view line = net::NextFilledLine(&text);
     if (line.empty()) break;

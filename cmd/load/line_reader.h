@@ -8,19 +8,12 @@
 #include <string_view>
 
 #include "cmd/load/input.h"
+#include "net/file/line.h"
 #include "net/limits.h"
 
 namespace trifecta::cmd {
 
-struct Line {
-  std::string_view text;      // without its end; of an overlong line only the beginning
-  uint64_t number = 0;        // from 1
-  uint64_t bytes = 0;         // of the whole line
-  uint64_t more = 0;          // further lines that a table's row takes
-  bool unterminated = false;  // the input ends within this line
-  // Longer than its reader keeps: it is handed over in pieces, so that memory stays flat.
-  bool overlong() const { return bytes > text.size(); }
-};
+using net::Line;
 
 class LineReader {
  public:

@@ -6,11 +6,11 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/load/dictionary_kind.h"
-#include "cmd/load/encoding.h"
 #include "cmd/load/json_kind.h"
 #include "cmd/load/store_output_kind.h"
 #include "cmd/load/table_kind.h"
 #include "cmd/load/text_line.h"
+#include "net/file/encoding.h"
 #include "net/record/column_names.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -160,7 +160,7 @@ Lines CountLines(std::string_view sample, bool whole, char terminator) {
     std::string text(line.substr(0, kWordBytesMax));
     std::replace(text.begin(), text.end(), '\t', ' ');
     const bool cut = line.size() > kWordBytesMax;
-    lines.decomposed += CountLetterParts(text) > 0;
+    lines.decomposed += net::CountLetterParts(text) > 0;
     ++(cut || ValidateWord(text).ok() ? lines.not_ascii : lines.not_utf8);
   }
   return lines;
@@ -353,7 +353,7 @@ ListKind JudgeLines(const ListSample& sample, const Lines& lines) {
                ? NotAList("text with terminal color codes", R"(sed 's/\x1b\[[0-9;]*[A-Za-z]//g' %)")
                : NotAList("binary data", "");
   }
-  if (IsNotUtf8(lines)) return NotUtf8(GuessEncoding(sample.text));
+  if (IsNotUtf8(lines)) return NotUtf8(net::GuessEncoding(sample.text));
   if (sample.counts) {
     ListKind kind = JudgeCounts(lines);
     (void)SampleWeights(sample.text, &kind);
@@ -430,8 +430,8 @@ ListKind JudgeEncodingOfTable(ListKind table, std::string_view sample, const Lin
                               const TextOrigin& origin) {
   const bool is_known = !origin.encoding.empty() || origin.has_mark || origin.sheet;
   if (is_known || lines.not_utf8 <= lines.not_ascii) return table;
-  const std::string_view guess = GuessCodePage(sample);
-  if (guess != kWesternCodePage) return lines.not_utf8 > 1 ? NotUtf8(guess) : table;
+  const std::string_view guess = net::GuessCodePage(sample);
+  if (guess != net::kWesternCodePage) return lines.not_utf8 > 1 ? NotUtf8(guess) : table;
   table.decode_as = guess;
   return table;
 }
@@ -531,7 +531,7 @@ ListKind RecogniseList(std::string_view sample, bool whole, std::string_view fil
   const bool may_be_dictionary = !all_weighted && !is_told_table && options.fields.empty();
   if (may_be_dictionary && lines.control * 2 <= lines.all) {
     if (auto kind = RecogniseDictionary(sample, whole, file_name, may_be_dump)) {
-      return IsNotUtf8(lines) ? NotUtf8(GuessEncoding(sample)) : *kind;
+      return IsNotUtf8(lines) ? NotUtf8(net::GuessEncoding(sample)) : *kind;
     }
   }
   if (lines.control * 2 <= lines.all) {

@@ -9,7 +9,6 @@
 #include "cmd/load/batch_sender.h"
 #include "cmd/load/inputs.h"
 #include "cmd/load/json_kind.h"
-#include "cmd/load/json_reader.h"
 #include "cmd/load/line_reader.h"
 #include "cmd/load/load_failure.h"
 #include "cmd/load/load_summary.h"
@@ -18,6 +17,7 @@
 #include "cmd/load/rejects.h"
 #include "cmd/load/replacement.h"
 #include "cmd/load/sync.h"
+#include "net/file/json_reader.h"
 #include "net/table/table_reader.h"
 #include "storage/base/text.h"
 
@@ -317,8 +317,7 @@ class LoadJob final : RecordParser::Sink {
   }
 
   bool ReadList(const BegunInput& begun, uint64_t first) {
-    const net::ByteSource source =
-        net::SourceOf(begun.begin(), [&begun] { return begun.text().Read(); });
+    const net::ByteSource source = net::SourceOf(begun.begin(), begun.text().source());
     if (begun.kind.table) return ReadTable(source, begun.kind, first);
     parser_.Begin(begun.kind, totals_.of_items);
     if (begun.kind.format != LoadFormat::kJson) {
@@ -328,7 +327,8 @@ class LoadJob final : RecordParser::Sink {
       failure_ = inputs_.CheckNoTable(begun, parser_.sample());
       return failure_.ok();
     }
-    JsonReader reader(source, begun.kind.json_member, parser_.RecordBytesMax(), input_->name());
+    net::JsonReader reader(source, begun.kind.json_member, parser_.RecordBytesMax(),
+                           input_->name());
     if (!ReadLines(&reader, first)) return false;
     // The beginning, by which the input was judged, had no such object.
     if (!reader.found_beside().empty() && options_.fields.word.empty()) {

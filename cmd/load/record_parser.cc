@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "cmd/load/json_reader.h"
+#include "cmd/load/json_words.h"
 #include "cmd/load/text_line.h"
 #include "net/entry_json.h"
 #include "net/item_patch.h"

@@ -7,7 +7,6 @@
 
 #include "cmd/cli/output.h"
 #include "cmd/load/field_notes.h"
-#include "cmd/load/zip_file.h"
 #include "net/http_text.h"
 #include "net/record/column_names.h"
 #include "net/table/csv_reader.h"
@@ -192,7 +191,7 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   return kind;
 }
 
-ListKind RefuseZip(const ZipFile& zip) {
+ListKind RefuseZip(const net::ZipFile& zip) {
   constexpr size_t kNamedMax = 20;
   const auto& members = zip.members();
   if (members.contains("mimetype") || members.contains("[Content_Types].xml")) {

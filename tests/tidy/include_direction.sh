@@ -25,6 +25,7 @@ net/peer: storage/base net net/tls net/http net/client
 net/ring: storage/base net
 net/record: storage/base net
 net/table: storage/base net net/record
+net/file: storage/base net net/record net/table
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
 daemon/replication: $store net net/ring daemon/topology
@@ -35,13 +36,13 @@ daemon/config: storage/base net net/tls net/ring
 daemon/coordinator: $store net net/ring net/peer $protocols
 daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/coordinator $protocols
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
-daemon/api: $store net net/record net/table net/http net/ring daemon/coordinator daemon/admin daemon/cluster
+daemon/api: $store net net/record net/table net/file net/http net/ring daemon/coordinator daemon/admin daemon/cluster
 daemon/algolia: $store net net/http net/record net/table daemon/coordinator daemon/api
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/algolia daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client
-cmd/load: storage/base net net/record net/table net/client cmd/cli cmd/backup
-cmd: storage/base storage/search storage/check net net/record net/table net/client cmd/cli cmd/backup cmd/load daemon/upgrade
+cmd/load: storage/base net net/record net/table net/file net/client cmd/cli cmd/backup
+cmd: storage/base storage/search storage/check net net/record net/table net/file net/client cmd/cli cmd/backup cmd/load daemon/upgrade
 "
 
 # "FILE FOLDER INCLUDED-FOLDER" of each include of ours, held against the table.

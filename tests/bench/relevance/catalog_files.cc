@@ -8,7 +8,7 @@
 #include <set>
 #include <sstream>
 
-#include "cmd/load/decoded_input.h"
+#include "net/file/decoded_text.h"
 #include "net/json.h"
 #include "storage/base/text.h"
 #include "tests/bench/common/die.h"
@@ -23,9 +23,9 @@ std::vector<std::string> Fields(const std::string& text, char separator = '\t') 
   return fields;
 }
 
-std::string ReadToEnd(cmd::Input& input) {
+std::string ReadToEnd(const net::ByteSource& source) {
   std::string text;
-  for (auto part = Must(input.Read()); !part.empty(); part = Must(input.Read())) text += part;
+  for (auto part = Must(source()); !part.empty(); part = Must(source())) text += part;
   return text;
 }
 
@@ -33,9 +33,9 @@ std::string ReadToEnd(cmd::Input& input) {
 void ParseLines(const std::string& path, std::string_view expected,
                 const std::function<bool(const std::string&)>& parse) {
   const auto input = Must(cmd::Input::Open(path, STDIN_FILENO, -1));
-  std::string text = ReadToEnd(*input);
-  if (const std::string encoding(cmd::EncodingOfMark(text)); !encoding.empty()) {
-    text = ReadToEnd(*Must(cmd::Decode(input.get(), text, encoding)));
+  std::string text = ReadToEnd(input->source());
+  if (const std::string encoding(net::EncodingOfMark(text)); !encoding.empty()) {
+    text = ReadToEnd(Must(net::DecodedText(text, input->source(), encoding, path)));
   }
   if (text.starts_with(kByteOrderMark)) text.erase(0, kByteOrderMark.size());
   if (text.find_first_not_of(" \t\r\n") == std::string::npos) Die(path + ": the file is empty");

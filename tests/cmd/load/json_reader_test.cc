@@ -1,5 +1,6 @@
-#include "cmd/load/json_reader.h"
+#include "net/file/json_reader.h"
 
+#include "cmd/load/json_words.h"
 #include "tests/support/catch.h"
 
 namespace trifecta::cmd {
@@ -14,9 +15,9 @@ Texts ValuesOf(std::string_view text, size_t size, std::string_view member = "")
     text.remove_prefix(piece.size());
     return piece;
   };
-  JsonReader reader(source, member);
+  net::JsonReader reader(source, member);
   Texts values;
-  for (Line value; reader.Next(&value);) {
+  for (net::Line value; reader.Next(&value);) {
     values.emplace_back(value.text);
     CHECK(value.number == values.size());
   }
@@ -60,9 +61,9 @@ TEST_CASE("values are found however the JSON is laid out and cut into pieces") {
 
 TEST_CASE("truncated JSON is reported with the name of the input and the place") {
   std::string_view rest = R"(["a","b)";
-  JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "", 100,
-                    "cut.json");
-  Line value;
+  net::JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "",
+                         100, "cut.json");
+  net::Line value;
   REQUIRE(reader.Next(&value));
   REQUIRE_FALSE(reader.Next(&value));
   CHECK(
@@ -72,8 +73,8 @@ TEST_CASE("truncated JSON is reported with the name of the input and the place")
 TEST_CASE("of a long value only the beginning is held") {
   const std::string text = "[\"" + std::string(3 * net::kBulkLineBytesMax, 'x') + "\",\"b\"]";
   std::string_view rest = text;
-  JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "");
-  Line value;
+  net::JsonReader reader([&]() -> Result<std::string_view> { return std::exchange(rest, {}); }, "");
+  net::Line value;
   REQUIRE(reader.Next(&value));
   CHECK(value.overlong());
   CHECK(value.text.size() == net::kBulkLineBytesMax);

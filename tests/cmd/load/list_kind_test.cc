@@ -1,8 +1,8 @@
 // What each kind of input is taken for: small samples of what files and programs hold and print.
 #include "cmd/load/list_kind.h"
 
-#include "cmd/load/encoding.h"
 #include "cmd/load/text_line.h"
+#include "net/file/encoding.h"
 #include "storage/base/text.h"
 #include "tests/support/catch.h"
 
@@ -420,7 +420,7 @@ TEST_CASE("encodings are told apart by the words of a list") {
   };
   for (const auto& row : rows) {
     INFO(row.encoding);
-    CHECK(GuessEncoding(row.text) == row.encoding);
+    CHECK(net::GuessEncoding(row.text) == row.encoding);
   }
 }
 

@@ -1,4 +1,4 @@
-#include "cmd/load/zip_file.h"
+#include "net/file/zip_file.h"
 
 #include <archive.h>
 #include <archive_entry.h>
@@ -6,34 +6,33 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <cstdlib>
+#include <utility>
 
-#include "cmd/load/spool.h"
 #include "storage/base/text.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 namespace {
 
 constexpr size_t kZipMembersMax = 100'000;
 
-Status ZipTooLarge() {
-  return {StatusCode::kInvalidArgument,
-          "a workbook or zip archive must not exceed 1 GiB; save the table as CSV"};
-}
-
 }  // namespace
 
-Result<std::unique_ptr<ZipFile>> ZipFile::Open(Input* input, std::string_view begin,
-                                               const std::string& temporary_directory) {
+Result<std::unique_ptr<ZipFile>> ZipFile::Open(int fd, uint64_t size) {
   std::unique_ptr<ZipFile> zip(new ZipFile);
-  if (input->size() > 0 && input->UnpackCommand().empty() && input->FileName().empty()) {
-    zip->size_ = input->size();
-    if (zip->size_ > kZipBytesMax) return ZipTooLarge();
-    zip->fd_ = fcntl(input->fd(), F_DUPFD_CLOEXEC, 0);
-    if (zip->fd_ < 0) return ErrnoStatus(errno, "cannot read the archive");
-  } else {
-    TRIFECTA_RETURN_IF_ERROR(zip->Copy(input, begin, temporary_directory));
-  }
+  if (!zip->file_.emplace(fcntl(fd, F_DUPFD_CLOEXEC, 0)).open())
+    return ErrnoStatus(errno, "cannot read the archive");
+  zip->size_ = size;
+  return WithMembers(std::move(zip));
+}
+
+Result<std::unique_ptr<ZipFile>> ZipFile::Open(std::string_view bytes) {
+  std::unique_ptr<ZipFile> zip(new ZipFile);
+  zip->bytes_ = bytes;
+  zip->size_ = bytes.size();
+  return WithMembers(std::move(zip));
+}
+
+Result<std::unique_ptr<ZipFile>> ZipFile::WithMembers(std::unique_ptr<ZipFile> zip) {
   auto& members = zip->members_;
   TRIFECTA_RETURN_IF_ERROR(zip->VisitMembers([&members](std::string_view path, uint64_t size) {
     members.emplace(path, size);
@@ -42,29 +41,7 @@ Result<std::unique_ptr<ZipFile>> ZipFile::Open(Input* input, std::string_view be
   return zip;
 }
 
-ZipFile::~ZipFile() {
-  archive_read_free(archive_);
-  if (fd_ >= 0) close(fd_);
-}
-
-Status ZipFile::Copy(Input* input, std::string_view begin, const std::string& directory) {
-  const std::string action = StrCat("cannot copy the archive to ", directory, " (set TMPDIR)");
-  fd_ = OpenUnnamedFile(directory);
-  if (fd_ < 0) return ErrnoStatus(errno, action);
-  for (std::string_view piece = begin; !piece.empty();) {
-    if (size_ + piece.size() > kZipBytesMax) return ZipTooLarge();
-    const ssize_t written = write(fd_, piece.data(), piece.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written < 0) return ErrnoStatus(errno, action);
-    size_ += static_cast<uint64_t>(written);
-    piece.remove_prefix(static_cast<size_t>(written));
-    if (!piece.empty()) continue;
-    const Result<std::string_view> next = input->Read();
-    if (!next.ok()) return next.status();
-    piece = *next;
-  }
-  return Status::Ok();
-}
+ZipFile::~ZipFile() { archive_read_free(archive_); }
 
 template <typename Visit>
 Status ZipFile::VisitMembers(const Visit& visit) {
@@ -72,8 +49,11 @@ Status ZipFile::VisitMembers(const Visit& visit) {
   archive_read_free(archive_);
   archive_ = archive_read_new();
   archive_read_support_format_zip_seekable(archive_);
-  if (lseek(fd_, 0, SEEK_SET) != 0) return ErrnoStatus(errno, "cannot read the archive");
-  if (archive_read_open_fd(archive_, fd_, kBlockBytes) != ARCHIVE_OK) return Damage();
+  if (file_ && lseek(file_->get(), 0, SEEK_SET) != 0)
+    return ErrnoStatus(errno, "cannot read the archive");
+  const int opened = file_ ? archive_read_open_fd(archive_, file_->get(), kBlockBytes)
+                           : archive_read_open_memory(archive_, bytes_.data(), bytes_.size());
+  if (opened != ARCHIVE_OK) return Damage();
   while (true) {
     archive_entry* entry = nullptr;
     const int read = archive_read_next_header(archive_, &entry);
@@ -112,4 +92,4 @@ Status ZipFile::Damage() const {
                                            text == nullptr ? "cannot be read" : text, ")")};
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

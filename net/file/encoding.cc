@@ -1,4 +1,4 @@
-#include "cmd/load/encoding.h"
+#include "net/file/encoding.h"
 
 #include <iconv.h>
 
@@ -9,7 +9,7 @@
 #include <span>
 #include <string>
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 namespace {
 
 bool IsWithin(uint8_t byte, uint8_t low, uint8_t high) { return byte >= low && byte <= high; }
@@ -217,4 +217,4 @@ size_t CountLetterParts(std::string_view text) {
   return parts;
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

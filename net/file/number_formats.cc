@@ -1,4 +1,4 @@
-#include "cmd/load/number_formats.h"
+#include "net/file/number_formats.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "net/http_text.h"
 #include "storage/base/text.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 namespace {
 
 // Excel's own limits are no higher.
@@ -57,7 +57,7 @@ NumberFormats::Format NumberFormats::ParseCode(std::string_view code) {
       ++i;  // padding
     } else {
       format.pattern.push_back(c == '0' ? '\0' : c);
-      symbols.push_back(net::LowerCase(c));
+      symbols.push_back(LowerCase(c));
     }
   }
   const auto has = [&](const char* any) { return symbols.find_first_of(any) != std::string::npos; };
@@ -119,4 +119,4 @@ std::optional<std::string> NumberFormats::ShowDays(const Format& format, double 
   return format.has_time ? iso : iso.substr(0, iso.find('T'));
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

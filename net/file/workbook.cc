@@ -1,4 +1,4 @@
-#include "cmd/load/workbook.h"
+#include "net/file/workbook.h"
 
 #include <algorithm>
 #include <climits>
@@ -8,12 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/load/sheet_xml.h"
-#include "cmd/load/xml_parser.h"
+#include "net/file/sheet_xml.h"
+#include "net/file/xml_parser.h"
 #include "net/record/column_names.h"
 #include "storage/base/text.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 namespace {
 
 constexpr std::string_view kWorkbookPart = "xl/workbook.xml";
@@ -27,7 +27,7 @@ std::string_view FindPart(const ZipFile& zip, std::string_view path) {
   if (const auto exact = zip.members().find(path); exact != zip.members().end())
     return exact->first;
   for (const auto& [member, size] : zip.members()) {
-    if (net::IsSameName(member, path)) return member;
+    if (IsSameName(member, path)) return member;
   }
   return {};
 }
@@ -64,7 +64,7 @@ class SheetList final : public XmlParser {
       StrAppend(&choices, count > 1 ? ", " : "", count, " '", sheet.name, "'");
     if (!wanted_.empty()) {
       // A name takes precedence over a number.
-      if (net::IsSameName(sheet.name, wanted_) ||
+      if (IsSameName(sheet.name, wanted_) ||
           (tried.empty() && ParseDecimal<size_t>(wanted_) == count)) {
         tried = {sheet};
       }
@@ -100,10 +100,10 @@ class Relationships final : public XmlParser {
   std::vector<ListedSheet>& sheets_;
 };
 
-class SheetInput final : public Input {
+class SheetReader {
  public:
-  SheetInput(std::unique_ptr<ZipFile> zip, const std::string& name)
-      : Input(name, -1, 0),
+  SheetReader(std::unique_ptr<ZipFile> zip, std::string name)
+      : name_(std::move(name)),
         zip_(std::move(zip)),
         bytes_max_(std::max(kUnpackedBytesMin, kUnpackedRatioMax * zip_->size())) {}
 
@@ -142,7 +142,7 @@ class SheetInput final : public Input {
     return BeginSheet(sheets, *chosen);
   }
 
-  Result<std::string_view> Read() override {
+  Result<std::string_view> Read() {
     csv_.clear();
     while (failure_.ok() && !ended_ && csv_.size() < kSliceBytes)
       failure_ = ParseSlice(sheet_.get());
@@ -232,6 +232,7 @@ class SheetInput final : public Input {
     return status;
   }
 
+  const std::string name_;
   const std::unique_ptr<ZipFile> zip_;
   const uint64_t bytes_max_;
   std::string_view piece_;
@@ -252,11 +253,11 @@ bool IsWorkbook(const ZipFile& zip) { return !FindPart(zip, kWorkbookPart).empty
 
 Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& name,
                               const std::string& sheet, bool as_shown) {
-  auto input = std::make_unique<SheetInput>(std::move(zip), name);
+  const auto reader = std::make_shared<SheetReader>(std::move(zip), name);
   OpenedSheet opened;
-  TRIFECTA_RETURN_IF_ERROR(input->Open(sheet, as_shown, &opened));
-  opened.csv = std::move(input);
+  TRIFECTA_RETURN_IF_ERROR(reader->Open(sheet, as_shown, &opened));
+  opened.csv = [reader] { return reader->Read(); };
   return opened;
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

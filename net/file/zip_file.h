@@ -4,26 +4,26 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
-#include "cmd/load/input.h"
+#include "storage/base/descriptor.h"
 #include "storage/base/status.h"
 
 struct archive;
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 
 inline constexpr std::string_view kZipMagic = "PK\x03\x04";
-inline constexpr uint64_t kZipBytesMax = uint64_t{1} << 30;
 
 // Failures do not name the file. One thread.
 class ZipFile {
  public:
-  // `begin` has been read from `input`, which outlives the result. A zip's directory is at its end,
-  // so piped or compressed input is first copied to an unnamed file in `temporary_directory`.
-  static Result<std::unique_ptr<ZipFile>> Open(Input* input, std::string_view begin,
-                                               const std::string& temporary_directory);
+  // Of a file that has `size` bytes, whose descriptor is duplicated, or of bytes in memory, which
+  // outlive the result.
+  static Result<std::unique_ptr<ZipFile>> Open(int fd, uint64_t size);
+  static Result<std::unique_ptr<ZipFile>> Open(std::string_view bytes);
   ~ZipFile();
   ZipFile(const ZipFile&) = delete;
   ZipFile& operator=(const ZipFile&) = delete;
@@ -39,16 +39,17 @@ class ZipFile {
  private:
   ZipFile() = default;
 
-  Status Copy(Input* input, std::string_view begin, const std::string& directory);
+  static Result<std::unique_ptr<ZipFile>> WithMembers(std::unique_ptr<ZipFile> zip);
   // Calls `visit` with each file's path and size until it returns false.
   template <typename Visit>
   Status VisitMembers(const Visit& visit);
   Status Damage() const;
 
-  int fd_ = -1;
+  std::optional<Descriptor> file_;
+  std::string_view bytes_;  // unless there is a file
   uint64_t size_ = 0;
   archive* archive_ = nullptr;
   std::map<std::string, uint64_t, std::less<>> members_;
 };
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

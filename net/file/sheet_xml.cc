@@ -1,4 +1,4 @@
-#include "cmd/load/sheet_xml.h"
+#include "net/file/sheet_xml.h"
 
 #include <utf8proc.h>
 
@@ -11,7 +11,7 @@
 #include "net/table/failed_cell.h"
 #include "storage/base/text.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 namespace {
 
 Status InvalidSheet(std::string_view cause) {
@@ -193,8 +193,8 @@ void SheetParser::EndCell() {
   const bool lacks_result = LacksResult(text);
   if ((text.empty() && !lacks_result) || column_ <= written_ || merged_.contains(column_)) return;
   if (lacks_result || type_ == "e") {
-    if (lacks_result) text = net::kUncalculatedCell;
-    text.insert(0, 1, net::kFailedCellMark);
+    if (lacks_result) text = kUncalculatedCell;
+    text.insert(0, 1, kFailedCellMark);
   } else if (type_ == "s") {
     const auto shared = strings_.Find(ParseDecimal<size_t>(text).value_or(SIZE_MAX));
     if (!shared) return Fail(InvalidSheet(StrCat("row ", row_number_, " lacks a shared string")));
@@ -223,9 +223,9 @@ void SheetParser::AppendCell(size_t column, std::string_view text) {
   row_.append(column - cells_, ',');
   cells_ = written_ = column;
   AppendCsvCell(&row_, text);
-  if (row_.size() > net::kRowBytesMax) {
+  if (row_.size() > kRowBytesMax) {
     Fail(InvalidSheet(StrCat("row ", row_number_, " is longer than 1 MiB; shorten it")));
   }
 }
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

@@ -1,12 +1,12 @@
-#include "cmd/load/json_reader.h"
+#include "net/file/json_reader.h"
 
 #include <algorithm>
+#include <utility>
 
-#include "net/client/client.h"
-#include "net/record/json_fields.h"
+#include "net/json.h"
 #include "storage/base/text.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 namespace {
 
 // Ends numbers, true, false and null, and stands between values.
@@ -154,52 +154,53 @@ bool JsonReader::IsWanted() {
   return false;
 }
 
-Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
-                                   bool with_weight) {
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(value));
-  const std::string_view name = field.empty() ? "word" : std::string_view(field);
-  const bool is_object = !net::MembersOf(value).empty();
-  std::string_view parent;  // the object that has the word
-  const Result<std::string_view> word = is_object ? net::FindMember(value, name, &parent) : value;
-  if (!word.ok()) return word.status();
-  const auto json = net::ParseJson(word->empty() ? "null" : *word);
-  if (!json.ok()) return json.status();
-  if (!std::holds_alternative<std::string>(json->value_)) {
-    return InvalidArgument(is_object ? StrCat("no string field \"", name, "\"")
-                                     : "neither a string nor an object with a word");
+std::vector<std::string> FirstValues(std::string_view text, std::string_view member,
+                                     std::string_view* beside) {
+  std::string_view rest = text;
+  const auto source = [&rest]() -> Result<std::string_view> { return std::exchange(rest, {}); };
+  JsonReader reader(source, member, text.size());
+  std::vector<std::string> values;
+  size_t count = 0;
+  for (Line value; count < kJudgedValues && reader.Next(&value);) {
+    if (!member.empty() && !reader.in_member()) continue;
+    ++count;
+    if (CheckJson(value.text).ok()) values.emplace_back(value.text);
   }
-  net::WordObject found{std::string(json->string()), {}, {}};
-  TRIFECTA_RETURN_IF_ERROR(
-      net::ReadJsonWeight(net::FindMember(with_weight ? parent : "", "weight"), &found.weight));
-  return found;
+  if (values.size() * 2 <= count) values.clear();
+  if (beside != nullptr) {
+    for (Line value; reader.found_beside().empty() && reader.Next(&value);) {
+    }
+    *beside = reader.found_beside();
+  }
+  return values;
 }
 
-Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields) {
-  Result<net::WordObject> word = WordOfJson(value, fields.word, fields.weight.empty());
-  if (!word.ok()) return word.status();
-  std::string text;
-  net::AppendJsonString(&text, word->word);
-  net::Record record{.is_json = true, .text{fields.word, text}, .weight = word->weight};
-  TRIFECTA_RETURN_IF_ERROR(net::ApplyFields(
-      net::MembersOf(value), fields, [](std::string_view) {}, &record));
-  net::ItemObject entry;
-  TRIFECTA_RETURN_IF_ERROR(net::ConvertRecord(
-      record, fields, [](std::string_view) {}, &entry));
-  return entry;
+std::vector<std::string> NamesOfArrays(std::string_view text) {
+  constexpr size_t kNamesMax = 10;
+  std::vector<std::string> names;
+  std::string_view name;
+  int64_t depth = 0;
+  for (size_t i = 0; i < text.size() && names.size() < kNamesMax; ++i) {
+    const char c = text[i];
+    if (c == '"') {
+      const size_t begin = ++i;
+      while (i < text.size() && text[i] != '"') i += text[i] == '\\' ? 2 : 1;
+      name = text.substr(begin, i - begin);
+    } else if (c == '[' && depth == 1 && !name.empty() && std::ranges::count(names, name) == 0) {
+      const size_t first = text.find_first_not_of(" \t\r\n", i + 1);
+      if (first < text.size() && (text[first] == '{' || text[first] == ']'))
+        names.emplace_back(name);
+    }
+    depth += (c == '[' || c == '{') - (c == ']' || c == '}');
+  }
+  if (std::ranges::count(names, "features") > 0) return {"features"};
+  return names;
 }
 
-bool HasJsonMember(std::string_view value, std::string_view name) {
-  if (value.find(StrCat("\"", name, "\"")) == std::string_view::npos) return false;
-  const auto json = net::ParseJson(value);
-  return json.ok() && !(*json)[name].is_null();
+bool IsAsideName(std::string_view name) {
+  constexpr std::string_view kAsides[] = {"links",  "_links", "errors", "warnings", "included",
+                                          "facets", "tags",   "_tags",  "aliases"};
+  return std::ranges::count(kAsides, name) > 0;
 }
 
-bool HasForeignMember(std::string_view value) {
-  const auto json = net::ParseJson(value);
-  return json.ok() && std::ranges::any_of(json->object(), [](const auto& member) {
-           const std::string& name = member.first;
-           return name != "word" && name != "weight" && name != "value" && name != "blocked";
-         });
-}
-
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

@@ -4,14 +4,14 @@
 #include <memory>
 #include <string>
 
-#include "cmd/load/input.h"
-#include "cmd/load/zip_file.h"
+#include "net/file/zip_file.h"
+#include "net/table/csv_reader.h"
 #include "storage/base/status.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 
 struct OpenedSheet {
-  std::unique_ptr<Input> csv;
+  ByteSource csv;
   std::string name;
   size_t other_sheets = 0;
   size_t skipped_sheets = 0;    // of the others: charts and empty sheets before this one
@@ -28,4 +28,4 @@ bool IsWorkbook(const ZipFile& zip);
 Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& name,
                               const std::string& sheet, bool as_shown);
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

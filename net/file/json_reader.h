@@ -8,12 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/load/line_reader.h"
-#include "net/entry_json.h"
-#include "net/table/table_plan.h"
+#include "net/file/line.h"
+#include "net/limits.h"
 #include "storage/base/status.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 
 // Finds where values begin and end; whether they are sound is for their parser to say. One thread.
 class JsonReader {
@@ -27,7 +26,7 @@ class JsonReader {
   // without that array, an element of an array, so that no word is passed over where layouts are
   // mixed. Empty: they are the values at the top, and the elements of arrays there. The first
   // `bytes_max` bytes of a value are kept. `name` is that of the input, for errors.
-  JsonReader(Source source, std::string_view member, size_t bytes_max = net::kBulkLineBytesMax,
+  JsonReader(Source source, std::string_view member, size_t bytes_max = kBulkLineBytesMax,
              std::string_view name = "input");
 
   // The next value as a line: its text, its number among the values (from 1), and its length. False
@@ -83,18 +82,19 @@ class JsonReader {
   Status status_;
 };
 
-// The word of a value: a string, or the string that an object has as its member `field` (empty:
-// "word"), with the object's "weight". "a.b" is the member b of the object a, where no member has
-// that very name; the weight is then that of a. kInvalidArgument where there is no word,
-// kInvalidWeight where the weight is none.
-Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
-                                   bool with_weight = true);
-// The same with all that `fields` names. The word is the text.
-Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields);
+// Values that are looked at.
+inline constexpr size_t kJudgedValues = 100;
 
-// Whether `value` is an object with the member `name`.
-bool HasJsonMember(std::string_view value, std::string_view name);
-// Whether it is an object with a member that the lines of a bulk request cannot have.
-bool HasForeignMember(std::string_view value);
+// The first values of `text` as JsonReader finds them, without those that are not JSON; none
+// unless most are. With `member` only those that stand in its arrays. `beside`: see
+// JsonReader::found_beside.
+std::vector<std::string> FirstValues(std::string_view text, std::string_view member,
+                                     std::string_view* beside = nullptr);
 
-}  // namespace trifecta::cmd
+// The first members of the objects at the top that are arrays of objects, or empty arrays. Beside
+// GeoJSON's features, no other counts.
+std::vector<std::string> NamesOfArrays(std::string_view text);
+// Whether such an array usually accompanies the records, as "errors" does.
+bool IsAsideName(std::string_view name);
+
+}  // namespace trifecta::net

@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "cmd/load/number_formats.h"
-#include "cmd/load/xml_parser.h"
+#include "net/file/number_formats.h"
+#include "net/file/xml_parser.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 
 // Excel's own limits; a cell has up to 32,767 characters.
 inline constexpr size_t kSheetRowsMax = 1'048'576;
@@ -100,4 +100,4 @@ class SheetParser final : public CellTextParser {
   size_t cells_ = 1, widest_ = 1;                 // of `row_`, and of all rows
 };
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

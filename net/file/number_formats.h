@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cmd/load/xml_parser.h"
+#include "net/file/xml_parser.h"
 
-namespace trifecta::cmd {
+namespace trifecta::net {
 
 // Parses the workbook's styles.
 class NumberFormats final : public XmlParser {
@@ -41,4 +41,4 @@ class NumberFormats final : public XmlParser {
   std::vector<const Format*> styles_;
 };
 
-}  // namespace trifecta::cmd
+}  // namespace trifecta::net

@@ -1,0 +1,27 @@
+// The words in JSON values.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "net/entry_json.h"
+#include "net/record/fields.h"
+#include "storage/base/status.h"
+
+namespace trifecta::cmd {
+
+// The word of a value: a string, or the string that an object has as its member `field` (empty:
+// "word"), with the object's "weight". "a.b" is the member b of the object a, where no member has
+// that very name; the weight is then that of a. kInvalidArgument where there is no word,
+// kInvalidWeight where the weight is none.
+Result<net::WordObject> WordOfJson(std::string_view value, const std::string& field,
+                                   bool with_weight = true);
+// The same with all that `fields` names. The word is the text.
+Result<net::ItemObject> EntryOfJson(std::string_view value, const net::Fields& fields);
+
+// Whether `value` is an object with the member `name`.
+bool HasJsonMember(std::string_view value, std::string_view name);
+// Whether it is an object with a member that the lines of a bulk request cannot have.
+bool HasForeignMember(std::string_view value);
+
+}  // namespace trifecta::cmd
