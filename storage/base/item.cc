@@ -6,14 +6,13 @@
 #include "storage/base/coding.h"
 #include "storage/base/key.h"
 #include "storage/base/limits.h"
+#include "storage/base/origin.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
 namespace trifecta {
 namespace {
 
-// A block that remembers a body adds 9 bytes.
-constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
 // An item with all of today's members at their limits fits. It has the mark, the half-life, two
 // counts, a length of at most two bytes per string, five bytes before the details, the expiry and
 // the location.
@@ -149,6 +148,19 @@ void Item::set_expiry(uint64_t seconds) {
   SetTaggedField(kExpiresMember.number, TimeField(seconds), &fields);
 }
 
+void Item::set_field(size_t number, std::string_view bytes) {
+  SetTaggedField(number, bytes, &fields);
+}
+
+size_t BodyBytesOf(const Item& item) {
+  constexpr size_t kFramingBytes = 13;  // the mark, the half-life, two counts and two lengths
+  size_t bytes = kFramingBytes + item.text.size() + item.fields.size() + item.value.size();
+  for (const std::vector<std::string>* strings : {&item.aliases, &item.tags}) {
+    for (const std::string& string : *strings) bytes += 2 + string.size();
+  }
+  return bytes;
+}
+
 Status ValidateItemId(std::string_view id) { return ValidateItemField("id", id, kWordBytesMax); }
 
 Status ValidateTag(std::string_view tag) { return ValidateItemField("a tag", tag, kTagBytesMax); }
@@ -171,13 +183,15 @@ Status ValidateItemParts(const Item& item) {
 Status ValidateItem(const Item& item) {
   if (item.text.empty()) return InvalidItem("text is empty");
   TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(item));
-  const size_t bytes = item.fields.empty() ? 0 : EncodeItem(item, UINT32_MAX).size();
+  const size_t bytes =
+      BodyBytesOf(item) <= kItemBodyBytesMax ? 0 : EncodeItem(item, UINT32_MAX).size();
   if (bytes <= kItemBodyBytesMax) return Status::Ok();
   return InvalidItem(
       StrCat("the item has ", bytes, " bytes in all, and the limit is ", kItemBodyBytesMax));
 }
 
 ProtocolNeed ProtocolNeedOf(const Item& item) {
+  if (!item.field(kOriginField).empty() || !item.field(kRecordField).empty()) return kNeedOfOrigins;
   ProtocolNeed need{1, ExcessOverProtocol3(item)};
   if (!need.feature.empty()) need.protocol = kTaggedFieldsProtocol;
   for (const ItemMember& member : kItemMembers) {
@@ -222,6 +236,11 @@ uint32_t HalfLifeOf(std::string_view value) {
 uint32_t TextLengthOf(std::string_view id, std::string_view body) {
   Decoder from(body.substr(IsItemBody(body) ? 1 : body.size()));
   return static_cast<uint32_t>(CountCharacters(ReadItemText(&from, id)));
+}
+
+size_t SearchedBytesOf(std::string_view body) {
+  if (!body.starts_with(kTaggedBodyMark)) return body.size();
+  return body.size() - ItemView({}, body).field(kRecordField).size();
 }
 
 ItemView::ItemView(std::string_view id, std::string_view body) : id_(id) {

@@ -67,8 +67,20 @@ struct Item {
   uint64_t expiry() const { return fields.empty() ? 0 : ExpiryInFields(fields); }
   void set_expiry(uint64_t seconds);
 
+  // The bytes of the value or of a tagged field, by its number; empty if it is absent.
+  std::string_view field(size_t number) const {
+    return number == kValueMember.number ? value : TaggedField(fields, number);
+  }
+  // Of a tagged field. Empty `bytes` remove it.
+  void set_field(size_t number, std::string_view bytes);
+
   bool operator==(const Item&) const = default;
 };
+
+// A block that remembers a body adds 9 bytes.
+inline constexpr size_t kItemBodyBytesMax = kEntryValueBytesMax - 9;
+// The size of the item's body, at most.
+size_t BodyBytesOf(const Item& item);
 
 // These fail with kInvalidItem.
 Status ValidateItemId(std::string_view id);
@@ -102,6 +114,9 @@ uint32_t HalfLifeOf(std::string_view value);
 // The number of characters of the text.
 uint32_t TextLengthOf(std::string_view id, std::string_view body);
 
+// The size of a body without the record that it keeps, which no search reads.
+size_t SearchedBytesOf(std::string_view body);
+
 // The fields of a body, which must outlive the view. The value of a word reads as an item whose
 // text is its id, and a malformed body as one that has nothing else.
 class ItemView {
@@ -122,6 +137,9 @@ class ItemView {
   }
   std::string_view details() const {
     return fields_.empty() ? fields_ : TaggedField(fields_, kDetailsMember.number);
+  }
+  std::string_view field(size_t number) const {
+    return number == kValueMember.number ? value_ : TaggedField(fields_, number);
   }
   void ForEach(const ItemMember& member, const auto& use) const {
     ForEachStringOf(member, aliases(), tags(), value_, fields_, use);

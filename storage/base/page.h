@@ -33,6 +33,7 @@ class Page {
     return {bytes_.get() + items_[i].begin, items_[i].bytes};
   }
   const WordState& state(size_t i) const { return items_[i].state; }
+  WordState& state(size_t i) { return items_[i].state; }
   Entry entry(size_t i) const { return {word(i), state(i)}; }
 
   // A ranked search of items grades its entries, but pages from other nodes arrive without that.

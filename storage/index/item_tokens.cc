@@ -6,6 +6,7 @@
 #include <span>
 
 #include "storage/base/crc32c.h"
+#include "storage/base/origin.h"
 #include "storage/base/word_head.h"
 #include "storage/index/cells.h"
 #include "storage/match/letter_kinds.h"
@@ -42,6 +43,7 @@ ForwardRecord ItemTokens::Visit(const ItemView& item) {
   for (const std::string_view tag : item.tags()) {
     if (tag.size() <= kTagBytesMax) VisitMarked(kTagTokenMark, tag);
   }
+  for (const std::string& mark : MarksOf(item)) VisitMarked(kOriginTokenMark, mark);
   const Position position = Position::Of(item.location());
   if (position.is_set()) VisitMarked(kCellTokenMark, CellToken(position));
   return {sketch_.Finish(), position};

@@ -22,10 +22,11 @@ inline constexpr char kTagTokenMark = 1, kSignTokenMark = 2, kIdentityTokenMark 
 inline constexpr char kEndTokenMark = 4, kAliasTokenMark = 5;
 inline constexpr char kStartTokenMark = 6, kPartTokenMark = 7, kDetailsTokenMark = 8;
 inline constexpr char kRepeatTokenMark = 9, kDigitsTokenMark = 10, kGramTokenMark = 11;
-inline constexpr char kCellTokenMark = 12, kLastTokenMark = kCellTokenMark;
+inline constexpr char kCellTokenMark = 12, kOriginTokenMark = 13, kLastTokenMark = kOriginTokenMark;
 // Whether tokens with this first byte are looked up by prefix.
 constexpr bool HasUnions(char first) {
-  return static_cast<uint8_t>(first) >= kStartTokenMark && first != kGramTokenMark;
+  return static_cast<uint8_t>(first) >= kStartTokenMark && first != kGramTokenMark &&
+         first != kOriginTokenMark;
 }
 inline constexpr size_t kTokenBytesMax = 320;
 // A prefix whose terms would take more lists than this has one of its own, their union.

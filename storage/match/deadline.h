@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "storage/base/item.h"
 #include "storage/base/status.h"
 #include "storage/match/work_budget.h"
 
@@ -45,7 +46,7 @@ class Deadline {
   }
 
   // Accounts for reading or copying an item. ItemMatcher counts the steps of matching it.
-  bool SpendOnItem(std::string_view body) { return Spend(kItemSteps + body.size() / 8); }
+  bool SpendOnItem(std::string_view body) { return Spend(kItemSteps + SearchedBytesOf(body) / 8); }
 
   // Accounts for `bytes` of memory in all, which stay charged until Release or the end of the
   // request. If the node has no room for them, it returns false, as Spend does from then on.

@@ -4,6 +4,7 @@
 #include <bit>
 #include <functional>
 
+#include "storage/base/origin.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 
@@ -69,10 +70,12 @@ bool Clauses::only_require_tags() const {
 
 std::optional<Lift> Clauses::Judge(const ItemView& item) const {
   for (const Clause& clause : list_) {
-    if (clause.kind != Clause::kAnyTag && clause.kind != Clause::kNoTag) continue;
-    const bool has_any =
-        std::ranges::find_first_of(clause.strings, item.tags()) != clause.strings.end();
-    if (has_any != (clause.kind == Clause::kAnyTag)) return std::nullopt;
+    if (!clause.requires_any() && !clause.excludes_all()) continue;
+    const auto meets = [&clause](const auto& strings) {
+      return std::ranges::find_first_of(clause.strings, strings) != clause.strings.end();
+    };
+    const bool has_any = clause.has_marks() ? meets(MarksOf(item)) : meets(item.tags());
+    if (has_any != clause.requires_any()) return std::nullopt;
   }
   const std::optional<uint64_t> nearness =
       center_.is_set() ? NearnessAt(Position::Of(item.location())) : 0;

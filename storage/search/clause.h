@@ -22,12 +22,15 @@ inline constexpr size_t kQueryTagsMax = 512;
 
 struct Clause {
   // In the encoding of a plan. DO NOT CHANGE.
-  enum Kind : uint8_t { kAnyTag, kNoTag, kNoId, kBoost, kNear, kWithin };
+  enum Kind : uint8_t { kAnyTag, kNoTag, kNoId, kBoost, kNear, kWithin, kAnyMark, kNoMark };
 
   static Clause AnyTag(std::vector<std::string> tags) { return {kAnyTag, std::move(tags)}; }
   static Clause NoTag(std::vector<std::string> tags) { return {kNoTag, std::move(tags)}; }
   static Clause NoId(std::vector<std::string> ids) { return {kNoId, std::move(ids)}; }
   static Clause Boost(std::string tag, double factor) { return {kBoost, {std::move(tag)}, factor}; }
+  // These two are for marks (storage/base/origin.h).
+  static Clause HasMark(std::string_view mark) { return {kAnyMark, {std::string(mark)}}; }
+  static Clause LacksMark(std::string_view mark) { return {kNoMark, {std::string(mark)}}; }
   static Clause Near(Location center) { return {.kind = kNear, .center = center}; }
   static Clause Within(Location center, uint32_t meters) {
     return {.kind = kWithin, .center = center, .meters = meters};
@@ -35,6 +38,10 @@ struct Clause {
 
   // Such a clause needs relevance.
   bool lifts() const { return kind == kBoost || kind == kNear; }
+  bool has_marks() const { return kind == kAnyMark || kind == kNoMark; }
+  // Whether an item must have one of its tags or marks, and whether it must have none.
+  bool requires_any() const { return kind == kAnyTag || kind == kAnyMark; }
+  bool excludes_all() const { return kind == kNoTag || kind == kNoMark; }
   bool has_center() const { return kind == kNear || kind == kWithin; }
   bool operator==(const Clause&) const = default;
 

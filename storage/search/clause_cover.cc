@@ -31,9 +31,9 @@ bool ClauseCover::Open(const SegmentPart& part) {
   excluded_.clear();
   cell_rings_ = {};
   for (const Clause& clause : clauses_.list()) {
-    if (clause.kind == Clause::kNoTag) excluded_.push_back(Find(kTagTokenMark, clause.strings));
-    if (clause.kind == Clause::kAnyTag &&
-        required_.emplace_back(Find(kTagTokenMark, clause.strings)) == nullptr)
+    const char mark = clause.has_marks() ? kOriginTokenMark : kTagTokenMark;
+    if (clause.excludes_all()) excluded_.push_back(Find(mark, clause.strings));
+    if (clause.requires_any() && required_.emplace_back(Find(mark, clause.strings)) == nullptr)
       return false;
   }
   std::erase(excluded_, nullptr);

@@ -167,4 +167,13 @@ void SearchPlan::Encode(std::string* to) const {
   for (const RelevanceOptions::Synonym& synonym : options.synonyms) PutVarint(to, synonym.cost);
 }
 
+SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit) {
+  auto query = is_listing ? ItemQuery::Listing("", {std::move(clause)})
+                          : ItemQuery::Parse("", {std::move(clause)});
+  return {.prefix = std::move(lead),
+          .query = TermQuery{std::move(*query)},
+          .limit = limit,
+          .values = true};
+}
+
 }  // namespace trifecta::storage

@@ -120,4 +120,7 @@ struct SearchPlan {
   void Encode(std::string* to) const;
 };
 
+// The search for the items under `lead` that pass the clause: the best ones, or all by their ids.
+SearchPlan PlanOfMarkedItems(std::string lead, Clause clause, bool is_listing, size_t limit);
+
 }  // namespace trifecta::storage

@@ -1,0 +1,119 @@
+#include "storage/base/origin.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "storage/base/coding.h"
+#include "storage/base/text.h"
+
+namespace trifecta {
+namespace {
+
+// Adding a tag that was removed by hand undoes that edit, and so does the reverse.
+void NoteTagEdits(const Item& lacking, const Item& having, char sign, Origin* origin) {
+  for (const std::string& tag : having.tags) {
+    if (std::ranges::count(lacking.tags, tag) == 0 &&
+        std::erase(origin->edited, (sign == '+' ? '-' : '+') + tag) == 0)
+      origin->AddEdit(sign + tag);
+  }
+}
+
+}  // namespace
+
+Origin Origin::Decode(std::string_view bytes) {
+  if (bytes.empty()) return {};
+  Decoder from(bytes);
+  Origin origin{from.Varint(), from.Fixed<uint8_t>(), from.Varint()};
+  for (std::vector<std::string>* const list : {&origin.edited, &origin.failed}) {
+    for (uint64_t left = from.Varint(); left > 0 && from.ok(); --left)
+      list->emplace_back(from.LengthPrefixed());
+  }
+  return from.ok() ? origin : Origin();
+}
+
+std::string Origin::Encode() const {
+  std::string bytes;
+  if (*this == Origin()) return bytes;
+  PutVarint(&bytes, revision);
+  PutFixed(&bytes, flags);
+  PutVarint(&bytes, weight);
+  for (const std::vector<std::string>* const list : {&edited, &failed}) {
+    PutVarint(&bytes, list->size());
+    for (const std::string& string : *list) PutBytes(&bytes, string);
+  }
+  return bytes;
+}
+
+bool Origin::IsEdited(std::string_view edit) const { return std::ranges::count(edited, edit) > 0; }
+
+void Origin::AddEdit(std::string_view edit) {
+  if (IsEdited(edit)) return;
+  edited.emplace_back(edit);
+  size_t bytes = 0;
+  for (const std::string& one : edited) bytes += one.size();
+  // Only removals can pile up. The oldest go first.
+  std::erase_if(edited, [&bytes](const std::string& one) {
+    const bool goes = bytes > kEditBytesMax && one.starts_with('-');
+    bytes -= goes ? one.size() : 0;
+    return goes;
+  });
+}
+
+void SetOrigin(Origin origin, std::string_view record, Item* item) {
+  if (record.empty() || record != item->value) origin.Set(Origin::kValueIsRecord, false);
+  if (record.empty()) {
+    origin.Set(Origin::kRow, false);
+    origin = {origin.revision, origin.flags};
+  }
+  item->set_field(kRecordField, origin.Has(Origin::kValueIsRecord) ? "" : record);
+  item->set_field(kOriginField, origin.Encode());
+}
+
+bool DropOversizedRecord(Item* item) {
+  if (item->field(kOriginField).empty() && item->field(kRecordField).empty()) return false;
+  if (item->field(kRecordField).size() <= kRecordBytesMax &&
+      BodyBytesOf(*item) + kOriginSlackBytes <= kItemBodyBytesMax)
+    return false;
+  SetOrigin(Origin::Of(*item), "", item);
+  return true;
+}
+
+void NoteEdits(const Item& from, Item* to) {
+  Origin origin = Origin::Of(*to);
+  if (to->text != from.text) origin.AddEdit("text");
+  NoteTagEdits(*to, from, '-', &origin);
+  NoteTagEdits(from, *to, '+', &origin);
+  for (const ItemMember& member : kItemMembers) {
+    if (member == kTagsMember || member == kExpiresMember || to->Get(member) == from.Get(member))
+      continue;
+    if (member == kValueMember && Origin::Of(from).Has(Origin::kValueIsRecord)) {
+      origin.revision = 0;
+    } else {
+      origin.AddEdit(member.name);
+    }
+  }
+  const std::string_view record = RecordOf(*to);
+  SetOrigin(std::move(origin), record.starts_with('{') ? record : "", to);
+  DropOversizedRecord(to);
+}
+
+void NoteGivenWeight(uint64_t weight, Item* item) {
+  Origin origin = Origin::Of(*item);
+  std::erase(origin.edited, "weight");
+  if (weight != origin.weight) origin.AddEdit("weight");
+  SetOrigin(std::move(origin), RecordOf(*item), item);
+}
+
+std::string RevisionMark(uint64_t revision) { return 'r' + ToHex(revision, 16); }
+
+std::vector<std::string> MarksOf(const ItemView& item) {
+  const Origin origin = Origin::Of(item);
+  std::vector<std::string> marks;
+  if (origin.revision != 0) marks.push_back(RevisionMark(origin.revision));
+  if (origin.Has(Origin::kValueIsRecord) || !item.field(kRecordField).empty())
+    marks.emplace_back(kRecordMark);
+  if (!origin.failed.empty()) marks.emplace_back(kFailedMark);
+  return marks;
+}
+
+}  // namespace trifecta
