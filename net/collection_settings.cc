@@ -162,6 +162,7 @@ Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValu
   Result<std::string> replaced = kFieldsSetting.Parse(after);
   if (!replaced.ok()) return replaced.status();
   text->second = std::move(*replaced);
+  if (Rederives(text->second)) given.emplace(kRecordsSetting.name, "true");
   const bool has_tags = !NamesInSetting(after["tags"]).empty();
   if (protocol >= kTagStringsSetting.protocol && has_tags == NamesInSetting(before["tags"]).empty())
     given.emplace(kTagStringsSetting.name, has_tags ? "whole" : "split");

@@ -43,6 +43,8 @@ struct Setting {
   std::string_view example;  // a text other than the default, for messages and tests
   Status (*check)(std::string_view text) = nullptr;  // further rules for a text other than ""
   std::vector<std::string> (*suggest)() = nullptr;   // what a shell completes, if not the choices
+  // What a new collection gets instead of the default, which is left to those of earlier releases.
+  std::string_view for_new{};
 
   constexpr bool can_change() const { return letter != kFixed; }
   constexpr std::string_view flag() const { return usage.substr(0, usage.find(' ')); }
@@ -90,6 +92,9 @@ inline constexpr Setting kSettings[] = {
     {"tag_strings", 't', Setting::kString, "split|whole", Setting::kItems, kMappingProtocol,
      "--tag-strings HOW", "with --fields: whole, or split to read JSON strings like cells",
      "whole"},
+    {"records", 'k', Setting::kBoolean, "false|true", Setting::kItems, kMappingProtocol,
+     "--records BOOL", "with --type items: whether items keep their records (default: true)",
+     "true", nullptr, nullptr, "true"},
 };
 
 // An unknown name does not compile.
@@ -104,9 +109,10 @@ inline constexpr const Setting& kTypeSetting = SettingNamed("type");
 inline constexpr const Setting& kHalfLifeSetting = SettingNamed("half_life");
 // This one writes to another collection.
 inline constexpr const Setting& kQueryLogSetting = SettingNamed("query_log");
-// These two say how a record becomes an item.
+// These three say how a record becomes an item.
 inline constexpr const Setting& kFieldsSetting = SettingNamed("fields");
 inline constexpr const Setting& kTagStringsSetting = SettingNamed("tag_strings");
+inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.
@@ -115,9 +121,10 @@ uint32_t HalfLifeSeconds(const SettingValues& values);
 // The settings among the members of a request. Fails with kInvalidCollection, for a new collection
 // also if one does not apply to its type, and otherwise if one cannot change.
 Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new);
-// What the results of ParseSettings change in a collection with the `stored` settings. Exact tags
-// stay unless they are named. Fields that begin to give tags get whole strings, so the default of
-// that setting is left to the fields of earlier releases, whose tags are in issued keys.
+// What the results of ParseSettings change in a collection with the `stored` settings. See
+// ReplacedFields. Fields that rederive make it keep records. Fields that begin to give tags get
+// whole strings, so the default of that setting is left to the fields of earlier releases, whose
+// tags are in issued keys.
 Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
                                           ProtocolVersion protocol);
 // The settings among the members of a response, unchecked.

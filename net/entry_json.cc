@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/entry_member.h"
+#include "net/origin_json.h"
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 
@@ -72,6 +73,25 @@ void AppendMembersOf(std::string* to, const auto& item, std::optional<uint64_t> 
   }
 }
 
+void AppendRecordOf(std::string* to, const auto& item) {
+  const std::string_view record = item.field(kRecordField);
+  if (!record.empty()) StrAppend(to, R"(,"record":)", record);
+  if (const Origin origin = Origin::Of(item); !record.empty() || origin.flags != 0)
+    StrAppend(to, R"(,"origin":)", OriginJson(origin));
+}
+
+Status CheckGivenRecord(Item* item) {
+  const std::string_view record = item->field(kRecordField);
+  if (record.empty() && item->field(kOriginField).empty()) return Status::Ok();
+  if (record.size() > kRecordBytesMax) {
+    return {StatusCode::kInvalidItem,
+            StrCat("the record has ", record.size(), " bytes, and the limit is ", kRecordBytesMax)};
+  }
+  const std::string_view kept = RecordOf(*item);
+  SetOrigin(Origin::Of(*item), kept.starts_with('{') ? kept : "", item);
+  return Status::Ok();
+}
+
 }  // namespace
 
 Result<ItemObject> ParseWordRecord(std::string_view text, std::string_view known) {
@@ -87,7 +107,7 @@ Result<WordObject> ParseWordObject(std::string_view text) {
                     std::move(word->item.value), word->blocked, word->lifetime()};
 }
 
-Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id) {
+Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id, bool derives) {
   ItemObject object;
   TRIFECTA_RETURN_IF_ERROR(ReadEntry(text, true, &object));
   Item& item = object.item;
@@ -96,8 +116,14 @@ Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known
   if (item.text.empty()) {
     Item bare{item.id, {}};
     bare.set_expiry(item.expiry());
-    if (item.id.empty() || item != bare) return MissingItemText();
+    const bool is_derived = derives && !item.field(kRecordField).empty();
+    for (const size_t number : {kRecordField, kOriginField}) {
+      if (is_derived) bare.set_field(number, item.field(number));
+    }
+    if ((item.id.empty() && !is_derived) || item != bare) return MissingItemText();
+    if (is_derived) return object;
   }
+  TRIFECTA_RETURN_IF_ERROR(CheckGivenRecord(&item));
   TRIFECTA_RETURN_IF_ERROR(item.text.empty() ? ValidateItemId(item.id) : ValidateItem(item));
   return object;
 }
@@ -142,6 +168,7 @@ std::string ItemJson(const ItemObject& object) {
   if (!item.id.empty()) AppendJsonString(&json.append(R"(,"id":)"), item.id);
   if (!item.text.empty()) AppendJsonString(&json.append(R"(,"text":)"), item.text);
   AppendMembersOf(&json, item, object.weight);
+  AppendRecordOf(&json, item);
   if (object.ttl != 0) StrAppend(&json, R"(,"ttl":)", object.ttl);
   if (object.increment) StrAppend(&json, R"(,"increment":)", *object.increment);
   if (object.blocked) StrAppend(&json, R"(,"blocked":)", *object.blocked ? "true" : "false");
@@ -156,10 +183,17 @@ void AppendWordMembers(std::string* to, const Value& stored) {
     StrAppend(to, R"(,"expires":")", FormatUtcTime(expiry), '"');
 }
 
-void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight) {
+void AppendItemMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight) {
   AppendJsonString(&to->append(R"("id":)"), item.id());
   AppendJsonString(&to->append(R"(,"text":)"), item.text());
   AppendMembersOf(to, item, weight);
+}
+
+void AppendRecordMembers(std::string* to, const ItemView& item) { AppendRecordOf(to, item); }
+
+void AppendSearchedOrigin(std::string* to, const ItemView& item) {
+  if (item.details().empty() || !Origin::Of(item).Has(Origin::kSearchedDetails)) return;
+  StrAppend(to, R"(,"origin":)", OriginJson({.flags = Origin::kSearchedDetails}));
 }
 
 ItemObject ItemOfWord(WordObject word) {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "net/json.h"
 #include "storage/base/item.h"
@@ -36,6 +37,14 @@ struct WordObject {
 // above kValueBytesMax. The fast path of bulk requests: about 100 ns.
 Result<WordObject> ParseWordObject(std::string_view text);
 
+// A part of a user's record that its item lacks.
+struct RecordFault {
+  std::string_view part;  // "text", "weight" or the name of a member
+  Status cause;
+  bool is_noted = false;  // a note has told of it, and it is no error
+  std::string tag_name{};
+};
+
 // The record of a write: what a request body, a bulk line or a table's row holds.
 struct ItemObject {
   // Valid, or with nothing but a valid id and expiry: that is enough to count, block or delete an
@@ -46,6 +55,7 @@ struct ItemObject {
   std::optional<bool> blocked{};
   std::shared_ptr<const ItemPatch> patch{};  // of a partial update (item_patch.h)
   uint64_t ttl = 0;
+  std::vector<RecordFault> faults{};
 
   Lifetime lifetime() const { return {item.expiry(), ttl}; }
   void set_lifetime(const Lifetime& lifetime) {
@@ -58,7 +68,9 @@ struct ItemObject {
 Result<ItemObject> ParseWordRecord(std::string_view text, std::string_view known = {});
 // Fails like ParseWordObject, and with kInvalidItem. Null members and empty aliases count as
 // absent. The id defaults to `known_id`, then to the text.
-Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id = {});
+// If the caller `derives`, an item with a record needs neither, and is not validated then.
+Result<ItemObject> ParseItemObject(std::string_view text, std::string_view known_id = {},
+                                   bool derives = false);
 // For an object without a text where one is required.
 Status MissingItemText();
 
@@ -80,6 +92,10 @@ ItemObject ItemOfWord(WordObject word);
 void AppendWordMembers(std::string* to, const Value& stored);
 
 // Appends the members of a stored item, without braces. Empty ones are omitted.
-void AppendItemMembers(std::string* to, const ItemView& item, uint64_t weight);
+void AppendItemMembers(std::string* to, const ItemView& item, std::optional<uint64_t> weight);
+// Appends its record and its origin, each after a comma, if it has them.
+void AppendRecordMembers(std::string* to, const ItemView& item);
+// Appends only what keeps the details that `search` has filled private, wherever it is loaded.
+void AppendSearchedOrigin(std::string* to, const ItemView& item);
 
 }  // namespace trifecta::net

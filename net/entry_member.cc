@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "net/origin_json.h"
 #include "storage/base/check.h"
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
@@ -92,6 +93,18 @@ Status ReadItemMember(const EntryMember& given, const ItemMember& member, Item* 
   return Status::Ok();
 }
 
+Status ReadRecordMember(const EntryMember& given, Item* item) {
+  if (!given.value.is_object()) return WrongItemType(given.name, "an object");
+  const std::string json = CompactJson(given.source());
+  if (given.name == "record") {
+    item->set_field(kRecordField, json);
+    return Status::Ok();
+  }
+  const Result<Origin> origin = ParseOrigin(json);
+  if (origin.ok()) item->set_field(kOriginField, origin->Encode());
+  return origin.status();
+}
+
 }  // namespace
 
 Status EntryMember::Read(ItemObject* record) const {
@@ -116,6 +129,7 @@ Status EntryMember::Read(ItemObject* record) const {
   if (name == "ttl" || name == kExpiresMember.name) return ReadLifetime(*this, record);
   if (const ItemMember* member = FindItemMember(name))
     return ReadItemMember(*this, of_word ? kWordValueMember : *member, &item);
+  if (name == "record" || name == "origin") return ReadRecordMember(*this, &item);
   TRIFECTA_CHECK(name == "blocked");
   if (!value.is_bool()) return InvalidArgument("\"blocked\" is not true or false");
   record->blocked = bool(value);

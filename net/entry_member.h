@@ -2,6 +2,7 @@
 // entry_json.cc and item_patch.cc decide which names are allowed, and read each member with this.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <string>
@@ -14,13 +15,13 @@
 
 namespace trifecta::net {
 
-// The names of the parts of an item in the order of output, followed by "ttl" and two more.
+// The names of the parts of an item in the order of output, followed by "ttl", two more, and those
+// of its record.
 constexpr auto ItemNamesAnd(std::string_view first, std::string_view second) {
-  std::array<std::string_view, std::size(kItemMembers) + 6> names{"id", "text", "weight"};
+  std::array<std::string_view, std::size(kItemMembers) + 8> names{"id", "text", "weight"};
   for (const ItemMember& member : kItemMembers) names[2 + member.number] = member.name;
-  names[names.size() - 3] = "ttl";
-  names[names.size() - 2] = first;
-  names.back() = second;
+  std::ranges::copy(std::array<std::string_view, 5>{"ttl", first, second, "record", "origin"},
+                    names.end() - 5);
   return names;
 }
 

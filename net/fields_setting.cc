@@ -1,10 +1,13 @@
 #include "net/fields_setting.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
+#include "net/field_path.h"
 #include "net/json.h"
+#include "net/json_source.h"
 #include "storage/base/item_members.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
@@ -12,14 +15,48 @@
 namespace trifecta::net {
 namespace {
 
-// The members that came with kMappingProtocol. An empty one is never stored.
-constexpr std::string_view kMappingLists[] = {"exact", "split"};
+// The members that came with kMappingProtocol. An empty or false one is never stored.
+constexpr std::string_view kMappingLists[] = {"exact", "split", "search", "hidden", "discard"};
+constexpr std::string_view kDecimalName = "decimal", kRederiveName = "rederive";
+// They stay unless a change names them.
+constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
 
 // In the text of a setting, only a member's name precedes a colon.
 bool HasFilledMember(std::string_view text, std::string_view name) {
   const std::string key = StrCat('"', name, "\":");
   const size_t at = text.find(key);
   return at != std::string_view::npos && !text.substr(at + key.size()).starts_with("[]");
+}
+
+std::vector<std::string> ListInSetting(std::string_view text, std::string_view name) {
+  const Result<JsonValue> fields = ParseJson(text);
+  return fields.ok() ? NamesInSetting((*fields)[name]) : std::vector<std::string>();
+}
+
+// Fails if the list `name` has a path that one of the `roles` reads.
+Status CheckUnread(const JsonValue& fields, std::string_view name,
+                   std::span<const std::string_view> roles, std::string_view cause) {
+  const std::vector<std::string> listed = NamesInSetting(fields[name]);
+  for (const std::string_view role : roles) {
+    for (std::string_view path : NamesInSetting(fields[role])) {
+      if (role == kTagsMember.name) path.remove_prefix(path.find('=') + 1);
+      if (path == kEveryPath || !(name == "hidden" ? AnyOverlaps : AnyCovers)(listed, path))
+        continue;
+      return InvalidArgument(
+          StrCat('"', name, "\" has \"", path, "\", but \"", role, "\" reads it", cause));
+    }
+  }
+  return Status::Ok();
+}
+
+Status CheckPrivateLists(const JsonValue& fields, std::span<const std::string_view> roles) {
+  constexpr std::string_view kShownRoles[] = {"id", "text", "aliases"};
+  TRIFECTA_RETURN_IF_ERROR(CheckUnread(
+      fields, "hidden", kShownRoles,
+      R"(, and searches always show that; to search it unseen, name it only in "search")"));
+  if (NamesInSetting(fields["discard"]) == std::vector{std::string(kEveryPath)})
+    return Status::Ok();
+  return CheckUnread(fields, "discard", roles, R"(; remove it from one of them, or use "hidden")");
 }
 
 Status CheckMappingLists(const JsonValue& fields) {
@@ -40,19 +77,30 @@ Status CheckMappingLists(const JsonValue& fields) {
 
 }  // namespace
 
-Status CheckFieldsSetting(std::string_view json) {
+Status CheckFieldsSetting(std::string_view json) { return CheckSomeFields(json, true); }
+
+Status CheckSomeFields(std::string_view json, bool is_whole) {
   const Result<JsonValue> fields = ParseJson(json);
   if (!fields.ok()) return fields.status();
   std::vector<std::string_view> known = {"id", "text", "weight", "separator"};
   for (const ItemMember& member : kItemMembers) known.insert(known.end() - 1, member.name);
+  std::vector<std::string_view> roles(known.begin(), known.end() - 1);  // that read paths
+  roles.emplace_back("search");
   known.insert(known.end(), std::begin(kMappingLists), std::end(kMappingLists));
+  known.insert(known.end(), {kDecimalName, kRederiveName});
   const auto is_name = [](const JsonValue& one) { return !one.string().empty(); };
   for (const auto& [role, names] : fields->object()) {
     if (std::ranges::count(known, role) == 0) {
       return InvalidArgument(
           StrCat("unknown member \"", role, "\": expected ", StrJoin(known, ", ")));
     }
-    const bool takes_list = role == "text" || FindItemMember(role) != nullptr ||
+    if (role == kRederiveName) {
+      if (std::holds_alternative<bool>(names.value_)) continue;
+      return InvalidArgument(R"("rederive" must be true or false)");
+    }
+    if (role == kDecimalName && names.string() != "." && names.string() != ",")
+      return InvalidArgument(R"("decimal" must be "." or ",")");
+    const bool takes_list = role == "id" || role == "text" || FindItemMember(role) != nullptr ||
                             std::ranges::count(kMappingLists, role) > 0;
     const bool is_list = std::holds_alternative<JsonValue::Array>(names.value_) &&
                          std::ranges::all_of(names.array(), is_name);
@@ -63,8 +111,14 @@ Status CheckFieldsSetting(std::string_view json) {
     return InvalidArgument(StrCat('"', role, "\" must be a string that is not empty",
                                   takes_list ? ", or a list of such strings" : ""));
   }
-  if (!NamesInSetting((*fields)["text"]).empty()) return CheckMappingLists(*fields);
-  return InvalidArgument(R"("text" is required, as in {"text":"name"})");
+  const auto has = [&fields](std::string_view role) {
+    return !NamesInSetting((*fields)[role]).empty();
+  };
+  if (is_whole && !has("text") && !(has("search") && has("id")))
+    return InvalidArgument(
+        R"("text" is required, as in {"text":"name"}, unless there are "id" and "search")");
+  TRIFECTA_RETURN_IF_ERROR(CheckMappingLists(*fields));
+  return CheckPrivateLists(*fields, roles);
 }
 
 std::vector<std::string> NamesInSetting(const JsonValue& member) {
@@ -76,9 +130,31 @@ std::vector<std::string> NamesInSetting(const JsonValue& member) {
 
 bool HasExactTags(std::string_view text) { return HasFilledMember(text, "exact"); }
 
+bool Rederives(std::string_view text) { return text.find(R"("rederive":true)") < text.size(); }
+
+bool ConcealsParts(std::string_view text) {
+  return HasFilledMember(text, "hidden") || HasFilledMember(text, "search");
+}
+
+bool DiscardsPaths(std::string_view text) { return HasFilledMember(text, "discard"); }
+
+std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next) {
+  const auto private_paths = [](std::string_view text) {
+    std::vector<std::string> paths = ListInSetting(text, "discard");
+    std::erase(paths, kEveryPath);
+    std::ranges::move(ListInSetting(text, "hidden"), std::back_inserter(paths));
+    return paths;
+  };
+  std::vector<std::string> lifted = private_paths(stored);
+  std::erase_if(lifted, [kept = private_paths(next)](auto& path) { return AnyCovers(kept, path); });
+  return lifted;
+}
+
 ProtocolVersion ProtocolOfFields(std::string_view text) {
   const auto has = [text](std::string_view name) { return HasFilledMember(text, name); };
-  return std::ranges::any_of(kMappingLists, has) ? kMappingProtocol : kRecordsProtocol;
+  const bool is_new = std::ranges::any_of(kMappingLists, has) || has(kDecimalName) ||
+                      Rederives(text) || text.find(R"("id":[)") < text.size();
+  return is_new ? kMappingProtocol : kRecordsProtocol;
 }
 
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
@@ -96,10 +172,54 @@ JsonValue ReplacedFields(const JsonValue& stored, JsonValue given) {
       all.value_ = std::move(list);
     }
   }
+  for (const std::string_view name : kLastingLists)
+    members.try_emplace(std::string(name), stored[name]);
   for (const std::string_view name : kMappingLists) {
     if (NamesInSetting(given[name]).empty()) members.erase(std::string(name));
   }
+  if (!given[kRederiveName].boolean()) members.erase(std::string(kRederiveName));
   return given;
+}
+
+std::string WithMember(std::string_view text, std::string_view name, std::string_view json) {
+  std::string changed = "{";
+  for (const MemberText& member : MembersOf(text)) {
+    if (member.name != name) StrAppend(&changed, member.quoted_name, ':', member.value, ',');
+  }
+  if (!json.empty()) StrAppend(&changed, '"', name, "\":", json, ',');
+  if (changed.size() > 1) changed.pop_back();
+  return changed + '}';
+}
+
+std::string NamingLastingLists(std::string text, std::string_view stored) {
+  for (const std::string_view name : kLastingLists) {
+    if (!text.empty() && HasFilledMember(stored, name) && !HasFilledMember(text, name))
+      text = WithMember(text, name, "[]");
+  }
+  return text;
+}
+
+std::string InterimFields(std::string_view stored, std::string_view next) {
+  if (next.empty() || next == stored ||
+      !(Rederives(stored) || Rederives(next) || HasFilledMember(next, "hidden")))
+    return "";
+  std::string interim = WithMember(next, kRederiveName, "");
+  for (const std::string& path : ListInSetting(stored, "hidden")) {
+    std::vector<std::string> hidden = ListInSetting(interim, "hidden");
+    if (!FindName(hidden, path).empty()) continue;
+    hidden.push_back(path);
+    std::string list;
+    AppendJsonStrings(&list, hidden);
+    // The new items may have it as their text.
+    const std::string wider = WithMember(interim, "hidden", list);
+    if (CheckFieldsSetting(wider).ok()) interim = wider;
+  }
+  return interim;
+}
+
+std::vector<std::string> KeyFieldsOf(std::string_view text) {
+  std::vector<std::string> id = ListInSetting(text, "id");
+  return id.empty() ? ListInSetting(text, "text") : id;
 }
 
 }  // namespace trifecta::net

@@ -17,16 +17,35 @@ namespace trifecta::net {
 
 // `json` is a valid object. Fails with kInvalidArgument, and names the member.
 Status CheckFieldsSetting(std::string_view json);
+// The same. Unless it `is_whole`, it may leave any role open.
+Status CheckSomeFields(std::string_view json, bool is_whole);
 
 // The names of a member, which may be one string or a list.
 std::vector<std::string> NamesInSetting(const JsonValue& member);
 
-// These two take a result of Setting::Parse, or "".
+// These take a result of Setting::Parse, or "".
 bool HasExactTags(std::string_view text);
+bool Rederives(std::string_view text);
+// Whether it has `hidden` or `search`.
+bool ConcealsParts(std::string_view text);
+bool DiscardsPaths(std::string_view text);
+// The paths that `stored` hides or discards, and `next` neither.
+std::vector<std::string> LiftedPaths(std::string_view stored, std::string_view next);
+// The fields that make the id.
+std::vector<std::string> KeyFieldsOf(std::string_view text);
+// The setting that replaces `stored` without inheriting from it.
+std::string NamingLastingLists(std::string text, std::string_view stored);
 ProtocolVersion ProtocolOfFields(std::string_view text);
 
+// What must hold while the items of `stored` are replaced by those of `next`: it rederives none,
+// and hides what either setting hides. Empty if `stored` can stay meanwhile.
+std::string InterimFields(std::string_view stored, std::string_view next);
+
 // What the valid setting `given` becomes where it replaces `stored`, which may be null. Unless it
-// names the exact tags, they stay, with their fields.
+// names them, `hidden` and `discard` stay, and so do the exact tags, with their fields.
 JsonValue ReplacedFields(const JsonValue& stored, JsonValue given);
+
+// The valid object `text` with `json` as its member `name`. Empty `json` removes that.
+std::string WithMember(std::string_view text, std::string_view name, std::string_view json);
 
 }  // namespace trifecta::net

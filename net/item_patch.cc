@@ -7,6 +7,7 @@
 
 #include "net/entry_member.h"
 #include "net/protocol_version.h"
+#include "storage/base/origin.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -100,12 +101,19 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     if (known_id.empty() && (root["id"].error() != simdjson::SUCCESS || root["id"].is_null())) {
       return {StatusCode::kInvalidItem, "the patch has no \"id\""};
     }
+    if (!root["record"].is_object() && (root["record"].error() == simdjson::SUCCESS ||
+                                        root["origin"].error() == simdjson::SUCCESS))
+      return {StatusCode::kInvalidItem,
+              R"(in a patch, "record" must be an object, and "origin" needs it)"};
     size_t index = 0;
     for (const dom::key_value_pair given : dom::object(root)) {
       TRIFECTA_RETURN_IF_ERROR(
           ReadChange({given.key, given.value, text, index++}, &record, patch.get()));
     }
     TRIFECTA_RETURN_IF_ERROR(TakeKnownId(known_id, &item));
+    patch->record = item.field(kRecordField);
+    patch->is_row = Origin::Of(item).Has(Origin::kRow);
+    SetOrigin({}, "", &item);
     return root["text"].is_null() ? MissingItemText() : ValidateItemParts(item);
   };
   TRIFECTA_RETURN_IF_ERROR(WithDocument(text, std::cref(read)));
@@ -114,6 +122,9 @@ Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_
     ChangeTags(*patch, &certain.tags);
     TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(certain));
   }
+  patch->has_only_record = !patch->record.empty() && item.text.empty() && !record.weight &&
+                           std::ranges::count(patch->names, true) == 0 && patch->add_tags.empty() &&
+                           patch->remove_tags.empty();
   patch->ttl = record.ttl;
   patch->parts = std::exchange(item, {item.id, item.text});
   return record;
@@ -134,11 +145,13 @@ Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch) {
     patched.Set(member, std::move(strings));
   }
   ChangeTags(patch, &patched.tags);
+  if (!RecordOf(item).empty()) NoteEdits(item.ToItem(), &patched);
   TRIFECTA_RETURN_IF_ERROR(ValidateItem(patched));
   return patched;
 }
 
 ProtocolNeed ProtocolNeedOf(const ItemPatch& patch) {
+  if (!patch.record.empty()) return kNeedOfOrigins;
   ProtocolNeed need{kUpdateProtocol, "partial updates"};
   for (const ItemMember& member : kItemMembers) {
     if (patch.names[member] && member.needs.protocol > need.protocol) need = member.needs;

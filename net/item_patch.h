@@ -23,13 +23,18 @@ struct ItemPatch {
   std::vector<std::string> add_tags, remove_tags;
   std::string text;  // as it was given, which nodes exchange
   uint64_t ttl = 0;  // unless 0, whoever applies the patch sets the expiry by it
+  // Members that replace their namesakes in the item's record. Empty if there are none.
+  std::string record{};
+  bool is_row = false;           // their strings are cells
+  bool has_only_record = false;  // so it is a merge
 };
 
 // Checks all that does not depend on the stored item. The record has the ID, the patch, and
 // the text and weight if the patch sets them. Fails like ParseItemObject.
 Result<ItemObject> ParseItemPatch(std::string_view text, std::string_view known_id = {});
 
-// The patched item, or why it is invalid. Tags are replaced, then removed, then added.
+// The patched item, or why it is invalid. Tags are replaced, then removed, then added. The changes
+// become edits of the item's origin. `patch.record` is left to the caller.
 Result<Item> ApplyItemPatch(const ItemView& item, const ItemPatch& patch);
 
 // At least the first protocol with patches. Even to remove a member, the leader must know it.

@@ -24,6 +24,7 @@ std::string OpenGeoloc(const Location& location) {
 HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
                      std::string* json)
     : has_whole_records_(query.has_whole_records),
+      hides_weights_(query.search.veil.hides_weights()),
       has_ranking_info_(query.has_ranking_info),
       has_relevance_(terms.parsed->relevance() != nullptr),
       clauses_(terms.parsed->clauses()),
@@ -99,7 +100,9 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinne
       *same = {same->quoted_name, name == "objectID" ? same->value : member.value};
     }
   }
-  members_.insert(members_.end(), own.begin(), own.end());
+  for (const Member& member : own) {
+    if (!hides_weights_ || member.value.data() != weight_.data()) members_.push_back(member);
+  }
   if (location) {
     location_ = OpenGeoloc(*location) + '}';
     members_.push_back({R"("_geoloc")", location_, false});

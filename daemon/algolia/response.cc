@@ -115,7 +115,7 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
   constexpr size_t kCopies = 3;          // a value, and its highlights with their framing
   size_t bytes = body->size() + kFramingBytes;
   for (size_t i = begin; i < end; ++i)
-    bytes += kFramingBytes + kCopies * page.state(i).value.size();
+    bytes += kFramingBytes + kCopies * SearchedBytesOf(page.state(i).value.bytes());
   body->reserve(bytes);
 
   const Result<storage::TermQuery> terms = TermsToHighlight(result.plan);
@@ -128,7 +128,8 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
     const size_t before = body->size();
     hits.Append({TextOf(page.word(i)), state.value.bytes()}, CurrentWeight(state, now),
                 page.is_graded(i) ? &page.grading(i) : nullptr, i < result.pinned());
-    if (!meter.Spend(state.value.size(), body->size())) return storage::Deadline::Exceeded();
+    if (!meter.Spend(SearchedBytesOf(state.value.bytes()), body->size()))
+      return storage::Deadline::Exceeded();
     if ((*hit_bytes += body->size() - before) > kHitBytesMax) {
       return InvalidArgument(
           StrCat("the response would exceed ", kHitBytesMax >> 20,

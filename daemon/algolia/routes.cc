@@ -21,6 +21,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/query_log.h"
 #include "daemon/api/search_budget.h"
+#include "daemon/api/veiled_result.h"
 #include "daemon/api/visitor_limits.h"
 #include "storage/base/clock.h"
 #include "storage/base/key.h"
@@ -80,11 +81,12 @@ class Batch : public std::enable_shared_from_this<Batch> {
           {queries_[i].collection},
           [this, i](const Scope& scope) {
             notes_[i].SetScope(queries_[i].search, scope);
+            queries_[i].search.SetScope(scope);
             return CompileQuery(&queries_[i], scope);
           },
           options,
           [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
-            self->Finish(i, status, result);
+            self->Finish(i, status, std::move(result));
           });
     }
   }
@@ -95,14 +97,17 @@ class Batch : public std::enable_shared_from_this<Batch> {
     std::string json;
   };
 
-  void Finish(size_t i, const Status& status, const SearchResult& result) {
+  void Finish(size_t i, const Status& status, SearchResult&& result) {
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
                                                                    options_.read_at);
+    if (status.ok()) {
+      context_.query_log->Observe(std::move(notes_[i]), result);
+      DrawVeil(queries_[i].search.veil, &result);
+    }
     outcomes_[i].status =
         status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,
                                    &hit_bytes_, &outcomes_[i].json)
                     : status;
-    if (status.ok()) context_.query_log->Observe(std::move(notes_[i]), result);
     if (--left_ == 0) respond_(Join());
   }
 
@@ -159,6 +164,7 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
       return;
     }
     query.search.key_tags = request.grant->tags;
+    query.search.has_key = request.grant->is_search_key;
     query.search.budget = budget;
     if (request.Query("log") == "false") query.search.may_be_logged = false;
     if (const auto visitor = request.Query("visitor")) query.search.visitor = *visitor;

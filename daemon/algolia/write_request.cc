@@ -8,7 +8,7 @@
 #include "daemon/api/parameters.h"
 #include "net/json_source.h"
 #include "net/limits.h"
-#include "net/record/record_writes.h"
+#include "net/record/derive.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
@@ -82,8 +82,8 @@ Result<RecordWrite> ParseWrite(const JsonSplitter& list, const net::Fields& fiel
   const net::NoteSink note = call->operation == WriteCall::kAdd ? write.LossSink() : nullptr;
   Result<net::ItemObject> record =
       call->operation == WriteCall::kPatch
-          ? net::ReadPartialRecord(body, fields)
-          : net::ReadWholeRecord(body, fields, call->operation == WriteCall::kAdd, note);
+          ? net::ReadPartialRecord({body}, fields)
+          : net::ReadWholeRecord({body}, fields, call->operation == WriteCall::kAdd, note);
   if (!record.ok()) return record.status();
   const Result<CheckedWrite> checked = CheckWrite(*record, *call, CollectionType::kItems);
   if (!checked.ok()) return checked.status();

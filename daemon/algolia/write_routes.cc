@@ -15,7 +15,7 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
 #include "net/http_text.h"
-#include "net/record/record_writes.h"
+#include "net/record/rederive.h"
 #include "storage/base/expiry.h"
 #include "storage/base/text.h"
 
@@ -37,8 +37,9 @@ class BatchWriter {
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     const Status found = writer_.Begin();
     if (!found.ok() && found.code() != StatusCode::kCollectionNotFound) return found;
-    fields_ = net::FieldsOfSetting(FieldsSettingOf(writer_.scope()), SplitsTags(writer_.scope()));
-    if (fields_.whole_record && net::EqualsIgnoringCase(fields_.id, kRecordIdName))
+    fields_ = *writer_.scope().record.mapping().Parse();
+    if (fields_.whole_record && fields_.id_parts.empty() &&
+        net::EqualsIgnoringCase(fields_.id, kRecordIdName))
       return Status::Ok();
     return {found.ok() ? StatusCode::kInvalidArgument : found.code(),
             StrCat(found.ok() ? "the collection does not keep whole records by objectID"
@@ -131,10 +132,11 @@ class BatchWriter {
       if (!IsMerge(KindAt(i))) {
         item = KindAt(i) == MutationKind::kDelete ? absent : record.item;
       } else if (!item.text.empty() || MayCreate(KindAt(i))) {
-        Result<Item> merged =
-            net::MergeRecord(item, record.patch->text, fields_, writes_[i].LossSink());
-        if (!merged.ok()) return InvalidWrite(i, absent.id, merged.status());
-        item = std::move(*merged);
+        net::StoredItem stored{std::move(item)};
+        const Status merged =
+            net::MergeRecord({record.patch->text}, fields_, &stored, writes_[i].LossSink());
+        if (!merged.ok()) return InvalidWrite(i, absent.id, merged);
+        item = std::move(stored.item);
       }
     }
     return Status::Ok();

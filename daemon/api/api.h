@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/api/bulk_window.h"
 #include "daemon/api/site_rules.h"
 #include "daemon/cluster/access_token.h"
 #include "net/http/http_server.h"
@@ -25,7 +26,6 @@
 
 namespace trifecta::daemon {
 
-class BulkWindow;
 class ClusterAdmin;
 class ClusterSource;
 class Coordinator;
@@ -55,6 +55,8 @@ struct ApiContext {
   // The records of Algolia's batches whose items lack a tag or another part.
   std::shared_ptr<std::atomic<uint64_t>> incomplete_records =
       std::make_shared<std::atomic<uint64_t>>();
+  // Previews and workbooks take turns.
+  std::shared_ptr<BulkWindow> upload_window = std::make_shared<BulkWindow>(1);
   trifecta::Clock* clock = SystemClock();   // the cluster time
   std::string cluster = "trifecta";         // its name
   const net::HttpServer* server = nullptr;  // set before it serves; may be null

@@ -1,5 +1,6 @@
 // Words or items by the million: a body of lines, stored in batches as it arrives.
 #include <algorithm>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -11,8 +12,10 @@
 #include "daemon/api/metrics.h"
 #include "daemon/api/parameters.h"
 #include "daemon/api/routes.h"
+#include "daemon/api/upload_reader.h"
 #include "net/entry_json.h"
 #include "net/limits.h"
+#include "net/url.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -28,13 +31,6 @@ struct BulkCall : WriteCall {
   CallOptions options;  // the deadline is that of the whole request
   CollectionRef collection;
 };
-
-std::string_view CodeOf(const Status& reason) {
-  if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
-  if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
-  if (reason.code() == StatusCode::kInvalidItem) return "invalid_item";
-  return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
-}
 
 Result<BulkCall> ParseCall(const Request& request) {
   const Result<CollectionRef> collection = CollectionOf(request);
@@ -56,6 +52,8 @@ Result<BulkCall> ParseCall(const Request& request) {
       {static_cast<WriteCall::Operation>(*operation)}, *on_error == 1, *options, *collection};
   call.existing = *existing == 1 && call.operation == WriteCall::kIncrement;
   call.records = *records == 1;
+  if (!call.records && (request.Query("sheet") || request.Query("encoding")))
+    return InvalidArgument("sheet and encoding require records=true");
   call.existing |= call.records && call.operation == WriteCall::kPatch;
   call.raw_weights = *raw == 1;
   // Whether a patch is valid shows only when it is applied.
@@ -92,24 +90,31 @@ class DeadlineReader : public net::BodyReader {
 
   Result<size_t> Read(std::span<char> buffer) override {
     if (expired()) return BulkTimeout();
-    return body_->Read(buffer);
+    const Result<size_t> read = body_->Read(buffer);
+    if (on_read) on_read();
+    return read;
   }
+
+  void set_body(net::BodyReader* body) { body_ = body; }
+  std::function<void()> on_read;  // may be null
 
   bool expired() const { return std::chrono::steady_clock::now() >= deadline_; }
 
  private:
-  net::BodyReader* const body_;
+  net::BodyReader* body_;
   const std::chrono::steady_clock::time_point deadline_;
 };
 
 // One bulk request from its first line to its answer.
 class Bulk {
  public:
-  Bulk(const ApiContext& context, const BulkCall& call, BodyType type, net::BodyReader* body)
+  Bulk(const ApiContext& context, const Request& request, const BulkCall& call, BodyType type,
+       net::BodyReader* body)
       : context_(context),
         call_(call),
         type_(type),
         lexicon_(context.members->lexicon()),
+        upload_(context, request, body),
         body_(body, call.options.deadline),
         reader_(&body_, type),
         writer_(context.coordinator, context.bulk_window, context.clock, call.collection, call,
@@ -119,12 +124,18 @@ class Bulk {
     if (const Status usable = writer_.Begin(); !usable.ok()) return net::ResponseFor(usable);
     Adopt(writer_.settings());
     is_new_ = !settings_;
-    if (Patches() && !HasJsonObjects(type_))
-      return Unsupported("op=update requires application/x-ndjson or application/json");
-    if (call_.records && !HasJsonObjects(type_) && type_ != BodyType::kTable)
+    if (Patches() && !call_.records && !HasJsonObjects(type_)) {
       return Unsupported(
-          "records=true requires application/x-ndjson, application/json or text/csv");
+          "op=update requires application/x-ndjson or application/json, or records=true");
+    }
+    if (call_.records && is_sampling_) {
+      return Unsupported(
+          StrCat("records=true requires application/x-ndjson, application/json, text/csv, "
+                 "application/octet-stream or ",
+                 kWorkbookMediaType));
+    }
     if (const Status mapped = AdoptFields(); !mapped.ok()) return net::ResponseFor(mapped);
+    if (const Status opened = OpenUpload(); !opened.ok()) return BodyProblem(opened);
     if (Patches() && !has_items_) {
       return net::ResponseFor(
           {StatusCode::kWrongCollectionType, "op=update requires a collection of items"});
@@ -185,7 +196,7 @@ class Bulk {
   static constexpr size_t kSampleBytes = 16 * 1024;
 
   net::TableUse UseOfTable() const {
-    if (call_.operation == WriteCall::kIncrement) return net::TableUse::kIncrement;
+    if (call_.operation == WriteCall::kIncrement || Patches()) return net::TableUse::kIncrement;
     return call_.operation == WriteCall::kAdd ? net::TableUse::kAdd : net::TableUse::kDelete;
   }
 
@@ -219,6 +230,7 @@ class Bulk {
 
   Status AdoptFields() {
     const std::string_view setting = FieldsSettingOf(writer_.scope());
+    if (has_items_) FollowFields();
     if (!call_.records && (type_ != BodyType::kTable || setting.empty())) return Status::Ok();
     TRIFECTA_RETURN_IF_ERROR(context_.coordinator->CheckProtocol(kNeedOfRecords));
     if (setting.empty()) {
@@ -229,13 +241,47 @@ class Bulk {
                      has_items_ ? "set it with PATCH {" : R"(create one with PUT {"type":"items",)",
                      R"("fields":{"id":"sku","text":"name"}})")};
     }
-    net::Fields fields = net::FieldsOfSetting(setting, SplitsTags(writer_.scope()));
-    if (Patches() && (!fields.whole_record || fields.id.empty())) {
-      return InvalidArgument(R"(op=update of records requires fields with "id" and "value":"*"; )"
-                             "send whole records, or patches of items without records=true");
+    if (Patches() && (fields_->id.empty() || !(fields_->whole_record || fields_->has_records()))) {
+      return InvalidArgument(
+          R"(op=update of records requires fields with "id", and kept records or "value":"*"; )"
+          "send whole records, or patches of items without records=true");
     }
-    reader_.ReadRecords(std::move(fields), call_.operation == WriteCall::kAdd);
+    reader_.ReadRecords();
+    reader_.is_stored = [this](std::string_view id) {
+      const Result<Lookup> stored = FindStored(id);
+      return !stored.ok() || stored->live();
+    };
     return Status::Ok();
+  }
+
+  // Each line follows the fields that were in force when it arrived, however long the body lasts.
+  void FollowFields() {
+    if (call_.operation == WriteCall::kAdd)
+      reader_.AddWholeItems(call_.stop_on_error ? net::Leniency::kNone : net::Leniency::kOptional);
+    const auto adopt = [this] {
+      const net::Mapping mapping = writer_.scope().record.mapping();
+      if (!mapping.fields.empty()) reader_.SetFields(fields_ = mapping.Parse());
+    };
+    adopt();
+    body_.on_read = [this, adopt] {
+      writer_.RereadSettings();
+      adopt();
+    };
+  }
+
+  Status OpenUpload() {
+    if (!call_.records) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(
+        upload_.Open(type_, fields_->id.empty() ? fields_->word : fields_->id));
+    if (!upload_.note().empty()) reader_.Note(upload_.note());
+    body_.set_body(&upload_);
+    reader_.SetFormat(type_ = upload_.type(), upload_.is_workbook());
+    return Status::Ok();
+  }
+
+  Result<Lookup> FindStored(std::string_view id) const {
+    return context_.coordinator->Find(writer_.scope().KeyOf(id),
+                                      call_.options.ForPart(context_.request_timeout));
   }
 
   bool Patches() const { return call_.operation == WriteCall::kPatch; }
@@ -246,13 +292,11 @@ class Bulk {
     constexpr uint64_t kJudgedIdsMax = 16;
     if (HasJsonObjects(type_) || type_ == BodyType::kTable || call_.operation != WriteCall::kAdd ||
         reader_.line() > kJudgedIdsMax || !reader_.problem().ok() || !has_items_ ||
-        !ValidateWord(reader_.word()).ok() ||
-        net::FieldsOfSetting(FieldsSettingOf(writer_.scope())).id.empty()) {
+        !ValidateWord(reader_.word()).ok() || fields_ == nullptr || fields_->id.empty()) {
       return Status::Ok();
     }
     const std::string_view id = reader_.word();
-    const Result<Lookup> stored = context_.coordinator->Find(
-        writer_.scope().KeyOf(id), call_.options.ForPart(context_.request_timeout));
+    const Result<Lookup> stored = FindStored(id);
     if (!stored.ok() || !stored->live() || ItemView(id, stored->value.bytes()).text() == id)
       return stored.status();
     return InvalidArgument(StrCat(
@@ -327,12 +371,7 @@ class Bulk {
       if (!call_.may_create() || missing > 0) json.Key("missing").Number(missing);
     }
     if (totals.blocked > 0) json.Key("blocked").Number(totals.blocked);
-    json.Key("rejected").Number(rejected_).Key("errors").BeginArray();
-    for (const RejectedLine& error : errors_) {
-      json.BeginObject().Key("line").Number(error.line).Key("code").String(CodeOf(error.reason));
-      json.Key("detail").String(error.reason.message()).EndObject();
-    }
-    json.EndArray();
+    WriteRejectedLines(rejected_, errors_, &json);
     if (!reader_.ignored_columns().empty()) {
       json.Key("ignored_columns").BeginArray();
       for (const std::string& name : reader_.ignored_columns()) json.String(name);
@@ -370,12 +409,15 @@ class Bulk {
 
   const ApiContext& context_;
   const BulkCall call_;
-  const BodyType type_;
+  BodyType type_;
   std::shared_ptr<const Lexicon> lexicon_;
+  std::shared_ptr<const net::Fields> fields_;  // null if the collection has none
+  UploadReader upload_;
   DeadlineReader body_;
   BulkReader reader_;
   const net::ItemObject& record_ = reader_.record();  // of the current line
-  bool is_sampling_ = !HasJsonObjects(type_) && type_ != BodyType::kTable;
+  bool is_sampling_ =
+      !HasJsonObjects(type_) && type_ != BodyType::kTable && type_ != BodyType::kFile;
   std::string sample_;  // the first lines
   BulkWriter writer_;
   std::optional<CollectionSettings> settings_;  // none until a line decides a new collection's type
@@ -392,8 +434,13 @@ class Bulk {
 std::optional<Response> TypeProblem(const net::HttpHead& head) {
   Request request;
   request.headers = head.headers;
+  if (Result<net::QueryParameters> query = net::ParseQuery(head.query); query.ok())
+    request.query = std::move(*query);
   const Result<BodyType> type = BodyTypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);
+  if (type.ok() && MediaType(request.Header("content-type")) == kWorkbookMediaType &&
+      head.content_length > net::kUploadBytesMax)
+    return BodyProblem(net::UploadTooLarge());
   if (type.ok() && coding.ok()) return std::nullopt;
   return Unsupported(type.ok() ? coding.status().message() : type.status().message());
 }
@@ -404,10 +451,10 @@ void RunBulk(const ApiContext& context, const Request& request, Response& respon
   const Result<BodyType> type = BodyTypeOf(request);
   const Result<BodyCoding> coding = BodyCodingOf(request);  // both are good: TypeProblem
   if (*coding == BodyCoding::kNone) {
-    response = Bulk(context, *call, *type, request.body).Run();
+    response = Bulk(context, request, *call, *type, request.body).Run();
   } else {
     DecompressingReader plain(request.body, *coding);
-    response = Bulk(context, *call, *type, &plain).Run();
+    response = Bulk(context, request, *call, *type, &plain).Run();
   }
 }
 
@@ -422,7 +469,7 @@ std::vector<ApiRoute> BulkRoutes() {
                 true};
   bulk.problem_of = TypeProblem;
   ApiRoute named = InCollection(bulk, "/api/v1/collections/*/bulk");
-  named.parameters.emplace_back("records");
+  named.parameters.insert(named.parameters.end(), {"records", "sheet", "encoding"});
   return {bulk, named};
 }
 

@@ -61,6 +61,11 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
   if (type == "application/json") return BodyType::kArray;
   if (type == "text/plain") return BodyType::kLines;
   if (type == "text/csv" || type == "text/tab-separated-values") return BodyType::kTable;
+  // Browsers on Windows give the second of these to CSV files.
+  if (type == kWorkbookMediaType || type == "application/vnd.ms-excel" ||
+      type == "application/octet-stream") {
+    if (request.Query("records") == "true") return BodyType::kFile;
+  }
   if (type == "application/x-ndjson" || type == "application/ndjson" ||
       type == "application/jsonl") {
     return BodyType::kNdjson;
@@ -69,7 +74,7 @@ Result<BodyType> BodyTypeOf(const net::Request& request) {
                 StrCat("Content-Type ", Shown(type),
                        " is not supported; send application/json (an array of objects), "
                        "application/x-ndjson (one object per line), text/csv, or text/plain (one "
-                       "text per line)"));
+                       "text per line); a workbook needs records=true"));
 }
 
 std::string OtherThanLines(std::string_view sample, BodyType type) {

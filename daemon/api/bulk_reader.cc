@@ -1,12 +1,12 @@
 #include "daemon/api/bulk_reader.h"
 
+#include <algorithm>
 #include <cstring>
 
 #include "net/entry_json.h"
 #include "net/item_patch.h"
 #include "net/limits.h"
-#include "net/record/record_writes.h"
-#include "net/table/field_choice.h"
+#include "net/record/derive.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 #include "storage/base/word.h"
@@ -17,7 +17,25 @@ namespace {
 // What is asked of the body at once.
 constexpr size_t kReadBytes = 64 * 1024;
 
+std::string_view CodeOfRejection(const Status& reason) {
+  if (reason.code() == StatusCode::kInvalidWeight) return "invalid_weight";
+  if (reason.code() == StatusCode::kInvalidValue) return "invalid_value";
+  if (reason.code() == StatusCode::kInvalidItem) return "invalid_item";
+  return reason.code() == StatusCode::kInvalidWord ? "invalid_word" : "bad_request";
+}
+
 }  // namespace
+
+void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first,
+                        net::JsonWriter* json) {
+  json->Key("rejected").Number(count).Key("errors").BeginArray();
+  for (const RejectedLine& error : first) {
+    json->BeginObject().Key("line").Number(error.line);
+    json->Key("code").String(CodeOfRejection(error.reason));
+    json->Key("detail").String(error.reason.message()).EndObject();
+  }
+  json->EndArray();
+}
 
 BulkReader::BulkReader(net::BodyReader* body, BodyType format)
     : body_(body), format_(format), buffer_(net::kBulkLineBytesMax + kReadBytes) {}
@@ -52,16 +70,26 @@ Result<bool> BulkReader::NextElement() {
   return true;
 }
 
-void BulkReader::ReadRecords(net::Fields fields, bool need_text) {
-  fields_ = std::move(fields);
-  records_need_text_ = need_text;
+Result<net::ItemObject> BulkReader::ReadRecord(net::RecordText record) {
+  return has_patches_ ? net::ReadPartialRecord(record, *fields_, note_)
+                      : net::ReadWholeRecord(record, *fields_, adds_, note_, leniency_);
 }
 
-Result<net::ItemObject> BulkReader::ParseRecord(std::string_view text) {
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
-  const net::NoteSink note = [this](std::string_view sentence) { Note(sentence); };
-  return has_patches_ ? net::ReadPartialRecord(text, *fields_, note)
-                      : net::ReadWholeRecord(text, *fields_, records_need_text_, note);
+Result<net::ItemObject> BulkReader::ParseItem(std::string_view text) {
+  Result<net::ItemObject> line = net::ParseItemObject(text, {}, true);
+  if (!line.ok() || !line->item.text.empty() || line->item.field(kRecordField).empty()) return line;
+  if (fields_ == nullptr) {
+    return Status(StatusCode::kInvalidItem,
+                  R"(a "record" without "text" needs a collection with the setting fields)");
+  }
+  TRIFECTA_RETURN_IF_ERROR(net::DeriveLine(*fields_, note_, leniency_, &*line));
+  return line;
+}
+
+void BulkReader::NoteFaults() {
+  for (const net::RecordFault& fault : record_.faults) {
+    if (!fault.is_noted) Note(StrCat("line ", line_, ": ", net::DescribeFault(fault)));
+  }
 }
 
 void BulkReader::Note(std::string_view sentence) {
@@ -72,41 +100,51 @@ void BulkReader::Note(std::string_view sentence) {
 
 Result<net::TablePlan> BulkReader::PlanRows(std::string_view lines, net::TableUse use,
                                             bool has_records) {
-  net::TableHints hints{.evidence = net::TableHints::kCertain};
-  const net::LoadHistory history{
-      .stored = fields_, .is_first = false, .must_fit = use == net::TableUse::kAdd};
-  std::optional<net::TableShape> shape = net::DetectStoredTable(lines, hints, {}, history, use);
-  const bool chooses = fields_ && (shape || history.must_fit || has_records);
-  if (!shape) {
-    if (chooses) hints.names = fields_->Names();
-    shape = net::DetectTable(lines, hints);
-    if (!shape || (!shape->has_header && !chooses)) {
-      return InvalidArgument(
-          "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a "
-          "line such as word,weight");
-    }
+  net::LoadHistory history{.is_first = false, .must_fit = adds_, .is_stored = is_stored};
+  net::Fields given{.patches = has_patches_, .merges = has_patches_, .leniency = leniency_};
+  if (has_records_) {
+    net::Fields& stored = history.stored.emplace(*(planned_ = fields_));
+    given.keeps_records = stored.keeps_records;
+    given.revision = stored.revision;
+    // No usual name adds to what the fields would derive again.
+    if (stored.has_records()) stored.only_named.fill(true);
+    if (stored.has_records() && stored.weight.empty()) stored.weight = net::kNoWeightField;
   }
-  net::FieldChoice choice{};
-  if (chooses) {
-    const net::RecordSample sample(*shape, net::SourceOf(lines));
-    choice = net::ChooseFields(sample, {}, history, use);
+  const net::TableText text{lines, nullptr, is_workbook_};
+  bool is_recalled = false;
+  std::optional<net::TableShape> shape =
+      net::DetectKnownTable(text, given, history, use, &is_recalled);
+  if (has_records_ && !is_recalled && !adds_ && !has_records) {
+    has_records_ = false;
+    shape = net::DetectKnownTable(text, {}, {}, use);
+  }
+  if (!shape || (!shape->has_header && !has_records_)) {
+    return InvalidArgument(
+        "no header was found; send UTF-8 text with its line breaks (curl --data-binary) and a "
+        "line such as word,weight");
+  }
+  net::TablePlan plan;
+  if (has_records_) {
+    auto [sample, choice, chosen] = net::ChooseTable(std::move(*shape), text, given, history, use);
+    plan = std::move(chosen);
     const std::string& key = fields_->id.empty() ? fields_->word : fields_->id;
     if (!choice.is_unfit && sample.Find(key) == nullptr)
       choice.doubt = StrCat("it lacks the collection's id '", key, "'");
+    if (!choice.doubt.empty()) plan.problem = "the table cannot be read: " + choice.doubt;
+    std::ranges::for_each(choice.notes, note_);
+  } else {
+    plan = net::PlanTable(std::move(*shape), lines, {}, use, false);
   }
-  net::TablePlan plan = net::PlanTable(std::move(*shape), lines, choice.fields, use, false);
-  if (!choice.doubt.empty()) plan.problem = "the table cannot be read: " + choice.doubt;
-  if (!plan.problem.empty()) {
-    return InvalidArgument(StrCat(plan.problem, "; the columns are ", plan.ListColumns(),
-                                  chooses
-                                      ? "; name them as the setting fields does, or change parts "
-                                        "of items with 'trifecta load --update'"
-                                      : "; name them word and weight, or use 'trifecta load'"));
-  }
-  plan.source = choice.source;
-  for (const std::string& note : choice.notes) Note(note);
-  if (!chooses) fields_.reset();
-  return plan;
+  if (plan.problem.empty()) return plan;
+  const std::string_view remedy =
+      !has_records_ ? "name them word and weight, or use 'trifecta load'"
+      : fields_->has_records()
+          ? "name them as the setting fields does, or merge partial records with "
+            "op=update&records=true or 'trifecta load --update --records'"
+          : "name them as the setting fields does, or change parts of items with 'trifecta load "
+            "--update'";
+  return InvalidArgument(
+      StrCat(plan.problem, "; the columns are ", plan.ListColumns(), "; ", remedy));
 }
 
 Status BulkReader::BeginTable(net::TableUse use, bool has_records) {
@@ -125,25 +163,37 @@ Status BulkReader::BeginTable(net::TableUse use, bool has_records) {
   problem_ = plan.status();
   if (!plan.ok()) return Status::Ok();
   for (const size_t index : plan->Unused()) {
+    if (plan->fields.has_records()) break;
     const std::string& name = plan->shape.columns[index].name;
     ignored_columns_.push_back(IsValidUtf8(name) ? name : "");
   }
   table_.emplace(net::SourceOf(sample_, rest), std::move(*plan));
-  if (fields_) table_->on_note = [this](std::string_view sentence) { Note(sentence); };
+  if (has_records_) table_->on_note = note_;
   return Status::Ok();
+}
+
+Status BulkReader::ConvertRow() {
+  if (!has_patches_ && fields_ == planned_) {
+    TRIFECTA_RETURN_IF_ERROR(table_->Convert(&record_, true));
+    return ValidateItemParts(record_.item);
+  }
+  const Result<std::string> row = table_->ToRecord();
+  Result<net::ItemObject> read = row.ok() ? ReadRecord({*row, true}) : row.status();
+  if (read.ok()) record_ = std::move(*read);
+  return read.status();
 }
 
 Result<bool> BulkReader::NextRow() {
   while (table_ && table_->Next()) {
     line_ = table_->last_line();
     if (table_->row().is_blank()) continue;
-    if (fields_ && records_need_text_ && table_->IsDraft()) {
+    if (has_records_ && adds_ && table_->IsDraft()) {
       Note("products that are drafts or not published are skipped");
       continue;
     }
-    if (fields_) {
-      problem_ = table_->Convert(&record_, true);
-      if (problem_.ok()) problem_ = ValidateItemParts(record_.item);
+    if (has_records_) {
+      problem_ = ConvertRow();
+      if (problem_.ok()) NoteFaults();
       word_ = record_.item.id;
       return true;
     }
@@ -217,12 +267,14 @@ void BulkReader::ParseText(std::string_view text) {
 }
 
 Status BulkReader::ParseObject(std::string_view text) {
-  Result<net::ItemObject> record = fields_        ? ParseRecord(text)
+  if (has_records_) TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
+  Result<net::ItemObject> record = has_records_   ? ReadRecord({text})
                                    : has_patches_ ? net::ParseItemPatch(text)
-                                   : has_items_   ? net::ParseItemObject(text)
+                                   : has_items_   ? ParseItem(text)
                                                   : net::ParseWordRecord(text);
   if (!record.ok()) return record.status();
   record_ = std::move(*record);
+  NoteFaults();
   word_ = record_.item.id;
   return Status::Ok();
 }

@@ -2,8 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,11 +15,21 @@
 #include "daemon/api/json_splitter.h"
 #include "net/entry_json.h"
 #include "net/http/http.h"
+#include "net/record/derive.h"
+#include "net/table/table_choice.h"
 #include "net/table/table_reader.h"
 #include "storage/base/entry.h"
 #include "storage/base/status.h"
 
 namespace trifecta::daemon {
+
+struct RejectedLine {
+  uint64_t line;
+  Status reason;
+};
+
+// The members "rejected" and "errors" of a response.
+void WriteRejectedLines(uint64_t count, std::span<const RejectedLine> first, net::JsonWriter* json);
 
 // Lines end with LF or CRLF; the last one may lack its end. Lines without a character are counted
 // and skipped, and so is the line that ends an export as NDJSON; a byte order mark at the start of
@@ -26,10 +39,18 @@ class BulkReader {
   // `body`, decoded, outlives this.
   BulkReader(net::BodyReader* body, BodyType format);
 
+  // Before anything is read: the body turns out to have this format.
+  void SetFormat(BodyType format, bool is_workbook) {
+    format_ = format;
+    is_workbook_ = is_workbook;
+  }
+
   // With kTable, before the first Next: reads the beginning of the body and chooses the columns by
   // the fields of ReadRecords. Without those, and for a mere list of ids unless it `has_records`,
   // usual names decide. A status says that the body broke off; problem() says why it has no words.
   Status BeginTable(net::TableUse use, bool has_records = false);
+  // May be null; see net::LoadHistory.
+  std::function<bool(std::string_view id)> is_stored;
   // With kArray, before the first Next. False if the body is no array.
   Result<bool> BeginArray();
   // Of a table: the names of the columns that are not read.
@@ -53,9 +74,17 @@ class BulkReader {
   // Before the first line: the items are patches.
   void ReadPatches() { has_patches_ = true; }
   // Before the first line: the items are the user's own records.
-  void ReadRecords(net::Fields fields, bool need_text);
+  void ReadRecords() { has_records_ = true; }
+  // At any time: how records become items from now on. Without this, lines cannot be records.
+  void SetFields(std::shared_ptr<const net::Fields> fields) { fields_ = std::move(fields); }
+  // Before the first line: records are added, and not only named.
+  void AddWholeItems(net::Leniency leniency) {
+    adds_ = true;
+    leniency_ = leniency;
+  }
   // What the conversion of records has left out.
   const std::set<std::string, std::less<>>& notes() const { return notes_; }
+  void Note(std::string_view sentence);
   // The beginning of the first line, if that is too long.
   std::string_view overlong_start() const { return overlong_start_; }
   // Why the line holds no word: not JSON, a weight that is none, or too long.
@@ -71,9 +100,11 @@ class BulkReader {
   Result<std::string_view> ReadPiece();
   void MarkTooLong();
   Result<bool> NextElement();
-  Result<net::ItemObject> ParseRecord(std::string_view text);
+  Result<net::ItemObject> ReadRecord(net::RecordText record);
   Result<net::TablePlan> PlanRows(std::string_view lines, net::TableUse use, bool has_records);
-  void Note(std::string_view sentence);
+  Result<net::ItemObject> ParseItem(std::string_view text);
+  Status ConvertRow();
+  void NoteFaults();
   Result<bool> NextRow();
   void TakeWordAsItem();
   void ParseWord(std::string_view text);
@@ -81,7 +112,8 @@ class BulkReader {
   Status ParseObject(std::string_view text);
 
   net::BodyReader* const body_;
-  const BodyType format_;
+  BodyType format_;
+  bool is_workbook_ = false;
   std::vector<char> buffer_;
   size_t begin_ = 0, end_ = 0;  // what of it is unread
   size_t scanned_ = 0;          // unread bytes known to hold no line end
@@ -97,8 +129,11 @@ class BulkReader {
   std::string sample_;  // the beginning of a table
   std::optional<net::TableReader> table_;
   std::optional<JsonSplitter> array_;
-  std::optional<net::Fields> fields_;  // of records
-  bool records_need_text_ = false;
+  std::shared_ptr<const net::Fields> fields_;
+  std::shared_ptr<const net::Fields> planned_;  // by which the table is read
+  bool has_records_ = false, adds_ = false;
+  net::Leniency leniency_ = net::Leniency::kNone;
+  const net::NoteSink note_ = [this](std::string_view sentence) { Note(sentence); };
   std::set<std::string, std::less<>> notes_;
   std::string overlong_start_;
   net::ItemObject row_;

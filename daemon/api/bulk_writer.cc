@@ -30,10 +30,8 @@ BulkWriter::BulkWriter(Coordinator* coordinator, BulkWindow* window, trifecta::C
       batch_time_(batch_time) {}
 
 Status BulkWriter::Begin() {
-  CallOptions options = options_.ForPart(batch_time_);
-  options.consistency = Consistency::kQuorum;  // a write never goes by a stale record
   Result<Scope> scope =
-      coordinator_->collections().ResolveAndWait(collection_, Access::kInspect, options);
+      coordinator_->collections().ResolveAndWait(collection_, Access::kInspect, QuorumOptions());
   if (scope.ok() && scope->exists) {
     collection_.type = scope->settings.type;
     scope_ = std::move(*scope);
@@ -46,6 +44,20 @@ Status BulkWriter::Begin() {
 
 std::optional<CollectionSettings> BulkWriter::settings() const {
   return is_resolved_ ? std::optional(scope_.settings) : std::nullopt;
+}
+
+void BulkWriter::RereadSettings() {
+  if (!is_resolved_ || scope_.name.empty()) return;
+  // After a failure, so does the next batch.
+  const Result<Scope> current = coordinator_->collections().ResolveAndWait(
+      {scope_.name, scope_.generation}, Access::kInspect, QuorumOptions());
+  if (current.ok() && current->record.has_items()) scope_.record = current->record;
+}
+
+CallOptions BulkWriter::QuorumOptions() const {
+  CallOptions options = options_.ForPart(batch_time_);
+  options.consistency = Consistency::kQuorum;  // a write never goes by a stale record
+  return options;
 }
 
 bool BulkWriter::IsFull(size_t words_max) const {
@@ -103,6 +115,7 @@ BulkWriter::Totals BulkWriter::Count(std::span<const MutationResult> results, ui
   size_t patches = 0;
   for (size_t i = 0; i < results.size(); ++i) {
     const MutationResult& result = results[i];
+    if (storing_.all()[i].kind == MutationKind::kDerive) continue;
     const uint64_t line = storing_.all()[i].patch ? storing_lines_[patches++] : 0;
     if (result.is_rejected()) {
       totals.rejected.push_back({line, result.Rejection()});
@@ -165,9 +178,7 @@ Status BulkWriter::Wait() {
              totals_.missing + stored->missing, totals_.deleted + stored->deleted};
   is_stopped_ = options_.stops_at_rejection && !stored->rejected.empty();
   if (!is_resolved_) return Status::Ok();
-  CallOptions options = options_.ForPart(batch_time_);
-  options.consistency = Consistency::kQuorum;  // a write never goes by a stale record
-  return failure_ = AfterPartStored(coordinator_->collections().Confirm(&scope_, options));
+  return failure_ = AfterPartStored(coordinator_->collections().Confirm(&scope_, QuorumOptions()));
 }
 
 }  // namespace trifecta::daemon

@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/bulk_reader.h"
 #include "daemon/api/bulk_window.h"
 #include "daemon/api/write_call.h"
 #include "daemon/coordinator/coordinator.h"
@@ -18,11 +19,6 @@
 namespace trifecta::daemon {
 
 class Metrics;
-
-struct RejectedLine {
-  uint64_t line;
-  Status reason;
-};
 
 // Stores batches in order, one at a time, while the caller fills the next. After a failure it
 // stores nothing more. Used by one thread; the destructor waits for the batch in progress.
@@ -54,6 +50,8 @@ class BulkWriter {
   std::optional<CollectionSettings> settings() const;
   // Of the collection, if it has settings().
   const Scope& scope() const { return scope_; }
+  // Gives the scope of a collection of items the settings that are now in force.
+  void RereadSettings();
   // Makes it an items collection if it is created. Before the first Submit.
   void ExpectItems() { collection_.type = CollectionType::kItems; }
   // Whether the next batch has reached `words_max` mutations, or their equivalent in bytes.
@@ -75,6 +73,7 @@ class BulkWriter {
   std::vector<RejectedLine> TakeRejected() { return std::exchange(rejected_, {}); }
 
  private:
+  CallOptions QuorumOptions() const;
   // Creates the collection if necessary, and removes blocked words from `next_`. Returns their
   // number.
   Result<size_t> Prepare();

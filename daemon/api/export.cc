@@ -67,7 +67,7 @@ class Export {
  public:
   // `blocked` lists the blocks instead of the words.
   Export(const ApiContext& context, Scope scope, EntryFilter filter, std::string_view after,
-         bool weights, bool raw_weights, bool blocked, const CallOptions& options,
+         bool weights, bool raw_weights, bool blocked, bool records, const CallOptions& options,
          ExportFormat format)
       : context_(context),
         scope_(std::move(scope)),
@@ -75,6 +75,7 @@ class Export {
         weights_(weights),
         raw_weights_(raw_weights),
         blocked_(blocked),
+        records_(records),
         options_(options),
         format_(format),
         after_(after) {}
@@ -132,8 +133,9 @@ class Export {
     } else if (blocked_ && entry.value.empty()) {
       net::AppendJsonString(&to->append(R"("id":)"), name);
     } else {
-      net::AppendItemMembers(to, ItemView(name, entry.value.bytes()),
-                             raw_weights_ ? entry.weight : CurrentWeight(entry, now));
+      const ItemView item(name, entry.value.bytes());
+      net::AppendItemMembers(to, item, raw_weights_ ? entry.weight : CurrentWeight(entry, now));
+      records_ ? net::AppendRecordMembers(to, item) : net::AppendSearchedOrigin(to, item);
     }
   }
 
@@ -153,7 +155,7 @@ class Export {
   const ApiContext& context_;
   Scope scope_;
   const EntryFilter filter_;
-  const bool weights_, raw_weights_, blocked_;
+  const bool weights_, raw_weights_, blocked_, records_;
   const CallOptions options_;  // the deadline is that of the whole export
   const ExportFormat format_;
   std::string after_;
@@ -169,9 +171,10 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const Result<size_t> weights = ChoiceParameter(request, "weights", {"false", "true"});
   const Result<size_t> raw = ChoiceParameter(request, "raw_weights", {"false", "true"});
   const Result<size_t> blocked = ChoiceParameter(request, "blocked", {"false", "true"});
+  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
   const Result<CollectionRef> collection = CollectionOf(request);
   if (Refuses(&response, collection.status(), filter.status(), after.status(), weights.status(),
-              raw.status(), blocked.status(), options.status())) {
+              raw.status(), blocked.status(), records.status(), options.status())) {
     return;
   }
   Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
@@ -192,7 +195,7 @@ void RunExport(const ApiContext& context, const Request& request, Response& resp
   const std::string generation =
       scope->name.empty() ? "" : replication::GenerationToken(scope->name, scope->generation);
   auto words = std::make_shared<Export>(context, std::move(*scope), *filter, *after, *weights == 1,
-                                        *raw == 1, *blocked == 1, *options, *format);
+                                        *raw == 1, *blocked == 1, *records == 1, *options, *format);
   // The first page before the answer begins: what cannot be read at all gets a status that says so.
   if (const Status read = words->ReadPage(); !read.ok()) {
     response = net::ResponseFor(read);
@@ -215,7 +218,7 @@ std::vector<ApiRoute> ExportRoutes() {
                        {"q", "after", "weights", "raw_weights", "blocked", "consistency"},
                        net::Lane::kStream};
   ApiRoute named = InCollection(route, "/api/v1/collections/*/export");
-  named.parameters.emplace_back("tag");
+  named.parameters.insert(named.parameters.end(), {"tag", "records"});
   return {route, named};
 }
 

@@ -36,10 +36,12 @@ std::string ItemWritten(const SingleWrite& write, const MutationResult& done) {
   return json.EndObject().Take();
 }
 
-std::string StoredItemJson(std::string_view id, const WordState& state, trifecta::Clock* clock) {
+std::string StoredItemJson(std::string_view id, const WordState& state, trifecta::Clock* clock,
+                           bool with_record = false) {
   std::string json = "{";
-  net::AppendItemMembers(&json, ItemView(id, state.value.bytes()),
-                         CurrentWeight(state, clock->WallMilliseconds()));
+  const ItemView item(id, state.value.bytes());
+  net::AppendItemMembers(&json, item, CurrentWeight(state, clock->WallMilliseconds()));
+  if (with_record) net::AppendRecordMembers(&json, item);
   return json + '}';
 }
 
@@ -114,6 +116,8 @@ void DeleteItem(const ApiContext& context, const Request& request, ItemCall&& ca
 
 void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
              Response& response) {
+  const Result<size_t> records = ChoiceParameter(request, "records", {"false", "true"});
+  if (Refuses(&response, records.status())) return;
   const Result<Lookup> found =
       FindWord(context, call.collection, call.id, ForClientRead(request, call.options));
   if (Refuses(&response, found.status())) return;
@@ -121,7 +125,7 @@ void GetItem(const ApiContext& context, const Request& request, ItemCall&& call,
     response = EntryNotFound(CollectionType::kItems, call.id, found->blocked);
     return;
   }
-  response.body = StoredItemJson(call.id, *found, context.clock);
+  response.body = StoredItemJson(call.id, *found, context.clock, *records == 1);
 }
 
 template <auto handler>
@@ -148,8 +152,9 @@ std::vector<ApiRoute> ItemRoutes() {
     write.has_bulk_route = !write.pattern.ends_with('*');
     write.inserts = write.method == "POST" || write.method == "PUT";
   }
-  routes.push_back({"GET", kItems, ForItem<GetItem>, {"id", "consistency", "generation"}});
-  routes.push_back({"GET", kItem, ForItem<GetItem>, {"consistency", "generation"}});
+  routes.push_back(
+      {"GET", kItems, ForItem<GetItem>, {"id", "records", "consistency", "generation"}});
+  routes.push_back({"GET", kItem, ForItem<GetItem>, {"records", "consistency", "generation"}});
   return OnCollection(std::move(routes));
 }
 

@@ -145,6 +145,9 @@ void AppendNode(const NodeStats& stats, const ClusterStats* cluster,
   AppendCounter(to, "trifecta_search_budget_exceeded_total",
                 "Requests with search keys that were refused for needing too much work.",
                 Number(stats.costly_requests));
+  AppendCounter(to, "trifecta_rederived_items_total",
+                "Stale items that this node has had derived again from their records.",
+                Number(stats.rederived_items));
   AppendCounter(to, "trifecta_incomplete_records_total",
                 "Records of Algolia batches whose items lack a tag or another part.",
                 Number(stats.incomplete_records));

@@ -31,7 +31,7 @@ struct NodeStats {
   uint64_t repeated_clicks = 0, limited_clicks = 0, costly_requests = 0;
   uint64_t expiry_swept = 0, expiry_backlog = 0, expiry_lag_ms = 0;
   MemoryPool::Stats memory{};
-  uint64_t revoked_keys = 0, incomplete_records = 0;
+  uint64_t revoked_keys = 0, incomplete_records = 0, rederived_items = 0;
 };
 
 // What a write met: `label` of trifecta_words_written_total.

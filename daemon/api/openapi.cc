@@ -61,7 +61,7 @@ constexpr Operation kOperations[] = {
     {"GET", "/api/v1/count", "count", "Count the entries with a prefix, or items by tag", "",
      "Count"},
     {"POST", "/api/v1/bulk", "bulk", "Add, delete or increment many words or items",
-     "text/plain application/x-ndjson text/csv BulkElement[]", "Counters"},
+     "text/plain application/x-ndjson text/csv application/octet-stream BulkElement[]", "Counters"},
     {"GET", "/api/v1/export", "export",
      "Stream the entries with a prefix, or items by tag, in byte order", "", kList},
     {"GET", "/api/v1/collections", "listCollections", "List the collections by name", "",
@@ -83,6 +83,11 @@ constexpr Operation kOperations[] = {
      "", "Pins"},
     {"GET", "/api/v1/collections/{name}/tags", "completeTag",
      "Complete the values of a tag, commonest first", "", "Tags", "name"},
+    {"POST", "/api/v1/collections/{name}/preview", "preview",
+     "Show what fields make of a file, or of the stored records",
+     "text/csv application/x-ndjson application/octet-stream Object[]", "Preview", "", true},
+    {"GET", "/api/v1/collections/{name}/derivation", "getDerivation",
+     "Tell how far the stored items follow the collection's fields", "", "Derivation"},
     {"POST", "/api/v1/collections/{name}/generations", "createGeneration",
      "Start a hidden replacement for the contents of a collection", "", "Generation"},
     {"POST", "/api/v1/collections/{name}/publish", "publishGeneration",
@@ -184,7 +189,11 @@ constexpr Parameter kParameters[] = {
     {"blocked", kFlag, "List the blocked words instead of the stored ones."},
     {"raw_weights", kFlag, "With a half-life, weights are in their stored form, which is exact."},
     {"records", kFlag,
-     "The objects or rows are your own records, which the setting fields maps to items."},
+     "In a write, the objects or rows are your own records, which the setting fields maps to "
+     "items. A read adds each item's record and origin."},
+    {"fields", kString, "JSON with some members of the setting fields. The others are guessed."},
+    {"sheet", kString, "The name or number of a workbook's sheet."},
+    {"encoding", kString, "The encoding of a file, such as WINDOWS-1250."},
     {"generation", kString, "The generation of the collection to use instead of the current one."},
     {"key", R"({"type":"string"})", "A search key, instead of the Authorization header."},
     {kAlgoliaKeyName, kString, "A search key or a token. A header of this name also works."},
@@ -269,7 +278,11 @@ std::vector<Property> RequestedSettings(bool is_new) {
 
 std::vector<ObjectSchema> Schemas() {
   const auto item = ItemProperties({{"id", "string"}, {"text", "string"}, {"weight", "integer"}});
-  std::vector<Property> matched_item = item;
+  std::vector<Property> matched_item = item, stored_item = item;
+  matched_item[2].required = false;  // the weight may be hidden
+  const std::vector<Property> shown_item = matched_item;
+  const Property record{"record", "Object", false}, origin{"origin", "Origin", false};
+  stored_item.insert(stored_item.end(), {record, origin});
   matched_item.push_back({"distance", "integer", false});
   matched_item.push_back({"pinned", "boolean", false});
   matched_item.push_back({"matched", "string[]"});
@@ -308,18 +321,30 @@ std::vector<ObjectSchema> Schemas() {
     {"ItemWrite", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer", false}},
         {{"ttl", "integer", false}, {"increment", "integer", false},
-         {"blocked", "boolean", false}})},
+         {"blocked", "boolean", false}, record, origin})},
     {"ItemPatch", ItemProperties(
         {{"id", kStringOrInteger, false}, {"text", "string", false}, {"weight", "integer?", false}},
         {{"ttl", "integer?", false}, {"add_tags", "string[]", false},
-         {"remove_tags", "string[]", false}}, true)},
+         {"remove_tags", "string[]", false}, record, origin}, true)},
+    {"Origin", {{"value", "boolean", false}, {"row", "boolean", false},
+                {"searched_text", "boolean", false}, {"searched_aliases", "boolean", false},
+                {"searched_details", "boolean", false}, {"weight", "integer", false},
+                {"edited", "string[]", false}, {"failed", "string[]", false}}},
+    {"Derivation", {{"done", "boolean"}, {"stale", "integer"}, {"failed", "integer"},
+                    {"no_record", "integer"}, {"errors", "DerivationError[]"}}},
+    {"DerivationError", {{"id", "string"}, {"member", "string"}, {"detail", "string", false}}},
+    {"Preview", {{"fields", "Object"}, {"columns", "Column[]"}, {"items", "ShownItem[]"},
+                 {"rejected", "integer"}, {"errors", "LineError[]"}, {"notes", "string[]"},
+                 {"doubt", "string?"}}},
+    {"Column", {{"name", "string"}, {"filled", "integer"}, {"examples", "string[]"}}},
+    {"ShownItem", shown_item},
     {"ItemWritten", {{"id", "string"}, {"created", "boolean", false}, {"weight", "integer", false},
                      {"blocked", "boolean", false}, {"ranking", "string", false}}},
     {"ItemDeleted", {{"id", "string"}, {"deleted", "boolean"}}},
     {"Location", {{"lat", R"({"type":"number","format":"double","minimum":-90,"maximum":90})"},
                   {"lon", R"({"type":"number","format":"double","minimum":-180,"maximum":180})"}},
      true},
-    {"Item", item},
+    {"Item", stored_item},
     {"MatchedItem", matched_item},
     {"Explanation", {{"cost", "integer"}, {"exact_cost", "number", false},
                      {"exact_name", "boolean"}, {"exact_code", "boolean", false},

@@ -64,6 +64,8 @@ std::vector<ApiRoute> KeyRoutes();            // keys.cc
 std::vector<ApiRoute> AlgoliaRoutes();        // daemon/algolia/routes.cc
 std::vector<ApiRoute> AlgoliaWriteRoutes();   // daemon/algolia/write_routes.cc
 std::vector<ApiRoute> BulkRoutes();           // bulk.cc
+std::vector<ApiRoute> PreviewRoutes();        // preview.cc
+std::vector<ApiRoute> DerivationRoutes();     // derivation.cc
 std::vector<ApiRoute> ExportRoutes();         // export.cc
 std::vector<ApiRoute> CollectionRoutes();     // collections.cc
 std::vector<ApiRoute> ClusterRoutes();        // cluster.cc: nodes and who owns what

@@ -12,6 +12,7 @@
 #include "daemon/api/search_budget.h"
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/search_response.h"
+#include "daemon/api/veiled_result.h"
 #include "net/json.h"
 #include "storage/base/word.h"
 
@@ -76,10 +77,12 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
         // `done` keeps the search alive.
         const auto plan_for = [own = running.get()](const Scope& scope) {
           own->note.SetScope(own->request, scope);
+          own->request.SetScope(scope);
           return CompileSearch(own->request, scope);
         };
         OnFound done = [&context, running, respond](const Status& status, SearchResult&& result) {
           if (status.ok()) context.query_log->Observe(std::move(running->note), result);
+          if (status.ok()) DrawVeil(running->request.veil, &result);
           respond(SearchResponse(context, running->request.format, *running->request.budget, status,
                                  result));
         };

@@ -167,6 +167,9 @@ void AddPins(std::span<const std::string> ids, size_t passed, storage::SearchPla
 Status CompileForItems(const SearchRequest& request, const Scope& scope,
                        storage::SearchPlan* plan) {
   if (!request.is_ranked()) return InvalidArgument("items are always ranked; omit order");
+  if (request.veil.refuses_locations() &&
+      std::ranges::any_of(request.clauses, &storage::Clause::has_center))
+    return {StatusCode::kPermissionDenied, "this collection hides its locations from search keys"};
   // The key's filters are separate from the request's, which can therefore only narrow them.
   std::vector<storage::Clause> clauses = request.clauses;
   storage::AppendTagClauses(request.key_tags, &clauses);
@@ -222,6 +225,7 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
                                   kTagParametersMax));
   }
   search.key_tags = request.grant->tags;
+  search.has_key = request.grant->is_search_key;
   return search;
 }
 

@@ -11,6 +11,7 @@
 
 #include "daemon/api/parameters.h"
 #include "daemon/coordinator/collections.h"
+#include "net/record/veil.h"
 #include "storage/search/ranking.h"
 #include "storage/search/search_plan.h"
 
@@ -44,7 +45,11 @@ struct SearchRequest {
   std::shared_ptr<storage::CountRequest> count{};  // may be null
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;
+  bool has_key = false;
+  net::Veil veil{};
 
+  // Call it before CompileSearch.
+  void SetScope(const Scope& scope) { veil = {scope.record.mapping(), has_key}; }
   bool is_ranked() const {
     return order.value_or(storage::Order::kRanked) == storage::Order::kRanked;
   }

@@ -63,6 +63,21 @@ std::string ExplanationJson(const storage::Explanation& explanation, const stora
   return json.EndObject().EndObject().Take();
 }
 
+// The whole item has matched, but the words that it shows must be those of `shown`.
+std::string Explain(const SearchResult& result, size_t i, const ItemView& shown,
+                    storage::ItemMatcher* matcher) {
+  const bool is_veiled = i < result.unveiled.size() && !result.unveiled[i].empty();
+  const ItemView item(shown.id(),
+                      (is_veiled ? result.unveiled[i] : result.page.state(i).value).bytes());
+  storage::Explanation explanation = matcher->Explain(item);
+  for (storage::Explanation::Term& term : explanation.terms) {
+    if (is_veiled && (term.in_details || !std::ranges::equal(item.texts(), shown.texts())))
+      term.found = {};
+  }
+  return ExplanationJson(explanation,
+                         matcher->query().clauses().Judge(item).value_or(storage::Lift()));
+}
+
 // Appends the texts to the open array "results", and leaves the array "items" open.
 Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, uint64_t now,
                         ResponseMeter* meter, std::string* body) {
@@ -80,7 +95,9 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
     if (i > 0) body->push_back(',');
     net::AppendJsonString(body, item.text());
     items.append(i > 0 ? ",{" : "{");
-    net::AppendItemMembers(&items, item, CurrentWeight(state, now));
+    net::AppendItemMembers(
+        &items, item,
+        result.hides_weights ? std::nullopt : std::optional(CurrentWeight(state, now)));
     if (const auto meters = clauses.MetersTo(item)) StrAppend(&items, R"(,"distance":)", *meters);
     if (i < result.pinned()) items.append(R"(,"pinned":true)");
     const auto marks = result.page.marks(i);
@@ -92,9 +109,7 @@ Status AppendFoundItems(const SearchResult& result, size_t count, bool explain, 
       net::AppendJsonStrings(&items.append(R"(,"missing":)"), missing);
     if (explain && terms.parsed->relevance() != nullptr &&
         result.page.grading(i).tier != storage::SortKey::kNoMatch)
-      StrAppend(
-          &items, R"(,"explain":)",
-          ExplanationJson(matcher.Explain(item), clauses.Judge(item).value_or(storage::Lift())));
+      StrAppend(&items, R"(,"explain":)", Explain(result, i, item, &matcher));
     items.push_back('}');
   }
   StrAppend(body, R"(],"items":[)", items);
@@ -198,7 +213,7 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
   }
   body->push_back(']');
   if (format.explain) AppendTiers(result, shown, body);
-  if (format.weights) {
+  if (format.weights && !result.hides_weights) {
     body->append(R"(,"weights":[)");
     for (size_t i = 0; i < shown; ++i) {
       const WordState& state = page.state(i);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "net/item_patch.h"
+#include "net/record/rederive.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 
@@ -47,13 +48,27 @@ MutationKind KindOfWrite(const net::ItemObject& record, const WriteCall& call, b
 ProtocolNeed NeedOfWrite(const net::ItemObject& record, MutationKind kind, bool is_item) {
   if (kind == MutationKind::kDelete) return {};
   if (kind == MutationKind::kPatch) return ProtocolNeedOf(*record.patch);
-  if (IsMerge(kind)) return kNeedOfRecords;
-  if (!record.lifetime().empty()) return kExpiresMember.needs;
+  if (IsMerge(kind)) return record.patch->is_row ? kNeedOfOrigins : kNeedOfRecords;
   ProtocolNeed need;
   if (!record.item.value.empty()) need = {net::kCollectionsProtocol, "values"};
   if (kind != MutationKind::kPut) need = {net::kUpdateProtocol, "updates"};
+  if (!record.lifetime().empty()) need = kExpiresMember.needs;
   if (!is_item) return need;
   return std::ranges::max(need, ProtocolNeedOf(record.item), {}, &ProtocolNeed::protocol);
+}
+
+Value BodyOf(const Item& item, const Scope& scope, const net::Mapping& mapping,
+             uint32_t half_life) {
+  if (item.text.empty()) return EncodeWordValue(item);
+  // A generation that the request names may be published with other fields.
+  const bool drops = scope.learned_at != replication::kNever && net::DiscardsPaths(mapping.fields);
+  const bool stamps =
+      mapping.revision != 0 && (!RecordOf(item).empty() || net::Rederives(mapping.fields));
+  if ((!drops && !stamps) || Origin::Of(item).revision != 0) return EncodeItem(item, half_life);
+  Item stamped = item;
+  if (drops) net::DropDiscarded(*mapping.Parse(), &stamped);
+  if (stamps) net::StampIfDerived(*mapping.Parse(), &stamped);
+  return EncodeItem(stamped, half_life);
 }
 
 }  // namespace
@@ -80,12 +95,16 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
                           ? *record.weight
                           : Decay(half_life).WeightOf(*record.weight, clock->WallMilliseconds());
   }
-  if (IsMerge(write.kind) || (record.patch && net::HasExactTags(FieldsSettingOf(scope)))) {
+  const net::Mapping mapping = scope.record.mapping();
+  const bool patches_record =
+      record.patch && !record.patch->record.empty() && !mapping.fields.empty();
+  if (IsMerge(write.kind) || patches_record ||
+      (record.patch && net::HasExactTags(mapping.fields))) {
     mutation.value =
-        replication::MergeSettings{half_life, FieldsSettingOf(scope), SplitsTags(scope)}.Encode();
+        replication::MergeSettings{half_life, mapping, IsMerge(write.kind) && record.patch->is_row}
+            .Encode();
   } else if (MayCreate(write.kind)) {
-    const Item& item = record.item;
-    mutation.value = item.text.empty() ? EncodeWordValue(item) : EncodeItem(item, half_life);
+    mutation.value = BodyOf(record.item, scope, mapping, half_life);
   } else if (IsIncrement(write.kind) && record.item.expiry() != 0) {
     mutation.value = WithExpiry({}, record.item.expiry());
   }
@@ -94,6 +113,12 @@ void CompileWrite(std::string_view id, const net::ItemObject& record, const Chec
         WithExpiry(mutation.value.bytes(), ExpiryAfter(record.ttl, clock->WallMilliseconds()));
   }
   batch->Add(scope.lead, std::move(mutation));
+  // No sweep has reached what the block remembered.
+  if (write.kind == MutationKind::kUnblockItem && net::Rederives(mapping.fields)) {
+    batch->Add(scope.lead, {.kind = MutationKind::kDerive,
+                            .key = id,
+                            .value = replication::MergeSettings{half_life, mapping}.Encode()});
+  }
 }
 
 }  // namespace trifecta::daemon

@@ -43,15 +43,12 @@ Result<CheckedWrite> CheckWrite(const net::ItemObject& record, const WriteCall& 
 inline std::string_view FieldsSettingOf(const Scope& scope) {
   return scope.record.Get(net::kFieldsSetting);
 }
-inline bool SplitsTags(const Scope& scope) {
-  return scope.record.Get(net::kTagStringsSetting) == "split";
-}
 inline std::string_view RankingSettingOf(const Scope& scope) {
   return scope.record.Get(net::SettingNamed("ranking"));
 }
 
-// Appends the mutation of the word or item `id`. `clock` is read only for a weight that fades or a
-// ttl.
+// Appends the mutation of the word or item `id`, and after an unblock perhaps a kDerive. `clock` is
+// read only for a weight that fades or a ttl.
 void CompileWrite(std::string_view id, const net::ItemObject& record, const CheckedWrite& write,
                   const Scope& scope, trifecta::Clock* clock, MutationBatch* batch);
 

@@ -20,6 +20,11 @@ Maintenance::Maintenance(const MaintenanceParts& parts, const Config& config,
       expiry_({parts.store, parts.dead, parts.clock, &coordinator->expiry_stats(), NowMillis,
                [gate = parts.gate] { return gate->view(); },
                std::bind_front(&replication::Updater::Apply, &coordinator->updater())}),
+      derivation_({parts.store, NowMillis, [gate = parts.gate] { return gate->view(); },
+                   RunOn(parts.runner),
+                   std::bind_front(&replication::Updater::Apply, &coordinator->updater()),
+                   [coordinator] { return coordinator->collections().mapping_changes(); },
+                   &coordinator->rederived_items()}),
       rebuilder_(parts, &digests_, lost, lacks_words, config.gossip_interval.count()),
       loads_(parts, {.words_max = config.max_shard_words}, protocol, &anti_entropy_, &purger_),
       patterns_(config.mirror, &coordinator->collections(), parts.logger),
@@ -38,16 +43,16 @@ Status Maintenance::PurgeRanges(storage::Store* store, const std::vector<WordRan
   return purged;
 }
 
-template <typename Task>
-void Maintenance::Spawn(Task* task) {
+template <typename... Tasks>
+void Maintenance::Spawn(Tasks*... tasks) {
   // The longest sleep: corruption and new hints wake no thread.
   constexpr net::Millis kPollInterval = 1'000;
-  threads_.emplace_back([this, task] {
+  threads_.emplace_back([this, tasks...] {
     MutexLock lock(&mutex_);
     while (!stopping_) {
       const uint64_t seen = wakeups_;
       lock.Unlock();
-      const net::Millis due = task->Step();
+      const net::Millis due = std::min({tasks->Step()...});
       lock.Lock();
       if (wakeups_ != seen) continue;
       woken_.WaitUntil(&mutex_, TimePointOf(std::min(due, NowMillis() + kPollInterval)));
@@ -64,7 +69,7 @@ void Maintenance::OnView(const replication::ViewPtr& view) {
   Spawn(&anti_entropy_);
   Spawn(&hints_);
   Spawn(&purger_);
-  Spawn(&sweeper_);
+  mirrors_.empty() ? Spawn(&sweeper_, &derivation_) : Spawn(&sweeper_);
   Spawn(&expiry_);
   Spawn(&rebuilder_);
   Spawn(&loads_);

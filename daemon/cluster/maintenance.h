@@ -18,6 +18,7 @@
 #include "daemon/config/config.h"
 #include "daemon/coordinator/coordinator.h"
 #include "daemon/repair/mirror_keeper.h"
+#include "daemon/update/derivation_sweeper.h"
 #include "daemon/update/expiry_sweeper.h"
 
 namespace trifecta::daemon {
@@ -50,9 +51,9 @@ class Maintenance {
   };
 
   Status PurgeRanges(storage::Store* store, const std::vector<WordRange>& ranges);
-  // Calls task->Step() on a new thread until Stop.
-  template <typename Task>
-  void Spawn(Task* task);
+  // Calls Step() of each task on one new thread until Stop.
+  template <typename... Tasks>
+  void Spawn(Tasks*... tasks);
   void Wake();
 
   DigestBuilder digests_;
@@ -62,6 +63,7 @@ class Maintenance {
   Purger purger_;
   GenerationSweeper sweeper_;
   replication::ExpirySweeper expiry_;
+  replication::DerivationSweeper derivation_;
   Rebuilder rebuilder_;
   LoadReporter loads_;
   MirrorPatternCheck patterns_;

@@ -174,7 +174,9 @@ Result<std::vector<CatalogRecord>> CatalogClient::Fetch(const Queue* queue,
   for (const Waiter& waiter : batch) {
     CatalogRecord& record = created[places[waiter.name]];
     if (queue == &reading_ || !waiter.create || record.exists) continue;
-    record = {record.generation, true, {*waiter.create}, record.origin, record.options};
+    record.on_quorum = true;
+    record.Create({*waiter.create}, runtime_->view()->ring->protocol, runtime_->WallMilliseconds(),
+                  0);
     writes.push_back({waiter.name, record});
   }
   if (!writes.empty()) *creation = runtime_->WriteRecords(writes, deadline);

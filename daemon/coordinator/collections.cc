@@ -278,8 +278,7 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
   };
   const bool created = !record->exists;
   if (created) {
-    record->exists = true;
-    record->settings = settings;
+    record->Create(settings, runtime_->view()->ring->protocol, runtime_->WallMilliseconds(), 0);
     for (const net::Setting& setting : kOptionSettings) {
       if (!differs(setting)) continue;
       TRIFECTA_RETURN_IF_ERROR(CheckCanStore(setting, setting.In(values)));
@@ -333,12 +332,37 @@ Result<CatalogRecord> Collections::Change(const std::string& name, const net::Se
   const Result<net::SettingValues> all =
       net::WithImpliedSettings(values, record->Shown(), runtime_->view()->ring->protocol);
   if (!all.ok()) return all.status();
+  TRIFECTA_RETURN_IF_ERROR(CheckIdsStay(name, *record, net::kFieldsSetting.In(*all), options));
   TRIFECTA_RETURN_IF_ERROR(PrepareLog(name, *record, values, options));
+  const uint64_t revision = record->mapping().revision;
   for (const net::Setting& setting : kOptionSettings) {
-    if (all->contains(setting.name)) Set(&*record, setting, setting.In(*all));
+    if (!all->contains(setting.name)) continue;
+    // A new revision of these two makes every item stale, so it exceeds both of their former ones.
+    const bool is_mapping =
+        &setting == &net::kFieldsSetting || &setting == &net::kTagStringsSetting;
+    if (is_mapping && record->Get(setting) == setting.In(*all)) continue;
+    Generation& own = record->options[static_cast<size_t>(OptionOf(setting))].revision;
+    if (is_mapping) own = std::max(own, revision);
+    Set(&*record, setting, setting.In(*all));
   }
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
+  if (record->mapping().revision != revision) ++mapping_changes_;
   return record;
+}
+
+Status Collections::CheckIdsStay(const std::string& name, const CatalogRecord& record,
+                                 std::string_view fields, const CallOptions& options) {
+  const std::vector<std::string> stored = net::KeyFieldsOf(record.Get(net::kFieldsSetting));
+  if (!net::Rederives(fields) || stored.empty() ||
+      std::ranges::equal(stored, net::KeyFieldsOf(fields), net::IsSameName))
+    return Status::Ok();
+  const Result<uint64_t> count = coordinator_->Count(LeadOfWords(name, record.generation), options);
+  if (!count.ok() || *count == 0) return count.status().WithNothingDone();
+  return {StatusCode::kConflict,
+          StrCat("the ids come from '", StrJoin(stored, "' and '"),
+                 "', and rederive cannot change them; keep that as \"id\", or save 'trifecta dump "
+                 "--records' and load it with --replace and --id-field, after which pins and "
+                 "blocks still have the old ids")};
 }
 
 Status Collections::ReplaceRules(const std::string& name, const net::RuleList& list,
@@ -506,17 +530,19 @@ Result<CatalogRecord> Collections::CompletePublish(const std::string& name,
                                                    const CallOptions& options) {
   Result<CatalogRecord> record = CarryBlocks(name, intent, options);
   if (!record.ok() || record->generation > intent.generation) return record;
+  CatalogRecord published{intent.generation, true, record->settings, record->origin};
   if (!record->exists) {
     // Items may have been loaded under the lease of a record that a drop has since replaced.
     const Result<SearchResult> first = coordinator_->SearchAndWait(
         {.prefix = LeadOfWords(name, intent.generation), .limit = 1, .values = true}, options);
     if (!first.ok()) return first.status();
     if (!first->page.empty() && IsItemBody(first->page.state(0).value.bytes())) {
-      record->settings = {CollectionType::kItems, HalfLifeOf(first->page.state(0).value.bytes())};
+      published.options = record->options;
+      published.Create({CollectionType::kItems, HalfLifeOf(first->page.state(0).value.bytes())},
+                       runtime_->view()->ring->protocol, runtime_->WallMilliseconds(), 0);
     }
   }
-  TRIFECTA_RETURN_IF_ERROR(AfterPartStored(catalog_.Write(
-      {name, {intent.generation, true, record->settings, record->origin}}, options)));
+  TRIFECTA_RETURN_IF_ERROR(AfterPartStored(catalog_.Write({name, published}, options)));
   return catalog_.Read(name, options);  // a concurrent drop or publish may have won
 }
 

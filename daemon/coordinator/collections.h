@@ -3,6 +3,7 @@
 // lead, and never needs the catalog.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -171,6 +172,8 @@ class Collections {
   Status WriteWithBlocks(const CollectionRef& collection, Scope scope, Mutations mutations,
                          const CallOptions& options, std::vector<MutationResult>* written);
 
+  // How often this node has changed how a collection's records become items.
+  uint64_t mapping_changes() const { return mapping_changes_; }
   // The number of catalog records in memory.
   size_t cached() const { return catalog_.cached(); }
 
@@ -195,6 +198,9 @@ class Collections {
   // cannot be one.
   Status PrepareLog(const std::string& name, const CatalogRecord& record,
                     const net::SettingValues& values, const CallOptions& options);
+  // kConflict if the new `fields` would derive stored items again, and take their ids elsewhere.
+  Status CheckIdsStay(const std::string& name, const CatalogRecord& record, std::string_view fields,
+                      const CallOptions& options);
   Status CheckCanStore(const net::Setting& setting, std::string_view text) const;
   Result<CatalogRecord> ReadForChange(const std::string& name, bool needs_items,
                                       const CallOptions& options);
@@ -207,6 +213,7 @@ class Collections {
   KeySpace* const coordinator_;
   CatalogClient catalog_;
   net::PerRuleList<RuleStore> rules_;
+  std::atomic<uint64_t> mapping_changes_ = 0;
 };
 
 }  // namespace trifecta::daemon

@@ -87,6 +87,7 @@ class Coordinator final : public KeySpace {
   storage::StoreStats LocalStats() const { return parts_.store->Stats(); }
   SearchCounts search_counts() const { return searches_.counts(); }
   replication::ExpiryStats& expiry_stats() { return expiry_stats_; }
+  std::atomic<uint64_t>& rederived_items() { return rederived_items_; }
 
  private:
   // Stores one batch. Runs on `write_threads_`.
@@ -122,6 +123,7 @@ class Coordinator final : public KeySpace {
   std::atomic<size_t> waiting_peers_ = 0;  // in CatchUpFor
   replication::Updater updater_;
   replication::ExpiryStats expiry_stats_;
+  std::atomic<uint64_t> rederived_items_ = 0;  // by this node's DerivationSweeper
   WriteQueue queue_;
   // Last, so that their threads exit before the other members are destroyed.
   Alarm alarm_{[this] { catch_up_.Tick(); }};

@@ -131,6 +131,28 @@ std::string_view CatalogRecord::Get(const net::Setting& setting) const {
   return setting.choices.empty() ? state.text.bytes() : setting.Choice(state.value);
 }
 
+net::Mapping CatalogRecord::mapping() const {
+  net::Mapping mapping{Get(net::kFieldsSetting), Get(net::kTagStringsSetting) == "split"};
+  if (mapping.fields.empty()) return mapping;
+  mapping.keeps_records = Get(net::kRecordsSetting) == "true";
+  if (!mapping.keeps_records && !net::Rederives(mapping.fields) &&
+      !net::ConcealsParts(mapping.fields))
+    return mapping;
+  for (const net::Setting* setting : {&net::kFieldsSetting, &net::kTagStringsSetting})
+    mapping.revision = std::max(mapping.revision, Get(OptionOf(*setting)).revision);
+  return mapping;
+}
+
+void CatalogRecord::Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
+                           uint64_t wall_milliseconds, uint64_t random) {
+  exists = true;
+  settings = fixed;
+  for (const net::Setting& setting : kOptionSettings) {
+    if (!setting.for_new.empty() && protocol >= setting.protocol && Takes(setting))
+      Set(setting, setting.for_new, wall_milliseconds, random);
+  }
+}
+
 net::SettingValues CatalogRecord::Shown() const {
   net::SettingValues values;
   values.emplace(net::kTypeSetting.name, NameOf(settings.type));

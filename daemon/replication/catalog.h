@@ -24,6 +24,7 @@
 #include "daemon/replication/operation.h"
 #include "daemon/replication/stamper.h"
 #include "net/collection_settings.h"
+#include "net/record/fields.h"
 #include "net/rule_list.h"
 #include "storage/base/entry.h"
 #include "storage/base/key.h"
@@ -94,12 +95,17 @@ struct CatalogRecord {
   const OptionState& Get(Option option) const;
   // The text that is in effect for one of kOptionSettings.
   std::string_view Get(const net::Setting& setting) const;
+  // It points into this record.
+  net::Mapping mapping() const;
   // All settings, as net::ShownSettings.
   net::SettingValues Shown() const;
   // Both give the option a state above its stored one. `text` is a result of Setting::Parse.
   void Set(Option option, uint8_t value, uint64_t wall_milliseconds, uint64_t random);
   void Set(const net::Setting& setting, std::string_view text, uint64_t wall_milliseconds,
            uint64_t random);
+  // Makes it exist, with what a new collection gets under that protocol.
+  void Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
+              uint64_t wall_milliseconds, uint64_t random);
 
   auto operator<=>(const CatalogRecord&) const = default;
 };

@@ -10,8 +10,8 @@
 namespace trifecta::replication {
 namespace {
 
-// Precedes the fields of MergeSettings, from kMappingProtocol on.
-constexpr char kWholeTagsMark = 'w';
+// These may precede the fields of MergeSettings, in this order, from kMappingProtocol on.
+constexpr char kWholeTagsMark = 'w', kKeptRecordsMark = 'k', kRowMark = 'c', kRevisionMark = 'r';
 
 }  // namespace
 
@@ -25,15 +25,25 @@ std::vector<std::string_view> KeysOf(Mutations mutations) {
 Value MergeSettings::Encode() const {
   std::string bytes;
   PutFixed(&bytes, half_life);
-  if (!splits_tags) bytes.push_back(kWholeTagsMark);
-  return Value(bytes.append(fields));
+  if (!mapping.splits_tags) bytes.push_back(kWholeTagsMark);
+  if (mapping.keeps_records) bytes.push_back(kKeptRecordsMark);
+  if (is_row) bytes.push_back(kRowMark);
+  if (mapping.revision != 0) PutVarint(&bytes.append(1, kRevisionMark), mapping.revision);
+  return Value(bytes.append(mapping.fields));
 }
 
 MergeSettings MergeSettings::Decode(const Value& value) {
   Decoder from(value.bytes());
-  const auto half_life = from.Fixed<uint32_t>();
-  const bool splits_tags = !from.rest().starts_with(kWholeTagsMark);
-  return {half_life, from.rest().substr(splits_tags ? 0 : 1), splits_tags};
+  const auto takes = [&from](char mark) {
+    return from.rest().starts_with(mark) && !from.Bytes(1).empty();
+  };
+  MergeSettings settings{from.Fixed<uint32_t>(), {}};
+  settings.mapping.splits_tags = !takes(kWholeTagsMark);
+  settings.mapping.keeps_records = takes(kKeptRecordsMark);
+  settings.is_row = takes(kRowMark);
+  if (takes(kRevisionMark)) settings.mapping.revision = from.Varint();
+  settings.mapping.fields = from.rest();
+  return settings;
 }
 
 Status MutationResult::Rejection() const {

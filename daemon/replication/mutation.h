@@ -15,6 +15,7 @@
 
 #include "net/client_link.h"
 #include "net/item_patch.h"
+#include "net/record/fields.h"
 #include "storage/base/entry.h"
 
 namespace trifecta::replication {
@@ -31,8 +32,9 @@ enum class MutationKind : uint8_t {
   kInsert = 7,             // stores an entry that is neither live nor blocked
   kPatch = 8,              // of a live item
   kDelete = 9,             // in messages from protocol 4 on, like all that follow
-  kMerge = 10,             // a partial record (net/record/record_writes.h); creates an absent item
+  kMerge = 10,             // a partial record (net/record/rederive.h); creates an absent item
   kMergeExisting = 11,     // skips an absent item
+  kDerive = 12,            // makes a stale item follow the settings; from protocol 5 on
 };
 
 constexpr bool IsMerge(MutationKind kind) {
@@ -46,7 +48,7 @@ constexpr bool ChangesBlock(MutationKind kind) {
 }
 // Whether it may be applied again after an attempt whose outcome is unknown.
 constexpr bool IsRepeatable(MutationKind kind) {
-  return kind <= MutationKind::kUnblockItem || kind == MutationKind::kDelete || IsMerge(kind);
+  return kind <= MutationKind::kUnblockItem || kind >= MutationKind::kDelete;
 }
 // Whether it can store an entry where there was none.
 constexpr bool MayCreate(MutationKind kind) {
@@ -70,15 +72,15 @@ struct Mutation {
   size_t bytes() const { return key.size() + value.size() + (patch ? patch->text.size() : 0); }
 };
 
-// What a merge needs of its collection's settings, and so does a patch if there are exact tags. It
-// brings them along, because a leader reads no catalog.
+// What a merge or kDerive needs of its collection's settings, and so does a patch if it has a
+// record or there are exact tags. It brings them along, because a leader reads no catalog.
 struct MergeSettings {
   uint32_t half_life = 0;
-  std::string_view fields;
-  bool splits_tags = true;  // the setting `tag_strings`
+  net::Mapping mapping;
+  bool is_row = false;  // of a merge, see net::RecordText
 
   Value Encode() const;
-  // Does not check `fields`, which is a view of `value`.
+  // Does not check the fields, which are a view of `value`.
   static MergeSettings Decode(const Value& value);
 };
 

@@ -69,8 +69,9 @@ struct Leader::Round {
   // Applies the updates of the next keys, which have `states`. Returns the entries to write: those
   // that changed, and those that no response may rely on yet.
   std::vector<Entry> Apply(std::vector<Lookup> states, std::span<const uint32_t> unsettled,
-                           UpdateStamp stamp) const {
+                           UpdateStamp stamp) {
     std::vector<bool> must_write(states.size());
+    is_relied_on.assign(states.size(), false);
     for (const uint32_t key : unsettled) must_write[key] = true;
     std::span<const size_t> rest = places;
     for (UpdateJob* const job : jobs) {
@@ -82,15 +83,26 @@ struct Leader::Round {
     entries.reserve(states.size());
     for (size_t key = 0; key < states.size(); ++key) {
       if (!must_write[key]) continue;
-      StampResult(stamp, &entries.emplace_back(keys[finished + key], std::move(states[key])));
+      is_relied_on[entries.size()] = is_relied_on[key];
+      entries.emplace_back(keys[finished + key], std::move(states[key]));
     }
+    Stamp(stamp, entries);
     return entries;
+  }
+
+  // A sweep touches every item, so the ballot's floor would undo all writes that have not reached
+  // the quorum yet. No client relies on its results: whatever supersedes one is swept again.
+  void Stamp(UpdateStamp stamp, std::span<Entry> entries) const {
+    for (size_t i = 0; i < entries.size(); ++i) {
+      StampResult(stamp, is_relied_on[i] ? FloorOf(stamp.ballot()) : Version{horizon + 1, 0},
+                  &entries[i]);
+    }
   }
 
   // A job that stops must be applied in order. So it is applied when its first key has been read,
   // and only as far as its keys were read together with that one.
   void ApplyJob(UpdateJob* job, std::span<const size_t> own_places, UpdateStamp stamp,
-                std::span<Lookup> states, std::vector<bool>* must_write) const {
+                std::span<Lookup> states, std::vector<bool>* must_write) {
     const UpdateRequest& request = *job->request;
     const auto is_read = [&](size_t i) {
       return own_places[i] >= finished && own_places[i] < finished + states.size();
@@ -103,11 +115,13 @@ struct Leader::Round {
         return results.resize(i);
       if (!is_read(i)) continue;
       const size_t key = own_places[i] - finished;
-      if (ExpireIfDue(request.updates[i].key, reached, &states[key])) (*must_write)[key] = true;
+      if (ExpireIfDue(request.updates[i].key, reached, &states[key]))
+        (*must_write)[key] = is_relied_on[key] = true;
+      if (request.updates[i].kind != MutationKind::kDerive) is_relied_on[key] = true;
       if (ApplyUpdate(request.updates[i], request.now, &states[key], &results[i], protocol)) {
         (*must_write)[key] = true;
       }
-      if ((*must_write)[key]) StampResult(stamp, &results[i].state);
+      if ((*must_write)[key]) StampResult(stamp, FloorOf(stamp.ballot()), &results[i].state);
       if (!request.with_values) results[i].state.value = {};
     }
   }
@@ -119,6 +133,8 @@ struct Leader::Round {
   std::vector<size_t> places;          // in `keys`, of each update of each job
   size_t finished = 0;                 // keys
   net::ProtocolVersion protocol = 0;   // of the ring
+  uint64_t horizon = 0;                // of the ring
+  std::vector<bool> is_relied_on;      // by key while Apply runs, and then by entry
   uint64_t reached = 0;                // the time by which entries are due
   bool in_doubt = false;               // results for the next keys may be on a replica
   NodeNumber redirect = net::kNoNodeNumber;
@@ -180,6 +196,7 @@ uint64_t Leader::TimelyBallot() const {
 Status Leader::Lead(Round* round) {
   const ViewPtr view = runtime_.view();
   round->protocol = view->ring->protocol;
+  round->horizon = view->ring->horizon;
   std::vector<bool> checked(view->ring->partitions.size());
   for (const std::string_view key : round->keys) {
     const uint32_t partition = view->PartitionOfWord(key);
@@ -286,8 +303,7 @@ Status Leader::Rewrite(std::span<Entry> entries, Round* round) {
       if (Adds(state, entries[next++])) return {StatusCode::kUnavailable, "the entry has changed"};
     }
   }
-  const UpdateStamp stamp = NextStamp();
-  for (Entry& entry : entries) StampResult(stamp, &entry);
+  round->Stamp(NextStamp(), entries);
   return Write(entries, round);
 }
 

@@ -1,12 +1,13 @@
 #include "daemon/update/update.h"
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "daemon/replication/ballot.h"
 #include "net/item_patch.h"
-#include "net/record/record_writes.h"
+#include "net/record/rederive.h"
 #include "storage/base/decay.h"
 #include "storage/base/expiry.h"
 #include "storage/base/item.h"
@@ -15,6 +16,8 @@
 
 namespace trifecta::replication {
 namespace {
+
+using net::ItemPatch;
 
 uint64_t WeightOr(const Mutation& update, uint64_t otherwise) {
   return update.weight == kNoWeight ? otherwise : update.weight;
@@ -63,40 +66,101 @@ bool IncrementEntry(const Mutation& update, bool creates, uint64_t now, Lookup* 
   return true;
 }
 
+net::StoredItem StoredItemOf(const Mutation& update, const Lookup& state) {
+  const std::string_view id = TextOf(update.key);
+  if (!state.live()) return {{std::string(id), {}}};
+  return {ItemView(id, state.value.bytes()).ToItem(), state.weight};
+}
+
+// A weight that fades is a time, and never follows the record.
+void MakeLive(const net::StoredItem& stored, uint64_t weight, uint32_t half_life, Lookup* state) {
+  if (weight == kNoWeight)
+    weight = half_life == 0 ? stored.weight : state->live() ? state->weight : 0;
+  MakeLive(weight, EncodeItem(stored.item, half_life), state);
+}
+
+// A patch that has nothing but a record.
+Status MergePatchedRecord(const ItemPatch& patch, const net::Fields& fields,
+                          net::StoredItem* stored, std::optional<uint64_t>* weight) {
+  const auto given =
+      net::ReadPartialRecord({patch.record, patch.is_row}, fields, nullptr, stored->item.id);
+  if (!given.ok()) return given.status();
+  *weight = given->weight;
+  return net::MergeRecord({given->patch->text, patch.is_row}, fields, stored);
+}
+
+// Changes the record first, so that what follows from it is no edit.
+Status PatchStoredItem(const ItemPatch& patch, const net::Fields& fields, net::StoredItem* stored) {
+  const Item before = stored->item;
+  if (!patch.record.empty() && !RecordOf(before).empty())
+    net::Rederive(fields, stored, {patch.record, patch.is_row});
+  const Value body = EncodeItem(stored->item);
+  Result<Item> patched = net::ApplyItemPatch({before.id, body.bytes()}, patch);
+  if (!patched.ok()) return patched.status();
+  stored->item = std::move(*patched);
+  return net::CheckExactTagsStay(before, stored->item, fields);
+}
+
+Result<net::StoredItem> PatchedItem(const Mutation& update, const Lookup& state,
+                                    std::optional<uint64_t>* merged_weight) {
+  const ItemPatch& patch = *update.patch;
+  if (update.value.empty()) {
+    if (patch.has_only_record)
+      return InvalidArgument("the collection has no fields to read a record by");
+    Result<Item> item = net::ApplyItemPatch({TextOf(update.key), state.value.bytes()}, patch);
+    if (!item.ok()) return item.status();
+    return net::StoredItem{std::move(*item), state.weight};
+  }
+  const auto fields = MergeSettings::Decode(update.value).mapping.Parse();
+  net::StoredItem stored = StoredItemOf(update, state);
+  TRIFECTA_RETURN_IF_ERROR(patch.has_only_record
+                               ? MergePatchedRecord(patch, *fields, &stored, merged_weight)
+                               : PatchStoredItem(patch, *fields, &stored));
+  return stored;
+}
+
 bool PatchEntry(const Mutation& update, uint64_t now, net::ProtocolVersion protocol, Lookup* state,
                 MutationResult* result) {
   if (!state->live()) return false;
-  const std::string_view body = state->value.bytes();
-  Result<Item> item = net::ApplyItemPatch({TextOf(update.key), body}, *update.patch);
-  if (item.ok() && !update.value.empty()) {
-    const Status stay =
-        net::CheckExactTagsStay(ItemView(TextOf(update.key), body).ToItem(), *item,
-                                net::FieldsOfSetting(MergeSettings::Decode(update.value).fields));
-    if (!stay.ok()) item = stay;
-  }
-  if (item.ok() && update.patch->ttl != 0) item->set_expiry(ExpiryAfter(update.patch->ttl, now));
-  if (!item.ok() || ProtocolNeedOf(*item).protocol > protocol) {
-    result->problem = item.ok() ? Value(kAwaitsUpgrade) : Value(item.status().message());
+  const uint32_t half_life = HalfLifeOf(state->value.bytes());
+  std::optional<uint64_t> merged_weight;
+  Result<net::StoredItem> stored = PatchedItem(update, *state, &merged_weight);
+  if (stored.ok() && update.patch->ttl != 0)
+    stored->item.set_expiry(ExpiryAfter(update.patch->ttl, now));
+  if (!stored.ok() || ProtocolNeedOf(stored->item).protocol > protocol) {
+    result->problem = stored.ok() ? Value(kAwaitsUpgrade) : Value(stored.status().message());
     return false;
   }
-  MakeLive(WeightOr(update, state->weight), EncodeItem(*item, HalfLifeOf(body)), state);
+  if (update.weight != kNoWeight && half_life == 0 && !RecordOf(stored->item).empty())
+    NoteGivenWeight(update.weight, &stored->item);
+  MakeLive(*stored, merged_weight ? Decay(half_life).WeightOf(*merged_weight, now) : update.weight,
+           half_life, state);
   return true;
 }
 
 bool MergeIntoEntry(const Mutation& update, Lookup* state, MutationResult* result) {
-  const bool exists = state->live();
-  if (!exists && (state->blocked || !MayCreate(update.kind))) return false;
+  if (!state->live() && (state->blocked || !MayCreate(update.kind))) return false;
   const MergeSettings settings = MergeSettings::Decode(update.value);
-  const std::string_view id = TextOf(update.key);
-  const Result<Item> item = net::MergeRecord(
-      exists ? ItemView(id, state->value.bytes()).ToItem() : Item{std::string(id), {}},
-      update.patch->text, net::FieldsOfSetting(settings.fields, settings.splits_tags));
-  if (!item.ok()) {
-    result->problem = Value(item.status().message());
+  net::StoredItem stored = StoredItemOf(update, *state);
+  const Status merged =
+      net::MergeRecord({update.patch->text, settings.is_row}, *settings.mapping.Parse(), &stored);
+  if (!merged.ok()) {
+    result->problem = Value(merged.message());
     return false;
   }
-  MakeLive(WeightOr(update, exists ? state->weight : 0), EncodeItem(*item, settings.half_life),
-           state);
+  MakeLive(stored, update.weight, settings.half_life, state);
+  return true;
+}
+
+bool DeriveEntry(const Mutation& update, Lookup* state) {
+  const net::Mapping mapping = MergeSettings::Decode(update.value).mapping;
+  const std::string_view body = state->value.bytes();
+  if (!state->live() || !IsItemBody(body) ||
+      Origin::Of(ItemView({}, body)).revision >= mapping.revision)
+    return false;
+  net::StoredItem stored = StoredItemOf(update, *state);
+  net::Rederive(*mapping.Parse(), &stored);
+  MakeLive(stored, kNoWeight, HalfLifeOf(body), state);
   return true;
 }
 
@@ -129,6 +193,8 @@ bool ChangeEntry(const Mutation& update, uint64_t now, net::ProtocolVersion prot
     case MutationKind::kMerge:
     case MutationKind::kMergeExisting:
       return MergeIntoEntry(update, state, result);
+    case MutationKind::kDerive:
+      return DeriveEntry(update, state);
   }
   return false;
 }
@@ -150,9 +216,9 @@ Value GivenValueOr(const Value& given, const Value& earlier) {
   return is_only_expiry ? WithExpiry(earlier.bytes(), ExpiryOf(given.bytes())) : given;
 }
 
-void StampResult(UpdateStamp stamp, WordState* state) {
-  state->version = std::max(state->version, FloorOf(stamp.ballot()));
-  state->weight_version = std::max(state->weight_version, FloorOf(stamp.ballot()));
+void StampResult(UpdateStamp stamp, Version floor, WordState* state) {
+  state->version = std::max(state->version, floor);
+  state->weight_version = std::max(state->weight_version, floor);
   state->stamp = stamp;
 }
 

@@ -17,7 +17,8 @@ bool ApplyUpdate(const Mutation& update, uint64_t now, Lookup* state, MutationRe
 // The value that a block remembers or an unblock restores. An expiry alone keeps the earlier JSON.
 Value GivenValueOr(const Value& given, const Value& earlier);
 
-// Makes `state` supersede the state that it was derived from, and all results of earlier stamps.
-void StampResult(UpdateStamp stamp, WordState* state);
+// Makes `state` supersede the state that it was derived from, and all writes below `floor`. With
+// the floor of the stamp's ballot, that includes all results of earlier stamps.
+void StampResult(UpdateStamp stamp, Version floor, WordState* state);
 
 }  // namespace trifecta::replication

@@ -40,7 +40,7 @@ net::NodeNumber ReadNodeNumber(FieldReader* from) {
 }
 
 bool HasValidFields(const Mutation& update) {
-  return net::CheckFieldsSetting(MergeSettings::Decode(update.value).fields).ok();
+  return net::CheckFieldsSetting(MergeSettings::Decode(update.value).mapping.fields).ok();
 }
 
 void ReadMergedMembers(FieldReader* from, Mutation* update) {
@@ -51,8 +51,7 @@ void ReadMergedMembers(FieldReader* from, Mutation* update) {
 }
 
 Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
-  if (kind > static_cast<uint8_t>(MutationKind::kMergeExisting))
-    from->Fail("unknown kind of update");
+  if (kind > static_cast<uint8_t>(MutationKind::kDerive)) from->Fail("unknown kind of update");
   Mutation update{static_cast<MutationKind>(kind), from->Word()};
   if (const uint64_t number = from->Number(kWeightMax + 1, "a weight is too high"); number != 0) {
     (IsIncrement(update.kind) ? update.amount : update.weight) = number - 1;
@@ -60,6 +59,8 @@ Mutation ReadUpdate(FieldReader* from, uint64_t kind) {
   if (update.kind != MutationKind::kPatch) {
     update.value = Value(from->Bytes(kUpdateValueBytesMax, "a value is too long"));
     if (IsMerge(update.kind)) ReadMergedMembers(from, &update);
+    if (update.kind == MutationKind::kDerive && !HasValidFields(update))
+      from->Fail("invalid fields");
     return update;
   }
   std::string_view text = from->Bytes(net::kPatchBytesMax, "a patch is too long");

@@ -22,7 +22,8 @@ WriteRoute RouteOf(Mutations mutations, Consistency consistency) {
   WriteRoute route = WriteRoute::kPlain;
   for (const Mutation& mutation : mutations) {
     if (NeedsNoRead(mutation)) continue;
-    const bool may_race = mutation.kind == MutationKind::kPut || ChangesBlock(mutation.kind);
+    const bool may_race = mutation.kind == MutationKind::kPut ||
+                          mutation.kind == MutationKind::kDerive || ChangesBlock(mutation.kind);
     if (consistency != Consistency::kOne || !may_race) return WriteRoute::kLeader;
     route = WriteRoute::kLeaderIfReachable;
   }

@@ -204,7 +204,8 @@ HttpCall Client::MakeCall(
 HttpCall Client::MakeScopedCall(
     std::string_view method, std::string_view route,
     std::initializer_list<std::pair<std::string_view, std::string_view>> query) const {
-  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags] = options_.scope;
+  const auto& [collection, generation, items, raw_weights, unparsed_exports, tags, records] =
+      options_.scope;
   HttpCall call =
       MakeCall(method,
                collection.empty() ? StrCat("/api/v1/", route)
@@ -222,6 +223,8 @@ HttpCall Client::MakeScopedCall(
   if (!generation.empty()) AddParameter(&call, "generation", generation);
   if (raw_weights && (route == "export" || route == "bulk"))
     AddParameter(&call, "raw_weights", "true");
+  if (records && method == "GET" && (route == "export" || route == "items"))
+    AddParameter(&call, "records", "true");
   if (route == "export" || route == "count") {
     for (const std::string& tag : tags) AddParameter(&call, "tag", tag);
   }

@@ -48,6 +48,7 @@ struct Scope {
   bool raw_weights = false;         // exports and bulk writes use the stored form of fading weights
   bool unparsed_exports = false;    // for speed, an ExportedEntry may have only `word` and `line`
   std::vector<std::string> tags{};  // filters of counts and exports
+  bool records = false;             // exports and lookups of items include their records
 };
 
 struct ClientOptions {
@@ -96,6 +97,9 @@ struct CollectionInfo {
 
   std::string_view type() const { return kTypeSetting.In(settings); }
   bool has_items() const { return HasItems(settings); }
+  std::string_view fields() const { return kFieldsSetting.In(settings); }
+  // Whether items that follow its fields keep records beside their values.
+  bool has_private_records() const;
 };
 inline constexpr uint64_t kCollectionsLimitMax = 1000;
 
@@ -275,6 +279,9 @@ class Client {
   Result<Scope> CreateGeneration(std::string_view name);
   Status Publish(const Scope& scope, std::chrono::milliseconds patience,
                  std::function<void()> on_retry = {});
+  // These two return the JSON as the node sent it. The second previews the stored records.
+  Result<std::string> Derivation(std::string_view name);
+  Result<std::string> Preview(std::string_view name, std::string_view fields);
   // A search key that a node signs. `ttl` is in seconds; 0: it never expires.
   Result<std::string> CreateKey(std::string_view name, const std::vector<std::string>& tags,
                                 uint64_t ttl);
@@ -342,6 +349,8 @@ class Client {
   // Records a successful response that cannot be understood as the problem.
   Status InvalidResponse(const Status& cause);
   Status CheckContextIsObeyed();
+  // Whether the node predates Scope::records, which is then turned off: its cluster keeps none.
+  bool GivesUpRecords();
   // Records that the node's release lacks a feature.
   Status Unsupported(std::string_view lack);
   bool TryNodes(HttpCall* call, const Attempts& attempts, HttpReply* reply);

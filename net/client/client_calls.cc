@@ -219,6 +219,11 @@ Result<bool> Client::Delete(std::string_view word) {
   return reply.status();
 }
 
+bool Client::GivesUpRecords() {
+  return problem_.http_status == 400 && problem_.detail.find("records") != std::string::npos &&
+         std::exchange(options_.scope.records, false);
+}
+
 Result<WordLookup> Client::Get(std::string_view word, bool exact) {
   const auto make_call = [&] {
     HttpCall call = MakeEntryCall("GET", word);
@@ -226,6 +231,7 @@ Result<WordLookup> Client::Get(std::string_view word, bool exact) {
     return call;
   };
   const auto reply = CallForEntry(make_call, {});
+  if (!reply.ok() && GivesUpRecords()) return Get(word, exact);
   if (!reply.ok() && IsEntryMissing(problem_)) {
     return WordLookup{.blocked = JsonMember(problem_.body, "blocked") == "true"};
   }
@@ -418,6 +424,8 @@ Status Client::Export(std::string_view prefix, std::string_view after, bool weig
   exported_generation_ = head.Header("trifecta-generation");
   if (!taken.ok()) return taken;
   if (whole) return Status::Ok();
+  if (!sent.ok() && !began && GivesUpRecords())
+    return Export(prefix, after, weights, sink, blocked);
   if (sent.ok()) {
     problem_.detail = StrCat(node(), ": the response ended before its last line");
   } else if (!began || problem_.code == "interrupted") {

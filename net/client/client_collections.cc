@@ -3,6 +3,7 @@
 
 #include "net/client/client.h"
 #include "net/json.h"
+#include "net/json_source.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -22,6 +23,12 @@ std::string SettingsBody(const SettingValues& values) {
 std::string CollectionPath(std::string_view name) { return StrCat(kCollectionsPath, "/", name); }
 
 }  // namespace
+
+bool CollectionInfo::has_private_records() const {
+  return kRecordsSetting.In(settings) == "true" && !fields().empty() &&
+         JsonMember(fields(), "value") != R"("*")" &&
+         JsonMember(fields(), "discard").find(R"("*")") == std::string_view::npos;
+}
 
 Result<CollectionPage> Client::ListCollections(std::string_view prefix, std::string_view after,
                                                uint64_t limit) {
@@ -112,6 +119,16 @@ Status Client::Publish(const Scope& scope, std::chrono::milliseconds patience,
   return Call(WithJson(std::move(call), body),
               {.patience = patience, .on_retry = std::move(on_retry)})
       .status();
+}
+
+Result<std::string> Client::Derivation(std::string_view name) {
+  return Document(CollectionPath(name) + "/derivation");
+}
+
+Result<std::string> Client::Preview(std::string_view name, std::string_view fields) {
+  auto reply = Call(MakeCall("POST", CollectionPath(name) + "/preview", {{"fields", fields}}), {});
+  if (!reply.ok()) return reply.status();
+  return std::move(reply->body);
 }
 
 Result<std::string> Client::CreateKey(std::string_view name, const std::vector<std::string>& tags,

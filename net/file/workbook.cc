@@ -102,12 +102,15 @@ class Relationships final : public XmlParser {
 
 class SheetReader {
  public:
+  using Reserve = std::function<Status(size_t bytes)>;
+
   SheetReader(std::unique_ptr<ZipFile> zip, std::string name)
       : name_(std::move(name)),
         zip_(std::move(zip)),
         bytes_max_(std::max(kUnpackedBytesMin, kUnpackedRatioMax * zip_->size())) {}
 
-  Status Open(const std::string& wanted, bool as_shown, OpenedSheet* opened) {
+  Status Open(const std::string& wanted, bool as_shown, const Reserve& reserve,
+              OpenedSheet* opened) {
     SheetList sheets(wanted);
     TRIFECTA_RETURN_IF_ERROR(ParsePart(kWorkbookPart, &sheets));
     if (!wanted.empty() && sheets.tried.empty()) {
@@ -123,7 +126,7 @@ class SheetReader {
     }
     opened->other_sheets = sheets.count - 1;
     if (!FindPart(*zip_, parts.strings).empty()) {
-      TRIFECTA_RETURN_IF_ERROR(ParsePart(parts.strings, &strings_));
+      TRIFECTA_RETURN_IF_ERROR(ParsePart(parts.strings, &strings_, reserve));
     }
     const Result<size_t> chosen = ChooseSheet(sheets);
     if (!chosen.ok()) return chosen.status();
@@ -226,9 +229,13 @@ class SheetReader {
     return parser->Parse(slice);
   }
 
-  Status ParsePart(std::string_view path, XmlParser* parser) {
+  Status ParsePart(std::string_view path, XmlParser* parser, const Reserve& reserve = nullptr) {
     Status status = BeginPart(path);
-    while (status.ok() && !ended_) status = ParseSlice(parser);
+    for (uint64_t reserved = 0; status.ok() && !ended_;) {
+      status = ParseSlice(parser);
+      if (status.ok() && reserve && reserved < part_bytes_)
+        status = reserve(part_bytes_ - std::exchange(reserved, part_bytes_));
+    }
     return status;
   }
 
@@ -252,10 +259,11 @@ class SheetReader {
 bool IsWorkbook(const ZipFile& zip) { return !FindPart(zip, kWorkbookPart).empty(); }
 
 Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& name,
-                              const std::string& sheet, bool as_shown) {
+                              const std::string& sheet, bool as_shown,
+                              const std::function<Status(size_t bytes)>& reserve) {
   const auto reader = std::make_shared<SheetReader>(std::move(zip), name);
   OpenedSheet opened;
-  TRIFECTA_RETURN_IF_ERROR(reader->Open(sheet, as_shown, &opened));
+  TRIFECTA_RETURN_IF_ERROR(reader->Open(sheet, as_shown, reserve, &opened));
   opened.csv = [reader] { return reader->Read(); };
   return opened;
 }

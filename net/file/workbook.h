@@ -1,6 +1,7 @@
 // A sheet of an xlsx workbook, as CSV.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -25,7 +26,9 @@ bool IsWorkbook(const ZipFile& zip);
 // workbook may unpack to 100 times the file's size, or to 64 MiB if that is more.
 // `sheet` is a name, a number from 1, or empty for the first visible sheet with cells.
 // `as_shown` applies NumberFormats and MergedCells.
+// `reserve`, unless it is null, is asked for the memory that the workbook's strings take.
 Result<OpenedSheet> OpenSheet(std::unique_ptr<ZipFile> zip, const std::string& name,
-                              const std::string& sheet, bool as_shown);
+                              const std::string& sheet, bool as_shown,
+                              const std::function<Status(size_t bytes)>& reserve = nullptr);
 
 }  // namespace trifecta::net

@@ -2,9 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <clocale>
-#include <cstdint>
-#include <cwctype>
 #include <span>
 #include <string>
 
@@ -35,21 +32,6 @@ NameMatch MatchName(std::string_view name, std::span<const std::string_view> usu
   };
   if (is_usual(words) || is_usual(LowerCase(name))) return NameMatch::kWhole;
   return is_usual(words.substr(words.rfind(' ') + 1)) ? NameMatch::kLastWord : NameMatch::kNone;
-}
-
-// The alphabets that have letter case take one or two bytes per letter in UTF-8.
-std::wstring LowerLetters(std::string_view text) {
-  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  std::wstring letters;
-  for (size_t i = 0; i < text.size(); ++i) {
-    wint_t letter = static_cast<uint8_t>(LowerCase(text[i]));
-    if (letter >> 5 == 0b110 && i + 1 < text.size()) {
-      letter = (letter & 0x1fU) << 6 | (static_cast<uint8_t>(text[++i]) & 0x3fU);
-      if (locale != nullptr) letter = towlower_l(letter, locale);
-    }
-    letters.push_back(static_cast<wchar_t>(letter));
-  }
-  return letters;
 }
 
 }  // namespace
@@ -117,22 +99,6 @@ std::string WordsOfName(std::string_view name) {
     previous = c;
   }
   return words;
-}
-
-bool IsSameName(std::string_view a, std::string_view b) {
-  const auto is_ascii = [](char c) { return static_cast<uint8_t>(c) < 0x80; };
-  if (a.empty() || b.empty()) return a == b;
-  if (is_ascii(a[0]) && is_ascii(b[0]) && LowerCase(a[0]) != LowerCase(b[0])) return false;
-  if (std::ranges::all_of(a, is_ascii) && std::ranges::all_of(b, is_ascii)) {
-    return std::ranges::equal(a, b, [](char x, char y) { return LowerCase(x) == LowerCase(y); });
-  }
-  return LowerLetters(a) == LowerLetters(b);
-}
-
-std::string_view FindName(std::span<const std::string> names, std::string_view name) {
-  const auto found =
-      std::ranges::find_if(names, [name](const std::string& one) { return IsSameName(one, name); });
-  return found == names.end() ? std::string_view() : *found;
 }
 
 std::string_view FindIdName(std::span<const std::string> names) {

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "net/field_path.h"
+
 namespace trifecta::net {
 
 enum class NameMatch {
@@ -30,10 +32,6 @@ bool NamesOtherThing(std::string_view name, std::string_view id);
 // In lower case, with a space between the words.
 std::string WordsOfName(std::string_view name);
 
-// Ignores letter case.
-bool IsSameName(std::string_view a, std::string_view b);
-// The one of `names` that is the same as `name`; empty if there is none.
-std::string_view FindName(std::span<const std::string> names, std::string_view name);
 // The one that is most usual for an id; empty if there is none.
 std::string_view FindIdName(std::span<const std::string> names);
 

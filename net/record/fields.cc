@@ -1,6 +1,7 @@
 #include "net/record/fields.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "net/fields_setting.h"
 #include "net/json.h"
@@ -33,9 +34,22 @@ bool Fields::IsExact(std::string_view tag) const {
   return std::ranges::count(exact, NameOfTag(tag)) > 0;
 }
 
+void Fields::AdoptPolicyOf(const Fields& stored) {
+  for (const auto list : {&Fields::search, &Fields::hidden, &Fields::discard}) {
+    std::vector<std::string> all = stored.*list;
+    for (const std::string& path : this->*list) {
+      if (FindName(all, path).empty()) all.push_back(path);
+    }
+    this->*list = FindName(all, kEveryPath).empty() ? all : std::vector{std::string(kEveryPath)};
+  }
+  decimal = stored.decimal;
+  rederives = stored.rederives;
+}
+
 std::vector<std::string> Fields::Names() const {
   std::vector<std::string> names = {word, weight == kNoWeightField ? "" : weight, id};
   names.insert(names.end(), joined.begin(), joined.end());
+  names.insert(names.end(), id_parts.begin(), id_parts.end());
   for (const ItemMember& member : kItemMembers) {
     for (const std::string& field : members[member]) names.emplace_back(FieldPath(member, field));
   }
@@ -68,7 +82,6 @@ Fields FieldsOfSetting(std::string_view json, bool splits_all) {
   const auto one = [&](std::string_view role) { return std::string((*setting)[role].string()); };
   const auto all = [&](std::string_view role) { return NamesInSetting((*setting)[role]); };
   Fields fields{.weight = one("weight"),
-                .id = one("id"),
                 .items = true,
                 .list_separator = one("separator"),
                 .joined = all("text"),
@@ -76,10 +89,18 @@ Fields FieldsOfSetting(std::string_view json, bool splits_all) {
                 .is_chosen = true,
                 .exact = all("exact"),
                 .split = all("split"),
-                .splits_all = splits_all};
-  if (!fields.joined.empty()) {
-    fields.word = fields.joined.front();
-    fields.joined.erase(fields.joined.begin());
+                .splits_all = splits_all,
+                .id_parts = all("id"),
+                .search = all("search"),
+                .hidden = all("hidden"),
+                .discard = all("discard"),
+                .decimal = one("decimal") == "," ? ',' : '.',
+                .rederives = (*setting)["rederive"].boolean()};
+  for (auto [first, rest] :
+       {std::pair(&fields.word, &fields.joined), {&fields.id, &fields.id_parts}}) {
+    if (rest->empty()) continue;
+    *first = rest->front();
+    rest->erase(rest->begin());
   }
   for (const ItemMember& member : kItemMembers) {
     if (member != kValueMember || !fields.whole_record) fields.members[member] = all(member.name);
@@ -95,11 +116,15 @@ std::string SettingOfFields(const Fields& fields) {
     for (const std::string& name : names) json.String(name);
     json.EndArray();
   };
+  const auto parts = [&](std::string_view role, const std::string& first,
+                         std::vector<std::string> rest) {
+    if (first.empty()) return;
+    rest.insert(rest.begin(), first);
+    rest.size() == 1 ? void(json.Key(role).String(first)) : list(role, rest);
+  };
   json.BeginObject();
-  if (!fields.id.empty()) json.Key("id").String(fields.id);
-  std::vector<std::string> texts = fields.joined;
-  texts.insert(texts.begin(), fields.word);
-  fields.joined.empty() ? void(json.Key("text").String(fields.word)) : list("text", texts);
+  parts("id", fields.id, fields.id_parts);
+  parts("text", fields.word, fields.joined);
   if (!fields.weight.empty()) json.Key("weight").String(fields.weight);
   for (const ItemMember& member : kItemMembers) {
     if (member == kValueMember && fields.whole_record) {
@@ -110,8 +135,32 @@ std::string SettingOfFields(const Fields& fields) {
   }
   if (!fields.list_separator.empty()) json.Key("separator").String(fields.list_separator);
   if (!fields.exact.empty() || fields.clears_exact) list("exact", fields.exact);
-  if (!fields.split.empty()) list("split", fields.split);
+  for (const auto& [role, paths] : {std::pair("split", &fields.split),
+                                    {"search", &fields.search},
+                                    {"hidden", &fields.hidden},
+                                    {"discard", &fields.discard}}) {
+    if (paths->size() == 1 && paths->front() == kEveryPath) {
+      json.Key(role).String(kEveryPath);
+    } else if (!paths->empty()) {
+      list(role, *paths);
+    }
+  }
+  if (fields.decimal != '.') json.Key("decimal").String({&fields.decimal, 1});
+  if (fields.rederives) json.Key("rederive").Bool(true);
   return json.EndObject().Take();
+}
+
+std::shared_ptr<const Fields> Mapping::Parse() const {
+  thread_local std::string text;
+  thread_local std::shared_ptr<const Fields> last;
+  if (last == nullptr || text != fields || last->splits_all != splits_tags ||
+      last->keeps_records != keeps_records || last->revision != revision) {
+    Fields parsed = FieldsOfSetting(text = fields, splits_tags);
+    parsed.keeps_records = keeps_records;
+    parsed.revision = revision;
+    last = std::make_shared<const Fields>(std::move(parsed));
+  }
+  return last;
 }
 
 }  // namespace trifecta::net

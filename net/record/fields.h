@@ -1,17 +1,27 @@
 // Which columns of tables, or members of JSON objects, a load reads, and how.
 #pragma once
 
+#include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "net/field_path.h"
 #include "storage/base/item_members.h"
 
 namespace trifecta::net {
 
 // The weight field that leaves a table's weights out, unless a column has this name.
 inline constexpr std::string_view kNoWeightField = "none";
+
+// Which bad parts of a record leave the others usable.
+enum class Leniency {
+  kNone,
+  kOptional,  // the weight, the details, the location, and tags that are not exact
+  kAll,
+};
 
 // The user's choice: names, or column numbers from 1. Usual names decide what is empty.
 struct Fields {
@@ -24,6 +34,7 @@ struct Fields {
   PerMember<bool> only_named{};  // the field with the usual name is not read
   std::string list_separator{};
   bool patches = false;  // `load --update`: a record needs no text, and has members of the value
+  bool merges = false;   // `load --update --records`: it has members of the stored record instead
   std::vector<std::string> joined{};  // follow `word` in the text, each after a space
   bool whole_record = false;          // is the value
   bool is_object_value = false;       // even one field of the value is a member of an object
@@ -37,6 +48,20 @@ struct Fields {
   // Further names that no whole tag may have, besides those of tags().
   std::vector<std::string> reserved{};
 
+  std::vector<std::string> id_parts{};  // follow `id` in the id, each after a bar
+  std::vector<std::string> search{}, hidden{}, discard{};  // paths, see net/field_path.h
+  char decimal = '.';                                      // the mark in the weights of rows
+  bool rederives = false;
+  bool keeps_records = false;  // the setting `records`; see also discards_all()
+  uint64_t revision = 0;       // that items get, see Origin
+  Leniency leniency = Leniency::kNone;
+
+  bool discards_all() const { return discard.size() == 1 && discard[0] == kEveryPath; }
+  // Whether a new item keeps its record.
+  bool has_records() const { return keeps_records && (whole_record || !discards_all()); }
+  std::span<const std::string> discarded_paths() const {
+    return std::span(discard).first(discards_all() ? 0 : discard.size());
+  }
   const std::vector<std::string>& tags() const { return members[kTagsMember]; }
   // Takes a tag, or one of tags().
   bool IsExact(std::string_view tag) const;
@@ -53,6 +78,9 @@ struct Fields {
   bool empty() const {
     return word.empty() && weight.empty() && !has_word_members() && !has_item_parts();
   }
+  bool has_policy() const { return !search.empty() || !hidden.empty() || !discard.empty(); }
+  // Takes over what the collection does with records, whichever columns an input has.
+  void AdoptPolicyOf(const Fields& stored);
   // Those that are not numbers.
   std::vector<std::string> Names() const;
   // Adds the id and the members that have usual names. `names` is in the order of the input.
@@ -64,6 +92,17 @@ struct Fields {
 // record that the user left the usual column out.
 Fields FieldsOfSetting(std::string_view json, bool splits_all = false);
 std::string SettingOfFields(const Fields& fields);
+
+// What a collection says of records. `fields` is that setting.
+struct Mapping {
+  std::string_view fields;
+  bool splits_tags = true;  // the setting `tag_strings`
+  bool keeps_records = false;
+  uint64_t revision = 0;
+
+  // FieldsOfSetting with the rest. A thread parses nothing while it asks for the same mapping.
+  std::shared_ptr<const Fields> Parse() const;
+};
 
 // One of `Fields::members` without the NAME= of a tag.
 inline std::string_view FieldPath(const ItemMember& member, std::string_view field) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/http_text.h"
 #include "net/record/cell_list.h"
 #include "net/record/column_names.h"
 #include "net/record/record_tags.h"
@@ -24,6 +25,41 @@ Status FindExactTag(const std::vector<MemberText>& members, RecordField* field) 
   }
   field->exact_values = std::move(*values);
   if (field->content.empty() && !field->exact_values.empty()) field->content = "[]";  // not absent
+  return Status::Ok();
+}
+
+RecordField FieldOf(const std::vector<MemberText>& members, std::string_view path, Record* record) {
+  const Result<std::string_view> member = FindMember(members, path);
+  if (!member.ok()) return {.name = path, .content = {}, .problem = member.status()};
+  if (record->is_json || !member->starts_with('"')) return {path, *member};
+  if (member->find('\\') == std::string_view::npos)
+    return {path, member->substr(1, member->size() - 2)};
+  const Result<JsonValue> cell = ParseJson(*member);
+  if (!cell.ok())
+    return {
+        .name = path, .content = {}, .problem = cell.status().WithContext(StrCat('"', path, '"'))};
+  return {path, record->cells.emplace_front(cell->string())};
+}
+
+Status ReadWeightOf(const RecordField& field, const Fields& fields, const NoteSink& note,
+                    Record* record) {
+  if (!record->is_json) {
+    const std::string_view cell = Trim(field.content);
+    if (cell.empty() || IsWeightPlaceholder(cell)) return Status::Ok();
+    const Result<uint64_t> weight = WeightColumn::ParseAlone(cell, fields.decimal);
+    if (weight.ok()) record->weight = *weight;
+    return weight.status();
+  }
+  Status exact = ReadJsonWeight(field.content, &record->weight);
+  if (exact.ok() || !fields.items || field.content.starts_with('[')) return exact;
+  const auto texts = TextsOfJson(field.content);
+  if (!texts.ok()) return exact;
+  if (texts->empty() ||
+      (record->leniency != Leniency::kNone && IsWeightPlaceholder(texts->front())))
+    return Status::Ok();
+  record->weight = RoundedWeight(texts->front());
+  if (!record->weight) return exact;
+  note(kRoundedWeightsNote);
   return Status::Ok();
 }
 
@@ -97,68 +133,56 @@ Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint
 
 Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
                    const NoteSink& note, Record* record) {
-  Status status;
-  const auto find = [&](std::string_view path) {
-    const Result<std::string_view> member = FindMember(members, path);
-    if (!member.ok()) status = member.status();
-    return RecordField{path, member.ok() ? *member : ""};
-  };
   if (fields.has_weight()) {
-    const std::string_view weight = find(fields.weight).content;
-    if (Status exact = ReadJsonWeight(weight, &record->weight); !exact.ok()) {
-      const auto texts = TextsOfJson(weight);
-      if (!fields.items || !texts.ok() || weight.starts_with('[')) return exact;
-      if (!texts->empty()) {
-        record->weight = RoundedWeight(texts->front());
-        if (!record->weight) return exact;
-        note(kRoundedWeightsNote);
-      }
-    }
+    const RecordField weight = FieldOf(members, fields.weight, record);
+    record->weight_problem =
+        weight.problem.ok() ? ReadWeightOf(weight, fields, note, record) : weight.problem;
+    if (record->leniency == Leniency::kNone) TRIFECTA_RETURN_IF_ERROR(record->weight_problem);
   }
-  if (!fields.id.empty()) record->id = find(fields.id);
-  for (const std::string& field : fields.joined) record->joined.push_back(find(field));
+  if (!fields.id.empty()) record->id = FieldOf(members, fields.id, record);
+  for (const std::string& path : fields.id_parts)
+    record->id_parts.push_back(FieldOf(members, path, record));
+  for (const std::string& path : fields.joined)
+    record->joined.push_back(FieldOf(members, path, record));
   for (const ItemMember& member : kItemMembers) {
     for (const std::string_view field : fields.members[member]) {
-      RecordField found = find(FieldPath(member, field));
+      RecordField found = FieldOf(members, FieldPath(member, field), record);
       found.tag_name = field.substr(0, field.find('='));
       std::vector<RecordField>& parts = record->members[member];
-      if (member == kTagsMember && fields.IsExact(field)) {
-        TRIFECTA_RETURN_IF_ERROR(FindExactTag(members, &found));
-      } else if (found.content.empty() && member.type != ItemMember::kJson &&
+      const bool looks_inside = record->is_json && found.problem.ok();
+      if (looks_inside && member == kTagsMember && fields.IsExact(field)) {
+        found.problem = FindExactTag(members, &found);
+      } else if (looks_inside && found.content.empty() && member.type != ItemMember::kJson &&
                  found.name.find('.') != std::string_view::npos) {
         const auto all = FindMembers(members, found.name);
-        if (!all.ok()) return all.status();
-        for (const std::string_view one : *all) {
+        found.problem = all.status();
+        for (const std::string_view one : all.ok() ? *all : std::vector<std::string_view>()) {
           parts.push_back({found.name, one, found.tag_name});
           if (member.type == ItemMember::kLocation) break;
         }
-        if (!all->empty()) continue;
+        if (all.ok() && !all->empty()) continue;
       }
-      parts.push_back(found);
+      parts.push_back(std::move(found));
     }
   }
-  return status;
-}
-
-Result<ItemObject> ItemOfRecord(std::string_view object, const Fields& fields,
-                                const NoteSink& note) {
-  return ItemOfRecord(object, MembersOf(object), fields, note);
+  return Status::Ok();
 }
 
 Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<MemberText>& members,
-                                const Fields& fields, const NoteSink& note) {
+                                const Fields& fields, const NoteSink& note, Record record) {
   object = WithoutJsonSpace(object);
   if (!object.starts_with('{')) return InvalidArgument("the record is not an object");
-  const Result<std::string_view> text = FindMember(members, fields.word);
-  if (!text.ok()) return text.status();
-  if (*text == "true" || *text == "false")
-    return Status(StatusCode::kInvalidItem,
-                  StrCat('"', fields.word, "\": not a string or a number"));
-  Record record{.is_json = true, .is_item = true, .text{fields.word, *text}};
+  record.is_item = true;
+  if (!fields.word.empty()) record.text = FieldOf(members, fields.word, &record);
+  if (record.is_json && (record.text.content == "true" || record.text.content == "false"))
+    record.text.problem = {StatusCode::kInvalidItem,
+                           StrCat('"', fields.word, "\": not a string or a number")};
   TRIFECTA_RETURN_IF_ERROR(ApplyFields(members, fields, note, &record));
-  if (fields.whole_record) record.members[kValueMember] = {{"the record", object}};
+  if (fields.whole_record)
+    record.members[kValueMember] = {{.name = "the record", .content = object, .is_json = true}};
   ItemObject entry;
   TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, &entry));
+  if (record.leniency == Leniency::kAll) return entry;
   if (entry.item.id.empty())
     return Status(StatusCode::kInvalidItem, StrCat("no text in \"", fields.word, '"'));
   TRIFECTA_RETURN_IF_ERROR(ValidateItemParts(entry.item));

@@ -33,17 +33,15 @@ Result<uint64_t> WeightOfJson(std::string_view value);
 // Leaves `weight` unchanged if the member is absent.
 Status ReadJsonWeight(const Result<std::string_view>& member, std::optional<uint64_t>* weight);
 
-// Adds the members that `fields` names, apart from the word, to `record`.
+// Adds the members that `fields` names, apart from the word, to `record`. Unless that `is_json`,
+// they are a row's cells.
 Status ApplyFields(const std::vector<MemberText>& members, const Fields& fields,
                    const NoteSink& note, Record* record);
 
-// The item of a user's own record, by fields that name its text. The item is valid, unless it has
-// only an id because the record has no text.
-Result<ItemObject> ItemOfRecord(std::string_view object, const Fields& fields,
-                                const NoteSink& note);
-
-// The same for a caller that has the object's members.
+// The item that the named fields give of a user's own record, which has `members`. `record` says
+// how to read them. Below Leniency::kAll the item is valid, unless the record has no text.
 Result<ItemObject> ItemOfRecord(std::string_view object, const std::vector<MemberText>& members,
-                                const Fields& fields, const NoteSink& note);
+                                const Fields& fields, const NoteSink& note,
+                                Record record = {.is_json = true});
 
 }  // namespace trifecta::net

@@ -40,10 +40,52 @@ bool HasHtmlEntity(std::string_view text) {
 
 class RecordConverter {
  public:
-  RecordConverter(const Record& record, const Fields& fields, const NoteSink& note, Item* item)
-      : record_(record), fields_(fields), note_(note), item_(*item) {}
+  RecordConverter(const Record& record, const Fields& fields, const NoteSink& note,
+                  ItemObject* entry)
+      : record_(record), fields_(fields), note_(note), item_(entry->item), faults_(entry->faults) {}
 
   Status Convert() {
+    TRIFECTA_RETURN_IF_ERROR(Excuse("weight", Leniency::kOptional, record_.weight_problem));
+    if (Status read = SetText(); !read.ok()) {
+      item_.text.clear();
+      TRIFECTA_RETURN_IF_ERROR(Excuse("text", Leniency::kAll, std::move(read)));
+    }
+    if (record_.id) TRIFECTA_RETURN_IF_ERROR(Excuse("id", Leniency::kAll, SetId(*record_.id)));
+    TRIFECTA_RETURN_IF_ERROR(SetMember(kExpiresMember));
+    if (item_.text.empty() && !fields_.patches && fields_.search.empty() &&
+        record_.leniency != Leniency::kAll)
+      return Status::Ok();
+    for (const ItemMember& member : kItemMembers) {
+      if (member != kExpiresMember) TRIFECTA_RETURN_IF_ERROR(SetMember(member));
+    }
+    return Status::Ok();
+  }
+
+ private:
+  // Makes a failure one of the faults, if the record has the leniency that this needs.
+  Status Excuse(std::string_view part, Leniency needed, Status status,
+                std::string_view tag_name = {}) {
+    if (status.ok() || record_.leniency < needed) return status;
+    faults_.push_back({part, std::move(status), false, std::string(tag_name)});
+    return Status::Ok();
+  }
+
+  Status SetMember(const ItemMember& member) {
+    const std::vector<RecordField>& parts = record_.members[member];
+    if (parts.empty()) return Status::Ok();
+    const bool is_optional = member == kLocationMember || member == kDetailsMember;
+    const auto set = [&] {
+      for (const RecordField& field : parts) {
+        if (member != kTagsMember) TRIFECTA_RETURN_IF_ERROR(field.problem);
+      }
+      if (member.type == ItemMember::kJson) return SetJson(member);
+      if (member.type == ItemMember::kTime) return SetExpiry();
+      return member.type == ItemMember::kLocation ? SetLocation(member) : SetStrings(member);
+    };
+    return Excuse(member.name, is_optional ? Leniency::kOptional : Leniency::kAll, set());
+  }
+
+  Status SetText() {
     TRIFECTA_RETURN_IF_ERROR(ReadText(record_.text, &item_.text));
     for (const RecordField& field : record_.joined) {
       std::string part;
@@ -60,19 +102,9 @@ class RecordConverter {
       note_("a text is not updated unless the record has all its parts");
       item_.text.clear();
     }
-    if (record_.id) TRIFECTA_RETURN_IF_ERROR(SetId(*record_.id));
-    if (!record_.members[kExpiresMember].empty()) TRIFECTA_RETURN_IF_ERROR(SetExpiry());
-    if (item_.text.empty() && !fields_.patches) return Status::Ok();
-    for (const ItemMember& member : kItemMembers) {
-      if (record_.members[member].empty() || member == kExpiresMember) continue;
-      TRIFECTA_RETURN_IF_ERROR(member.type == ItemMember::kJson       ? SetJson(member)
-                               : member.type == ItemMember::kLocation ? SetLocation(member)
-                                                                      : SetStrings(member));
-    }
     return Status::Ok();
   }
 
- private:
   static Status Invalid(const RecordField& field, std::string_view cause) {
     return {StatusCode::kInvalidItem, StrCat('"', field.name, "\": ", cause)};
   }
@@ -80,6 +112,7 @@ class RecordConverter {
   static bool IsAbsent(const RecordField& field) { return field.content.empty(); }
 
   Status ReadText(const RecordField& field, std::string* text) const {
+    TRIFECTA_RETURN_IF_ERROR(field.problem);
     if (!record_.is_json) {
       *text = field.content;
       return Status::Ok();
@@ -95,8 +128,26 @@ class RecordConverter {
     return Status::Ok();
   }
 
+  // A list, such as that of the authors, counts by its texts.
+  Status ReadIdPart(const RecordField& field, std::string* text) const {
+    if (!record_.is_json || !field.content.starts_with('[')) return ReadText(field, text);
+    const auto texts = NamesOfJson(field.content);
+    if (!texts.ok()) return Invalid(field, texts.status().message());
+    *text = StrJoin(*texts, ",");
+    return Status::Ok();
+  }
+
   Status SetId(const RecordField& field) {
     TRIFECTA_RETURN_IF_ERROR(ReadText(field, &item_.id));
+    for (const RecordField& further : record_.id_parts) {
+      std::string part;
+      TRIFECTA_RETURN_IF_ERROR(ReadIdPart(further, &part));
+      StrAppend(&item_.id, '|', part);
+    }
+    if (!record_.id_parts.empty()) {
+      item_.id = OnOneLine(std::move(item_.id));
+      if (item_.id.size() == record_.id_parts.size()) item_.id.clear();
+    }
     if (item_.id.empty()) return {StatusCode::kInvalidItem, StrCat("no id in \"", field.name, '"')};
     const bool is_number = record_.is_json && item_.id == field.content;
     if (fields_.items && record_.is_json && field.content.starts_with('{') &&
@@ -174,6 +225,7 @@ class RecordConverter {
     StrAppend(&problem, " is invalid: ", read.status().message());
     if (!fields_.skips_bad_locations) return {StatusCode::kInvalidItem, std::move(problem)};
     note_(problem + "; such locations are skipped");
+    faults_.push_back({member.name, {StatusCode::kInvalidItem, problem}, true});
     return Status::Ok();
   }
 
@@ -191,6 +243,10 @@ class RecordConverter {
     for (const RecordField& field : parts) {
       auto list = ReadLines(field, member);
       if (!list.ok()) return list.status();
+      if (member == kDetailsMember && record_.leniency != Leniency::kNone) {
+        if (!std::ranges::all_of(*list, IsValidUtf8)) return Invalid(field, "not valid UTF-8");
+        for (std::string& string : *list) std::ranges::replace_if(string, IsControl, ' ');
+      }
       if (member == kAliasesMember) {
         AddAliases(std::move(*list), &strings);
       } else {
@@ -221,14 +277,24 @@ class RecordConverter {
   Status SetTags(const std::vector<RecordField>& parts) {
     std::vector<TagsOfField> all;
     for (const RecordField& field : parts) {
-      auto tags = field.tag_name && fields_.IsExact(*field.tag_name) ? ReadExactTags(field)
-                                                                     : ReadTags(field);
-      if (!tags.ok()) return tags.status();
-      all.push_back({field.name, std::move(*tags)});
+      const bool is_exact = field.tag_name && fields_.IsExact(*field.tag_name);
+      auto tags = !field.problem.ok() ? field.problem
+                  : is_exact          ? ReadExactTags(field)
+                                      : ReadTags(field);
+      TRIFECTA_RETURN_IF_ERROR(Excuse(kTagsMember.name,
+                                      is_exact ? Leniency::kAll : Leniency::kOptional,
+                                      tags.status(), field.tag_name.value_or("")));
+      if (tags.ok()) all.push_back({field.name, std::move(*tags)});
     }
+    const NoteSink on_surplus = [this](std::string_view sentence) {
+      faults_.push_back(
+          {kTagsMember.name, {StatusCode::kInvalidItem, std::string(sentence)}, true});
+      note_(sentence);
+    };
     // The API's own tags are not repaired.
-    auto tags = fields_.items || !fields_.tags().empty() ? MergeTags(std::move(all), fields_, note_)
-                                                         : std::move(all[0].tags);
+    auto tags = fields_.items || !fields_.tags().empty()
+                    ? MergeTags(std::move(all), fields_, record_.present_tags, on_surplus)
+                    : std::move(all[0].tags);
     if (tags.ok()) item_.Set(kTagsMember, std::move(*tags));
     return tags.status();
   }
@@ -248,13 +314,23 @@ class RecordConverter {
     return tags;
   }
 
-  Result<std::vector<std::string>> ReadTags(const RecordField& field) const {
+  Result<std::vector<std::string>> ReadTags(const RecordField& field) {
     auto tags = ReadLines(field, kTagsMember);
     if (!tags.ok()) return tags;
     const bool is_named = field.tag_name && !(fields_.items && field.tag_name->empty());
     for (std::string& tag : *tags) {
       if (is_named) tag = StrCat(*field.tag_name, "=", tag);
       if (fields_.items) tag = InNfc(std::move(tag));
+      if (record_.leniency != Leniency::kNone && tag.size() <= kTagBytesMax &&
+          !ValidateTag(tag).ok()) {
+        faults_.push_back({kTagsMember.name, Invalid(field, ValidateTag(tag).message()), false,
+                           std::string(field.tag_name.value_or(""))});
+        tag.clear();
+        continue;
+      }
+      if (record_.is_json && fields_.items && tag.ends_with(' '))
+        note_(
+            StrCat("a tag in '", field.name, "' ends with a space, which a filter must have too"));
       if (!fields_.IsExact(tag) && (is_named || !HasMappedName(tag))) continue;
       note_(StrCat("tags named '", NameOfTag(tag), "' in '", field.name,
                    "' are skipped, because another field gives that name"));
@@ -294,8 +370,7 @@ class RecordConverter {
     if (text.size() <= member.bytes_max || !IsValidUtf8(text)) return text;
     note_(StrCat('"', member.name, "\" has at most ", member.bytes_max,
                  " bytes; longer texts are cut"));
-    for (text.resize(member.bytes_max); !IsValidUtf8(text);) text.pop_back();
-    return text;
+    return std::string(FirstBytesOf(text, member.bytes_max));
   }
 
   Status SetJson(const ItemMember& member) {
@@ -313,13 +388,14 @@ class RecordConverter {
         return {StatusCode::kInvalidValue, StrCat("'", field.name, "' is not valid UTF-8")};
       }
       if (is_object) json.Key(field.name);
-      record_.is_json ? json.Raw(field.content) : json.String(field.content);
+      record_.is_json || field.is_json ? json.Raw(field.content) : json.String(field.content);
     }
     if (is_object) json.EndObject();
     Result<std::string> value = json.Take();
     // It is valid, so only its size and its white space are in question.
     const auto is_space = [](char c) { return static_cast<uint8_t>(c) <= ' '; };
-    const bool is_compact = !record_.is_json || std::ranges::none_of(*value, is_space);
+    const bool is_compact =
+        (!record_.is_json && !values[0].is_json) || std::ranges::none_of(*value, is_space);
     const ItemMember& limited = record_.is_item ? member : kWordValueMember;
     if (!is_compact || value->size() > limited.bytes_max) value = ParseValue(*value, limited);
     if (value.ok()) item_.Set(member, {*value});
@@ -330,6 +406,7 @@ class RecordConverter {
   const Fields& fields_;
   const NoteSink& note_;
   Item& item_;
+  std::vector<RecordFault>& faults_;
 };
 
 }  // namespace
@@ -337,7 +414,7 @@ class RecordConverter {
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry) {
   *entry = {{}, record.weight};
-  return RecordConverter(record, fields, note, &entry->item).Convert();
+  return RecordConverter(record, fields, note, entry).Convert();
 }
 
 }  // namespace trifecta::net

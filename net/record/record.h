@@ -2,8 +2,10 @@
 #pragma once
 
 #include <cstdint>
+#include <forward_list>
 #include <functional>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +22,8 @@ struct RecordField {
   // Of tags: what precedes their '='. None if the content has whole tags.
   std::optional<std::string_view> tag_name{};
   std::string exact_values{};  // of an exact tag in JSON, in place of `content`: FindExactValues
+  Status problem{};            // why it cannot be read
+  bool is_json = false;        // even in a row
 };
 
 // The fields of a record by their roles.
@@ -31,6 +35,11 @@ struct Record {
   std::optional<uint64_t> weight{};
   PerMember<std::vector<RecordField>> members{};
   std::vector<RecordField> joined{};  // further parts of the text
+  std::vector<RecordField> id_parts{};
+  Leniency leniency = Leniency::kNone;
+  Status weight_problem{};
+  std::span<const std::string> present_tags{};  // of the item, which get room before others
+  std::forward_list<std::string> cells{};       // owns contents that had to be decoded
 };
 
 // Receives a sentence about the current record; the same one may come for many records.
@@ -42,8 +51,9 @@ inline bool TellsOfLoss(std::string_view sentence) {
 }
 
 // A word becomes the entry's text. The id of an item defaults to its text, and an item without a
-// text has only an id, a weight and an expiry. The fields of a string member are joined by spaces.
-// Only the limits of such strings, of JSON, of aliases and of tags are applied.
+// text has only an id, a weight and an expiry, unless `search` is to give it one. The fields of a
+// string member are joined by spaces. Only the limits of such strings, of JSON, of aliases and of
+// tags are applied. A part that the record's leniency lets fail is among the entry's faults.
 Status ConvertRecord(const Record& record, const Fields& fields, const NoteSink& note,
                      ItemObject* entry);
 

@@ -47,6 +47,7 @@ Result<std::vector<std::string>> ExactTextsOf(std::string_view array) {
 }
 
 Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,
+                                           std::span<const std::string> present,
                                            const NoteSink& note) {
   std::vector<std::pair<size_t, std::string*>> turns;  // an exact tag has the turn 0
   std::map<std::string_view, size_t> counts;
@@ -57,6 +58,11 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const
       if (!seen.insert(tag).second) continue;
       turns.emplace_back(fields.IsExact(tag) ? 0 : ++counts[part.name], &tag);
       bytes += tag.size();
+    }
+  }
+  if (turns.size() > kItemTagsMax || bytes > kItemTagBytesMax) {
+    for (auto& [turn, tag] : turns) {
+      if (turn > 0 && std::ranges::count(present, *tag) == 0) turn += turns.size();
     }
   }
   // A sync may need the room of the last tags for its own.

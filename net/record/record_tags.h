@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,9 +25,11 @@ struct TagsOfField {
   std::vector<std::string> tags;
 };
 
-// The tags that fit an item, without repeats. Near the limits, the exact ones come first, and each
-// field gets a tag before any gets a second. Fails if an exact one does not fit.
+// The tags that fit an item, without repeats. Near the limits, the exact ones come first, then
+// those that are `present`, and each field gets a tag before any gets a second. Fails if an exact
+// one does not fit.
 Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,
+                                           std::span<const std::string> present,
                                            const NoteSink& note);
 
 // Keeps the first tags that fit these limits.

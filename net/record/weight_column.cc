@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "net/record/cell_list.h"
 #include "storage/base/text.h"
 #include "storage/base/weight.h"
 
@@ -97,6 +98,28 @@ std::optional<uint64_t> RoundedWeight(std::string_view number) {
   const double real = ParseDecimal<double>(number).value_or(-1);
   const Result<uint64_t> weight = WeightOf(real < 0 ? real : std::round(real));
   return weight.ok() ? std::optional(*weight) : std::nullopt;
+}
+
+std::string_view WithoutZeroFraction(std::string_view text) {
+  const std::string_view whole = text.substr(0, text.size() - 2);
+  return text.ends_with(".0") && IsDigits(whole) ? whole : text;
+}
+
+bool IsWeightPlaceholder(std::string_view cell) {
+  return std::ranges::count(kPlaceholders, cell) > 0;
+}
+
+Result<uint64_t> WeightColumn::ParseAlone(std::string_view cell, char decimal_mark) {
+  WeightColumn column(Point::kUnknown, true);
+  for (const char mark : {'.', ','})
+    column.MarkOf(mark).meaning = mark == decimal_mark ? Meaning::kDecimal : Meaning::kGroups;
+  return column.Parse(cell);
+}
+
+char WeightColumn::DecimalMark() {
+  if (MarkOf('.').either > 0) return Decide('.') == Meaning::kGroups ? ',' : '.';
+  if (MarkOf(',').either > 0) return Decide(',') == Meaning::kDecimal ? ',' : '.';
+  return point_ == Point::kLikelyGroups ? ',' : '.';
 }
 
 void WeightColumn::Observe(std::string_view cell) {

@@ -24,6 +24,12 @@ std::optional<uint64_t> RoundedWeight(std::string_view number);
 inline constexpr std::string_view kRoundedWeightsNote =
     "weights with fractions are rounded; to keep finer differences, multiply them by 1000, say";
 
+// 7 for 7.0; any other text as it is.
+std::string_view WithoutZeroFraction(std::string_view text);
+
+// Whether the cell stands for no weight, as N/A and -1 do.
+bool IsWeightPlaceholder(std::string_view cell);
+
 // Enough cells for CheckMost.
 inline constexpr size_t kJudgedWeights = 1000;
 
@@ -38,6 +44,11 @@ class WeightColumn {
 
   WeightColumn() = default;
   explicit WeightColumn(Point point, bool rounds = false) : point_(point), rounds_(rounds) {}
+
+  // For a cell without its column. It rounds fractions.
+  static Result<uint64_t> ParseAlone(std::string_view cell, char decimal_mark);
+  // The mark with which ParseAlone reads the observed cells like Parse.
+  char DecimalMark();
 
   // Takes a cell as evidence. Call it for the cells of a sample before the first Parse.
   void Observe(std::string_view cell);

@@ -6,13 +6,18 @@
 #include <utility>
 
 #include "net/http_text.h"
+#include "net/record/cell_list.h"
 #include "net/record/column_names.h"
 #include "net/table/location_choice.h"
+#include "net/table/public_columns.h"
 #include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
 namespace {
+
+constexpr std::string_view kUpdateWithoutIds =
+    "--update needs the items' ids; name their column with --id-field";
 
 // A stored number stands only for a column without a name.
 bool HasStoredColumn(const RecordSample& sample, std::string_view field) {
@@ -21,13 +26,19 @@ bool HasStoredColumn(const RecordSample& sample, std::string_view field) {
 }
 
 bool HasStoredText(const RecordSample& sample, const Fields& stored) {
+  if (stored.word.empty()) return true;  // `search` gives it
   const auto has = [&sample](const std::string& field) { return HasStoredColumn(sample, field); };
   return has(stored.word) && (sample.is_json() || std::ranges::all_of(stored.joined, has)) &&
          (sample.has_names() || !sample.Find(stored.word)->has_figures());
 }
 
+bool HasStoredId(const RecordSample& sample, const Fields& stored) {
+  const auto has = [&sample](const std::string& field) { return HasStoredColumn(sample, field); };
+  return has(stored.id) && std::ranges::all_of(stored.id_parts, has);
+}
+
 bool LacksId(const RecordSample& sample, const Fields& given, const Fields& stored) {
-  return given.id.empty() && !stored.id.empty() && !HasStoredColumn(sample, stored.id);
+  return given.id.empty() && !stored.id.empty() && !HasStoredId(sample, stored);
 }
 
 bool LacksText(const RecordSample& sample, const Fields& given, const Fields& stored) {
@@ -41,17 +52,23 @@ FieldChoice RefuseUnfit(const RecordSample& sample, const Fields& given,
   const bool lacks_id = LacksId(sample, given, stored);
   FieldChoice choice{
       .fields = given, .lacks_text = LacksText(sample, given, stored), .is_unfit = true};
-  std::vector<std::string> texts = stored.joined;
+  std::vector<std::string> texts = stored.joined, ids = stored.id_parts;
   texts.insert(texts.begin(), stored.word);
-  choice.doubt =
-      StrCat("it lacks the collection's ", lacks_id ? StrCat("id '", stored.id, "'") : "",
-             lacks_id && choice.lacks_text ? " and " : "",
-             choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "");
+  ids.insert(ids.begin(), stored.id);
+  choice.doubt = StrCat("it lacks the collection's ",
+                        lacks_id ? StrCat("id '", StrJoin(ids, "' and '"), "'") : "",
+                        lacks_id && choice.lacks_text ? " and " : "",
+                        choice.lacks_text ? StrCat("text '", StrJoin(texts, "' and '"), "'") : "");
   choice.remedy =
       StrCat("If it has another name, give that with ", lacks_id ? "--id-field" : "",
              lacks_id && choice.lacks_text ? " and " : "", choice.lacks_text ? "--field" : "",
              lacks_id ? ". Even --update needs the ids"
                       : ". To change parts of the stored items by their ids, add --update");
+  if (given.keeps_records && !stored.discards_all() && !lacks_id) {
+    choice.remedy += " --records, which shows visitors no further column";
+    choice.suggested.patches = choice.suggested.merges = given.id.empty() && !stored.id.empty();
+    return choice;
+  }
   Fields update = given;
   update.patches = update.is_object_value = true;
   const FieldChoice patch = ChooseFields(sample, update, {.stored = stored}, TableUse::kIncrement);
@@ -78,23 +95,29 @@ class FieldChooser {
         use_(use),
         stored_(history.stored ? &*history.stored : nullptr),
         follows_((adds() || given.patches) && FollowsStoredFields(sample, given, history, use)),
+        picks_public_(history.creates && adds() && sample.has_names() && !given.has_column_flags()),
         choice_{given} {}
 
   FieldChoice Choose() {
     fields_.items = fields_.is_chosen = true;
     choice_.is_recalled = follows_ && !given_.has_column_flags();
     SplitLocationField(sample_, &location_);
+    SplitListedId();
     NameNumberedColumns();
     CheckLocationFields(&choice_);
     FindSource();
     if (stored_ != nullptr) Recall();
+    CheckPrivatePaths();
+    if (given_.merges) return ChooseMergedId();
     // Other programs write whole records too, and only by the stored fields.
     if (!choice_.is_recalled || !fields_.whole_record) Guess();
     if (!fields_.splits_all) ChooseSplitTags();
     if (given_.patches) CompletePatch();
-    fields_.skips_bad_locations = given_.members[kLocationMember].empty() &&
-                                  location_.size() == 1 &&
-                                  MatchLocationName(location_[0]) == LocationName::kReserved;
+    fields_.skips_bad_locations =
+        given_.members[kLocationMember].empty() &&
+        (location_.size() == 1 ? MatchLocationName(location_[0]) == LocationName::kReserved
+                               : picks_public_);
+    if (adds() && !choice_.is_recalled) choice_.unsearched = UnsearchedColumn(sample_, fields_);
     return std::move(choice_);
   }
 
@@ -134,7 +157,8 @@ class FieldChooser {
       }
     }
     return is_it(fields_.id) || is_it(fields_.word) || is_it(fields_.weight) ||
-           std::ranges::any_of(fields_.joined, is_it);
+           std::ranges::any_of(fields_.joined, is_it) ||
+           std::ranges::any_of(fields_.id_parts, is_it);
   }
 
   bool IsFreeText(const Column& column) const {
@@ -162,12 +186,36 @@ class FieldChooser {
     };
     for (std::string* field : {&fields_.id, &fields_.word, &fields_.weight}) name(*field);
     std::ranges::for_each(fields_.joined, name);
+    std::ranges::for_each(fields_.id_parts, name);
     for (auto& list : fields_.members) std::ranges::for_each(list, name);
     fields_.exact.clear();
     for (size_t i = 0; i < given_.tags().size(); ++i) {
       const std::string_view tag = NameOfTag(fields_.tags()[i]);
       if (given_.IsExact(given_.tags()[i]) && !fields_.IsExact(tag))
         fields_.exact.emplace_back(tag);
+    }
+  }
+
+  // A column that is misspelled, renamed or repeated would be stored or shown.
+  void CheckPrivatePaths() {
+    const auto refuse = [this](std::string doubt) {
+      is_misspelled_ = true;
+      choice_.doubt = std::move(doubt);
+    };
+    for (const auto list : {&Fields::hidden, &Fields::discard}) {
+      for (const std::string& path : fields_.*list) {
+        if (path == kEveryPath || HasStoredColumn(sample_, path)) continue;
+        const bool is_new = stored_ == nullptr || FindName(stored_->*list, path).empty();
+        if (!Select([&path](const Column& one) { return IsSameName(one.name, path); }).empty()) {
+          if (!sample_.is_json())
+            refuse(StrCat("several columns are named '", path, "'; rename them"));
+        } else if (is_new && !sample_.is_json()) {
+          refuse(StrCat("it has no column '", path, "' to hide or discard"));
+        } else if (sample_.Find(path.substr(0, path.find('.'))) == nullptr &&
+                   (is_new || (fields_.whole_record && adds()))) {
+          NoteLack(path, "check that it has no other name, which would not be private");
+        }
+      }
     }
   }
 
@@ -188,7 +236,11 @@ class FieldChooser {
 
   // Even beside flags, the same records must get the same ids and texts as before.
   void Recall() {
-    if (fields_.id.empty() && HasStoredColumn(sample_, stored_->id)) fields_.id = stored_->id;
+    fields_.AdoptPolicyOf(*stored_);
+    if (fields_.id.empty() && HasStoredId(sample_, *stored_)) {
+      fields_.id = stored_->id;
+      fields_.id_parts = stored_->id_parts;
+    }
     if (fields_.word.empty() && HasStoredText(sample_, *stored_)) {
       fields_.word = stored_->word;
       if (fields_.joined.empty()) fields_.joined = stored_->joined;
@@ -200,6 +252,24 @@ class FieldChooser {
       RecallMember(kExpiresMember);  // or what has expired would come back
     }
     if (!given_.clears_exact) RecallExactTags();
+  }
+
+  // The node derives the rest from the merged record.
+  FieldChoice ChooseMergedId() {
+    if (fields_.id.empty()) GuessId();
+    FieldChoice choice{{.id = fields_.id,
+                        .items = true,
+                        .patches = true,
+                        .merges = true,
+                        .is_chosen = true,
+                        .id_parts = fields_.id_parts}};
+    choice.fields.keeps_records = choice.is_recalled = true;
+    for (const std::string& tag : fields_.tags()) {
+      if (fields_.IsExact(tag)) choice.fields.members[kTagsMember].push_back(tag);
+    }
+    choice.fields.exact = fields_.exact;
+    if (fields_.id.empty()) choice.doubt = kUpdateWithoutIds;
+    return choice;
   }
 
   // Whether flags replace its stored fields. Exact tags only add to them.
@@ -294,7 +364,7 @@ class FieldChooser {
       fields_.is_object_value = stored_->values().size() > 1 || (given_.patches && list.empty());
     } else if (given_.patches && !lacking.empty() && !list.empty()) {
       // A patch replaces the whole member.
-      if (list != std::vector{fields_.id})
+      if (list != std::vector{fields_.id} && !fields_.has_records())  // which would give it
         NoteLack(lacking, StrCat("the ", member.name, member == kLocationMember ? " is" : " are",
                                  " not updated"));
       list.clear();
@@ -311,8 +381,10 @@ class FieldChooser {
   }
 
   void Guess() {
-    if (fields_.id.empty() && HasStoredColumn(sample_, history_.first_id))
-      fields_.id = history_.first_id;
+    if (fields_.id.empty() && HasStoredId(sample_, history_.first)) {
+      fields_.id = history_.first.id;
+      fields_.id_parts = history_.first.id_parts;
+    }
     const bool guesses_id = fields_.id.empty() && !follows_;
     GuessMembers();
     if (guesses_id) GuessId();
@@ -331,6 +403,62 @@ class FieldChooser {
     GuessDetails();
     if (location_.empty() && !fields_.only_named[kLocationMember])
       GuessLocation(sample_, history_, &choice_);
+    // A sole object of JSON may only wrap the records.
+    const bool may_wrap = sample_.is_json() && sample_.size() == 1 && !choice_.doubt.empty();
+    if (!picks_public_ || text == nullptr || text->Mostly(text->emails) || may_wrap) return;
+    AddPublicColumns(sample_, choice_.source, &fields_);
+    if (!location_.empty()) choice_.unread_location.clear();
+    if (!choice_.doubt.empty() && !is_misspelled_) SettleDoubt();
+  }
+
+  // An input that earlier releases refused has no ids or weights to keep.
+  void SettleDoubt() {
+    const Column* const weight = sample_.Find(fields_.weight);
+    if (weight != nullptr &&
+        (MatchPopularityName(weight->name) == NameMatch::kNone || weight->figures == 0))
+      fields_.weight.clear();
+    const SampledColumns votes = Select([this](const Column& one) {
+      return NamesVotes(one.name) && one.has_figures() && one.fractions == 0 && IsCommon(one);
+    });
+    if (fields_.weight.empty() && !votes.empty()) fields_.weight = votes[0]->field;
+    if (fields_.weight.empty() && choice_.suggested.weight == kNoWeightField)
+      fields_.weight = kNoWeightField;
+    if (const size_t merged = id_doubt_.empty() ? 0 : ChooseListedId(sample_, &fields_))
+      return RefuseMerging(merged);
+    const std::string_view doubt = choice_.doubt;
+    choice_.notes.push_back(StrCat(
+        doubt.substr(0, doubt.find(';')),
+        "; if the guess is wrong, use --field, --id-field or --weight-field with --replace"));
+    choice_.doubt.clear();
+    choice_.suggested = {};
+  }
+
+  // If few records are at stake, the command that loses them names all that was chosen, since its
+  // flags turn the guesses off.
+  void RefuseMerging(size_t merged) {
+    constexpr size_t kRecordsPerLoss = 10;
+    choice_.doubt = id_doubt_;
+    choice_.suggested = {};
+    if (merged * kRecordsPerLoss > sample_.size()) return;
+    Fields& suggested = choice_.suggested = fields_;
+    if (suggested.id.empty()) {
+      suggested.id = fields_.word;
+      suggested.id_parts = fields_.joined;
+    }
+    std::erase_if(suggested.members[kTagsMember], [](auto& tag) { return tag.starts_with('='); });
+    choice_.doubt = StrCat(id_doubt_.substr(0, id_doubt_.find("; name")),
+                           "; with the --id-field below, ", merged,
+                           " are lost, unless you add columns to it after commas, which visitors "
+                           "then see");
+  }
+
+  // "title,year" names two columns, unless one has that name.
+  void SplitListedId() {
+    if (fields_.id.empty() || sample_.Find(fields_.id) != nullptr) return;
+    const std::vector<std::string> parts = SplitCell(fields_.id, ",");
+    if (parts.size() < 2) return;
+    fields_.id = parts[0];
+    fields_.id_parts.assign(parts.begin() + 1, parts.end());
   }
 
   void GuessMembers() {
@@ -384,7 +512,8 @@ class FieldChooser {
   }
 
   // The column that tells all records apart and has the most usual name, which is at least `least`.
-  const Column* FindUniqueId(const Column& text, NameMatch least) const {
+  // A suggestion must not publish a private column.
+  const Column* FindUniqueId(const Column& text, NameMatch least, bool suggests = false) const {
     constexpr size_t kIdBytesMax = 200;
     for (const NameMatch wanted : {NameMatch::kWhole, NameMatch::kLastWord, NameMatch::kNone}) {
       for (const Column& one : sample_.columns()) {
@@ -396,7 +525,11 @@ class FieldChooser {
         const bool looks_like_id = one.Mostly(one.codes + one.links) &&
                                    !one.Mostly(one.fractions) &&
                                    (one.has_text() || &one == sample_.columns().data());
-        if (wanted == NameMatch::kNone && !looks_like_id) continue;
+        if (wanted == NameMatch::kNone && !looks_like_id && !(suggests && IsPublicId(one)))
+          continue;
+        const bool is_first =
+            &one == sample_.columns().data() && !one.Mostly(one.links + one.emails);
+        if (suggests && !IsPublicId(one) && (picks_public_ || !is_first)) continue;
         const auto faults = CheckKey({&one}, text);
         if (faults.missing + faults.merged == 0) return &one;
       }
@@ -409,9 +542,7 @@ class FieldChooser {
   }
 
   void SuggestId(const Column& text) {
-    const Column* const id = FindUniqueId(text, NameMatch::kNone);
-    if (id != nullptr && (id < &text || MatchIdName(id->name) != NameMatch::kNone))
-      Doubt("", &Fields::id, id);
+    Doubt("", &Fields::id, FindUniqueId(text, NameMatch::kNone, true));
   }
 
   void CheckId(const Column& text) {
@@ -437,48 +568,27 @@ class FieldChooser {
     if (faults.merged == 0) return;
     const std::string reason = StrCat(fault, ", and as the id it would lose ", faults.merged,
                                       " of ", sample_.is_partial ? "the first " : "", text.filled);
-    if (is_usual && !id->RepeatsPlaceholder()) {
-      // Without a rival, such records are later versions of one item.
-      better = FindUniqueId(text, NameMatch::kLastWord);
-    } else {
-      better = FindUniqueId(text, NameMatch::kNone);
-      if (better == nullptr && id != nullptr && CheckKey({&text}, text).merged == 0) better = &text;
+    // Without a rival, records with the same usual id are later versions of one item.
+    const NameMatch least =
+        is_usual && !id->RepeatsPlaceholder() ? NameMatch::kLastWord : NameMatch::kNone;
+    const bool text_serves =
+        least == NameMatch::kNone && id != nullptr && CheckKey({&text}, text).merged == 0;
+    if (id != nullptr && !text_serves && FindUniqueId(text, least) == nullptr) return;
+    better = FindUniqueId(text, least, true);
+    if (better == nullptr && text_serves) better = &text;
+    if (better == nullptr) {
+      id_doubt_ = StrCat(reason,
+                         "; name a unique column with --id-field, which visitors then see, "
+                         "or name ",
+                         Label(id != nullptr ? id : &text), " to keep the last of each");
     }
-    if (better != nullptr) return Doubt(reason, &Fields::id, better);
-    if (id == nullptr) SuggestJoins(std::move(texts), reason);
-  }
-
-  // Lengthens the text by short columns, texts before figures, until it tells all records apart.
-  void SuggestJoins(SampledColumns key, const std::string& reason) {
-    constexpr size_t kJoinsMax = 3, kTriedMax = 16, kJoinedBytesMax = 40;
-    const Column& text = *key[0];
-    SampledColumns tried = Select([&](const Column& one) {
-      return one.texts + one.figures == one.judged && one.bytes < one.judged * kJoinedBytesMax;
-    });
-    std::stable_partition(tried.begin(), tried.end(),
-                          [](const Column* one) { return one->has_text(); });
-    tried.resize(std::min(tried.size(), kTriedMax));
-    std::erase(tried, sample_.Find(fields_.weight));
-    std::vector<std::string> joined;
-    for (size_t merged = CheckKey(key, text).merged; merged > 0;) {
-      const Column* best = nullptr;
-      key.emplace_back();
-      for (const Column* column : tried) {
-        key.back() = column;
-        const size_t left = CheckKey(key, text).merged;
-        if (left < merged) best = column;
-        merged = std::min(merged, left);
-      }
-      if (best == nullptr || joined.size() == kJoinsMax) {
-        return Doubt(StrCat(reason, "; add a unique column, or name ", Label(&text),
-                            " with --id-field to keep the last of each"),
-                     &Fields::id, nullptr);
-      }
-      key.back() = best;
-      joined.push_back(best->field);
-    }
-    Doubt(reason, &Fields::id, nullptr);
-    choice_.suggested.joined.insert(choice_.suggested.joined.end(), joined.begin(), joined.end());
+    Doubt(better == nullptr ? id_doubt_ : reason, &Fields::id, better);
+    if (better != nullptr || picks_public_) return;
+    Fields listed = fields_;
+    AddPublicColumns(sample_, choice_.source, &listed);
+    if (ChooseListedId(sample_, &listed) > 0) return;
+    choice_.suggested.id = listed.id;
+    choice_.suggested.id_parts = listed.id_parts;
   }
 
   // The columns with the best name for a role. One that only ends with a usual name must `fit`,
@@ -488,6 +598,7 @@ class FieldChooser {
       SampledColumns found = Select([&](const Column& one) {
         return match(one.name) == wanted && !IsSameName(one.field, fields_.word) &&
                !IsSameName(one.field, fields_.weight) &&
+               !AnyCovers(fields_.discarded_paths(), one.field) &&
                (fit(one) || (wanted == NameMatch::kWhole && !sample_.is_json()));
       });
       if (!found.empty()) return found;
@@ -551,11 +662,12 @@ class FieldChooser {
       const auto has = [&name](const char* part) { return name.find(part) != std::string::npos; };
       const bool is_named =
           (has("name") || has("title") || has("label")) && !NamesOtherThing(one->name, fields_.id);
-      return std::tuple(!one->Mostly(one->links), one->CountDistinct() * 4 > most,
+      return std::tuple(!one->Mostly(one->links + one->emails), one->CountDistinct() * 4 > most,
                         !one->Mostly(one->codes) && MatchIdName(one->name) == NameMatch::kNone,
                         one->bytes <= one->judged * kNameBytesMax,
                         one->filled * 10 >= sample_.size() * 9, one->CountDistinct() * 2 > most,
-                        is_named, one->filled == sample_.size());
+                        !NamesMakerOrClass(one->name), is_named || NamesTitle(one->name),
+                        one->filled == sample_.size());
     };
     const Column* best = nullptr;
     decltype(likeness(best)) greatest;
@@ -599,10 +711,12 @@ class FieldChooser {
 
   // Beside a person's names, a title is that of a job.
   bool SuggestFullName(const SampledColumns& found) {
-    const Column* const first =
-        FindUsual({"first name", "firstname", "given name", "forename", "first"});
-    const Column* const last =
-        FindUsual({"last name", "lastname", "family name", "surname", "last"});
+    const Column* first = FindUsual({"first name", "firstname", "given name", "forename", "first"});
+    const Column* last = FindUsual({"last name", "lastname", "family name", "surname", "last"});
+    if (first == nullptr && found.empty()) {
+      first = FindUsual({"vorname", "prénom", "prenom", "nombre", "nome"});
+      last = FindUsual({"nachname", "nom", "apellido", "apellidos", "sobrenome"});
+    }
     if (first == nullptr || last == nullptr || !first->has_text() ||
         (history_.keeps_ids && found.size() == 1) ||
         FindUsual({"name", "full name", "display name"}) != nullptr)
@@ -660,26 +774,35 @@ class FieldChooser {
       }
       if (is_pair) choice_.suggested.weight = fields_.weight = counts[0]->field;
     }
+    const Column* const id = sample_.Find(fields_.id);
+    const bool id_may_be_text = text != nullptr && id != nullptr && id->has_text();
     choice_.lacks_text = true;
     Doubt(sample_.is_json()     ? "no member has a usual name for the text"
           : sample_.has_names() ? "no column has a usual name for the text"
                                 : "the table has no header with a usual name for the text",
-          &Fields::word, text);
+          &Fields::word, id_may_be_text ? LikeliestText({text, id}) : text);
   }
 
   void CompletePatch() {
     // Without an id, the text would name the item and also replace its text.
     if (fields_.id.empty()) {
-      choice_.doubt = "--update needs the items' ids; name their column with --id-field";
+      choice_.doubt = kUpdateWithoutIds;
       choice_.suggested = {};
     }
     if (!given_.values().empty() || fields_.whole_record || !fields_.is_object_value ||
         (sample_.is_json() && !given_.empty()))
       return;
+    const size_t mapped = fields_.values().size();
     for (const Column& column : sample_.columns()) {
       if (column.name == column.field && !IsRead(column) &&
-          FindName(fields_.values(), column.field).empty())
+          FindName(fields_.values(), column.field).empty() &&
+          !AnyCovers(fields_.discarded_paths(), column.field))
         fields_.members[kValueMember].push_back(column.field);
+    }
+    if (fields_.values().size() > mapped && given_.has_records() && stored_ != nullptr) {
+      choice_.notes.push_back(StrCat(
+          "visitors can see '", fields_.values().back(),
+          "' and any other column in the value; to keep them private, use --update --records"));
     }
   }
 
@@ -689,6 +812,9 @@ class FieldChooser {
   const TableUse use_;
   const Fields* const stored_;
   const bool follows_;               // the stored fields apply as a whole
+  const bool picks_public_;          // see public_columns.h
+  std::string id_doubt_;             // why no column can be the id
+  bool is_misspelled_ = false;       // see CheckPrivatePaths
   const Column* own_key_ = nullptr;  // KnownExport::id
   FieldChoice choice_;
   Fields& fields_ = choice_.fields;
@@ -702,7 +828,7 @@ bool FollowsStoredFields(const RecordSample& sample, const Fields& given,
   if (!history.stored || history.starts_over || (use != TableUse::kAdd && given.has_column_flags()))
     return false;
   const Fields& stored = *history.stored;
-  if (given.patches) return HasStoredColumn(sample, stored.id);
+  if (given.patches) return HasStoredId(sample, stored);
   return !LacksId(sample, given, stored) && !LacksText(sample, given, stored);
 }
 

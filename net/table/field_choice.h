@@ -3,6 +3,7 @@
 // sampled records bear out.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,7 +23,10 @@ struct LoadHistory {
   bool is_first = true;      // this load's choice will be stored
   bool starts_over = false;  // its flags replace all stored fields but the id, text and exact tags
   bool must_fit = false;     // an input without the stored id or text is refused
-  std::string first_id{};    // as chosen for this load's first input
+  bool creates = false;      // the collection, so the rule of public_columns.h may apply
+  Fields first{};            // as chosen for this load's first input
+  // Whether the collection has an item with that id. May be null.
+  std::function<bool(std::string_view id)> is_stored{};
 };
 
 struct FieldChoice {
@@ -32,10 +36,11 @@ struct FieldChoice {
   std::string doubt{};       // why the load is refused; empty if it is not
   Fields suggested{};        // with a doubt: the flags that settle it, if there are any
   bool is_recalled = false;  // see FollowsStoredFields
-  bool lacks_text = false;   // the doubt is that no column has a usual name for it
+  bool lacks_text = false;   // no column has a usual name for it
   bool is_unfit = false;     // the doubt is that the stored id or text is missing
   std::string remedy{};      // for that: what the flags of `trifecta load` would do
   std::vector<std::string> unread_location{};  // one field or two that seem to have locations
+  std::string unsearched{};                    // see UnsearchedColumn
 };
 
 // Whether the stored fields decide each role that no flag names. The sample needs their id and,

@@ -10,14 +10,13 @@
 #include "net/record/weight_column.h"
 #include "net/table/failed_cell.h"
 #include "storage/base/text.h"
-#include "storage/base/word.h"
 
 namespace trifecta::net {
 namespace {
 
 // These bound the memory, whatever the records have.
 constexpr size_t kHashedColumnsMax = 256, kNestedColumnsMax = 64, kSampledMembersMax = 2000;
-constexpr size_t kJudgedCells = 500;
+constexpr size_t kJudgedCells = 500, kExamplesMax = 3, kExampleBytesMax = 100;
 
 template <typename T>
 size_t CountDifferent(std::vector<T> all) {
@@ -35,6 +34,11 @@ bool IsCodeCell(std::string_view cell) {
          !has([](char c) { return c >= 'a' && c <= 'z'; });
 }
 
+bool HasEmailAddress(std::string_view cell) {
+  const size_t at = cell.find('@', 1);
+  return at < cell.size() && cell[at - 1] != ' ' && cell.find('.', at) < cell.find(' ', at);
+}
+
 bool IsArrayLiteral(std::string_view quoted) {
   if (quoted.find_first_of("[{") != quoted.find_first_not_of(' ', 1)) return false;
   const auto texts = TextsOfJson(quoted);
@@ -49,9 +53,6 @@ size_t SampledColumn::CountDistinct() const {
 }
 
 bool SampledColumn::RepeatsPlaceholder() const {
-  constexpr std::string_view kPlaceholders[] = {"-1",   "-99",  "-999", "-9999", "-",
-                                                "?",    "N/A",  "n/a",  "#N/A",  "NULL",
-                                                "null", "None", "NaN",  "\\N"};
   return std::ranges::any_of(kPlaceholders, [this](std::string_view cell) {
     return std::ranges::count(hashes, HashOfCell(cell)) > 1;
   });
@@ -65,12 +66,10 @@ RecordSample::RecordSample(const TableShape& shape, ByteSource source)
     : is_regular(shape.has_header || shape.is_regular),
       is_json_(false),
       has_names_(shape.has_header) {
-  std::unordered_map<std::string_view, size_t> uses;
-  for (const ColumnSample& column : shape.columns) ++uses[column.name];
+  const std::vector<std::string> fields = shape.FieldNames();
   for (const ColumnSample& column : shape.columns) {
-    const bool is_usable = ValidateWord(column.name).ok() && uses[column.name] == 1;
     columns_.push_back(
-        {.field = is_usable ? column.name : StrCat(columns_.size() + 1),
+        {.field = fields[columns_.size()],
          .name = column.name,
          .has_counts = column.has_counts() && (column.distinct > 1 || column.example != "0")});
   }
@@ -149,8 +148,15 @@ void RecordSample::AddCell(size_t index, std::string_view cell, bool is_scalar) 
   if (column.judged == kJudgedCells) return;
   ++column.judged;
   column.bytes += cell.size();
-  if (!is_scalar) return;
+  const std::string_view example = FirstBytesOf(cell, kExampleBytesMax);
+  if (column.examples.size() < kExamplesMax && std::ranges::count(column.examples, example) == 0)
+    column.examples.emplace_back(example);
   const auto has = [cell](std::string_view part) { return cell.find(part) < cell.size(); };
+  const std::string_view first = cell.starts_with('[') ? WithoutJsonSpace(cell.substr(1)) : cell;
+  column.objects += first.starts_with('{') && has(":") ? 1 : 0;
+  column.emails += HasEmailAddress(cell) ? 1 : 0;
+  column.lists += !is_scalar && first.find_first_of("\"]") == 0 && !has("://") ? 1 : 0;
+  if (!is_scalar) return;
   const bool is_figure = IsFigure(cell);
   ++(is_figure ? column.figures : column.texts);
   column.fractions +=

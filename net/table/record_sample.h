@@ -22,7 +22,9 @@ struct SampledColumn {
   size_t first_record = 0, filled = 0;
   // Of the first filled cells. Lists, objects and booleans are neither texts nor figures.
   size_t judged = 0, texts = 0, figures = 0, bytes = 0;
-  size_t fractions = 0, codes = 0, links = 0;
+  size_t fractions = 0, codes = 0, links = 0, emails = 0;
+  size_t lists = 0, objects = 0;           // JSON arrays of strings; cells that hold objects
+  std::vector<std::string> examples{};     // the beginnings of a few different cells
   size_t strings = 0, array_literals = 0;  // of all JSON strings; see TextsOfArrayCell
   bool has_counts = false;                 // see ColumnSample; only in tables
   bool has_locations = false;  // under a usual name for them, some cell has both coordinates

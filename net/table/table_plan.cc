@@ -40,6 +40,7 @@ class Planner {
       }
     }
     for (const std::string& field : fields_.joined) plan_.joined.push_back(Find(field));
+    for (const std::string& field : fields_.id_parts) plan_.id_parts.push_back(Find(field));
     if (fields_.whole_record) KeepAllColumns();
     if (!plan_.problem.empty()) return;
     if (!fields_.is_chosen && fields_.weight.empty() && use_ != TableUse::kDelete) ChooseWeight();
@@ -60,6 +61,7 @@ class Planner {
       if (row.line < plan_.shape.first_line || *plan_.weight >= row.cells.size()) continue;
       const std::string_view cell = row.cells[*plan_.weight];
       if (plan_.is_workbook && IsFailedCell(cell)) continue;
+      if (fields_.items && IsWeightPlaceholder(cell)) continue;
       plan_.weights.Observe(cell);
       if (!cell.empty() && first.size() < kJudgedWeights) first.emplace_back(cell);
     }
@@ -132,6 +134,7 @@ class Planner {
     for (size_t i = 0; i < columns_.size(); ++i) {
       const std::string& name = columns_[i].name;
       if (name.empty() && columns_[i].filled == 0 && plan_.shape.has_header) continue;
+      if (AnyCovers(fields_.discarded_paths(), name)) continue;
       const bool is_usable = !name.empty() && names.insert(name).second;
       plan_.members[kValueMember].push_back({is_usable ? name : StrCat(i + 1), i});
     }
@@ -207,7 +210,7 @@ bool TablePlan::Reads(size_t index) const {
   const auto has = [index](const std::vector<NamedColumn>& columns) {
     return std::ranges::count(columns, index, &NamedColumn::index) > 0;
   };
-  return index == word || index == weight || index == id || has(joined) ||
+  return index == word || index == weight || index == id || has(joined) || has(id_parts) ||
          std::ranges::any_of(members, has);
 }
 

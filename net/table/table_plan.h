@@ -27,7 +27,8 @@ struct TablePlan {
   bool is_workbook = false;  // lines are rows of a sheet, which omit their last empty cells
   std::optional<size_t> word{}, weight{}, id{};  // there is a word or an id
   PerMember<std::vector<NamedColumn>> members{};
-  std::vector<NamedColumn> joined{};
+  std::vector<NamedColumn> joined{}, id_parts{};
+  bool has_whole_ids = false;  // so the id 7.0 is 7, as a data frame with gaps prints it
   const KnownExport* source = nullptr;
   WeightColumn weights{};
 

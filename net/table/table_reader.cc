@@ -6,9 +6,11 @@
 
 #include "net/http_text.h"
 #include "net/record/column_names.h"
+#include "net/record/derive.h"
 #include "net/table/failed_cell.h"
 #include "net/table/stray_quotes.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta::net {
 
@@ -23,6 +25,12 @@ TableReader::TableReader(ByteSource source, TablePlan plan)
     if (is_named("SKU")) sku_ = i;
     if (is_named("ID")) shop_id_ = i;
   }
+  if (!plan_.fields.items) plan_.fields.leniency = Leniency::kNone;
+  for (const std::string& field : plan_.shape.FieldNames())
+    keys_.push_back(JsonWriter().String(field).Take() + ':');
+  is_exact_.resize(keys_.size());
+  for (const auto& [name, index] : plan_.members[kTagsMember])
+    is_exact_[index] = is_exact_[index] || plan_.fields.IsExact(name);
   if (plan_.is_workbook) return;
   for (const auto& index : {plan_.word, plan_.weight, plan_.id}) {
     if (index) cells_needed_ = std::max(cells_needed_, *index + 1);
@@ -73,19 +81,26 @@ Status TableReader::ResolveQuotes() {
                                 "quote every cell if this is one row"));
 }
 
+// With leniency, the part that reads such a cell decides.
 Status TableReader::CheckFailedCells() const {
   for (size_t i = 0; i < row().cells.size() && !in_another_table_; ++i) {
     if (!IsFailedCell(Cell(i)) || !plan_.Reads(i)) continue;
-    const std::string_view error = Cell(i).substr(1);
-    if (error != kUncalculatedCell) {
-      return InvalidArgument(
-          StrCat(plan_.Label(i), " has the error ", error, "; correct the cell"));
-    }
-    return InvalidArgument(StrCat(plan_.Label(i),
-                                  " is a formula without a stored result; recalculate the workbook "
-                                  "in Excel or LibreOffice, and save it"));
+    if (plan_.fields.leniency == Leniency::kNone || i == plan_.id || i == plan_.word)
+      return CheckCell(i);
   }
   return Status::Ok();
+}
+
+Status TableReader::CheckCell(size_t index) const {
+  if (!plan_.is_workbook || !IsFailedCell(Cell(index))) return Status::Ok();
+  const std::string_view error = Cell(index).substr(1);
+  if (error != kUncalculatedCell) {
+    return InvalidArgument(
+        StrCat(plan_.Label(index), " has the error ", error, "; correct the cell"));
+  }
+  return InvalidArgument(StrCat(plan_.Label(index),
+                                " is a formula without a stored result; recalculate the workbook "
+                                "in Excel or LibreOffice, and save it"));
 }
 
 bool TableReader::IsSkipped() {
@@ -186,7 +201,8 @@ Status TableReader::CheckWidth() const {
 }
 
 std::string_view TableReader::Cell(size_t index) const {
-  return index < row().cells.size() ? row().cells[index] : std::string_view();
+  const std::string_view cell = index < row().cells.size() ? row().cells[index] : "";
+  return plan_.has_whole_ids && index == plan_.id ? WithoutZeroFraction(cell) : cell;
 }
 
 // With the spaces that the reader drops around an unquoted cell.
@@ -203,36 +219,93 @@ std::string_view TableReader::UntrimmedCell(size_t index) const {
   return !cell.empty() && Trim(rest) == cell ? rest : cell;
 }
 
-Status TableReader::Convert(ItemObject* entry, bool is_item) {
+Status TableReader::CheckRow() const {
   TRIFECTA_RETURN_IF_ERROR(row().problem);
   TRIFECTA_RETURN_IF_ERROR(problem_);
-  TRIFECTA_RETURN_IF_ERROR(CheckWidth());
+  return CheckWidth();
+}
+
+Status TableReader::ReadWeight(Record* record) {
+  TRIFECTA_RETURN_IF_ERROR(CheckCell(*plan_.weight));
+  const std::string_view cell = Trim(Cell(*plan_.weight));
+  if (plan_.fields.items && IsWeightPlaceholder(cell)) return Status::Ok();
+  const Result<uint64_t> weight = plan_.weights.Parse(cell);
+  if (!weight.ok()) return weight.status();
+  record->weight = *weight;
+  sum_ += *weight;
+  ++weighted_rows_;
+  if (const auto note = plan_.weights.TakeNote()) Note(*note);
+  return Status::Ok();
+}
+
+Status TableReader::Convert(ItemObject* entry, bool is_item) {
+  TRIFECTA_RETURN_IF_ERROR(CheckRow());
   if (const auto key = plan_.id ? plan_.id : plan_.word;
-      key && Cell(*key).empty() && (plan_.id || plan_.joined.empty())) {
+      key && Cell(*key).empty() && (plan_.id ? plan_.id_parts : plan_.joined).empty()) {
     return {key == plan_.word ? StatusCode::kInvalidWord : StatusCode::kInvalidItem,
             StrCat(plan_.Label(*key), " is empty")};
   }
-  Record record{.is_item = is_item};
+  const auto field_of = [this](const NamedColumn& column) {
+    return RecordField{column.name.empty() ? plan_.shape.columns[column.index].name : column.name,
+                       Cell(column.index),
+                       column.name,
+                       {},
+                       CheckCell(column.index)};
+  };
+  const Fields& fields = plan_.fields;
+  Record record{.is_item = is_item, .leniency = fields.leniency};
   if (plan_.word) record.text.content = Cell(*plan_.word);
-  for (const auto& [name, index] : plan_.joined) record.joined.push_back({name, Cell(index)});
-  if (plan_.id) record.id = {plan_.fields.id, Cell(*plan_.id)};
-  if (plan_.weight && !Cell(*plan_.weight).empty()) {
-    const Result<uint64_t> weight = plan_.weights.Parse(Trim(Cell(*plan_.weight)));
-    if (!weight.ok()) return weight.status();
-    record.weight = *weight;
-    sum_ += *weight;
-    ++weighted_rows_;
-    if (const auto note = plan_.weights.TakeNote()) Note(*note);
-  }
+  for (const NamedColumn& column : plan_.joined) record.joined.push_back(field_of(column));
+  if (plan_.id) record.id = {fields.id, Cell(*plan_.id)};
+  for (const NamedColumn& column : plan_.id_parts) record.id_parts.push_back(field_of(column));
+  if (plan_.weight && !Cell(*plan_.weight).empty()) record.weight_problem = ReadWeight(&record);
   for (const ItemMember& member : kItemMembers) {
-    for (const auto& [name, index] : plan_.members[member]) {
-      const bool is_exact = member == kTagsMember && plan_.fields.IsExact(name);
-      record.members[member].push_back({name.empty() ? plan_.shape.columns[index].name : name,
-                                        is_exact ? UntrimmedCell(index) : Cell(index), name});
+    for (const NamedColumn& column : plan_.members[member]) {
+      RecordField& field = record.members[member].emplace_back(field_of(column));
+      if (member == kTagsMember
+              ? fields.IsExact(column.name)
+              : member == kValueMember && fields.whole_record && is_exact_[column.index])
+        field.content = UntrimmedCell(column.index);
     }
   }
-  return ConvertRecord(
-      record, plan_.fields, [this](std::string_view note) { Note(note); }, entry);
+  const NoteSink note = [this](std::string_view sentence) { Note(sentence); };
+  TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
+  if (is_item && !fields.patches && (fields.has_records() || !fields.search.empty()))
+    KeepRow(note, entry);
+  return Status::Ok();
+}
+
+void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
+  const Fields& fields = plan_.fields;
+  const std::optional<uint64_t> weight = entry->weight;
+  // A row alone may not tell what its column has told of the weight's marks.
+  if (weight && !ParseDecimal<uint64_t>(Cell(*plan_.weight))) {
+    const auto alone = WeightColumn::ParseAlone(Trim(Cell(*plan_.weight)), fields.decimal);
+    entry->weight = alone.ok() ? *alone : 0;
+  }
+  KeepRecord({fields.whole_record ? std::string(entry->item.value) : RowJson(), true}, fields, note,
+             entry);
+  if (std::exchange(entry->weight, weight) != weight) NoteGivenWeight(*weight, &entry->item);
+}
+
+std::string TableReader::RowJson() const {
+  std::string json;
+  json.reserve(2 * row().text.size());
+  for (size_t i = 0; i < keys_.size(); ++i) {
+    const std::string_view cell = is_exact_[i] ? UntrimmedCell(i) : Cell(i);
+    if (cell.empty() || !IsValidUtf8(cell)) continue;
+    AppendJsonString(&json.append(",").append(keys_[i]), cell);
+  }
+  return std::move(json.replace(0, 1, "{")) + '}';
+}
+
+Result<std::string> TableReader::ToRecord() const {
+  TRIFECTA_RETURN_IF_ERROR(CheckRow());
+  for (size_t i = 0; i < keys_.size(); ++i) {
+    if (IsFailedCell(Cell(i)) || IsValidUtf8(Cell(i))) continue;
+    return Status(StatusCode::kInvalidItem, StrCat(plan_.Label(i), " is not valid UTF-8"));
+  }
+  return RowJson();
 }
 
 void TableReader::Note(std::string_view sentence) {

@@ -34,8 +34,11 @@ class TableReader {
   uint64_t line() const { return plan_.is_workbook ? rows_ : row().line; }
   uint64_t last_line() const { return plan_.is_workbook ? rows_ : row().last_line; }
 
-  // Converts the row, which is not blank, with ConvertRecord.
+  // Converts the row, which is not blank, with ConvertRecord. An item keeps it as its record if the
+  // fields say so.
   Status Convert(ItemObject* entry, bool is_item = false);
+  // The row as a JSON object of its filled cells.
+  Result<std::string> ToRecord() const;
 
   // Whether a known export marks the row as a product that its shop does not show, or as a variant
   // of such a product above it.
@@ -48,6 +51,11 @@ class TableReader {
  private:
   Status ResolveQuotes();
   Status CheckFailedCells() const;
+  Status CheckCell(size_t index) const;
+  Status CheckRow() const;
+  Status ReadWeight(Record* record);
+  void KeepRow(const NoteSink& note, ItemObject* entry) const;
+  std::string RowJson() const;
   bool IsSkipped();
   bool RepeatsHeader() const;
   bool IsTotal() const;
@@ -61,7 +69,9 @@ class TableReader {
   CsvReader csv_;
   Status problem_;  // of the row, which is then rejected and never skipped
   std::string sheet_text_;
-  std::vector<size_t> states_;                    // the columns of KnownExport::states
+  std::vector<std::string> keys_;  // of the columns in a record: quoted, with the colon
+  std::vector<bool> is_exact_;     // by column
+  std::vector<size_t> states_;     // the columns of KnownExport::states
   std::optional<size_t> parent_, sku_, shop_id_;  // see KnownExport::parent
   std::set<std::string, std::less<>> drafts_;     // as their variants name them
   size_t cells_needed_ = 0;

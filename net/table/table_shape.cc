@@ -12,7 +12,9 @@
 #include "net/record/column_names.h"
 #include "net/record/weight_column.h"
 #include "net/table/csv_reader.h"
+#include "net/table/public_columns.h"
 #include "storage/base/text.h"
+#include "storage/base/word.h"
 
 namespace trifecta::net {
 namespace {
@@ -224,9 +226,10 @@ class Reading {
     };
     if (!hints_.names.empty() && std::ranges::all_of(hints_.names, has)) return kExpectedNames;
     if (row.has_figure || (row.filled < 2 && width_ > 1)) return kUnnamed;
-    const bool has_id = hints_.items && row.filled > 1 &&
-                        (!FindIdName(std::span(row.cells).first(1)).empty() ||
-                         (&row == rows_.data() && HasCell(row, NamesKeys)));
+    const bool has_id =
+        hints_.items && row.filled > 1 &&
+        (!FindIdName(std::span(row.cells).first(1)).empty() ||
+         (&row == rows_.data() && (HasCell(row, NamesKeys) || NamesCatalogColumns(row.cells))));
     const bool has_word =
         has_id || HasName(row, MatchWordName) || std::ranges::any_of(hints_.names, has);
     const bool has_weight = width_ > 1 && HasCell(row, [](const std::string& cell) {
@@ -399,6 +402,17 @@ char DeclaredSeparator(std::string_view sample) {
 }
 
 }  // namespace
+
+std::vector<std::string> TableShape::FieldNames() const {
+  std::map<std::string_view, size_t> uses;
+  for (const ColumnSample& column : columns) ++uses[column.name];
+  std::vector<std::string> fields;
+  for (const ColumnSample& column : columns) {
+    const bool is_usable = ValidateWord(column.name).ok() && uses[column.name] == 1;
+    fields.push_back(is_usable ? column.name : StrCat(fields.size() + 1));
+  }
+  return fields;
+}
 
 std::vector<std::string> TableShape::Names() const {
   std::vector<std::string> names(columns.size());

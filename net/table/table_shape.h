@@ -62,6 +62,8 @@ struct TableShape {
   std::vector<ColumnSample> columns;
 
   std::vector<std::string> Names() const;
+  // How fields and records name the columns: by a header that is unique, or else by a number.
+  std::vector<std::string> FieldNames() const;
 };
 
 // Nothing for a plain list. `sample` consists of whole lines and has no byte order mark.

@@ -28,8 +28,8 @@ net/table: storage/base net net/record
 net/file: storage/base net net/record net/table
 net/membership: storage/base net net/ring
 daemon/topology: storage/base net net/ring net/membership
-daemon/replication: $store net net/ring daemon/topology
-daemon/update: storage storage/base net net/record daemon/topology daemon/replication
+daemon/replication: $store net net/record net/ring daemon/topology
+daemon/update: $store net net/record daemon/topology daemon/replication
 daemon/repair: $store storage/log net net/ring daemon/topology daemon/replication
 daemon/upgrade: storage storage/base storage/log storage/tablet net net/ring
 daemon/config: storage/base net net/tls net/ring

@@ -1,0 +1,112 @@
+// GET /api/v1/collections/NAME/derivation: how far the stored items follow the collection's fields.
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/collection_request.h"
+#include "daemon/api/parameters.h"
+#include "net/json.h"
+#include "net/limits.h"
+#include "net/record/rederive.h"
+
+namespace trifecta::daemon {
+namespace {
+
+class DerivationReport {
+ public:
+  DerivationReport(Coordinator* coordinator, const Scope& scope, const CallOptions& options)
+      : coordinator_(coordinator),
+        scope_(scope),
+        mapping_(scope.record.mapping()),
+        options_(options) {}
+
+  Result<std::string> Write() {
+    using storage::Clause;
+    const Clause stale = Clause::LacksMark(RevisionMark(mapping_.revision)),
+                 failed = Clause::HasMark(kFailedMark);
+    // Items get no revision from fields that have no use for one.
+    const Result<SearchResult> first = mapping_.revision == 0 ? SearchResult() : Find(stale, 1);
+    if (!first.ok()) return first.status();
+    const Result<SearchResult> failures = Find(failed, net::kBulkErrorsMax);
+    if (!failures.ok()) return failures.status();
+    json_.BeginObject().Key("done").Bool(first->page.empty());
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("stale", stale, first->page.size(), first->page.empty()));
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("failed", failed, failures->page.size(),
+                                        failures->page.size() < net::kBulkErrorsMax));
+    TRIFECTA_RETURN_IF_ERROR(WriteCount("no_record", Clause::LacksMark(kRecordMark), 0, false));
+    WriteErrors(failures->page);
+    return json_.EndObject().Take();
+  }
+
+ private:
+  Result<SearchResult> Find(const storage::Clause& clause, size_t limit) const {
+    return coordinator_->SearchAndWait(
+        storage::PlanOfMarkedItems(scope_.lead, clause, false, limit), options_);
+  }
+
+  // During a sweep the replicas always differ, so one of them counts.
+  Status WriteCount(std::string_view name, const storage::Clause& clause, uint64_t found,
+                    bool is_all) {
+    if (!is_all) {
+      storage::SearchPlan plan = storage::PlanOfMarkedItems(scope_.lead, clause, false, 1);
+      plan.count = std::make_shared<storage::CountRequest>(
+          storage::CountRequest{.matches_max = storage::CountRequest::kMatchesMax});
+      CallOptions options = options_;
+      options.consistency = Consistency::kOne;
+      const Result<SearchResult> counted = coordinator_->SearchAndWait(std::move(plan), options);
+      if (!counted.ok()) return counted.status();
+      if (counted->page.counts() != nullptr) found = std::max(found, counted->page.counts()->total);
+    }
+    json_.Key(name).Number(found);
+    return Status::Ok();
+  }
+
+  // An origin has only the names of the parts, so the causes are found again.
+  void WriteErrors(const storage::Page& page) {
+    json_.Key("errors").BeginArray();
+    for (size_t i = 0, errors = 0; i < page.size(); ++i) {
+      net::StoredItem stored{ItemView(TextOf(page.word(i)), page.state(i).value.bytes()).ToItem()};
+      const std::vector<std::string> parts = Origin::Of(stored.item).failed;
+      const std::vector<net::RecordFault> faults = net::Rederive(*mapping_.Parse(), &stored);
+      for (const std::string& part : parts) {
+        if (++errors > net::kBulkErrorsMax) break;
+        json_.BeginObject().Key("id").String(stored.item.id).Key("member").String(part);
+        const auto fault = std::ranges::find(faults, part, &net::RecordFault::part);
+        if (fault != faults.end())
+          json_.Key("detail").String(net::WithoutFlagAdvice(fault->cause.message()));
+        json_.EndObject();
+      }
+    }
+    json_.EndArray();
+  }
+
+  Coordinator* const coordinator_;
+  const Scope& scope_;
+  const net::Mapping mapping_;
+  const CallOptions options_;
+  net::JsonWriter json_;
+};
+
+void ShowDerivation(const ApiContext& context, const net::Request& request,
+                    net::Response& response) {
+  Result<CollectionRef> collection = CollectionOf(request);
+  if (Refuses(&response, collection.status(), context.coordinator->CheckProtocol(kNeedOfOrigins)))
+    return;
+  collection->type = CollectionType::kItems;
+  const CallOptions options = CallOptionsOf(request, Consistency::kQuorum);
+  const Result<std::string> body = context.coordinator->collections().Read(
+      *collection, Access::kReadWords, options, [&](const Scope& scope) {
+        return DerivationReport(context.coordinator, scope, options).Write();
+      });
+  if (!Refuses(&response, body.status())) response.body = *body;
+}
+
+}  // namespace
+
+std::vector<ApiRoute> DerivationRoutes() {
+  return OnCollection({{"GET", "/api/v1/collections/*/derivation", ShowDerivation, {}}});
+}
+
+}  // namespace trifecta::daemon

@@ -1,0 +1,383 @@
+// POST /api/v1/collections/NAME/preview: what fields would make of a file, or of the stored
+// records. It writes nothing.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/api/bulk_reader.h"
+#include "daemon/api/collection_request.h"
+#include "daemon/api/entry_pages.h"
+#include "daemon/api/parameters.h"
+#include "daemon/api/upload_reader.h"
+#include "net/fields_setting.h"
+#include "net/file/json_reader.h"
+#include "net/limits.h"
+#include "net/record/rederive.h"
+#include "net/record/veil.h"
+#include "storage/base/decay.h"
+#include "storage/base/text.h"
+#include "storage/base/word.h"
+
+namespace trifecta::daemon {
+namespace {
+
+constexpr size_t kPreviewedItems = 10;
+// Of the text, or of the stored items, that a preview holds.
+constexpr size_t kPreviewBytesMax = size_t{16} << 20;
+
+class TextReader : public net::BodyReader {
+ public:
+  explicit TextReader(std::string_view text) : unread_(text) {}
+
+  Result<size_t> Read(std::span<char> buffer) override {
+    const size_t size = unread_.copy(buffer.data(), buffer.size());
+    unread_.remove_prefix(size);
+    return size;
+  }
+
+ private:
+  std::string_view unread_;
+};
+
+class Preview {
+ public:
+  // `given` is the checked parameter `fields`, or empty. `scope` may not exist.
+  Preview(const ApiContext& context, const net::Request& request, const Scope& scope,
+          std::string_view given)
+      : context_(context),
+        request_(request),
+        scope_(scope),
+        stored_(scope.record.mapping()),
+        given_(given) {}
+
+  Status ReadFile(net::BodyReader* body) {
+    UploadReader upload(context_, request_, body);
+    const std::vector<std::string> keys =
+        net::KeyFieldsOf(given_.empty() ? stored_.fields : given_);
+    TRIFECTA_RETURN_IF_ERROR(upload.OpenWhole(keys.empty() ? "" : keys[0]));
+    TRIFECTA_RETURN_IF_ERROR(ReadText(upload.text()));
+    if (!has_file()) return Status::Ok();
+    if (!upload.note().empty()) Note(upload.note());
+    upload.type() == BodyType::kTable ? ChooseColumns(upload.is_workbook())
+                                      : ChooseMembers(upload.type());
+    return Adopt() ? DeriveFile(upload.type(), upload.is_workbook()) : Status::Ok();
+  }
+
+  bool has_file() const { return !net::WithoutJsonSpace(text_).empty(); }
+
+  Status ReadStored() {
+    if (!scope_.exists) return InvalidArgument("the body is empty; send a CSV, JSON or xlsx file");
+    std::vector<net::StoredItem> items;
+    TRIFECTA_RETURN_IF_ERROR(ReadItems(&items));
+    sample_.emplace(Given().Names());
+    for (const net::StoredItem& one : items)
+      sample_->AddObject(RecordOf(one.item).empty() ? one.item.value : RecordOf(one.item));
+    setting_ = net::CheckFieldsSetting(given_).ok() ? given_ : stored_.fields;
+    for (const net::MemberText& member : net::MembersOf(given_))
+      setting_ = net::WithMember(setting_, member.name, member.value);
+    if (!net::CheckFieldsSetting(setting_).ok() && stored_.fields.empty())
+      TakeChoice(net::ChooseFields(*sample_, Given(), History(), net::TableUse::kAdd));
+    if (!Adopt()) return Status::Ok();
+    NoteAbsentPaths();
+    for (size_t i = 0; i < items.size(); ++i) {
+      const std::vector<net::RecordFault> faults = net::Rederive(*fields_, &items[i]);
+      if (RecordOf(items[i].item).empty() && fields_->rederives && !fields_->discards_all())
+        notes_.emplace("some items keep no record, and so stay as they are; load them again");
+      if (!faults.empty())
+        Reject(i + 1, faults[0].cause.WithContext(StrCat("item ", Shown(items[i].item.id))));
+      Show(items[i].item, items[i].weight);
+    }
+    return Status::Ok();
+  }
+
+  std::string Json() const {
+    net::JsonWriter json;
+    json.BeginObject().Key("fields").Raw(setting_.empty() ? "{}" : setting_);
+    json.Key("columns").BeginArray();
+    for (size_t i = 0; sample_ && i < sample_->columns().size(); ++i)
+      WriteColumn(sample_->columns()[i], &json);
+    json.EndArray().Key("items").Raw(StrCat('[', StrJoin(items_, ","), ']'));
+    WriteRejectedLines(rejected_, errors_, &json);
+    json.Key("notes").BeginArray();
+    for (const std::string& note : notes_) json.String(note);
+    json.EndArray().Key("doubt");
+    return (doubt_.empty() ? json.Raw("null") : json.String(doubt_)).EndObject().Take();
+  }
+
+ private:
+  // Whole lines, unless the text has too few.
+  Status ReadText(const net::ByteSource& source) {
+    constexpr size_t kLinesMax = 50 * net::kSampledRecords;
+    for (size_t lines = 0; text_.size() < kPreviewBytesMax && lines < kLinesMax;) {
+      const Result<std::string_view> piece = source();
+      if (!piece.ok() && (!has_file() || piece.status().code() != StatusCode::kDataDamaged))
+        return piece.status();
+      if (!piece.ok()) notes_.insert(piece.status().message());
+      if (!piece.ok() || piece->empty()) return Status::Ok();
+      TRIFECTA_RETURN_IF_ERROR(request_.Reserve(piece->size()));
+      text_.append(*piece);
+      lines += std::ranges::count(*piece, '\n');
+    }
+    is_cut_ = true;
+    if (const size_t end = text_.rfind('\n'); end != std::string::npos) text_.resize(end + 1);
+    return Status::Ok();
+  }
+
+  Status ReadItems(std::vector<net::StoredItem>* items) const {
+    const CallOptions options =
+        CallOptionsOf(request_, Consistency::kQuorum).ForPart(context_.request_timeout);
+    const uint64_t now = context_.clock->WallMilliseconds();
+    for (size_t bytes = 0; items->size() < net::kSampledRecords && bytes < kPreviewBytesMax;) {
+      constexpr size_t kPageSize = 200;
+      const Result<storage::Page> page =
+          ReadEntryPage(context_.coordinator, scope_, {},
+                        items->empty() ? "" : items->back().item.id, kPageSize, true, options);
+      if (!page.ok()) return page.status();
+      for (size_t i = 0; i < page->size(); ++i) {
+        const std::string_view body = page->state(i).value.bytes();
+        TRIFECTA_RETURN_IF_ERROR(request_.Reserve(body.size()));
+        bytes += body.size();
+        items->push_back({ItemView(TextOf(page->word(i)), body).ToItem(),
+                          Decay(HalfLifeOf(body)).CountOf(page->state(i).weight, now)});
+      }
+      if (page->size() < kPageSize) break;
+    }
+    return Status::Ok();
+  }
+
+  net::Fields Given() const {
+    net::Fields given = net::FieldsOfSetting(given_, SplitsTags());
+    given.keeps_records = !scope_.exists || stored_.keeps_records || stored_.fields.empty();
+    return given;
+  }
+
+  // As WithImpliedSettings leaves it.
+  bool SplitsTags() const {
+    return stored_.splits_tags && !net::FieldsOfSetting(stored_.fields).tags().empty();
+  }
+
+  net::LoadHistory History() const {
+    net::LoadHistory history{.starts_over = net::CheckFieldsSetting(given_).ok(),
+                             .creates = !scope_.exists};
+    if (!stored_.fields.empty()) history.stored = net::FieldsOfSetting(stored_.fields);
+    history.must_fit = history.stored && !history.starts_over;
+    return history;
+  }
+
+  void ChooseColumns(bool is_workbook) {
+    constexpr size_t kJudgedBytes = size_t{256} << 10;
+    const std::string_view first = std::string_view(text_).substr(0, kJudgedBytes);
+    const net::TableText text{
+        first.size() == text_.size() ? first : first.substr(0, first.rfind('\n') + 1),
+        net::SourceOf(text_), is_workbook};
+    const net::Fields given = Given();
+    auto shape = net::DetectKnownTable(text, given, History(), net::TableUse::kAdd);
+    if (!shape) return Doubt("the file is neither a table with a header, nor JSON objects");
+    net::ChosenTable chosen =
+        net::ChooseTable(std::move(*shape), text, given, History(), net::TableUse::kAdd);
+    sample_ = std::move(chosen.sample);
+    Doubt(chosen.plan.problem);
+    TakeChoice(chosen.choice);
+  }
+
+  void ChooseMembers(BodyType type) {
+    std::vector<std::string> paths = Given().Names();
+    for (const std::string& path : net::FieldsOfSetting(stored_.fields).Names())
+      paths.push_back(path);
+    net::RecordSample& sample = sample_.emplace(std::move(paths));
+    const auto add = [&sample](std::string_view value) {
+      if (net::CheckJson(value).ok()) sample.AddObject(value);
+      return sample.size() < net::kSampledRecords;
+    };
+    if (type == BodyType::kArray) {
+      net::JsonReader reader(net::SourceOf(text_), "");
+      for (net::Line value; reader.Next(&value) && add(value.text);) {
+      }
+    } else {
+      for (std::string_view rest = text_; !rest.empty() && add(net::NextFilledLine(&rest));) {
+      }
+    }
+    sample.is_partial = is_cut_ || sample.size() == net::kSampledRecords;
+    if (sample.size() == 0) return Doubt("the file has no valid JSON object");
+    TakeChoice(net::ChooseFields(sample, Given(), History(), net::TableUse::kAdd));
+  }
+
+  void TakeChoice(const net::FieldChoice& choice) {
+    setting_ = net::SettingOfFields(choice.fields);
+    // The parameter has the last word, also where it clears what the collection has.
+    for (const net::MemberText& member : net::MembersOf(given_)) {
+      if (member.name != "tags") setting_ = net::WithMember(setting_, member.name, member.value);
+    }
+    for (const std::string& note : choice.notes) Note(note);
+    Doubt(choice.doubt);
+  }
+
+  // Takes the setting as a collection would store it. False if none would.
+  bool Adopt() {
+    const Result<net::JsonValue> json = net::ParseJson(setting_);
+    Result<std::string> text = json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
+    if (text.ok()) {
+      const auto all = net::WithImpliedSettings({{"fields", *text}}, scope_.record.Shown(),
+                                                net::kMappingProtocol);
+      text =
+          all.ok() ? Result<std::string>(std::string(net::kFieldsSetting.In(*all))) : all.status();
+    }
+    if (!text.ok()) Doubt(text.status().message());
+    if (!text.ok()) return false;
+    setting_ = std::move(*text);
+    for (const std::string& path : net::LiftedPaths(stored_.fields, setting_))
+      Note(StrCat('\'', path, "' is no longer hidden or discarded"));
+    const net::Mapping mapping{setting_, SplitsTags(), true, stored_.revision + 1};
+    fields_ = mapping.Parse();
+    veil_ = net::Veil(mapping, true);
+    return true;
+  }
+
+  void NoteAbsentPaths() {
+    std::vector<std::string> paths = fields_->Names();
+    for (const auto* list : {&fields_->search, &fields_->hidden})
+      paths.insert(paths.end(), list->begin(), list->end());
+    for (const std::string& path : paths) {
+      if (sample_->size() > 0 && path != net::kEveryPath && sample_->Find(path) == nullptr &&
+          sample_->Find(path.substr(0, path.find('.'))) == nullptr)
+        Note(StrCat("the first records lack '", path, "'; check its spelling"));
+    }
+  }
+
+  // With the reader of bulk requests, so that it shows what one would store.
+  Status DeriveFile(BodyType type, bool is_workbook) {
+    TextReader text(text_);
+    BulkReader reader(&text, type);
+    reader.SetFormat(type, is_workbook);
+    reader.ReadItems();
+    reader.ReadRecords();
+    reader.SetFields(fields_);
+    reader.AddWholeItems(net::Leniency::kOptional);
+    Result<bool> more = type != BodyType::kArray || reader.BeginArray().ok();
+    if (type == BodyType::kTable) TRIFECTA_RETURN_IF_ERROR(reader.BeginTable(net::TableUse::kAdd));
+    Doubt(reader.problem().message());
+    size_t count = 0, record_bytes = 0;
+    for (; count < net::kSampledRecords && (more = reader.Next()).ok() && *more; ++count) {
+      const net::ItemObject& entry = reader.record();
+      const Status valid = reader.problem().ok() ? ValidateItem(entry.item) : reader.problem();
+      valid.ok() ? Show(entry.item, entry.weight.value_or(0)) : Reject(reader.line(), valid);
+      record_bytes += valid.ok() ? entry.item.field(kRecordField).size() : 0;
+    }
+    if (!more.ok() && !is_cut_) Doubt(more.status().message());
+    for (const std::string& note : reader.notes()) Note(note);
+    if (record_bytes > count * net::kCostlyRecordBytes)
+      Note(
+          R"(the records are large, which slows loads and clicks; list long members in "discard")");
+    return Status::Ok();
+  }
+
+  void Show(const Item& item, uint64_t weight) {
+    if (items_.size() == kPreviewedItems) return;
+    Value body = EncodeItem(item);
+    if (const std::optional<Item> shown = veil_.Cover(ItemView(item.id, body.bytes())))
+      body = EncodeItem(*shown);
+    std::string& json = items_.emplace_back("{");
+    net::AppendItemMembers(&json, ItemView(item.id, body.bytes()),
+                           veil_.hides_weights() ? std::nullopt : std::optional(weight));
+    json += '}';
+  }
+
+  void Reject(uint64_t line, const Status& reason) {
+    if (rejected_++ >= net::kBulkErrorsMax) return;
+    errors_.push_back(
+        {line, {reason.code(), std::string(net::WithoutFlagAdvice(reason.message()))}});
+  }
+
+  void Note(std::string_view sentence) { notes_.emplace(net::WithoutFlagAdvice(sentence)); }
+
+  void Doubt(std::string_view sentence) {
+    if (doubt_.empty()) doubt_ = net::WithoutFlagAdvice(sentence);
+  }
+
+  void WriteColumn(const net::SampledColumn& column, net::JsonWriter* json) const {
+    json->BeginObject().Key("name").String(column.field).Key("filled").Number(column.filled);
+    json->Key("examples").BeginArray();
+    for (const std::string& example : column.examples) {
+      // A sample has the strings of JSON with their escapes.
+      const auto decoded = net::ParseJson(sample_->is_json() ? StrCat('"', example, '"') : "");
+      if (IsValidUtf8(example)) json->String(decoded.ok() ? decoded->string() : example);
+    }
+    json->EndArray().EndObject();
+  }
+
+  const ApiContext& context_;
+  const net::Request& request_;
+  const Scope& scope_;
+  const net::Mapping stored_;
+  const std::string_view given_;
+  std::string text_;  // the beginning of the file
+  bool is_cut_ = false;
+  std::optional<net::RecordSample> sample_;
+  std::string setting_, doubt_;
+  std::shared_ptr<const net::Fields> fields_;
+  net::Veil veil_;
+  std::vector<std::string> items_;
+  uint64_t rejected_ = 0;
+  std::vector<RejectedLine> errors_;
+  std::set<std::string, std::less<>> notes_;
+};
+
+Status CheckPreviewedFields(std::string_view given) {
+  if (given.empty()) return Status::Ok();
+  Status valid = net::CheckJson(given);
+  if (valid.ok() && !given.starts_with('{')) valid = InvalidArgument("expected a JSON object");
+  if (valid.ok()) valid = net::CheckSomeFields(given, false);
+  return valid.ok() ? valid : InvalidArgument(StrCat("fields: ", valid.message()));
+}
+
+void RunPreview(const ApiContext& context, const net::Request& request, net::Response& response) {
+  Result<CollectionRef> collection = CollectionOf(request);
+  const std::string_view given = net::WithoutJsonSpace(request.Query("fields").value_or(""));
+  if (Refuses(&response, collection.status(), CheckPreviewedFields(given),
+              context.coordinator->CheckProtocol(kNeedOfOrigins)))
+    return;
+  collection->type = CollectionType::kItems;
+  Result<Scope> scope = context.coordinator->collections().ResolveAndWait(
+      *collection, Access::kInspect,
+      CallOptionsOf(request, Consistency::kQuorum).ForPart(context.request_timeout));
+  if (scope.status().code() == StatusCode::kCollectionNotFound) scope = Scope{.exists = false};
+  if (Refuses(&response, scope.status())) return;
+  Preview preview(context, request, *scope, given);
+  std::optional<DecompressingReader> plain;
+  if (const BodyCoding coding = *BodyCodingOf(request); coding != BodyCoding::kNone)
+    plain.emplace(request.body, coding);
+  if (const Status read = preview.ReadFile(plain ? &*plain : request.body); !read.ok()) {
+    response = BodyProblem(read);
+  } else if (preview.has_file() || !Refuses(&response, preview.ReadStored())) {
+    response.body = preview.Json();
+  }
+}
+
+std::optional<net::Response> ProblemOfPreview(const net::HttpHead& head) {
+  net::Request request;
+  request.headers = head.headers;
+  if (const Result<BodyCoding> coding = BodyCodingOf(request); !coding.ok())
+    return net::ProblemResponse(415, "unsupported_media_type", coding.status().message());
+  if (head.content_length > net::kUploadBytesMax) return BodyProblem(net::UploadTooLarge());
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::vector<ApiRoute> PreviewRoutes() {
+  ApiRoute route{"POST",
+                 "/api/v1/collections/*/preview",
+                 RunPreview,
+                 {"fields", "sheet", "encoding"},
+                 net::Lane::kStream,
+                 true};
+  route.problem_of = ProblemOfPreview;
+  route.needs_no_body = true;
+  return OnCollection({route});
+}
+
+}  // namespace trifecta::daemon

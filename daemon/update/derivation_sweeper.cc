@@ -1,0 +1,134 @@
+#include "daemon/update/derivation_sweeper.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "daemon/replication/ballot.h"
+#include "daemon/replication/dead_generations.h"
+#include "daemon/update/leader_links.h"
+#include "storage/base/origin.h"
+
+namespace trifecta::replication {
+namespace {
+
+constexpr Millis kDerivationPatience = 10'000;
+// Looking for work in vain takes about 1% of the time, within these intervals.
+constexpr Millis kSurveyIntervalMin = 3'000, kSurveyIntervalMax = 60'000, kSurveyIdleFactor = 100;
+
+storage::SearchPlan PlanOfStaleItems(std::string_view name, const CatalogRecord& record,
+                                     bool is_listing, size_t limit) {
+  return storage::PlanOfMarkedItems(
+      LeadOfWords(name, record.generation),
+      storage::Clause::LacksMark(RevisionMark(record.mapping().revision)), is_listing, limit);
+}
+
+bool IsResponsible(const ClusterView& view, uint32_t partition) {
+  return FirstLeaderOf(view, QuorumSetOf(view.partition(partition))) == view.self;
+}
+
+}  // namespace
+
+Millis DerivationSweeper::Step() {
+  const Millis began = parts_.now();
+  if (parts_.view()->ring->protocol < net::kMappingProtocol) return kNever;
+  if (began < rest_until_) return rest_until_;
+  if (const uint64_t changes = parts_.changes();
+      std::exchange(changes_, changes) != changes || began >= survey_at_) {
+    // A failure means that the catalog or the store is unavailable, which is reported elsewhere.
+    (void)Survey();
+    survey_at_ = parts_.now() + std::clamp(kSurveyIdleFactor * (parts_.now() - began),
+                                           kSurveyIntervalMin, kSurveyIntervalMax);
+  }
+  if (passes_.empty()) return survey_at_;
+  Pass pass = std::move(passes_.front());
+  passes_.pop_front();
+  const uint64_t derived = *parts_.derived;
+  if (Advance(&pass)) passes_.push_back(std::move(pass));
+  const Millis now = parts_.now(), took = now - began;
+  if (*parts_.derived == derived)
+    survey_at_ = std::max(survey_at_, now + std::min(kSurveyIdleFactor * took, kSurveyIntervalMax));
+  return rest_until_ = now + took;
+}
+
+Result<std::vector<CatalogRecord>> DerivationSweeper::Read(
+    std::span<const std::string_view> names) const {
+  return ReadRecords(names, parts_.now() + kDerivationPatience, parts_.run, true);
+}
+
+Status DerivationSweeper::Survey() {
+  constexpr size_t kNamesPerRead = 500;
+  for (std::string after;;) {
+    const auto stored = StoredCollections(*parts_.store, after, kNamesPerRead);
+    if (!stored.ok() || stored->empty()) return stored.status();
+    std::vector<std::string_view> names;
+    for (const StoredCollection& collection : *stored) names.push_back(collection.name);
+    const Result<std::vector<CatalogRecord>> records = Read(names);
+    if (!records.ok()) return records.status();
+    for (size_t i = 0; i < names.size(); ++i) {
+      const CatalogRecord& record = (*records)[i];
+      if (!net::Rederives(record.mapping().fields) ||
+          std::ranges::count(passes_, names[i], &Pass::name) > 0)
+        continue;
+      // Unlike a listing, this reads only the index.
+      storage::Page first;
+      if (parts_.store->Search(PlanOfStaleItems(names[i], record, false, 1), &first).ok() &&
+          !first.empty())
+        passes_.push_back({std::string(names[i]), record});
+    }
+    after = stored->back().name;
+  }
+}
+
+bool DerivationSweeper::SkipOthers(const ClusterView& view, const std::string& lead, Pass* pass) {
+  for (uint32_t partition = view.PartitionOfWord(std::max(lead, pass->after));
+       !IsResponsible(view, partition);) {
+    std::string next = view.ring->RangeOf(partition).end;
+    if (!next.starts_with(lead)) return false;
+    partition = view.PartitionOfWord(next);
+    // No id lies between this and `next`, since UTF-8 has no byte 255.
+    --next.back();
+    pass->after = next + '\xff';
+  }
+  return true;
+}
+
+bool DerivationSweeper::Advance(Pass* pass) {
+  const std::string_view name = pass->name;
+  const Result<std::vector<CatalogRecord>> records = Read({&name, 1});
+  if (!records.ok() || !records->front().on_quorum) return false;
+  const CatalogRecord& record = records->front();
+  const net::Mapping mapping = record.mapping();
+  if (!net::Rederives(mapping.fields)) return false;
+  if (record.generation != pass->record.generation ||
+      mapping.revision != pass->record.mapping().revision)
+    *pass = {pass->name, record};
+
+  const ViewPtr view = parts_.view();
+  storage::SearchPlan plan = PlanOfStaleItems(pass->name, record, true, parts_.batch_items);
+  if (!SkipOthers(*view, plan.prefix, pass)) return false;
+  plan.after.key = pass->after;
+  storage::Page page;
+  if (!parts_.store->Search(plan, &page).ok() || page.empty()) return false;
+  pass->after = page.word(page.size() - 1);
+
+  const Value settings = MergeSettings{record.settings.half_life_seconds, mapping}.Encode();
+  std::map<QuorumSet, UpdateRequest> requests;  // apart, so that each set fails alone
+  UpdateRequest* request = nullptr;
+  for (size_t i = 0, partition = SIZE_MAX; i < page.size(); ++i) {
+    if (const uint32_t next = view->PartitionOfWord(page.word(i));
+        std::exchange(partition, next) != next)
+      request =
+          IsResponsible(*view, next) ? &requests[QuorumSetOf(view->partition(next))] : nullptr;
+    if (request != nullptr)
+      request->updates.push_back(
+          {.kind = MutationKind::kDerive, .key = page.word(i), .value = settings});
+  }
+  for (const auto& [set, updates] : requests) {
+    if (parts_.apply(updates, parts_.now() + kDerivationPatience).ok())
+      *parts_.derived += updates.updates.size();
+  }
+  return page.size() == plan.limit;
+}
+
+}  // namespace trifecta::replication

@@ -1,0 +1,31 @@
+// Plans a table of items, for the CLI, bulk requests and previews.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "net/table/field_choice.h"
+
+namespace trifecta::net {
+
+struct TableText {
+  std::string_view lines;  // whole ones, from the beginning
+  ByteSource source;       // from the beginning too, and perhaps further
+  bool is_workbook = false;
+};
+
+struct ChosenTable {
+  RecordSample sample;
+  FieldChoice choice;
+  TablePlan plan;  // its problem comes before the doubt of the choice
+};
+
+// For a text that is known to be a table. `is_stored` tells whether DetectStoredTable found it.
+std::optional<TableShape> DetectKnownTable(const TableText& text, const Fields& given,
+                                           const LoadHistory& history, TableUse use,
+                                           bool* is_stored = nullptr);
+
+ChosenTable ChooseTable(TableShape shape, const TableText& text, const Fields& given,
+                        const LoadHistory& history, TableUse use);
+
+}  // namespace trifecta::net
