@@ -14,6 +14,7 @@
 #include "net/entry_json.h"
 #include "net/protocol_version.h"
 #include "storage/base/clock.h"
+#include "storage/base/origin.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -134,7 +135,7 @@ class Backup {
     if (!collection.ok()) return collection.status();
     needed_format_ = std::max(needed_format_, collection->format());
     uint64_t highest = has_expiry_ ? kExpiryBackupFormat : 2;
-    if (listed.has_items()) highest = ItemFormat(kTaggedMembers.back().needs);
+    if (listed.has_items()) highest = ItemFormat(kNeedOfOrigins);
     if (!is_output() || needed_format_ >= highest) return Status::Ok();
     const auto look = [&](const net::WordObject& entry) {
       return RaiseFormat(WordFormat(entry), highest);

@@ -6,7 +6,10 @@
 
 #include "cmd/cli/command.h"
 #include "cmd/cli/table.h"
+#include "cmd/rederive.h"
+#include "net/fields_setting.h"
 #include "net/json.h"
+#include "net/json_source.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 
@@ -117,14 +120,30 @@ int RunCollectionSet(Context& context) {
     return context.FailUsage(InvalidArgument(
         StrCat("cannot set '", key, "' to '", value, "': expected ", StrJoin(expected, " or "))));
   }
+  const Arguments& arguments = context.arguments();
+  const bool sets_fields = key == net::kFieldsSetting.name && !value.empty();
+  const bool rederives = arguments.Has("rederive");
+  if ((rederives || arguments.Has("dry-run")) && !sets_fields)
+    return context.FailUsage(InvalidArgument("--rederive and --dry-run need the setting fields"));
+  if (arguments.Has("no-wait") && !rederives)
+    return context.FailUsage(InvalidArgument("--no-wait requires --rederive"));
+  std::string& text = values.begin()->second;
+  if (rederives) text = net::WithMember(net::WithoutJsonSpace(text), "rederive", "true");
+  if (arguments.Has("dry-run")) return PreviewFields(context, name, text);
+  if (sets_fields) NoteOnFields(context, name, text);
   const auto changed = context.client().ChangeCollection(name, values);
   if (!changed.ok()) return context.FailCall();
   Output& out = context.out();
+  if (!out.json()) {
+    out.Note(StrCat("collection '", name, "': ", key, " is ",
+                    text.empty() ? "not set" : Escaped(sets_fields ? changed->fields() : text)));
+  }
+  if (rederives && !arguments.Has("no-wait"))
+    return AwaitDerivation(context, name, CollectionJson(*changed));
   if (out.json()) {
     out.Data(CollectionJson(*changed).EndObject().Take() + "\n");
-  } else {
-    out.Note(StrCat("collection '", name, "': ", key, " is ",
-                    value.empty() ? "not set" : Escaped(value)));
+  } else if (sets_fields && !net::Rederives(changed->fields())) {
+    out.Note("note: only later writes follow these fields; for the stored items, add --rederive");
   }
   return kExitDone;
 }

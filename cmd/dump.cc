@@ -33,6 +33,8 @@ class Dump {
       out_.Data(DumpJsonBegin(*items));
     }
     if (out_.json()) out_.Data(StrCat("],\"count\":", count_, "}\n"));
+    if (has_items_ && !context_.arguments().Has("records") && HasPrivateRecords(&context_))
+      out_.Note("note: the items' records are left out; to print them too, add --records");
     if (count_ == 0) NoteOnPattern(&context_, "dump", prefix_);
     return kExitDone;
   }
@@ -41,6 +43,7 @@ class Dump {
   Status Print(const net::ExportedEntry& word) {
     bool printed;
     if (word.item) {
+      has_items_ = true;
       const std::string item = net::ItemJson({*word.item, word.weight, {}, word.blocked});
       printed = out_.json() ? out_.Data((count_ > 0 ? "," : DumpJsonBegin(true)) + item)
                             : out_.Json(item + terminator_);
@@ -73,7 +76,7 @@ class Dump {
   Output& out_;
   const std::string prefix_;
   char terminator_ = '\n';
-  bool weights_ = false, ndjson_ = false;
+  bool weights_ = false, ndjson_ = false, has_items_ = false;
   uint64_t count_ = 0;
 };
 
@@ -92,6 +95,7 @@ int RunDump(Context& context) {
         {kExitRefused, "invalid_word", StrCat(Quoted(prefix), ": ", valid.message()), ""});
   }
   if (const Status valid = SelectByTags(context); !valid.ok()) return context.FailUsage(valid);
+  context.ApplyRecordsOption();
   return Dump(&context, prefix).Run();
 }
 

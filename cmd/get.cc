@@ -61,6 +61,11 @@ int RunGet(Context& context) {
   if (weights && only_value) {
     return context.FailUsage(InvalidArgument("--value and --weights cannot be used together"));
   }
+  const bool records = context.arguments().Has("records");
+  if (records && (weights || only_value)) {
+    return context.FailUsage(InvalidArgument("--records cannot be used with --value or --weights"));
+  }
+  context.ApplyRecordsOption();
   bool any = false, refused = false, items = false;
   net::JsonWriter json;
   json.BeginArray();
@@ -79,6 +84,8 @@ int RunGet(Context& context) {
       json.Raw(LookupJson(word, *entry, items));
     } else if (found && only_value) {
       PrintValue(&out, word, entry->value);
+    } else if (found && items && records) {
+      out.Json(net::ItemJson({entry->item, entry->weight}) + "\n");
     } else if (found && items) {
       PrintItem(&out, *entry, weights);
     } else if (found) {

@@ -27,11 +27,16 @@ net::Fields FieldsOf(const Arguments& arguments, bool of_items = false) {
                         arguments.Value("id-field")};
   fields.patches = fields.is_object_value = arguments.Has("update");
   fields.joined = arguments.Values("join-field");
+  fields.merges = arguments.Has("records");
   fields.whole_record = arguments.Has("whole-record");
+  if (arguments.Has("search-all")) fields.search = {std::string(net::kEveryPath)};
+  fields.hidden = arguments.Values("hide-field");
+  fields.discard = arguments.Values("discard-field");
+  if (arguments.Has("no-records")) fields.discard = {std::string(net::kEveryPath)};
   fields.items = of_items || arguments.Has("items") || fields.patches || fields.whole_record ||
                  !fields.joined.empty() || arguments.Has(kDetailsMember.load_option.key()) ||
                  arguments.Has(kLocationMember.load_option.key()) ||
-                 arguments.Has("exact-tag-field");
+                 arguments.Has("exact-tag-field") || fields.has_policy();
   fields.list_separator = arguments.Value("list-separator");
   for (const ItemMember& member : kItemMembers) {
     fields.members[member] = arguments.Values(member.load_option.key());
@@ -95,6 +100,23 @@ Status ReadSyncOptions(const Arguments& arguments, LoadOptions* options) {
   return rows.status();
 }
 
+Status CheckRecordOptions(const Arguments& arguments, const LoadOptions& options) {
+  net::Fields roles = options.fields;
+  roles.id.clear();
+  if (roles.merges && !roles.patches)
+    return Usage("--records requires --update; a load of items keeps records by itself");
+  if (roles.merges && roles.has_column_flags())
+    return Usage("with --records, the collection's fields decide; only --id-field may be given");
+  if (roles.has_policy() && options.op != net::BulkOp::kAdd) {
+    return Usage(
+        "--search-all, --hide-field, --discard-field and --no-records apply only when items are "
+        "added; use 'trifecta collection set NAME fields'");
+  }
+  if (arguments.Has("no-records") && (roles.whole_record || arguments.Has("discard-field")))
+    return Usage("--no-records cannot be used with --whole-record or --discard-field");
+  return Status::Ok();
+}
+
 Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   LoadOptions options;
   const bool existing = arguments.Has("existing");
@@ -120,10 +142,11 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.fields = FieldsOf(arguments);
   if (options.fields.whole_record && !options.fields.values().empty())
     return Usage("--whole-record and --value-field cannot be used together");
+  TRIFECTA_RETURN_IF_ERROR(CheckRecordOptions(arguments, options));
   if (options.fields.IsExact(""))
     return Usage("--exact-tag-field needs a named tag: COLUMN or NAME=COLUMN");
   options.sheet = arguments.Value("sheet");
-  for (const char* key : {"sheet", "list-separator", "join-field"}) {
+  for (const char* key : {"sheet", "list-separator", "join-field", "hide-field", "discard-field"}) {
     if (arguments.Has(key) && arguments.Value(key).empty())
       return Usage(StrCat("--", key, " must not be empty"));
   }
@@ -140,8 +163,9 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   options.command_for_text =
       CommandOf(plain, {"start-line", "encoding", "format", "field", "weight-field", "id-field",
                         "join-field", "whole-record", "exact-tag-field"});
-  options.command_for_update = CommandOf(
-      arguments, {"start-line", "sync", "replace", "yes", "keep-weights", "tag", "expect"});
+  options.command_for_update =
+      CommandOf(arguments, {"start-line", "sync", "replace", "yes", "keep-weights", "tag", "expect",
+                            "search-all", "hide-field", "discard-field", "no-records"});
   options.dry_run = arguments.Has("dry-run");
   options.progress = ParseProgress(arguments.Value("progress"));
   if (arguments.Values(kLocationMember.load_option.key()).size() > 2)
@@ -162,14 +186,13 @@ Result<LoadOptions> ReadOptions(const Arguments& arguments) {
   return options;
 }
 
-// For the same cluster as the load.
-std::string CommandToDrop(const Arguments& arguments, const std::string& name) {
-  std::string command = "trifecta collection drop " + name;
+std::string ClusterOptionsOf(const Arguments& arguments) {
+  std::string options;
   for (const char* key : {"node", "token-file", "ca", "config"}) {
     for (const std::string& value : arguments.Values(key))
-      StrAppend(&command, " --", key, value.starts_with('-') ? '=' : ' ', ShellWord(value));
+      StrAppend(&options, " --", key, value.starts_with('-') ? '=' : ' ', ShellWord(value));
   }
-  return Escaped(command + " --yes");
+  return Escaped(options);
 }
 
 }  // namespace
@@ -188,7 +211,11 @@ int RunLoad(Context& context) {
   }
   if (context.arguments().Values("field").size() > 1 && !context.out().json())
     context.out().Note("note: only the last --field counts; to join columns, use --join-field");
-  if (!name.empty()) options->command_to_drop = CommandToDrop(context.arguments(), name);
+  options->cluster_options = ClusterOptionsOf(context.arguments());
+  if (!name.empty()) {
+    options->command_to_drop =
+        StrCat("trifecta collection drop ", name, options->cluster_options, " --yes");
+  }
   options->atomic = options->replace && !options->dry_run && !name.empty();
   return RunLoadJob(context, *options);
 }

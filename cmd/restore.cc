@@ -23,23 +23,30 @@ class Restore {
     options_.format = LoadFormat::kBackup;
     options_.progress = ParseProgress(arguments.Value("progress"));
     // What an interrupted restore has stored is there when it goes on.
-    options_.command = CommandOf(arguments, {"merge"}) + " --merge";
+    options_.command =
+        CommandOf(arguments, {"merge"}) + (arguments.Has("replace") ? "" : " --merge");
   }
 
   int Run() {
+    const bool merge = context_.arguments().Has("merge");
+    const bool replace = context_.arguments().Has("replace");
+    if (merge && replace)
+      return context_.FailUsage(InvalidArgument("--merge and --replace cannot be used together"));
+    const RestoreMode mode = merge     ? RestoreMode::kMerge
+                             : replace ? RestoreMode::kReplace
+                                       : RestoreMode::kIntoEmpty;
     if (context_.arguments().Has("dry-run")) {
       const auto refused = Verify();
       return refused ? out_.Fail(*refused) : Tell();
     }
     if (!context_.client().Ping().ok()) return context_.FailCall();
     context_.client().LearnNodes();
-    const bool merge = context_.arguments().Has("merge");
-    if (IsPipe()) return RunRestoreJob(context_, options_, merge, std::nullopt);
+    if (IsPipe()) return RunRestoreJob(context_, options_, mode, std::nullopt);
     if (auto refused = Verify()) {
       refused->hint = StrCat("Nothing was sent.", refused->hint.empty() ? "" : " ", refused->hint);
       return out_.Fail(*refused);
     }
-    return RunRestoreJob(context_, options_, merge, contents_);
+    return RunRestoreJob(context_, options_, mode, contents_);
   }
 
  private:

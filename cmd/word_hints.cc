@@ -47,6 +47,12 @@ void NoteOnUnknownId(Context* context, std::string_view id) {
       StrCat("no item has the id ", Quoted(id), "; 'trifecta search --ids' shows ids"));
 }
 
+bool HasPrivateRecords(Context* context) {
+  if (context->out().json() || context->out().quiet()) return false;
+  const auto found = context->client().FindCollection(context->settings().collection);
+  return found.ok() && *found && (*found)->has_private_records();
+}
+
 void NoteOnBlockInAdvance(Context* context, const std::string& word) {
   Output& out = context->out();
   const std::string& collection = context->settings().collection;

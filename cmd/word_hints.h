@@ -19,6 +19,9 @@ void NoteOnOtherBeginning(Context* context, const std::string& prefix);
 // Says that no item has this id, which may have been meant as a text.
 void NoteOnUnknownId(Context* context, std::string_view id);
 
+// For a note: false if none would be printed, or on a failure. Costs a request.
+bool HasPrivateRecords(Context* context);
+
 // In a named collection, says that a block will hide nothing yet. Costs a lookup.
 void NoteOnBlockInAdvance(Context* context, const std::string& word);
 

@@ -335,6 +335,9 @@ int ChangeWords(Context& context, WordChange change) {
     PrintText(&context.out(), tally, NamesOf(change),
               change == WordChange::kAdd ? write.weight : kNoWeight);
   }
+  if (change == WordChange::kAdd && tally.unchanged > 0 && context.client().scope().items &&
+      HasPrivateRecords(&context))
+    context.out().Note(StrCat("note: ", kWholeItemsNote));
   return ExitStatusOf(tally, change);
 }
 

@@ -30,11 +30,12 @@ Status ExportCollection(net::Client* client, const std::string& name,
   const auto pass = [&](const net::ExportedEntry& entry) {
     return entry.item ? sink(EntryOfItem(entry, format)) : sink(entry);
   };
-  client->Use({.collection = name, .raw_weights = raw_weights});
+  client->Use({.collection = name, .raw_weights = raw_weights, .records = true});
   TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, keep, true));
   client->Use({.collection = name,
                .generation = client->exported_generation(),
-               .raw_weights = raw_weights});
+               .raw_weights = raw_weights,
+               .records = client->scope().records});
   TRIFECTA_RETURN_IF_ERROR(client->ExportAll("", true, pass));
   const Status again = client->ExportAll("", true, keep, true);
   if (!again.ok() && !IsCollectionGone(client->problem())) return again;

@@ -98,6 +98,7 @@ constexpr OptionSpec kMissesOptions[] = {
 constexpr OptionSpec kGetOptions[] = {
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"--value", "", "print only the value: a string as it is, anything else as JSON", ""},
+    {"--records", "", "print an item as JSON, with the record that it was derived from", ""},
 };
 
 constexpr OptionSpec kSearchOptions[] = {
@@ -141,6 +142,17 @@ constexpr auto kCreateOptions = [] {
   return options;
 }();
 
+constexpr OptionSpec kProgressOption = {
+    "--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
+    "auto|bar|log|none"};
+
+constexpr OptionSpec kSetOptions[] = {
+    {"--rederive", "", "with fields: make the stored items follow them too, and wait for that", ""},
+    {"--no-wait", "", "with --rederive: return once the setting is changed", ""},
+    {"--dry-run", "", "with fields: show what they make of stored records, but change nothing", ""},
+    kProgressOption,
+};
+
 constexpr OptionSpec kDropOptions[] = {
     {"--yes", "", "do not ask for confirmation", ""},
 };
@@ -148,6 +160,7 @@ constexpr OptionSpec kDropOptions[] = {
 constexpr OptionSpec kDumpOptions[] = {
     kTagFilterOption,
     {"--ndjson", "", "print a JSON object per line, with weight and value", ""},
+    {"--records", "", "include the records that items were derived from", ""},
     {"--blocked", "", "print the blocked words instead", ""},
     {"-w,--weights", "", "print a tab and the weight after each word", ""},
     {"-0,--null", "", "end each word with NUL instead of a newline", ""},
@@ -169,6 +182,7 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--items", "", "read the input as items; a new collection ranks by relevance", ""},
     {"--delete", "", "delete the words instead of adding them", ""},
     {"--update", "", "replace only the listed parts of existing items, such as all tags", ""},
+    {"--records", "", "with --update: merge the rows into the kept records, such as sku,stock", ""},
     {"--increment", "", "add the listed number, or 1, to each word's weight", ""},
     {"--existing", "", "with --increment: skip words that do not exist", ""},
     {"--replace", "", "store the list and delete all other words; atomic with -C", ""},
@@ -189,6 +203,10 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--exact-tag-field", "[NAME=]COLUMN",
      "column or member with a tag that search keys rely on, taken byte for byte", ""},
     {"--whole-record", "", "keep each record as its item's value, which search keys can read", ""},
+    {"--search-all", "", "search all other texts of each record too, without showing them", ""},
+    {"--hide-field", "COLUMN", "column or member that searches never show; may be repeated", ""},
+    {"--discard-field", "COLUMN", "column or member that is not stored; may be repeated", ""},
+    {"--no-records", "", "store only the mapped columns, and not the whole records", ""},
     {"--list-separator", "TEXT", "split cells of tags and aliases at this text", ""},
     {"--sheet", "SHEET", "name or number of a workbook's sheet (default: the first with cells)",
      ""},
@@ -200,22 +218,18 @@ constexpr OptionSpec kOwnLoadOptions[] = {
     {"--rejects", "FILE", "write the rejected lines to this file, unchanged", ""},
     {"--start-line", "N", "start at this line of the first file", ""},
     {"--dry-run", "", "validate the input and show the first words, but send nothing", ""},
-    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
-     "auto|bar|log|none"},
+    kProgressOption,
 };
 constexpr auto kLoadOptions =
     WithMembers(kOwnLoadOptions, "--id-field", std::span(kItemMembers), &ItemMember::load_option);
 
-constexpr OptionSpec kBackupOptions[] = {
-    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
-     "auto|bar|log|none"},
-};
+constexpr OptionSpec kBackupOptions[] = {kProgressOption};
 
 constexpr OptionSpec kRestoreOptions[] = {
     {"--merge", "", "add only the missing words to non-empty collections", ""},
+    {"--replace", "", "replace named collections, each in one step, with their settings", ""},
     {"--dry-run", "", "verify and describe the backup without contacting a node", ""},
-    {"--progress", "HOW", "auto, bar, log (a line every 10 s) or none (default: auto)",
-     "auto|bar|log|none"},
+    kProgressOption,
 };
 
 constexpr OptionSpec kPingOptions[] = {
@@ -402,7 +416,8 @@ constexpr CommandSpec kCommands[] = {
      1, 1, ArgumentKind::kFile, kBackupOptions, RunBackup},
     {"restore", "FILE | -", "restore collections from a backup",
      "The cluster may differ in size from the one that was backed up. The collections to restore "
-     "must be empty or absent unless --merge is given. With -C, only that collection is restored. "
+     "must be empty or absent unless --merge or --replace is given. With -C, only that collection "
+     "is restored. "
      "A file is verified before anything is sent; piped input is stored as it is "
      "read.",
      "trifecta restore words.zst\n"
@@ -423,18 +438,13 @@ constexpr CommandSpec kCommands[] = {
      "digit. The first write to a collection also creates it, with the type of what is written.",
      "trifecta collection create cities", 1, 1, ArgumentKind::kNone, kCreateOptions,
      RunCollectionCreate},
-    {"collection set",
-     "NAME KEY VALUE",
-     "change a setting of a collection",
+    {"collection set", "NAME KEY VALUE", "change a setting of a collection",
      "The settings are ranking (weight or relevance), clicks (true or false), fields (JSON), "
      "language (an ISO 639-1 code, such as de) and query_log (a collection). An empty VALUE "
      "removes the last three. No reload is needed, and every node obeys once the command succeeds.",
-     "trifecta collection set shop ranking relevance",
-     3,
-     3,
-     ArgumentKind::kCollection,
-     {},
-     RunCollectionSet},
+     "trifecta collection set shop ranking relevance\n"
+     R"(trifecta collection set shop fields '{"id":"sku","text":"name"}' --rederive)",
+     3, 3, ArgumentKind::kCollection, kSetOptions, RunCollectionSet},
     {"collection show",
      "NAME",
      "show a collection's settings and size",

@@ -21,7 +21,9 @@ std::string DescribeRoles(const net::Fields& labels, bool items) {
       if (!label.empty()) roles.push_back(StrCat(role, ": ", label));
     }
   };
-  add("id", {labels.id});
+  std::vector<std::string> id = labels.id_parts;
+  id.insert(id.begin(), labels.id);
+  add("id", {StrJoin(id, " and ")});
   add(items ? "text" : "word", {labels.word});
   add("joined", labels.joined);
   add("weight", {labels.weight});
@@ -42,22 +44,37 @@ std::string DescribeMembers(net::Fields fields) {
   for (std::string* name : {&fields.id, &fields.word, &fields.weight}) quote(*name);
   for (auto& names : fields.members) std::ranges::for_each(names, quote);
   std::ranges::for_each(fields.joined, quote);
+  std::ranges::for_each(fields.id_parts, quote);
   return DescribeRoles(fields, true);
+}
+
+std::string_view FateOfUnread(const net::Fields& fields) {
+  if (fields.merges) return "merged into the records";
+  if (!fields.search.empty()) return "not shown";
+  return fields.has_records() ? "kept privately" : "not loaded";
+}
+
+std::string PrintedShellWord(std::string text) {
+  const std::string word = ShellWord(text);
+  std::erase(text, '\\');
+  return Escaped(text) == text ? word : Escaped(word);
 }
 
 std::string FlagsOf(const net::Fields& fields) {
   std::string flags;
   const auto add = [&flags](std::string_view flag, const std::string& field) {
     if (!field.empty())
-      StrAppend(&flags, ' ', flag, field.starts_with('-') ? '=' : ' ',
-                Escaped(field) == field ? ShellWord(field) : Escaped(ShellWord(field)));
+      StrAppend(&flags, ' ', flag, field.starts_with('-') ? '=' : ' ', PrintedShellWord(field));
   };
-  add("--id-field", fields.id);
+  std::vector<std::string> id = fields.id_parts;
+  id.insert(id.begin(), fields.id);
+  add("--id-field", StrJoin(id, ","));
   add("--field", fields.word);
   for (const std::string& field : fields.joined) add("--join-field", field);
   add("--weight-field", fields.weight);
-  for (const std::string& field : fields.members[kLocationMember])
-    add(kLocationMember.load_option.flag, field);
+  for (const ItemMember* member : {&kDetailsMember, &kTagsMember, &kLocationMember}) {
+    for (const std::string& field : fields.members[*member]) add(member->load_option.flag, field);
+  }
   return flags;
 }
 
@@ -66,6 +83,7 @@ ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
   ListKind kind = NotAList(Escaped(StrCat(name, ", but ", choice.doubt)), "",
                            StrCat(columns, '\n', Escaped(choice.remedy), '.'));
   if (choice.suggested.patches) kind.flags = kUpdateFlag;
+  if (choice.suggested.merges) kind.flags += " --records";
   kind.items = kind.is_unfit = true;
   return kind;
 }
@@ -73,24 +91,26 @@ ListKind RefuseUnfitInput(std::string_view name, const net::FieldChoice& choice,
 void ReportChoice(const net::FieldChoice& choice, bool leaves_columns_out,
                   const LoadOptions& options, ListKind* kind) {
   for (const std::string& note : choice.notes) kind->AddNote(Escaped(note));
+  kind->chosen = net::SettingOfFields(choice.fields);
   if (choice.is_recalled || options.op != net::BulkOp::kAdd) return;
-  kind->setting = net::SettingOfFields(choice.fields);
+  kind->setting = kind->chosen;
+  kind->unsearched = choice.unsearched;
   if (!choice.unread_location.empty()) {
     net::Fields located;
     located.members[kLocationMember] = choice.unread_location;
     kind->AddNote("to search by distance, add" + FlagsOf(located));
   }
-  if (leaves_columns_out)
+  if (leaves_columns_out && !choice.fields.keeps_records)
     kind->AddNote("--whole-record keeps every column, as a value that search keys can read");
   const net::LoadHistory& history = options.target.history;
   if (!history.is_first && options.fields.has_column_flags() && history.stored &&
       !net::IsSameName(net::SettingOfFields(*history.stored), kind->setting)) {
     kind->AddNote(
-        Escaped("a load or sync without these flags uses the collection's fields, and so undoes "
-                "this choice; to keep it, run: "
-                "trifecta collection set " +
-                options.target.collection.value_or(net::CollectionInfo()).name + " fields " +
-                ShellWord(kind->setting)));
+        "a load or sync without these flags uses the collection's fields, and so undoes "
+        "this choice; to keep it, run: "
+        "trifecta collection set " +
+        options.target.collection.value_or(net::CollectionInfo()).name + " fields " +
+        PrintedShellWord(kind->setting));
   }
 }
 

@@ -19,6 +19,12 @@ std::string DescribeRoles(const net::Fields& labels, bool items);
 // The same for the members of JSON objects that are items, which it quotes.
 std::string DescribeMembers(net::Fields fields);
 
+// "not loaded", or what else becomes of the columns that no field reads.
+std::string_view FateOfUnread(const net::Fields& fields);
+
+// ShellWord for a message. Only what a terminal must not get is escaped.
+std::string PrintedShellWord(std::string text);
+
 // The flags that name these fields, each after a space.
 std::string FlagsOf(const net::Fields& fields);
 

@@ -92,8 +92,9 @@ void Inputs::Remember(const ListKind& kind) {
   net::LoadHistory& history = options_.target.history;
   if (!setting_.empty() || kind.setting.empty()) return;
   setting_ = kind.setting;
-  if (history.is_first && (!history.stored || history.starts_over))
-    history.first_id = net::FieldsOfSetting(setting_).id;
+  unsearched_ = kind.unsearched;
+  if (!history.is_first || (history.stored && !history.starts_over)) return;
+  history.first = net::FieldsOfSetting(setting_);
 }
 
 void Inputs::Tell(const BegunInput& begun) {
@@ -231,7 +232,8 @@ Error Inputs::Refuse(size_t index, const BegunInput& begun) const {
     // Of a repeated option, the last one counts.
     hint += Suggest(
         index, "",
-        (kind.flags == kUpdateFlag ? options_.command_for_update : options_.command) + kind.flags);
+        (kind.flags.starts_with(kUpdateFlag) ? options_.command_for_update : options_.command) +
+            kind.flags);
   } else if (!kind.command.empty() && (!is_zip || is_plain_file)) {
     // What unpacks the input comes first, then what makes a list of it.
     const std::string path = FileArgument(options_.files[index]);

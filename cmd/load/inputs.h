@@ -45,6 +45,8 @@ class Inputs {
 
   // The fields that Check chose first, as a setting; empty if it chose none.
   const std::string& setting() const { return setting_; }
+  // See net::UnsearchedColumn; of the same input.
+  const std::string& unsearched() const { return unsearched_; }
   // What Check said about tables, and its notes.
   const std::vector<std::string>& notes() const { return notes_; }
 
@@ -71,7 +73,7 @@ class Inputs {
   std::map<size_t, BegunInput> kept_;
   uint64_t size_ = 0;
   bool pipes_ = false;
-  std::string with_items_, setting_;
+  std::string with_items_, setting_, unsearched_;
   std::string told_;       // what the last input was said to be
   size_t told_count_ = 0;  // of how many something was said
   std::vector<std::string> told_lines_, notes_;

@@ -10,6 +10,7 @@
 #include "net/record/column_names.h"
 #include "net/record/json_fields.h"
 #include "storage/base/item.h"
+#include "storage/base/origin.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -32,13 +33,16 @@ bool NamesTaggedMember(std::string_view object) {
 
 bool IsDumpOf(const net::ItemObject& object, std::string_view value) {
   return object.weight && !object.increment && object.ttl == 0 &&
+         (object.item.field(kRecordField).empty() || NamesMember(value, "origin")) &&
          (!object.item.text.empty() || object.item.fields.empty()) && NamesMember(value, "id");
 }
 
 // The item, if a load reads `value` as the API does.
 std::optional<net::ItemObject> ParseApiItem(std::string_view value) {
   Result<net::ItemObject> object = net::ParseItemObject(value);
-  if (!object.ok() || (NamesTaggedMember(value) && !IsDumpOf(*object, value))) return std::nullopt;
+  if (!object.ok()) return std::nullopt;
+  if ((!object->item.fields.empty() || NamesTaggedMember(value)) && !IsDumpOf(*object, value))
+    return std::nullopt;
   return std::move(*object);
 }
 
@@ -160,6 +164,14 @@ bool IsApiItem(std::string_view value) { return ParseApiItem(value).has_value();
 bool IsDumpedItem(std::string_view value) {
   const Result<net::ItemObject> object = net::ParseItemObject(value);
   return object.ok() && IsDumpOf(*object, value);
+}
+
+std::optional<net::ItemObject> ParseDumpedRecord(std::string_view value) {
+  if (value.find(R"("origin")") == std::string_view::npos) return std::nullopt;
+  std::optional<net::ItemObject> object = ParseApiItem(value);
+  const bool has_origin =
+      object && (!RecordOf(object->item).empty() || Origin::Of(object->item).flags != 0);
+  return has_origin ? std::move(object) : std::nullopt;
 }
 
 bool HasDumpedMembers(std::string_view value) {

@@ -1,6 +1,7 @@
 // A JSON value of a load's input as an item.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -19,6 +20,9 @@ inline constexpr size_t kJsonRecordBytesMax = size_t{16} * 1024 * 1024;
 // that `dump` prints. Names and types decide, not their order or spacing.
 bool IsApiItem(std::string_view value);
 bool IsDumpedItem(std::string_view value);
+
+// The item, if `value` is the line of a dump and has an origin.
+std::optional<net::ItemObject> ParseDumpedRecord(std::string_view value);
 
 // Whether `value` is meant as an item, valid or not: an object with a string "text" and without
 // words, or one that only refers to an item by its "id".

@@ -1,6 +1,7 @@
 #include "cmd/load/json_items.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 #include <vector>
 
@@ -9,6 +10,7 @@
 #include "cmd/load/json_words.h"
 #include "net/file/json_reader.h"
 #include "net/record/column_names.h"
+#include "net/record/derive.h"
 #include "net/record/json_fields.h"
 #include "storage/base/text.h"
 
@@ -21,10 +23,20 @@ bool HoldsForMost(JsonValues values, const auto& predicate) {
   return std::ranges::count_if(values, predicate) * 2 >= std::ssize(values);
 }
 
+// Empty unless it is the line of a dump, and has a record.
+std::string RecordInDump(std::string_view value) {
+  const std::optional<net::ItemObject> dumped = ParseDumpedRecord(value);
+  return std::string(dumped ? RecordOf(dumped->item) : "");
+}
+
 void SampleObjects(const ListKind& kind, const net::ByteSource& source, net::RecordSample* sample) {
   size_t count = 0;
   const auto add = [&](std::string_view value) {
-    if (net::CheckJson(value).ok() && !net::ParseExportEnd(value)) sample->AddObject(value);
+    if (kind.reads_dumped_records) {
+      sample->AddObject(RecordInDump(value));
+    } else if (net::CheckJson(value).ok() && !net::ParseExportEnd(value)) {
+      sample->AddObject(value);
+    }
     count += net::WithoutJsonSpace(value).empty() ? 0 : 1;
     return count < net::kSampledRecords;
   };
@@ -70,15 +82,17 @@ std::string_view NativeTextOf(JsonValues values) {
 }
 
 std::vector<std::string> UnreadMembers(const net::RecordSample& sample, const net::Fields& fields,
-                                       bool is_native) {
+                                       bool is_native, bool is_dump = false) {
   std::vector<std::string> named = fields.Names(), unread;
   if (fields.whole_record) return unread;
   if (is_native) named.insert(named.end(), {"id", "blocked", "increment"});
+  if (is_dump) named.insert(named.end(), {"record", "origin"});
   for (const net::SampledColumn& column : sample.columns()) {
     const auto reads = [&column](const std::string& path) {
       return net::IsSameName(path, column.field) || path.starts_with(column.field + '.');
     };
-    if (!column.name.empty() && std::ranges::none_of(named, reads))
+    if (!column.name.empty() && std::ranges::none_of(named, reads) &&
+        !net::AnyCovers(fields.discarded_paths(), column.field))
       unread.push_back(StrCat('"', Escaped(column.field), '"'));
   }
   std::ranges::sort(unread);
@@ -106,6 +120,7 @@ void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
     if (fields.members[member].empty())
       fields.members[member] = {StrCat(member == kTagsMember ? "=" : "", member.name)};
   }
+  if (fields.has_records()) return;
   kind->sampled_members = fields.Names();
   for (const net::SampledColumn& column : sample.columns())
     kind->sampled_members.push_back(column.field);
@@ -114,8 +129,9 @@ void ExpectLateMembers(const net::RecordSample& sample, ListKind* kind) {
 
 // Adds a doubt if a member that must be there is not, or most weights are invalid.
 void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::Fields& given,
-                 net::FieldChoice* choice) {
+                 bool are_rows, net::FieldChoice* choice) {
   net::Fields named = given;
+  if (!given.id.empty() && !choice->fields.id_parts.empty()) named.id = choice->fields.id;
   if (!given.members[kLocationMember].empty())
     named.members[kLocationMember] = choice->fields.members[kLocationMember];
   for (const std::string& path : named.Names()) {
@@ -132,10 +148,11 @@ void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::
     return;
   }
   const net::Fields weighted{.weight = choice->fields.weight, .items = true};
-  const auto read = [&weighted](const std::string& value) {
-    net::Record record;
-    return net::ApplyFields(
+  const auto read = [&weighted, are_rows](const std::string& value) {
+    net::Record record{.is_json = !are_rows, .leniency = net::Leniency::kOptional};
+    const Status status = net::ApplyFields(
         net::MembersOf(value), weighted, [](std::string_view) {}, &record);
+    return status.ok() ? record.weight_problem : status;
   };
   if (read(values[0]).ok() || HoldsForMost(values, [&](const auto& one) { return read(one).ok(); }))
     return;
@@ -143,26 +160,50 @@ void CheckChoice(JsonValues values, const net::RecordSample& sample, const net::
   if (!choice->is_recalled) choice->suggested.weight = net::kNoWeightField;
 }
 
+// The items of a dump are all distinct, and must stay so.
+void CheckNewIds(const net::RecordSample& sample, net::FieldChoice* choice) {
+  net::SampledColumns key = {sample.Find(choice->fields.id)};
+  for (const std::string& part : choice->fields.id_parts) key.push_back(sample.Find(part));
+  if (std::ranges::count(key, nullptr) > 0) return;
+  if (const size_t merged = sample.CheckKey(key, *key[0], nullptr).merged) {
+    choice->doubt = StrCat("that id would lose ", merged, " of the first ", sample.size(),
+                           " items; name a unique one, or add --yes to --replace");
+  }
+}
+
 }  // namespace
 
 std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& input, ListKind kind) {
   const LoadOptions& options = input.options;
   const net::Fields& flags = options.fields;
-  if (!flags.items && !options.recalls_fields()) return std::nullopt;
+  std::vector<std::string> records;
+  if (flags.has_column_flags() && options.op == net::BulkOp::kAdd) {
+    std::ranges::transform(values, std::back_inserter(records), RecordInDump);
+    std::erase(records, "");
+  }
+  const bool unwraps = kind.reads_dumped_records = !records.empty();
+  const bool are_rows = unwraps && std::ranges::any_of(values, [](const std::string& value) {
+                          const std::optional<net::ItemObject> dumped = ParseDumpedRecord(value);
+                          return dumped && net::RecordText::Of(dumped->item).is_row;
+                        });
+  if (unwraps) values = records;
+  if (!flags.items && !unwraps && !options.recalls_fields()) return std::nullopt;
   if (std::ranges::none_of(values, [](const auto& value) { return value.starts_with('{'); }))
     return std::nullopt;
-  if (flags.patches && flags.empty() &&
+  if (flags.patches && !flags.merges && flags.empty() &&
       std::ranges::count_if(values, LooksLikePatch) * 2 > std::ssize(values))
     return std::nullopt;
 
   net::LoadHistory history = options.target.history;
   const net::Fields stored = history.stored.value_or(net::Fields());
-  const bool is_dump = !flags.has_column_flags() && std::ranges::all_of(values, IsDumpedItem);
-  const bool are_items = std::ranges::all_of(values, IsApiItem);
+  const bool is_dump =
+      !flags.has_column_flags() && !flags.merges && std::ranges::all_of(values, IsDumpedItem);
+  const bool are_items = !unwraps && !flags.merges && std::ranges::all_of(values, IsApiItem);
   if (!flags.items && (is_dump || (are_items && !stored.whole_record))) return std::nullopt;
   if (is_dump) history.stored.reset();
   history.keeps_ids |= are_items;
-  const std::string_view native = flags.word.empty() ? NativeTextOf(values) : "";
+  const std::string_view native =
+      flags.word.empty() && !unwraps && !flags.merges ? NativeTextOf(values) : "";
   const auto has_id = [](const std::string& value) { return HasJsonMember(value, "id"); };
   if (is_dump || are_items || (native == "text" && HoldsForMost(values, has_id)))
     history.must_fit = false;
@@ -187,14 +228,18 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
     SampleObjects(kind, input.reread(), &sample);
   }
   const bool recalls = net::FollowsStoredFields(sample, flags, history, options.use());
-  if (!flags.items && !recalls && !history.must_fit) return std::nullopt;
+  if (!flags.items && !unwraps && !recalls && !history.must_fit) return std::nullopt;
 
   net::Fields given = flags;
+  // The API's items have no further members, unless fields read them as records.
+  if (is_dump || (are_items && !stored.whole_record && !flags.has_column_flags()))
+    given.keeps_records = history.creates = false;
   if (!recalls && !history.must_fit && !native.empty() &&
       (is_dump || sample.Find(stored.word) == nullptr))
     given.word = native;
   net::FieldChoice choice = net::ChooseFields(sample, given, history, options.use());
-  if (!choice.is_unfit) CheckChoice(values, sample, flags, &choice);
+  if (!choice.is_unfit) CheckChoice(values, sample, flags, are_rows, &choice);
+  if (unwraps && !options.yes && choice.doubt.empty()) CheckNewIds(sample, &choice);
   if (!choice.doubt.empty()) {
     constexpr size_t kListedMax = 100;
     const std::string members =
@@ -220,21 +265,22 @@ std::optional<JudgedJson> JudgeJsonItems(JsonValues values, const JsonInput& inp
     kind.name.replace(at, std::string_view("objects").size(), "items");
   kind.name += "; " + DescribeMembers(shown);
   kind.items = true;
-  const std::vector<std::string> unread = UnreadMembers(sample, shown, is_native);
+  const std::vector<std::string> unread = UnreadMembers(sample, shown, is_native, is_dump);
   if (!unread.empty())
-    kind.AddNote("members that are not loaded: " + ListAtMost(unread, kJudgedLines));
+    kind.AddNote(
+        StrCat("members that are ", FateOfUnread(shown), ": ", ListAtMost(unread, kJudgedLines)));
   if (!is_dump) ReportChoice(choice, !unread.empty(), options, &kind);
   if (is_native) {
     if (kind.fields.weight.empty() && sample.Find("weight") != nullptr)
       kind.fields.weight = net::kNoWeightField;
     LeaveOwnMembers(flags, &kind.fields);
-  } else if (options.op != net::BulkOp::kAdd && !shown.whole_record &&
+  } else if (options.op != net::BulkOp::kAdd && !shown.whole_record && !flags.merges &&
              !(flags.patches && flags.empty())) {
     kind.fields.is_chosen = false;  // "increment" and the like still count
   } else if (sample.is_partial) {
     ExpectLateMembers(sample, &kind);
   }
-  return JudgedJson{std::move(kind), false, recalls};
+  return JudgedJson{std::move(kind), choice.lacks_text, recalls};
 }
 
 }  // namespace trifecta::cmd

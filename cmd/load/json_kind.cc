@@ -407,7 +407,7 @@ std::optional<ListKind> JudgeObjects(std::string_view text, const std::vector<st
   const auto rows = JudgeRows(text, input, kind && !kind->refused);
   // Rows without a text are a part of their record, such as its images.
   const bool is_record = kind && rows &&
-                         (is_recalled || kind->flags == kUpdateFlag
+                         (is_recalled || kind->flags.starts_with(kUpdateFlag)
                               ? !rows->is_recalled
                               : rows->lacks_text && kind->fields.items &&
                                     !kind->fields.id.empty() && !kind->fields.word.empty());

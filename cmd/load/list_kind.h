@@ -20,7 +20,7 @@ inline constexpr size_t kSampleBytes = size_t{1024} * 1024;
 // Lines of which each must look alike before a file is taken for a table.
 inline constexpr size_t kJudgedLines = 10;
 
-// As ListKind::flags, this excludes some options of the load that was refused.
+// At the beginning of ListKind::flags, this excludes some options of the load that was refused.
 inline constexpr std::string_view kUpdateFlag = " --update";
 
 // What was converted to give a text.
@@ -41,7 +41,10 @@ struct ListKind {
   net::Fields fields;                      // with kJson or kNdjson: the user's, or the usual ones
   std::optional<net::TablePlan> table;     // with kCsv
   net::WeightColumn weights;               // with kLines or kCounts
-  std::string setting;  // `fields` for a collection that remembers this input; may be empty
+  std::string setting;     // `fields` for a collection that remembers this input; may be empty
+  std::string chosen;      // the same, even if the collection's own were recalled
+  std::string unsearched;  // see net::UnsearchedColumn
+  bool reads_dumped_records = false;  // the fields apply to the records in the lines of a dump
   std::vector<std::string> sampled_members;  // sorted; empty unless later objects may have others
   bool is_table = false;                     // also if it is refused
   bool keeps_marks = false;                  // a word may begin with U+FEFF, as in a dump

@@ -11,6 +11,7 @@
 #include "cmd/load/json_kind.h"
 #include "cmd/load/line_reader.h"
 #include "cmd/load/load_failure.h"
+#include "cmd/load/load_fields.h"
 #include "cmd/load/load_summary.h"
 #include "cmd/load/publication.h"
 #include "cmd/load/record_parser.h"
@@ -58,6 +59,10 @@ class LoadJob final : RecordParser::Sink {
                   const auto weight = context->client().Find(word);
                   return weight.ok() && weight->has_value();
                 }),
+        fields_(context, options_,
+                [this](std::string note) {
+                  Note("note: " + totals_.notes.emplace_back(std::move(note)));
+                }),
         position_{0, options.start_line},
         rejects_([this](std::string_view line) {
           if (!out_.json()) progress_->Print(StrCat("trifecta: ", line));
@@ -90,8 +95,10 @@ class LoadJob final : RecordParser::Sink {
     if (const auto refused = inputs_.Check(Inputs::Which::kPipes, &out_))
       return out_.Fail(*refused);
     if (const auto refused = RefuseItemsWithoutCollection()) return *refused;
-    if (const auto refused = ResolveType()) return *refused;
     totals_.notes = inputs_.notes();
+    if (const auto refused = fields_.Choose(inputs_)) return out_.Fail(*refused);
+    parser_.ExpectFields(fields_.InForce());
+    if (const auto refused = ResolveType()) return *refused;
     if (Status begun = rejects_.Begin(options_.continues); !begun.ok()) return FailRejects(begun);
     if (options_.atomic && !publication_.emplace(&context_, options_).Begin().ok()) {
       return context_.FailCall();
@@ -109,16 +116,8 @@ class LoadJob final : RecordParser::Sink {
     sender_->Drain();
     if (sync_ && IsStored()) not_replaced_ = FinishSync();
     if (replacement_ && IsStored()) Replace();
-    if (publication_ && IsStored()) {
-      not_replaced_ =
-          publication_->Publish(rejected_, &totals_, [this](std::string_view line) { Note(line); });
-      if (!not_replaced_ && !StoreFields()) {
-        not_replaced_ =
-            ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
-        not_replaced_->hint =
-            "The list was published, but its fields were not stored. Run the same command again.";
-      }
-    }
+    if (publication_ && IsStored()) not_replaced_ = Publish();
+    if (IsStored() && !not_replaced_) fields_.Describe(first_item_);
     progress_->Stop();
     return Report();
   }
@@ -171,49 +170,18 @@ class LoadJob final : RecordParser::Sink {
     }
     totals_.of_items = found->has_items();
     half_life_ = net::kHalfLifeSetting.In(found->settings);
-    return options_.deletes_unlisted() || StoreFields() ? std::nullopt
-                                                        : std::optional(context_.FailCall());
-  }
-
-  // The setting that this load leaves behind; empty if it changes none.
-  std::string FieldsToStore() {
-    if (!options_.target.history.is_first || options_.dry_run || inputs_.setting().empty())
-      return "";
-    const net::Setting& setting = net::kFieldsSetting;
-    const Result<net::JsonValue> json = net::ParseJson(inputs_.setting());
-    const Result<std::string> text = json.ok() ? setting.Parse(*json) : json.status();
-    if (!text.ok()) {
-      Note(
-          "note: " +
-          totals_.notes.emplace_back(
-              "the collection cannot remember these columns, so repeat the flags in later loads: " +
-              Escaped(text.status().message())));
-      return "";
+    if (options_.fields.merges && !options_.target.keeps_records &&
+        !fields_.InForce().value_or(net::Fields()).whole_record) {
+      return out_.Fail({kExitRefused, "conflict",
+                        StrCat("collection '", name, "' keeps no records to merge into"),
+                        "Nothing was sent. Use --update without --records."});
     }
-    const auto& collection = options_.target.collection;
-    return collection && setting.In(collection->settings) == *text ? "" : *text;
-  }
-
-  // In a collection that existed before this load.
-  bool StoreFields() {
-    const std::string fields = options_.target.collection ? FieldsToStore() : "";
-    return fields.empty() ||
-           context_.client()
-               .ChangeCollection(context_.settings().collection, {{"fields", fields}})
-               .ok();
+    return options_.deletes_unlisted() || fields_.Store() ? std::nullopt
+                                                          : std::optional(context_.FailCall());
   }
 
   bool CreateItems(const std::string& name) {
-    net::CollectionInfo collection{name, {{"type", "items"}}};
-    if (options_.fields.items) collection.settings["ranking"] = "relevance";
-    if (const std::string fields = FieldsToStore(); !fields.empty())
-      collection.settings["fields"] = fields;
-    net::Client& client = context_.client();
-    while (!client.CreateCollection(collection).ok()) {
-      // A concurrent load may have stored other fields.
-      if (client.problem().http_status != 409 || collection.settings.erase("fields") == 0)
-        return false;
-    }
+    if (!fields_.Create()) return false;
     Note(options_.fields.items
              ? StrCat("created collection '", name, "' of items, ranked by relevance")
              : StrCat("note: '", name,
@@ -221,6 +189,21 @@ class LoadJob final : RecordParser::Sink {
                       "--items, or run: trifecta collection set ",
                       name, " ranking relevance"));
     return true;
+  }
+
+  // After an atomic load. Hidden paths are in force before its items are.
+  std::optional<Error> Publish() {
+    if (auto refusal = publication_->Refusal(rejected_)) return refusal;
+    const auto explain = [this](std::string_view hint) {
+      Error error = ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
+      error.hint = StrCat(hint, " Run the same command again.");
+      return error;
+    };
+    if (!fields_.Prepare()) return explain("The list was not published.");
+    if (auto error = publication_->Publish(&totals_, [this](std::string_view line) { Note(line); }))
+      return error;
+    if (fields_.Store()) return std::nullopt;
+    return explain("The list was published, but its fields were not stored.");
   }
 
   void BeginSync() {
@@ -243,6 +226,13 @@ class LoadJob final : RecordParser::Sink {
     if (options_.terse || totals_.notes.size() >= kNotesMax) return;
     totals_.notes.push_back(StrCat(Escaped(input_->name()), ":", line, ": ", Escaped(sentence)));
     Note("note: " + totals_.notes.back());
+  }
+
+  void ReportFault(uint64_t line, std::string_view sentence) override {
+    ++faults_;
+    if (totals_.notes.size() >= kNotesMax) return;
+    totals_.notes.push_back(StrCat(Escaped(input_->name()), ":", line, ": ", Escaped(sentence)));
+    if (!out_.json()) progress_->Print("trifecta: " + totals_.notes.back());
   }
 
   char Terminator() const { return options_.null ? '\0' : '\n'; }
@@ -418,6 +408,7 @@ class LoadJob final : RecordParser::Sink {
   void SkipEmpty() override { ++batch_->empty; }
 
   void Take(const Line& line, const LoadEntry& entry) override {
+    if (first_item_.empty() && !entry.text.empty()) first_item_ = entry.encoded;
     if (sync_) {
       ++batch_->kept;
       failure_ = sync_->Add(batch_->input, line, entry);
@@ -428,6 +419,8 @@ class LoadJob final : RecordParser::Sink {
     // failure here, the next Submit fails too.
     if (json && entry.blocks != std::exchange(in_blocks_, entry.blocks) && Submit())
       sender_->Drain();
+    // A row's record also has the names of its columns.
+    if (batch_->body.size() + entry.encoded.size() >= net::kBulkBatchBytes) Submit();
     batch_->blocks = entry.blocks;
     batch_->Add(entry.encoded, line.number);
     if (rejects_.has_file()) {
@@ -536,8 +529,8 @@ class LoadJob final : RecordParser::Sink {
     if (const std::string objection = sync_->Objection(); !objection.empty()) {
       Note("note: " + totals_.notes.emplace_back("a real run needs --yes, because " + objection));
     }
-    if (sync_->adds() &&
-        !(sync_creates_ ? CreateItems(context_.settings().collection) : StoreFields())) {
+    if ((sync_->adds() || (options_.fields.has_policy() && !sync_creates_)) &&
+        !(sync_creates_ ? CreateItems(context_.settings().collection) : fields_.Store())) {
       return ExplainProblem(context_.client().problem(), context_.settings().nodes_named);
     }
     std::optional<Error> error = sync_->Apply(MakeSendOptions(net::BulkOp::kAdd));
@@ -561,6 +554,8 @@ class LoadJob final : RecordParser::Sink {
       if (totals_.of_items && totals_.unchanged > totals_.blocked && !options_.terse &&
           options_.op == net::BulkOp::kAdd && !options_.deletes_unlisted())
         out_.Note("note: items that were already present are overwritten");
+      if (faults_ > 0)
+        out_.Note(StrCat("note: ", Thousands(faults_), " invalid optional cells were left out"));
       out_.Note(SummaryText(totals_, options_));
     }
     const Status written = rejects_.Finish();
@@ -579,6 +574,7 @@ class LoadJob final : RecordParser::Sink {
   int ExitStatusOf() const {
     const uint64_t taken = totals_.changed + totals_.unchanged;
     if (totals_.rejected > 0) return options_.terse && taken == 0 ? kExitRefused : kExitPartial;
+    if (faults_ > 0) return kExitPartial;
     const bool none_deleted =
         options_.op == net::BulkOp::kDelete && totals_.changed == 0 && totals_.unchanged > 0;
     return options_.terse && none_deleted ? kExitNo : kExitDone;
@@ -588,6 +584,7 @@ class LoadJob final : RecordParser::Sink {
   Output& out_;
   const LoadOptions options_;
   Inputs inputs_;
+  LoadFields fields_;
   steady_clock::time_point start_;
 
   // The reader's.
@@ -597,6 +594,8 @@ class LoadJob final : RecordParser::Sink {
   uint64_t lines_before_ = 0;     // in the files before, of an archive
   uint64_t bytes_before_ = 0;     // of the inputs before it
   std::vector<ShownWord> shown_;  // the first words of a dry run
+  std::string first_item_;        // as JSON
+  uint64_t faults_ = 0;           // parts that items were taken without
   bool in_pieces_ = false;        // an overlong line is being written to the rejects
   bool rejected_stop_ = false;    // a bad line was met that ends the load
   bool in_blocks_ = false;        // the last JSON value was a block
@@ -630,6 +629,11 @@ int RunLoadJob(Context& context, const LoadOptions& options) {
   LoadOptions all = options;
   all.target = FindLoadTarget(context.client(), context.settings().collection, options);
   all.fields.splits_all = all.target.splits_tags;
+  const bool adds = options.op == net::BulkOp::kAdd;
+  all.fields.keeps_records = all.target.keeps_records && (adds || options.fields.patches);
+  if (adds && !options.stop) all.fields.leniency = net::Leniency::kOptional;
+  // A cluster that is being upgraded keeps no records anyway.
+  if (!all.target.has_mapping_protocol && all.fields.discards_all()) all.fields.discard.clear();
   return LoadJob(&context, all).Run();
 }
 

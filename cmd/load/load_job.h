@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cmd/cli/command.h"
@@ -15,6 +16,10 @@
 #include "net/table/table_plan.h"
 
 namespace trifecta::cmd {
+
+inline constexpr std::string_view kWholeItemsNote =
+    "a whole item replaces the stored one and its record; to keep records, use 'update', or load "
+    "what 'dump --records' prints";
 
 enum class LoadFormat {
   kAuto,    // by the beginning of each input
@@ -50,6 +55,8 @@ struct LoadOptions {
   std::string command_for_text = "trifecta load";
   std::string command_for_update = "trifecta load";  // without --sync, --replace and their options
   std::string command_to_drop;                       // the collection
+  std::string
+      cluster_options;  // that make another command ask the same cluster, each after a space
   uint64_t batch_lines = net::kBulkBatchWords;
   uint64_t parallel = 4;
   bool replace = false;     // delete every other word at the end

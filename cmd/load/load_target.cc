@@ -2,6 +2,7 @@
 
 #include "cmd/load/load_job.h"
 #include "net/json_source.h"
+#include "storage/base/text.h"
 
 namespace trifecta::cmd {
 namespace {
@@ -51,6 +52,8 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   const auto found = client.FindCollection(name);
   if (!found.ok()) {
     target.problem = client.problem();
+    // A dry run without a node shows what a first load would do.
+    target.keeps_records = target.history.creates = options.dry_run;
     return target;
   }
   target.collection = *found;
@@ -66,6 +69,11 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
     const std::string_view stored = net::kFieldsSetting.In(target.collection->settings);
     if (!stored.empty()) history.stored = net::FieldsOfSetting(stored);
     target.splits_tags = net::kTagStringsSetting.In(target.collection->settings) == "split";
+    target.keeps_records = net::kRecordsSetting.In(target.collection->settings) == "true";
+    history.is_stored = [&client](std::string_view id) {
+      const auto weight = client.Find(id);
+      return !weight.ok() || weight->has_value();
+    };
     if (options.fields.patches) target.values = SampleValues(client);
     if (adds && (options.fields.items || options.syncs)) {
       const Result<net::CollectionInfo> counted = client.ShowCollection(name);
@@ -75,14 +83,22 @@ LoadTarget FindLoadTarget(net::Client& client, const std::string& name,
   }
   const net::Fields& flags = options.fields;
   const bool has_tags = history.stored && !history.stored->tags().empty();
-  const uint64_t protocol = adds && (!has_tags || !flags.exact.empty())
+  const char* const new_flag = !flags.exact.empty()               ? "--exact-tag-field"
+                               : !flags.search.empty()            ? "--search-all"
+                               : !flags.hidden.empty()            ? "--hide-field"
+                               : !flags.discarded_paths().empty() ? "--discard-field"
+                                                                  : nullptr;
+  const uint64_t protocol = adds && (!has_tags || !flags.exact.empty() || flags.has_policy())
                                 ? ProtocolOfCluster(client, name)
                                 : net::kMappingProtocol;
   if (!has_tags) target.splits_tags = protocol < net::kMappingProtocol;
-  if (!flags.exact.empty() && protocol < net::kMappingProtocol) {
+  target.has_mapping_protocol = protocol >= net::kMappingProtocol;
+  if (new_flag != nullptr && !target.has_mapping_protocol) {
     target.problem = ProbeMappingProtocol(client, name);
-    target.problem->detail.insert(0, "--exact-tag-field needs release 0.5.0 on all nodes: ");
+    target.problem->detail.insert(0, StrCat(new_flag, " needs release 0.5.0 on all nodes: "));
   }
+  history.creates = !target.collection && target.has_mapping_protocol;
+  target.keeps_records |= history.creates;
   target.has_records_protocol = history.stored || protocol >= net::kRecordsProtocol;
   history.is_first = adds && target.has_records_protocol && (is_empty || options.replace);
   history.keeps_ids = !history.stored && !(is_empty && history.is_first);

@@ -16,7 +16,9 @@ struct LoadTarget {
   std::optional<net::Problem> problem;            // why nothing is known
   std::optional<net::CollectionInfo> collection;  // none if it does not exist
   bool has_records_protocol = true;               // see net::kRecordsProtocol
+  bool has_mapping_protocol = true;               // may be wrong unless the load has a policy
   bool splits_tags = false;                       // see net::Fields::splits_all
+  bool keeps_records = false;                     // likewise
   net::LoadHistory history;
   ValueShape values;  // with --update
 };

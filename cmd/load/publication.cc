@@ -45,9 +45,8 @@ std::optional<Error> Publication::Refusal(uint64_t rejected) const {
   return std::nullopt;
 }
 
-std::optional<Error> Publication::Publish(uint64_t rejected, LoadTotals* totals,
+std::optional<Error> Publication::Publish(LoadTotals* totals,
                                           const std::function<void(std::string_view)>& note) {
-  if (auto refusal = Refusal(rejected)) return refusal;
   net::Client& client = context_.client();
   const auto patience = context_.switch_patience();
   const auto on_retry = [&] { note(RetryNote("publication", client.problem(), patience)); };

@@ -29,14 +29,13 @@ class Publication {
   // Each word of the list.
   void Keep(std::string_view word);
 
-  // Publishes the stored list, unless it is empty or lines were rejected, and completes `totals`.
-  // `note` prints a line for the user.
-  std::optional<Error> Publish(uint64_t rejected, LoadTotals* totals,
+  // Why the stored list must not be published: it is empty, or lines were rejected.
+  std::optional<Error> Refusal(uint64_t rejected) const;
+  // Publishes it, and completes `totals`. `note` prints a line for the user.
+  std::optional<Error> Publish(LoadTotals* totals,
                                const std::function<void(std::string_view)>& note);
 
  private:
-  std::optional<Error> Refusal(uint64_t rejected) const;
-
   Context& context_;
   const LoadOptions& options_;
   net::Scope scope_;

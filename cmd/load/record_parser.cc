@@ -7,10 +7,12 @@
 #include "cmd/load/json_words.h"
 #include "cmd/load/text_line.h"
 #include "net/entry_json.h"
+#include "net/entry_member.h"
 #include "net/item_patch.h"
 #include "net/json_source.h"
 #include "net/record/json_fields.h"
 #include "net/record/record_tags.h"
+#include "net/record/rederive.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
@@ -39,6 +41,10 @@ const net::Fields& ChosenFields(const ListKind& kind) {
 void RecordParser::Begin(const ListKind& kind, bool of_items, net::TableReader* table) {
   kind_ = kind;
   if (kind_.fields.empty() && !kind_.fields.items) kind_.fields = options_.fields;
+  if (kind_.chosen.empty()) kind_.fields.keeps_records = false;
+  notes_edits_ =
+      in_force_ && (!options_.sync.tag.empty() ||
+                    (!kind_.chosen.empty() && kind_.chosen != net::SettingOfFields(*in_force_)));
   field_names_ = kind_.fields.Names();
   of_items_ = of_items;
   table_ = table;
@@ -73,16 +79,24 @@ Status RecordParser::Parse(const Line& line) {
   if (kind_.fields.patches && !IsJson()) return InvalidArgument("--update needs a table or JSON");
   if (!IsJson()) return TakeText(line, text);
   if (!of_items_) return TakeJson(line, text);
-  if (kind_.fields.patches && options_.fields.empty() &&
+  if (kind_.fields.patches && !kind_.fields.merges && options_.fields.empty() &&
       (kind_.fields.empty() || net::ParseItemPatch(text).ok())) {
     if (!net::CheckJson(text).ok() || !NamesLifetime(text) || HasDumpedMembers(text))
       return TakePatch(line, text);
     if (kind_.fields.empty()) return InvalidArgument("an expiry is read only with --expires-field");
   }
-  if (kind_.fields.is_chosen && net::WithoutJsonSpace(text).starts_with('{'))
+  if (auto dumped = kind_.fields.patches ? std::nullopt : ParseDumpedRecord(text))
+    return TakeDumpedRecord(line, text, std::move(*dumped));
+  const bool is_object = net::WithoutJsonSpace(text).starts_with('{');
+  if (kind_.fields.is_chosen && is_object && !kind_.reads_dumped_records)
     return TakeRecord(line, text);
-  Result<ItemLine> item = ParseItemLine(text, kind_.fields, field_names_,
-                                        [&](std::string_view note) { Note(line, note); });
+  const net::NoteSink note = [&](std::string_view sentence) { Note(line, sentence); };
+  Result<ItemLine> item = kind_.reads_dumped_records
+                              ? ParseItemLine(text, {}, {}, note)
+                              : ParseItemLine(text, kind_.fields, field_names_, note);
+  if (item.ok() && is_object && !item->verbatim && !kind_.fields.patches && !kind_.chosen.empty() &&
+      !item->object.item.text.empty())
+    net::KeepRecord({text}, kind_.fields, note, &item->object);
   return item.ok() ? TakeItem(line, text, &*item) : item.status();
 }
 
@@ -106,7 +120,11 @@ Status RecordParser::TakeRow(const Line& line, std::string_view text) {
 
 Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
   TRIFECTA_RETURN_IF_ERROR(net::CheckJson(text));
-  const std::vector<net::MemberText> members = net::MembersOf(text);
+  const net::Fields& fields = kind_.fields;
+  const net::NoteSink note = [&](std::string_view sentence) { Note(line, sentence); };
+  const bool derives = !fields.patches && (fields.has_records() || fields.has_policy());
+  std::vector<net::MemberText> members;
+  if (!derives || !kind_.sampled_members.empty()) members = net::MembersOf(text);
   // Comparing the names of every record would slow the load.
   if (!kind_.sampled_members.empty() &&
       std::exchange(member_count_, members.size()) != members.size()) {
@@ -115,11 +133,55 @@ Status RecordParser::TakeRecord(const Line& line, std::string_view text) {
       Note(line, StrCat('"', member.name, "\" is not loaded, as the first records lack it"));
     }
   }
-  Result<net::ItemObject> item = net::ItemOfRecord(
-      text, members, kind_.fields, [&](std::string_view note) { Note(line, note); });
+  Result<net::ItemObject> item =
+      derives ? net::Derive({text}, fields, fields.leniency, note)
+              : net::ItemOfRecord(text, members, fields, note,
+                                  {.is_json = true, .leniency = fields.leniency});
   if (!item.ok()) return item.status();
   row_.object = std::move(*item);
   return TakeItem(line, text, &row_);
+}
+
+// Column flags apply to its record. Its clicks and edits stay.
+Status RecordParser::TakeDumpedRecord(const Line& line, std::string_view text,
+                                      net::ItemObject dumped) {
+  if (kind_.reads_dumped_records && !RecordOf(dumped.item).empty()) {
+    const Result<net::ItemObject> named =
+        net::Derive(net::RecordText::Of(dumped.item), kind_.fields, net::Leniency::kOptional,
+                    [&](std::string_view sentence) { Note(line, sentence); });
+    if (!named.ok()) return named.status();
+    net::StoredItem stored{std::move(dumped.item), dumped.weight.value_or(0)};
+    stored.item.id = named->item.id;
+    dumped.faults = net::Rederive(kind_.fields, &stored);
+    dumped.item = std::move(stored.item);
+    dumped.weight = stored.weight;
+  }
+  row_.object = std::move(dumped);
+  return TakeItem(line, text, &row_);
+}
+
+// A plain update changes the record too, or the next derivation would undo it.
+Status RecordParser::AddRecordToPatch(std::string_view text, net::ItemObject* patch) const {
+  const bool merges = options_.fields.merges;
+  if (!merges && !(options_.target.collection && options_.target.collection->has_private_records()))
+    return Status::Ok();
+  Result<std::string> record = table_ != nullptr ? table_->ToRecord() : net::CompactJson(text);
+  if (record.ok() && in_force_) record = net::WithoutPaths(*record, in_force_->discarded_paths());
+  if (record.ok() && record->size() > kRecordBytesMax)
+    record = InvalidArgument(StrCat("the record has more than ", kRecordBytesMax, " bytes"));
+  if (!record.ok()) return merges ? record.status() : Status::Ok();
+  if (merges) *patch = {{patch->item.id, {}}};
+  SetOrigin({.flags = table_ != nullptr ? uint8_t{Origin::kRow} : uint8_t{0}}, *record,
+            &patch->item);
+  return Status::Ok();
+}
+
+void RecordParser::NoteIfWhole(const Line& line) {
+  if (options_.op != net::BulkOp::kAdd || ChosenFields(kind_).has_records() ||
+      std::exchange(checked_whole_, true) || options_.fields.discards_all() ||
+      !options_.target.collection || !options_.target.collection->has_private_records())
+    return;
+  Note(line, kWholeItemsNote);
 }
 
 // Makes room for the tag of a sync, and applies the limits of a cluster that is being upgraded.
@@ -166,6 +228,7 @@ Status RecordParser::TakeText(const Line& line, std::string_view text) {
   const auto parsed = ParseTextLine(text, format(), kind_.count_behind, &kind_.weights);
   if (!parsed.ok()) return parsed.status();
   if (const auto note = kind_.weights.TakeNote()) sink_.NoteOnLine(line.number, *note);
+  if (of_items_) NoteIfWhole(line);
   const uint64_t weight = parsed->weight == kNoWeight ? options_.weight : parsed->weight;
   if (options_.syncs) {
     row_.object = net::ItemOfWord({std::string(parsed->word), {}, {}});
@@ -212,6 +275,7 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
           "columns, or name the new value with --value-field");
     }
     parsed->object.item.value = options_.target.values.Fit(item.value, table_ != nullptr);
+    TRIFECTA_RETURN_IF_ERROR(AddRecordToPatch(text, &parsed->object));
     return TakePatch(line, net::ItemJson(object));
   }
   const net::KnownExport* const source = kind_.table ? kind_.table->source : nullptr;
@@ -241,6 +305,15 @@ Status RecordParser::TakeItem(const Line& line, std::string_view text, ItemLine*
     TRIFECTA_RETURN_IF_ERROR(FitToSync(parsed));
   } else if (adds_row) {
     NoteRepeatedId(line, item);
+  }
+  if (in_force_ && !in_force_->discard.empty() && !ChosenFields(kind_).has_records()) {
+    net::DropDiscarded(*in_force_, &parsed->object.item);
+    parsed->verbatim = false;
+  }
+  if (notes_edits_ && !parsed->verbatim) net::NoteEditsAgainst(*in_force_, &parsed->object);
+  if (!item.text.empty() && RecordOf(item).empty()) NoteIfWhole(line);
+  for (const net::RecordFault& fault : object.faults) {
+    if (!fault.is_noted) sink_.ReportFault(line.number, net::DescribeFault(fault));
   }
   if (!parsed->verbatim || format() != LoadFormat::kNdjson) text = encoded_ = net::ItemJson(object);
   sink_.Take(line, {text, object.item.id, object.weight.value_or(kNoWeight), object.blocked == true,

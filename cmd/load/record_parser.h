@@ -1,10 +1,12 @@
 // Turns the records of a load (lines, table rows and JSON values) into validated entries.
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 #include "cmd/load/item_line.h"
@@ -30,10 +32,14 @@ class RecordParser {
     virtual void Take(const Line& line, const LoadEntry& entry) = 0;
     virtual void SkipEmpty() = 0;
     virtual void NoteOnLine(uint64_t line, std::string_view sentence) = 0;
+    // The item of the line is taken without a part.
+    virtual void ReportFault(uint64_t line, std::string_view sentence) = 0;
   };
 
   RecordParser(const LoadOptions* options, Sink* sink) : options_(*options), sink_(*sink) {}
 
+  // Those of the collection after the load. Where a list is read by others, that is an edit.
+  void ExpectFields(std::optional<net::Fields> fields) { in_force_ = std::move(fields); }
   // Begins the next list. With `table`, each record is that reader's current row.
   void Begin(const ListKind& kind, bool of_items, net::TableReader* table = nullptr);
   // Passes the record's entry, if it has one, to the sink, or returns why it is rejected.
@@ -57,6 +63,9 @@ class RecordParser {
   bool IsJson() const { return format() == LoadFormat::kNdjson || format() == LoadFormat::kJson; }
   Status TakeRow(const Line& line, std::string_view text);
   Status TakeRecord(const Line& line, std::string_view text);
+  Status TakeDumpedRecord(const Line& line, std::string_view text, net::ItemObject dumped);
+  Status AddRecordToPatch(std::string_view text, net::ItemObject* patch) const;
+  void NoteIfWhole(const Line& line);
   Status FitToCluster(const Line& line, Item* item);
   Status FitToSync(ItemLine* parsed) const;
   Status TakeText(const Line& line, std::string_view text);
@@ -73,13 +82,14 @@ class RecordParser {
   Sink& sink_;
   ListKind kind_;
   std::vector<std::string> field_names_;
-  bool of_items_ = false;
+  std::optional<net::Fields> in_force_;
+  bool notes_edits_ = false, of_items_ = false;
   net::TableReader* table_ = nullptr;
   ItemLine row_;
   std::string encoded_, sample_;
   uint64_t rows_ = 0;
   size_t member_count_ = 0;  // of the previous record
-  bool noted_members_ = false;
+  bool noted_members_ = false, checked_whole_ = false;
   std::set<std::string, std::less<>> noted_;
   std::string previous_id_;         // of the last item with a text
   std::unordered_set<size_t> ids_;  // hashes of the first ids

@@ -15,7 +15,7 @@
 #include "cmd/load/load_summary.h"
 #include "cmd/load/rejects.h"
 #include "cmd/load/stored_words.h"
-#include "net/record/fields.h"
+#include "net/fields_setting.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -39,13 +39,13 @@ std::string BulkLineOf(const BackupItem& entry, uint64_t weight) {
 
 class RestoreJob {
  public:
-  RestoreJob(Context* context, const LoadOptions& options, bool merge)
+  RestoreJob(Context* context, const LoadOptions& options, RestoreMode mode)
       : context_(*context),
         client_(context->client()),
         out_(context->out()),
         options_(options),
         selected_(context->settings().collection),
-        merge_(merge),
+        mode_(mode),
         rejects_([this](std::string_view line) {
           if (!out_.json() && progress_) progress_->Print(StrCat("trifecta: ", line));
         }) {}
@@ -83,6 +83,11 @@ class RestoreJob {
   struct Pending {
     BackupCollection collection;
     std::string generation;  // to publish; empty: the collection is only created
+  };
+
+  struct Configured {
+    BackupCollection collection;
+    bool keeps_settings;
   };
 
   bool IsSelected(const BackupCollection& collection) const {
@@ -142,6 +147,12 @@ class RestoreJob {
                    "collection set ",
                    name, " query_log ", log, "'"));
       }
+      const auto lifted =
+          net::LiftedPaths(shown->fields(), net::kFieldsSetting.In(collection.settings));
+      if (replace_ && !lifted.empty() && !out_.json()) {
+        out_.Warn(Escaped(StrCat("the backup of '", name, "' neither hides nor discards '",
+                                 StrJoin(lifted, "', '"), "', unlike the present fields")));
+      }
       words = shown->count;
     } else if (name.empty() && !merge_) {
       client_.Use({});
@@ -149,13 +160,16 @@ class RestoreJob {
       if (!count.ok()) return FailCall();
       words = *count;
     }
-    if (merge_ || words == 0) return true;
+    if (merge_ || words == 0 || (replace_ && !name.empty())) return true;
     const std::string_view noun = collection.has_items() ? "item" : "word";
     refusal_ = {
         kExitRefused, "not_empty",
         StrCat(subject, " already has ", Thousands(words), " ", noun, words == 1 ? "" : "s"),
         StrCat("Use --merge to add only the missing ", noun, "s; existing ", noun,
-               "s stay unchanged.")};
+               "s stay unchanged.",
+               !name.empty() ? " To replace them all, use --replace."
+               : replace_    ? " --replace applies only to named collections; select one with -C."
+                             : "")};
     return false;
   }
 
@@ -240,35 +254,32 @@ class RestoreJob {
     if (!collection.name.empty()) ++collections_;
     client_.Use(scope_);
     const bool exists = collection.name.empty() || existing_.contains(collection.name);
+    const bool keeps_settings = exists && (merge_ || collection.name.empty());
     // A query log is named last, since that creates it, and the backup may have it too.
-    const auto log = collection_.settings.extract(std::string(net::kQueryLogSetting.name));
-    if (log && (!exists || !merge_))
-      logged_.push_back({collection.name, {{log.key(), log.mapped()}}});
-    BackupCollection rest{.name = collection.name, .rules = collection.rules};
-    if (exists && !merge_) rest.settings = net::ChangeableSettings(collection_.settings);
-    // A node gives new fields whole strings, and one of release 0.4.0 refuses that setting.
-    if ((!exists || !merge_) && !collection.settings.contains(net::kTagStringsSetting.name) &&
-        !net::FieldsOfSetting(net::kFieldsSetting.In(collection.settings)).tags().empty())
-      splitting_.push_back(collection.name);
-    if (!rest.settings.empty() || rest.rules != BackupCollection().rules)
-      configured_.push_back(std::move(rest));
+    const auto log = collection.settings.find(net::kQueryLogSetting.name);
+    if (log != collection.settings.end() && !keeps_settings)
+      logged_.push_back({collection.name, {*log}});
+    if (collection.has_items() || (exists && !keeps_settings))
+      configured_.push_back({collection, keeps_settings});
+    if (exists && !keeps_settings &&
+        !(replace_ ? BeginGeneration() : PrepareSettings(&client_, collection)))
+      return FailCall();
     stored_words_ = merge_ && exists ? std::make_unique<StoredWords>(&client_) : nullptr;
     return true;
   }
 
   // The first write would create the collection, but without its settings.
   bool CreateWithSettings() {
-    const bool has_settings = collection_.has_items() || collection_.settings.size() > 1;
+    const bool has_settings =
+        collection_.has_items() || SettingsToCreate(collection_).settings.size() > 1;
     if (written_ || !has_settings || existing_.contains(collection_.name)) return true;
-    if (!client_.CreateCollection(collection_.info()).ok()) {
-      return FailCall();
-    }
+    if (!client_.CreateCollection(SettingsToCreate(collection_)).ok()) return FailCall();
     existing_.insert(collection_.name);
     return true;
   }
 
   bool BeginGeneration() {
-    if (merge_ || written_ || collection_.name.empty()) return true;
+    if (merge_ || written_ || collection_.name.empty() || !scope_.generation.empty()) return true;
     Result<net::Scope> scope = client_.CreateGeneration(collection_.name);
     if (!scope.ok()) return FailCall();
     scope_.generation = std::move(scope->generation);
@@ -322,47 +333,30 @@ class RestoreJob {
 
   void Finish() {
     if (!selected_.empty() && collections_ == 0) refusal_ = NotInBackup(context_);
+    if (replace_ && rejected_ > 0) {
+      refusal_ = {kExitPartial, "rejected", "nothing was replaced, because lines were rejected",
+                  ""};
+      return;
+    }
     const auto finish = [this](net::Client& client, size_t index) {
       const auto& [collection, generation] = pending_[index];
-      if (generation.empty()) {
-        return client.CreateCollection(collection.info()).ok();
-      }
-      return client.Publish({collection.name, generation}, context_.switch_patience()).ok();
+      if (generation.empty()) return client.CreateCollection(SettingsToCreate(collection)).ok();
+      return (!replace_ || PrepareSettings(&client, collection)) &&
+             client.Publish({collection.name, generation}, context_.switch_patience()).ok();
     };
     problem_ = ClientPool(&context_, kPublishersMax).ForEach(pending_.size(), finish);
-    for (const std::vector<BackupCollection>* changes : {&configured_, &logged_}) {
-      if (problem_) return;
-      problem_ = ClientPool(&context_, kPublishersMax)
-                     .ForEach(changes->size(), [&](net::Client& client, size_t index) {
-                       return Configure(&client, (*changes)[index]);
-                     });
-    }
-    if (problem_) return;
-    problem_ = ClientPool(&context_, kPublishersMax)
-                   .ForEach(splitting_.size(), [&](net::Client& client, size_t index) {
-                     return RestoreSplitting(&client, splitting_[index]);
-                   });
-  }
-
-  static bool RestoreSplitting(net::Client* client, const std::string& name) {
-    const std::string setting(net::kTagStringsSetting.name);
-    const auto found = client->FindCollection(name);
-    if (!found.ok() || !*found || !(*found)->settings.contains(setting)) return found.ok();
-    return client->ChangeCollection(name, {{setting, "split"}}).ok();
-  }
-
-  bool Configure(net::Client* client, const BackupCollection& collection) const {
-    if (!collection.settings.empty() &&
-        !client->ChangeCollection(collection.name, collection.settings).ok())
-      return false;
-    return std::ranges::all_of(net::kRuleLists, [&](const net::RuleList& list) {
-      if (collection.rules[list.index].empty()) return true;
-      if (merge_) {
-        const Result<net::RuleGroups> stored = client->Rules(collection.name, list);
-        if (!stored.ok() || !stored->empty()) return stored.ok();
-      }
-      return client->ReplaceRules(collection.name, list, collection.rules[list.index]).ok();
-    });
+    const auto configure = [this](net::Client& client, size_t index) {
+      const auto& [collection, keeps_settings] = configured_[index];
+      return (keeps_settings || RestoreSettings(&client, collection, mode_)) &&
+             RestoreRules(&client, collection, mode_);
+    };
+    const auto name_log = [this](net::Client& client, size_t index) {
+      return client.ChangeCollection(logged_[index].name, logged_[index].settings).ok();
+    };
+    if (!problem_)
+      problem_ = ClientPool(&context_, kPublishersMax).ForEach(configured_.size(), configure);
+    if (!problem_)
+      problem_ = ClientPool(&context_, kPublishersMax).ForEach(logged_.size(), name_log);
   }
 
   int Report() {
@@ -392,17 +386,17 @@ class RestoreJob {
   Output& out_;
   const LoadOptions& options_;
   const std::string selected_;  // empty: all collections
-  const bool merge_;
+  const RestoreMode mode_;
+  const bool merge_ = mode_ == RestoreMode::kMerge, replace_ = mode_ == RestoreMode::kReplace;
   const std::chrono::steady_clock::time_point start_ = std::chrono::steady_clock::now();
   std::unique_ptr<Input> input_;
   bool has_sections_ = false;       // the backup has format 2 or later
   bool checked_ = false;            // all target collections were checked in advance
   std::set<std::string> existing_;  // named collections that the cluster is known to have
   std::vector<Pending> pending_;
-  // What to set at the end. A creation has set all but the rules and the log, and --merge changes
-  // no setting.
-  std::vector<BackupCollection> configured_, logged_;
-  std::vector<std::string> splitting_;  // the collections whose `tag_strings` is the default
+  // What to set at the end.
+  std::vector<Configured> configured_;
+  std::vector<net::CollectionInfo> logged_;
   uint64_t collections_ = 0;
 
   // The collection that is being read.
@@ -430,9 +424,9 @@ class RestoreJob {
 
 }  // namespace
 
-int RunRestoreJob(Context& context, const LoadOptions& options, bool merge,
+int RunRestoreJob(Context& context, const LoadOptions& options, RestoreMode mode,
                   const std::optional<BackupContents>& contents) {
-  return RestoreJob(&context, options, merge).Run(contents);
+  return RestoreJob(&context, options, mode).Run(contents);
 }
 
 Error NotInBackup(const Context& context) {

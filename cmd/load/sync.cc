@@ -17,7 +17,8 @@ constexpr uint64_t kOriginsPerInput = uint64_t{1} << 40;
 constexpr uint64_t kRowsPerInterruptCheck = 4096;
 
 // Below a quorum, the export could be stale, and writes could undo concurrent increments.
-net::ClientOptions SyncClientOptions(net::ClientOptions options) {
+net::ClientOptions SyncClientOptions(net::ClientOptions options, bool records) {
+  options.scope.records = records;
   if (options.consistency != "all") options.consistency = "quorum";
   options.scope.unparsed_exports = true;
   return options;
@@ -31,7 +32,8 @@ Sync::Sync(Context* context, const LoadOptions& options, const net::CollectionIn
       options_(options),
       of_items_(collection.has_items()),
       reject_(std::move(reject)),
-      client_(SyncClientOptions(context->client().options())),
+      client_(SyncClientOptions(context->client().options(),
+                                options.target.keeps_records || !options.fields.search.empty())),
       plan_(options.sync, net::HalfLifeSeconds(collection.settings),
             TemporaryDirectory(context->process())),
       originals_(TemporaryDirectory(context->process())),

@@ -51,6 +51,24 @@ double IgnoredFading(uint32_t half_life) {
   return half_life == 0 ? 0 : std::min(kShareMax, 1 - std::exp2(-kSeconds / half_life));
 }
 
+// The JSON before its member `name`; all of it but the brace if it has none.
+std::string_view PartBefore(std::string_view json, std::string_view name) {
+  const std::string_view member = net::JsonMember(json, name);
+  constexpr size_t kMarks = std::string_view(R"(,"":)").size();
+  return member.empty() ? json.substr(0, json.size() - 1)
+                        : json.substr(0, member.data() - json.data() - name.size() - kMarks);
+}
+
+// The record and the origin end the JSON. An origin also has what patches have changed and changed
+// back, and a whole item that equals the stored one leaves its record alone.
+bool HaveSameContent(std::string_view given, std::string_view stored) {
+  if (given == stored) return true;
+  if (net::JsonMember(stored, "origin").empty()) return false;
+  const std::string_view own = PartBefore(given, "origin");
+  return own == PartBefore(stored, "origin") ||
+         (net::JsonMember(given, "record").empty() && own == PartBefore(stored, "record"));
+}
+
 bool HasExpired(const SyncRow& row) {
   if (row.json.find(R"(,"expires":")") == std::string_view::npos) return false;
   const std::string_view quoted = net::JsonMember(row.json, kExpiresMember.name);
@@ -182,7 +200,7 @@ Status SyncPlan::PlanExisting(SyncRow row) {
   const auto faded = static_cast<uint64_t>(std::round(static_cast<double>(row.weight) * fading_));
   const bool has_weight = stored.weight <= row.weight && row.weight - stored.weight <= faded;
   if (has_weight || options_.keep_weights) row.weight = kNoWeight;
-  if (row.weight != kNoWeight || row.json != stored.json) return Put(row, &changes);
+  if (row.weight != kNoWeight || !HaveSameContent(row.json, stored.json)) return Put(row, &changes);
   ++unchanged;
   return Status::Ok();
 }

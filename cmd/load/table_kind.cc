@@ -11,6 +11,7 @@
 #include "net/record/column_names.h"
 #include "net/table/csv_reader.h"
 #include "net/table/failed_cell.h"
+#include "net/table/table_choice.h"
 #include "storage/base/text.h"
 
 namespace trifecta::cmd {
@@ -37,6 +38,7 @@ net::Fields LabelsOf(const net::TablePlan& plan) {
       labels.members[member].push_back(one(column.index));
   }
   for (const auto& column : plan.joined) labels.joined.push_back(one(column.index));
+  for (const auto& column : plan.id_parts) labels.id_parts.push_back(one(column.index));
   labels.whole_record = plan.fields.whole_record;
   return labels;
 }
@@ -50,9 +52,14 @@ std::string DescribeSkipped(const net::TablePlan& plan) {
               shape.lines_above == 1 ? " line" : " lines", " above the ",
               shape.has_header ? "header" : "table");
   }
-  std::vector<std::string> unused;
-  for (const size_t index : plan.Unused()) unused.push_back(plan.Label(index));
-  if (!unused.empty()) StrAppend(&text, "; not loaded: ", ListAtMost(unused, kNamedMax));
+  std::vector<std::string> unused, discarded;
+  for (const size_t index : plan.Unused()) {
+    const bool stays = !net::AnyCovers(plan.fields.discarded_paths(), shape.columns[index].name);
+    (stays ? unused : discarded).push_back(plan.Label(index));
+  }
+  if (!unused.empty())
+    StrAppend(&text, "; ", FateOfUnread(plan.fields), ": ", ListAtMost(unused, kNamedMax));
+  if (!discarded.empty()) StrAppend(&text, "; discarded: ", ListAtMost(discarded, kNamedMax));
   return text;
 }
 
@@ -141,13 +148,18 @@ std::optional<ListKind> RecogniseTable(std::string_view lines, std::string_view 
   if (!shape) shape = net::DetectTable(text, hints);
   if (!shape) return std::nullopt;
   net::FieldChoice choice{fields};
+  net::TablePlan plan;
   if (chooses) {
-    const net::RecordSample sample(*shape, origin.reread ? origin.reread() : net::SourceOf(lines));
-    choice = net::ChooseFields(sample, fields, history, use);
+    net::ChosenTable chosen = net::ChooseTable(
+        std::move(*shape), {lines, origin.reread ? origin.reread() : nullptr, !!origin.sheet},
+        fields, history, use);
+    choice = std::move(chosen.choice);
+    plan = std::move(chosen.plan);
+  } else {
+    net::Fields of_words = fields;
+    of_words.keeps_records = false;
+    plan = net::PlanTable(std::move(*shape), lines, of_words, use, origin.sheet.has_value());
   }
-  net::TablePlan plan =
-      net::PlanTable(std::move(*shape), lines, choice.fields, use, origin.sheet.has_value());
-  plan.source = choice.source;
   const std::string name = NameOfTable(plan, origin);
   if (choice.is_unfit)
     return RefuseUnfitInput(name, choice, Escaped("The columns are: " + plan.ListColumns()) + ".");

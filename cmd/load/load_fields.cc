@@ -1,0 +1,126 @@
+#include "cmd/load/load_fields.h"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "cmd/load/field_notes.h"
+#include "net/fields_setting.h"
+#include "net/json_source.h"
+#include "net/record/veil.h"
+#include "storage/base/origin.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+
+LoadFields::LoadFields(Context* context, const LoadOptions& options, Note note)
+    : context_(*context),
+      options_(options),
+      note_(std::move(note)),
+      stored_(options.target.collection ? options.target.collection->fields() : "") {}
+
+// Unlike the flags of columns, those of the policy always change the collection.
+std::string LoadFields::WithPolicy(std::string setting) const {
+  net::Fields policy = options_.fields;
+  const net::Fields stored = net::FieldsOfSetting(stored_);
+  policy.AdoptPolicyOf(stored);
+  const std::string lists = net::SettingOfFields(policy);
+  for (const std::string_view name : {"search", "hidden", "discard"})
+    setting = net::WithMember(setting, name, net::JsonMember(lists, name));
+  if (policy.discard == stored.discard || !stored.rederives || options_.replace) return setting;
+  note_("the stored records keep what is now discarded, until 'collection set' has --rederive");
+  return net::WithMember(setting, "rederive", "");
+}
+
+std::optional<Error> LoadFields::Choose(const Inputs& inputs) {
+  const bool has_policy = options_.fields.has_policy();
+  unsearched_ = inputs.unsearched();
+  std::string setting = options_.target.history.is_first ? inputs.setting() : "";
+  if (has_policy && setting.empty()) setting = stored_.empty() ? inputs.setting() : stored_;
+  if (setting.empty() && !has_policy) return std::nullopt;
+  const Result<net::JsonValue> json = net::ParseJson(has_policy ? WithPolicy(setting) : setting);
+  const Result<std::string> text = json.ok() ? net::kFieldsSetting.Parse(*json) : json.status();
+  if (text.ok()) {
+    if (*text != stored_) chosen_ = *text;
+  } else if (has_policy) {
+    return Error{kExitUsage, "usage",
+                 "the collection cannot take these fields: " + Escaped(text.status().message()),
+                 "Nothing was sent. Name other columns."};
+  } else if (!options_.dry_run) {
+    note_("the collection cannot remember these columns, so repeat the flags in later loads: " +
+          Escaped(text.status().message()));
+  }
+  return std::nullopt;
+}
+
+std::optional<net::Fields> LoadFields::InForce() const {
+  const std::string& setting = chosen_.empty() ? stored_ : chosen_;
+  if (setting.empty()) return std::nullopt;
+  return net::FieldsOfSetting(setting, options_.target.splits_tags);
+}
+
+bool LoadFields::Create() {
+  net::CollectionInfo collection{context_.settings().collection, {{"type", "items"}}};
+  if (options_.fields.items) collection.settings["ranking"] = "relevance";
+  if (!chosen_.empty()) collection.settings["fields"] = chosen_;
+  net::Client& client = context_.client();
+  while (!client.CreateCollection(collection).ok()) {
+    // A concurrent load may have stored other fields.
+    if (client.problem().http_status != 409 || options_.fields.has_policy() ||
+        collection.settings.erase("fields") == 0)
+      return false;
+  }
+  return true;
+}
+
+bool LoadFields::Change(const std::string& setting) {
+  return setting.empty() || !options_.target.collection || options_.dry_run ||
+         context_.client()
+             .ChangeCollection(context_.settings().collection, {{"fields", setting}})
+             .ok();
+}
+
+bool LoadFields::Prepare() { return Change(net::InterimFields(stored_, chosen_)); }
+
+bool LoadFields::Store() { return Change(chosen_); }
+
+void LoadFields::Describe(std::string_view item) const {
+  constexpr size_t kListedMax = 30;
+  if (!options_.target.history.creates || chosen_.empty()) return;
+  const Result<net::ItemObject> first = net::ParseItemObject(item);
+  // The API's own items show all that they have.
+  if (!first.ok() || (RecordOf(first->item).empty() && !options_.fields.has_policy())) return;
+  net::Fields fields = net::FieldsOfSetting(chosen_);
+  fields.keeps_records = true;
+  const net::Veil veil({chosen_, false, true}, true);
+  const Value body = EncodeItem(first->item);
+  Item shown = veil.Cover(ItemView(first->item.id, body.bytes())).value_or(first->item);
+  SetOrigin({}, "", &shown);
+  note_("visitors see the first item as " +
+        Escaped(net::ItemJson({shown, veil.hides_weights() ? std::nullopt : first->weight})));
+  if (veil.hides_any() || !fields.search.empty()) fields.members[kDetailsMember].clear();
+  std::vector<std::string> labels;
+  for (const std::string& name : fields.Names()) {
+    std::string label = StrCat('\'', Escaped(name), '\'');
+    if (!net::AnyCovers(fields.hidden, name) && std::ranges::count(labels, label) == 0)
+      labels.push_back(std::move(label));
+  }
+  note_(fields.whole_record
+            ? StrCat("visitors can see every column", veil.hides_any() ? " that is not hidden" : "")
+            : "visitors can see only " + ListAtMost(labels, kListedMax));
+  if (!fields.has_records()) return;
+  std::string note = "each item keeps its whole record, so the fields can change later";
+  if (!unsearched_.empty()) {
+    std::string list;
+    net::AppendJsonStrings(&list, std::vector{unsearched_});
+    StrAppend(&note, "; to search '", Escaped(unsearched_),
+              "' or another column without the file (searches then omit the details, but visitors "
+              "can guess them), run:\n  trifecta collection set ",
+              context_.settings().collection, " fields ",
+              PrintedShellWord(net::WithMember(chosen_, "search", list)), " --rederive",
+              options_.cluster_options);
+  }
+  note_(std::move(note));
+}
+
+}  // namespace trifecta::cmd

@@ -1,0 +1,142 @@
+#include "cmd/rederive.h"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <utility>
+
+#include "cmd/load/progress.h"
+#include "net/fields_setting.h"
+#include "net/json_source.h"
+#include "storage/base/text.h"
+
+namespace trifecta::cmd {
+namespace {
+
+constexpr size_t kShownFailures = 10;
+
+std::string CountOfItems(uint64_t count) {
+  return StrCat(Thousands(count), count == 1 ? " item" : " items");
+}
+
+void WarnOfFailures(const net::JsonValue& errors, Output* out) {
+  for (size_t i = 0; i < std::min(errors.array().size(), kShownFailures); ++i) {
+    const net::JsonValue& error = errors.array()[i];
+    const std::string item = error["id"].is_null() ? ""
+                                                   : StrCat("item '", error["id"].string(), "', ",
+                                                            error["member"].string(), ": ");
+    out->Warn(Escaped(StrCat(item, error["detail"].string())));
+  }
+}
+
+void PrintNotesOf(std::string_view preview, Output* out) {
+  const Result<net::JsonValue> notes = net::ParseJson(net::JsonMember(preview, "notes"));
+  for (size_t i = 0; notes.ok() && i < notes->array().size(); ++i)
+    out->Note("note: " + Escaped(notes->array()[i].string()));
+}
+
+// The last report, once it is done.
+Result<std::string> PollDerivation(Context& context, const std::string& name) {
+  constexpr std::chrono::milliseconds kPauseMin{50}, kPauseMax{1000};
+  net::Client& client = context.client();
+  const auto start = std::chrono::steady_clock::now();
+  std::atomic<uint64_t> stale = 0, stale_max = 0;
+  const Progress progress(
+      &context.out(), ParseProgress(context.arguments().Value("progress")), [&] {
+        const std::chrono::duration<double> time = std::chrono::steady_clock::now() - start;
+        const uint64_t left = stale, all = std::max(left, stale_max.load());
+        return ProgressState{.name = "deriving " + name,
+                             .words = all - left,
+                             .seconds = time.count(),
+                             .words_in_all = all,
+                             .noun = "items"};
+      });
+  for (auto pause = kPauseMin;; pause = std::min(2 * pause, kPauseMax)) {
+    Result<std::string> report = client.Derivation(name);
+    if (!report.ok() || net::JsonMember(*report, "done") == "true") return report;
+    const uint64_t left = ParseDecimal<uint64_t>(net::JsonMember(*report, "stale")).value_or(0);
+    stale_max = std::max(left, stale_max.load());
+    if (stale.exchange(left) == left) {
+      const auto found = client.FindCollection(name);
+      if (!found.ok()) return found.status();
+      if (*found && !net::Rederives((*found)->fields()))
+        return Status(StatusCode::kConflict, "fields without rederive have stopped the work");
+    }
+    if (!context.Pause(pause)) return Status(StatusCode::kCancelled, "interrupted");
+  }
+}
+
+}  // namespace
+
+int PreviewFields(Context& context, const std::string& name, const std::string& fields) {
+  Output& out = context.out();
+  const Result<std::string> preview = context.client().Preview(name, fields);
+  if (!preview.ok()) return context.FailCall();
+  const auto part = [&preview](std::string_view member) {
+    Result<net::JsonValue> json = net::ParseJson(net::JsonMember(*preview, member));
+    return json.ok() ? std::move(*json) : net::JsonValue();
+  };
+  if (const net::JsonValue doubt = part("doubt"); !doubt.is_null())
+    return out.Fail({kExitRefused, "invalid_collection", Escaped(doubt.string()), ""});
+  const uint64_t failed = part("rejected").number();
+  if (out.json()) {
+    out.Data(*preview + "\n");
+    return failed > 0 ? kExitPartial : kExitDone;
+  }
+  for (const std::string_view item : net::JsonParts(net::JsonMember(*preview, "items")))
+    out.Json(StrCat(item, '\n'));
+  out.Flush();
+  WarnOfFailures(part("errors"), &out);
+  PrintNotesOf(*preview, &out);
+  out.Note(
+      StrCat("nothing was changed; of the first stored items, ", Thousands(failed), " would fail"));
+  return failed > 0 ? kExitPartial : kExitDone;
+}
+
+void NoteOnFields(Context& context, const std::string& name, const std::string& fields) {
+  if (context.out().json() || context.out().quiet()) return;
+  // Older nodes have no previews, and would take the whole timeout to say so.
+  const auto found = context.client().FindCollection(name);
+  if (!found.ok() || !*found ||
+      (net::kRecordsSetting.In((*found)->settings) != "true" &&
+       net::LiftedPaths((*found)->fields(), "").empty()))
+    return;
+  if (const auto preview = context.client().Preview(name, fields); preview.ok())
+    PrintNotesOf(*preview, &context.out());
+}
+
+int AwaitDerivation(Context& context, const std::string& name, net::JsonWriter summary) {
+  Output& out = context.out();
+  context.client().LearnNodes();
+  const Result<std::string> text = PollDerivation(context, name);
+  const Result<net::JsonValue> report = text.ok() ? net::ParseJson(*text) : text.status();
+  if (report.status().code() == StatusCode::kConflict)
+    return out.Fail({kExitPartial, "conflict", report.status().message(), ""});
+  if (!report.ok()) {
+    Error error = context.interrupted()
+                      ? Error{kExitInterrupted, "interrupted", "interrupted", ""}
+                      : ExplainProblem(context.client().problem(), context.settings().nodes_named);
+    error.hint = "The fields are set, and the nodes go on. To wait again, repeat the command.";
+    return out.Fail(error);
+  }
+  const uint64_t failed = (*report)["failed"].number(), bare = (*report)["no_record"].number();
+  if (out.json()) {
+    out.Data(summary.Key("derivation").Raw(*text).EndObject().Take() + "\n");
+    return failed > 0 ? kExitPartial : kExitDone;
+  }
+  WarnOfFailures((*report)["errors"], &out);
+  if (bare > 0) {
+    out.Note(StrCat("note: ", CountOfItems(bare),
+                    " without a record stayed unchanged; to supply records, load the file again "
+                    "with --sync --keep-weights"));
+  }
+  if (failed == 0) {
+    out.Note("all items with a record follow the fields");
+    return kExitDone;
+  }
+  return out.Fail({kExitPartial, "failed",
+                   StrCat(CountOfItems(failed), " could not follow the fields in every part"),
+                   "Those parts are as they were. Correct the records or the fields."});
+}
+
+}  // namespace trifecta::cmd
