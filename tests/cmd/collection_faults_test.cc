@@ -103,7 +103,7 @@ TEST_CASE("a drop is repeated until it is acknowledged, and says so once") {
 TEST_CASE("words take one request each, and items one more per command") {
   test::CannedServer node([](const test::CannedRequest& request) {
     return Mentions(request.target, "/shop/words") ? CannedProblem(409, "wrong_collection_type")
-                                                   : test::Answer(200, "{}");
+                                                   : test::Answer(200, R"({"created":true})");
   });
   CHECK(RunAt(node, {"-C", "list", "add", "a", "b"}).status == 0);
   CHECK(node.requests().size() == 2);

@@ -33,7 +33,10 @@ struct SyncedShop : LiveNode {
     CHECK(result.status == status);
     CHECK(Mentions(result.error + result.output, sentence));
   }
-  void Fill() { Sync("id,name,weight\n1,Lamp,5\n2,Desk,6\n3,Sofa,7\n4,Bed,8\n", {}, 0, "4 added"); }
+  // A kept record would change with the columns of each file.
+  void Fill() {
+    Sync("id,name,weight\n1,Lamp,5\n2,Desk,6\n3,Sofa,7\n4,Bed,8\n", {"--no-records"}, 0, "4 added");
+  }
   std::string Dump() { return In({"dump"}).output; }
   std::string Weighted() { return In({"get", "-w", "1", "2", "3", "4", "5"}).output; }
 };

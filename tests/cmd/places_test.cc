@@ -31,28 +31,35 @@ struct PlacesNode : LiveNode {
   std::string collection = "c";
 };
 
-TEST_CASE("two columns become a location only by the flag, which later loads remember") {
+TEST_CASE(
+    "beside other flags, two columns become a location only by theirs, which later loads "
+    "remember") {
   PlacesNode node;
   const std::string table = "id;name;Lng;Lat\r\n1;Lima;-77,03;-12,04\r\n2;Online;;\r\n";
-  CHECK(Mentions(node.In({"load", "--items"}, table).error,
-                 "add --location-field Lat --location-field Lng;"));
+  CHECK(Mentions(node.In({"load", "--items", "--field=name"}, table).error,
+                 "add --location-field Lat --location-field Lng"));
   CHECK(node.Places() == "1= 2= ");
   CHECK(Mentions(node.In({"load", "--location-field=Lat"}, table).error, "is one coordinate"));
   CHECK(node.In({"load", "--location-field=lat,lng"}, table).status == 0);
   CHECK(node.Places() == "1=-12.04,-77.03 2= ");
 
   node.collection = "d";
-  CHECK(node.In({"load", "--location-field=Lng", "--location-field=Lat"}, table).status == 0);
+  CHECK(node.In({"load", "--location-field=Lng", "--location-field=Lat", "--no-records"}, table)
+            .status == 0);
   CHECK(node.Places() == "1=-12.04,-77.03 2= ");
   CHECK(node.In({"load", "--sync"}, "id,name,lat,lng\n1,Lima,1,2\n2,Online,0,0\n").status == 0);
   CHECK(node.Places() == "1=1,2 2=0,0 ");
   CHECK(node.In({"load", "--update"}, "id,lat,lng\n1,3,4\n2,,\n").status == 0);
   CHECK(Mentions(node.In({"load", "--update"}, "id,name,lat\n1,Lima,5\n").error,
                  "location is not updated"));
+  CHECK(node.Places() == "1=3,4 2=0,0 ");
   const ToolResult invalid =
       node.In({"load"}, "id,name,lat,lng\n1,Lima,95,2\n2,Online,1,\n3,Rome,5,6\n");
-  CHECK(Mentions(invalid.error, R"(:2: the location in "Lat" and "Lng" is invalid: the latitude)"));
-  CHECK(node.Places() == "1=3,4 2=0,0 3=5,6 ");
+  CHECK(Mentions(
+      invalid.error,
+      R"(:2: the item is stored without its location: the location in "Lat" and "Lng" is invalid: the latitude)"));
+  CHECK(node.Places() == "1= 2= 3=5,6 ");
+  node.In({"load"}, "id,name,lat,lng\n1,Lima,3,4\n2,Online,0,0\n");
   CHECK(Mentions(node.In({"load"}, "id;name;lat\n1;Lima;5,5\n").error, "are removed"));
   CHECK(node.Places() == "1= 2=0,0 3=5,6 ");
 }

@@ -147,13 +147,13 @@ TEST_CASE("settings and synonyms survive a replacement, a backup and a restore")
   const std::string backup = node.Ok({"backup", "-"});
   node.Ok({"collection", "drop", "c", "--yes"});
   if (GENERATE(false, true)) {
-    node.Ok({"collection", "create", "c", "--type", "items"});
+    node.Ok({"collection", "create", "c", "--type", "items", "--records", "false"});
     CHECK(ReadPlainBackup(Unpacked(node.Ok({"backup", "-"}))).head.format == 2);
   }
   node.Ok({"restore", "-"}, backup);
   CHECK(node.Ok({"-C", "c", "synonyms"}) == "sofa, couch\n");
   CHECK(node.Ok({"collection", "show", "c"})
-            .ends_with("ranking    relevance\nclicks     true\ncount      1\n"));
+            .ends_with("ranking    relevance\nclicks     true\nrecords    true\ncount      1\n"));
 
   node.Ok({"collection", "set", "c", "ranking", "weight"});
   node.Ok({"-C", "c", "synonyms", "-"}, "tv,television\n");
@@ -174,7 +174,8 @@ TEST_CASE("every setting survives a load, a sync, a replacement, a backup and a 
     return net::SettingsOfJson(*net::ParseJson(node.Ok({"collection", "show", "c", "--json"})));
   };
   const net::SettingValues expected = {{"type", type}, {name, example}};
-  std::vector<std::string> create = {"collection", "create", "c", "--type", type};
+  std::vector<std::string> create = {"collection", "create", "c",
+                                     "--type",     type,     "--records=false"};
   if (!setting.can_change()) create.push_back(StrCat(setting.flag(), '=', example));
   node.Ok(create);
   CHECK(node.Run({"collection", "set", "c", name, example}).status ==
@@ -204,7 +205,7 @@ TEST_CASE("a backup gets a format that 0.3.0 refuses only if an item has a later
   for (const ItemMember& member : kItemMembers) {
     const std::string name(member.name), json = test::MemberJson(member, "red");
     INFO(name);
-    node.Ok({"collection", "create", name, "--type", "items"});
+    node.Ok({"collection", "create", name, "--type", "items", "--records", "false"});
     node.Ok({"-C", name, "load"}, StrCat(R"({"id":"1","text":"a","weight":1,)", json, "}\n"));
     node.Ok({"-C", name, "backup", dir.File(name)});
     std::ifstream file(dir.File(name));

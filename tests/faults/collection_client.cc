@@ -46,6 +46,9 @@ CollectionResponse CollectionClient::Send(size_t node, const CollectionRequest& 
                      request.target.find("/export") != std::string::npos;
   call.headers.emplace_back(request.body.empty() ? "Accept" : "Content-Type",
                             lines ? "application/x-ndjson" : "application/json");
+  if (const std::string& token = cluster_->options().token;
+      !token.empty() && request.target.find("key=") == std::string::npos)
+    call.headers.emplace_back("Authorization", "Bearer " + token);
   if (request.if_absent) call.headers.emplace_back("If-None-Match", "*");
 
   CollectionResponse response;

@@ -194,6 +194,8 @@ std::string FaultCluster::Get(size_t node, const std::string& target) {
   net::HttpCall call;
   call.target = target;
   call.timeout = kStatusPatience;
+  if (!options_.token.empty())
+    call.headers.emplace_back("Authorization", "Bearer " + options_.token);
   const auto reply = client.Send(call);
   return reply.ok() && reply->status == 200 ? reply->body : "";
 }

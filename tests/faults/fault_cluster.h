@@ -40,6 +40,7 @@ struct FaultClusterOptions {
   std::chrono::milliseconds gossip_interval{100};
   std::chrono::milliseconds request_timeout{3'000};
   std::map<size_t, std::vector<std::string>> node_flags = {};  // further ones, by node
+  std::string token = {};  // that the flags require; Get and CollectionClient send it
 };
 
 // The thread of the test; const calls any thread.

@@ -30,7 +30,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (!trifecta::net::CheckJson(text).ok()) return 0;
   static const trifecta::net::Fields kStored = trifecta::net::FieldsOfSetting(
       R"({"id":"id","text":["text","t"],"weight":"w","tags":["a.b"],"value":"*"})");
-  const auto record = trifecta::net::ItemOfRecord(text, kStored, ignore);
+  const auto record =
+      trifecta::net::ItemOfRecord(text, trifecta::net::MembersOf(text), kStored, ignore);
   if (!record.ok() || record->item.value.empty()) return 0;
   trifecta::cmd::ValueShape shape;
   shape.Observe(R"({"ID":1,"w":true})");

@@ -1,5 +1,5 @@
 // The first line is the setting `fields`, and the rest is records or Algolia's batch. Each ends in
-// an error or in a valid item, both alone and merged into the ones before.
+// an error or in a valid item, alone, merged into the ones before, and under other fields.
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
@@ -7,23 +7,30 @@
 #include "daemon/algolia/write_request.h"
 #include "net/fields_setting.h"
 #include "net/item_patch.h"
-#include "net/record/record_writes.h"
+#include "net/record/rederive.h"
 
 namespace {
 
 using namespace trifecta;
 
+void Check(const Item& item) {
+  if (!ValidateItem(item).ok() || (!item.value.empty() && !net::CheckJson(item.value).ok()) ||
+      ItemView(item.id, EncodeItem(item).bytes()).ToItem() != item ||
+      !net::ParseItemObject(net::ItemJson({item})).ok()) {
+    std::abort();
+  }
+}
+
 void Apply(const Result<net::ItemObject>& record, const net::Fields& fields, Item* stored) {
   if (!record.ok()) return;
   if (!ValidateItemId(record->item.id).ok()) std::abort();
-  const Result<Item> item =
-      record->patch ? net::MergeRecord(*stored, record->patch->text, fields) : record->item;
-  if (!item.ok() || item->text.empty()) return;
-  if (!ValidateItem(*item).ok() || (!item->value.empty() && !net::CheckJson(item->value).ok()) ||
-      ItemView(item->id, EncodeItem(*item).bytes()).ToItem() != *item) {
-    std::abort();
-  }
-  *stored = *item;
+  net::StoredItem next{record->patch ? *stored : record->item};
+  if (record->patch && !net::MergeRecord({record->patch->text}, fields, &next).ok()) return;
+  if (next.item.text.empty()) return;
+  Check(*stored = next.item);
+  const net::Mapping other{R"({"id":"id","search":"*","tags":["a","b"],"value":"*"})", false, true};
+  net::Rederive(*other.Parse(), &next);
+  Check(next.item);
 }
 
 }  // namespace
@@ -37,7 +44,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   };
   const std::string_view setting = next_line();
   if (!net::CheckFieldsSetting(setting).ok()) return 0;
-  const net::Fields fields = net::FieldsOfSetting(setting);
+  const net::Fields fields = *net::Mapping{setting, false, size % 2 == 0, 1}.Parse();
   Item stored{"1", {}};
   if (const auto writes = trifecta::daemon::algolia::ParseWrites(rest, fields); writes.ok()) {
     for (const auto& write : *writes) Apply(write.record, fields, &stored);
@@ -45,8 +52,12 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   while (!rest.empty()) {
     const std::string_view line = next_line();
     if (!net::CheckJson(line).ok()) continue;
-    Apply(net::ReadPartialRecord(line, fields), fields, &stored);
-    Apply(net::ReadWholeRecord(line, fields, false), fields, &stored);
+    Apply(net::ReadPartialRecord({line}, fields), fields, &stored);
+    Apply(net::ReadWholeRecord({line}, fields, false), fields, &stored);
+    Apply(net::ReadWholeRecord({line, true}, fields, true, nullptr, net::Leniency::kOptional),
+          fields, &stored);
+    if (const auto given = net::ParseItemObject(line); given.ok()) Apply(given, fields, &stored);
+    (void)Origin::Decode(line);
   }
   return 0;
 }

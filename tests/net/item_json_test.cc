@@ -10,7 +10,7 @@ namespace trifecta::net {
 namespace {
 
 // The object as a node would return it after storing it.
-std::string StoredItem(std::string_view text, std::string_view known_id = {}) {
+std::string ItemAsStored(std::string_view text, std::string_view known_id = {}) {
   const Result<ItemObject> object = ParseItemObject(text, known_id);
   INFO(object.status().ToString());
   REQUIRE(object.ok());
@@ -26,27 +26,27 @@ TEST_CASE("An item's members are read in any order, and written in one") {
   const std::string_view item =
       R"({"id":"a\"b","text":"Zürich \\ 東京","weight":12,"aliases":["x","y"],"tags":["k=v","t"],)"
       R"("value":{"text":[1.50,null]}})";
-  CHECK(StoredItem(item) == item);
-  CHECK(StoredItem(R"( {"value": { "text" : [1.50, null] }, "tags":["k=v","t"], "weight":1.2e1,
+  CHECK(ItemAsStored(item) == item);
+  CHECK(ItemAsStored(R"( {"value": { "text" : [1.50, null] }, "tags":["k=v","t"], "weight":1.2e1,
       "aliases":["x","","y"], "text":"Z\u00fcrich \\ 東京", "id":"a\"b"} )") == item);
 }
 
 TEST_CASE("Null members and empty lists of an item count as absent") {
   const std::string_view plain = R"({"id":"a","text":"a","weight":0})";
-  CHECK(StoredItem(R"({"text":"a","aliases":[],"tags":[]})") == plain);
-  CHECK(StoredItem(R"({"id":null,"text":"a","weight":null,"aliases":null,"tags":null,)"
-                   R"("value":null,"increment":null,"blocked":null})") == plain);
-  CHECK(StoredItem(R"({"id":null,"weight":null,"value":[2],"text":"a"})") ==
+  CHECK(ItemAsStored(R"({"text":"a","aliases":[],"tags":[]})") == plain);
+  CHECK(ItemAsStored(R"({"id":null,"text":"a","weight":null,"aliases":null,"tags":null,)"
+                     R"("value":null,"increment":null,"blocked":null})") == plain);
+  CHECK(ItemAsStored(R"({"id":null,"weight":null,"value":[2],"text":"a"})") ==
         R"({"id":"a","text":"a","weight":0,"value":[2]})");
 }
 
 TEST_CASE("An integer ID keeps its digits, and a known ID precedes the text") {
   for (const char* id : {"0", "2867714", "-7", "123456789012345678901234567890"}) {
-    CHECK(StoredItem(StrCat(R"({"text":"1","id": )", id, " }")) ==
+    CHECK(ItemAsStored(StrCat(R"({"text":"1","id": )", id, " }")) ==
           StrCat(R"({"id":")", id, R"(","text":"1","weight":0})"));
   }
   for (const char* text : {R"({"text":"a"})", R"({"id":7,"text":"a"})"}) {
-    CHECK(StoredItem(text, "7") == R"({"id":"7","text":"a","weight":0})");
+    CHECK(ItemAsStored(text, "7") == R"({"id":"7","text":"a","weight":0})");
   }
   CHECK(ParseItemObject(R"({"id":8,"text":"a"})", "7").status().code() ==
         StatusCode::kInvalidArgument);

@@ -6,7 +6,7 @@
 
 #include "net/item_patch.h"
 #include "net/protocol_version.h"
-#include "net/record/record_writes.h"
+#include "net/record/rederive.h"
 #include "storage/base/remembered.h"
 #include "tests/support/catch.h"
 #include "tests/support/member_samples.h"
@@ -111,6 +111,20 @@ TEST_CASE("A body with tagged fields has the golden bytes, and they are read") {
   CHECK(TextLengthOf("7", golden) == 4);
 }
 
+TEST_CASE("A body with a record has the golden bytes, and they are read") {
+  const auto object = ParseItemObject(
+      R"({"id":"7","text":"Drill","record":{"name":"Drill","cost":"4"},)"
+      R"("origin":{"row":true,"weight":90,"edited":["text","-a=b"],"failed":["tags"]}})");
+  REQUIRE(object.ok());
+  const char* const path = TRIFECTA_SOURCE "/tests/golden/item-body-3-record";
+  std::ifstream file(path, std::ios::binary);
+  const std::string golden(std::istreambuf_iterator<char>(file), {});
+  CHECK(EncodeItem(object->item).bytes() == golden);
+  const ItemView item("7", golden);
+  CHECK(RecordOf(item) == R"({"name":"Drill","cost":"4"})");
+  CHECK(Origin::Of(item) == Origin{0, Origin::kRow, 90, {"text", "-a=b"}, {"tags"}});
+}
+
 TEST_CASE("A body with a location has the golden bytes, and they are read") {
   std::ifstream file(TRIFECTA_SOURCE "/tests/golden/item-body-3-location", std::ios::binary);
   const std::string golden(std::istreambuf_iterator<char>(file), {});
@@ -136,7 +150,7 @@ TEST_CASE("An item or patch with an invalid location is refused by name") {
 TEST_CASE("The location of a record is read in the forms that other programs write") {
   const Fields fields = FieldsOfSetting(R"({"text":"name","location":"at"})");
   const auto read = [&](const char* json) {
-    const auto record = ReadWholeRecord(StrCat(R"({"name":"a","at":)", json, "}"), fields, true);
+    const auto record = ReadWholeRecord({StrCat(R"({"name":"a","at":)", json, "}")}, fields, true);
     return record.ok() ? StrJoin(record->item.Get(kLocationMember), "") : "invalid";
   };
   for (const char* json :
@@ -164,11 +178,16 @@ TEST_CASE("The location of a record is read in the forms that other programs wri
 TEST_CASE("A partial record may move one coordinate, which is checked before the merge") {
   const Fields fields =
       FieldsOfSetting(R"({"id":"id","text":"name","location":["y","x"],"value":"*"})");
-  const Item stored = ReadWholeRecord(R"({"id":1,"name":"a","y":1,"x":2})", fields, true)->item;
-  CHECK(ReadPartialRecord(R"({"id":1,"name":"b","y":3})", fields).ok());
-  CHECK_FALSE(ReadPartialRecord(R"({"id":1,"y":91})", fields).ok());
-  CHECK(MergeRecord(stored, R"({"y":3})", fields)->Get(kLocationMember).at(0) == "3,2");
-  CHECK(MergeRecord(stored, R"({"y":null,"x":null})", fields)->fields.empty());
+  const Item stored = ReadWholeRecord({R"({"id":1,"name":"a","y":1,"x":2})"}, fields, true)->item;
+  CHECK(ReadPartialRecord({R"({"id":1,"name":"b","y":3})"}, fields).ok());
+  CHECK_FALSE(ReadPartialRecord({R"({"id":1,"y":91})"}, fields).ok());
+  const auto merged = [&](std::string_view changes) {
+    StoredItem item{stored};
+    REQUIRE(MergeRecord({changes}, fields, &item).ok());
+    return item.item;
+  };
+  CHECK(merged(R"({"y":3})").Get(kLocationMember).at(0) == "3,2");
+  CHECK(merged(R"({"y":null,"x":null})").fields.empty());
 }
 
 TEST_CASE("Patches and blocks keep the unknown fields of a body") {

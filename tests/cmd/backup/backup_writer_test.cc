@@ -175,6 +175,22 @@ TEST_CASE("a backup of format 8 is the golden file, and only it has exact tags a
   CHECK_FALSE(ReadPlainBackup(text_of(7)).status.ok());
 }
 
+TEST_CASE("a backup with records is the golden file, and is read without loss") {
+  const BackupCollection shop{
+      "shop",
+      {{"type", "items"},
+       {"fields", R"({"hidden":["cost"],"id":"sku","rederive":true,"text":"name"})"},
+       {"records", "true"}}};
+  CHECK(shop.format() == 8);
+  BackupHead head = kSomeHead;
+  head.format = 8;
+  const std::string text = HeadLine(head) + CollectionLine(shop) + "D1\t97\t" +
+                           R"({"text":"Drill","record":{"sku":"D1","name":"Drill","cost":"4"},)"
+                           R"("origin":{"row":true,"weight":90,"edited":["+team=red"]}})"
+                           "\n";
+  CheckGoldenBackup("backup-8-records", text + EndLine({1, "", 0, 1}, Crc32c(text), 8));
+}
+
 TEST_CASE("a backup refuses an item that is invalid or not as it is written") {
   const auto read = [](const std::string& field) {
     return ReadPlainBackup(

@@ -95,7 +95,7 @@ TEST_CASE("completion offers collections, and the words of the collection on the
   CHECK(Offered({"trifecta", "collection", ""}) == "list\ncreate\nset\nshow\ndrop\n");
   CHECK(Offered({"trifecta", "-C", "a", "unb"}) == "unblock\n");
   CHECK(Offered({"trifecta", "collection", "create", "a", "--type", "i"}) == "items\n");
-  CHECK(Offered({"trifecta", "collection", "set", "a", "r"}) == "ranking\n");
+  CHECK(Offered({"trifecta", "collection", "set", "a", "r"}) == "ranking\nrecords\n");
   CHECK(Offered({"trifecta", "collection", "set", "a", "ranking", ""}) == "relevance\nweight\n");
   test::CannedServer node([](const test::CannedRequest& request) {
     if (request.target.starts_with("/api/v1/collections?q=ci&")) {

@@ -215,7 +215,7 @@ TEST_CASE("--items finds the id and weight of a GeoJSON feature, and names its o
       {"properties":{"id":1,"name":"Paris","population":5,"state":"TX"},"geometry":null},
       {"properties":{"id":2,"name":"Paris","population":9},"geometry":null}]})");
   CHECK(loaded.dump == DumpedItem("1", "Paris", "", 5) + DumpedItem("2", "Paris", "", 9));
-  CHECK(loaded.Says(R"(not loaded: "geometry", "properties.state")"));
+  CHECK(loaded.Says(R"(kept privately: "geometry", "properties.state")"));
 }
 
 TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newer headers") {
@@ -229,9 +229,8 @@ TEST_CASE("--items needs no flags for GeoJSON, Algolia's tags and Shopify's newe
         DumpedItem("1", "Lamp", R"("tags":["x"])"));
   CHECK(loader.Items("Title,URL handle,SKU\nRing,ring,R-1\n,ring,R-2\n").dump ==
         DumpedItem("ring", "Ring", R"("details":"R-1")"));
-  CHECK(
-      loader.Load("", "zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n", {"--items"})
-          .Says("--field city -\n"));
+  CHECK(loader.Items("zip_code,city,state\n00501,Holtsville,NY\n00601,Adjuntas,PR\n")
+            .Says("text: 'city'"));
 }
 
 TEST_CASE("--items takes an item from a JSON record of up to 16 MiB") {

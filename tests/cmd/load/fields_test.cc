@@ -45,7 +45,8 @@ TEST_CASE("an id that would merge different records loses to one that is unique"
       {R"([{"id":10,"objectID":"a","name":"Hammer"},{"id":11,"objectID":"b","name":"Saw"}])",
        tools},
       {"name,country,geonameid\nParis,FR,7\nParis,US,9\n",
-       DumpedItem("7", "Paris") + DumpedItem("9", "Paris")},
+       DumpedItem("7", "Paris", R"("details":"FR")") +
+           DumpedItem("9", "Paris", R"("details":"US")")},
   });
 }
 
@@ -79,14 +80,18 @@ TEST_CASE("a doubtful catalog is refused with flags that lose nothing and are re
        "--id-field Symbol --field Security"},
       {"1,\"Central Airport\",\"Rome\",52\n2,\"Central Airport\",\"Rome\",20\n",
        "--id-field 1 --field 2"},
-      {"name,state\nSpringfield,Illinois\nSpringfield,Ohio\n", "--join-field state"},
+      {"name,state\nSpringfield,Illinois\nSpringfield,Ohio\n", "--id-field name,state"},
       {"id,name\n-99,Northern Cyprus\n-99,Somaliland\n", "--id-field name"},
       {"shop_id,name\n1,Lamp\n1,Desk\n", "--id-field name"},
       {"id,name,weight\n1,Lamp,0.5\n2,Desk,12.5\n", "--weight-field none"},
   };
   CatalogLoader loader;
   for (const auto& [text, suggested] : cases) {
-    const auto refused = loader.Load("", text, {"--items"});
+    // With a header, a load that creates its collection takes that advice itself.
+    if (text[0] != '1' && !std::string_view(text).starts_with("A00"))
+      CHECK(std::ranges::count(loader.Items(text).dump, '\n') == 2);
+    loader.Load("", "", {"--items"});
+    const auto refused = loader.Again("", text, {"--items"});
     INFO(text << refused.said);
     CHECK(refused.status == 2);
     CHECK(refused.dump.empty());
@@ -163,7 +168,7 @@ TEST_CASE("fenced JSON is refused, and entities, a repeated --field and overwrit
 TEST_CASE("--whole-record keeps a record as it came, and a path finds tags in arrays of objects") {
   const std::string record = R"({"id":7,"objectID":"1","query":"drill","a":[{"v":"x"},{"v":2.0}]})";
   CatalogLoader loader;
-  CHECK(loader.Items('[' + record + ']').Says("--whole-record"));
+  CHECK(loader.Items('[' + record + ']').Says(R"(kept privately: "a", "objectID")"));
   CHECK(loader.Items(record, {"--whole-record", "--tag-field", "t=a.v"}).dump ==
         DumpedItem("1", "drill", R"("tags":["t=x","t=2.0"],"value":)" + record));
   CHECK(Mentions(loader.node.Ok({"collection", "show", "c2"}),
@@ -221,7 +226,8 @@ TEST_CASE("an update keeps the text, and the spelling and types of the value") {
           DumpedItem("1", name, StrCat(R"("value":)", value)));
   }
   CHECK(loader.Again("", "id,brand_name\n1,Acme\n", {"--items"}).Says("add --update"));
-  loader.Items("id,name,a,b\n1,Lamp,x,y\n", {"--tag-field", "a", "--tag-field", "b"});
+  loader.Items("id,name,a,b\n1,Lamp,x,y\n",
+               {"--tag-field", "a", "--tag-field", "b", "--no-records"});
   CHECK(Mentions(loader.Again("", "id,a\n1,z\n", {"--update"}).dump, R"(["a=x","b=y"])"));
   CHECK(Mentions(loader.Again("", "id,a,b\n1,z,z\n", {"--update"}).dump, R"(["a=z","b=z"])"));
 }

@@ -38,7 +38,10 @@ TEST_CASE_METHOD(ToolShop, "an input without the stored id or text writes nothin
   }
 }
 
-TEST_CASE_METHOD(ToolShop, "a stock file gets the command to update, and what that would show") {
+TEST_CASE_METHOD(
+    ToolShop,
+    "without records, a stock file gets the command to update, and what that would show") {
+  node.Ok({"collection", "set", "c1", "records", "false"});
   for (const char* text : {"sku,stock\nD1,4\n", R"({"sku":"D1","stock":"4"})"}) {
     const Loaded refused = Again("", text, {"--sync", "--yes"});
     INFO(refused.said);

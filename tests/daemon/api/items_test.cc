@@ -132,7 +132,7 @@ TEST_CASE("The first item creates its collection, and is read and deleted by pat
   CHECK(ProblemOf(api.In("DELETE", target)) == "404 collection_not_found");
   CHECK(api.Post(kMunich).body == R"({"id":"2867714","created":true,"ranking":"weight"})");
   CHECK(api.In("PUT", target, kMunich).body == R"({"id":"2867714","created":false})");
-  CHECK(api.Read("") == R"({"name":"c","type":"items","count":1})");
+  CHECK(api.Read("") == R"({"name":"c","type":"items","records":true,"count":1})");
   CHECK(api.Read(target) == kMunich);
   CHECK(api.In("DELETE", target).body == R"({"id":"2867714","deleted":true})");
   CHECK(ProblemOf(api.In("GET", target)) == "404 item_not_found");

@@ -115,7 +115,8 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
                             path.ends_with("/synonyms") || path.ends_with("/pins");
     CHECK(operations["put"]["requestBody"]["required"].boolean() == needs_body);
     if (operations["post"].is_null() || path.ends_with("/generations")) continue;
-    const bool works_without = path.ends_with("/keys") || path.ends_with("/resume-expiry");
+    const bool works_without =
+        path.ends_with("/keys") || path.ends_with("/resume-expiry") || path.ends_with("/preview");
     CHECK(operations["post"]["requestBody"]["required"].boolean() != works_without);
   }
 }

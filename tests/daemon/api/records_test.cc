@@ -60,9 +60,12 @@ TEST_CASE_METHOD(RecordsApi, "fields are shown, changed and removed like any set
   Send("PATCH", "r", R"({"fields":{"id":"n","text":["first","name.last"]}})");
   Send("POST", "r/bulk?records=true", R"([{"n":1,"first":"Ada","name":{"last":"Lovelace"}}])");
   CHECK(Get("1").body == R"({"id":"1","text":"Ada Lovelace","weight":0})");
+  Send("PATCH", "r", R"({"records":false})");
   CHECK(Send("POST", "r/bulk?records=true&op=update", "[]").status == 400);
+  Send("PATCH", "r", R"({"records":true})");
   CHECK(Batch({Add(kDrill)}).status == 400);
-  CHECK(Send("PATCH", "r", R"({"fields":null})").body == R"({"name":"r","type":"items"})");
+  CHECK(Send("PATCH", "r", R"({"fields":null})").body ==
+        R"({"name":"r","type":"items","records":true})");
   CHECK(Send("POST", "r/bulk?records=true", "[]").status == 400);
 }
 

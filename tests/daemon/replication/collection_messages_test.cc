@@ -119,7 +119,7 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   Mutation merge{MutationKind::kMerge,
                  "c",
                  7,
-                 MergeSettings{60, R"({"text":"a"})"}.Encode(),
+                 MergeSettings{60, {R"({"text":"a"})"}}.Encode(),
                  1,
                  net::ParseItemPatch("{}", "c")->patch};
   const std::string operands = "0163 08 10 3c000000 7b2274657874223a2261227d 027b7d";
@@ -128,14 +128,14 @@ TEST_CASE("A merge has the form of protocol 4, with its half-life and fields") {
   merge.kind = MutationKind::kMergeExisting;
   CheckGolden(UpdateRequest{{merge}, false, false, 1, 2, 3},
               "01 11 40 00 01 02 03 01 0b " + operands);
-  merge.value = MergeSettings{60, "{}"}.Encode();
+  merge.value = MergeSettings{60, {"{}"}}.Encode();
   CHECK(IsMalformed(UpdateRequest{{merge}}));
 }
 
 TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may bring the fields") {
   Mutation update{.kind = MutationKind::kMerge,
                   .key = "c",
-                  .value = MergeSettings{60, R"({"text":"a"})", false}.Encode(),
+                  .value = MergeSettings{60, {R"({"text":"a"})", false}}.Encode(),
                   .patch = net::ParseItemPatch("{}", "c")->patch};
   const std::string operands = "11 3c000000 77 7b2274657874223a2261227d 027b7d";
   CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
@@ -143,8 +143,18 @@ TEST_CASE("From protocol 5 on, a merge marks whole strings, and a patch may brin
   update.kind = MutationKind::kPatch;
   CheckGolden(UpdateRequest{{update}, false, false, 1, 2, 3},
               "01 11 08 00 01 02 03 01 0163 00 00 " + operands);
-  update.value = MergeSettings{60, "{}"}.Encode();
+  update.value = MergeSettings{60, {"{}"}}.Encode();
   CHECK(IsMalformed(UpdateRequest{{update}}));
+}
+
+TEST_CASE("A derive has the fields with their revision, and is malformed without valid ones") {
+  Mutation derive{.kind = MutationKind::kDerive,
+                  .key = "c",
+                  .value = MergeSettings{60, {R"({"text":"a"})", true, true, 9}}.Encode()};
+  CheckGolden(UpdateRequest{{derive}, false, false, 1, 2, 3},
+              "01 11 40 00 01 02 03 01 0c 0163 00 13 3c000000 6b 7209 7b2274657874223a2261227d");
+  derive.value = MergeSettings{60, {"{}"}}.Encode();
+  CHECK(IsMalformed(UpdateRequest{{derive}}));
 }
 
 TEST_CASE("The longest key with the largest value passes through requests and replies") {

@@ -10,6 +10,7 @@
 #include "net/ring/search_nodes.h"
 #include "storage/base/decay.h"
 #include "storage/base/item.h"
+#include "storage/base/origin.h"
 #include "tests/daemon/replication/collection_fixture.h"
 #include "tests/daemon/replication/mini_cluster.h"
 #include "tests/net/ring/ring_samples.h"
@@ -420,7 +421,7 @@ Mutation MergeOf(std::string_view key, std::string_view fields, std::string_view
   patch->text = members;
   return {.kind = MutationKind::kMerge,
           .key = key,
-          .value = MergeSettings{0, fields}.Encode(),
+          .value = MergeSettings{0, {fields}}.Encode(),
           .patch = patch};
 }
 
@@ -432,6 +433,68 @@ TEST_CASE_METHOD(Updaters,
   DoAll({{MergeOf(kKey, R"({"text":["a","b"],"value":"*"})", R"({"b":"King"})")}});
   CHECK(Repaired().value == EncodeItem({"k", "Ada King", {}, {}, R"({"a":"Ada","b":"King"})"}));
   CHECK(Repaired().weight == 7);
+}
+
+struct SweptUpdaters : Updaters {
+  static Value Body(std::string_view title) {
+    Item item{"k", "Old name"};
+    SetOrigin({.revision = 1}, StrCat(R"({"name":"Old name","title":")", title, "\"}"), &item);
+    return EncodeItem(item);
+  }
+  void Sweep() {
+    DoAll({{{.kind = MutationKind::kDerive,
+             .key = kKey,
+             .value = MergeSettings{0, {R"({"text":"title"})", true, true, 2}}.Encode()}}});
+  }
+  std::string Text() const {
+    const WordState state = Repaired();
+    return std::string(ItemView("k", state.value.bytes()).text());
+  }
+  // Acknowledged by node 3 alone, a minute before the sweep.
+  void WriteWhileCutOff(WordState state) {
+    state.version = state.weight_version = {(wall + 1'000) << 16, 3};
+    Hold(this, {3}, kKey, state);
+    wall += 61'000;
+    Reach({1, 2});
+  }
+
+  SweptUpdaters() {
+    wall += 3'600'000;
+    Hold(this, {1, 2, 3}, kKey, WordState::Added({wall << 16, 1}, 5, Body("First")));
+  }
+};
+
+TEST_CASE_METHOD(SweptUpdaters, "a sweep does not undo a write that a cut-off node acknowledged") {
+  WriteWhileCutOff(WordState::Added({}, 5, Body("Second")));
+  Sweep();
+  CHECK(ItemView("k", Held(2, kKey).value.bytes()).text() == "First");
+  CHECK(Repaired().value == Body("Second"));
+  Reach({1, 3});
+  Sweep();
+  CHECK(Text() == "Second");
+}
+
+TEST_CASE_METHOD(SweptUpdaters, "a sweep does not bring back what a cut-off node deleted") {
+  WriteWhileCutOff(WordState({}, true));
+  Sweep();
+  CHECK_FALSE(Lookup(Repaired()).live());
+}
+
+TEST_CASE_METHOD(SweptUpdaters, "a sweep keeps a click that another leader counts meanwhile") {
+  before_write = [this] { CHECK(Click(2) == 6); };
+  Sweep();
+  CHECK(Text() == "First");
+  CHECK(Repaired().weight == 6);
+}
+
+TEST_CASE_METHOD(SweptUpdaters, "the partial write of a deposed sweep undoes no later click") {
+  before_write = [this] { Reach({1}); };
+  CHECK_FALSE(Try(1, MutationKind::kDerive, kNoWeight,
+                  MergeSettings{0, {R"({"text":"title"})", true, true, 2}}.Encode().bytes())
+                  .ok());
+  Reach({2, 3});
+  CHECK(Click(2) == 6);
+  CHECK(Repaired().weight == 6);
 }
 
 TEST_CASE_METHOD(Updaters, "short records whose items together exceed a message are merged") {

@@ -1,0 +1,185 @@
+// Uploads, previews, and what a search key sees of kept records.
+#include <string>
+#include <string_view>
+
+#include "net/file/upload.h"
+#include "net/json_source.h"
+#include "tests/daemon/api/shop_fixture.h"
+
+namespace trifecta::test {
+namespace {
+
+struct KeptApi : ShopApi {
+  KeptApi() { Admin("PUT", "team-a", R"({"type":"items","fields":{"id":"sku","text":"name"}})"); }
+
+  net::Response Post(std::string_view target, std::string_view body,
+                     const char* type = "application/octet-stream", const char* bearer = "full") {
+    Headers headers = AsBearer(bearer);
+    headers.emplace_back("content-type", type);
+    return Call("POST", StrCat("/api/v1/collections/", target), body, headers);
+  }
+  std::string Get(std::string_view target) {
+    return Call("GET", StrCat("/api/v1/collections/", target), {}, AsBearer("full")).body;
+  }
+  void SetFields(std::string_view fields) {
+    Admin("PATCH", "team-a", StrCat(R"({"fields":)", fields, '}'));
+  }
+  net::Response AsVisitor(std::string_view method, std::string_view target,
+                          std::string_view body = {}) {
+    return Call(method, target, body, AsBearer(SignedKey(R"({"collection":["team-a"]})")));
+  }
+  static std::string Part(const net::Response& response, std::string_view name) {
+    return std::string(net::JsonMember(response.body, name));
+  }
+};
+
+TEST_CASE_METHOD(KeptApi, "an upload is read as people save files") {
+  using namespace std::string_literals;
+  const std::string file =
+      GENERATE("sku,name\r\n1,Café\r\n"s, "\xef\xbb\xbfsku;name\n1;Café"s, "sku,name\r1,Caf\xe9\r"s,
+               "\xff\xfes\0k\0u\0\t\0n\0a\0m\0e\0\n\0001\0\t\0C\0a\0f\0\xe9\0\n\0"s,
+               "\xef\xbb\xbf[{\"sku\":1,\"name\":\"Café\"}]"s, "{\"sku\":1,\n\"name\":\"Café\"}"s,
+               R"({"total":1,"hits":[{"sku":1,"name":"Café"}],"errors":[]})"s,
+               R"({"sku":1,"name":"Café","images":[{"sku":2,"name":"Front"}]})"s);
+  CAPTURE(file);
+  CHECK(Part(Post("team-a/preview", file), "items") == R"([{"id":"1","text":"Café","weight":0}])");
+  CHECK(Json(Post("team-a/bulk?records=true", file))["added"].number() == 1);
+  CHECK(Get("team-a/items/1") == R"({"id":"1","text":"Café","weight":0})");
+}
+
+TEST_CASE_METHOD(KeptApi, "a workbook is read, but not while the node has no room or no turn") {
+  const std::string workbook =
+      *PosixFileSystem()->ReadAll(TRIFECTA_SOURCE "/tests/fuzz/seeds/upload_fuzz/workbook");
+  SetFields(R"({"text":"name"})");
+  CHECK(Json(Post("team-a/bulk?records=true&sheet=a", workbook))["added"].number() == 1);
+  CHECK(Post("team-a/bulk?records=true&sheet=b", workbook).status == 400);
+  CHECK(Post("team-a/preview", workbook.substr(0, workbook.size() / 2)).status == 400);
+  CHECK(Post("team-a/bulk", workbook).status == 415);
+  CHECK(Post("team-a/preview", std::string(net::kUploadBytesMax + 1, 'a')).status == 413);
+  context.request_timeout = std::chrono::milliseconds(1);
+  auto turn = context.upload_window->Enter(1, deadline);
+  CHECK(Post("team-a/preview", workbook).status == 503);
+  turn.reset();
+  MemoryPool pool(0);
+  MemoryClaim other(context.memory = &pool);
+  REQUIRE(other.Grow(size_t{1} << 30));
+  CHECK(Post("team-a/bulk?records=true", workbook + std::string(1 << 20, ' ')).status == 503);
+}
+
+TEST_CASE_METHOD(KeptApi, "a preview chooses fields, shows what visitors see, and writes nothing") {
+  const std::string table = "sku,name,brand,cost\n1,Drill,Acme,4\n2,,Lux,5\n3,Saw,Bolt,4\n";
+  const net::Response guessed = Post("team-new/preview", table, "text/csv", "team");
+  CHECK(Part(guessed, "fields") == R"({"details":["sku","brand"],"id":"sku","text":"name"})");
+  CHECK(Part(guessed, "columns").ends_with(R"({"name":"cost","filled":3,"examples":["4","5"]}])"));
+  CHECK(Json(guessed)["errors"].array().at(0)["line"].number() == 3);
+  CHECK(Part(guessed, "doubt") == "null");
+  const net::Response fixed = Post(
+      "team-new/preview?fields=" + net::PercentEncode(R"({"value":"*","hidden":["cost"]})"), table);
+  CHECK(Part(fixed, "items")
+            .starts_with(R"([{"id":"1","text":"Drill","weight":0,)"
+                         R"("value":{"sku":"1","name":"Drill","brand":"Acme"}})"));
+  CHECK(Part(Post("team-new/preview", "name,cost\nBolt,1\nBolt,2\n"), "doubt") != "null");
+  CHECK(Post("team-new/preview?fields=%7B%22txt%22:%22a%22%7D", table).status == 400);
+  CHECK(Get("team-new").find("collection_not_found") != std::string::npos);
+}
+
+TEST_CASE_METHOD(KeptApi, "records are for tokens, and previews for those that may write") {
+  CHECK(Post("shop/preview", "name\na\n", "text/csv", "viewer").status == 403);
+  CHECK(Post("other/preview", "name\na\n", "text/csv", "team").status == 403);
+  for (const char* route : {"derivation", "export?records=true", "items/1?records=true"})
+    CHECK(AsVisitor("GET", StrCat("/api/v1/collections/team-a/", route)).status == 403);
+  CHECK(AsVisitor("POST", "/api/v1/collections/team-a/preview").status == 403);
+}
+
+TEST_CASE_METHOD(KeptApi, "the node derives a line without a text, and merges rows") {
+  const char* const kLines = "application/x-ndjson";
+  Post("team-a/bulk", R"({"record":{"sku":"1","name":"Drill","stock":2},"weight":3})", kLines);
+  Post("team-a/bulk?records=true&op=update", "sku,stock\n1,5\n", "text/csv");
+  CHECK(Get("team-a/items/1?records=true") ==
+        R"({"id":"1","text":"Drill","weight":3,"record":{"sku":"1","name":"Drill","stock":5},)"
+        R"("origin":{"edited":["weight"]}})");
+  Post("team-a/bulk", R"({"id":"1","text":"Drill"})", kLines);
+  CHECK(Json(Post("team-a/bulk?records=true&op=update", R"({"sku":"1","stock":1})",
+                  kLines))["rejected"]
+            .number() == 1);
+}
+
+TEST_CASE_METHOD(KeptApi, "a running bulk request follows fields that change meanwhile") {
+  struct Body : PiecewiseBody {
+    using PiecewiseBody::PiecewiseBody;
+    Result<size_t> Read(std::span<char> buffer) override {
+      if (++reads == 2) change();
+      return PiecewiseBody::Read(buffer);
+    }
+    int reads = 0;
+    std::function<void()> change;
+  };
+  const std::string first = R"({"sku":1,"name":"A","title":"a"})"
+                            "\n";
+  const std::string lines = first + R"({"sku":2,"name":"B","title":"b"})";
+  Body body(lines, first.size());
+  body.change = [this] { SetFields(R"({"id":"sku","text":"title"})"); };
+  Headers headers = AsBearer("full");
+  headers.emplace_back("content-type", "application/x-ndjson");
+  CHECK(CallWith("POST", "/api/v1/collections/team-a/bulk?records=true", &body, headers).status ==
+        200);
+  CHECK(Get("team-a/items/1") == R"({"id":"1","text":"A","weight":0})");
+  CHECK(Get("team-a/items/2") == R"({"id":"2","text":"b","weight":0})");
+}
+
+TEST_CASE_METHOD(KeptApi, "what is hidden later is at once in no response to a search key") {
+  const std::string fields =
+      R"({"id":"sku","search":["cost","name"],"tags":["cost","brand"],"details":["cost"],)"
+      R"("weight":"margin","location":"home","value":"*")";
+  SetFields(fields + "}");
+  Admin("PATCH", "team-a", R"({"ranking":"relevance"})");
+  Post("team-a/bulk?records=true",
+       R"({"sku":"1","name":"Drill","brand":"Acme","cost":"marker","margin":7654321,)"
+       R"("home":"12.3456,7","maker":[{"mail":"marker@x"}]})");
+  SetFields(fields + R"(,"hidden":["cost","margin","home","maker.mail"]})");
+  const std::string native = "/api/v1/collections/team-a/";
+  for (const net::Response& response :
+       {AsVisitor("GET", native + "search?q=mark&explain=true&facet=cost&facet=brand&weights=true"),
+        AsVisitor("GET", native + "search?q=drill&ranking=weight&values=true&weights=true"),
+        AsVisitor("GET", native + "tags?name=cost"),
+        AsVisitor(
+            "POST", "/1/indexes/team-a/query",
+            R"({"query":"mark","facets":["*"],"attributesToSnippet":["*"],"getRankingInfo":true})"),
+        AsVisitor("POST", "/1/indexes/team-a/facets/cost/query", "{}")}) {
+    INFO(response.body);
+    CHECK(response.status == 200);
+    for (const char* secret : {"marker", "\"er\"", ">er", "7654321", "12.3456"})
+      CHECK(response.body.find(secret) == std::string::npos);
+  }
+  CHECK(Part(AsVisitor("GET", native + "search?q=&tag=cost%3Dmarker"), "results") == R"(["1"])");
+  CHECK(AsVisitor("GET", native + "search?q=&near=12,7").status == 403);
+}
+
+TEST_CASE_METHOD(KeptApi,
+                 "hidden and discard outlast other fields, and refuse what is shown or read") {
+  SetFields(R"({"id":"sku","text":"name","hidden":["cost"],"discard":["html"]})");
+  SetFields(R"({"id":"sku","text":"title"})");
+  CHECK(net::JsonMember(Get("team-a"), "fields") ==
+        R"({"discard":["html"],"hidden":["cost"],"id":"sku","text":"title"})");
+  for (const char* bad :
+       {R"({"fields":{"text":"cost"}})", R"({"fields":{"text":"a","tags":"html"}})"})
+    CHECK(Call("PATCH", "/api/v1/collections/team-a", bad, AsBearer("full")).status == 422);
+  SetFields(R"({"text":"cost","hidden":[],"discard":[]})");
+  CHECK(net::JsonMember(Get("team-a"), "fields") == R"({"text":"cost"})");
+}
+
+TEST_CASE_METHOD(KeptApi, "before protocol 5, no record is stored and what needs one gets 503") {
+  UseProtocol(4);
+  Admin("PUT", "team-b", R"({"type":"items","fields":{"id":"sku","text":"name"}})");
+  Post("team-b/bulk?records=true", R"({"sku":"1","name":"Drill","cost":4})");
+  CHECK(Get("team-b/items/1?records=true") == R"({"id":"1","text":"Drill","weight":0})");
+  CHECK(Post("team-b/bulk", R"({"text":"a","record":{"a":1}})", "application/x-ndjson").status ==
+        503);
+  CHECK(Post("team-b/preview", "name\na\n").status == 503);
+  CHECK(Call("PATCH", "/api/v1/collections/team-b", R"({"fields":{"text":"a","rederive":true}})",
+             AsBearer("full"))
+            .status == 503);
+}
+
+}  // namespace
+}  // namespace trifecta::test
