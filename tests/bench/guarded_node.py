@@ -35,6 +35,11 @@ def searches(count: int, parameters: Json) -> Json:
 class Node:
     def __init__(self, programs: Path, *flags: str) -> None:
         self.directory = tempfile.TemporaryDirectory()
+        self.programs, self.flags = programs, flags
+        self.start()
+
+    def start(self) -> None:
+        programs, flags = self.programs, self.flags
         secret, log = Path(self.directory.name, "secret"), Path(self.directory.name, "log")
         secret.write_text(SECRET)
         with log.open("w") as stream:
@@ -49,6 +54,11 @@ class Node:
         self.port = int(ready[1])
         self.command = [str(programs / "trifecta"), f"--node=127.0.0.1:{self.port}",
                         f"--token-file={secret}"]
+
+    def restart(self) -> None:
+        self.process.terminate()
+        self.process.wait()
+        self.start()
 
     def __enter__(self) -> "Node":
         return self
