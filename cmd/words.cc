@@ -335,8 +335,8 @@ int ChangeWords(Context& context, WordChange change) {
     PrintText(&context.out(), tally, NamesOf(change),
               change == WordChange::kAdd ? write.weight : kNoWeight);
   }
-  if (change == WordChange::kAdd && tally.unchanged > 0 && context.client().scope().items &&
-      HasPrivateRecords(&context))
+  if (change == WordChange::kAdd && tally.unchanged > 0 &&
+      (write.parts || context.client().scope().items) && HasPrivateRecords(&context))
     context.out().Note(StrCat("note: ", kWholeItemsNote));
   return ExitStatusOf(tally, change);
 }
