@@ -13,7 +13,7 @@ target_link_libraries(trifecta_upgrade PUBLIC trifecta_net trifecta_storage)
 
 # The daemon: joins the store and the network.
 file(GLOB daemon_sources CONFIGURE_DEPENDS *.cc config/*.cc coordinator/*.cc admin/*.cc cluster/*.cc
-     api/*.cc algolia/*.cc)
+     api/*.cc api/*/*.cc algolia/*.cc)
 list(REMOVE_ITEM daemon_sources ${CMAKE_CURRENT_SOURCE_DIR}/main.cc)
 # The status page is written as files that an editor knows, and becomes a part of the program.
 # Its modules are joined into one without their imports, so each must follow those that it imports.

@@ -7,7 +7,7 @@
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/status_page_files.h"
-#include "daemon/api/visitor_errors.h"
+#include "daemon/api/visitors/visitor_errors.h"
 #include "daemon/cluster/peer_handler.h"
 #include "net/http_text.h"
 #include "net/url.h"

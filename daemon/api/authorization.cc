@@ -10,7 +10,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/parameters.h"
-#include "daemon/api/visitor_limits.h"
+#include "daemon/api/visitors/visitor_limits.h"
 #include "net/http_text.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"

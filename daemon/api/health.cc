@@ -8,10 +8,10 @@
 
 #include "daemon/admin/cluster_snapshot.h"
 #include "daemon/api/metrics.h"
-#include "daemon/api/query_log.h"
 #include "daemon/api/readiness.h"
 #include "daemon/api/routes.h"
-#include "daemon/api/visitor_limits.h"
+#include "daemon/api/visitors/query_log.h"
+#include "daemon/api/visitors/visitor_limits.h"
 #include "net/json.h"
 #include "storage/base/file_system.h"
 #include "storage/base/text.h"

@@ -11,8 +11,8 @@
 
 #include "daemon/admin/cluster_stats.h"
 #include "daemon/api/costly_page.h"
-#include "daemon/api/query_stats.h"
 #include "daemon/api/slow_log.h"
+#include "daemon/api/visitors/query_stats.h"
 #include "daemon/coordinator/search_route.h"
 #include "net/http/http_server.h"
 #include "storage/store.h"

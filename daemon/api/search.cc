@@ -7,12 +7,12 @@
 #include "daemon/api/context_parameters.h"
 #include "daemon/api/entry_pages.h"
 #include "daemon/api/parameters.h"
-#include "daemon/api/query_log.h"
 #include "daemon/api/routes.h"
 #include "daemon/api/search_budget.h"
 #include "daemon/api/search_cursor.h"
 #include "daemon/api/search_response.h"
 #include "daemon/api/veiled_result.h"
+#include "daemon/api/visitors/query_log.h"
 #include "net/json.h"
 #include "storage/base/word.h"
 

@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "daemon/api/visitor_limits.h"
+#include "daemon/api/visitors/visitor_limits.h"
 
 namespace trifecta::daemon {
 

@@ -1,4 +1,4 @@
-#include "daemon/api/query_debouncer.h"
+#include "daemon/api/visitors/query_debouncer.h"
 
 #include "storage/base/text.h"
 #include "tests/support/catch.h"

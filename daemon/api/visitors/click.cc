@@ -12,7 +12,7 @@
 #include "daemon/api/collection_request.h"
 #include "daemon/api/entry_write.h"
 #include "daemon/api/parameters.h"
-#include "daemon/api/visitor_limits.h"
+#include "daemon/api/visitors/visitor_limits.h"
 #include "net/json.h"
 #include "storage/base/item.h"
 #include "storage/base/tags.h"

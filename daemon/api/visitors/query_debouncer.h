@@ -14,8 +14,8 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/query_stats.h"
-#include "daemon/api/window_counter.h"
+#include "daemon/api/visitors/query_stats.h"
+#include "daemon/api/visitors/window_counter.h"
 
 namespace trifecta::daemon {
 

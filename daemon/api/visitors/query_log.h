@@ -8,8 +8,8 @@
 #include <span>
 
 #include "daemon/api/api.h"
-#include "daemon/api/query_debouncer.h"
 #include "daemon/api/search_request.h"
+#include "daemon/api/visitors/query_debouncer.h"
 #include "daemon/coordinator/alarm.h"
 
 namespace trifecta::daemon {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "daemon/api/window_counter.h"
+#include "daemon/api/visitors/window_counter.h"
 #include "net/client_address.h"
 #include "net/http/http.h"
 #include "storage/base/clock.h"

@@ -1,4 +1,4 @@
-#include "daemon/api/visitor_limits.h"
+#include "daemon/api/visitors/visitor_limits.h"
 
 #include <chrono>
 #include <functional>

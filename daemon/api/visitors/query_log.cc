@@ -1,4 +1,4 @@
-#include "daemon/api/query_log.h"
+#include "daemon/api/visitors/query_log.h"
 
 #include <algorithm>
 #include <exception>
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "daemon/api/routes.h"
-#include "daemon/api/visitor_limits.h"
+#include "daemon/api/visitors/visitor_limits.h"
 #include "daemon/api/write_call.h"
 #include "storage/base/text.h"
 #include "storage/search/ranker.h"

@@ -1,4 +1,4 @@
-#include "daemon/api/visitor_errors.h"
+#include "daemon/api/visitors/visitor_errors.h"
 
 #include <string_view>
 #include <utility>
