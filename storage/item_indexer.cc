@@ -32,6 +32,15 @@ void ItemIndexer::OnApplied(const MemtableSet& active) {
   }
 }
 
+uint64_t ItemIndexer::Backlog(const Layers& layers) {
+  const Epoch::Guard guard(layers.epoch());
+  uint64_t records = 0;
+  for (const MemtableSet::Part& part : layers.view().active.parts()) {
+    if (const RecentItems* items = part.memtable->items()) records += items->tail_size();
+  }
+  return records;
+}
+
 void ItemIndexer::Index(RecentItems* items) const {
   const auto find = [this](const RecentItems::Records& records) {
     const Epoch::Guard guard(layers_->epoch());

@@ -20,6 +20,9 @@ class ItemIndexer {
   // Call it after entries were applied to `active`, with Layers::mutex() held.
   void OnApplied(const MemtableSet& active);
 
+  // The length of the tails of the active memtables.
+  static uint64_t Backlog(const Layers& layers);
+
  private:
   void Index(RecentItems* items) const;
   void IndexTails();

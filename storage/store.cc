@@ -79,6 +79,7 @@ class StoreOnDisk : public Store {
   Status Refilled(const WordRange& range) override;
   Status Close() override;
   StoreStats Stats() const override;
+  uint64_t UnindexedItems() const override { return ItemIndexer::Backlog(layers_); }
   bool IsDiskFull() const override { return writes_->disk_full() || checkpointer_->disk_full(); }
   void OnFailure(std::function<void(const Status&)> callback) override {
     health_.OnFailure(std::move(callback));

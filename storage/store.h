@@ -241,6 +241,8 @@ class Store {
   virtual StoreStats Stats() const = 0;
   // StoreStats::disk_full alone, in a few instructions.
   virtual bool IsDiskFull() const = 0;
+  // Written items that the index does not have yet. Every search of their collection reads them.
+  virtual uint64_t UnindexedItems() const = 0;
 
   // Called once, from any thread, when the log has failed and the store takes no more writes: the
   // daemon then ends itself, since only a replay can tell what is on the disk.

@@ -13,6 +13,8 @@ namespace trifecta::replication {
 namespace {
 
 constexpr Millis kDerivationPatience = 10'000;
+constexpr uint64_t kUnindexedItemsMax = 64;
+constexpr Millis kIndexPause = 2, kIndexPatience = 1'000;
 // Looking for work in vain takes about 1% of the time, within these intervals.
 constexpr Millis kSurveyIntervalMin = 3'000, kSurveyIntervalMax = 60'000, kSurveyIdleFactor = 100;
 
@@ -41,6 +43,9 @@ Millis DerivationSweeper::Step() {
                                            kSurveyIntervalMin, kSurveyIntervalMax);
   }
   if (passes_.empty()) return survey_at_;
+  // A load may keep the index behind for good.
+  if (parts_.store->UnindexedItems() > kUnindexedItemsMax && began < rest_until_ + kIndexPatience)
+    return began + kIndexPause;
   Pass pass = std::move(passes_.front());
   passes_.pop_front();
   const uint64_t derived = *parts_.derived;

@@ -30,12 +30,13 @@ class DerivationSweeper {
     std::function<uint64_t()>
         changes;  // a count; when it grows, the collections are surveyed at once
     std::atomic<uint64_t>* derived = nullptr;
-    size_t batch_items = 500;  // other updates of the set wait for a batch
+    size_t batch_items = 200;  // other updates of the set wait for a batch, and searches read it
   };
 
   explicit DerivationSweeper(Parts parts) : parts_(std::move(parts)) {}
 
-  // Handles the next batch, and returns when it is next due. It works at most half of the time.
+  // Handles the next batch, and returns when it is next due. It works at most half of the time,
+  // and lets the index catch up first.
   Millis Step();
 
  private:

@@ -63,6 +63,8 @@ class FakeStore : public storage::Store {
   Status Close() override;
   storage::StoreStats Stats() const override;
   bool IsDiskFull() const override { return Stats().disk_full; }
+  uint64_t UnindexedItems() const override { return unindexed_items; }
+  uint64_t unindexed_items = 0;
   void OnFailure(std::function<void(const Status&)> callback) override;
 
  private:
