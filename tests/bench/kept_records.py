@@ -2,8 +2,9 @@
 """Measures what kept records of 1 KiB cost, beside the same fields without records.
 
 Usage: kept_records.py BIN_DIRECTORY [ITEMS [ROUNDS]]. The directory has an optimized trifectad and
-trifecta. CPU time is that of the node and the CLI together, until the node has indexed everything.
-Disk space, without the log, and searches are measured after a restart.
+trifecta. CPU time is that of the node and the CLI together, until the node has indexed everything
+and a restart has written it to base files. Disk space, without the log, and searches are measured
+after that. The lean fields use a tenth of each record, and the usual ones most of it.
 """
 import http.client
 import json
@@ -16,9 +17,10 @@ import time
 from pathlib import Path
 from typing import Callable
 
-from guarded_node import SECRET, Node
+from guarded_node import SECRET, Json, Node
 
-FIELDS = {"id": "sku", "text": "name", "weight": "sales", "details": ["sku"], "tags": ["brand"]}
+LEAN = {"id": "sku", "text": "name", "weight": "sales", "details": ["sku"], "tags": ["brand"]}
+USUAL = {**LEAN, "details": ["sku", "description"], "value": ["price", "image"]}
 SEARCHES = 5_000
 GENERATOR = random.Random(1)
 VOCABULARY = ["".join(GENERATOR.choices("etaoinshrdlucmfwyp", k=GENERATOR.randint(3, 9)))
@@ -51,7 +53,7 @@ def anonymous_mib(node: Node) -> int:
     return int(status.split("RssAnon:")[1].split()[0]) // 1024
 
 
-def cpu_until_idle(node: Node, work: Callable[[], object]) -> float:
+def cpu_until_stored(node: Node, work: Callable[[], object]) -> float:
     def total() -> float:
         return node_seconds(node) + sum(os.times()[2:4])
 
@@ -62,6 +64,7 @@ def cpu_until_idle(node: Node, work: Callable[[], object]) -> float:
         last = total()
         time.sleep(1)
         quiet = quiet + 1 if total() - last < 0.025 else 0
+    node.restart()
     return total() - before
 
 
@@ -83,17 +86,16 @@ def search(node: Node, goes_on: Callable[[int], bool], seed: int = 2) -> tuple[f
     return count / (time.monotonic() - start), peak
 
 
-def measure(programs: Path, catalog: Path, keeps: bool) -> dict[str, float]:
+def measure(programs: Path, catalog: Path, fields: Json, keeps: bool) -> dict[str, float]:
     with Node(programs) as node:
         def rederive(members: dict[str, list[str]]) -> list[str]:
             return [*node.command, "-q", "collection", "set", "c", "fields", "--rederive",
-                    json.dumps({**FIELDS, **members})]
+                    json.dumps({**fields, **members})]
 
         node.call("PUT", "/api/v1/collections/c",
-                  {"type": "items", "ranking": "relevance", "records": keeps, "fields": FIELDS})
+                  {"type": "items", "ranking": "relevance", "records": keeps, "fields": fields})
         load = [*node.command, "-q", "-C", "c", "load", str(catalog)]
-        figures = {"load": cpu_until_idle(node, lambda: subprocess.run(load, check=True))}
-        node.restart()
+        figures = {"load": cpu_until_stored(node, lambda: subprocess.run(load, check=True))}
         figures["disk"] = sum(file.stat().st_size
                               for file in Path(node.directory.name, "data").iterdir()
                               if not file.name.startswith("log-")) / 2**20
@@ -103,23 +105,15 @@ def measure(programs: Path, catalog: Path, keeps: bool) -> dict[str, float]:
         figures["search"] = (node.cpu_ms() - before) / SEARCHES
         if keeps:
             command = rederive({"tags": ["brand", "maker"]})
-            figures["rederive"] = cpu_until_idle(node, lambda: subprocess.run(command, check=True))
+            figures["rederive"] = cpu_until_stored(
+                node, lambda: subprocess.run(command, check=True))
             with subprocess.Popen(rederive({"tags": ["brand"]})) as sweep:
                 figures["swept rate"], figures["swept memory"] = search(
                     node, lambda _: sweep.poll() is None)
         return figures
 
 
-def main() -> None:
-    if not 2 <= len(sys.argv) <= 4:
-        sys.exit(__doc__)
-    items, rounds = map(int, sys.argv[2:] + ["100000", "3"][len(sys.argv) - 2:])
-    with tempfile.TemporaryDirectory() as directory:
-        catalog = Path(directory, "catalog.ndjson")
-        write_catalog(catalog, items)
-        print(f"{items} records of {catalog.stat().st_size // items} bytes", flush=True)
-        runs = [(measure(Path(sys.argv[1]), catalog, True),
-                 measure(Path(sys.argv[1]), catalog, False)) for _ in range(rounds)]
+def report(runs: list[tuple[dict[str, float], dict[str, float]]]) -> None:
     for name, own, other, side in (
             ("Search CPU, ms, with and without records", "search", "search", 1),
             ("Load CPU, s, with and without records", "load", "load", 1),
@@ -131,6 +125,20 @@ def main() -> None:
                        key=lambda pair: pair[0] / pair[1])
         first, second = pairs[len(pairs) // 2]
         print(f"{name:46} {first:9.2f} {second:9.2f}  ratio {first / second:.2f}")
+
+
+def main() -> None:
+    if not 2 <= len(sys.argv) <= 4:
+        sys.exit(__doc__)
+    items, rounds = map(int, sys.argv[2:] + ["100000", "3"][len(sys.argv) - 2:])
+    with tempfile.TemporaryDirectory() as directory:
+        catalog = Path(directory, "catalog.ndjson")
+        write_catalog(catalog, items)
+        print(f"{items} records of {catalog.stat().st_size // items} bytes", flush=True)
+        for name, fields in (("usual", USUAL), ("lean", LEAN)):
+            print(f"With the {name} fields", flush=True)
+            report([(measure(Path(sys.argv[1]), catalog, fields, True),
+                     measure(Path(sys.argv[1]), catalog, fields, False)) for _ in range(rounds)])
 
 
 if __name__ == "__main__":
