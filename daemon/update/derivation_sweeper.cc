@@ -34,6 +34,13 @@ bool IsResponsible(const ClusterView& view, uint32_t partition) {
 Millis DerivationSweeper::Step() {
   const Millis began = parts_.now();
   if (parts_.view()->ring->protocol < net::kMappingProtocol) return kNever;
+  if (busy_since_) {
+    // A load may keep the index behind for good.
+    if (parts_.store->UnindexedItems() > kUnindexedItemsMax &&
+        began < *busy_since_ + kIndexPatience)
+      return began + kIndexPause;
+    rest_until_ = began + (began - *std::exchange(busy_since_, std::nullopt));
+  }
   if (began < rest_until_) return rest_until_;
   if (const uint64_t changes = parts_.changes();
       std::exchange(changes_, changes) != changes || began >= survey_at_) {
@@ -43,9 +50,6 @@ Millis DerivationSweeper::Step() {
                                            kSurveyIntervalMin, kSurveyIntervalMax);
   }
   if (passes_.empty()) return survey_at_;
-  // A load may keep the index behind for good.
-  if (parts_.store->UnindexedItems() > kUnindexedItemsMax && began < rest_until_ + kIndexPatience)
-    return began + kIndexPause;
   Pass pass = std::move(passes_.front());
   passes_.pop_front();
   const uint64_t derived = *parts_.derived;
@@ -53,7 +57,8 @@ Millis DerivationSweeper::Step() {
   const Millis now = parts_.now(), took = now - began;
   if (*parts_.derived == derived)
     survey_at_ = std::max(survey_at_, now + std::min(kSurveyIdleFactor * took, kSurveyIntervalMax));
-  return rest_until_ = now + took;
+  busy_since_ = began;
+  return now;
 }
 
 Result<std::vector<CatalogRecord>> DerivationSweeper::Read(

@@ -8,6 +8,7 @@
 #include <atomic>
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,13 +31,13 @@ class DerivationSweeper {
     std::function<uint64_t()>
         changes;  // a count; when it grows, the collections are surveyed at once
     std::atomic<uint64_t>* derived = nullptr;
-    size_t batch_items = 200;  // other updates of the set wait for a batch, and searches read it
+    size_t batch_items = 500;  // other updates of the set wait for a batch
   };
 
   explicit DerivationSweeper(Parts parts) : parts_(std::move(parts)) {}
 
-  // Handles the next batch, and returns when it is next due. It works at most half of the time,
-  // and lets the index catch up first.
+  // Handles the next batch, and returns when it is next due. It works at most half of the time.
+  // That includes the indexing of its batches, during which searches have to scan them.
   Millis Step();
 
  private:
@@ -57,6 +58,7 @@ class DerivationSweeper {
   const Parts parts_;
   std::deque<Pass> passes_;  // they take turns
   Millis survey_at_ = 0, rest_until_ = 0;
+  std::optional<Millis> busy_since_;  // until the last batch is indexed
   uint64_t changes_ = 0;
 };
 
