@@ -82,8 +82,9 @@ uint64_t Checkpointer::ReserveFor(const TabletMap& tablets) const {
 }
 
 void Checkpointer::MeasureRoom() {
-  // Two memtables get half of the free space, and the tablet that is rewritten the other half.
-  constexpr uint64_t kShareOfMemtable = 4;
+  // Two memtables and their log get half of the free space, and the tablet that is rewritten the
+  // other half.
+  constexpr uint64_t kShareOfMemtable = 8;
   layers_->epoch()->Reclaim();  // a replaced file takes up room until nobody has it open
   if (!options_.background || options_.reserved_bytes == 0) return;
   const Result<uint64_t> free = options_.file_system->FreeBytes(options_.folder);
