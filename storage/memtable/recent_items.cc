@@ -45,7 +45,10 @@ std::shared_ptr<const RecentItems::Run> MakeRun(const Records& records) {
 void AddRun(Records records, std::vector<std::shared_ptr<const RecentItems::Run>>* runs) {
   // Each run is more than this many times the size of the next, which bounds their number.
   constexpr size_t kRunGrowth = 2, kRunMin = 16;
-  while (!runs->empty() &&
+  // A merge indexes its records again, so a load makes a few runs of like size first.
+  constexpr size_t kLoadRecordsMin = 2'000, kLoadRunsMax = 8;
+  const bool merges = records.size() < kLoadRecordsMin || runs->size() >= kLoadRunsMax;
+  while (merges && !runs->empty() &&
          runs->back()->records.size() <= std::max(kRunMin, kRunGrowth * records.size())) {
     const Records& older = runs->back()->records;
     Records merged(older.size() + records.size());
