@@ -160,8 +160,14 @@ int RunCollectionShow(Context& context) {
     }
     return out.Fail(error);
   }
+  const std::vector<std::string> ignored =
+      net::IndexSetting::Of(net::kIndexSetting.In(shown->settings))->Ignored();
   if (out.json()) {
-    out.Data(CollectionJson(*shown).Key("count").Number(shown->count).EndObject().Take() + "\n");
+    net::JsonWriter json = CollectionJson(*shown);
+    std::string names;
+    net::AppendJsonStrings(&names, ignored);
+    if (!ignored.empty()) json.Key("ignored").Raw(names);
+    out.Data(json.Key("count").Number(shown->count).EndObject().Take() + "\n");
     return kExitDone;
   }
   const auto print = [&out](std::string_view label, std::string_view text) {
@@ -174,6 +180,7 @@ int RunCollectionShow(Context& context) {
     if (shown->settings.contains(setting.name))
       print(LabelOf(setting), setting.In(shown->settings));
   }
+  if (!ignored.empty()) print("ignored", StrJoin(ignored, ", "));
   print("count", StrCat(shown->count));
   return kExitDone;
 }

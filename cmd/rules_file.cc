@@ -11,6 +11,7 @@
 #include "net/file/zip_file.h"
 #include "net/http_text.h"
 #include "net/table/csv_reader.h"
+#include "storage/base/group_id.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -185,7 +186,7 @@ Status CheckSynonymNotation(const RuleRow& row, std::string_view separators, std
 
 Status ValidateSynonyms(const std::vector<std::string>& group) {
   if (group.size() < 2) return InvalidArgument("expected two or more members");
-  for (const std::string& member : group) TRIFECTA_RETURN_IF_ERROR(ValidateWord(member));
+  for (const std::string& member : WithoutId(group)) TRIFECTA_RETURN_IF_ERROR(ValidateWord(member));
   return Status::Ok();
 }
 
@@ -345,7 +346,7 @@ Result<net::RuleGroups> ReadRulesFile(const net::RuleList& list, Input* input, R
 
 std::string RuleLine(const std::vector<std::string>& group) {
   std::string line;
-  for (const std::string& member : group) {
+  for (const std::string& member : WithoutId(group)) {
     const bool is_plain = DividingMark(member, line.empty(), ",;|\"#>[{").empty() &&
                           ArrowIn(member).empty() && net::Trim(member) == member &&
                           !member.starts_with(kByteOrderMark);

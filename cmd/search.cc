@@ -16,16 +16,18 @@ namespace {
 
 // Each is passed on as the parameter of its name.
 constexpr std::string_view kContextOptions[] = {"near",    "within", "boost", "and-tag",
-                                                "not-tag", "not-id", "facet"};
+                                                "not-tag", "not-id", "facet", "distinct-tag"};
 
 void AddContextOptions(Context& context, net::SearchRequest* request) {
+  if (context.arguments().Has("distinct")) request->context.emplace_back("distinct", "true");
   for (const std::string_view option : kContextOptions) {
     std::string name(option);
     std::ranges::replace(name, '-', '_');
     std::vector<std::string> values = context.arguments().Values(option);
-    if (values.size() > 1 && (name == "near" || name == "within")) values = {values.back()};
+    if (values.size() > 1 && (name == "near" || name == "within" || name == "distinct_tag"))
+      values = {values.back()};
     for (std::string& value : values) {
-      if (name == "boost" || name.ends_with("tag")) {
+      if (name == "boost" || name == "and_tag" || name == "not_tag") {
         const size_t end = name == "boost" ? value.rfind(':') : value.size();
         value.replace(0, end, TagsAsStored(context, {value.substr(0, end)}, false)[0]);
       }

@@ -56,6 +56,7 @@ net::HttpServerOptions ServerOptions(const Config& config, const DaemonParts& pa
   options.idle_timeout = config.idle_timeout;
   options.logger = parts.log;
   options.admit_unrouted = AdmitUnrouted(context);
+  options.routed_path = algolia::WithoutHostSuffix;
   options.rewrite_error = algolia::RewriteError;
   options.on_request = [metrics, slow_log](const net::AccessRecord& record) {
     metrics->Observe(record);

@@ -62,6 +62,21 @@ std::optional<std::string> SettingText(Setting::Type type, const JsonValue& json
   return std::nullopt;
 }
 
+Status CheckOrderStandsAlone(const SettingValues& given, const SettingValues& stored) {
+  const auto text_of = [&](const Setting& setting) {
+    return setting.In(given.contains(setting.name) ? given : stored);
+  };
+  const bool has_clicks = text_of(SettingNamed("clicks")) == "true";
+  if (!HasOrder(text_of(kFieldsSetting)) || (!has_clicks && text_of(kHalfLifeSetting).empty()))
+    return Status::Ok();
+  return InvalidSetting(
+      kFieldsSetting,
+      StrCat(R"(: "order" (Algolia's customRanking) overwrites the weights, which )",
+             has_clicks ? "clicks raise; set clicks to false"
+                        : "the half_life fades; use a collection without one",
+             R"(, or use "weight" in place of "order")"));
+}
+
 }  // namespace
 
 std::string_view Setting::Choice(size_t index) const {
@@ -150,6 +165,7 @@ Result<SettingValues> ParseSettings(const JsonValue& object, bool is_new) {
 
 Result<SettingValues> WithImpliedSettings(SettingValues given, const SettingValues& stored,
                                           ProtocolVersion protocol) {
+  TRIFECTA_RETURN_IF_ERROR(CheckOrderStandsAlone(given, stored));
   const auto text = given.find(kFieldsSetting.name);
   if (text == given.end()) return given;
   const auto fields_in = [](const SettingValues& values) {

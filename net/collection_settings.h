@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "net/algolia_setting.h"
 #include "net/fields_setting.h"
 #include "net/json.h"
 #include "net/language_setting.h"
@@ -95,6 +96,9 @@ inline constexpr Setting kSettings[] = {
     {"records", 'k', Setting::kBoolean, "false|true", Setting::kItems, kMappingProtocol,
      "--records BOOL", "with --type items: whether items keep their records (default: true)",
      "true", nullptr, nullptr, "true"},
+    {"algolia", 'a', Setting::kObject, "", Setting::kItems, kMappingProtocol, "--algolia JSON",
+     "with --type items: what Algolia's routes remember of the index", R"({"name":"Shop"})",
+     CheckIndexSetting},
 };
 
 // An unknown name does not compile.
@@ -113,6 +117,7 @@ inline constexpr const Setting& kQueryLogSetting = SettingNamed("query_log");
 inline constexpr const Setting& kFieldsSetting = SettingNamed("fields");
 inline constexpr const Setting& kTagStringsSetting = SettingNamed("tag_strings");
 inline constexpr const Setting& kRecordsSetting = SettingNamed("records");
+inline constexpr const Setting& kIndexSetting = SettingNamed("algolia");
 
 inline bool HasItems(const SettingValues& values) { return kTypeSetting.In(values) == "items"; }
 // 0: weights do not decay.

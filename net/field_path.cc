@@ -12,21 +12,6 @@
 namespace trifecta::net {
 namespace {
 
-// The alphabets that have letter case take one or two bytes per letter in UTF-8.
-std::wstring LowerLetters(std::string_view text) {
-  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-  std::wstring letters;
-  for (size_t i = 0; i < text.size(); ++i) {
-    wint_t letter = static_cast<uint8_t>(LowerCase(text[i]));
-    if (letter >> 5 == 0b110 && i + 1 < text.size()) {
-      letter = (letter & 0x1fU) << 6 | (static_cast<uint8_t>(text[++i]) & 0x3fU);
-      if (locale != nullptr) letter = towlower_l(letter, locale);
-    }
-    letters.push_back(static_cast<wchar_t>(letter));
-  }
-  return letters;
-}
-
 // An array that lies deeper is omitted whole, which bounds the work.
 constexpr int kPathArraysMax = 32;
 
@@ -52,6 +37,21 @@ void AppendWithoutPaths(std::string_view json, std::span<const std::string> path
 }
 
 }  // namespace
+
+// The alphabets that have letter case take one or two bytes per letter in UTF-8.
+std::wstring LowerLetters(std::string_view text) {
+  static const auto locale = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  std::wstring letters;
+  for (size_t i = 0; i < text.size(); ++i) {
+    wint_t letter = static_cast<uint8_t>(LowerCase(text[i]));
+    if (letter >> 5 == 0b110 && i + 1 < text.size()) {
+      letter = (letter & 0x1fU) << 6 | (static_cast<uint8_t>(text[++i]) & 0x3fU);
+      if (locale != nullptr) letter = towlower_l(letter, locale);
+    }
+    letters.push_back(static_cast<wchar_t>(letter));
+  }
+  return letters;
+}
 
 bool IsSameName(std::string_view a, std::string_view b) {
   const auto is_ascii = [](char c) { return static_cast<uint8_t>(c) < 0x80; };

@@ -16,7 +16,8 @@ namespace trifecta::net {
 namespace {
 
 // The members that came with kMappingProtocol. An empty or false one is never stored.
-constexpr std::string_view kMappingLists[] = {"exact", "split", "search", "hidden", "discard"};
+constexpr std::string_view kMappingLists[] = {"exact",  "split",   "search",
+                                              "hidden", "discard", "order"};
 constexpr std::string_view kDecimalName = "decimal", kRederiveName = "rederive";
 // They stay unless a change names them.
 constexpr std::string_view kLastingLists[] = {"exact", "hidden", "discard"};
@@ -40,6 +41,7 @@ Status CheckUnread(const JsonValue& fields, std::string_view name,
   for (const std::string_view role : roles) {
     for (std::string_view path : NamesInSetting(fields[role])) {
       if (role == kTagsMember.name) path.remove_prefix(path.find('=') + 1);
+      if (role == "order" && path.starts_with('-')) path.remove_prefix(1);
       if (path == kEveryPath || !(name == "hidden" ? AnyOverlaps : AnyCovers)(listed, path))
         continue;
       return InvalidArgument(
@@ -59,7 +61,21 @@ Status CheckPrivateLists(const JsonValue& fields, std::span<const std::string_vi
   return CheckUnread(fields, "discard", roles, R"(; remove it from one of them, or use "hidden")");
 }
 
+Status CheckOrder(const JsonValue& fields) {
+  const std::vector<std::string> order = NamesInSetting(fields["order"]);
+  if (order.size() > kOrderKeysMax || std::ranges::count(order, "-") > 0 ||
+      std::ranges::count(order, kEveryPath) > 0) {
+    return InvalidArgument(
+        StrCat(R"("order" takes up to )", kOrderKeysMax, R"( paths, as in ["-sales","price"])"));
+  }
+  if (const std::string_view weight = fields["weight"].string();
+      order.empty() || weight.empty() || weight == "none")
+    return Status::Ok();
+  return InvalidArgument(R"("order" and "weight" both set the weight; remove one of them)");
+}
+
 Status CheckMappingLists(const JsonValue& fields) {
+  TRIFECTA_RETURN_IF_ERROR(CheckOrder(fields));
   const std::vector<std::string> tags = NamesInSetting(fields["tags"]);
   for (const std::string& name : NamesInSetting(fields["exact"])) {
     if (std::ranges::count(tags, name, NameOfTag) > 0) continue;
@@ -85,7 +101,7 @@ Status CheckSomeFields(std::string_view json, bool is_whole) {
   std::vector<std::string_view> known = {"id", "text", "weight", "separator"};
   for (const ItemMember& member : kItemMembers) known.insert(known.end() - 1, member.name);
   std::vector<std::string_view> roles(known.begin(), known.end() - 1);  // that read paths
-  roles.emplace_back("search");
+  roles.insert(roles.end(), {"search", "order"});
   known.insert(known.end(), std::begin(kMappingLists), std::end(kMappingLists));
   known.insert(known.end(), {kDecimalName, kRederiveName});
   const auto is_name = [](const JsonValue& one) { return !one.string().empty(); };
@@ -130,10 +146,12 @@ std::vector<std::string> NamesInSetting(const JsonValue& member) {
 
 bool HasExactTags(std::string_view text) { return HasFilledMember(text, "exact"); }
 
+bool HasOrder(std::string_view text) { return HasFilledMember(text, "order"); }
+
 bool Rederives(std::string_view text) { return text.find(R"("rederive":true)") < text.size(); }
 
 bool ConcealsParts(std::string_view text) {
-  return HasFilledMember(text, "hidden") || HasFilledMember(text, "search");
+  return HasFilledMember(text, "hidden") || HasFilledMember(text, "search") || HasOrder(text);
 }
 
 bool DiscardsPaths(std::string_view text) { return HasFilledMember(text, "discard"); }

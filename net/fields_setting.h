@@ -15,6 +15,8 @@
 
 namespace trifecta::net {
 
+inline constexpr size_t kOrderKeysMax = 3;
+
 // `json` is a valid object. Fails with kInvalidArgument, and names the member.
 Status CheckFieldsSetting(std::string_view json);
 // The same. Unless it `is_whole`, it may leave any role open.
@@ -25,8 +27,9 @@ std::vector<std::string> NamesInSetting(const JsonValue& member);
 
 // These take a result of Setting::Parse, or "".
 bool HasExactTags(std::string_view text);
+bool HasOrder(std::string_view text);
 bool Rederives(std::string_view text);
-// Whether it has `hidden` or `search`.
+// Whether it has `hidden`, `search` or `order`.
 bool ConcealsParts(std::string_view text);
 bool DiscardsPaths(std::string_view text);
 // The paths that `stored` hides or discards, and `next` neither.

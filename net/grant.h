@@ -5,6 +5,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace trifecta::net {
@@ -28,6 +29,11 @@ struct Grant {
   std::vector<Rule> rules{};
   std::vector<std::string> tags{};  // filters that apply to every search and click
   bool is_search_key = false;
+  // A secured key of Algolia's is a search key that only Algolia's routes take. Its filters are
+  // parameters of theirs, by name.
+  bool is_secured_key = false;
+  std::vector<std::pair<std::string, std::string>> filters{};
+  std::string visitor{};
 
   Permission For(std::string_view collection) const {
     Permission most = everywhere;

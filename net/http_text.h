@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace trifecta::net {
 
@@ -35,6 +36,17 @@ inline std::string_view Trim(std::string_view text) {
   while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
   while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
   return text;
+}
+
+// Without the spaces around each part, and without empty parts.
+inline std::vector<std::string> SplitAtCommas(std::string_view text) {
+  std::vector<std::string> parts;
+  for (size_t begin = 0, end = 0; begin < text.size(); begin = end + 1) {
+    end = std::min(text.find(',', begin), text.size());
+    if (const std::string_view part = Trim(text.substr(begin, end - begin)); !part.empty())
+      parts.emplace_back(part);
+  }
+  return parts;
 }
 
 }  // namespace trifecta::net

@@ -1,7 +1,9 @@
 #include "net/rule_list.h"
 
+#include <algorithm>
 #include <span>
 
+#include "storage/base/group_id.h"
 #include "storage/base/text.h"
 
 namespace trifecta::net {
@@ -9,7 +11,8 @@ namespace {
 
 bool AppendRuleMember(const JsonValue& json, std::vector<std::string>* group) {
   group->emplace_back(json.string());
-  return std::holds_alternative<std::string>(json.value_);
+  return std::holds_alternative<std::string>(json.value_) &&
+         !json.string().starts_with(kGroupIdMark);
 }
 
 bool AppendRuleMembers(const JsonValue& json, std::vector<std::string>* group) {
@@ -30,10 +33,14 @@ std::string RuleList::Json(const RuleGroups& groups) const {
       AppendJsonStrings(&json.append(R"(,"ids":)"), std::span(group).subspan(1));
       json += '}';
     } else {
-      AppendJsonStrings(&json, group);
+      AppendJsonStrings(&json, WithoutId(group));
     }
   }
-  return json + "]}";
+  if (*this == kPinList || std::ranges::none_of(groups, HasId)) return json + "]}";
+  std::vector<std::string_view> ids(groups.size());
+  std::ranges::transform(groups, ids.begin(), IdOfGroup);
+  AppendJsonStrings(&json.append(R"(],"ids":)"), ids);
+  return json + '}';
 }
 
 Result<RuleGroups> RuleList::Parse(const JsonValue& object) const {
@@ -53,6 +60,13 @@ Result<RuleGroups> RuleList::Parse(const JsonValue& object) const {
                !AppendRuleMembers(rule["ids"], group)) {
       return invalid.WithContext(StrCat(group_noun, ' ', groups.size()));
     }
+  }
+  if (object["ids"].is_null()) return groups;
+  std::vector<std::string> ids;
+  if (has_pins || !AppendRuleMembers(object["ids"], &ids) || ids.size() != groups.size())
+    return Status(invalid.code(), "ids must have a string for each group of synonyms");
+  for (size_t i = 0; i < ids.size(); ++i) {
+    if (!ids[i].empty()) groups[i].push_back(kGroupIdMark + ids[i]);
   }
   return groups;
 }

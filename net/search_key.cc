@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "net/algolia_key.h"
 #include "net/json.h"
 #include "net/secret_file.h"
 #include "storage/base/text.h"
@@ -88,7 +89,8 @@ Result<RevokedKeys> ParseRevokedKeys(std::string_view bytes) {
   const std::vector<std::string> lines = AsciiLines(bytes);
   for (size_t i = 0; i < lines.size(); ++i) {
     if (lines[i].empty() || lines[i].starts_with('#')) continue;
-    std::optional<std::string> signature = SignatureOfKey(lines[i]);
+    const std::optional<SecuredKey> secured = SecuredKey::Split(lines[i]);
+    std::optional<std::string> signature = secured ? secured->signature : SignatureOfKey(lines[i]);
     if (!signature || !HasFormOfSecret(lines[i])) {
       return InvalidArgument(
           StrCat("line ", i + 1,
@@ -150,20 +152,32 @@ Result<GrantPtr> SearchKeys::Verify(std::string_view key, uint64_t now) const {
   return GrantPtr(verified, &verified->grant);
 }
 
+Status SearchKeys::CheckSignature(std::string_view message, const std::string& code) const {
+  const auto has_signed = [&](const HmacSha256& secret) { return secret.Verify(message, code); };
+  if (std::ranges::none_of(secrets_, has_signed)) {
+    return InvalidArgument(
+        "its signature is wrong; sign it with HS256 and a secret from this node's search_key_file");
+  }
+  return revoked_.contains(code) ? InvalidArgument("it has been revoked; get a new one")
+                                 : Status::Ok();
+}
+
 Result<std::shared_ptr<const SearchKeys::Verified>> SearchKeys::Decode(std::string_view key) const {
   if (key.size() > kSearchKeyBytesMax) {
     return InvalidArgument(StrCat("it is longer than ", kSearchKeyBytesMax, " bytes"));
   }
+  if (const std::optional<SecuredKey> secured = SecuredKey::Split(key)) {
+    TRIFECTA_RETURN_IF_ERROR(CheckSignature(secured->parameters, secured->signature));
+    Verified verified{std::string(key), {}};
+    Result<Grant> grant = secured->ToGrant(&verified.expires);
+    if (!grant.ok()) return grant.status();
+    verified.grant = std::move(*grant);
+    return std::make_shared<const Verified>(std::move(verified));
+  }
   if (!HasFormOfSearchKey(key)) return InvalidArgument("it is not a JSON Web Token");
   // The signature comes first, so that no JSON of an unauthenticated client is parsed.
   const std::string_view message = key.substr(0, key.rfind('.'));
-  const std::optional<std::string> code = SignatureOfKey(key);
-  const auto has_signed = [&](const HmacSha256& secret) { return secret.Verify(message, *code); };
-  if (!code || std::ranges::none_of(secrets_, has_signed)) {
-    return InvalidArgument(
-        "its signature is wrong; sign it with HS256 and a secret from this node's search_key_file");
-  }
-  if (revoked_.contains(*code)) return InvalidArgument("it has been revoked; get a new one");
+  TRIFECTA_RETURN_IF_ERROR(CheckSignature(message, SignatureOfKey(key).value_or("")));
   const size_t dot = message.find('.');
   const std::optional<JsonValue> header = DecodeKeyPart(message.substr(0, dot));
   const std::optional<JsonValue> claims = DecodeKeyPart(message.substr(dot + 1));

@@ -48,6 +48,7 @@ class SearchKeys {
   // `expires` is in seconds since 1970. The strings of `scope` are valid UTF-8.
   std::string Sign(std::optional<uint64_t> expires, const SearchScope& scope = {}) const;
 
+  // Also takes Algolia's secured keys (net/algolia_key.h).
   // `now` is in seconds since 1970. An error says why the key is invalid, and never quotes it.
   Result<GrantPtr> Verify(std::string_view key, uint64_t now) const;
 
@@ -56,6 +57,7 @@ class SearchKeys {
  private:
   struct Verified;
   Result<std::shared_ptr<const Verified>> Decode(std::string_view key) const;
+  Status CheckSignature(std::string_view message, const std::string& code) const;
 
   std::vector<HmacSha256> secrets_;
   const RevokedKeys revoked_;

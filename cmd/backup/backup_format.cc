@@ -6,6 +6,7 @@
 #include "storage/base/crc32c.h"
 #include "storage/base/decay.h"
 #include "storage/base/entry.h"
+#include "storage/base/group_id.h"
 #include "storage/base/key.h"
 #include "storage/base/text.h"
 
@@ -45,6 +46,8 @@ uint64_t BackupCollection::format() const {
   uint64_t format = rules[net::kSynonymList.index].empty() ? 2 : 3;
   if (raw_weights_at != 0) format = 4;
   if (!rules[net::kPinList.index].empty()) format = kPinsBackupFormat;
+  if (std::ranges::any_of(rules[net::kSynonymList.index], HasId))
+    format = BackupFormatOf(net::kMappingProtocol);
   for (const net::Setting& setting : net::kSettings) {
     if (settings.contains(setting.name))
       format = std::max(format, BackupFormatOf(setting.ProtocolOf(setting.In(settings))));

@@ -122,6 +122,8 @@ constexpr OptionSpec kSearchOptions[] = {
     {"--within", "METERS", "only items this close to --near", ""},
     {"--boost", "TAG:FACTOR", "multiply the score of items with this tag; may be repeated", ""},
     {"--facet", "NAME", "count the matches by the values of this tag; may be repeated", ""},
+    {"--distinct", "", "only the best item of each text", ""},
+    {"--distinct-tag", "NAME", "only the best item of each value of this tag", ""},
     {"--ranking", "RANKING",
      "rank items by weight or relevance (default: the collection's setting)", "weight|relevance"},
     {"--match", "TERMS", "under relevance, items need all terms, or most (default)", "all|most"},

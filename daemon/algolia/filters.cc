@@ -12,7 +12,9 @@
 
 #include "daemon/api/parameters.h"
 #include "daemon/api/search_request.h"
+#include "net/record/record_tags.h"
 #include "storage/base/item.h"
+#include "storage/base/tags.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
@@ -34,13 +36,35 @@ Status AddFilter(std::string_view attribute, std::string_view value, bool is_neg
   return Status::Ok();
 }
 
+// Laravel Scout writes this for an empty list of values.
+constexpr std::string_view kFalseComparison = "0=1";
+
+// As with Algolia, booleans equal 0 and 1.
+Status AddEquality(std::string_view attribute, std::string_view text, bool is_negated,
+                   Clauses* clauses) {
+  const std::optional<std::string> number = net::TagOfNumber(text);
+  if (!number)
+    return InvalidArgument(StrCat("expected a number at ", Shown(text), "; use name:value"));
+  TRIFECTA_RETURN_IF_ERROR(AddFilter(attribute, *number, is_negated, clauses));
+  Clause& clause = clauses->back();
+  if (clause.kind == storage::Clause::kNoId ||
+      clause.strings.contains(std::string(kFalseComparison)))
+    return Status::Ok();
+  clause.is_numeric = true;
+  if (*number == "0" || *number == "1")
+    clause.strings.insert(StrCat(attribute, *number == "1" ? "=true" : "=false"));
+  return Status::Ok();
+}
+
 Status AddAlternatives(Clauses alternatives, Clauses* clauses) {
   if (alternatives.empty()) return Status::Ok();
   Clause& any = clauses->emplace_back(Clause{alternatives[0].kind});
   for (Clause& one : alternatives) {
-    any.strings.merge(one.strings);
-    if (one.kind != any.kind || (any.kind != storage::Clause::kAnyTag && any.strings.size() > 1))
+    const bool differs = !any.strings.empty() && any.strings != one.strings;
+    if (one.kind != any.kind || (any.kind != storage::Clause::kAnyTag && differs))
       return InvalidArgument("a negation cannot be joined by OR; join it by AND");
+    any.strings.merge(one.strings);
+    any.is_numeric |= one.is_numeric;
   }
   return Status::Ok();
 }
@@ -112,9 +136,14 @@ class ExpressionParser {
       if (rest_.starts_with('-')) return Expected("quotes, or NOT for a negation,");
       attribute = std::exchange(value, {});
       TRIFECTA_RETURN_IF_ERROR(Text(&value));
+    } else if (const bool differs = rest_.starts_with("!="); differs || rest_.starts_with('=')) {
+      Skip(differs ? 2 : 1);
+      attribute = std::exchange(value, {});
+      TRIFECTA_RETURN_IF_ERROR(Text(&value));
+      return AddEquality(attribute, value, is_negated != differs, clauses);
     }
     if (Take("TO") || Take('<') || Take('>') || Take('=') || Take('!')) {
-      return InvalidArgument("numeric comparisons and scores are not supported; use name:value");
+      return InvalidArgument("numeric ranges and scores are not supported; use name:value");
     }
     return AddFilter(attribute, value, is_negated, clauses);
   }
@@ -143,6 +172,11 @@ class ExpressionParser {
 Status AddListed(std::string_view filter, FilterList kind, Clauses* clauses) {
   std::string_view attribute = kTagsAttribute, value = filter;
   if (value.empty()) return InvalidArgument("expected a list of strings, or of lists of strings");
+  if (kind == FilterList::kNumbers) {
+    const size_t before = clauses->size();
+    TRIFECTA_RETURN_IF_ERROR(ExpressionParser(filter).Parse(clauses));
+    return clauses->size() == before + 1 ? Status::Ok() : InvalidArgument("expected name=number");
+  }
   if (kind == FilterList::kFacets) {
     attribute = value.substr(0, value.find(':'));
     value.remove_prefix(std::min(value.size(), attribute.size() + 1));
@@ -177,7 +211,7 @@ void AddScoredTag(std::string_view filter, ScoredTags* tags) {
   }
   Clauses parsed;
   if (score <= 0 || !AddListed(filter, FilterList::kFacets, &parsed).ok()) return;
-  const auto& [kind, strings] = parsed[0];
+  const auto& [kind, strings, is_numeric] = parsed[0];
   if (kind != storage::Clause::kNoId)
     tags->emplace(kind == storage::Clause::kNoTag ? -1 : score, *strings.begin());
 }
@@ -205,13 +239,50 @@ Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* cla
   return Status::Ok();
 }
 
+Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* clauses) {
+  using enum FilterList;
+  if (name != "filters") {
+    return ParseFilterList(value,
+                           name == "facetFilters" ? kFacets
+                           : name == "tagFilters" ? kTags
+                                                  : kNumbers,
+                           clauses);
+  }
+  if (!std::holds_alternative<std::string>(value.value_))
+    return InvalidArgument("expected a string");
+  return ParseFilterExpression(value.string(), clauses);
+}
+
+Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping) {
+  for (const storage::Clause& clause : clauses) {
+    for (const std::string& tag : clause.strings) {
+      const std::string_view name = tag.find('=') == std::string::npos ? "" : NameOfTag(tag);
+      if (clause.kind == storage::Clause::kNoId || tag == kFalseComparison ||
+          std::ranges::count(mapping.Parse()->tags(), name, NameOfTag) > 0)
+        continue;
+      return InvalidArgument(
+          StrCat("cannot filter by ", Shown(name.empty() ? kTagsAttribute : name),
+                 ": add it to attributesForFaceting, or to the tags of the fields"));
+    }
+  }
+  return Status::Ok();
+}
+
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses) {
+  // Not even an item that has this tag may pass.
+  const std::set<std::string> never = {std::string(kFalseComparison)};
+  if (std::ranges::any_of(clauses, [&](const Clause& one) {
+        return one.kind == storage::Clause::kAnyTag && one.strings == never;
+      }))
+    clauses.push_back({storage::Clause::kNoTag, never});
   std::ranges::stable_sort(clauses, {}, [](const Clause& clause) { return clause.strings.size(); });
   std::vector<storage::Clause> kept;
   std::map<storage::Clause::Kind, size_t> strings;
   for (const Clause& clause : clauses) {
     const auto implies_it = [&](const storage::Clause& other) {
-      return other.kind == clause.kind && std::ranges::includes(clause.strings, other.strings);
+      return other.kind == clause.kind && std::ranges::includes(clause.strings, other.strings) &&
+             (clause.kind == storage::Clause::kAnyTag ||
+              other.strings.size() == clause.strings.size());
     };
     // A visitor's recent search may be a text that no entry can have as its id.
     if ((clause.kind == storage::Clause::kNoId && !ValidateItemId(*clause.strings.begin()).ok()) ||

@@ -3,11 +3,13 @@
 #pragma once
 
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "net/json.h"
+#include "net/record/fields.h"
 #include "storage/base/status.h"
 #include "storage/search/clause.h"
 
@@ -16,22 +18,30 @@ namespace trifecta::daemon::algolia {
 // The attribute that stands for the tags without a name.
 inline constexpr std::string_view kTagsAttribute = "_tags";
 
-// An item must have one of the tags, or else must lack one tag or id.
+// An item must have one of the tags, or else must lack all tags or ids.
 struct Clause {
   storage::Clause::Kind kind = storage::Clause::kAnyTag;
   std::set<std::string> strings{};
+  bool is_numeric = false;  // it comes from a comparison
 };
 using Clauses = std::vector<Clause>;
 
 // `filters`: an expression such as (vendor:acme OR vendor:"Big Co") AND NOT sale.
 Status ParseFilterExpression(std::string_view text, Clauses* clauses);
 
-enum class FilterList { kFacets, kTags };
-// `facetFilters` or `tagFilters`: a list whose inner lists mean OR, its JSON text, or one filter.
+enum class FilterList { kFacets, kTags, kNumbers };
+// `facetFilters`, `tagFilters` or `numericFilters`: a list whose inner lists mean OR, its JSON
+// text, or one filter.
 Status ParseFilterList(const net::JsonValue& list, FilterList kind, Clauses* clauses);
+
+// One of net::kFilterParameters.
+Status ParseFilter(std::string_view name, const net::JsonValue& value, Clauses* clauses);
 
 // Omits the clauses that others imply, and checks the limits.
 Result<std::vector<storage::Clause>> SimplifyClauses(Clauses clauses);
+
+// Fails if the setting `fields` gives no tags by the name of one of theirs.
+Status CheckTagsAreMapped(std::span<const storage::Clause> clauses, const net::Mapping& mapping);
 
 // `optionalFilters`. These rule nothing out, so whatever is not a tag is skipped.
 std::vector<storage::Clause> BoostsOf(const net::JsonValue& list);

@@ -120,7 +120,7 @@ void Highlighter::AppendMarked(Pieces pieces, std::string_view shown) {
     if (begin >= end) continue;
     if (i % 2 == 1) marked_.append(query_.pre_tag);
     if (is_html_) {
-      net::AppendHtmlEscaped(&marked_, {begin, end});
+      net::AppendHtmlEscaped(&marked_, {begin, end}, query_.shows_only_records);
     } else {
       marked_.append(begin, end);
     }

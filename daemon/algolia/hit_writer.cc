@@ -24,6 +24,7 @@ std::string OpenGeoloc(const Location& location) {
 HitWriter::HitWriter(const Query& query, const storage::TermQuery& terms, ResponseMeter* meter,
                      std::string* json)
     : has_whole_records_(query.has_whole_records),
+      shows_only_records_(query.shows_only_records),
       hides_weights_(query.search.veil.hides_weights()),
       has_ranking_info_(query.has_ranking_info),
       has_relevance_(terms.parsed->relevance() != nullptr),
@@ -101,8 +102,12 @@ void HitWriter::ListMembers(const ItemView& item, uint64_t weight, bool is_pinne
     }
   }
   for (const Member& member : own) {
-    if (!hides_weights_ || member.value.data() != weight_.data()) members_.push_back(member);
+    const char* const value = member.value.data();
+    const bool is_added = value == text_.data() || value == weight_.data() || value == tags_.data();
+    if (!(shows_only_records_ && is_added) && !(hides_weights_ && value == weight_.data()))
+      members_.push_back(member);
   }
+  if (shows_only_records_) return;
   if (location) {
     location_ = OpenGeoloc(*location) + '}';
     members_.push_back({R"("_geoloc")", location_, false});

@@ -37,7 +37,8 @@ class HitWriter {
                          bool is_pinned);
   void AppendMarkedMembers(std::string_view quoted_name, Projection* projection);
 
-  const bool has_whole_records_, hides_weights_, has_ranking_info_, has_relevance_;
+  const bool has_whole_records_, shows_only_records_, hides_weights_, has_ranking_info_,
+      has_relevance_;
   const storage::Clauses& clauses_;
   std::string& json_;
   Highlighter highlighter_;

@@ -7,6 +7,8 @@
 #include "daemon/algolia/filters.h"
 #include "daemon/api/authorization.h"
 #include "net/json_source.h"
+#include "storage/base/origin.h"
+#include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
 namespace {
@@ -18,7 +20,7 @@ bool ValuesAreRecords(const Scope& scope) {
 
 storage::CountRequest CountOf(const Query& query, bool has_items) {
   constexpr size_t kFacetValuesMax = 1'000;
-  if (query.facets.empty() || !has_items) return {.matches_max = kKeyResultsMax};
+  if (query.facets.empty() || !has_items) return {.matches_max = query.reach};
   storage::CountRequest count{.values_max = std::min(query.facet_values_max, kFacetValuesMax)};
   for (const std::string& facet : query.facets) {
     if (facet == "*" || facet == kTagsAttribute ||
@@ -34,7 +36,7 @@ storage::CountRequest CountOf(const Query& query, bool has_items) {
 // Words have no clauses. The search finds enough of them for all pages, whichever are excluded.
 Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& scope) {
   SearchRequest search = query->search;
-  search.format.limit = kKeyResultsMax + search.clauses.size();
+  search.format.limit = query->reach + search.clauses.size();
   search.clauses.clear();
   Result<storage::SearchPlan> plan = CompileSearch(search, scope);
   if (!plan.ok()) return plan;
@@ -46,16 +48,55 @@ Result<storage::SearchPlan> CompileWithHiddenWords(Query* query, const Scope& sc
   return plan;
 }
 
+Status ObeySettings(const Scope& scope, Query* query) {
+  const auto index = net::IndexSetting::Of(scope.record.Get(net::kIndexSetting));
+  TRIFECTA_RETURN_IF_ERROR(ApplyDefaults(index->settings, query));
+  SearchRequest& search = query->search;
+  query->shows_only_records = IsNativeIndex(scope.record);
+  query->reach = search.has_key ? kKeyResultsMax : kHitsMax;
+  query->hits_per_page = std::min(query->hits_per_page, query->reach);
+  if (search.has_key && (query->is_facet_search || !query->facets.empty()))
+    query->uncounted = index->FilterOnly();
+  if (query->is_facet_search) {
+    if (std::ranges::count(query->uncounted, query->facet) == 0) return Status::Ok();
+    return InvalidArgument(StrCat("facet: ", Shown(query->facet), " is filterOnly"));
+  }
+  search.format.limit = std::min(query->first_hit() + query->hit_count(), query->reach);
+  if (const std::string_view path = index->settings["attributeForDistinct"].string();
+      !path.empty() && query->hits_per_value > 0 && !search.distinct) {
+    // Reading this many makes nbHits exact for most searches that have few matches.
+    search.distinct = {Distinct::kMember, std::string(path), query->hits_per_value, 0,
+                       kKeyResultsMax};
+  }
+  return Status::Ok();
+}
+
 }  // namespace
+
+bool IsNativeIndex(const CatalogRecord& record) {
+  return !record.Get(net::kIndexSetting).empty() &&
+         net::JsonMember(record.Get(net::kFieldsSetting), "text").empty();
+}
+
+void RequireDerivedItems(const net::Mapping& mapping, std::vector<storage::Clause>* clauses) {
+  if (mapping.revision == 0) return;
+  clauses->push_back(storage::Clause::HasMark(RevisionMark(mapping.revision)));
+  clauses->push_back(storage::Clause::LacksMark(kFailedMark));
+}
 
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope) {
   query->has_whole_records = ValuesAreRecords(scope);
   query->hidden_words.clear();
+  TRIFECTA_RETURN_IF_ERROR(ObeySettings(scope, query));
   const bool has_items = scope.settings.type == CollectionType::kItems;
   if (!has_items && !query->search.clauses.empty()) return CompileWithHiddenWords(query, scope);
-  if (query->is_facet_search || scope.protocol < net::kContextProtocol)
-    return CompileSearch(query->search, scope);
   SearchRequest search = query->search;
+  if (!query->mapped.empty()) {
+    TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query->mapped, scope.record.mapping()));
+    if (query->has_signed_negation) RequireDerivedItems(scope.record.mapping(), &search.clauses);
+  }
+  if (query->is_facet_search || scope.protocol < net::kContextProtocol)
+    return CompileSearch(search, scope);
   if (has_items && scope.ranking == storage::Ranking::kRelevance) {
     search.clauses.insert(search.clauses.end(), query->boosts.begin(), query->boosts.end());
   } else if (query->center && !query->radius) {

@@ -8,4 +8,12 @@ namespace trifecta::daemon::algolia {
 // May be repeated with another scope. kWrongCollectionType: it needs items.
 Result<storage::SearchPlan> CompileQuery(Query* query, const Scope& scope);
 
+// Whether Algolia's routes have made the collection, and its records alone are its items. Its hits
+// then have no other members, and a record is refused if its item would lack a part.
+bool IsNativeIndex(const CatalogRecord& record);
+
+// Leaves out the items that are stale or have failed. They may lack a tag that their record has,
+// and would pass its negation.
+void RequireDerivedItems(const net::Mapping& mapping, std::vector<storage::Clause>* clauses);
+
 }  // namespace trifecta::daemon::algolia

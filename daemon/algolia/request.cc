@@ -9,7 +9,8 @@
 #include "daemon/algolia/filters.h"
 #include "daemon/api/authorization.h"
 #include "daemon/api/parameters.h"
-#include "net/http_text.h"
+#include "net/algolia_key.h"
+#include "net/algolia_name.h"
 #include "net/json.h"
 #include "net/url.h"
 #include "storage/base/text.h"
@@ -23,8 +24,8 @@ using net::JsonValue;
 constexpr size_t kHighlightTagBytesMax = 128;  // a response repeats the tags for every match
 
 // Ignoring one of these would return what the client has ruled out.
-constexpr std::string_view kUnsupportedFilters[] = {"numericFilters", "aroundLatLngViaIP",
-                                                    "insideBoundingBox", "insidePolygon"};
+constexpr std::string_view kUnsupportedFilters[] = {"aroundLatLngViaIP", "insideBoundingBox",
+                                                    "insidePolygon"};
 
 // Widgets send such values for filters that are not in use.
 bool IsUnset(const JsonValue& value) {
@@ -126,6 +127,8 @@ void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
   if (name == "visitor" || (name == "userToken" && query->search.visitor.empty()))
     query->search.visitor = value.string();
   if (name == "optionalFilters") query->boosts = BoostsOf(value);
+  if (name == "distinct" && !ReadCount(value, &query->hits_per_value).ok())
+    query->hits_per_value = value.boolean() || value.string() == "true" ? 1 : 0;
   if (name == "maxValuesPerFacet") (void)ReadCount(value, &query->facet_values_max);
   if (name == "maxFacetHits") (void)ReadCount(value, &query->facet_hits_max);
   if (name == "type") query->is_facet_search = value.string() == "facet";
@@ -142,6 +145,7 @@ void ReadOption(std::string_view name, const JsonValue& value, Query* query) {
 Status ReadParameter(std::string_view name, const JsonValue& value, Query* query,
                      Clauses* clauses) {
   using enum Attributes::Kind;
+  if (name != "params") query->given.emplace_back(name);
   if (name == "query") return ReadQueryText(value, query);
   if (name == "page") return ReadCount(value, &query->page);
   if (name == "hitsPerPage") return ReadCount(value, &query->hits_per_page);
@@ -155,19 +159,15 @@ Status ReadParameter(std::string_view name, const JsonValue& value, Query* query
   if (name == "snippetEllipsisText") return ReadHighlightTag(value, &query->ellipsis);
   if (name == "highlightPreTag") return ReadHighlightTag(value, &query->pre_tag);
   if (name == "highlightPostTag") return ReadHighlightTag(value, &query->post_tag);
-  if (name == "facetFilters") return ParseFilterList(value, FilterList::kFacets, clauses);
-  if (name == "tagFilters") return ParseFilterList(value, FilterList::kTags, clauses);
-  if (name == "filters") {
-    TRIFECTA_RETURN_IF_ERROR(CheckIsString(value));
-    return ParseFilterExpression(value.string(), clauses);
-  }
+  if (name == "numericFilters" && IsUnset(value)) return Status::Ok();
+  if (std::ranges::count(net::kFilterParameters, name) > 0)
+    return ParseFilter(name, value, clauses);
   if (name == "advancedSyntaxFeatures") return ReadSyntaxFeatures(value, query);
   if (name == "aroundLatLng") return ReadCenter(value, query);
   if (name == "aroundRadius") return ReadRadius(value, query);
   ReadOption(name, value, query);
   if (std::ranges::count(kUnsupportedFilters, name) > 0 && !IsUnset(value)) {
-    return InvalidArgument(
-        "numeric filters, areas and IP locations are not supported; use tags or aroundLatLng");
+    return InvalidArgument("areas and IP locations are not supported; use aroundLatLng");
   }
   return Status::Ok();
 }
@@ -214,6 +214,12 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
   Clauses clauses;
   TRIFECTA_RETURN_IF_ERROR(ReadParameters(object, query, &clauses));
   if (index.empty()) return InvalidArgument("indexName: expected the name of a collection");
+  Result<std::string> collection = net::CollectionOfIndex(index);
+  if (!collection.ok()) return collection.status();
+  for (const Clause& clause : clauses) {
+    if (clause.is_numeric)
+      query->mapped.push_back({clause.kind, {clause.strings.begin(), clause.strings.end()}});
+  }
   Result<std::vector<storage::Clause>> filters = SimplifyClauses(std::move(clauses));
   if (!filters.ok()) return filters.status();
   if (query->radius && !query->center)
@@ -227,8 +233,7 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
         "advancedSyntax: excluded words and quoted phrases are not supported; turn it off");
   }
   query->index = index;
-  query->collection = net::LowerCase(index);
-  query->hits_per_page = std::min<size_t>(query->hits_per_page, kKeyResultsMax);
+  query->collection = std::move(*collection);
   SearchRequest& search = query->search;
   search.clauses = std::move(*filters);
   if (query->center && !query->is_facet_search)
@@ -238,10 +243,7 @@ Status ReadQuery(std::string_view index, std::string_view facet, const JsonValue
   // Words then match as leniently as items do by default.
   search.fold = true;
   search.typos = storage::TypoLimit{.automatic = true};
-  search.format = {
-      .limit = std::min<size_t>(query->first_hit() + query->hit_count(), kKeyResultsMax),
-      .values = true,
-      .paged = true};
+  search.format = {.values = true, .paged = true};
   return query->is_facet_search ? SearchFacetValues(query) : Status::Ok();
 }
 
@@ -271,6 +273,30 @@ Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view 
   std::vector<Query> queries(1);
   TRIFECTA_RETURN_IF_ERROR(ReadQuery(index, facet, *json, &queries.front()));
   return queries;
+}
+
+Status ApplyDefaults(const JsonValue& settings, Query* query) {
+  for (const std::string_view name : net::kSearchDefaults) {
+    if (!settings[name].is_null() && std::ranges::count(query->given, name) == 0)
+      TRIFECTA_RETURN_IF_ERROR(
+          ReadParameter(name, settings[name], query, nullptr).WithContext(name));
+  }
+  return Status::Ok();
+}
+
+Status AddKeyFilters(const net::Grant& grant, Query* query) {
+  if (grant.filters.empty()) return Status::Ok();
+  Clauses parsed;
+  for (const auto& [name, text] : grant.filters)
+    TRIFECTA_RETURN_IF_ERROR(ParseFilter(name, {text}, &parsed).WithContext("the key's " + name));
+  const Result<std::vector<storage::Clause>> clauses = SimplifyClauses(std::move(parsed));
+  if (!clauses.ok()) return clauses.status().WithContext("the key");
+  for (const storage::Clause& clause : *clauses) {
+    query->search.clauses.push_back(clause);
+    query->mapped.push_back(clause);
+    query->has_signed_negation |= clause.kind == storage::Clause::kNoTag;
+  }
+  return Status::Ok();
 }
 
 std::string PrefixOfFacet(std::string_view facet) {

@@ -14,11 +14,14 @@
 namespace trifecta::daemon::algolia {
 
 inline constexpr size_t kBatchQueriesMax = 16;
+// That a token's pages cover, and that a page of a browse has.
+inline constexpr size_t kHitsMax = 1'000;
 
 struct Query {
   std::string index, text;  // as they were sent
-  std::string collection;   // not empty, but not validated
-  SearchRequest search;     // for all results up to the last hit
+  std::string collection;
+  std::vector<std::string> given;  // the names of its parameters
+  SearchRequest search;            // for all results up to the last hit
   size_t page = 0;
   size_t hits_per_page = 20;
   std::optional<size_t> offset, length;
@@ -26,6 +29,9 @@ struct Query {
   Attributes snippeted{Attributes::kNone};
   std::string pre_tag = "<em>", post_tag = "</em>", ellipsis = "…";
   bool advanced_syntax = false, exact_phrases = true, excluded_words = true;
+  size_t hits_per_value = 0;            // `distinct`
+  std::vector<storage::Clause> mapped;  // those of its clauses whose tags the fields must give
+  bool has_signed_negation = false;
   std::optional<Location> center;
   std::optional<uint32_t> radius;
   bool has_ranking_info = false;
@@ -40,6 +46,9 @@ struct Query {
 
   // CompileQuery sets these.
   bool has_whole_records = false;
+  bool shows_only_records = false;        // see IsNativeIndex
+  size_t reach = 0;                       // the number of hits that its pages cover
+  std::vector<std::string> uncounted;     // facets that it must not show
   std::vector<std::string> hidden_words;  // which the search finds, but the result omits
 
   bool is_range() const { return offset || length; }
@@ -52,6 +61,11 @@ Result<std::vector<Query>> ParseBatch(std::string_view body);
 // {"query":"dril"}, as a batch of one. With `facet`, it searches the values of that.
 Result<std::vector<Query>> ParseSingle(std::string_view index, std::string_view body,
                                        std::string_view facet = {});
+
+// Sets the net::kSearchDefaults among `settings` that the query has not given itself.
+Status ApplyDefaults(const net::JsonValue& settings, Query* query);
+// Adds those of a secured key.
+Status AddKeyFilters(const net::Grant& grant, Query* query);
 
 // The storage::PrefixOfTag of a facet's tags.
 std::string PrefixOfFacet(std::string_view facet);

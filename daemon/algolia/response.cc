@@ -7,9 +7,9 @@
 
 #include "daemon/algolia/filters.h"
 #include "daemon/algolia/hit_writer.h"
-#include "daemon/api/authorization.h"
 #include "daemon/api/credential.h"
 #include "daemon/api/current_weight.h"
+#include "daemon/api/routes.h"
 #include "daemon/api/search_response.h"
 #include "net/json.h"
 #include "net/url.h"
@@ -52,7 +52,8 @@ void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std
     const std::string_view prefix = counts.tags[first].prefix();
     while (next < counts.tags.size() && counts.tags[next].prefix() == prefix) ++next;
     const std::string_view facet = prefix.empty() ? kTagsAttribute : NameOfTag(prefix);
-    if (PrefixOfFacet(facet) != prefix || !(names(facet) || (names("*") && !prefix.empty())))
+    if (PrefixOfFacet(facet) != prefix || !(names(facet) || (names("*") && !prefix.empty())) ||
+        std::ranges::count(query.uncounted, facet) > 0)
       continue;
     if (body->back() != '{') body->push_back(',');
     net::AppendJsonString(body, facet);
@@ -64,17 +65,20 @@ void AppendFacetCounts(const Query& query, const storage::TagCounts& counts, std
 void AppendTotals(const Query& query, const storage::SearchPlan& plan, const storage::Page& page,
                   std::string* body) {
   // The search has looked one result ahead, which makes room for a next page.
-  uint64_t total = std::min<size_t>(page.size(), kKeyResultsMax);
+  uint64_t total = std::min<size_t>(page.size(), query.reach);
   bool is_exact =
-      page.size() <= (query.hidden_words.empty() ? query.search.format.limit : kKeyResultsMax);
+      page.size() <= (query.hidden_words.empty() ? query.search.format.limit : query.reach);
   const storage::TagCounts* const counts = plan.count == nullptr ? nullptr : page.counts();
   const bool has_facets = counts != nullptr && !plan.count->prefixes.empty();
   // The page may have more: matches with corrections follow those that are counted.
-  if (counts != nullptr && counts->total >= page.size()) {
-    total = has_facets ? counts->total : std::min<uint64_t>(counts->total, kKeyResultsMax);
+  if (const Distinct& distinct = query.search.distinct) {
+    total = std::min(distinct.kept, query.reach);
+    is_exact = distinct.is_complete && total == distinct.kept;
+  } else if (counts != nullptr && counts->total >= page.size()) {
+    total = has_facets ? counts->total : std::min<uint64_t>(counts->total, query.reach);
     is_exact = counts->exhaustive && total == counts->total;
   }
-  const size_t per_page = query.hits_per_page, reachable = std::min<size_t>(total, kKeyResultsMax);
+  const size_t per_page = query.hits_per_page, reachable = std::min<size_t>(total, query.reach);
   StrAppend(body, R"(,"nbHits":)", total, R"(,"nbPages":)",
             per_page == 0 ? 0 : (reachable + per_page - 1) / per_page, R"(,"page":)", query.page,
             R"(,"hitsPerPage":)", per_page, R"(,"exhaustiveNbHits":)", is_exact ? "true" : "false");
@@ -146,6 +150,28 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
   return meter.Finish(body->size());
 }
 
+net::Response ProblemOf(const Status& status, bool is_write) {
+  using enum StatusCode;
+  const StatusCode code = status.code();
+  if (code == kCollectionNotFound)  // Django's integration tests for these words
+    return net::ProblemResponse(404, "not_found",
+                                StrCat("Index does not exist: ", status.message()));
+  if (code == kPermissionDenied) return net::ProblemResponse(403, "forbidden", status.message());
+  if (code == kInvalidCollection || code == kInvalidItem || code == kInvalidWord ||
+      code == kWrongCollectionType)
+    return net::ResponseFor(InvalidArgument(status.message()));
+  return is_write ? WriteProblem(status, false) : net::ResponseFor(status);
+}
+
+std::string_view WithoutHostSuffix(std::string_view path) {
+  for (const std::string_view suffix : {"/.algolia.net", "/-dsn.algolia.net", "/-1.algolianet.com",
+                                        "/-2.algolianet.com", "/-3.algolianet.com"}) {
+    if (path.starts_with(suffix) && path.substr(suffix.size()).starts_with(kAlgoliaPath))
+      return path.substr(suffix.size());
+  }
+  return path;
+}
+
 void RewriteError(std::string_view path, net::Response* error) {
   if (!path.starts_with(kAlgoliaPath)) return;
   const Result<net::JsonValue> problem = net::ParseJson(error->body);
@@ -153,6 +179,9 @@ void RewriteError(std::string_view path, net::Response* error) {
       problem.ok() ? (*problem)["detail"].string() : net::ReasonPhrase(error->status);
   if (error->status == 413)
     message = message.substr(0, message.find(';'));  // the advice is for writes
+  if (PathWithoutCredentials(path) != path &&
+      (error->status == 400 || error->status == 404 || error->status == 405))
+    message = "keys cannot be managed here; only GET /1/keys/KEY is supported";
   net::JsonWriter json;
   json.BeginObject().Key("message").String(message).Key("status").Number(int64_t{error->status});
   error->body = json.EndObject().Take();

@@ -24,6 +24,13 @@ Status AppendResult(const Query& query, const SearchResult& result, uint64_t now
                     std::chrono::milliseconds took, std::atomic<size_t>* hit_bytes,
                     std::string* body);
 
+// With the statuses and words that Algolia's clients expect.
+net::Response ProblemOf(const Status& status, bool is_write);
+
+// For net::HttpServerOptions::routed_path. Clients append a suffix to the application ID to get a
+// host, so the ID "db.example:8000/" puts that suffix before the path.
+std::string_view WithoutHostSuffix(std::string_view path);
+
 // For net::HttpServerOptions::rewrite_error. Under Algolia's path it turns a problem document,
 // whichever layer made it, into {"message":"...","status":403}.
 void RewriteError(std::string_view path, net::Response* error);

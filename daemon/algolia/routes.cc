@@ -32,6 +32,7 @@ namespace algolia {
 namespace {
 
 net::Response SearchProblem(const ApiContext& context, const Query& query, const Status& status) {
+  if (status.code() == StatusCode::kCollectionNotFound) return ProblemOf(status, false);
   if (status.code() != StatusCode::kWrongCollectionType)
     return FailedSearchResponse(context, *query.search.budget, status);
   return net::ResponseFor(InvalidArgument(StrCat("collection ", Shown(query.collection),
@@ -74,21 +75,7 @@ class Batch : public std::enable_shared_from_this<Batch> {
   void Start(const net::ResponseCallback& respond) {
     respond_ = respond;
     if (is_list_) outcomes_.front().json = R"({"results":[)";
-    for (size_t i = 0; i < queries_.size(); ++i) {
-      CallOptions options = options_;
-      if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
-      context_.coordinator->collections().Search(
-          {queries_[i].collection},
-          [this, i](const Scope& scope) {
-            notes_[i].SetScope(queries_[i].search, scope);
-            queries_[i].search.SetScope(scope);
-            return CompileQuery(&queries_[i], scope);
-          },
-          options,
-          [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
-            self->Finish(i, status, std::move(result));
-          });
-    }
+    for (size_t i = 0; i < queries_.size(); ++i) Run(i);
   }
 
  private:
@@ -97,12 +84,30 @@ class Batch : public std::enable_shared_from_this<Batch> {
     std::string json;
   };
 
+  void Run(size_t i) {
+    CallOptions options = options_;
+    if (i + 1 < queries_.size()) options.trace = nullptr;  // a trace has one writer
+    context_.coordinator->collections().Search(
+        {queries_[i].collection},
+        [this, i](const Scope& scope) {
+          notes_[i].SetScope(queries_[i].search, scope);
+          queries_[i].search.SetScope(scope);
+          return CompileQuery(&queries_[i], scope);
+        },
+        options,
+        [self = shared_from_this(), i](const Status& status, SearchResult&& result) {
+          self->Finish(i, status, std::move(result));
+        });
+  }
+
   void Finish(size_t i, const Status& status, SearchResult&& result) {
+    SearchRequest& search = queries_[i].search;
+    if (status.ok() && !search.distinct.Collect(search.format.limit, &result)) return Run(i);
     const auto took = std::chrono::ceil<std::chrono::milliseconds>(context_.clock->Monotonic() -
                                                                    options_.read_at);
     if (status.ok()) {
       context_.query_log->Observe(std::move(notes_[i]), result);
-      DrawVeil(queries_[i].search.veil, &result);
+      DrawVeil(search.veil, &result);
     }
     outcomes_[i].status =
         status.ok() ? AppendResult(queries_[i], result, context_.clock->WallMilliseconds(), took,
@@ -158,11 +163,10 @@ void Search(const ApiContext& context, const net::Request& request, net::Respons
   }
   const auto budget = NewSearchBudget(context, request, queries->size());
   for (Query& query : *queries) {
-    if (!AuthorizeSearch(*request.grant, query.collection, &response)) return;
-    if (const Status valid = ValidateCollectionName(query.collection); !valid.ok()) {
-      response = net::ResponseFor(InvalidArgument(valid.message()));
+    if (!AuthorizeCollection(*request.grant, query.collection, net::Permission::kSearch,
+                             &response) ||
+        Refuses(&response, AddKeyFilters(*request.grant, &query)))
       return;
-    }
     query.search.key_tags = request.grant->tags;
     query.search.has_key = request.grant->is_search_key;
     query.search.budget = budget;

@@ -6,9 +6,11 @@
 
 #include "daemon/api/json_splitter.h"
 #include "daemon/api/parameters.h"
+#include "net/entry_member.h"
 #include "net/json_source.h"
 #include "net/limits.h"
 #include "net/record/derive.h"
+#include "net/tls/hmac.h"
 #include "storage/base/text.h"
 
 namespace trifecta::daemon::algolia {
@@ -34,9 +36,18 @@ std::string_view MemberNamed(const std::vector<net::MemberText>& members, std::s
   return found == members.end() ? std::string_view() : found->value;
 }
 
-Result<WriteCall> CallOfAction(std::string_view json) {
-  const Result<net::JsonValue> given = net::ParseJson(json.empty() ? "null" : json);
-  const std::string_view name = given.ok() ? given->string() : json;
+// Empty unless `json` is a string.
+std::string StringOf(std::string_view json) {
+  const Result<net::JsonValue> given = net::ParseJson(json.starts_with('"') ? json : "null");
+  return std::string(given.ok() ? given->string() : "");
+}
+
+std::string WithRecordId(std::string_view record, std::string_view id) {
+  return net::WithMembersReplaced(
+      record, {net::JsonWriter().BeginObject().Key(kRecordIdName).String(id).EndObject().Take()});
+}
+
+Result<WriteCall> CallOfAction(std::string_view name) {
   std::vector<std::string_view> known;
   for (const WriteAction& action : kWriteActions) {
     if (action.name == name) return action.call;
@@ -49,9 +60,7 @@ Result<WriteCall> CallOfAction(std::string_view json) {
 // A client sends a batch again if it gets no response.
 Status CheckRepeatable(const std::vector<net::MemberText>& record) {
   if (MemberNamed(record, kRecordIdName).find_first_of("\"-0123456789") != 0) {
-    return InvalidArgument(
-        "the body needs a string or an integer as its objectID, so that a retry cannot add it "
-        "twice");
+    return InvalidArgument("the body needs a string or an integer as its objectID");
   }
   for (const net::MemberText& member : record) {
     if (MemberNamed(net::MembersOf(member.value), "_operation").empty()) continue;
@@ -63,21 +72,24 @@ Status CheckRepeatable(const std::vector<net::MemberText>& record) {
 }
 
 // Sets `id` to the objectID as it is written, once that is known.
-Result<RecordWrite> ParseWrite(const JsonSplitter& list, const net::Fields& fields,
-                               std::string_view* id) {
-  if (list.is_too_long()) {
-    return InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
-                                  " bytes, and the limit of a record is ", kItemValueBytesMax));
-  }
-  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(list.part()));
-  const std::vector<net::MemberText> operation = net::MembersOf(list.part());
-  const Result<WriteCall> call = CallOfAction(MemberNamed(operation, "action"));
+Result<RecordWrite> ReadWrite(std::string_view action, std::string_view body,
+                              const net::Fields& fields, std::string_view* id) {
+  constexpr size_t kGeneratedIdDigits = 32;
+  const Result<WriteCall> call = CallOfAction(action);
   if (!call.ok()) return call.status();
-  const std::string_view body = MemberNamed(operation, "body");
   const std::vector<net::MemberText> members = net::MembersOf(body);
   const std::string_view id_json = MemberNamed(members, kRecordIdName);
   *id = id_json.starts_with('"') ? id_json.substr(1, id_json.size() - 2) : id_json;
+  if (action == "addObject" && body.starts_with('{') && (id_json.empty() || id_json == "null")) {
+    // A retry gets the same id, and so adds nothing.
+    const std::string hash = net::Sha256Hex(net::CompactJson(body)).substr(0, kGeneratedIdDigits);
+    std::string_view generated;
+    return ReadWrite(action, WithRecordId(body, hash), fields, &generated);
+  }
   TRIFECTA_RETURN_IF_ERROR(CheckRepeatable(members));
+  std::string only_id;
+  if (call->operation == WriteCall::kDelete)
+    body = only_id = StrCat("{\"", kRecordIdName, "\":", id_json, '}');
   RecordWrite write{};
   const net::NoteSink note = call->operation == WriteCall::kAdd ? write.LossSink() : nullptr;
   Result<net::ItemObject> record =
@@ -117,15 +129,39 @@ Status InvalidWrite(size_t index, std::string_view id, const Status& cause) {
                                 cause.message()));
 }
 
-Result<std::vector<RecordWrite>> ParseWrites(std::string_view body, const net::Fields& fields) {
+Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
+                               const net::Fields& fields, std::string_view id) {
+  TRIFECTA_RETURN_IF_ERROR(net::CheckJson(record).WithContext("request body"));
+  record = net::WithoutJsonSpace(record);
+  if (!record.starts_with('{')) return InvalidArgument("request body: expected an object");
+  if (!id.empty()) TRIFECTA_RETURN_IF_ERROR(ValidateItemId(id));
+  std::string_view written_id;
+  Result<RecordWrite> write = ReadWrite(
+      action, id.empty() ? std::string(record) : WithRecordId(record, id), fields, &written_id);
+  return write.ok() ? std::move(write) : InvalidArgument(write.status().message());
+}
+
+Result<std::vector<RecordWrite>> ParseWrites(std::string_view body,
+                                             const TargetOfIndex& target_of) {
   std::vector<RecordWrite> writes;
   const auto add = [&](const JsonSplitter& list) {
     if (writes.size() == kBatchWritesMax)
       return InvalidArgument(
           StrCat("a batch has at most ", kBatchWritesMax, " operations; send smaller ones"));
+    const Status valid =
+        list.is_too_long()
+            ? InvalidArgument(StrCat("it has more than ", net::kBulkLineBytesMax,
+                                     " bytes, and the limit of a record is ", kItemValueBytesMax))
+            : net::CheckJson(list.part());
+    if (!valid.ok()) return InvalidWrite(writes.size(), {}, valid);
+    const std::vector<net::MemberText> operation = net::MembersOf(list.part());
+    const Result<WriteTarget> target = target_of(StringOf(MemberNamed(operation, "indexName")));
+    if (!target.ok()) return target.status().WithContext(StrCat("requests[", writes.size(), "]"));
     std::string_view id;
-    Result<RecordWrite> write = ParseWrite(list, fields, &id);
+    Result<RecordWrite> write = ReadWrite(StringOf(MemberNamed(operation, "action")),
+                                          MemberNamed(operation, "body"), *target->fields, &id);
     if (!write.ok()) return InvalidWrite(writes.size(), id, write.status());
+    write->target = target->number;
     writes.push_back(std::move(*write));
     return Status::Ok();
   };

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@ inline constexpr std::string_view kRecordIdName = "objectID";
 struct RecordWrite {
   net::ItemObject record;
   CheckedWrite checked;
+  size_t target = 0;   // see WriteTarget
   std::string loss{};  // the first note on a part of the record that its item lacks
 
   // Receives the notes of a conversion.
@@ -28,8 +30,19 @@ struct RecordWrite {
   }
 };
 
-// `fields` keep whole records by objectID. Fails with kInvalidArgument, at the first bad operation.
-Result<std::vector<RecordWrite>> ParseWrites(std::string_view body, const net::Fields& fields);
+// Where an operation goes. The fields keep whole records by objectID.
+struct WriteTarget {
+  size_t number;
+  const net::Fields* fields;
+};
+// Takes the operation's indexName, which may be empty.
+using TargetOfIndex = std::function<Result<WriteTarget>(std::string_view index)>;
+
+// Fails like `target_of`, or with kInvalidArgument at the first bad operation.
+Result<std::vector<RecordWrite>> ParseWrites(std::string_view body, const TargetOfIndex& target_of);
+// One operation, such as addObject. An `id` replaces the objectID of the record.
+Result<RecordWrite> ParseWrite(std::string_view action, std::string_view record,
+                               const net::Fields& fields, std::string_view id = {});
 
 // kInvalidArgument for the operation at `index`, whose `id` may be unknown.
 Status InvalidWrite(size_t index, std::string_view id, const Status& cause);

@@ -161,7 +161,7 @@ std::vector<ApiRoute> PublicRoutes() {
   std::vector<ApiRoute> routes;
   for (const auto& group :
        {WordRoutes(), ItemRoutes(), SearchRoutes(), ClickRoutes(), KeyRoutes(), AlgoliaRoutes(),
-        AlgoliaWriteRoutes(), BulkRoutes(), PreviewRoutes(), DerivationRoutes(), ExportRoutes(),
+        AlgoliaIndexRoutes(), BulkRoutes(), PreviewRoutes(), DerivationRoutes(), ExportRoutes(),
         CollectionRoutes(), ClusterRoutes(), ClusterChangeRoutes(), HealthRoutes(), OpenApiRoutes(),
         StatusPageRoutes()}) {
     routes.insert(routes.end(), group.begin(), group.end());

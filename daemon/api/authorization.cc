@@ -12,6 +12,8 @@
 #include "daemon/api/parameters.h"
 #include "daemon/api/visitors/visitor_limits.h"
 #include "net/http_text.h"
+#include "net/algolia_key.h"
+#include "net/algolia_name.h"
 #include "storage/base/clock.h"
 #include "storage/base/text.h"
 
@@ -68,11 +70,14 @@ std::string CollectionOfPath(std::string_view path) {
   constexpr std::string_view kIndexesPath = "/1/indexes/";
   if (!path.starts_with(kIndexesPath)) return DecodedOrAsSent(SplitCollectionPath(path).first);
   path.remove_prefix(kIndexesPath.size());
-  return net::LowerCase(DecodedOrAsSent(path.substr(0, path.find('/'))));
+  std::string index = DecodedOrAsSent(path.substr(0, path.find('/')));
+  Result<std::string> collection = net::CollectionOfIndex(index);
+  return collection.ok() ? std::move(*collection) : index;
 }
 
 Refusal CheckRoute(const net::Grant& grant, const ApiRoute& route, std::string_view path) {
-  Permission needed = ChangesState(route.method) ? Permission::kWrite : Permission::kRead;
+  Permission needed =
+      route.right.value_or(ChangesState(route.method) ? Permission::kWrite : Permission::kRead);
   if (grant.everywhere >= needed) return std::nullopt;
   if (grant.is_search_key) {
     if (!TakesKeys(route))
@@ -95,8 +100,11 @@ bool IsPeer(const AccessToken& tokens, const net::HttpHead& head) {
 
 // A token may have two dots, too.
 bool IsSearchKey(const AccessToken& tokens, const Credential& sent, const net::HttpHead& head) {
-  return sent.key || (net::HasFormOfSearchKey(sent.bearer) &&
-                      tokens.GrantOf(sent.bearer) == nullptr && !IsPeer(tokens, head));
+  if (sent.key) return true;
+  const bool has_form =
+      net::HasFormOfSearchKey(sent.bearer) ||
+      (head.path.starts_with(kAlgoliaPath) && net::SecuredKey::Split(sent.bearer));
+  return has_form && tokens.GrantOf(sent.bearer) == nullptr && !IsPeer(tokens, head);
 }
 
 // Refuses an invalid search key. `*grant` stays null for a missing or unknown token.
@@ -115,6 +123,8 @@ Refusal Authenticate(const ApiContext& context, const net::HttpHead& head, net::
   }
   Result<net::GrantPtr> verified =
       keys->Verify(sent.key_or_bearer(), context.clock->WallMilliseconds() / 1000);
+  if (verified.ok() && (*verified)->is_secured_key && !head.path.starts_with(kAlgoliaPath))
+    verified = InvalidArgument("a secured API key works only on Algolia's routes");
   if (verified.ok()) {
     *grant = std::move(*verified);
     return std::nullopt;
@@ -165,12 +175,15 @@ Refusal CheckPeer(const ApiContext& context, const net::Grant* grant, const net:
   return CheckPermission(*grant, std::nullopt, Permission::kWrite);
 }
 
-// A node without a secret verifies no key, but its tags still narrow the search.
+// A node without a secret verifies no key, but its tags or filters still narrow the search.
 void AddUnverifiedTags(const net::HttpHead& head, net::GrantPtr* grant) {
-  std::vector<std::string> tags = net::TagsOfUnverifiedKey(CredentialOf(head).key_or_bearer());
-  if (tags.empty()) return;
+  const Credential sent = CredentialOf(head);
+  std::vector<std::string> tags = net::TagsOfUnverifiedKey(sent.key_or_bearer());
+  const auto secured = net::SecuredKey::Split(sent.key_or_bearer());
+  if (tags.empty() && !secured) return;
   const auto narrowed = std::make_shared<net::Grant>(**grant);
   narrowed->tags = std::move(tags);
+  if (secured) narrowed->filters = secured->Filters();
   *grant = narrowed;
 }
 
@@ -239,8 +252,9 @@ bool AuthorizeUnrouted(const ApiContext& context, net::HttpHead& head, net::Resp
   return Admits(CheckRoute(*grant, {"GET", {}, nullptr, {}}, head.path), refusal);
 }
 
-bool AuthorizeSearch(const net::Grant& grant, std::string_view collection, net::Response* refusal) {
-  return Admits(CheckPermission(grant, collection, Permission::kSearch), refusal);
+bool AuthorizeCollection(const net::Grant& grant, std::string_view collection, Permission needed,
+                         net::Response* refusal) {
+  return Admits(CheckPermission(grant, collection, needed), refusal);
 }
 
 bool AdmitKeyRequest(const ApiContext& context, const net::Request& request,

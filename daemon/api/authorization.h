@@ -28,7 +28,8 @@ bool Authorize(const ApiContext& context, const ApiRoute& route, net::HttpHead& 
 bool AuthorizeUnrouted(const ApiContext& context, net::HttpHead& head, net::Response* refusal);
 
 // For handlers of Resource::kCollections.
-bool AuthorizeSearch(const net::Grant& grant, std::string_view collection, net::Response* refusal);
+bool AuthorizeCollection(const net::Grant& grant, std::string_view collection,
+                         net::Permission needed, net::Response* refusal);
 
 // Applies the limits of a search key, if the request has one, to its parameters and its rate.
 bool AdmitKeyRequest(const ApiContext& context, const net::Request& request,

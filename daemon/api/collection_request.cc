@@ -1,5 +1,8 @@
 #include "daemon/api/collection_request.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace trifecta::daemon {
 
 ApiRoute InCollection(ApiRoute route, std::string_view pattern) {
@@ -33,6 +36,41 @@ Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collecti
       collection, Access::kReadWords, options, [&](const Scope& scope) {
         return context.coordinator->Find(scope.KeyOf(word), scope.ForRead(options));
       });
+}
+
+void RespondAfterLeases(const ApiContext& context, std::string body, net::Response& response) {
+  response.later = [&context, body = std::move(body)](const net::ResponseCallback& respond) {
+    context.coordinator->collections().AfterLeases([body, respond] {
+      net::Response done;
+      done.body = body;
+      respond(std::move(done));
+    });
+  };
+}
+
+Result<std::vector<replication::NamedRecord>> ListGranted(Collections& collections,
+                                                          const net::Grant& grant,
+                                                          std::string_view prefix,
+                                                          std::string_view after, size_t limit,
+                                                          const CallOptions& options) {
+  using replication::NamedRecord;
+  if (grant.everywhere >= net::Permission::kRead)
+    return collections.List(prefix, after, limit, options);
+  std::vector<NamedRecord> found;
+  for (const net::Grant::Rule& rule : grant.rules) {
+    const std::string_view common = rule.Matches(prefix) ? prefix : rule.name;
+    if (!common.starts_with(prefix) || (found.size() == limit && common > found.back().name))
+      continue;
+    auto part = collections.List(common, after, rule.is_prefix ? limit : 1, options);
+    if (!part.ok()) return part;
+    for (NamedRecord& one : *part) {
+      const auto place = std::ranges::lower_bound(found, one.name, {}, &NamedRecord::name);
+      const bool is_new = place == found.end() || place->name != one.name;
+      if (is_new && rule.Matches(one.name)) found.insert(place, std::move(one));
+    }
+    found.resize(std::min(found.size(), limit));
+  }
+  return found;
 }
 
 }  // namespace trifecta::daemon

@@ -23,4 +23,15 @@ Result<CollectionRef> CollectionOf(const net::Request& request);
 Result<Lookup> FindWord(const ApiContext& context, const CollectionRef& collection,
                         std::string_view word, const CallOptions& options);
 
+// Responds with `body` once every node sees the change.
+void RespondAfterLeases(const ApiContext& context, std::string body, net::Response& response);
+
+// Collections::List for those that `grant` covers. It reads one range per rule, so its cost does
+// not depend on the other collections.
+Result<std::vector<replication::NamedRecord>> ListGranted(Collections& collections,
+                                                          const net::Grant& grant,
+                                                          std::string_view prefix,
+                                                          std::string_view after, size_t limit,
+                                                          const CallOptions& options);
+
 }  // namespace trifecta::daemon

@@ -19,6 +19,7 @@ using net::JsonValue;
 using net::JsonWriter;
 using net::Request;
 using net::Response;
+using Names = std::vector<std::string_view>;
 
 // Leaves the object open.
 JsonWriter& BeginCollection(std::string_view name, const CatalogRecord& record, JsonWriter& json) {
@@ -35,8 +36,7 @@ std::string GenerationBody(std::string_view name, Generation generation) {
 }
 
 // The body, which is empty or an object with some of `members`. Nothing: `response` says why not.
-std::optional<JsonValue> ReadObject(const Request& request,
-                                    const std::vector<std::string_view>& members,
+std::optional<JsonValue> ReadObject(const Request& request, const Names& members,
                                     Response* response,
                                     size_t bytes_max = net::kBufferedBodyBytes) {
   std::string room;
@@ -60,7 +60,7 @@ std::optional<JsonValue> ReadObject(const Request& request,
 // The same for a body of settings; see net::ParseSettings.
 std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_new,
                                                Response* response) {
-  std::vector<std::string_view> names;
+  Names names;
   for (const net::Setting& setting : net::kSettings) names.push_back(setting.name);
   const std::optional<JsonValue> body = ReadObject(request, names, response);
   if (!body) return std::nullopt;
@@ -77,17 +77,6 @@ std::optional<net::SettingValues> ReadSettings(const Request& request, bool is_n
     return std::nullopt;
   }
   return std::move(*values);
-}
-
-// Responds with `body` once every node sees the change.
-void RespondAfterLeases(const ApiContext& context, std::string body, Response& response) {
-  response.later = [&context, body = std::move(body)](const net::ResponseCallback& respond) {
-    context.coordinator->collections().AfterLeases([body, respond] {
-      Response done;
-      done.body = body;
-      respond(std::move(done));
-    });
-  };
 }
 
 void CreateCollection(const ApiContext& context, const Request& request,
@@ -125,7 +114,8 @@ template <const net::RuleList& list>
 void ReplaceRules(const ApiContext& context, const Request& request,
                   const CollectionRef& collection, const CallOptions& options, Response& response) {
   const std::optional<JsonValue> body =
-      ReadObject(request, {list.name}, &response, net::kRulesJsonBytesMax);
+      ReadObject(request, list == net::kPinList ? Names{list.name} : Names{list.name, "ids"},
+                 &response, net::kRulesJsonBytesMax);
   if (!body) return;
   const Result<net::RuleGroups> groups = list.Parse(*body);
   const auto rules = groups.ok() ? replication::CompileRules(list, *groups) : groups.status();
@@ -213,33 +203,6 @@ void ForCollection(const ApiContext& context, const Request& request, Response& 
   const Result<CallOptions> options = CallOptionsOf(request);
   if (Refuses(&response, collection.status(), options.status())) return;
   handler(context, request, *collection, *options, response);
-}
-
-// Collections::List for those that `grant` covers. It reads one range per rule, so its cost does
-// not depend on the other collections.
-Result<std::vector<replication::NamedRecord>> ListGranted(Collections& collections,
-                                                          const net::Grant& grant,
-                                                          std::string_view prefix,
-                                                          std::string_view after, size_t limit,
-                                                          const CallOptions& options) {
-  using replication::NamedRecord;
-  if (grant.everywhere >= net::Permission::kRead)
-    return collections.List(prefix, after, limit, options);
-  std::vector<NamedRecord> found;
-  for (const net::Grant::Rule& rule : grant.rules) {
-    const std::string_view common = rule.Matches(prefix) ? prefix : rule.name;
-    if (!common.starts_with(prefix) || (found.size() == limit && common > found.back().name))
-      continue;
-    auto part = collections.List(common, after, rule.is_prefix ? limit : 1, options);
-    if (!part.ok()) return part;
-    for (NamedRecord& one : *part) {
-      const auto place = std::ranges::lower_bound(found, one.name, {}, &NamedRecord::name);
-      const bool is_new = place == found.end() || place->name != one.name;
-      if (is_new && rule.Matches(one.name)) found.insert(place, std::move(one));
-    }
-    found.resize(std::min(found.size(), limit));
-  }
-  return found;
 }
 
 void ListCollections(const ApiContext& context, const Request& request, Response& response) {

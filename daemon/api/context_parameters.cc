@@ -70,14 +70,34 @@ Status AddClause(const std::string& value, SearchRequest* to) {
   return kKind == Clause::kNoId ? ValidateItemId(value) : ValidateTag(value);
 }
 
-Status AddFacet(const std::string& value, SearchRequest* to) {
+Status CheckTagName(const std::string& value) {
   if (value.empty() || value == "*" || value.find('=') != std::string::npos)
     return InvalidArgument("expected the name of a tag, such as brand");
+  return ValidateTag(value);
+}
+
+Status AddFacet(const std::string& value, SearchRequest* to) {
   if (to->count == nullptr) to->count = std::make_shared<storage::CountRequest>();
   std::vector<std::string>& prefixes = to->count->prefixes;
   if (std::string prefix = value + '='; std::ranges::count(prefixes, prefix) == 0)
     prefixes.push_back(std::move(prefix));
-  return ValidateTag(value);
+  return CheckTagName(value);
+}
+
+Status SetDistinct(Distinct distinct, SearchRequest* to) {
+  if (to->distinct) return InvalidArgument("give only one of distinct and distinct_tag, once");
+  to->distinct = std::move(distinct);
+  return Status::Ok();
+}
+
+Status AddDistinctText(const std::string& value, SearchRequest* to) {
+  if (value == "true") return SetDistinct({Distinct::kText}, to);
+  return value == "false" ? Status::Ok() : InvalidArgument("expected true or false");
+}
+
+Status AddDistinctTag(const std::string& value, SearchRequest* to) {
+  TRIFECTA_RETURN_IF_ERROR(CheckTagName(value));
+  return SetDistinct({Distinct::kTag, value}, to);
 }
 
 constexpr std::string_view kRepeatedString =
@@ -101,6 +121,10 @@ constexpr SearchParameter kContextParameters[] = {
     {{"facet", R"({"type":"array","maxItems":16,"items":{"type":"string"}})",
       "Count the matches by the values of the tags with this name."},
      ParseEachValue<AddFacet, kFacetParametersMax>},
+    {{"distinct", kFlag, "Keep only the best item of each text, ignoring case."},
+     ParseEachValue<AddDistinctText>},
+    {{"distinct_tag", kString, "Keep only the best item of each value of the tag with this name."},
+     ParseEachValue<AddDistinctTag>},
 };
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include "daemon/cluster/access_token.h"
 #include "net/http_text.h"
 #include "net/url.h"
+#include "storage/base/text.h"
 
 namespace trifecta::daemon {
 namespace {
@@ -58,6 +59,12 @@ std::string WithoutCredentials(std::string_view query) {
     copied = value.data() + value.size();
   });
   return shown.append(copied, query.data() + query.size());
+}
+
+std::string PathWithoutCredentials(std::string_view path) {
+  constexpr std::string_view kKeysPath = "/1/keys/";
+  const size_t at = path.find(kKeysPath);
+  return at == path.npos ? std::string(path) : StrCat(path.substr(0, at), kKeysPath, "REDACTED");
 }
 
 }  // namespace trifecta::daemon

@@ -28,6 +28,9 @@ Credential CredentialOf(const net::HttpHead& head);
 // `query` with every value that may hold a credential replaced, for the log.
 std::string WithoutCredentials(std::string_view query);
 
+// The same for a path, since one of Algolia's has a key.
+std::string PathWithoutCredentials(std::string_view path);
+
 // Percent-decodes `text` if it is well formed.
 std::string DecodedOrAsSent(std::string_view text);
 

@@ -41,12 +41,12 @@ Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope
                            .after = {after.empty() ? "" : scope.KeyOf(after)},
                            .limit = size,
                            .values = values};
-  if (!filter.tags.empty()) {
+  if (!filter.is_only_prefix()) {
     if (scope.settings.type != CollectionType::kItems) {
       return Status(StatusCode::kWrongCollectionType,
                     "tag: this collection has words, and words have no tags");
     }
-    std::vector<storage::Clause> filters;
+    std::vector<storage::Clause> filters = filter.clauses;
     storage::AppendTagClauses(filter.tags, &filters);
     auto listing = storage::ItemQuery::Listing(filter.prefix, std::move(filters));
     if (!listing.ok()) return listing.status();
@@ -61,7 +61,7 @@ Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope
 
 Result<uint64_t> CountEntries(Coordinator* coordinator, const Scope& scope,
                               const EntryFilter& filter, const CallOptions& options) {
-  if (filter.tags.empty()) return coordinator->Count(scope.KeyOf(filter.prefix), options);
+  if (filter.is_only_prefix()) return coordinator->Count(scope.KeyOf(filter.prefix), options);
   std::string after;
   for (uint64_t count = 0, size = FirstPageSize(scope);;) {
     const auto page = ReadEntryPage(coordinator, scope, filter, after, size, false, options);

@@ -23,9 +23,12 @@ struct EntryFilter {
 
   std::string prefix;
   std::vector<std::string> tags;
+  std::vector<storage::Clause> clauses{};  // beyond those
+
+  bool is_only_prefix() const { return tags.empty() && clauses.empty(); }
 };
 
-// With tags, the page always has values.
+// With tags or clauses, the page always has values.
 Result<storage::Page> ReadEntryPage(Coordinator* coordinator, const Scope& scope,
                                     const EntryFilter& filter, std::string_view after, size_t size,
                                     bool values, const CallOptions& options);

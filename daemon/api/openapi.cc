@@ -20,17 +20,6 @@ namespace {
 
 using net::JsonWriter;
 
-// What a route does. `body` and `answer` name schemas of Schemas(), or media types; "" is none.
-struct Operation {
-  std::string_view method, path;  // {name} stands for a segment of the path
-  std::string_view id;
-  std::string_view summary;
-  std::string_view body, answer;
-  // The query parameter that the route requires, if any.
-  std::string_view required_parameter = {};
-  bool body_optional = false;
-};
-
 constexpr std::string_view kText = "text/plain", kHtml = "text/html",
                            kList = "text/plain application/x-ndjson";
 
@@ -120,10 +109,6 @@ constexpr Operation kOperations[] = {
      "AlgoliaQuery", "AlgoliaResult"},
     {"POST", "/1/indexes/{name}/facets/{facet}/query", "algoliaSearchFacet",
      "Complete the values of a tag in Algolia's format", "AlgoliaQuery", "AlgoliaFacetHits"},
-    {"POST", "/1/indexes/{name}/batch", "algoliaWrite", "Write records in Algolia's format",
-     "AlgoliaWrites", "AlgoliaWritten"},
-    {"GET", "/1/indexes/{name}/task/{id}", "algoliaTask", "Confirm that a write is searchable", "",
-     "AlgoliaTask"},
     {"GET", "/api/v1/cluster", "cluster", "Get the status of the cluster", "", "Cluster"},
     {"GET", "/api/v1/ring", "ring", "List the partitions and their replicas", "", "Ring"},
     {"GET", "/nodes", "nodes", "List the nodes of the cluster", "", "Nodes"},
@@ -165,6 +150,8 @@ constexpr std::string_view kStringOrInteger = R"({"oneOf":[{"type":"integer"},{"
 constexpr std::string_view kWeight =
     R"({"type":"integer","format":"int64","minimum":0,"maximum":9007199254740991})";
 
+constexpr std::string_view kAlgoliaTasks =
+    R"({"oneOf":[{"type":"integer"},{"$ref":"#/components/schemas/Object"}]})";
 constexpr std::string_view kAlgoliaResults =
     R"({"type":"array","items":{"oneOf":[{"$ref":"#/components/schemas/AlgoliaResult"},)"
     R"({"$ref":"#/components/schemas/AlgoliaFacetHits"}]}})";
@@ -367,7 +354,8 @@ std::vector<ObjectSchema> Schemas() {
                       {"aroundLatLng", "string", false}, {"aroundRadius", "integer", false},
                       {"optionalFilters", "string[]", false}, {"getRankingInfo", "boolean", false},
                       {"analytics", "boolean", false}, {"userToken", "string", false},
-                      {"visitor", "string", false},
+                      {"visitor", "string", false}, {"distinct", "integer", false},
+                      {"numericFilters", "string[]", false},
                       {"tagFilters", "string[][]", false}, {"highlightPreTag", "string", false},
                       {"offset", "integer", false}, {"length", "integer", false},
                       {"attributesToRetrieve", "string[]", false},
@@ -388,15 +376,16 @@ std::vector<ObjectSchema> Schemas() {
     {"AlgoliaFacetHit", {{"value", "string"}, {"highlighted", "string"}, {"count", "integer"}}},
     {"AlgoliaError", {{"message", "string"}, {"status", "integer"}}},
     {"AlgoliaWrites", {{"requests", "AlgoliaWrite[]"}}},
-    {"AlgoliaWrite", {{"action", "string"}, {"body", "Object"}}},
-    {"AlgoliaWritten", {{"taskID", "integer"}, {"objectIDs", "string[]"}}},
+    {"AlgoliaWrite", {{"action", "string"}, {"body", "Object"}, {"indexName", "string", false}}},
+    {"AlgoliaWritten", {{"taskID", kAlgoliaTasks}, {"objectIDs", "string[]"},
+                        {"notes", "string[]", false}}},
     {"AlgoliaTask", {{"status", "string"}}},
 
     {"Collections", {{"collections", "CollectionSummary[]"}, {"next", "string?"}}},
     {"CollectionSummary", WithSettings({{"name", "string"}})},
     {"CollectionSettings", RequestedSettings(true)},
     {"CollectionChange", RequestedSettings(false)},
-    {"Synonyms", {{"synonyms", "string[][]"}}},
+    {"Synonyms", {{"synonyms", "string[][]"}, {"ids", "string[]", false}}},
     {"Pin", {{"query", "string"}, {"ids", "string[]"}}},
     {"Pins", {{"pins", "Pin[]"}}},
     {"CollectionCreated", WithSettings({{"name", "string"}, {"created", "boolean"}})},
@@ -714,6 +703,7 @@ std::string OpenApiDocument(const std::vector<ApiRoute>& routes, std::string_vie
   json.EndObject().Key("servers").Raw(R"([{"url":"."}])").Key("paths").BeginObject();
   PathWriter paths(&json, routes);
   for (const Operation& operation : kOperations) paths.Add(operation);
+  for (const Operation& operation : AlgoliaIndexOperations()) paths.Add(operation);
   for (Operation operation : kOperations) {
     if (!operation.path.starts_with(kApiPath)) continue;
     const std::string path = StrCat(kCollectionPath, operation.path.substr(kApiPath.size()));

@@ -26,7 +26,7 @@ inline constexpr std::string_view kGatedParameters[] = {"timeout", "timing"};
 enum class Resource {
   kCluster,      // everything, so scoped tokens are refused
   kCollection,   // the collection in the path
-  kCollections,  // the handler only reads, and checks Request::grant for each collection
+  kCollections,  // the handler checks Request::grant for each collection
 };
 
 struct ApiRoute {
@@ -54,6 +54,8 @@ struct ApiRoute {
   bool needs_no_body = false;                         // net::Route::needs_no_body
   bool has_bulk_route = false;                        // which a 413 then recommends
   Resource resource = Resource::kCluster;
+  // What a token needs for that. None: to read for a GET, and otherwise to write.
+  std::optional<net::Permission> right{};
 };
 
 std::vector<ApiRoute> WordRoutes();           // words.cc: one word
@@ -62,7 +64,7 @@ std::vector<ApiRoute> SearchRoutes();         // search.cc: search and count
 std::vector<ApiRoute> ClickRoutes();          // click.cc
 std::vector<ApiRoute> KeyRoutes();            // keys.cc
 std::vector<ApiRoute> AlgoliaRoutes();        // daemon/algolia/routes.cc
-std::vector<ApiRoute> AlgoliaWriteRoutes();   // daemon/algolia/write_routes.cc
+std::vector<ApiRoute> AlgoliaIndexRoutes();   // daemon/algolia/index_routes.cc
 std::vector<ApiRoute> BulkRoutes();           // bulk.cc
 std::vector<ApiRoute> PreviewRoutes();        // preview.cc
 std::vector<ApiRoute> DerivationRoutes();     // derivation.cc

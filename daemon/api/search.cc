@@ -42,18 +42,43 @@ bool IsPlainWord(const ApiContext& context, const CollectionRef& collection,
   return named.ok() && !(named->live() && named->weight == cursor.score);
 }
 
-Response SearchResponse(const ApiContext& context, const SearchFormat& format,
-                        const storage::WorkBudget& budget, Status status,
-                        const SearchResult& result) {
-  Response found;
-  if (status.ok()) status = WriteSearchResult(format, result, context.clock, &found.body);
-  if (status.ok()) return found;
-  return FailedSearchResponse(context, budget, status);
-}
+struct RunningSearch : std::enable_shared_from_this<RunningSearch> {
+  RunningSearch(const ApiContext& api, SearchRequest search)
+      : context(api), request(std::move(search)) {}
 
-struct RunningSearch {
+  void Run() {
+    // The second function keeps the search alive.
+    context.coordinator->collections().Search(
+        collection,
+        [this](const Scope& scope) {
+          note.SetScope(request, scope);
+          request.SetScope(scope);
+          return CompileSearch(request, scope);
+        },
+        options,
+        [self = shared_from_this()](const Status& status, SearchResult&& result) {
+          self->Finish(status, &result);
+        });
+  }
+
+  void Finish(Status status, SearchResult* result) {
+    Response found;
+    if (status.ok()) {
+      if (!request.distinct.Collect(request.format.limit, result)) return Run();
+      context.query_log->Observe(std::move(note), *result);
+      DrawVeil(request.veil, result);
+      status = WriteSearchResult(request, *result, context.clock, &found.body);
+    }
+    respond(status.ok() ? std::move(found)
+                        : FailedSearchResponse(context, *request.budget, status));
+  }
+
+  const ApiContext& context;
   SearchRequest request;
+  CollectionRef collection;
+  CallOptions options;
   QueryNote note;
+  net::ResponseCallback respond;
 };
 
 void StartSearch(const ApiContext& context, const Request& request, Result<SearchRequest> search,
@@ -69,26 +94,14 @@ void StartSearch(const ApiContext& context, const Request& request, Result<Searc
   if (collection->name.empty() || collection->generation) search->may_be_logged = false;
   const bool is_query =
       search->after.empty() && (search->count == nullptr || !search->count->value_text);
-  QueryNote note = is_query ? QueryNote::Of(context, request, *search) : QueryNote();
-  response.later =
-      [&context, collection = std::move(*collection), options = *options,
-       running = std::make_shared<RunningSearch>(RunningSearch{
-           std::move(*search), std::move(note)})](const net::ResponseCallback& respond) mutable {
-        // `done` keeps the search alive.
-        const auto plan_for = [own = running.get()](const Scope& scope) {
-          own->note.SetScope(own->request, scope);
-          own->request.SetScope(scope);
-          return CompileSearch(own->request, scope);
-        };
-        OnFound done = [&context, running, respond](const Status& status, SearchResult&& result) {
-          if (status.ok()) context.query_log->Observe(std::move(running->note), result);
-          if (status.ok()) DrawVeil(running->request.veil, &result);
-          respond(SearchResponse(context, running->request.format, *running->request.budget, status,
-                                 result));
-        };
-        context.coordinator->collections().Search(std::move(collection), plan_for, options,
-                                                  std::move(done));
-      };
+  auto running = std::make_shared<RunningSearch>(context, std::move(*search));
+  running->collection = std::move(*collection);
+  running->options = *options;
+  if (is_query) running->note = QueryNote::Of(context, request, running->request);
+  response.later = [running = std::move(running)](const net::ResponseCallback& respond) {
+    running->respond = respond;
+    running->Run();
+  };
 }
 
 void Search(const ApiContext& context, const Request& request, Response& response) {

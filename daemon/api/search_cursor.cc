@@ -83,4 +83,8 @@ std::optional<size_t> ParsePinCursor(std::string_view text) {
   return passed >= 1 && passed <= storage::kPinIdsMax ? std::optional(passed) : std::nullopt;
 }
 
+size_t ParseDistinctCursor(std::string_view text) {
+  return text.starts_with('d') ? ParseDecimal<uint16_t>(text.substr(1)).value_or(0) : 0;
+}
+
 }  // namespace trifecta::daemon

@@ -4,6 +4,7 @@
 //   WEIGHT:WORD                     ranked words
 //   TYPOS:ERRORS:WEIGHT:LENGTH:ID   items; the first number is what typos=auto has settled on
 //   rMOST:TIER:SCORE:LENGTH:ID      items by relevance; MOST is the highest tier that it lists
+//   dCOUNT                          distinct items: the number of earlier results
 #pragma once
 
 #include <optional>
@@ -24,5 +25,8 @@ Status ParseItemCursor(std::string_view text, storage::TermQuery* query, storage
 
 // For the cursor of a page that ends with a pinned item, such as "p2": storage::PinRequest::passed.
 std::optional<size_t> ParsePinCursor(std::string_view text);
+
+// Distinct::passed; 0 for other text.
+size_t ParseDistinctCursor(std::string_view text);
 
 }  // namespace trifecta::daemon

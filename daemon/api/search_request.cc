@@ -170,6 +170,13 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
   if (request.veil.refuses_locations() &&
       std::ranges::any_of(request.clauses, &storage::Clause::has_center))
     return {StatusCode::kPermissionDenied, "this collection hides its locations from search keys"};
+  const Distinct& distinct = request.distinct;
+  if (distinct.source == Distinct::kTag && request.has_key && request.veil.HidesTag(distinct.name))
+    return {StatusCode::kPermissionDenied, "this collection hides that tag from search keys"};
+  if (distinct && !request.after.empty() && distinct.passed == 0)
+    return InvalidArgument(R"(after: expected the "next" value of the previous distinct page)");
+  if (distinct) plan->limit = distinct.MatchesFor(request.format.limit);
+  const std::string_view after = distinct ? "" : std::string_view(request.after);
   // The key's filters are separate from the request's, which can therefore only narrow them.
   std::vector<storage::Clause> clauses = request.clauses;
   storage::AppendTagClauses(request.key_tags, &clauses);
@@ -190,8 +197,8 @@ Status CompileForItems(const SearchRequest& request, const Scope& scope,
     if (terms.parsed->relevance()->terms().size() > 1) terms.tier_max = storage::TierOf(0);
   }
   const bool has_relevance = terms.parsed->relevance() != nullptr;
-  const std::optional<size_t> passed = has_relevance ? ParsePinCursor(request.after) : std::nullopt;
-  if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(request.after, &terms, &plan->after));
+  const std::optional<size_t> passed = has_relevance ? ParsePinCursor(after) : std::nullopt;
+  if (!passed) TRIFECTA_RETURN_IF_ERROR(ParseItemCursor(after, &terms, &plan->after));
   if (has_relevance && scope.pins() != nullptr)
     AddPins(scope.pins()->For(request.text), passed.value_or(0), plan);
   plan->query = std::move(terms);
@@ -217,6 +224,7 @@ Result<SearchRequest> ParseSearch(const net::Request& request, bool named) {
   }
   if (!named) return search;
   TRIFECTA_RETURN_IF_ERROR(ParseSearchParameters(ContextParameterTable(), request, &search));
+  if (search.distinct) search.distinct.passed = ParseDistinctCursor(search.after);
   for (const auto& [name, value] : request.query) {
     if (name == "tag") search.tags.push_back(value);
   }
@@ -237,6 +245,7 @@ void CompleteTags(std::string prefix, std::string text, size_t limit, SearchRequ
   search->count = std::make_shared<CountRequest>(
       CountRequest{{std::move(prefix)}, matches, limit, std::move(text)});
   search->format = {.limit = 1};
+  search->distinct = {};
 }
 
 Result<SearchRequest> ParseTagCompletion(const net::Request& request) {

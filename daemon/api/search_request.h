@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "daemon/api/distinct.h"
 #include "daemon/api/parameters.h"
 #include "daemon/coordinator/collections.h"
 #include "net/record/veil.h"
@@ -45,6 +46,7 @@ struct SearchRequest {
   std::shared_ptr<storage::CountRequest> count{};  // may be null
   std::shared_ptr<storage::WorkBudget> budget{};   // may be null
   SearchFormat format;
+  Distinct distinct{};
   bool has_key = false;
   net::Veil veil{};
 

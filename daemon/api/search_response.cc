@@ -189,8 +189,9 @@ void AppendValueCounts(std::span<const storage::TagCount> tags, std::string* bod
   body->push_back('}');
 }
 
-Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
+Status WriteSearchResult(const SearchRequest& request, const SearchResult& result,
                          trifecta::Clock* clock, std::string* body) {
+  const SearchFormat& format = request.format;
   const storage::Page& page = result.page;
   const storage::CountRequest* const count = result.plan.count.get();
   ResponseMeter meter(result);
@@ -229,7 +230,12 @@ Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
     }
     body->push_back(']');
   }
-  if (const auto next = shown < page.size() ? FormatCursor(result, shown) : std::nullopt) {
+  std::optional<std::string> next;
+  if (shown < page.size()) {
+    next = has_items && request.distinct ? StrCat('d', request.distinct.passed + shown)
+                                         : FormatCursor(result, shown);
+  }
+  if (next) {
     net::AppendJsonString(&body->append(R"(,"next":)"), *next);
   } else if (format.paged) {
     body->append(R"(,"next":null)");

@@ -31,7 +31,7 @@ class ResponseMeter {
 };
 
 // kTimeout if the plan's deadline or budget ends first.
-Status WriteSearchResult(const SearchFormat& format, const SearchResult& result,
+Status WriteSearchResult(const SearchRequest& request, const SearchResult& result,
                          trifecta::Clock* clock, std::string* body);
 
 // Appends {VALUE:COUNT,...}.

@@ -25,15 +25,17 @@ bool IsJudged(const net::AccessRecord& record) {
 
 // A change of a collection waits for leases to expire, which is no sign of trouble.
 SlowLog::Duration PlannedWait(const net::AccessRecord& record) {
-  const bool waits = record.pattern == "/api/v1/collections/*/publish" ||
-                     (record.pattern == "/api/v1/collections/*" &&
-                      (record.method == "DELETE" || record.method == "PATCH")) ||
-                     (record.pattern == "/api/v1/collections/*/synonyms" && record.method == "PUT");
+  const auto is_for = [&record](std::string_view end) { return record.pattern.ends_with(end); };
+  const bool waits =
+      record.method != "GET" && (is_for("/publish") || is_for("/synonyms") || is_for("/settings") ||
+                                 is_for("/synonyms/batch") || is_for("/clear") ||
+                                 ((is_for("/collections/*") || is_for("/indexes/*")) &&
+                                  (record.method == "DELETE" || record.method == "PATCH")));
   return std::chrono::milliseconds(waits ? replication::kCatalogLeaseWait : 0);
 }
 
 std::string LineFor(const net::AccessRecord& record) {
-  std::string target(record.path);
+  std::string target = PathWithoutCredentials(record.path);
   if (!record.query.empty()) target += StrCat("?", WithoutCredentials(record.query));
   if (target.size() > kTargetShownMax) target = target.substr(0, kTargetShownMax) + "...";
   const net::RequestTrace& trace = *record.trace;

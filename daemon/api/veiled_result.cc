@@ -12,19 +12,26 @@ namespace trifecta::daemon {
 namespace {
 
 // The entry must be graded. Its marks must not point into what is no longer there.
-void VeilGrading(const ItemView& item, const Item& shown, bool hides_weight, size_t i,
-                 storage::Page* page) {
+void VeilGrading(const ItemView& item, const Item& shown, size_t i, storage::Page* page) {
   storage::Grading grading = page->grading(i);
   const bool shows_match = grading.text == 0 ? shown.text == item.text() : !shown.aliases.empty();
   if (!shows_match) grading.text = 0;
   if (shown.text != item.text()) grading.length = 0;
-  if (hides_weight) grading.score = 0;
   std::vector<storage::MatchMark> marks;
   for (const storage::MatchMark& mark : page->marks(i)) {
     if (mark.kind == storage::MatchMark::kMissing ||
         (mark.kind == storage::MatchMark::kText && shows_match))
       marks.push_back(mark);
   }
+  page->SetGrading(i, grading, marks);
+}
+
+void HideWeight(size_t i, storage::Page* page) {
+  page->state(i).weight = 0;
+  if (!page->is_graded(i)) return;
+  storage::Grading grading = page->grading(i);
+  grading.score = 0;
+  const std::vector marks(page->marks(i).begin(), page->marks(i).end());
   page->SetGrading(i, grading, marks);
 }
 
@@ -36,14 +43,14 @@ void DrawVeil(const net::Veil& veil, SearchResult* result) {
   result->hides_weights = veil.hides_weights();
   for (size_t i = 0; i < page.size(); ++i) {
     const std::string_view body = page.state(i).value.bytes();
+    if (result->hides_weights) HideWeight(i, &page);
     if (!veil.hides_any() && !body.starts_with(kTaggedBodyMark)) continue;
     const ItemView item(TextOf(page.word(i)), body);
     const std::optional<Item> shown = veil.Cover(item);
     if (!shown) continue;
-    if (page.is_graded(i)) VeilGrading(item, *shown, result->hides_weights, i, &page);
+    if (page.is_graded(i)) VeilGrading(item, *shown, i, &page);
     result->unveiled.resize(page.size());
     result->unveiled[i] = std::exchange(page.state(i).value, EncodeItem(*shown, HalfLifeOf(body)));
-    if (result->hides_weights) page.state(i).weight = 0;
   }
   if (!veil.hides_any() || page.counts() == nullptr) return;
   const auto counts = std::make_shared<storage::TagCounts>(*page.counts());

@@ -136,7 +136,8 @@ Status FormerWords::ImportSettings(const storage::Store& store, const std::strin
   };
   for (const auto& value : values) {
     const Status changed = collections.Change(name, {value}, {}).status();
-    if (changed.code() != StatusCode::kConflict) TRIFECTA_RETURN_IF_ERROR(changed);
+    if (changed.code() != StatusCode::kConflict && changed.code() != StatusCode::kInvalidCollection)
+      TRIFECTA_RETURN_IF_ERROR(changed);
     if (!changed.ok()) warn(value.first, changed);
   }
   for (const net::RuleList& list : net::kRuleLists) {

@@ -8,6 +8,7 @@
 #include "daemon/coordinator/local_read.h"
 #include "daemon/coordinator/publish_intent.h"
 #include "net/result_kind.h"
+#include "storage/base/group_id.h"
 #include "storage/base/item.h"
 #include "storage/base/limits.h"
 #include "storage/base/text.h"
@@ -308,6 +309,17 @@ Result<Collections::Creation> Collections::Create(const std::string& name,
   return Creation{created, *record};
 }
 
+Result<CatalogRecord> Collections::Establish(const std::string& name,
+                                             const net::SettingValues& values,
+                                             const CallOptions& options) {
+  TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "new indexes"));
+  Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok()) return record;
+  record->Establish(values, runtime_->WallMilliseconds());
+  TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, *record}, options));
+  return record;
+}
+
 Result<CatalogRecord> Collections::ReadForChange(const std::string& name, bool needs_items,
                                                  const CallOptions& options) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kRelevanceProtocol, "changes of settings"));
@@ -371,6 +383,8 @@ Status Collections::ReplaceRules(const std::string& name, const net::RuleList& l
   Result<CatalogRecord> record = ReadForChange(name, true, options);
   if (!record.ok()) return record.status();
   for (const std::vector<std::string>& group : rules.groups()) {
+    if (HasId(group))
+      TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kMappingProtocol, "ids of synonyms"));
     if (list == net::kSynonymList && std::ranges::any_of(group, HasOnlySigns))
       TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kLanguageProtocol, "signs as synonyms"));
   }
@@ -453,20 +467,38 @@ Result<std::vector<replication::NamedRecord>> Collections::List(std::string_view
 Result<bool> Collections::Drop(const std::string& name, const CallOptions& options) {
   const Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
-  CatalogRecord dropped{GenerationAfter(*record, runtime_)};
-  if (record->origin != 0 || runtime_->view()->HasRelevance()) dropped.origin = dropped.generation;
+  TRIFECTA_RETURN_IF_ERROR(DropRecord(name, *record, false, options));
+  return record->exists;
+}
+
+Status Collections::Retire(const std::string& name, Generation generation,
+                           const CallOptions& options) {
+  const Result<CatalogRecord> record = ReadRecord(name, options);
+  if (!record.ok() || record->generation != generation) return record.status();
+  return DropRecord(name, *record, true, options);
+}
+
+// Settings are otherwise kept, because a concurrent publish can undo the drop, and must not then
+// show what they hide.
+Status Collections::DropRecord(const std::string& name, const CatalogRecord& record,
+                               bool erases_settings, const CallOptions& options) {
+  CatalogRecord dropped{GenerationAfter(record, runtime_)};
+  if (record.origin != 0 || runtime_->view()->HasRelevance()) dropped.origin = dropped.generation;
+  for (size_t i = 0; erases_settings && i < kOptionSettings.size(); ++i) {
+    const OptionState& state = record.options[i];
+    if (!state.text.empty()) dropped.options[i] = {state.origin, state.revision + 1};
+  }
   TRIFECTA_RETURN_IF_ERROR(catalog_.Write({name, dropped}, options));
   for (const net::RuleList& list : net::kRuleLists) {
-    if (record->stored(OptionOf(list)).revision == 0) continue;
-    // Chunks may go only once they have a successor, because a concurrent publish can undo the
-    // drop.
-    CatalogRecord emptied = *record;
+    if (record.stored(OptionOf(list)).revision == 0) continue;
+    // For the same reason, chunks may go only once they have a successor.
+    CatalogRecord emptied = record;
     Set(&emptied, OptionOf(list), 0);
     if (catalog_.Write({name, emptied}, options).ok()) {
       rules_[list.index].DeleteBefore(name, emptied.stored(OptionOf(list)), options);
     }
   }
-  return record->exists;
+  return Status::Ok();
 }
 
 Result<Generation> Collections::NewGeneration(const std::string& name, const CallOptions& options) {
@@ -481,6 +513,22 @@ Result<PublishIntent> Collections::ReadIntent(const std::string& name, const Cal
   const auto states = coordinator_->States({&view, 1}, options);
   if (!states.ok()) return states.status();
   return PublishIntent::Decode(states->front());
+}
+
+Result<CopyProgress> Collections::ReadCopy(const std::string& name, const CallOptions& options) {
+  if (runtime_->view()->ring->protocol < net::kMappingProtocol) return CopyProgress();
+  const std::string key = CopyProgress::Key(name);
+  const std::string_view view = key;
+  const auto states = coordinator_->States({&view, 1}, options);
+  if (!states.ok()) return states.status();
+  return CopyProgress::Decode(states->front());
+}
+
+Status Collections::WriteCopy(const std::string& name, const CopyProgress& copy,
+                              const CallOptions& options) {
+  const std::string key = CopyProgress::Key(name);
+  const Entry entry(key, copy.Encode());
+  return runtime_->WriteEntries({&entry, 1}, options.DeadlineMillis());
 }
 
 Status Collections::CheckCount(const std::string& lead, const std::string& current_lead,
@@ -527,7 +575,8 @@ Result<CatalogRecord> Collections::CarryBlocks(const std::string& name, PublishI
 
 Result<CatalogRecord> Collections::CompletePublish(const std::string& name,
                                                    const PublishIntent& intent,
-                                                   const CallOptions& options) {
+                                                   const CallOptions& options,
+                                                   const CopyProgress* copy) {
   Result<CatalogRecord> record = CarryBlocks(name, intent, options);
   if (!record.ok() || record->generation > intent.generation) return record;
   CatalogRecord published{intent.generation, true, record->settings, record->origin};
@@ -542,12 +591,19 @@ Result<CatalogRecord> Collections::CompletePublish(const std::string& name,
                        runtime_->view()->ring->protocol, runtime_->WallMilliseconds(), 0);
     }
   }
+  const Result<CopyProgress> last = copy != nullptr ? *copy : ReadCopy(name, options);
+  if (!last.ok()) return last.status();
+  if (last->generation == intent.generation && record->exists) {
+    published.options = record->options;
+    last->ApplyTo(&published);
+  }
   TRIFECTA_RETURN_IF_ERROR(AfterPartStored(catalog_.Write({name, published}, options)));
   return catalog_.Read(name, options);  // a concurrent drop or publish may have won
 }
 
 Status Collections::Publish(const std::string& name, Generation generation,
-                            std::optional<uint64_t> expected, const CallOptions& options) {
+                            std::optional<uint64_t> expected, const CallOptions& options,
+                            const CopyProgress* copy) {
   TRIFECTA_RETURN_IF_ERROR(CheckProtocol(net::kUpdateProtocol, "publishes"));
   Result<CatalogRecord> record = ReadRecord(name, options);
   if (!record.ok()) return record.status();
@@ -564,7 +620,7 @@ Status Collections::Publish(const std::string& name, Generation generation,
     intent = PublishIntent{generation, std::max(runtime_->WallMilliseconds(),
                                                 Version{view->ring->horizon}.milliseconds() + 1)};
   }
-  record = CompletePublish(name, *intent, options);
+  record = CompletePublish(name, *intent, options, copy);
   if (record.ok()) return record->generation == generation ? Status::Ok() : StaleGeneration(name);
   return record.status().nothing_done() ? AfterPartStored(record.status()) : record.status();
 }

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "daemon/coordinator/catalog_client.h"
+#include "daemon/coordinator/copy_progress.h"
 #include "daemon/coordinator/key_space.h"
 #include "daemon/coordinator/rule_store.h"
 #include "net/protocol_version.h"
@@ -145,6 +146,9 @@ class Collections {
   // them never conflicts.
   Result<Creation> Create(const std::string& name, const CollectionSettings& settings,
                           const net::SettingValues& values, const CallOptions& options);
+  // Stores the result of CatalogRecord::Establish.
+  Result<CatalogRecord> Establish(const std::string& name, const net::SettingValues& values,
+                                  const CallOptions& options);
   // These three need a collection whose type has the option. See AfterLeases for the two that
   // write.
   Result<CatalogRecord> Change(const std::string& name, const net::SettingValues& values,
@@ -161,12 +165,17 @@ class Collections {
                                                      const CallOptions& options);
   // Returns whether it existed. See AfterLeases.
   Result<bool> Drop(const std::string& name, const CallOptions& options);
+  // For a name that may never be used again: drops it if it still has `generation`, and frees the
+  // room of its settings.
+  Status Retire(const std::string& name, Generation generation, const CallOptions& options);
   // A generation for a hidden replacement. Nothing is stored.
   Result<Generation> NewGeneration(const std::string& name, const CallOptions& options);
   // Carries the blocks over and switches to `generation`. kConflict: it does not have `expected`
-  // words. See AfterLeases.
+  // words. If a `copy` has filled it, the settings of that take effect with it. See AfterLeases.
   Status Publish(const std::string& name, Generation generation, std::optional<uint64_t> expected,
-                 const CallOptions& options);
+                 const CallOptions& options, const CopyProgress* copy = nullptr);
+  Result<CopyProgress> ReadCopy(const std::string& name, const CallOptions& options);
+  Status WriteCopy(const std::string& name, const CopyProgress& copy, const CallOptions& options);
   // BlockList::Write in `scope`, which `collection` resolved to. If a publish has begun to replace
   // it, completes that publish and repeats the blocks and unblocks in the new generation.
   Status WriteWithBlocks(const CollectionRef& collection, Scope scope, Mutations mutations,
@@ -193,7 +202,10 @@ class Collections {
   Result<CatalogRecord> CarryBlocks(const std::string& name, PublishIntent intent,
                                     const CallOptions& options);
   Result<CatalogRecord> CompletePublish(const std::string& name, const PublishIntent& intent,
-                                        const CallOptions& options);
+                                        const CallOptions& options,
+                                        const CopyProgress* copy = nullptr);
+  Status DropRecord(const std::string& name, const CatalogRecord& record, bool erases_settings,
+                    const CallOptions& options);
   // Creates or marks the query log that `values` name for this collection, if any. kConflict: it
   // cannot be one.
   Status PrepareLog(const std::string& name, const CatalogRecord& record,

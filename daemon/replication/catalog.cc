@@ -153,6 +153,15 @@ void CatalogRecord::Create(const CollectionSettings& fixed, net::ProtocolVersion
   }
 }
 
+void CatalogRecord::Establish(const net::SettingValues& values, uint64_t wall_milliseconds) {
+  if (!exists) Create({CollectionType::kItems}, net::kMappingProtocol, wall_milliseconds, 0);
+  if (!has_items() || !mapping().fields.empty()) return;
+  for (const net::Setting& setting : kOptionSettings) {
+    if (values.contains(setting.name) && Get(setting) == setting.default_text())
+      Set(setting, setting.In(values), 0, 0);
+  }
+}
+
 net::SettingValues CatalogRecord::Shown() const {
   net::SettingValues values;
   values.emplace(net::kTypeSetting.name, NameOf(settings.type));
@@ -265,6 +274,8 @@ Generation NextGeneration(Generation current, uint64_t wall_milliseconds, uint64
                                  (current >> kGenerationRandomBits) + 1);
   return time << kGenerationRandomBits | random % (uint64_t{1} << kGenerationRandomBits);
 }
+
+uint64_t MillisecondsOf(Generation generation) { return generation >> kGenerationRandomBits; }
 
 std::string GenerationToken(std::string_view name, Generation generation) {
   const std::string number = ToHex(generation, kTokenNumberDigits);

@@ -106,6 +106,9 @@ struct CatalogRecord {
   // Makes it exist, with what a new collection gets under that protocol.
   void Create(const CollectionSettings& fixed, net::ProtocolVersion protocol,
               uint64_t wall_milliseconds, uint64_t random);
+  // Makes it a collection of items, unless it exists. If that has no fields, it gets `values` in
+  // place of its defaults, with revisions so low that any concurrent change supersedes them.
+  void Establish(const net::SettingValues& values, uint64_t wall_milliseconds);
 
   auto operator<=>(const CatalogRecord&) const = default;
 };
@@ -136,6 +139,8 @@ Result<CatalogRecord> StoredRecord(const storage::Store& store, std::string_view
 
 // A generation above `current`: the time in milliseconds, then 18 bits of `random`.
 Generation NextGeneration(Generation current, uint64_t wall_milliseconds, uint64_t random);
+// The time in a generation or a revision, in milliseconds since 1970.
+uint64_t MillisecondsOf(Generation generation);
 
 // How clients name a generation: its number and a checksum that includes the collection's name, so
 // that a mistyped or misdirected one cannot publish an empty collection.

@@ -348,7 +348,7 @@ class Client {
   Result<bool> WasCreated(const Result<HttpReply>& reply, bool if_absent);
   // Records a successful response that cannot be understood as the problem.
   Status InvalidResponse(const Status& cause);
-  Status CheckContextIsObeyed();
+  Status CheckContextIsObeyed(bool is_distinct);
   // Whether the node predates Scope::records, which is then turned off: its cluster keeps none.
   bool GivesUpRecords();
   // Records that the node's release lacks a feature.

@@ -295,7 +295,10 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
   }
   auto reply = Call(std::move(call), {});
   if (!reply.ok()) return reply.status();
-  if (!request.context.empty()) TRIFECTA_RETURN_IF_ERROR(CheckContextIsObeyed());
+  const auto is_distinct = [](const auto& one) { return one.first.starts_with("distinct"); };
+  if (!request.context.empty())
+    TRIFECTA_RETURN_IF_ERROR(
+        CheckContextIsObeyed(std::ranges::any_of(request.context, is_distinct)));
   const std::string_view values = request.values ? JsonMember(reply->body, "values") : "";
   const std::string rest = WithNullFor(reply->body, values);
   const std::string_view items = JsonMember(rest, "items");
@@ -327,13 +330,18 @@ Result<SearchPage> Client::Search(const SearchRequest& request) {
 }
 
 // The search route ignores unknown parameters, so only a refusal shows that a node knows one.
-Status Client::CheckContextIsObeyed() {
+Status Client::CheckContextIsObeyed(bool is_distinct) {
   const std::string searched = node();
   if (searched == node_with_context_) return Status::Ok();
-  const auto probe =
-      Call(MakeScopedCall("GET", "search", {{"q", ""}, {"limit", "1"}, {"near", "probe"}}), {});
-  if (probe.ok())
-    return Unsupported("which ignores places, boosts, exclusions, required tags and facets");
+  const auto probe = Call(
+      MakeScopedCall("GET", "search",
+                     {{"q", ""}, {"limit", "1"}, {is_distinct ? "distinct" : "near", "probe"}}),
+      {});
+  if (probe.ok()) {
+    return Unsupported(is_distinct
+                           ? "which ignores distinct"
+                           : "which ignores places, boosts, exclusions, required tags and facets");
+  }
   if (problem_.http_status != 400) return probe.status();
   if (node() != searched)
     return InvalidResponse(

@@ -121,7 +121,7 @@ HttpServer::Impl::Impl(HttpServerOptions options, Router router, std::vector<Rou
       router_(std::move(router)),
       intake_(&router_,
               {options_.head_timeout, options_.body_timeout, options_.request_deadline,
-               options_.admit_unrouted},
+               options_.admit_unrouted, options_.routed_path},
               [this](const Route& route) { return LaneFor(route)->Full(); }),
       peer_server_(std::move(routes)),
       health_(NewLane("health", options_.health)),

@@ -101,6 +101,8 @@ struct HttpServerOptions {
   // Asked, as Route::admit is, about requests that no route takes. Empty: whoever asks is told
   // which paths and methods there are.
   Admission admit_unrouted = nullptr;
+  // The part of a request's path that stands for it from then on. Null: all of it.
+  std::string_view (*routed_path)(std::string_view path) = nullptr;
 
   // For Request::memory; outlives the server. Null: no limit. A response that is charged to it
   // does not count toward `buffer_bytes_max`.

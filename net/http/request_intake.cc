@@ -175,6 +175,7 @@ Verdict RequestIntake::TakeHead(ServerConnection* connection, Clock::time_point 
   if (const auto reason = ParseHead(request.head_bytes, &request.head)) {
     return Refuse(*reason, refusal);
   }
+  if (options_.routed_path != nullptr) request.head.path = options_.routed_path(request.head.path);
   const TlsSession* const tls = connection->socket.tls();
   request.head.certified = tls != nullptr && tls->certified();
   request.head.remote = connection->remote;

@@ -22,6 +22,7 @@ class RequestIntake {
     std::chrono::milliseconds body_timeout;
     std::chrono::milliseconds request_deadline;
     Admission admit_unrouted;
+    std::string_view (*routed_path)(std::string_view path) = nullptr;
   };
 
   // `full`: whether a streaming route could not be served now; asked before its body is read.

@@ -9,6 +9,7 @@
 #include "net/entry_member.h"
 #include "net/item_patch.h"
 #include "net/record/json_fields.h"
+#include "net/record/order_weight.h"
 #include "net/record/searched_strings.h"
 #include "storage/base/text.h"
 
@@ -19,6 +20,13 @@ namespace {
 std::string_view WithoutDiscarded(std::string_view json, const Fields& fields, std::string* room) {
   if (fields.discarded_paths().empty()) return json;
   return *room = WithoutPaths(json, fields.discarded_paths());
+}
+
+// Adds what `search` and `order` give, and returns the flags of the origin.
+uint8_t ReadAnyMember(const std::vector<MemberText>& members, bool is_row, const Fields& fields,
+                      ItemObject* entry) {
+  if (!fields.order.empty()) entry->weight = OrderWeight(members, fields, is_row);
+  return AddSearchedStrings(members, fields, &entry->item);
 }
 
 void SetOriginOf(RecordText record, uint8_t flags, const Fields& fields, const NoteSink& note,
@@ -95,7 +103,7 @@ Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leni
       ItemOfRecord(record.json, members, fields, note,
                    {.is_json = !record.is_row, .leniency = leniency, .present_tags = present_tags});
   if (!entry.ok()) return entry;
-  const uint8_t flags = AddSearchedStrings(members, fields, &entry->item);
+  const uint8_t flags = ReadAnyMember(members, record.is_row, fields, &*entry);
   // Whoever derives a stored item again has a record to keep, and sees to its size.
   if (leniency == Leniency::kAll) {
     SetOrigin({0, flags}, "", &entry->item);
@@ -109,8 +117,9 @@ Result<ItemObject> Derive(RecordText record, const Fields& fields, Leniency leni
 void KeepRecord(RecordText record, const Fields& fields, const NoteSink& note, ItemObject* entry) {
   std::string room;
   record.json = WithoutDiscarded(record.json, fields, &room);
-  const uint8_t flags =
-      fields.search.empty() ? 0 : AddSearchedStrings(MembersOf(record.json), fields, &entry->item);
+  const uint8_t flags = fields.reads_any_member()
+                            ? ReadAnyMember(MembersOf(record.json), record.is_row, fields, entry)
+                            : 0;
   if (!entry->item.text.empty()) SetOriginOf(record, flags, fields, note, entry);
 }
 
@@ -143,6 +152,7 @@ Result<ItemObject> ReadWholeRecord(RecordText record, const Fields& fields, bool
   }
   Result<ItemObject> entry = Derive(record, fields, leniency, WithoutFlags(note));
   if (!entry.ok()) return WithoutFlags(entry.status());
+  if (!needs_text && !fields.order.empty()) entry->weight.reset();  // it is no amount
   if (!entry->item.text.empty()) return entry;
   return Status(StatusCode::kInvalidItem, StrCat("no text in \"", fields.word, '"'));
 }

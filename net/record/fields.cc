@@ -42,6 +42,10 @@ void Fields::AdoptPolicyOf(const Fields& stored) {
     }
     this->*list = FindName(all, kEveryPath).empty() ? all : std::vector{std::string(kEveryPath)};
   }
+  if (!has_weight() && !stored.order.empty()) {
+    order = stored.order;
+    weight = kNoWeightField;
+  }
   decimal = stored.decimal;
   rederives = stored.rederives;
 }
@@ -94,6 +98,7 @@ Fields FieldsOfSetting(std::string_view json, bool splits_all) {
                 .search = all("search"),
                 .hidden = all("hidden"),
                 .discard = all("discard"),
+                .order = all("order"),
                 .decimal = one("decimal") == "," ? ',' : '.',
                 .rederives = (*setting)["rederive"].boolean()};
   for (auto [first, rest] :
@@ -138,7 +143,8 @@ std::string SettingOfFields(const Fields& fields) {
   for (const auto& [role, paths] : {std::pair("split", &fields.split),
                                     {"search", &fields.search},
                                     {"hidden", &fields.hidden},
-                                    {"discard", &fields.discard}}) {
+                                    {"discard", &fields.discard},
+                                    {"order", &fields.order}}) {
     if (paths->size() == 1 && paths->front() == kEveryPath) {
       json.Key(role).String(kEveryPath);
     } else if (!paths->empty()) {

@@ -50,7 +50,8 @@ struct Fields {
 
   std::vector<std::string> id_parts{};  // follow `id` in the id, each after a bar
   std::vector<std::string> search{}, hidden{}, discard{};  // paths, see net/field_path.h
-  char decimal = '.';                                      // the mark in the weights of rows
+  std::vector<std::string> order{};  // paths, each after a minus if it descends
+  char decimal = '.';                // the mark in the weights of rows
   bool rederives = false;
   bool keeps_records = false;  // the setting `records`; see also discards_all()
   uint64_t revision = 0;       // that items get, see Origin
@@ -78,7 +79,9 @@ struct Fields {
   bool empty() const {
     return word.empty() && weight.empty() && !has_word_members() && !has_item_parts();
   }
-  bool has_policy() const { return !search.empty() || !hidden.empty() || !discard.empty(); }
+  bool has_policy() const { return reads_any_member() || !hidden.empty() || !discard.empty(); }
+  // Whether an item depends on more of its record than the roles name.
+  bool reads_any_member() const { return !search.empty() || !order.empty(); }
   // Takes over what the collection does with records, whichever columns an input has.
   void AdoptPolicyOf(const Fields& stored);
   // Those that are not numbers.

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "net/html.h"
 #include "net/json_source.h"
 #include "net/record/cell_list.h"
 #include "net/record/location_cell.h"
@@ -29,11 +30,9 @@ std::string OnOneLine(std::string text, bool trims = true) {
   return text.substr(1, text.size() - 2);
 }
 
-// "&amp;", "&trade;" or "&#8482;".
 bool HasHtmlEntity(std::string_view text) {
   for (size_t at = text.find('&'); at < text.size(); at = text.find('&', at + 1)) {
-    const size_t end = text.find_first_not_of("#0123456789abcdefghijklmnopqrstuvwxyz", at + 2);
-    if (end < text.size() && end > at + 2 && text[end] == ';' && text[at + 1] != ' ') return true;
+    if (BeginsWithHtmlEntity(text.substr(at))) return true;
   }
   return false;
 }

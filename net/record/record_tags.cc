@@ -1,6 +1,8 @@
 #include "net/record/record_tags.h"
 
 #include <algorithm>
+#include <charconv>
+#include <cmath>
 #include <map>
 #include <set>
 #include <utility>
@@ -39,11 +41,26 @@ Result<std::string> FindExactValues(const std::vector<MemberText>& members, std:
   return values.empty() ? values : values + ']';
 }
 
+std::optional<std::string> TagOfNumber(std::string_view text) {
+  const std::optional<double> number = ParseDecimal<double>(text);
+  if (!number || !std::isfinite(*number)) return std::nullopt;
+  if (text.find_first_of(".eE") == std::string_view::npos) return std::string(text);
+  if (std::abs(*number) < 0x1p53 && *number == std::trunc(*number))
+    return StrCat(static_cast<int64_t>(*number));
+  char room[32];
+  return std::string(room, std::to_chars(room, std::end(room), *number).ptr);
+}
+
 Result<std::vector<std::string>> ExactTextsOf(std::string_view array) {
-  const auto is_object = [](std::string_view part) { return part.starts_with('{'); };
-  if (std::ranges::any_of(JsonParts(array), is_object))
-    return Status(StatusCode::kInvalidItem, "not a string or a number");
-  return TextsOfJson(array);
+  std::vector<std::string> texts;
+  for (const std::string_view part : JsonParts(array)) {
+    if (part.find_first_of("{[") == 0)
+      return Status(StatusCode::kInvalidItem, "not a string or a number");
+    auto own = TextsOfJson(part);
+    if (!own.ok()) return own;
+    for (std::string& text : *own) texts.push_back(TagOfNumber(part).value_or(std::move(text)));
+  }
+  return texts;
 }
 
 Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const Fields& fields,

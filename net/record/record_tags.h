@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -35,5 +36,8 @@ Result<std::vector<std::string>> MergeTags(std::vector<TagsOfField> parts, const
 // Keeps the first tags that fit these limits.
 void SkipSurplusTags(size_t count_max, size_t bytes_max, const NoteSink& note,
                      std::vector<std::string>* tags);
+
+// The one spelling of a number in an exact tag, such as 5 for 5.0. Nothing for other text.
+std::optional<std::string> TagOfNumber(std::string_view text);
 
 }  // namespace trifecta::net

@@ -178,7 +178,10 @@ class Rederivation {
         wanted.set_field(member.number, derived.item.field(member.number));
     }
     wanted.tags = WantedTags(derived.item.tags);
-    if (!HasFailed("weight")) {
+    if (!fields_.order.empty()) {
+      weight_ = origin_.weight = derived.weight.value_or(0);
+      std::erase(origin_.edited, "weight");
+    } else if (!HasFailed("weight")) {
       const uint64_t base = derived.weight.value_or(0),
                      former = std::exchange(origin_.weight, base);
       if (takes("weight"))
@@ -303,11 +306,14 @@ void StampIfDerived(const Fields& fields, Item* item) {
     return;
   }
   constexpr uint64_t kAnyWeight = kWeightMax / 2;
-  StoredItem derived{*item, kAnyWeight};
+  const Origin given = Origin::Of(*item);
+  const uint64_t weight =
+      fields.order.empty() || given.IsEdited("weight") ? kAnyWeight : given.weight;
+  StoredItem derived{*item, weight};
   Rederive(fields, &derived);
   const std::string origin(item->field(kOriginField));
   item->set_field(kOriginField, derived.item.field(kOriginField));
-  if (*item != derived.item || derived.weight != kAnyWeight) item->set_field(kOriginField, origin);
+  if (*item != derived.item || derived.weight != weight) item->set_field(kOriginField, origin);
 }
 
 Status CheckExactTagsStay(const Item& stored, const Item& patched, const Fields& fields) {

@@ -18,7 +18,9 @@ class Veil {
   // `is_for_key`: the searches are those of visitors.
   Veil(const Mapping& mapping, bool is_for_key);
 
-  bool hides_weights() const { return is_for_key_ && Hides({&fields_->weight, 1}); }
+  bool hides_weights() const {
+    return is_for_key_ && (!fields_->order.empty() || Hides({&fields_->weight, 1}));
+  }
   // Searching by distance would reveal a hidden location.
   bool refuses_locations() const { return is_for_key_ && Hides(fields_->members[kLocationMember]); }
   bool hides_any() const { return fields_ != nullptr && !fields_->hidden.empty(); }
@@ -31,7 +33,7 @@ class Veil {
   bool Hides(std::span<const std::string> paths) const;
   std::string ShownValue(std::string_view value) const;
 
-  std::shared_ptr<const Fields> fields_;  // null if they have neither `hidden` nor `search`
+  std::shared_ptr<const Fields> fields_;  // null if they have no `hidden`, `search` or `order`
   bool is_for_key_ = false;               // only with those
 };
 

@@ -270,7 +270,7 @@ Status TableReader::Convert(ItemObject* entry, bool is_item) {
   }
   const NoteSink note = [this](std::string_view sentence) { Note(sentence); };
   TRIFECTA_RETURN_IF_ERROR(ConvertRecord(record, fields, note, entry));
-  if (is_item && !fields.patches && (fields.has_records() || !fields.search.empty()))
+  if (is_item && !fields.patches && (fields.has_records() || fields.reads_any_member()))
     KeepRow(note, entry);
   return Status::Ok();
 }
@@ -285,7 +285,8 @@ void TableReader::KeepRow(const NoteSink& note, ItemObject* entry) const {
   }
   KeepRecord({fields.whole_record ? std::string(entry->item.value) : RowJson(), true}, fields, note,
              entry);
-  if (std::exchange(entry->weight, weight) != weight) NoteGivenWeight(*weight, &entry->item);
+  if (fields.order.empty() && std::exchange(entry->weight, weight) != weight)
+    NoteGivenWeight(*weight, &entry->item);
 }
 
 std::string TableReader::RowJson() const {

@@ -10,6 +10,8 @@
 #include <array>
 #include <stdexcept>
 
+#include "storage/base/text.h"
+
 namespace trifecta::net {
 namespace {
 
@@ -55,6 +57,14 @@ std::string HmacSha256::Sign(std::string_view message) const {
 
 bool HmacSha256::Verify(std::string_view message, std::string_view code) const {
   return EqualInConstantTime(code, Sign(message));
+}
+
+std::string Sha256Hex(std::string_view bytes) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  RequireMac(SHA256(Unsigned(bytes), bytes.size(), digest.data()) != nullptr);
+  std::string hex;
+  for (const unsigned char byte : digest) hex += ToHex(byte, 2);
+  return hex;
 }
 
 bool EqualInConstantTime(std::string_view a, std::string_view b) {

@@ -25,6 +25,9 @@ class HmacSha256 {
   std::shared_ptr<const evp_mac_ctx_st> keyed_;
 };
 
+// In lower-case hexadecimal.
+std::string Sha256Hex(std::string_view bytes);
+
 // Takes the same time wherever they differ. Their lengths are not kept secret.
 bool EqualInConstantTime(std::string_view a, std::string_view b);
 

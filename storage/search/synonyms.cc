@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "storage/base/group_id.h"
 #include "storage/base/text.h"
 #include "storage/base/word.h"
 
@@ -17,7 +18,7 @@ Result<std::shared_ptr<const Synonyms>> Synonyms::Compile(Groups groups) {
       return Status(StatusCode::kInvalidCollection,
                     StrCat("synonym group ", group + 1, ": ", why...));
     };
-    if (const size_t size = groups[group].size(); size < 2 || size > kSynonymMembersMax)
+    if (const size_t size = WithoutId(groups[group]).size(); size < 2 || size > kSynonymMembersMax)
       return invalid("expected 2 to ", kSynonymMembersMax, " members, but found ", size);
     for (const std::string& member : groups[group]) {
       bytes += member.size();
@@ -25,8 +26,10 @@ Result<std::shared_ptr<const Synonyms>> Synonyms::Compile(Groups groups) {
         return Status(StatusCode::kTooLarge, StrCat("the synonyms exceed the limit of ",
                                                     kRuleBytesMax, " bytes; remove some"));
       }
-      if (const Status valid = ValidateWord(member); !valid.ok()) return invalid(valid.message());
-      if (member == kAmpersand) continue;  // it is never a typed term
+      const bool is_id = &member == &groups[group].back() && HasId(groups[group]);
+      if (const Status valid = ValidateWord(is_id ? IdOfGroup(groups[group]) : member); !valid.ok())
+        return invalid(valid.message());
+      if (is_id || member == kAmpersand) continue;  // it is never a typed term
       const std::vector<QueryWord> terms = WordsOf(member);
       if (terms.empty() || terms.size() > kSynonymWordsMax)
         return invalid("expected 1 to ", kSynonymWordsMax, " words in '", member, "'");
@@ -83,7 +86,7 @@ class Synonyms::Lookup {
     const auto use = std::tuple(member.group, first_, end_, before.size());
     if (found_.size() == limit_ || std::ranges::count(used_, use) > 0) return;
     used_.push_back(use);
-    const std::vector<std::string>& group = synonyms_.groups_[member.group];
+    const std::span<const std::string> group = WithoutId(synonyms_.groups_[member.group]);
     // Members that differ only in spaces have one key, so this may not be the one that was typed.
     const Member* const next = &member + 1;
     const bool has_twin = next != std::to_address(synonyms_.members_.end()) &&

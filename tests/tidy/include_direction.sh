@@ -38,7 +38,7 @@ daemon/admin: $store net net/ring net/membership net/peer daemon/config daemon/c
 daemon/cluster: $store net net/tls net/ring net/membership net/peer daemon/config daemon/coordinator daemon/admin $protocols
 daemon/api: $store net net/record net/table net/file net/http net/ring daemon/coordinator daemon/admin daemon/cluster daemon/api/visitors
 daemon/api/visitors: $store net net/http daemon/coordinator daemon/api
-daemon/algolia: $store net net/http net/record net/table daemon/coordinator daemon/api daemon/api/visitors
+daemon/algolia: $store net net/tls net/http net/record net/table daemon/admin daemon/coordinator daemon/api daemon/api/visitors
 daemon: $store storage/check net net/tls net/http net/client net/peer daemon/config daemon/coordinator daemon/admin daemon/cluster daemon/api daemon/api/visitors daemon/algolia daemon/upgrade
 cmd/cli: storage/base net net/tls net/client
 cmd/backup: storage/base net net/client

@@ -76,10 +76,10 @@ export interface TrifectaSearchElement extends HTMLElement {
 /** The attributes, properties and event handlers, as JSX sets them. */
 export type TrifectaSearchProps = Partial<
   Record<'url' | 'search-key' | 'tags' | 'label' | 'placeholder' | 'name' | 'trigger', string> &
-  Record<'detail' | 'image' | 'href' | 'near' | 'boost', string> &
+  Record<'detail' | 'image' | 'href' | 'near' | 'boost' | 'distinct-tag', string> &
   Record<`${'no-results' | 'error' | 'count' | 'missing' | 'pinned' | 'required'}-text`, string> &
   Record<'limit' | 'min-length' | 'within', number | `${number}`> &
-  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log', boolean> &
+  Record<'clicks' | 'submit' | 'required' | 'disabled' | 'miles' | 'no-log' | 'distinct', boolean> &
   Pick<TrifectaSearchElement, 'headers' | 'source' | 'describe'> &
   { [Name in keyof TrifectaSearchEventMap as `on${Name}`]: (event: TrifectaSearchEventMap[Name]) => void }
 >;

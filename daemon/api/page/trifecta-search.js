@@ -235,7 +235,7 @@
   class TrifectaSearch extends HTMLElement {
     static formAssociated = true;
     static observedAttributes = ['url', 'key', 'search-key', 'tags', 'near', 'within', 'boost', 'miles', 'limit',
-      'label', 'placeholder', 'id', 'required', 'required-text'];
+      'distinct', 'distinct-tag', 'label', 'placeholder', 'id', 'required', 'required-text'];
 
     /** @type {TrifectaSearchElement['headers']} */
     headers = {};
@@ -430,6 +430,9 @@
         if (!parameters.has(name)) parameters.set(name, value);
       }
       if (this.hasAttribute('no-log')) parameters.set('log', 'false');
+      const distinctTag = this.getAttribute('distinct-tag');
+      if (distinctTag) parameters.set('distinct_tag', distinctTag);
+      else if (this.hasAttribute('distinct')) parameters.set('distinct', 'true');
       if (limit) parameters.set('limit', limit);
       for (const tag of listIn(this, 'tags')) parameters.append('tag', tag);
       for (const boost of listIn(this, 'boost')) parameters.append('boost', boost);

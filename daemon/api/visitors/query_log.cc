@@ -61,9 +61,10 @@ QueryNote QueryNote::Of(const ApiContext& context, const net::Request& request,
   if (!note.may_be_logged) return note;
   note.query.is_limited = request.grant->is_search_key;
   note.query.arrived = request.arrived;
-  note.query.visitor = note.query.is_limited || search.visitor.empty()
-                           ? context.visitors->AddressOf(request)
-                           : std::hash<std::string>()(search.visitor);
+  // A visitor could give any name, unless the key has signed it.
+  const std::string& visitor = note.query.is_limited ? request.grant->visitor : search.visitor;
+  note.query.visitor =
+      visitor.empty() ? context.visitors->AddressOf(request) : std::hash<std::string>()(visitor);
   return note;
 }
 

@@ -1,0 +1,163 @@
+#include "daemon/algolia/batch_writer.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "daemon/admin/cluster_snapshot.h"
+#include "daemon/algolia/plan.h"
+#include "daemon/api/bulk_writer.h"
+#include "daemon/api/parameters.h"
+#include "net/item_patch.h"
+#include "net/record/rederive.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon::algolia {
+
+Result<WriteTarget> BatchWriter::Open(std::string_view name) {
+  constexpr size_t kIndexesMax = 100;
+  const auto known = std::ranges::find(
+      targets_, name, [](const Target& one) -> std::string_view { return one.index.name; });
+  if (known != targets_.end()) {
+    // Two spellings of a name share the first one's target, which keeps their writes in order.
+    const auto first = std::ranges::find(
+        targets_, known->index.collection,
+        [](const Target& one) -> const std::string& { return one.index.collection; });
+    return WriteTarget{static_cast<size_t>(first - targets_.begin()), &first->fields};
+  }
+  if (targets_.size() == kIndexesMax)
+    return InvalidArgument(StrCat("a batch has at most ", kIndexesMax, " indexes"));
+  Result<Index> index = call_.Authorize(name, net::Permission::kWrite);
+  if (!index.ok()) return index.status();
+  TRIFECTA_RETURN_IF_ERROR(call_.context.coordinator->CheckProtocol(kNeedOfRecords));
+  Result<std::optional<Scope>> scope = call_.FindWritable(*index);
+  if (!scope.ok()) return scope.status();
+  const net::Mapping mapping =
+      *scope ? (*scope)->record.mapping() : net::Mapping{net::kIndexFields, false, true};
+  net::Fields fields = *mapping.Parse();
+  targets_.push_back({std::move(*index), std::move(*scope), std::move(fields)});
+  return Open(name);
+}
+
+Status BatchWriter::Write(std::vector<RecordWrite>* writes) {
+  writes_ = *writes;
+  for (size_t i = 0; i < writes_.size(); ++i) targets_[writes_[i].target].places.push_back(i);
+  for (const Target& target : targets_) TRIFECTA_RETURN_IF_ERROR(Check(target));
+  for (const Target& target : targets_) TRIFECTA_RETURN_IF_ERROR(Store(target));
+  return Status::Ok();
+}
+
+std::vector<std::string_view> BatchWriter::indexes() const {
+  std::vector<std::string_view> names;
+  for (const Target& target : targets_) names.push_back(target.index.name);
+  return names;
+}
+
+void BatchWriter::AppendNotes(net::JsonWriter* json) const {
+  std::string list;
+  net::AppendJsonStrings(&list, notes_);
+  if (!notes_.empty()) json->Key("notes").Raw(list);
+}
+
+Status BatchWriter::Check(const Target& target) {
+  TRIFECTA_RETURN_IF_ERROR(CheckMerges(target));
+  const auto lexicon = call_.context.members->lexicon();
+  const bool allows_loss = target.scope && !IsNativeIndex(target.scope->record);
+  for (const size_t i : target.places) {
+    const RecordWrite& write = writes_[i];
+    if (write.checked.kind == MutationKind::kDelete) continue;
+    const Status allowed =
+        allows_loss || write.loss.empty()
+            ? lexicon->Check(write.record.item.text)
+            : InvalidArgument("a part of the record would be lost: " + write.loss);
+    if (!allowed.ok()) return InvalidWrite(i, IdAt(i), allowed);
+  }
+  return Status::Ok();
+}
+
+// Whether a merged record is valid depends on the stored one, so this takes a dry run.
+Status BatchWriter::CheckMerges(const Target& target) {
+  const auto is_merge = [this](size_t i) { return IsMerge(writes_[i].checked.kind); };
+  if (std::ranges::none_of(target.places, is_merge)) return Status::Ok();
+  std::map<std::string, std::vector<size_t>, std::less<>> by_key;
+  for (const size_t i : target.places)
+    by_key[target.scope ? target.scope->KeyOf(IdAt(i)) : IdAt(i)].push_back(i);
+  std::vector<std::string_view> keys;
+  for (const auto& [key, places] : by_key) {
+    if (!target.scope) {
+      TRIFECTA_RETURN_IF_ERROR(DryRun(target, places, {}));
+    } else if (std::ranges::any_of(places, is_merge)) {
+      keys.push_back(key);
+    }
+  }
+  return call_.VisitStates(keys, [&](size_t i, const Lookup& state) {
+    return state.blocked ? Status::Ok() : DryRun(target, by_key.find(keys[i])->second, state);
+  });
+}
+
+// Applies the writes of one id. An item without a text stands for an absent one.
+Status BatchWriter::DryRun(const Target& target, std::span<const size_t> places,
+                           const Lookup& state) {
+  const Item absent{IdAt(places.front()), {}};
+  Item item = state.live() ? ItemView(absent.id, state.value.bytes()).ToItem() : absent;
+  for (const size_t i : places) {
+    RecordWrite& write = writes_[i];
+    const MutationKind kind = write.checked.kind;
+    if (!IsMerge(kind)) {
+      item = kind == MutationKind::kDelete ? absent : write.record.item;
+    } else if (!item.text.empty() || MayCreate(kind)) {
+      net::StoredItem stored{std::move(item)};
+      const Status merged =
+          net::MergeRecord({write.record.patch->text}, target.fields, &stored, write.LossSink());
+      if (!merged.ok()) return InvalidWrite(i, absent.id, merged);
+      item = std::move(stored.item);
+    }
+  }
+  return Status::Ok();
+}
+
+Status BatchWriter::Store(const Target& target) {
+  const auto creates = [this](size_t i) { return MayCreate(writes_[i].checked.kind); };
+  if (!target.scope) {
+    if (std::ranges::none_of(target.places, creates)) return Status::Ok();
+    TRIFECTA_RETURN_IF_ERROR(call_.Establish(target.index).status());
+  }
+  const ApiContext& context = call_.context;
+  // Like one of patches, it creates no collection.
+  BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
+                    {target.index.collection}, {WriteCall::kPatch}, call_.options,
+                    context.request_timeout);
+  const Status stored = [&] {
+    TRIFECTA_RETURN_IF_ERROR(writer.Begin());
+    for (const size_t i : target.places) {
+      if (writer.IsFull(context.batch_words)) TRIFECTA_RETURN_IF_ERROR(writer.Submit(i));
+      writer.Add(i, IdAt(i), writes_[i].record, writes_[i].checked);
+    }
+    TRIFECTA_RETURN_IF_ERROR(writer.Submit(writes_.size()));
+    return writer.Wait();
+  }();
+  writer.AddTotalsTo(context.metrics);
+  TRIFECTA_RETURN_IF_ERROR(stored);
+  ReportLosses(target);
+  // Only a write that came between the check and the merge leads to one.
+  const std::vector<RejectedLine> rejected = writer.TakeRejected();
+  if (rejected.empty()) return Status::Ok();
+  const size_t i = rejected.front().line;
+  return InvalidWrite(i, IdAt(i), rejected.front().reason)
+      .WithContext(StrCat("all operations of this index but ", rejected.size(), " are stored"));
+}
+
+// Few clients show the notes of a response.
+void BatchWriter::ReportLosses(const Target& target) {
+  const auto is_lossy = [this](size_t i) { return !writes_[i].loss.empty(); };
+  const auto first = std::ranges::find_if(target.places, is_lossy);
+  if (first == target.places.end()) return;
+  const auto count = static_cast<uint64_t>(std::ranges::count_if(target.places, is_lossy));
+  *call_.context.incomplete_records += count;
+  notes_.push_back(StrCat("a batch for collection '", target.index.collection, "' lost parts of ",
+                          count, count == 1 ? " record" : " records", "; objectID ",
+                          Shown(IdAt(*first)), ": ", writes_[*first].loss));
+  call_.context.logger->Log(LogLevel::kWarning, notes_.back());
+}
+
+}  // namespace trifecta::daemon::algolia

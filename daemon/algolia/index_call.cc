@@ -1,0 +1,193 @@
+#include "daemon/algolia/index_call.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "daemon/algolia/response.h"
+#include "daemon/algolia/write_request.h"
+#include "daemon/api/authorization.h"
+#include "daemon/api/collection_request.h"
+#include "daemon/api/parameters.h"
+#include "daemon/api/readiness.h"
+#include "net/algolia_name.h"
+#include "net/http_text.h"
+#include "storage/base/expiry.h"
+#include "storage/base/origin.h"
+#include "storage/base/text.h"
+#include "storage/base/utc_time.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+net::SettingValues SettingsOfNewIndex(const Index& index) {
+  return {{"ranking", "relevance"},
+          {"fields", std::string(net::kIndexFields)},
+          {"tag_strings", "whole"},
+          {"records", "true"},
+          {"algolia", *net::kIndexSetting.Parse(net::IndexSetting{index.name}.Json())}};
+}
+
+Status CheckKeepsWholeRecords(const Index& index, const CatalogRecord& record) {
+  const auto fields = record.mapping().Parse();
+  if (fields->whole_record && fields->id_parts.empty() &&
+      net::EqualsIgnoringCase(fields->id, kRecordIdName))
+    return Status::Ok();
+  return InvalidArgument(
+      StrCat("the collection '", index.collection,
+             "' does not keep whole records by objectID; use a new index, or a collection of items "
+             "with a setting such as ",
+             R"("fields":{"id":"objectID","text":"name","value":"*"})"));
+}
+
+}  // namespace
+
+void IndexCall::Serve(Handler handler) {
+  const Result<CallOptions> given = CallOptionsOf(request);
+  if (Refuses(&response_, given.status())) return;
+  options = *given;
+  if (request.path.starts_with("/1/indexes/") && request.segments.front() != "*") {
+    Result<std::string> collection = net::CollectionOfIndex(request.segments.front());
+    if (Refuses(&response_, collection.status())) return;
+    index = {request.segments.front(), std::move(*collection)};
+  }
+  Result<std::string> body = handler(*this);
+  if (!body.ok()) {
+    if (response_.status < 400) response_ = ProblemOf(body.status(), ChangesState(request.method));
+  } else if (awaits_leases) {
+    RespondAfterLeases(context, std::move(*body), response_);
+  } else {
+    response_.body = std::move(*body);
+  }
+}
+
+CallOptions IndexCall::Part(std::optional<Consistency> consistency) const {
+  CallOptions part = options.ForPart(context.request_timeout);
+  part.consistency = consistency.value_or(options.consistency);
+  return part;
+}
+
+Status IndexCall::CheckGoesOn() const {
+  TRIFECTA_RETURN_IF_ERROR(context.readiness->Check());
+  return options.CheckWanted();
+}
+
+Result<std::string_view> IndexCall::Body(size_t bytes_max) {
+  const auto body = SmallBodyOf(request, &body_room_, &response_, bytes_max);
+  return body ? Result<std::string_view>(*body) : InvalidArgument("unreadable body");
+}
+
+Result<net::JsonValue> IndexCall::Json(size_t bytes_max) {
+  const Result<std::string_view> body = Body(bytes_max);
+  if (!body.ok()) return body.status();
+  Result<net::JsonValue> json = net::ParseJson(body->empty() ? "{}" : *body);
+  return json.ok() ? std::move(json) : json.status().WithContext("request body");
+}
+
+std::optional<bool> IndexCall::Flag(std::string_view name) const {
+  const std::string value = net::LowerCase(request.Query(name).value_or(""));
+  if (value == "true" || value == "1") return true;
+  return value == "false" || value == "0" ? std::optional(false) : std::nullopt;
+}
+
+net::JsonWriter IndexCall::BeginTask(TaskId id) const {
+  net::JsonWriter json;
+  json.BeginObject().Key("taskID").Number(uint64_t{id});
+  json.Key(request.method == "DELETE" ? "deletedAt" : "updatedAt");
+  json.String(FormatUtcTime(context.clock->WallMilliseconds() / 1000));
+  return json;
+}
+
+Result<Index> IndexCall::Authorize(std::string_view name, net::Permission needed) {
+  Result<std::string> collection = net::CollectionOfIndex(name);
+  if (!collection.ok()) return collection.status();
+  if (!AuthorizeCollection(*request.grant, *collection, needed, &response_))
+    return Status(StatusCode::kPermissionDenied, "refused");
+  return Index{std::string(name), std::move(*collection)};
+}
+
+Result<Scope> IndexCall::Read(const Index& which) const {
+  if (which.collection.empty()) return InvalidArgument("this route needs the name of one index");
+  return collections().ResolveAndWait({which.collection, {}, CollectionType::kItems},
+                                      Access::kReadWords, Part());
+}
+
+Result<std::optional<Scope>> IndexCall::Find(const Index& which) const {
+  Result<Scope> scope = Read(which);
+  if (scope.ok()) return std::optional(std::move(*scope));
+  if (scope.status().code() == StatusCode::kCollectionNotFound) return std::optional<Scope>();
+  return scope.status();
+}
+
+Result<std::optional<Scope>> IndexCall::FindWritable(const Index& which) const {
+  TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(context));
+  Result<std::optional<Scope>> scope = Find(which);
+  if (!scope.ok() || !*scope) return scope;
+  if ((*scope)->record.mapping().fields.empty() && !(*scope)->record.is_log()) {
+    // Its owner may have created it for its language, say. Count first: a write through another
+    // node gives it fields before it gives it items.
+    const Result<uint64_t> count = context.coordinator->Count((*scope)->lead, Part());
+    const Result<CatalogRecord> latest =
+        count.ok() ? collections().ReadRecord(which.collection, Part()) : count.status();
+    if (!latest.ok()) return latest.status();
+    if (!latest->mapping().fields.empty()) {
+      // This also ends the lease on the former record.
+      TRIFECTA_RETURN_IF_ERROR(collections().Establish(which.collection, {}, Part()).status());
+      (*scope)->record = *latest;
+    } else if (*count == 0) {
+      return std::optional<Scope>();
+    }
+  }
+  TRIFECTA_RETURN_IF_ERROR(CheckKeepsWholeRecords(which, (*scope)->record));
+  return scope;
+}
+
+Result<CatalogRecord> IndexCall::Establish(const Index& which) const {
+  const Result<std::optional<Scope>> found = FindWritable(which);
+  if (!found.ok()) return found.status();
+  Result<CatalogRecord> record =
+      *found ? collections().ReadRecord(which.collection, Part())
+             : collections().Establish(which.collection, SettingsOfNewIndex(which), Part());
+  if (record.ok()) TRIFECTA_RETURN_IF_ERROR(CheckKeepsWholeRecords(which, *record));
+  return record;
+}
+
+Result<CatalogRecord> IndexCall::Preview(const Index& which) const {
+  const Result<std::optional<Scope>> found = FindWritable(which);
+  if (!found.ok()) return found.status();
+  Result<CatalogRecord> record = collections().ReadRecord(which.collection, Part());
+  if (record.ok() && !*found) record->Establish(SettingsOfNewIndex(which), 0);
+  return record;
+}
+
+Result<BulkWindow::Slot> IndexCall::AwaitTurn() const {
+  BulkWindow::Slot turn = context.settings_window->Enter(1, Part().deadline);
+  if (turn == nullptr) return options.CheckTime(options.deadline);
+  return turn;
+}
+
+Result<bool> IndexCall::HasStaleItems(const Scope& scope) const {
+  const net::Mapping mapping = scope.record.mapping();
+  if (!net::Rederives(mapping.fields)) return false;
+  const auto stale = storage::Clause::LacksMark(RevisionMark(mapping.revision));
+  const Result<SearchResult> first = context.coordinator->SearchAndWait(
+      storage::PlanOfMarkedItems(scope.lead, stale, false, 1), Part());
+  return first.ok() ? Result<bool>(!first->page.empty()) : first.status();
+}
+
+Status IndexCall::VisitStates(
+    std::span<const std::string_view> keys,
+    const std::function<Status(size_t i, const Lookup& state)>& visit) const {
+  constexpr size_t kKeysPerRead = 250;
+  for (size_t next = 0; next < keys.size();) {
+    Result<std::vector<Lookup>> states = context.coordinator->States(
+        keys.subspan(next, std::min(kKeysPerRead, keys.size() - next)), Part());
+    if (!states.ok()) return states.status();
+    for (Lookup& state : *states) {
+      ExpireIfDue(keys[next], context.clock->ReachedMilliseconds(), &state);
+      TRIFECTA_RETURN_IF_ERROR(visit(next++, state));
+    }
+  }
+  return Status::Ok();
+}
+
+}  // namespace trifecta::daemon::algolia

@@ -1,0 +1,282 @@
+// Copies and moves of indexes. See docs/internals/algolia.md.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "daemon/algolia/attributes.h"
+#include "daemon/algolia/handlers.h"
+#include "daemon/api/bulk_writer.h"
+#include "daemon/api/current_weight.h"
+#include "daemon/api/entry_pages.h"
+#include "net/record/rederive.h"
+#include "storage/base/crc32c.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+// Reads the items of the source in the order of their ids, and sums up those that it has passed.
+class SourceReader {
+ public:
+  SourceReader(const IndexCall& call, Scope scope) : call_(call), scope_(std::move(scope)) {}
+
+  // Visits up to `limit` further items. Their values are read only if they `are_copied`.
+  Status Read(uint64_t limit, bool are_copied, const auto& visit) {
+    for (size_t size = FirstPageSize(scope_); limit > 0;) {
+      TRIFECTA_RETURN_IF_ERROR(call_.CheckGoesOn());
+      size = std::min<uint64_t>(size, limit);
+      const auto page = ReadEntryPage(call_.context.coordinator, scope_, {}, after_, size,
+                                      are_copied, call_.Part());
+      if (!page.ok()) return page.status();
+      TRIFECTA_RETURN_IF_ERROR(call_.collections().Confirm(&scope_, call_.Part()));
+      for (size_t i = 0; i < page->size(); ++i) {
+        const Entry entry = page->entry(i);
+        checksum_ =
+            Crc32c(StrCat(entry.word, ' ', entry.version.time, ' ', entry.weight), checksum_);
+        ++items_;
+        TRIFECTA_RETURN_IF_ERROR(visit(entry));
+      }
+      if (page->size() < size) break;
+      after_ = TextOf(page->word(size - 1));
+      limit -= size;
+      size = PageSizeAfter(*page);
+    }
+    return Status::Ok();
+  }
+
+  // Whether the first `limit` items are those that `copy` has stored.
+  Result<bool> Matches(const CopyProgress& copy, uint64_t limit) {
+    TRIFECTA_RETURN_IF_ERROR(Read(limit, false, [](const Entry&) { return Status::Ok(); }));
+    return items_ == copy.items && checksum_ == copy.checksum;
+  }
+
+  void NoteIn(CopyProgress* copy) const {
+    copy->items = items_;
+    copy->checksum = checksum_;
+  }
+
+ private:
+  const IndexCall& call_;
+  Scope scope_;
+  std::string after_;
+  uint64_t items_ = 0;
+  uint32_t checksum_ = 0;
+};
+
+// One attempt at a whole copy.
+class IndexCopy {
+ public:
+  IndexCopy(const IndexCall& call, const Scope& source, const Index& destination)
+      : call_(call),
+        source_(source),
+        destination_(destination),
+        reader_(std::in_place, call, source) {}
+
+  // Returns once the destination has the source's items. If it `trusts` an earlier attempt, it does
+  // only what that has left. A published one counts only for a move, whose source goes with it.
+  Status Run(bool trusts, bool is_move) {
+    TRIFECTA_RETURN_IF_ERROR(SettingsFor(call_.Preview(destination_)).status());
+    const Result<CatalogRecord> record = call_.Establish(destination_);
+    const Result<net::SettingValues> settings = SettingsFor(record);
+    const auto last = settings.ok()
+                          ? call_.collections().ReadCopy(destination_.collection, call_.Part())
+                          : settings.status();
+    if (!last.ok()) return last.status();
+    const bool is_same =
+        trusts && last->source == source_.name && last->source_generation == source_.generation;
+    const bool is_published =
+        is_move && last->generation == record->generation && settings->empty();
+    const bool is_pending = last->generation > record->generation && last->settings == *settings &&
+                            last->basis == record->mapping().revision;
+    Result<bool> resumes = is_same && (is_published || is_pending);
+    if (*resumes) resumes = reader_->Matches(*last, last->items + (is_published ? 1 : 0));
+    if (!resumes.ok() || (*resumes && is_published)) return resumes.status();
+    if (*resumes) {
+      progress_ = *last;
+    } else {
+      TRIFECTA_RETURN_IF_ERROR(Begin(*record, *settings, last->generation));
+    }
+    // Deriving items again changes their versions, just as writes do.
+    const Result<bool> is_deriving = call_.HasStaleItems(source_);
+    TRIFECTA_RETURN_IF_ERROR(is_deriving.ok() ? Fill(*record) : is_deriving.status());
+    if (is_move && !*is_deriving) TRIFECTA_RETURN_IF_ERROR(CheckSourceIsCopied());
+    return call_.collections().Publish(
+        destination_.collection, progress_.generation,
+        progress_.may_expire ? std::nullopt : std::optional(progress_.items), call_.Part(),
+        &progress_);
+  }
+
+ private:
+  Result<net::SettingValues> SettingsFor(const Result<CatalogRecord>& record) const {
+    const auto changes =
+        record.ok() ? SettingsFrom(source_.record, destination_, *record) : record.status();
+    if (!changes.ok()) return changes;
+    return net::WithImpliedSettings(*changes, record->Shown(), net::kMappingProtocol);
+  }
+
+  Status Begin(const CatalogRecord& record, const net::SettingValues& settings, Generation last) {
+    const auto fresh = call_.collections().NewGeneration(destination_.collection, call_.Part());
+    if (!fresh.ok()) return fresh.status();
+    reader_.emplace(call_, source_);
+    const Generation generation = std::max(*fresh, last + 1);
+    progress_ = {.generation = generation,
+                 .source_generation = source_.generation,
+                 .basis = record.mapping().revision,
+                 .revision = generation,
+                 .source = source_.name,
+                 .settings = settings};
+    for (const auto& option : record.options)
+      progress_.revision = std::max(progress_.revision, option.revision + 1);
+    return Save(progress_);
+  }
+
+  // Fails if another attempt has published meanwhile, because later writes must not be overwritten.
+  Status Save(const CopyProgress& progress) const {
+    const Result<Scope> current = call_.Read(destination_);
+    if (!current.ok()) return current.status();
+    if (current->generation >= progress.generation)
+      return {StatusCode::kStaleGeneration, "the destination was replaced meanwhile; retry"};
+    return call_.collections().WriteCopy(destination_.collection, progress, call_.Part());
+  }
+
+  Status Fill(CatalogRecord record) {
+    const ApiContext& context = call_.context;
+    progress_.ApplyTo(&record);
+    net::Fields fields = *record.mapping().Parse();
+    fields.keeps_records = true;
+    CallOptions quorum = call_.options;
+    quorum.consistency = Consistency::kQuorum;
+    BulkWriter writer(context.coordinator, context.bulk_window, context.clock,
+                      {destination_.collection, progress_.generation}, {WriteCall::kPatch}, quorum,
+                      context.request_timeout);
+    TRIFECTA_RETURN_IF_ERROR(writer.Begin());
+    // A batch is stored while the next one is filled.
+    CopyProgress submitted = progress_;
+    const auto submit = [&] {
+      reader_->NoteIn(&progress_);
+      TRIFECTA_RETURN_IF_ERROR(writer.Submit(progress_.items));
+      return Save(std::exchange(submitted, progress_));
+    };
+    TRIFECTA_RETURN_IF_ERROR(reader_->Read(UINT64_MAX, true, [&](const Entry& entry) {
+      net::StoredItem stored{ItemView(TextOf(entry.word), entry.value.bytes()).ToItem(),
+                             CurrentWeight(entry, context.clock->WallMilliseconds())};
+      net::Rederive(fields, &stored);
+      progress_.may_expire |= stored.item.expiry() != 0;
+      const net::ItemObject item{std::move(stored.item), stored.weight};
+      writer.Add(0, item.item.id, item, {MutationKind::kPut});
+      return writer.IsFull(context.batch_words) ? submit() : Status::Ok();
+    }));
+    TRIFECTA_RETURN_IF_ERROR(submit());
+    TRIFECTA_RETURN_IF_ERROR(writer.Wait());
+    return Save(progress_);
+  }
+
+  // A write that the copy has missed would be dropped with the source.
+  Status CheckSourceIsCopied() const {
+    const Result<bool> is_same = SourceReader(call_, source_).Matches(progress_, UINT64_MAX);
+    if (!is_same.ok() || *is_same) return is_same.status();
+    return {StatusCode::kConflict,
+            "the source was written to during the move; stop its writers, and retry"};
+  }
+
+  const IndexCall& call_;
+  const Scope& source_;
+  const Index& destination_;
+  std::optional<SourceReader> reader_;
+  CopyProgress progress_;
+};
+
+Status NoSource(const IndexCall& call) {
+  return {StatusCode::kCollectionNotFound, StrCat("there is no source ", Shown(call.index.name))};
+}
+
+// A move's source is absent if an earlier attempt has finished.
+Status CheckWasMoved(const IndexCall& call, const Index& destination) {
+  const auto last = call.collections().ReadCopy(destination.collection, call.Part());
+  const auto record = last.ok() ? call.collections().ReadRecord(destination.collection, call.Part())
+                                : last.status();
+  if (!record.ok() ||
+      (last->source == call.index.collection && last->generation == record->generation))
+    return record.status();
+  return NoSource(call);
+}
+
+// A retry must not go by its lease on a source that another node has dropped.
+Result<std::optional<Scope>> FindSource(const IndexCall& call) {
+  const Result<CatalogRecord> record =
+      call.collections().ReadRecord(call.index.collection, call.Part());
+  if (!record.ok()) return record.status();
+  if (!record->exists) return std::optional<Scope>();
+  return call.FindWritable(call.index);
+}
+
+Status CopyAll(const IndexCall& call, const Index& destination, bool is_move, bool trusts) {
+  const Result<std::optional<Scope>> source = FindSource(call);
+  if (!source.ok()) return source.status();
+  if (!*source) return is_move ? CheckWasMoved(call, destination) : NoSource(call);
+  TRIFECTA_RETURN_IF_ERROR(IndexCopy(call, **source, destination).Run(trusts, is_move));
+  TRIFECTA_RETURN_IF_ERROR(CopySynonyms(call, **source, destination));
+  return is_move ? call.collections().Retire((*source)->name, (*source)->generation, call.Part())
+                 : Status::Ok();
+}
+
+Status CopyScope(const IndexCall& call, const Index& destination,
+                 const std::vector<std::string>& scope) {
+  for (const std::string& part : scope) {
+    if (part != "settings" && part != "synonyms" && part != "rules")
+      return InvalidArgument(
+          StrCat("scope: expected settings, synonyms or rules, not ", Shown(part)));
+  }
+  const Result<std::optional<Scope>> source = FindSource(call);
+  const Result<BulkWindow::Slot> turn = source.ok() ? call.AwaitTurn() : source.status();
+  if (!turn.ok()) return turn.status();
+  const Result<CatalogRecord> record = call.Establish(destination);
+  if (!record.ok() || !*source) return record.status();
+  if (std::ranges::count(scope, "settings") > 0) {
+    const auto changes = SettingsFrom((*source)->record, destination, *record);
+    if (!changes.ok()) return changes.status();
+    TRIFECTA_RETURN_IF_ERROR(
+        call.collections().Change(destination.collection, *changes, call.Part()).status());
+  }
+  return std::ranges::count(scope, "synonyms") > 0 ? CopySynonyms(call, **source, destination)
+                                                   : Status::Ok();
+}
+
+}  // namespace
+
+Result<std::string> CopyOrMove(IndexCall& call) {
+  const Result<net::JsonValue> body = call.Json();
+  if (!body.ok()) return body.status();
+  const bool is_move = (*body)["operation"].string() == "move";
+  if (!is_move && (*body)["operation"].string() != "copy")
+    return InvalidArgument(R"(operation: expected "copy" or "move")");
+  const auto needed = is_move ? net::Permission::kWrite : net::Permission::kRead;
+  TRIFECTA_RETURN_IF_ERROR(call.Authorize(call.index.name, needed).status());
+  const Result<Index> destination =
+      call.Authorize((*body)["destination"].string(), net::Permission::kWrite);
+  if (!destination.ok()) return destination.status().WithContext("destination");
+  if (destination->collection == call.index.collection)
+    return InvalidArgument("destination: it is the source");
+  const auto scope =
+      (*body)["scope"].is_null() ? std::vector<std::string>() : ParseNameList((*body)["scope"]);
+  if (!scope.ok()) return scope.status().WithContext("scope");
+  if (is_move && !scope->empty()) return InvalidArgument("scope: it applies only to a copy");
+  TRIFECTA_RETURN_IF_ERROR(
+      call.collections().CheckProtocol(net::kMappingProtocol, "copies of indexes"));
+  Status status = scope->empty() ? CopyAll(call, *destination, is_move, true)
+                                 : CopyScope(call, *destination, *scope);
+  // Stale: another attempt has got further. A conflict: the source has changed during this attempt,
+  // or has lost items that an earlier one stored after its last note.
+  for (int retries = 2; retries > 0 && scope->empty(); --retries) {
+    const bool is_stale = status.code() == StatusCode::kStaleGeneration;
+    if (is_stale || status.code() == StatusCode::kConflict)
+      status = CopyAll(call, *destination, is_move, is_stale);
+  }
+  TRIFECTA_RETURN_IF_ERROR(status);
+  call.awaits_leases = true;
+  return call.Task();
+}
+
+}  // namespace trifecta::daemon::algolia

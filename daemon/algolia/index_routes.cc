@@ -1,0 +1,262 @@
+// The table of Algolia's routes other than searches, and the handlers for whole indexes.
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "daemon/algolia/handlers.h"
+#include "daemon/algolia/write_request.h"
+#include "daemon/api/collection_request.h"
+#include "daemon/api/credential.h"
+#include "daemon/api/openapi.h"
+#include "daemon/api/parameters.h"
+#include "net/algolia_name.h"
+#include "net/http_text.h"
+#include "storage/base/text.h"
+#include "storage/base/utc_time.h"
+
+namespace trifecta::daemon {
+namespace algolia {
+namespace {
+
+Result<std::string> ClearIndex(IndexCall& call) {
+  const Result<std::optional<Scope>> found = call.Find(call.index);
+  if (!found.ok()) return found.status();
+  TRIFECTA_RETURN_IF_ERROR(*found ? CheckTakesWords(call.context)
+                                  : call.Establish(call.index).status());
+  const auto generation = call.collections().NewGeneration(call.index.collection, call.Part());
+  if (!generation.ok()) return generation.status();
+  TRIFECTA_RETURN_IF_ERROR(
+      call.collections().Publish(call.index.collection, *generation, 0, call.Part()));
+  call.awaits_leases = true;
+  return call.Task();
+}
+
+Result<std::string> DeleteIndex(IndexCall& call) {
+  const Result<std::optional<Scope>> found = call.Find(call.index);
+  if (!found.ok()) return found.status();
+  TRIFECTA_RETURN_IF_ERROR(CheckTakesWords(call.context));
+  if (*found)
+    TRIFECTA_RETURN_IF_ERROR(call.collections().Drop(call.index.collection, call.Part()).status());
+  call.awaits_leases = true;  // even if an earlier attempt has dropped it
+  return call.Task();
+}
+
+Status AppendIndex(const IndexCall& call, const replication::NamedRecord& one,
+                   net::JsonWriter* json) {
+  const CatalogRecord& record = one.record;
+  const auto count =
+      call.context.coordinator->Count(LeadOfWords(one.name, record.generation), call.Part());
+  if (!count.ok()) return count.status();
+  Generation last = record.generation;
+  for (const auto& option : record.options) last = std::max(last, option.revision);
+  // A new collection gets this setting.
+  const Generation first = record.Get(replication::OptionOf(net::kRecordsSetting)).revision;
+  const auto time_of = [](Generation of) {
+    return FormatUtcTime(replication::MillisecondsOf(of) / 1000);
+  };
+  const std::string name = net::IndexSetting::Of(record.Get(net::kIndexSetting))->name;
+  // A backup may have been restored under another name.
+  const Result<std::string> named = net::CollectionOfIndex(name);
+  json->BeginObject().Key("name").String(named.ok() && *named == one.name ? name : one.name);
+  json->Key("entries").Number(*count);
+  json->Key("createdAt").String(time_of(first)).Key("updatedAt").String(time_of(last));
+  for (const char* unknown : {"dataSize", "fileSize", "lastBuildTimeS", "numberOfPendingTasks"})
+    json->Key(unknown).Number(uint64_t{0});
+  json->Key("pendingTask").Bool(false).EndObject();
+  return Status::Ok();
+}
+
+Result<std::string> ListIndexes(IndexCall& call) {
+  const auto page = NumberParameter(call.request, "page", 0, kPageEntriesMax, 0);
+  const auto size =
+      page.ok() ? NumberParameter(call.request, "hitsPerPage", 1, 1'000, 1'000) : page;
+  const auto all = size.ok() ? ListGranted(call.collections(), *call.request.grant, "", "",
+                                           kPageEntriesMax, call.Part())
+                             : size.status();
+  if (!all.ok()) return all.status();
+  net::JsonWriter json;
+  json.BeginObject().Key("items").BeginArray();
+  for (size_t i = *page * *size; i < std::min(all->size(), (*page + 1) * *size); ++i)
+    TRIFECTA_RETURN_IF_ERROR(AppendIndex(call, (*all)[i], &json));
+  json.EndArray().Key("nbPages").Number(std::max<uint64_t>(1, (all->size() + *size - 1) / *size));
+  return json.EndObject().Take();
+}
+
+Result<std::string> ShowTask(IndexCall& call) {
+  const bool may_be_pending = call.request.segments[1] == StrCat(uint64_t{kSettingsTask});
+  const auto scope = may_be_pending ? call.Find(call.index) : std::optional<Scope>();
+  if (!scope.ok()) return scope.status();
+  const Result<bool> is_pending = *scope ? call.HasStaleItems(**scope) : false;
+  if (!is_pending.ok()) return is_pending.status();
+  return std::string(*is_pending ? R"({"status":"notPublished"})" : R"({"status":"published"})");
+}
+
+Result<std::string> SearchRules(IndexCall& call) {
+  TRIFECTA_RETURN_IF_ERROR(call.Find(call.index).status());
+  return std::string(R"({"hits":[],"nbHits":0,"page":0,"nbPages":1})");
+}
+
+Result<std::string> RefuseRules(IndexCall& /*call*/) {
+  return InvalidArgument("rules are not supported; pins put records first for a query");
+}
+
+Result<std::string> RefuseSynonym(IndexCall& /*call*/) {
+  return InvalidArgument(
+      "single synonyms are not supported; search them, and save a list of them, with "
+      "replaceExistingSynonyms to delete");
+}
+
+Result<std::string> ShowOwnKey(IndexCall& call) {
+  const net::Request& request = call.request;
+  const std::string& key = request.segments[0];
+  const auto sends_it = [&key](const auto& one) {
+    return net::EqualsIgnoringCase(one.first, kAlgoliaKeyName) && one.second == key;
+  };
+  if (std::ranges::none_of(request.headers, sends_it) &&
+      std::ranges::none_of(request.query, sends_it) &&
+      BearerOf(request.Header("authorization")) != key)
+    return Status(StatusCode::kPermissionDenied, "a token can read only its own rights");
+  const net::Grant& grant = *request.grant;
+  const bool writes =
+      grant.everywhere == net::Permission::kWrite ||
+      std::ranges::count(grant.rules, net::Permission::kWrite, &net::Grant::Rule::permission) > 0;
+  net::JsonWriter json;
+  json.BeginObject().Key("value").String(key).Key("acl");
+  json.Raw(StrCat(R"(["search","browse","listIndexes","settings")",
+                  writes ? R"(,"addObject","deleteObject","deleteIndex","editSettings"])" : "]"));
+  return json.Key("createdAt").Number(uint64_t{0}).EndObject().Take();
+}
+
+template <IndexCall::Handler handler>
+void Serve(const ApiContext& context, const net::Request& request, net::Response& response) {
+  IndexCall(context, request, &response).Serve(handler);
+}
+
+struct IndexRoute {
+  // kEach: the handler checks every index that the request names, or needs none.
+  enum Right { kRead, kWrite, kEach };
+  // kLong has no deadline, and kBatch is also read as it arrives.
+  enum Size { kSmall, kList, kLong, kBatch };
+
+  Right right;
+  Size size;
+  ApiHandler handler;
+  Operation operation;
+};
+
+using enum IndexRoute::Right;
+using enum IndexRoute::Size;
+
+// Routes with the same path are adjacent. A search key has no right to any.
+// clang-format off
+constexpr IndexRoute kIndexRoutes[] = {
+    {kEach, kLong, Serve<ListIndexes>,
+     {"GET", "/1/indexes", "algoliaList", "List the indexes", "", "Object"}},
+    {kWrite, kSmall, Serve<AddRecord>,
+     {"POST", "/1/indexes/{name}", "algoliaAdd", "Add a record", "Object", "Object"}},
+    {kWrite, kSmall, Serve<DeleteIndex>,
+     {"DELETE", "/1/indexes/{name}", "algoliaDrop", "Delete an index", "", "Object"}},
+    {kRead, kSmall, Serve<GetRecord>,
+     {"GET", "/1/indexes/{name}/{id}", "algoliaGet", "Get a record", "", "Object"}},
+    {kWrite, kSmall, Serve<ReplaceRecord>,
+     {"PUT", "/1/indexes/{name}/{id}", "algoliaPut", "Replace a record", "Object", "Object"}},
+    {kWrite, kSmall, Serve<DeleteRecord>,
+     {"DELETE", "/1/indexes/{name}/{id}", "algoliaDelete", "Delete a record", "", "Object"}},
+    {kWrite, kSmall, Serve<UpdateRecord>,
+     {"POST", "/1/indexes/{name}/{id}/partial", "algoliaUpdate", "Change members of a record",
+      "Object", "Object"}},
+    {kEach, kList, Serve<GetRecords>,
+     {"POST", "/1/indexes/*/objects", "algoliaGetMany", "Get records", "Object", "Object"}},
+    {kEach, kBatch, Serve<WriteBatch>,
+     {"POST", "/1/indexes/{name}/batch", "algoliaWrite", "Write records to an index, or with * to several",
+      "AlgoliaWrites", "AlgoliaWritten"}},
+    {kRead, kList, Serve<Browse>,
+     {"POST", "/1/indexes/{name}/browse", "algoliaBrowse", "List records by id", "Object", "Object", {}, true}},
+    {kWrite, kLong, Serve<DeleteByFilter>,
+     {"POST", "/1/indexes/{name}/deleteByQuery", "algoliaDeleteBy", "Delete records by filter",
+      "Object", "Object"}},
+    {kWrite, kSmall, Serve<ClearIndex>,
+     {"POST", "/1/indexes/{name}/clear", "algoliaClear", "Delete all records", "", "Object"}},
+    {kRead, kLong, Serve<CopyOrMove>,  // which checks the rights to write
+     {"POST", "/1/indexes/{name}/operation", "algoliaCopy", "Copy or move an index", "Object", "Object"}},
+    {kRead, kSmall, Serve<GetSettings>,
+     {"GET", "/1/indexes/{name}/settings", "algoliaGetSettings", "Get the settings", "", "Object"}},
+    {kWrite, kSmall, Serve<ChangeSettings>,
+     {"PUT", "/1/indexes/{name}/settings", "algoliaSetSettings", "Change settings", "Object", "Object"}},
+    {kWrite, kList, Serve<SaveSynonyms>,
+     {"POST", "/1/indexes/{name}/synonyms/batch", "algoliaSaveSynonyms", "Save synonyms", "Object[]",
+      "Object"}},
+    {kRead, kSmall, Serve<SearchSynonyms>,
+     {"POST", "/1/indexes/{name}/synonyms/search", "algoliaSynonyms", "List synonyms", "Object",
+      "Object", {}, true}},
+    {kRead, kSmall, Serve<RefuseSynonym>,
+     {"GET", "/1/indexes/{name}/synonyms/{id}", "algoliaGetSynonym", "Refuse one synonym", "", "Object"}},
+    {kWrite, kSmall, Serve<RefuseSynonym>,
+     {"PUT", "/1/indexes/{name}/synonyms/{id}", "algoliaPutSynonym", "Refuse one synonym", "Object", "Object"}},
+    {kWrite, kSmall, Serve<RefuseSynonym>,
+     {"DELETE", "/1/indexes/{name}/synonyms/{id}", "algoliaDeleteSynonym", "Refuse one synonym", "", "Object"}},
+    {kWrite, kSmall, Serve<ClearSynonyms>,
+     {"POST", "/1/indexes/{name}/synonyms/clear", "algoliaClearSynonyms", "Delete all synonyms", "", "Object"}},
+    {kRead, kSmall, Serve<SearchRules>,
+     {"POST", "/1/indexes/{name}/rules/search", "algoliaRules", "List no rules", "Object", "Object", {}, true}},
+    {kWrite, kList, Serve<RefuseRules>,
+     {"POST", "/1/indexes/{name}/rules/batch", "algoliaSaveRules", "Refuse rules", "Object[]", "Object"}},
+    {kWrite, kSmall, Serve<RefuseRules>,
+     {"PUT", "/1/indexes/{name}/rules/{id}", "algoliaSaveRule", "Refuse a rule", "Object", "Object"}},
+    {kRead, kSmall, Serve<ShowTask>,
+     {"GET", "/1/indexes/{name}/task/{id}", "algoliaTask", "Tell whether a write is searchable", "",
+      "AlgoliaTask"}},
+    {kEach, kSmall, Serve<ShowOwnKey>,
+     {"GET", "/1/keys/{key}", "algoliaKey", "Get the rights of the request's own token", "", "Object"}},
+};
+// clang-format on
+
+std::optional<net::Response> OversizedBatchProblem(const net::HttpHead& head) {
+  if (head.content_length.value_or(0) <= kBatchWriteBytesMax) return std::nullopt;
+  return net::ProblemResponse(
+      413, "too_large",
+      StrCat("a batch has at most ", kBatchWriteBytesMax, " bytes, so send smaller ones"));
+}
+
+// It does not list the parameter of the API key, which would open it to search keys.
+ApiRoute RouteOf(const IndexRoute& row, std::string_view pattern) {
+  ApiRoute route{row.operation.method, pattern, row.handler, {}};
+  route.resource = row.right == kEach ? Resource::kCollections : Resource::kCollection;
+  route.right = row.right == kWrite ? net::Permission::kWrite : net::Permission::kRead;
+  route.any_parameters = true;
+  route.needs_no_body = row.size != kBatch;
+  if (row.size == kList) route.body_bytes_max = kListBytesMax;
+  if (row.size >= kLong) route.lane = net::Lane::kStream;
+  if (row.size == kBatch) {
+    route.parameters = {"consistency"};
+    route.streams_body = true;
+    route.problem_of = OversizedBatchProblem;
+  }
+  return route;
+}
+
+}  // namespace
+}  // namespace algolia
+
+std::vector<Operation> AlgoliaIndexOperations() {
+  std::vector<Operation> operations;
+  for (const auto& row : algolia::kIndexRoutes) operations.push_back(row.operation);
+  return operations;
+}
+
+std::vector<ApiRoute> AlgoliaIndexRoutes() {
+  static const std::vector<std::string> kPatterns = [] {
+    std::vector<std::string> patterns;
+    for (const auto& row : algolia::kIndexRoutes)
+      patterns.push_back(RoutePatternOf(row.operation.path));
+    return patterns;
+  }();
+  std::vector<ApiRoute> routes;
+  for (const auto& row : algolia::kIndexRoutes)
+    routes.push_back(RouteOf(row, kPatterns[routes.size()]));
+  return routes;
+}
+
+}  // namespace trifecta::daemon

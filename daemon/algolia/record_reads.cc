@@ -1,0 +1,152 @@
+// Reads of records as they were written: by their ids, and all in the order of those.
+#include <algorithm>
+#include <map>
+#include <utility>
+#include <vector>
+
+#include "daemon/algolia/browse_cursor.h"
+#include "daemon/algolia/filters.h"
+#include "daemon/algolia/handlers.h"
+#include "daemon/algolia/projection.h"
+#include "daemon/api/entry_pages.h"
+#include "storage/base/origin.h"
+#include "storage/base/text.h"
+
+namespace trifecta::daemon::algolia {
+namespace {
+
+// Charges the record to the request's memory, along with the copy that is sent.
+Status AppendRecord(const IndexCall& call, const Entry& entry, const Attributes& retrieved,
+                    std::string* json) {
+  TRIFECTA_RETURN_IF_ERROR(call.request.Reserve(2 * entry.value.size()));
+  const ItemView item(TextOf(entry.word), entry.value.bytes());
+  const std::string_view record = RecordOf(item).empty() ? item.value() : RecordOf(item);
+  Projection projection(&retrieved, nullptr, &json->append("{"));
+  std::string room;
+  for (JsonCursor from(record.starts_with('{') ? record : ""); from.NextPart();) {
+    const std::string_view name = from.TakeName(), value = from.TakeValue();
+    if (UnquoteJson(name, &room) != "objectID") projection.Append(name, value);
+  }
+  net::AppendJsonString(&json->append(R"("objectID":)"), item.id());
+  json->push_back('}');
+  return Status::Ok();
+}
+
+Result<Attributes> RetrievedOf(const net::JsonValue& list) {
+  if (list.string().empty() && list.array().empty()) return Attributes(Attributes::kWhole);
+  Result<Attributes> parsed = Attributes::Parse(list, Attributes::Kind::kWholeStrings);
+  return parsed.ok() ? std::move(parsed) : parsed.status().WithContext("attributesToRetrieve");
+}
+
+struct WantedRecord {
+  std::string id;
+  Attributes retrieved;
+  std::string json = "null";
+};
+
+Status ReadRecords(const IndexCall& call, const Index& index,
+                   std::span<WantedRecord* const> wanted) {
+  const auto read = [&](const Scope& scope) -> Result<bool> {
+    std::vector<std::string> keys;
+    for (const WantedRecord* const one : wanted) keys.push_back(scope.KeyOf(one->id));
+    TRIFECTA_RETURN_IF_ERROR(call.VisitStates(
+        std::vector<std::string_view>(keys.begin(), keys.end()),
+        [&](size_t i, const Lookup& state) {
+          wanted[i]->json = state.live() ? "" : "null";
+          return state.live()
+                     ? AppendRecord(call, {keys[i], state}, wanted[i]->retrieved, &wanted[i]->json)
+                     : Status::Ok();
+        }));
+    return true;
+  };
+  TRIFECTA_RETURN_IF_ERROR(call.Read(index).status());
+  return call.collections()
+      .Read({index.collection, {}, CollectionType::kItems}, Access::kReadWords, call.Part(), read)
+      .status();
+}
+
+Result<BrowseCursor> CursorOf(IndexCall& call) {
+  const Result<std::string_view> body = call.Body(kListBytesMax);
+  if (!body.ok()) return body.status();
+  const Result<net::JsonValue> json = net::ParseJson(*body);
+  if (json.ok() && !(*json)["cursor"].string().empty())
+    return BrowseCursor::Decode((*json)["cursor"].string());
+  return BrowseCursor{{}, {}, std::string(*body)};
+}
+
+}  // namespace
+
+Result<std::string> GetRecord(IndexCall& call) {
+  Result<Attributes> retrieved =
+      RetrievedOf({std::string(call.request.Query("attributesToRetrieve").value_or(""))});
+  if (!retrieved.ok()) return retrieved.status();
+  WantedRecord wanted{call.request.segments[1], std::move(*retrieved)};
+  TRIFECTA_RETURN_IF_ERROR(ValidateItemId(wanted.id));
+  TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, call.index, std::vector{&wanted}));
+  if (wanted.json == "null") return Status(StatusCode::kNotFound, "ObjectID does not exist");
+  return std::move(wanted.json);
+}
+
+Result<std::string> GetRecords(IndexCall& call) {
+  const Result<net::JsonValue> body = call.Json(kListBytesMax);
+  if (!body.ok()) return body.status();
+  const auto* const requests = std::get_if<net::JsonValue::Array>(&(*body)["requests"].value_);
+  if (!call.index.name.empty() || requests == nullptr || requests->size() > kHitsMax) {
+    return InvalidArgument(
+        StrCat("expected /1/indexes/*/objects, with a list of up to ", kHitsMax, " requests"));
+  }
+  std::vector<WantedRecord> wanted;
+  wanted.reserve(requests->size());
+  std::map<std::string, std::vector<WantedRecord*>> by_collection;
+  for (const net::JsonValue& one : *requests) {
+    const Result<Index> index = call.Authorize(one["indexName"].string(), net::Permission::kRead);
+    Result<Attributes> retrieved =
+        index.ok() ? RetrievedOf(one["attributesToRetrieve"]) : index.status();
+    const auto* const number = std::get_if<int64_t>(&one["objectID"].value_);
+    std::string id = number != nullptr ? StrCat(*number) : std::string(one["objectID"].string());
+    const Status valid = retrieved.ok() ? ValidateItemId(id) : retrieved.status();
+    if (!valid.ok()) return valid.WithContext(StrCat("requests[", wanted.size(), "]"));
+    wanted.push_back({std::move(id), std::move(*retrieved)});
+    by_collection[index->collection].push_back(&wanted.back());
+  }
+  for (const auto& [collection, some] : by_collection)
+    TRIFECTA_RETURN_IF_ERROR(ReadRecords(call, {collection, collection}, some));
+  net::JsonWriter json;
+  json.BeginObject().Key("results").BeginArray();
+  for (WantedRecord& one : wanted) json.Raw(std::exchange(one.json, {}));
+  return json.EndArray().EndObject().Take();
+}
+
+Result<std::string> Browse(IndexCall& call) {
+  Result<BrowseCursor> cursor = CursorOf(call);
+  const auto queries = cursor.ok() ? ParseSingle(call.index.name, cursor->body) : cursor.status();
+  if (!queries.ok()) return queries.status();
+  const Query& query = queries->front();
+  if (!query.text.empty() || query.center)
+    return InvalidArgument("browsing by query or place is not supported; use filters, or search");
+  Result<Scope> scope = call.Read(call.index);
+  if (!scope.ok()) return scope.status();
+  if (cursor->generation.value_or(scope->generation) != scope->generation)
+    return InvalidArgument("cursor: the index has been replaced since; start again");
+  TRIFECTA_RETURN_IF_ERROR(CheckTagsAreMapped(query.mapped, scope->record.mapping()));
+  const size_t size = std::ranges::count(query.given, "hitsPerPage") > 0
+                          ? std::clamp<size_t>(query.hits_per_page, 1, kHitsMax)
+                          : kHitsMax;
+  const auto page = ReadEntryPage(call.context.coordinator, *scope, {{}, {}, query.search.clauses},
+                                  cursor->after, size + 1, true, call.Part(std::nullopt));
+  if (!page.ok()) return page.status();
+  TRIFECTA_RETURN_IF_ERROR(call.collections().Confirm(&*scope, call.Part()));
+  std::string json = R"({"hits":[)";
+  for (size_t i = 0; i < std::min(size, page->size()); ++i)
+    TRIFECTA_RETURN_IF_ERROR(
+        AppendRecord(call, page->entry(i), query.retrieved, &json.append(i > 0 ? "," : "")));
+  json += R"(],"processingTimeMS":0,"query":"","params":"")";
+  if (page->size() > size) {
+    const BrowseCursor next{scope->generation, std::string(TextOf(page->word(size - 1))),
+                            cursor->body};
+    StrAppend(&json, R"(,"cursor":")", next.Encode(), '"');
+  }
+  return std::move(json) + '}';
+}
+
+}  // namespace trifecta::daemon::algolia

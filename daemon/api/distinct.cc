@@ -1,0 +1,68 @@
+#include "daemon/api/distinct.h"
+
+#include <algorithm>
+#include <optional>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "net/record/json_fields.h"
+#include "storage/base/tags.h"
+
+namespace trifecta::daemon {
+namespace {
+
+// Nothing for an item that stays in any case.
+std::optional<std::string> DistinctValueOf(const ItemView& item, const Distinct& distinct) {
+  if (distinct.source == Distinct::kText) {
+    const std::wstring letters = net::LowerLetters(item.text());
+    return std::string(reinterpret_cast<const char*>(letters.data()),
+                       letters.size() * sizeof(wchar_t));
+  }
+  std::string_view value;
+  if (distinct.source == Distinct::kTag) {
+    for (const std::string_view tag : item.tags()) {
+      if (NameOfTag(tag) == distinct.name && (value.empty() || tag < value)) value = tag;
+    }
+  } else if (value = net::JsonMember(item.value(), distinct.name); value.empty()) {
+    const Result<std::string_view> nested = net::FindMember(item.value(), distinct.name);
+    if (nested.ok()) value = *nested;
+  }
+  return value.empty() || value == "null" ? std::nullopt : std::optional(std::string(value));
+}
+
+}  // namespace
+
+size_t Distinct::MatchesFor(size_t limit) const {
+  constexpr size_t kUsualVariants = 5;
+  return std::min(std::max(matches_min, kUsualVariants * (passed + limit + 1)),
+                  kDistinctMatchesMax);
+}
+
+bool Distinct::Collect(size_t limit, SearchResult* result) {
+  if (source == kNone || !std::holds_alternative<storage::TermQuery>(result->plan.query))
+    return true;
+  const storage::Page& matches = result->page;
+  const size_t read = MatchesFor(limit), wanted = passed + limit + 1;
+  std::unordered_map<std::string, size_t> counts;
+  storage::Page page;
+  kept = 0;
+  for (size_t i = 0; i < matches.size(); ++i) {
+    auto value = DistinctValueOf({TextOf(matches.word(i)), matches.state(i).value.bytes()}, *this);
+    if (value && ++counts[std::move(*value)] > per_value && i >= result->pinned()) continue;
+    if (++kept > passed && kept <= wanted) page.AddFrom(matches, i);
+  }
+  is_complete = matches.size() < read;
+  if (!is_complete && kept < wanted && read < kDistinctMatchesMax) {
+    matches_min = 2 * read * wanted / kept;
+    return false;
+  }
+  if (matches.counts() != nullptr)
+    page.set_counts(std::make_shared<storage::TagCounts>(*matches.counts()));
+  if (result->pinning)
+    result->pinning->places.resize(result->pinned() - std::min(result->pinned(), passed));
+  result->page = std::move(page);
+  return true;
+}
+
+}  // namespace trifecta::daemon

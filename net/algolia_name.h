@@ -1,0 +1,18 @@
+// The collection that the name of an index of Algolia's stands for.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "storage/base/status.h"
+
+namespace trifecta::net {
+
+inline constexpr size_t kIndexNameBytesMax = 256;
+
+// The name in lower case, if a collection can have that. Otherwise its beginning and its hash.
+// DO NOT CHANGE the result: collections, tokens and keys have it. Fails with kInvalidArgument.
+Result<std::string> CollectionOfIndex(std::string_view index);
+
+}  // namespace trifecta::net

@@ -1,0 +1,54 @@
+// The setting `algolia`, which has what Algolia's routes were told of an index:
+//
+//   {"name":"Shop Products","settings":{"searchableAttributes":["name"],"hitsPerPage":12}}
+//
+// Some of these settings become parts of the setting `fields`, and some are defaults of searches.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "net/json.h"
+#include "storage/base/status.h"
+
+namespace trifecta::net {
+
+// Those of an index that has no settings yet, as they are stored.
+inline constexpr std::string_view kIndexFields =
+    R"({"id":"objectID","location":"_geoloc","rederive":true,"search":"*","tags":["=_tags"],)"
+    R"("value":"*"})";
+
+// The settings that are defaults for the search parameters of their names.
+inline constexpr std::string_view kSearchDefaults[] = {
+    "attributesToHighlight", "attributesToRetrieve", "attributesToSnippet", "distinct",
+    "highlightPostTag",      "highlightPreTag",      "hitsPerPage",         "maxValuesPerFacet",
+    "snippetEllipsisText"};
+
+struct IndexSetting {
+  std::string name{};    // as the client that created the index wrote it
+  JsonValue settings{};  // null until it is given some
+
+  // Of a result of Setting::Parse, or "". A thread parses nothing while it asks for the same text.
+  static std::shared_ptr<const IndexSetting> Of(std::string_view text);
+  // For Setting::Parse.
+  JsonValue Json() const;
+
+  // Replaces the settings that `changes` names, and resets those that are null there. Fails with
+  // kInvalidArgument, also for those that cannot be ignored without wrong results.
+  Status Merge(const JsonValue& changes);
+  // The names of the settings that have no effect.
+  std::vector<std::string> Ignored() const;
+  // The attributes that are only for filters.
+  std::vector<std::string> FilterOnly() const;
+};
+
+// `json` is a valid object. Fails with kInvalidArgument.
+Status CheckIndexSetting(std::string_view json);
+
+// Replaces in the setting `fields` what the settings `before` have put there by what those `after`
+// give. All other parts stay.
+JsonValue WithIndexSettings(JsonValue fields, const JsonValue& before, const JsonValue& after);
+
+}  // namespace trifecta::net
