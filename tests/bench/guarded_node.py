@@ -1,6 +1,7 @@
 """A trifectad with a token and a search secret, for the measurements of its guards."""
 import http.client
 import json
+import os
 import random
 import re
 import socket
@@ -9,7 +10,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
-from typing import Any
+from typing import Any, Callable
 
 Json = dict[str, Any]
 SECRET = "s" * 32
@@ -30,6 +31,16 @@ def searches(count: int, parameters: Json) -> Json:
     """Each has another filter, so that no cache serves it."""
     return {"requests": [{"indexName": "c", "query": "w", "hitsPerPage": 100, **parameters,
                           "filters": f"NOT x:{random.getrandbits(40)}"} for _ in range(count)]}
+
+
+def cpu_seconds(pid: int) -> float:
+    times = Path(f"/proc/{pid}/stat").read_text().split()[13:15]
+    return sum(map(int, times)) / os.sysconf("SC_CLK_TCK")
+
+
+def anonymous_mib(node: "Node") -> int:
+    status = Path(f"/proc/{node.process.pid}/status").read_text()
+    return int(status.split("RssAnon:")[1].split()[0]) // 1024
 
 
 class Node:
@@ -98,6 +109,21 @@ class Node:
         return sum(int((task / "schedstat").read_text().split()[0])
                    for task in Path(f"/proc/{self.process.pid}/task").iterdir()
                    if (task / "comm").read_text().startswith("http")) / 1e6
+
+    def seconds_until_stored(self, work: Callable[[], object]) -> float:
+        """CPU time of the node and of other children, until it is idle and has restarted."""
+        def total() -> float:
+            return cpu_seconds(self.process.pid) + sum(os.times()[2:4])
+
+        before = total()
+        work()
+        quiet = 0
+        while quiet < 4:
+            last = total()
+            time.sleep(1)
+            quiet = quiet + 1 if total() - last < 0.025 else 0
+        self.restart()
+        return total() - before
 
     def peak_mib(self) -> int:
         status = Path(f"/proc/{self.process.pid}/status").read_text()

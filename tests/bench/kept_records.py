@@ -8,7 +8,6 @@ after that. The lean fields use a tenth of each record, and the usual ones most 
 """
 import http.client
 import json
-import os
 import random
 import subprocess
 import sys
@@ -17,7 +16,7 @@ import time
 from pathlib import Path
 from typing import Callable
 
-from guarded_node import SECRET, Json, Node
+from guarded_node import SECRET, Json, Node, anonymous_mib
 
 LEAN = {"id": "sku", "text": "name", "weight": "sales", "details": ["sku"], "tags": ["brand"]}
 USUAL = {**LEAN, "details": ["sku", "description"], "value": ["price", "image"]}
@@ -41,31 +40,6 @@ def write_catalog(path: Path, items: int) -> None:
                       "image": f"https://shop.example/{GENERATOR.getrandbits(96):x}.jpg",
                       "description": " ".join(GENERATOR.choices(descriptions, k=3))}
             print(json.dumps(record), file=stream)
-
-
-def node_seconds(node: Node) -> float:
-    times = Path(f"/proc/{node.process.pid}/stat").read_text().split()[13:15]
-    return sum(map(int, times)) / os.sysconf("SC_CLK_TCK")
-
-
-def anonymous_mib(node: Node) -> int:
-    status = Path(f"/proc/{node.process.pid}/status").read_text()
-    return int(status.split("RssAnon:")[1].split()[0]) // 1024
-
-
-def cpu_until_stored(node: Node, work: Callable[[], object]) -> float:
-    def total() -> float:
-        return node_seconds(node) + sum(os.times()[2:4])
-
-    before = total()
-    work()
-    quiet = 0
-    while quiet < 4:
-        last = total()
-        time.sleep(1)
-        quiet = quiet + 1 if total() - last < 0.025 else 0
-    node.restart()
-    return total() - before
 
 
 def search(node: Node, goes_on: Callable[[int], bool], seed: int = 2) -> tuple[float, int]:
@@ -95,7 +69,7 @@ def measure(programs: Path, catalog: Path, fields: Json, keeps: bool) -> dict[st
         node.call("PUT", "/api/v1/collections/c",
                   {"type": "items", "ranking": "relevance", "records": keeps, "fields": fields})
         load = [*node.command, "-q", "-C", "c", "load", str(catalog)]
-        figures = {"load": cpu_until_stored(node, lambda: subprocess.run(load, check=True))}
+        figures = {"load": node.seconds_until_stored(lambda: subprocess.run(load, check=True))}
         figures["disk"] = sum(file.stat().st_size
                               for file in Path(node.directory.name, "data").iterdir()
                               if not file.name.startswith("log-")) / 2**20
@@ -105,8 +79,8 @@ def measure(programs: Path, catalog: Path, fields: Json, keeps: bool) -> dict[st
         figures["search"] = (node.cpu_ms() - before) / SEARCHES
         if keeps:
             command = rederive({"tags": ["brand", "maker"]})
-            figures["rederive"] = cpu_until_stored(
-                node, lambda: subprocess.run(command, check=True))
+            figures["rederive"] = node.seconds_until_stored(
+                lambda: subprocess.run(command, check=True))
             with subprocess.Popen(rederive({"tags": ["brand"]})) as sweep:
                 figures["swept rate"], figures["swept memory"] = search(
                     node, lambda _: sweep.poll() is None)
