@@ -34,7 +34,7 @@ if [[ ${1-} != --inside ]]; then
   "${isolate[@]}" true 2>/dev/null || exit 77
   (($#)) || set -- README.md man/trifecta.7 \
     docs/{getting-started,concepts,collections,items,relevance,search,search-keys,tables,guarantees,operations}.md \
-    docs/{algolia,expiry,pins,query-log,records,search-nodes,upkeep}.md \
+    docs/{algolia,from-algolia,expiry,pins,query-log,records,search-nodes,upkeep}.md \
     docs/recipes/another-region.md=tests/recipes/test_another_region.py \
     docs/recipes/city-picker.md=tests/recipes/test_city_picker.py \
     docs/recipes/product-search.md=tests/recipes/test_product_search.py \

@@ -3,7 +3,7 @@
 const { algoliasearch } = require("algoliasearch");
 
 const [victim, ...hosts] = process.argv.slice(2);
-const client = algoliasearch("trifecta", "secret", {
+const client = algoliasearch(hosts[0] + "/", "secret", {
   hosts: hosts.map((url) => ({ url, protocol: "http", accept: "readWrite" })),
 });
 const indexName = "Shop";

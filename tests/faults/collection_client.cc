@@ -38,7 +38,7 @@ CollectionResponse CollectionClient::Send(size_t node, const CollectionRequest& 
   constexpr size_t kDescribedBytes = 400;
   net::HttpCall call;
   call.method = request.method;
-  call.target = "/api/v1/collections/" + request.target;
+  call.target = (request.target.starts_with('/') ? "" : "/api/v1/collections/") + request.target;
   call.body = request.body;
   call.timeout = cluster_->options().request_timeout + kAfterDeadline;
   call.once = request.method != "GET";

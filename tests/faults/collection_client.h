@@ -30,7 +30,7 @@ class Violations {
 
 struct CollectionRequest {
   std::string method;
-  std::string target;  // after "/api/v1/collections/"
+  std::string target;  // a path, or what follows "/api/v1/collections/"
   std::string body = {};
   bool if_absent = false;
 };

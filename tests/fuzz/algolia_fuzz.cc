@@ -11,7 +11,6 @@
 #include "daemon/algolia/plan.h"
 #include "daemon/algolia/request.h"
 #include "daemon/algolia/response.h"
-#include "daemon/api/authorization.h"
 #include "net/entry_member.h"
 #include "net/json.h"
 #include "storage/base/item.h"
@@ -30,7 +29,7 @@ void CheckHit(daemon::algolia::Query query, std::string_view value, storage::Ran
   const auto plan = daemon::algolia::CompileQuery(&query, scope);
   query.has_whole_records = ranking == storage::Ranking::kRelevance;
   if (!plan.ok()) return;
-  if (plan->limit > daemon::kKeyResultsMax + 1) std::abort();
+  if (plan->limit > daemon::algolia::kHitsMax + 1) std::abort();
   const bool is_json = !value.starts_with(kByteOrderMark) && net::CheckJson(value).ok();
   Item item{"1", "<Drill> & bit", {}, {"vendor=<Big> \"Co\"", "vendor=", "sale"}};
   item.Set(kLocationMember, {"-0.5,180"});

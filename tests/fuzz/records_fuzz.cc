@@ -46,7 +46,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   if (!net::CheckFieldsSetting(setting).ok()) return 0;
   const net::Fields fields = *net::Mapping{setting, false, size % 2 == 0, 1}.Parse();
   Item stored{"1", {}};
-  if (const auto writes = trifecta::daemon::algolia::ParseWrites(rest, fields); writes.ok()) {
+  const auto target_of = [&fields](std::string_view) {
+    return trifecta::daemon::algolia::WriteTarget{0, &fields};
+  };
+  if (const auto writes = trifecta::daemon::algolia::ParseWrites(rest, target_of); writes.ok()) {
     for (const auto& write : *writes) Apply(write.record, fields, &stored);
   }
   while (!rest.empty()) {

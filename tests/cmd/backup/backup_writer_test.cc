@@ -175,6 +175,18 @@ TEST_CASE("a backup of format 8 is the golden file, and only it has exact tags a
   CHECK_FALSE(ReadPlainBackup(text_of(7)).status.ok());
 }
 
+TEST_CASE("a backup of an index is the golden file, and the id of a synonym needs format 8") {
+  BackupCollection shop{
+      "shop", {{"type", "items"}}, {net::RuleGroups{{"sofa", "couch", "\x1fs1"}}}};
+  CHECK(shop.format() == 8);
+  shop.settings["fields"] = R"({"id":"objectID","order":["-sales"],"search":"*","value":"*"})";
+  shop.settings["algolia"] = R"x({"name":"Shop","settings":{"customRanking":["desc(sales)"]}})x";
+  BackupHead head = kSomeHead;
+  head.format = 8;
+  const std::string text = HeadLine(head) + CollectionLine(shop) + RuleMemberLines(shop);
+  CheckGoldenBackup("backup-8-index", text + EndLine({0, "", 0, 1}, Crc32c(text), 8));
+}
+
 TEST_CASE("a backup with records is the golden file, and is read without loss") {
   const BackupCollection shop{
       "shop",

@@ -50,6 +50,30 @@ TEST_CASE_METHOD(KeptShop, "other fields apply to stored items only with --reder
   CHECK(Ok({"count", "--tag", "supplier=Luxor"}) == "1\n");
 }
 
+TEST_CASE_METHOD(KeptShop,
+                 "an order overwrites weights, and later loads of tables and JSON follow it") {
+  Ok({"increment", "D1", "7"});
+  CHECK(Set(R"(,"order":["views"])").status == 0);
+  Ok({"load"}, "sku,name,views\nS1,Saw,50.5\n");
+  Ok({"load"}, R"({"sku":"A1","name":"Axe","views":-1})"
+               "\n");
+  Ok({"load", "--tag-field", "maker"}, "sku,name,views,maker\nB1,Bit,900,Acme\n");
+  CHECK(Ok({"search", ""}) == "Axe\nLamp\nSaw\nDrill\nBit\n");
+  CHECK(Mentions(Run({"load", "--sync", "--dry-run", "--yes"}, kTable).error, "2 unchanged"));
+  CHECK(Mentions(node.Run({"collection", "set", "shop", "clicks", "true"}).error, "order"));
+}
+
+TEST_CASE_METHOD(KeptShop,
+                 "search prints one item of each text or tag, and show lists ignored settings") {
+  Ok({"add", "--id", "D2", "--tag", "a=1", "drill"});
+  Ok({"add", "--id", "D3", "--tag", "a=1", "Drill bit"});
+  CHECK(Ok({"search", "--ids", "--distinct", "--after", "d1", "dri"}) == "D3\tDrill bit\n");
+  CHECK(Ok({"search", "--ids", "--distinct-tag", "a", "dri"}) == "D1\tDrill\nD2\tdrill\n");
+  node.Ok({"collection", "set", "shop", "algolia",
+           R"({"name":"Shop","settings":{"a":1,"distinct":1}})"});
+  CHECK(Mentions(node.Ok({"collection", "show", "shop"}), "\nignored    a\n"));
+}
+
 TEST_CASE_METHOD(KeptShop, "deriving again keeps clicks, patches and expiries") {
   Ok({"increment", "D1", "7"});
   Ok({"update", "D1", "--add-tag", "team=red", "--text", "Best drill", "--expires",

@@ -112,11 +112,15 @@ TEST_CASE("A parameter or body is marked as required if the route fails without 
   for (const auto& [path, operations] : paths.object()) {
     INFO(path);
     const bool needs_body = path.find("/items") != std::string::npos ||
-                            path.ends_with("/synonyms") || path.ends_with("/pins");
+                            path.ends_with("/synonyms") || path.ends_with("/pins") ||
+                            (path.starts_with("/1/") && !operations["put"].is_null());
     CHECK(operations["put"]["requestBody"]["required"].boolean() == needs_body);
     if (operations["post"].is_null() || path.ends_with("/generations")) continue;
-    const bool works_without =
-        path.ends_with("/keys") || path.ends_with("/resume-expiry") || path.ends_with("/preview");
+    const bool lists_or_clears = path.ends_with("/browse") || path.ends_with("/clear") ||
+                                 path.ends_with("/rules/search") ||
+                                 path.ends_with("/synonyms/search");
+    const bool works_without = lists_or_clears || path.ends_with("/keys") ||
+                               path.ends_with("/resume-expiry") || path.ends_with("/preview");
     CHECK(operations["post"]["requestBody"]["required"].boolean() != works_without);
   }
 }

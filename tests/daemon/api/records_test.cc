@@ -82,9 +82,8 @@ TEST_CASE_METHOD(RecordsApi, "a batch stores, keeps, checks and removes the loca
   CHECK(Json(Get("1"))["location"].is_null());
 }
 
-TEST_CASE_METHOD(RecordsApi, "records create no collection, and await protocol 4") {
+TEST_CASE_METHOD(RecordsApi, "bulk records create no collection, and await protocol 4") {
   CHECK(Send("POST", "absent/bulk?records=true", StrCat('[', kDrill, ']')).status == 404);
-  CHECK(Batch({Add(kDrill)}, "absent").status == 404);
   CHECK(Send("GET", "absent").status == 404);
   UseProtocol(net::kUpdateProtocol);
   CHECK(Send("POST", "r/bulk?records=true", "[]").status == 503);
@@ -215,9 +214,10 @@ TEST_CASE_METHOD(RecordsApi, "a batch with one bad operation writes nothing, and
     return StrCat(R"({"objectID":1,"name":"a","b":")", std::string(bytes, 'x'), "\"}");
   };
   for (const std::string& bad :
-       {Add(R"({"name":"a"})"), Add(R"({"objectID":"","name":"a"})"), Add(R"({"objectID":3})"),
-        Add("[]"), Add("{a}"), Add(R"({"objectID":3,"name":"a","sales":"x"})"),
-        Add(padded(kItemValueBytesMax)), Add(padded(100'000)), Op("clear", "{}"),
+       {Op("updateObject", R"({"name":"a"})"), Add(R"({"objectID":"","name":"a"})"),
+        Add(R"({"objectID":3})"), Add("[]"), Add("{a}"),
+        Add(R"({"objectID":3,"name":"a","sales":"x"})"), Add(padded(kItemValueBytesMax)),
+        Add(padded(100'000)), Op("clear", "{}"),
         Merge(R"({"objectID":1,"stock":{"_operation":"Increment","value":1}})"),
         Merge(R"({"objectID":1,"name":null})"), Merge(R"({"objectID":3,"brand":"a"})"),
         Merge(padded(kItemValueBytesMax - 40))}) {

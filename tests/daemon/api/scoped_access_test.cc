@@ -19,7 +19,9 @@ TEST_CASE("A scoped token may use exactly the routes of its collections") {
   // A route that is not under a collection must be listed here, and tested, to be open.
   const std::set<std::string_view> checked_by_handler = {
       "/api/v1/collections", "/1/indexes/*/queries", "/1/indexes/*/query",
-      "/1/indexes/*/facets/*/query"};
+      "/1/indexes/*/facets/*/query",
+      // These are tested in index_routes_test.cc.
+      "/1/indexes", "/1/indexes/*/objects", "/1/keys/*"};
   ShopApi api;
   std::vector<daemon::ApiRoute> routes = daemon::PublicRoutes();
   for (const daemon::ApiRoute& route : daemon::PeerRoutes()) routes.push_back(route);
@@ -35,9 +37,11 @@ TEST_CASE("A scoped token may use exactly the routes of its collections") {
     };
     if (route.pattern.starts_with("/1/indexes/")) {
       for (const char* own : {"shop", "%53HOP", "Team-a"}) CHECK(call("team", own).status != 403);
-      for (const char* other : {"shop2", "Sho", "*", "shop%2F"})
+      for (const char* other : {"shop2", "Sho", "shop%2F"})
         CHECK(call("team", other).status == 403);
-      CHECK(call("viewer", "shop").status == (route.method == "GET" ? 200 : 403));
+      CHECK(call("team", "*").status == (route.pattern.ends_with("*/batch") ? 400 : 403));
+      const bool writes = route.right == net::Permission::kWrite || route.streams_body;
+      CHECK((call("viewer", "shop").status == 403) == writes);
       continue;
     }
     if (!route.pattern.starts_with(daemon::kCollectionsPath)) {

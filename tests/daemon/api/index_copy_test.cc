@@ -1,0 +1,213 @@
+// Copies and moves of Algolia's indexes. tests/faults/index_move_test.cc kills real nodes.
+#include <atomic>
+#include <string>
+
+#include "daemon/coordinator/copy_progress.h"
+#include "tests/daemon/api/index_fixture.h"
+#include "tests/support/fake_client.h"
+
+namespace trifecta::test {
+namespace {
+
+struct MoveApi : IndexApi {
+  MoveApi() {
+    context.batch_words = 10;
+    SaveNumbered(3, "old");
+    Set(R"("attributesForFaceting":["group"],"unretrievableAttributes":["n"])", "tmp");
+    SaveNumbered(40, "new", "tmp");
+  }
+
+  net::Response Operate(std::string_view operation, std::string_view source = "tmp",
+                        std::string_view destination = "Team-A", std::string_view more = "") {
+    return Send("POST", StrCat(source, "/operation"),
+                StrCat(R"({"operation":")", operation, R"(","destination":")", destination, '"',
+                       more, '}'));
+  }
+  uint64_t Hits(std::string_view query, std::string_view index = "Team-A") {
+    return Query(StrCat(R"("query":")", query, '"'), index)["nbHits"].number();
+  }
+  // Moves, but the store fails from its write number `step` on. Returns how many it was asked for.
+  int MoveUntil(int step) {
+    std::atomic<int> writes = 0;
+    store.BeforeWrite([&] {
+      if (++writes == step) store.FailWrites({StatusCode::kUnavailable, "killed"});
+    });
+    status = Operate("move").status;
+    store.BeforeWrite(nullptr);
+    store.FailWrites({});
+    return writes;
+  }
+  void CheckMoved(uint64_t count = 40) {
+    CHECK(Hits("new") == count);
+    CHECK(Hits("old") == 0);
+    CHECK(Ids(R"("filters":"group:0")") == "1000 1001 1002 1003 1004");
+    CHECK(Query("")["hits"].array().at(0)["n"].is_null());
+    CHECK(Native("team-a/derivation").starts_with(R"({"done":true,"stale":0,"failed":0)"));
+    CHECK_FALSE(Exists("tmp"));
+  }
+
+  int status = 0;
+};
+
+TEST_CASE_METHOD(MoveApi,
+                 "a move that fails at any write leaves both indexes whole, and a retry finishes") {
+  Must("POST", "tmp/synonyms/batch",
+       R"([{"objectID":"s","type":"synonym","synonyms":["new","neu"]}])");
+  const int step = GENERATE(range(1, 20));
+  MoveUntil(step);
+  CAPTURE(step, status);
+  const bool is_published = Hits("new") > 0;
+  CHECK(Hits(is_published ? "new" : "old") == (is_published ? 40 : 3));
+  CHECK((Fields().find("hidden") != std::string::npos) == is_published);
+  if (!is_published) CHECK(Hits("new", "tmp") == 40);
+  if (step == 19) CHECK(status == 200);  // so the steps cover all writes
+  CHECK(Operate("move").status == 200);
+  CheckMoved();
+  CHECK(Hits("neu") == 40);
+}
+
+TEST_CASE_METHOD(MoveApi, "retries of a move that each get only a little time add up") {
+  int attempts = 0;
+  while (status != 200 && ++attempts < 10) MoveUntil(6);
+  CHECK(attempts > 2);
+  CHECK(status == 200);
+  CheckMoved();
+}
+
+TEST_CASE_METHOD(MoveApi, "a move takes what its source has got since an attempt that failed") {
+  MoveUntil(GENERATE(range(1, 14)));
+  if (!Exists("tmp")) return;
+  const std::string_view id = GENERATE("1007", "1015", "1039");
+  Must("DELETE", StrCat("tmp/", id));
+  CHECK(Operate("move").status == 200);
+  CheckMoved(39);
+  CHECK(Send("GET", StrCat("Team-A/", id)).status == 404);
+}
+
+TEST_CASE_METHOD(MoveApi, "a move takes a record that its source gets behind the copy's back") {
+  storage::Page page;
+  REQUIRE(
+      store.Search({.prefix = std::string(kCollectionsLead), .limit = 1'000, .values = true}, &page)
+          .ok());
+  size_t first = 0;
+  while (page.word(first).find("tmp") == std::string::npos || !page.word(first).ends_with("1000"))
+    REQUIRE(++first < page.size());
+  std::string word(page.word(first));
+  const Entry late(word.replace(word.size() - 4, 4, "0999"), page.state(first));
+  std::atomic<int> writes = 0;
+  store.BeforeWrite([&] {
+    if (++writes == 5) static_cast<void>(store.Write({&late, 1}, {}));
+  });
+  CHECK(Operate("move").status == 200);
+  store.BeforeWrite(nullptr);
+  CHECK(Send("GET", "Team-A/0999").status == 200);
+}
+
+TEST_CASE_METHOD(MoveApi, "a repeated move changes nothing, unless its source was filled again") {
+  REQUIRE(Operate("move").status == 200);
+  Save({R"({"objectID":"later","name":"later"})"});
+  CHECK(Operate("move").status == 200);
+  CHECK(Hits("later") == 1);
+  CHECK(Operate("move", "never").status == 404);
+  CHECK(Operate("move", "team-a").status == 400);
+  SaveNumbered(5, "new", "tmp");
+  CHECK(Operate("move").status == 200);
+  CheckMoved(5);
+  CHECK(Hits("later") == 0);
+}
+
+TEST_CASE_METHOD(MoveApi, "a move whose client has left publishes nothing") {
+  FakeClient client;
+  client_link = &client;
+  store.BeforeWrite([&client] { client.has_gone = true; });
+  CHECK(Operate("move").status == 504);
+  client_link = nullptr;
+  store.BeforeWrite(nullptr);
+  CHECK(Hits("old") == 3);
+}
+
+TEST_CASE_METHOD(MoveApi,
+                 "the destination keeps what its owner has written, its blocks and its pins") {
+  Admin(
+      "PATCH", "team-a",
+      R"({"language":"de","fields":{"id":"objectID","text":"name","value":"*","hidden":["cost"]}})");
+  Admin("PUT", "team-a/items/1030", R"({"blocked":true})");
+  Admin("PUT", "team-a/pins", R"({"pins":[{"query":"new","ids":["1020"]}]})");
+  REQUIRE(Operate("move").status == 200);
+  CheckMoved(39);
+  CHECK(Fields() == R"({"exact":["group"],"hidden":["cost","n"],"id":"objectID","rederive":true,)"
+                    R"("tags":["group"],"text":"name","value":"*"})");
+  CHECK(Ids(R"("query":"new")").starts_with("1020 "));
+  CHECK(Admin("GET", "team-a")["language"].string() == "de");
+}
+
+TEST_CASE_METHOD(MoveApi, "a move that would combine an order with clicks is refused") {
+  Admin("PATCH", "team-a", R"({"clicks":true})");
+  Set(R"x("customRanking":["desc(n)"])x", "tmp");
+  CHECK_THAT(Operate("move").body, Catch::Contains("set clicks to false"));
+  CHECK(Hits("old") + Hits("new", "tmp") == 43);
+}
+
+TEST_CASE_METHOD(MoveApi, "a copy keeps its source, and with a scope the destination's records") {
+  const char* const scope = R"(,"scope":["settings","synonyms","rules"])";
+  CHECK(Operate("copy", "tmp", "Team-A", scope).status == 200);
+  CHECK(Must("GET", "Team-A/settings") == Must("GET", "tmp/settings"));
+  CHECK(Hits("old") == 3);
+  CHECK(Operate("copy", "never", "fresh").status == 404);
+  CHECK(Operate("copy", "never", "fresh", scope).status == 200);
+  CHECK(Exists("fresh"));
+  CHECK(Operate("move", "tmp", "fresh", scope).status == 400);
+  for (int round = 0; round < 2; ++round) {
+    CHECK(Operate("copy", "tmp", "fresh").status == 200);
+    CHECK(Hits("", "fresh") + Hits("", "tmp") == 80);
+    Must("DELETE", "fresh/1000");
+  }
+}
+
+TEST_CASE_METHOD(MoveApi, "a copy only reads its source, and a move also writes it") {
+  token.Set(daemon::TokenLists{
+      {"full"}, {}, {}, {}, *daemon::ParseScopedTokens("t read tmp\nt write team-*")});
+  credential = "t";
+  CHECK(Operate("move").status == 403);
+  CHECK(Operate("copy", "team-a", "tmp").status == 403);
+  CHECK(Operate("copy").status == 200);
+}
+
+TEST_CASE_METHOD(MoveApi, "a temporary name leaves a few hundred bytes in the catalog") {
+  const auto catalog_bytes = [this] {
+    storage::Page page;
+    REQUIRE(
+        store.Search({.prefix = std::string(kCatalogLead), .limit = 10'000, .values = true}, &page)
+            .ok());
+    size_t bytes = 0;
+    for (size_t i = 0; i < page.size(); ++i)
+      bytes += page.word(i).size() + page.state(i).value.size();
+    return bytes;
+  };
+  size_t before = 0;
+  for (size_t night = 0; night <= 10; ++night) {
+    const std::string name = StrCat("Team-A_tmp_", 100'000 + night);
+    Set(StrCat(R"("userData":")", std::string(3'000, 'x'), '"'), name);
+    REQUIRE(Operate("move", name).status == 200);
+    if (night == 1) before = catalog_bytes();
+  }
+  CHECK(catalog_bytes() - before < size_t{9} * 400);
+}
+
+TEST_CASE("The progress of a copy has its documented bytes, and merges to the furthest") {
+  daemon::CopyProgress copy{2, 3, 4, true, 5, 6, 7, "tmp", {{"algolia", R"({"name":"A"})"}}};
+  CHECK(daemon::CopyProgress::Key("shop") == "\x02!shop/m");
+  const WordState state = copy.Encode();
+  CHECK(state.value.bytes() ==
+        "---------1---------2---------3---------0---------4---------5"
+        R"(---------6tmp{"algolia":{"name":"A"}})");
+  CHECK(*daemon::CopyProgress::Decode(Lookup(state)) == copy);
+  copy.items = 100;
+  copy.checksum = 0;
+  CHECK(Merged(state, copy.Encode()) == copy.Encode());
+  CHECK_FALSE(
+      daemon::CopyProgress::Decode(Lookup(WordState::Added({1, 0}, kNoWeight, Value("x")))).ok());
+}
+
+}  // namespace
+}  // namespace trifecta::test

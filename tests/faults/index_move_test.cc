@@ -1,0 +1,88 @@
+// The coordinator of a move is killed at each of its steps, while another node is searched.
+#include <future>
+#include <string>
+#include <vector>
+
+#include "storage/base/text.h"
+#include "tests/faults/collection_client.h"
+#include "tests/support/catch.h"
+
+namespace trifecta::faults {
+namespace {
+
+class NightlyMove {
+ public:
+  static constexpr size_t kRecords = 6'000;
+
+  NightlyMove() { cluster.StartAll(); }
+
+  void Fill(std::string_view index, std::string_view name) {
+    std::vector<std::string> requests;
+    requests.reserve(kRecords);
+    for (size_t i = 0; i < kRecords; ++i) {
+      requests.push_back(StrCat(R"({"action":"addObject","body":{"objectID":)", i, R"(,"name":")",
+                                name, R"(","padding":")", std::string(500, '-'), "\"}}"));
+    }
+    Must({"POST", StrCat("/1/indexes/", index, "/batch"),
+          StrCat(R"({"requests":[)", StrJoin(requests, ","), "]}")});
+  }
+
+  CollectionResponse Must(const CollectionRequest& request) {
+    CollectionResponse response;
+    Await([&] { return !(response = client.Send(1, request)).failed(); });
+    INFO(response.description);
+    REQUIRE(response.ok());
+    return response;
+  }
+
+  // The one name that the destination's records have. Its first and last ones are written far
+  // apart.
+  std::string NameOfAll() {
+    const net::JsonValue found =
+        Must(
+            {"POST", "/1/indexes/*/objects",
+             R"({"requests":[{"indexName":"shop","objectID":"0"},{"indexName":"shop","objectID":"999"}]})"})
+            .json["results"];
+    REQUIRE(found.array().at(0)["name"].string() == found.array().at(1)["name"].string());
+    REQUIRE(client.Read(1, "shop").json["count"].number() == kRecords);
+    return std::string(found.array()[0]["name"].string());
+  }
+  bool HasSource() { return client.Read(1, "tmp").ok(); }
+
+  FaultCluster cluster{{}};
+  CollectionClient client{&cluster, 1};
+};
+
+TEST_CASE(
+    "a move whose coordinator is killed leaves both indexes whole, and another node finishes it",
+    "[quick]") {
+  const CollectionRequest move{"POST", "/1/indexes/tmp/operation",
+                               R"({"operation":"move","destination":"shop"})"};
+  NightlyMove shop;
+  std::string old_name = "first";
+  shop.Fill("shop", old_name);
+  for (const std::string step : {"copying", "published", "dropped"}) {
+    INFO(step);
+    shop.Fill("tmp", step);
+    const double words = shop.cluster.Metric(1, "trifecta_words");
+    auto first = std::async(std::launch::async,
+                            [&] { return CollectionClient(&shop.cluster, 2).Send(0, move); });
+    REQUIRE(Await([&] {
+      if (step == "copying") return shop.cluster.Metric(1, "trifecta_words") > words + 1'000;
+      return step == "published" ? shop.NameOfAll() == step : !shop.HasSource();
+    }));
+    shop.cluster.Kill(0);
+    first.wait();
+    const std::string name = shop.NameOfAll();
+    CHECK((name == step || (name == old_name && shop.HasSource())));
+    shop.Must(move);
+    CHECK(shop.NameOfAll() == step);
+    CHECK_FALSE(shop.HasSource());
+    old_name = step;
+    shop.cluster.Start(0);
+    REQUIRE(shop.cluster.AwaitReady(0));
+  }
+}
+
+}  // namespace
+}  // namespace trifecta::faults

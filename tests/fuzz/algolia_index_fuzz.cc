@@ -1,0 +1,64 @@
+// The names, settings, orders, secured keys and cursors of Algolia's indexes, and the progress of a
+// copy. Any text ends in an error or in something valid.
+#include <cstdint>
+#include <cstdlib>
+#include <string>
+#include <string_view>
+
+#include "daemon/algolia/browse_cursor.h"
+#include "daemon/algolia/request.h"
+#include "daemon/coordinator/copy_progress.h"
+#include "net/algolia_name.h"
+#include "net/record/order_weight.h"
+#include "net/search_key.h"
+#include "tests/support/signed_key.h"
+
+namespace trifecta {
+namespace {
+
+void CheckSettings(std::string_view text) {
+  const Result<net::JsonValue> json = net::ParseJson(text);
+  if (!json.ok()) return;
+  net::Fields ordered;
+  ordered.order = {"-a", "b.c"};
+  if (net::OrderWeight(net::MembersOf(text), ordered, false) >> 52 != 1) std::abort();
+  net::IndexSetting index;
+  if (!index.Merge(*json).ok()) return;
+  daemon::algolia::Query query;
+  (void)daemon::algolia::ApplyDefaults(index.settings, &query);
+  const net::JsonValue fields =
+      net::WithIndexSettings(*net::ParseJson(net::kIndexFields), {}, index.settings);
+  // Resetting all settings must leave nothing of them.
+  const auto reset = net::kFieldsSetting.Parse(
+      net::ReplacedFields({}, net::WithIndexSettings(fields, index.settings, {})));
+  if (!reset.ok() || *reset != net::kIndexFields) std::abort();
+}
+
+void CheckKeys(std::string_view text) {
+  static const std::string kSecret = "secret";
+  static const net::SearchKeys kKeys({&kSecret, 1});
+  if (kKeys.Verify(test::SecuredKeyOf(text, "other"), 1).ok()) std::abort();
+  const Result<net::GrantPtr> grant = kKeys.Verify(test::SecuredKeyOf(text), 1);
+  if (!grant.ok()) return;
+  if ((*grant)->rules.empty() || (*grant)->For("") != net::Permission::kNone) std::abort();
+  daemon::algolia::Query query;
+  (void)daemon::algolia::AddKeyFilters(**grant, &query);
+}
+
+}  // namespace
+}  // namespace trifecta
+
+extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
+  using namespace trifecta;
+  const std::string_view text(reinterpret_cast<const char*>(data), size);
+  const Result<std::string> collection = net::CollectionOfIndex(text);
+  if (collection.ok() && !ValidateCollectionName(*collection).ok()) std::abort();
+  const std::string encoded = net::EncodeBase64Url(text);
+  const auto cursor = daemon::algolia::BrowseCursor::Decode(encoded);
+  if (cursor.ok() && cursor->Encode() != encoded) std::abort();
+  (void)daemon::CopyProgress::Decode(
+      Lookup(WordState::Added({1, 0}, kNoWeight, Value(text.substr(0, kEntryValueBytesMax)))));
+  CheckSettings(text);
+  CheckKeys(text);
+  return 0;
+}
