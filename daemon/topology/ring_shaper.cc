@@ -41,12 +41,13 @@ void RingShaper::OnRing(net::RingPtr ring) {
   bytes_.resize(ring->partitions.size());
   middles_.resize(ring->partitions.size());
   full_.resize(ring->partitions.size());
+  is_told_.resize(ring->partitions.size());
   for (size_t i = 0; i < bytes_.size(); ++i) {
     const bool same = i < known && ring_->partitions[i].changed == ring->partitions[i].changed;
     if (same) continue;
     bytes_[i] = ring->partitions[i].bytes;
     middles_[i].clear();
-    full_[i] = false;
+    full_[i] = is_told_[i] = false;
   }
   ring_ = std::move(ring);
   colocated_.clear();
@@ -60,6 +61,7 @@ void RingShaper::Note(std::span<const PartitionLoad> loads, net::Epoch epoch) {
     bytes_[load.partition] = load.bytes;
     middles_[load.partition] = load.middle;
     full_[load.partition] = load.full;
+    is_told_[load.partition] = true;
   }
 }
 
@@ -137,6 +139,8 @@ std::optional<net::Ring> RingShaper::Next(bool all_live, net::Millis now) {
   net::Ring sized = *ring_;
   bool same = true;
   for (size_t i = 0; i < bytes_.size(); ++i) {
+    // Its next report may split it, and then its halves would have to move again.
+    if (bytes_[i] > size && !is_told_[i]) return std::nullopt;
     same = same && AreNear(sized.partitions[i].bytes, bytes_[i]);
     sized.partitions[i].bytes = bytes_[i];
   }

@@ -85,6 +85,7 @@ class RingShaper {
   std::vector<uint64_t> bytes_;       // by partition, as told last
   std::vector<std::string> middles_;  // the same
   std::vector<bool> full_;            // the same
+  std::vector<bool> is_told_;         // since the partition last changed
   std::vector<uint64_t> colocated_;   // bytes_ when this ring was last found not to be scattered
   bool moved_ = false;                // since Next() was asked: others may want to change it too
   uint64_t quiet_total_ = 0;          // of bytes_ at quiet_since_

@@ -141,6 +141,16 @@ TEST_CASE("copies move once sizes are known to all, nothing grows, and every nod
   CHECK(cluster.Next(100'001 + ShapeOptions{}.quiet));
 }
 
+TEST_CASE("no replica moves between the splits of a partition, however late its reports are") {
+  ShapedCluster cluster(net::SampleRing(5, 64));
+  cluster.Hold(100);
+  for (net::Millis now = 0; now < 240'000; now += 60'000) {
+    cluster.Take(cluster.Next(now));
+    REQUIRE_FALSE(cluster.ring().change);
+    CHECK_FALSE(cluster.shaper().Next(true, now + 30'000));
+  }
+}
+
 TEST_CASE("copies that were not made for a node that was away are made once it answers") {
   const std::vector<net::NodeNumber> away = {4};
   const net::SettingChange four{net::RingSetting::kReplicationFactor, 4};
