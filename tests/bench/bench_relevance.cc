@@ -48,6 +48,10 @@ constexpr char kUsage[] = R"(usage: bench_relevance [FLAGS]
 
 The first three files may be compressed. A name that never reaches the top 5 counts as its length
 plus one keystroke.
+
+A second table for each catalog counts unrelated results. It searches 300 of the items for single
+words: the last words of all names, and misspellings. A row lacks a word if its text and aliases
+contain neither the singular nor the plural.
 )";
 
 constexpr size_t kPageItems = 5, kGradedItems = 10;
@@ -60,6 +64,10 @@ enum class Metric {
   kNotShown,
   kPartial,
   kEmpty,
+  kNotEmpty,
+  kRowCount,
+  kUnrelated,
+  kInPage,
   kReciprocalRank,
   kNdcg
 };
@@ -85,6 +93,11 @@ constexpr Row kRows[] = {
     {"Extra word, in top 5, %", "extra", kShown},
     {"Plural, first, %", "plural", kFirst},
     {"Full name, top 5 missing a term, %", "exact", kPartial},
+    {"Present word, rows that lack it, %", "present", kUnrelated},
+    {"Absent word, any result, %", "absent", kNotEmpty},
+    {"Absent word, rows", "absent", kRowCount},
+    {"Misspelled word, in top 10, %", "word", kInPage},
+    {"The same half typed, in top 10, %", "half", kInPage},
     {"Real queries without results, %", kGradedKind, kEmpty},
     {"Real queries, nDCG@10", kGradedKind, kNdcg, 3},
 };
@@ -123,7 +136,7 @@ class Judge {
     for (const JudgedQuery& query : queries) {
       if (query.kind != kind) continue;
       sum += Score(metric, query);
-      ++count;
+      count += metric == kUnrelated ? Score(kRowCount, query) : 1;
     }
     return count > 0 ? sum / count : -1;
   }
@@ -218,6 +231,16 @@ class Judge {
         return 100 * static_cast<double>(CountPartial(query.text)) / kPageItems;
       case kEmpty:
         return Search(query.text, kGradedItems).empty() ? 100 : 0;
+      case kNotEmpty:
+        return 100 - Score(kEmpty, query);
+      case kRowCount:
+        return static_cast<double>(Search(query.text, kGradedItems).size());
+      case kUnrelated:
+        return 100 * static_cast<double>(std::ranges::count_if(
+                         Search(query.text, kGradedItems),
+                         [&](const auto& item) { return Grade(query, item) == 0; }));
+      case kInPage:
+        return Finds(query, kGradedItems) ? 100 : 0;
       case kReciprocalRank:
         return 100 * ReciprocalRank(query);
       case kNdcg:
@@ -243,7 +266,7 @@ void ResolveIds(const Items& items, JudgedQueries* queries) {
       Die(StrCat("query ", JsonString(query.text), ": the catalog has no id ", JsonString(id)));
     }
     const auto best = std::ranges::max_element(query.grades, {}, &Grades::value_type::second);
-    query.wanted = texts.at(best->first);
+    if (best != query.grades.end()) query.wanted = texts.at(best->first);
   }
 }
 
@@ -311,6 +334,8 @@ void Compare(const std::string& name, const Items& items, JudgedQueries queries,
     columns.push_back(
         Judge(other.ports()[0], TrifectaApi(kByRelevance)).Column("Other build", queries));
   }
+  columns.push_back(Judge(node.ports()[0], TrifectaApi(StrCat(kByRelevance, "&tolerance=wide")))
+                        .Column("`tolerance=wide`", queries));
   columns.push_back(ours("ranking=relevance", flags.Has("misses") ? &misses : nullptr));
   PrintColumns("Relevance: " + name, columns);
   if (!misses.empty()) std::printf("%s\n\n", StrJoin(misses, "\n").c_str());
@@ -379,6 +404,12 @@ void Run(const Flags& flags) {
   const auto generate = [&](const Items& items) {
     return GenerateQueries(items, ReadMisspellings(DataSetFile("misspelt")), searches);
   };
+  const auto compare_sample = [&](const std::string& name, const Items& items) {
+    CatalogSample sample =
+        SampleCatalog(items, ReadMisspellings(DataSetFile("misspelt")), searches);
+    if (!sample.queries.empty())
+      Compare("sample of " + name, sample.items, std::move(sample.queries), flags);
+  };
   if (has_catalog) {
     const std::filesystem::path path = flags.Text("catalog", "");
     const Items items = ReadCatalog(path);
@@ -388,6 +419,7 @@ void Run(const Flags& flags) {
       std::ranges::move(ReadGradedQueries(flags.Text("graded", "")), std::back_inserter(queries));
     }
     Compare(path.stem().stem(), items, std::move(queries), flags);
+    compare_sample(path.stem().stem(), items);
   } else if (flags.Has("queries") || flags.Has("graded")) {
     Die("--queries and --graded need --catalog");
   }
@@ -395,6 +427,7 @@ void Run(const Flags& flags) {
     if (!sets.contains(name)) continue;
     const Items items = ReadItems(DataSetFile(flags.Text(name, name)), quick ? 3'000 : SIZE_MAX);
     Compare(name, items, generate(items), flags);
+    compare_sample(name, items);
   }
   if (sets.contains("languages")) CompareLanguages(flags, quick ? searches : SIZE_MAX);
 }

@@ -12,7 +12,7 @@ NOT_MEASURED = "Not measured."
 RATE = ("Nodes", "Per second", "Range", "p50, ms", "p99, ms", "CPU, µs")
 RELEVANCE = "`ranking=relevance`"
 PEER = re.compile("Meilisearch|Lucene|SQLite|RocksDB|LevelDB|LMDB|marisa")
-MORE_IS_BETTER = re.compile("Per second|M/s|, in top 5|first,|MRR")
+MORE_IS_BETTER = re.compile("Per second|M/s|, in top (5|10)|first,|MRR")
 
 
 class ReportError(Exception):
@@ -116,6 +116,15 @@ def relevance(data: str, outputs: Outputs) -> str:
         RELEVANCE: RELEVANCE, "`ranking=weight`": r"\g<0>", r"Meilisearch \S+": r"\g<0>",
         "Meilisearch, weight first": "Meilisearch (weight first)"})
     return (table(items_of(outputs, "relevance", data), transposed(servers))
+            + peers_ahead(servers[0], servers, [title(row) for row in rows]))
+
+
+def unrelated(data: str, outputs: Outputs) -> str:
+    rows = read(outputs, "relevance", f"Relevance: sample of {data}")
+    servers = select(transposed(rows), {
+        RELEVANCE: "`tolerance=normal`", "`tolerance=wide`": r"\g<0>",
+        r"Meilisearch \S+": r"\g<0>", "Meilisearch, weight first": "Meilisearch (weight first)"})
+    return (table(f"300 {data}", transposed(servers))
             + peers_ahead(servers[0], servers, [title(row) for row in rows]))
 
 
@@ -254,8 +263,9 @@ def word_engine(run: str, noun: str, outputs: Outputs) -> str:
 
 def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
     """Returns our figures and the peer's best. `typed` is the catalog's name in `keystrokes`."""
-    quality = transposed(read(outputs, "relevance", f"Relevance: {data}"))
-    quality.sort(key=lambda row: title(row) != RELEVANCE)
+    quality, sample = (sorted(transposed(read(outputs, "relevance", f"Relevance: {name}")),
+                              key=lambda row: title(row) != RELEVANCE)
+                       for name in (data, f"sample of {data}"))
     costs = select(read(outputs, "keystrokes", "CPU per search"), {f"{typed}: (.*)": r"\1"})
     sizes = item_sizes(data, outputs)
     peer = next((title(row) for row in costs if PEER.search(title(row))), "Meilisearch")
@@ -265,6 +275,8 @@ def headlines_of(data: str, typed: str, outputs: Outputs) -> list[Row]:
              "Keystrokes to the top 5, uniformly", ""),
             ("In the top 5 despite a misspelling", quality, "Real misspelling, in top 5, %", "%"),
             ("In the top 5 despite an extra word", quality, "Extra word, in top 5, %", "%"),
+            ("Rows that lack the typed word, among 300 items", sample,
+             "Present word, rows that lack it, %", "%"),
             ("Server CPU per keystroke", costs, "Mean, µs", " µs"),
             ("The same for the costliest 1%", costs, "Costliest 1%, µs", " µs"),
             ("Load time", sizes, "Load, s", " s"),
@@ -301,6 +313,7 @@ def for_each_catalog(block: Callable[[str, Outputs], str]) -> Block:
 
 BLOCKS: dict[str, Block] = {
     "relevance": for_each_catalog(relevance),
+    "unrelated": for_each_catalog(unrelated),
     "languages": languages,
     "typos": typos,
     "keystrokes": partial(keystrokes, "keystrokes"),

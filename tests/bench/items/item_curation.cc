@@ -43,7 +43,7 @@ std::vector<std::string> PinQueries(const TypedCatalog& catalog, std::vector<std
   Send(node, {"PUT", ItemsRoute() + "/pins", net::kPinList.Json(groups)});
   const auto pins = *storage::Pins::Compile(groups);
   const size_t all = texts.size();
-  std::erase_if(texts, [&](const std::string& text) { return pins->For(text).empty(); });
+  std::erase_if(texts, [&](const std::string& text) { return pins->For(text).ids.empty(); });
   std::printf("%zu pins apply to %zu of %zu keystrokes\n", groups.size(), texts.size(), all);
   return texts;
 }

@@ -8,6 +8,7 @@
 #include <set>
 #include <sstream>
 
+#include "cmd/load/input.h"
 #include "net/file/decoded_text.h"
 #include "net/json.h"
 #include "storage/base/text.h"

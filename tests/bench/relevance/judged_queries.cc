@@ -125,7 +125,66 @@ class QueryGenerator {
   Random random_{4};
 };
 
+std::string Singular(std::string word) {
+  if (word.ends_with("ies")) return word.replace(word.size() - 3, 3, "y");
+  if (word.ends_with('s') && !word.ends_with("ss")) word.pop_back();
+  return word;
+}
+
+// Those whose text or alias contains the word, also within a longer one.
+Grades ItemsWith(const std::string& word, const Items& items) {
+  const std::string singular = Singular(word), plural = Plural(singular);
+  Grades grades;
+  for (const WeightedItem& item : items) {
+    const std::string text = storage::Fold(StrCat(item.text, " ", StrJoin(item.aliases, " ")));
+    if (text.find(singular) != std::string::npos || text.find(plural) != std::string::npos)
+      grades[item.id] = 1;
+  }
+  return grades;
+}
+
+// In a random order.
+template <typename T>
+std::vector<T> Draw(std::vector<T> all, size_t count, Random* random) {
+  count = std::min(count, all.size());
+  for (size_t i = 0; i < count; ++i) std::swap(all[i], all[i + random->Below(all.size() - i)]);
+  all.resize(count);
+  return all;
+}
+
 }  // namespace
+
+CatalogSample SampleCatalog(const Items& items, const Misspellings& misspellings, size_t count) {
+  constexpr size_t kSampleItems = 300;
+  Random random(5);
+  CatalogSample sample{Draw(items, kSampleItems, &random), {}};
+  std::set<std::string> words;
+  for (const WeightedItem& item : sample.items) {
+    for (const std::string& word : TypedTerms(item.text)) words.insert(word);
+  }
+  std::map<std::string_view, size_t> counts;
+  std::set<std::string> seen;
+  const auto add = [&](std::string_view kind, const std::string& text, const std::string& meant) {
+    if (counts[kind] == count || !seen.insert(StrCat(kind, " ", text)).second) return;
+    Grades grades = ItemsWith(meant, sample.items);
+    if (grades.empty() != (kind == "absent")) return;
+    sample.queries.push_back({std::string(kind), text, std::move(grades)});
+    ++counts[kind];
+  };
+  for (const WeightedItem& item : Draw(items, items.size(), &random)) {
+    const Words terms = TypedTerms(item.text.substr(0, item.text.find(" (")));
+    if (terms.empty() || !IsLongWord(terms.back())) continue;
+    add(words.contains(terms.back()) ? "present" : "absent", terms.back(), terms.back());
+  }
+  for (const std::string& word : Draw(Words(words.begin(), words.end()), words.size(), &random)) {
+    if (!IsLongWord(word) || !misspellings.contains(word)) continue;
+    const std::string wrong = Draw(misspellings.at(word), 1, &random)[0];
+    const size_t right = std::ranges::mismatch(wrong, word).in1 - wrong.begin();
+    add("word", wrong, word);
+    add("half", wrong.substr(0, std::max(kLongWordLetters, right + 2)), word);
+  }
+  return sample;
+}
 
 JudgedQueries GenerateQueries(const Items& items, const Misspellings& misspellings, size_t count) {
   QueryGenerator generator(items, misspellings);

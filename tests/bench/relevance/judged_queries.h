@@ -35,4 +35,17 @@ using Misspellings = std::map<std::string, std::vector<std::string>>;  // by the
 // ASCII. Every item of that name is acceptable. The seed is fixed.
 JudgedQueries GenerateQueries(const Items& items, const Misspellings& misspellings, size_t count);
 
+// A few hundred items of a catalog, and single words to search them for. Any item with the word, or
+// with its singular or plural, is acceptable. The kinds of queries are these:
+//
+//   present, absent  the last word of a name of the whole catalog, which is mostly a noun
+//   word             a misspelling of a word of the sample
+//   half             the same up to the letter after its first wrong one, but at least 4 letters
+struct CatalogSample {
+  Items items;
+  JudgedQueries queries;
+};
+// At most `count` queries of each kind. The seed is fixed.
+CatalogSample SampleCatalog(const Items& items, const Misspellings& misspellings, size_t count);
+
 }  // namespace trifecta::bench
