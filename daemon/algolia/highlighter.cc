@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <map>
+#include <string>
 
 #include "net/html.h"
 #include "net/json.h"
+#include "storage/match/fold_table.h"
 #include "storage/match/graphemes.h"
 #include "storage/match/letter_kinds.h"
 
@@ -12,7 +15,7 @@ namespace trifecta::daemon::algolia {
 namespace {
 
 // Beside matching and the written bytes.
-constexpr size_t kStringSteps = 16, kTagSteps = 4;
+constexpr size_t kStringSteps = 16, kTagSteps = 4, kPieceSteps = 8;
 
 // In scripts without spaces, each letter counts as a word.
 void SplitSnippetWords(std::string_view text, std::vector<std::string_view>* words) {
@@ -57,8 +60,9 @@ void Highlighter::Append(std::string_view text, size_t words, std::string* json)
     return piece.end() > shown.begin() && piece.begin() < shown.end();
   };
   const size_t tags = std::ranges::count_if(pieces, is_shown) / 2;
-  if (!meter_.Spend(kStringSteps + kTagSteps * tags + matcher_.TakeSteps(),
-                    json->size() + tags * tag_bytes_)) {
+  const size_t steps =
+      kStringSteps + kTagSteps * tags + (is_snippet ? kPieceSteps * pieces.size() : 0);
+  if (!meter_.Spend(steps + matcher_.TakeSteps(), json->size() + tags * tag_bytes_)) {
     json->append("{}");
     return;
   }
@@ -98,16 +102,23 @@ std::string_view Highlighter::SnippetOf(std::string_view text, Pieces pieces, si
     const auto is_before = [piece](std::string_view word) { return word.end() <= piece.begin(); };
     return static_cast<size_t>(std::ranges::partition_point(words_, is_before) - words_.begin());
   };
-  size_t first = 0;
-  if (pieces.size() > 1) {
-    // The matches that fit with the first are centered, unless the text's beginning has them all.
-    const size_t begin = words_before(pieces[1]);
-    size_t end = begin + 1;
-    for (size_t i = 1; i < pieces.size(); i += 2) {
-      const size_t last = words_before(pieces[i].substr(pieces[i].size() - 1));
-      if (last < begin + words) end = last + 1;
+  // The first run of matches that fits and has the most different ones is centered, unless the
+  // text's beginning has it.
+  std::map<std::string, size_t> run;  // how often each match is among the pieces from i up to next
+  size_t first = 0, most = 0;
+  for (size_t i = 1, next = 1, end = 0; i < pieces.size(); i += 2) {
+    const size_t begin = words_before(pieces[i]);
+    for (; next < pieces.size(); next += 2) {
+      const size_t last = words_before(pieces[next].substr(pieces[next].size() - 1));
+      if (last >= begin + words && next > i) break;
+      end = last < begin + words ? last + 1 : begin + 1;
+      ++run[storage::Fold(pieces[next])];
     }
-    if (end > words) first = std::min((begin + end + 1 - words) / 2, words_.size() - words);
+    if (run.size() > most) {
+      most = run.size();
+      first = end > words ? std::min((begin + end + 1 - words) / 2, words_.size() - words) : 0;
+    }
+    if (const auto own = run.find(storage::Fold(pieces[i])); --own->second == 0) run.erase(own);
   }
   return {first == 0 ? text.begin() : words_[first].begin(),
           first + words == words_.size() ? text.end() : words_[first + words - 1].end()};

@@ -167,6 +167,14 @@ TEST_CASE("An Algolia snippet has the requested number of words around the first
                    "_snippetResult") == "{og:title:1 2 3 4 5 6 7 8 9 10~,s:a~,text:Nail}");
 }
 
+TEST_CASE("An Algolia snippet shows the most different terms") {
+  AlgoliaApi api;
+  api.AddProduct(R"({"id":"9","text":"Red kettle","value":{"s":"A red red Red box holds the parts )"
+                 R"(for this fine red kettle from our range"}})");
+  CHECK(api.Marked(R"("query":"red kettle","attributesToSnippet":["s:4"])", "_snippetResult") ==
+        "{s:…fine <em>red</em> <em>kettle</em> from…}");
+}
+
 TEST_CASE("Algolia's lists of attributes select members by their paths") {
   AlgoliaApi api;
   api.AddNail(R"({"a":[{"b":"x","c":1.0}],"ab":"y","\u0064.e":"z"})");
